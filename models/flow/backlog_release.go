@@ -69,13 +69,18 @@ func (sm *simulation) drawFlushSchedule(partition int32, at sim.Time, o *impact.
 	f.shiftForLeader(sm.cluster.leaderAt(partition, at), slices.ContainsFunc(sm.networkPartitions, func(p *networkPartition) bool {
 		return p.anyClientSides() != 0 && at.Add(o.ProduceStall.From) < p.to && p.to <= end
 	}))
+	f.secondsPerRecord = sm.flushSecondsPerRecord(o, streams)
+	return f
+}
+
+// flushSecondsPerRecord returns the duration of the given streams' flush, per record of a partition's backlog.
+func (sm *simulation) flushSecondsPerRecord(o *impact.Outcome, streams []int) float64 {
 	recordsPerInterval := 0.0
 	for _, i := range streams {
 		p := &sm.spec.Producers[sm.streams[i].producerIndex]
 		recordsPerInterval += float64(float64(p.Instances) * recordsPerFullBatch(p))
 	}
-	f.secondsPerRecord = o.Backlog.BatchInterval.Seconds() / max(1, recordsPerInterval)
-	return f
+	return o.Backlog.BatchInterval.Seconds() / max(1, recordsPerInterval)
 }
 
 // drawCutOffSchedule returns how a cut-off record stream sends its records to a partition after one of an
@@ -219,7 +224,7 @@ func (g *consumerGroup) scheduleFlushes() {
 
 // deliverFlushes passes the records that have reached the log by now to their consumers.
 func (g *consumerGroup) deliverFlushes() {
-	a, hasDelivered := &g.connectivity.arrivals, false
+	a, hasDelivered, flushTime := &g.connectivity.arrivals, false, time.Duration(0)
 	var spread []recordRange // records that arrive one batch at a time
 	for i := range a.flushes {
 		f := &a.flushes[i]
@@ -227,7 +232,8 @@ func (g *consumerGroup) deliverFlushes() {
 			continue
 		}
 		g.addWithheldRecords(f)
-		sent, isSpread := f.records, f.span.to.Sub(f.span.from) > shortestGroupStep || f.hasBegun
+		remainingTime := f.span.to.Sub(f.span.from)
+		sent, isSpread := f.records, remainingTime > shortestGroupStep || f.hasBegun
 		if f.records.count = 0; f.span.to > g.now {
 			f.records.count = sent.count
 			sent, f.records = f.records.split(sent.count * float64(g.now-f.span.from) / float64(f.span.to-f.span.from))
@@ -237,12 +243,14 @@ func (g *consumerGroup) deliverFlushes() {
 			first, rest := sent.split(minObservableBacklog)
 			sent, spread = first, append(spread, rest)
 		}
-		hasDelivered = g.deliver(sent) || hasDelivered
+		if g.deliver(sent) {
+			hasDelivered, flushTime = true, max(flushTime, remainingTime)
+		}
 	}
 	a.flushes = slices.DeleteFunc(a.flushes, func(f flush) bool { return f.records.count <= 0 })
 	if hasDelivered {
 		g.hasJustUnblockedPartition = true
-		g.metrics.recordLagAfterUnblock(g)
+		g.metrics.recordLagAfterUnblock(g, flushTime)
 	}
 	for _, records := range spread { // They count as lag only if consumers have not processed them by the end of the step.
 		g.deliver(records)

@@ -95,6 +95,7 @@ type groupPartition struct {
 	ownerIndex                  int32    // index of the member that owns the partition, or noOwner
 	blockedSince                sim.Time // when consumption of the partition stopped; Never while it is being consumed
 	recordsVisibleAt            sim.Time // time before which consumers cannot see new records
+	flushSecondsPerRecord       float64  // that of the readOutage that ends at recordsVisibleAt
 	neverVisibleRecords         float64  // written records that consumers cannot see before the run ends
 	earliestAppendTime          sim.Time // earliest time at which the waiting records reached the log, even if produced before
 	replicaWait                 replicaWait
@@ -404,7 +405,7 @@ func (g *consumerGroup) oldestRecordAgeUpTo(limit time.Duration) time.Duration {
 		}
 		x := &g.partitions[p]
 		first = min(first, oldestTimestamp(x.backlog, g.now))
-		if x.recordsVisibleAt <= g.now {
+		if x.recordsVisibleAt <= g.now && !g.share.hasJustResumed(p) {
 			first = min(first, max(x.blockedSince, x.earliestAppendTime))
 		}
 	}

@@ -295,6 +295,7 @@ type readOutage struct {
 	recordsUnreadAtStart     float64  // number of records that were unread when the outage began
 	waitsForFollower         bool     // the leader appends records, but a failed follower in the ISR holds back the high watermark
 	appendedRecords          float64  // records from before producerExpiryCutoff that reach the log nevertheless
+	flushSecondsPerRecord    float64  // time in which producers write each waiting record at the end; 0 if all become visible at once
 	memberResumeTimes        []consumerResumeTime
 	firstMemberResumeIndex   int  // index into memberResumeTimes that the first member uses
 	changesLeader            bool // the partition gets a new leader

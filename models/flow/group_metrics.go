@@ -1,7 +1,6 @@
 package flow
 
 import (
-	"math"
 	"slices"
 	"time"
 
@@ -163,25 +162,15 @@ func (gm *groupMetrics) recordStep(g *consumerGroup, next sim.Time, laggingArriv
 	addUniformDistribution(&gm.lagTime, before.oldestRecordAge, age, float64(d))
 }
 
-// minObservableBacklog is the smallest backlog, in records, that counts as lag after a partition
-// becomes readable again. Producers flush their buffers at about one record per millisecond. A
-// smaller backlog can therefore be written and consumed between two of the batch model's lag
-// measurements. So can a backlog that fits in one producer batch.
+// minObservableBacklog is the part of a flush, in records, that waits for consumers at a lag measurement.
+// Producers flush their buffers at about one record per millisecond.
 const minObservableBacklog = float64(shortestGroupStep / time.Millisecond)
-
-// smallestFullBatch returns the fewest records that fill a batch of one of the group's producers.
-func (g *consumerGroup) smallestFullBatch() float64 {
-	records := math.Inf(1)
-	for k := range g.streams {
-		records = min(records, recordsPerFullBatch(&g.producerSpecs[g.streams[k].producerIndex]))
-	}
-	return records
-}
 
 // recordLagAfterUnblock records the lag of members whose partitions have just been unblocked, as
 // the batch model's next periodic lag measurement would observe it. It allows for the round trip of
-// the fetch.
-func (gm *groupMetrics) recordLagAfterUnblock(g *consumerGroup) {
+// the fetch. flushTime is how long the producers take to write the backlog, oldest record first. If the
+// consumers keep up with them, the measurement finds only the latest batch, or nothing after the flush.
+func (gm *groupMetrics) recordLagAfterUnblock(g *consumerGroup, flushTime time.Duration) {
 	measuredAt := g.now.Add(scaleDuration(shortestGroupStep, gm.random.Float64()))
 	backlog, remaining := 0.0, 0.0
 	add := func(records, recordsPerSecond float64, readyAt sim.Time) {
@@ -197,12 +186,17 @@ func (gm *groupMetrics) recordLagAfterUnblock(g *consumerGroup) {
 			add(g.blockedBacklog(p, g.now)-g.arrivedWhileBlocked(p, g.now), g.share.evenThroughput(p), g.now)
 		}
 	}
-	if remaining <= recordCountEpsilon && backlog < max(minObservableBacklog, g.smallestFullBatch()) { // A record lags until it is fully processed.
-		return
+	age := g.oldestRecordAge()
+	if remaining <= recordCountEpsilon { // A record lags until it is fully processed.
+		unsent := flushTime - measuredAt.Sub(g.now)
+		if unsent <= 0 {
+			return
+		}
+		age = scaleDuration(age, float64(unsent)/float64(flushTime))
 	}
 	_, lag := g.totalLag(g.now) // Include the partitions whose owners have not found their leaders yet.
 	lag -= backlog - remaining
-	gm.previousStepLag.lagRecords, gm.previousStepLag.oldestRecordAge = max(gm.previousStepLag.lagRecords, lag), max(gm.previousStepLag.oldestRecordAge, g.oldestRecordAge())
+	gm.previousStepLag.lagRecords, gm.previousStepLag.oldestRecordAge = max(gm.previousStepLag.lagRecords, lag), max(gm.previousStepLag.oldestRecordAge, age)
 	gm.lagPeak.Observe(time.Duration(g.now), int64(lag+0.5), g.now <= gm.warmupEnd)
 }
 

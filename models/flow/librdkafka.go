@@ -137,11 +137,15 @@ func (g *consumerGroup) burstRecords(m *consumer, at sim.Time) float64 {
 }
 
 // starvedSecondsPerRecord returns the least time per record of a librdkafka member with a backlog.
-// Its prefetch queue fills up, so it receives one queue and one fetch per fetch.queue.backoff.ms.
-func (g *consumerGroup) starvedSecondsPerRecord() float64 {
+// Its prefetch queue fills up, so it receives one queue and one fetch per fetch.queue.backoff.ms. A
+// smaller backlog arrives without any backoff.
+func (g *consumerGroup) starvedSecondsPerRecord(m *consumer) float64 {
 	c := &g.spec.Config
 	partitions := math.Ceil(float64(len(g.partitions)) / float64(max(1, g.metrics.runningMemberCount)))
 	queue := min(float64(c.Librdkafka.QueueRecords), float64(c.Librdkafka.QueueBytes)/g.meanRecordBytes)
+	if m.unprocessedRecords() <= queue {
+		return 0
+	}
 	return c.Librdkafka.QueueBackoff.Seconds() / (queue + partitions*max(1, float64(c.PartitionFetchMax)/g.meanRecordBytes))
 }
 

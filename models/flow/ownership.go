@@ -2,6 +2,7 @@ package flow
 
 import (
 	"slices"
+	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/rebalance"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -201,7 +202,9 @@ func (g *consumerGroup) blockPartition(t *readOutage) {
 			hidden = resume.lagVisibleAt
 		}
 	}
-	x.recordsVisibleAt = max(x.recordsVisibleAt, hidden)
+	if hidden > x.recordsVisibleAt {
+		x.recordsVisibleAt, x.flushSecondsPerRecord = hidden, t.flushSecondsPerRecord
+	}
 	if x.blockedSince == sim.Never {
 		g.adjustMemberShares(t.partition, x.ownerIndex, -1)
 		x.blockedSince = g.now
@@ -272,10 +275,10 @@ func (g *consumerGroup) nextMeasurementAroundUnblock() sim.Time {
 // unblockPartitions resumes the blocked partitions that have become readable. Their owners receive
 // the accumulated backlog at once.
 func (g *consumerGroup) unblockPartitions() {
-	before := len(g.blockedPartitions)
+	before, flushTime := len(g.blockedPartitions), time.Duration(0)
 	defer func() {
 		if g.hasJustUnblockedPartition = len(g.blockedPartitions) < before; g.hasJustUnblockedPartition {
-			g.metrics.recordLagAfterUnblock(g)
+			g.metrics.recordLagAfterUnblock(g, flushTime)
 		}
 	}()
 	g.blockedPartitions = slices.DeleteFunc(g.blockedPartitions, func(p int32) bool {
@@ -301,6 +304,7 @@ func (g *consumerGroup) unblockPartitions() {
 		x.blockedSince, x.fetchesToSkip = sim.Never, g.random.IntN(maxSkippedFetches+1)
 		if g.now.Sub(x.recordsVisibleAt) <= 2*shortestGroupStep { // The owner's fetch was waiting when writes resumed.
 			m.isDrainingWriteStall, x.fetchesToSkip = true, 0
+			flushTime = max(flushTime, scaleDuration(time.Second, arrived*x.flushSecondsPerRecord))
 		}
 		g.adjustMemberShares(p, x.ownerIndex, 1)
 		return true

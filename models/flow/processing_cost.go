@@ -48,7 +48,7 @@ func (g *consumerGroup) secondsPerRecord(m *consumer) float64 {
 func (g *consumerGroup) secondsPerRecordWithServiceWait(m *consumer, serviceWaitSeconds float64) float64 {
 	c, starved := &g.processingCost, 0.0
 	if m.isLagging && g.rules.Prefetches {
-		starved = g.starvedSecondsPerRecord()
+		starved = g.starvedSecondsPerRecord(m)
 	}
 	return max(starved, c.attemptsPerRecord*(c.workSecondsPerRecord*m.slowdownFactor/c.threadCount+c.clientOverheadSecondsPerRecord+serviceWaitSeconds), m.diskSecondsPerRecord, m.throttleSecondsPerRecord)
 }

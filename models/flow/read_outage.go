@@ -58,6 +58,9 @@ func (sm *simulation) addReadOutagesOfGroup(r groupReading, at sim.Time, o *impa
 			x.appendedRecords = sm.drawObservedRecords(&sm.spec.Groups[g], &x, o.Backlog.EarlyRecords)
 		}
 		x.changesLeader, changesLeader = changesLeader, false
+		if stall.To >= o.UnderMinISRTime { // Otherwise the records wait in the log until the high watermark advances.
+			x.flushSecondsPerRecord = sm.flushSecondsPerRecord(o, sm.streamIndexesByTopic[topic])
+		}
 		x.waitsForFollower = o.FailoverTime == 0 && o.LeaderlessTime == 0 && x.from.Add(metadataRefreshDelay) < at.Add(o.ISRShrinkDelay)
 		sm.readOutagesByGroup[g] = append(sm.readOutagesByGroup[g], x)
 	}

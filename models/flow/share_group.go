@@ -207,6 +207,42 @@ func (s *shareGroup) runShareStep(next sim.Time) {
 	s.mergeOldBacklog()
 	s.membership.RunUntil(next)
 	s.applyOwnershipChanges()
+	s.releaseStalledRecords()
+}
+
+// hasJustResumed reports whether a partition's write stall has just ended while its members were waiting.
+func (s *shareGroup) hasJustResumed(p int32) bool {
+	if s == nil || !s.isServed(p) {
+		return false
+	}
+	x := &s.partitions[p]
+	return x.blockedSince < x.recordsVisibleAt && s.now.Sub(x.recordsVisibleAt) <= shortestGroupStep
+}
+
+// releaseStalledRecords moves the records of the write stalls that have just ended to their partitions'
+// backlogs. They count as lag only if the members have not processed them by the next measurement.
+func (s *shareGroup) releaseStalledRecords() {
+	hasReleased, flushTime := false, time.Duration(0)
+	for _, p := range s.blockedPartitions {
+		if s.hasJustResumed(p) {
+			arrived := s.moveArrivalsToBacklog(p, s.now)
+			hasReleased, flushTime = true, max(flushTime, scaleDuration(time.Second, arrived*s.partitions[p].flushSecondsPerRecord))
+		}
+	}
+	if hasReleased {
+		s.metrics.recordLagAfterUnblock(s.consumerGroup, flushTime)
+	}
+}
+
+// moveArrivalsToBacklog appends the records that a blocked partition has received by the given time to its
+// backlog, and returns their number.
+func (s *shareGroup) moveArrivalsToBacklog(p int32, until sim.Time) float64 {
+	x, arrived := &s.partitions[p], s.arrivedWhileBlocked(p, until)
+	queue := recordQueue{ranges: x.backlog}
+	queue.add(x.aboveHighWatermark)
+	queue.add(recordRange{count: arrived, from: max(x.blockedSince, x.earliestAppendTime), to: until, partition: p})
+	x.backlog, x.blockedSince, x.baselineInFlightRecords, x.aboveHighWatermark = queue.ranges, max(x.blockedSince, until), 0, recordRange{}
+	return arrived
 }
 
 // isServed reports whether a partition has members and a leader that delivers records.
@@ -221,11 +257,8 @@ func (s *shareGroup) drainBacklog(p int32, next sim.Time) {
 	if !s.isServed(p) || step.isStalled() && !s.isReadableAt(p, s.now) {
 		return
 	}
-	queue := recordQueue{ranges: x.backlog}
-	queue.add(x.aboveHighWatermark)
-	queue.add(recordRange{count: s.arrivedWhileBlocked(p, next), from: max(x.blockedSince, x.earliestAppendTime), to: next, partition: p})
-	x.blockedSince, x.baselineInFlightRecords, x.aboveHighWatermark = max(x.blockedSince, next), 0, recordRange{}
-	at, left, ranges := s.now, step.delivered, queue.ranges
+	s.moveArrivalsToBacklog(p, next)
+	at, left, ranges := s.now, step.delivered, x.backlog
 	for len(ranges) > 0 && (left > recordCountEpsilon || ranges[0].count <= recordCountEpsilon) {
 		done := ranges[0]
 		switch {
@@ -242,7 +275,7 @@ func (s *shareGroup) drainBacklog(p int32, next sim.Time) {
 		}
 		at, left = end, left-done.count
 	}
-	x.backlog = append(queue.ranges[:0], ranges...)
+	x.backlog = append(x.backlog[:0], ranges...)
 	s.countExpiredLocks(p, next.Sub(s.now))
 	// Only the member with the newest fetch is in order, apart from the last record of each fetch.
 	s.outOfOrder += float64(step.delivered * (1 - 1/max(1, step.workers)) * (1 - 1/step.pollRecords))

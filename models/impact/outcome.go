@@ -122,7 +122,10 @@ func (t *compressedTimeline) visibleLagInterval(read *batch.GroupImpact, stall b
 	if t.toIncidentInterval(read.LongestDeliveryDelay) == (TimeInterval{}) || read.LongestDeliveryDelay.To == scenario.Forever {
 		return TimeInterval{}
 	}
-	from := read.LongestDeliveryDelay.To - read.DelayVisibleAsLag
+	from := read.LongestDeliveryDelay.To
+	if read.DelayVisibleAsLag >= minReportedWait { // A single measurement may hit the fetch of a consumer that was not late.
+		from -= read.DelayVisibleAsLag
+	}
 	if t.toIncidentInterval(stall) != (TimeInterval{}) && stall.From < read.LongestDeliveryDelay.To {
 		// The oldest record need not be the first in the log. If the consumer has just found the leader, the
 		// records of all instances have been waiting for it.
