@@ -97,7 +97,7 @@ func (sm *simulation) slowestFollower(x *degradedPeriod, replicas []int) kafka.B
 func (sm *simulation) releaseUncommittedRecords(p int32, l *replicationLag, at sim.Time) {
 	if l.commitDelay > 0 {
 		topic, _ := sm.cluster.topicOf(p)
-		sm.addReadOutages(p, at.Add(-l.commitDelay), &impact.Outcome{ConsumerGroupOutcomes: sm.readStallsForAllGroups(topic, impact.TimeInterval{To: l.commitDelay})}, 0)
+		sm.addReadOutages(p, at.Add(-l.commitDelay), &impact.Outcome{ConsumerGroupOutcomes: sm.readStallsForAllGroups(topic, impact.TimeInterval{To: l.commitDelay})}, 0, 0)
 		l.commitDelay = 0
 	}
 }

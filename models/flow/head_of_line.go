@@ -58,7 +58,7 @@ func (sm *simulation) stallUnaffectedPartitions(topic int, at sim.Time, leaders 
 				}
 				wait.From += sm.meanUnblockedTime(s, share, timeSpan{at.Add(wait.From), at.Add(wait.To)})
 				sm.recordStall(streamStall{timeSpan{at.Add(wait.From), at.Add(wait.To)}, at.Add(wait.To), i, s.recordFractionOfPartition(n), waitsInBuffer, true, n})
-				sm.addReadOutages(p, at, &impact.Outcome{ProduceStall: wait, ConsumerGroupOutcomes: sm.readStallsForAllGroups(topic, wait)}, 0)
+				sm.addReadOutages(p, at, &impact.Outcome{ProduceStall: wait, ConsumerGroupOutcomes: sm.readStallsForAllGroups(topic, wait)}, 0, 0)
 			}
 		}
 	}

@@ -65,8 +65,8 @@ func (sm *simulation) timeoutSlack(at sim.Time, class *affectedPartitionSet, o *
 const maxRecordsOfQuietTopic = 100
 
 // startAtFirstRecord lets a read outage of a quiet topic begin when the partition receives its first
-// record. It reports whether that happens before the outage ends.
-func (sm *simulation) startAtFirstRecord(x *readOutage, topic, partition int) bool {
+// record. It reports whether that happens before the outage ends. The end moves along by up to slack (timeoutSlack).
+func (sm *simulation) startAtFirstRecord(x *readOutage, topic, partition int, slack time.Duration) bool {
 	end, first, records := x.recordsVisibleAt, sim.Never, 0.0
 	for _, resume := range x.memberResumeTimes {
 		end = max(end, resume.at)
@@ -82,9 +82,20 @@ func (sm *simulation) startAtFirstRecord(x *readOutage, topic, partition int) bo
 	}
 	for _, i := range sm.streamIndexesByTopic[topic] {
 		first = min(first, x.from.Add(sm.drawTimeToFirstRecord(&sm.streams[i], partition, x.from)))
+		slack = min(slack, sm.streams[i].config.MetadataMaxAge)
 	}
-	x.from = first
-	return first < end
+	delay := min(first.Sub(x.from), slack)
+	for i := range x.memberResumeTimes {
+		resume := &x.memberResumeTimes[i]
+		if resume.at = resume.at.Add(delay); resume.lagVisibleAt > 0 {
+			resume.lagVisibleAt = resume.lagVisibleAt.Add(delay)
+		}
+	}
+	if first > x.from { // The even flow of records begins after the first one.
+		x.appendedRecords = 1
+	}
+	x.from, x.recordsVisibleAt = first, x.recordsVisibleAt.Add(delay)
+	return first < end.Add(delay)
 }
 
 // maxTimeToFirstRecord keeps the time from overflowing.

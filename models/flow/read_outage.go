@@ -12,7 +12,7 @@ import (
 )
 
 // addReadOutages records a read outage of a partition for each group that consumes it.
-func (sm *simulation) addReadOutages(p int32, at sim.Time, o *impact.Outcome, draw int) {
+func (sm *simulation) addReadOutages(p int32, at sim.Time, o *impact.Outcome, draw int, slack time.Duration) {
 	sm.scraper.recordImpact(p, at, o)
 	topic, number := sm.cluster.topicOf(p)
 	position := 0
@@ -20,15 +20,16 @@ func (sm *simulation) addReadOutages(p int32, at sim.Time, o *impact.Outcome, dr
 		if position == len(o.ConsumerGroupOutcomes) {
 			break
 		}
-		sm.addReadOutagesOfGroup(groupReading{g, position, p, index}, at, o, draw)
+		sm.addReadOutagesOfGroup(groupReading{g, position, p, index, slack}, at, o, draw)
 		position++
 	}
 }
 
 // A groupReading identifies a partition that a group consumes.
 type groupReading struct {
-	group, position  int   // index into Spec.Groups, and position among the topic's groups
-	partition, index int32 // global index, and index into the group's partitions
+	group, position  int           // index into Spec.Groups, and position among the topic's groups
+	partition, index int32         // global index, and index into the group's partitions
+	timeoutSlack     time.Duration // of the outcome's write stall
 }
 
 // addReadOutagesOfGroup records the read outages of a partition for one group.
@@ -47,12 +48,19 @@ func (sm *simulation) addReadOutagesOfGroup(r groupReading, at sim.Time, o *impa
 			delays = o.WithoutLateFlushes(delays)
 		}
 		x, ok := sm.sampleReadOutage(at, &delays, stall.To)
-		if !ok || !sm.startAtFirstRecord(&x, topic, number) {
+		slack := r.timeoutSlack
+		if stall != o.ProduceStall || x.recordsVisibleAt.Add(metadataRefreshDelay) < at.Add(stall.To) {
+			slack = 0
+		}
+		if !ok || !sm.startAtFirstRecord(&x, topic, number, slack) {
 			continue
 		}
 		x.partition, x.firstMemberResumeIndex, x.isForwarded = r.index, draw, sm.hasOnlyForwardedRecords(topic)
 		if x.recordsVisibleAt > at.Add(stall.From) { // Otherwise the write stall belongs to a later fault.
 			x.producerExpiryCutoff = max(x.producerExpiryCutoff, sm.recordExpiryCutoff(topic, at.Add(stall.To)))
+		}
+		if x.producerExpiryCutoff > x.from {
+			x.appendedRecords = 0
 		}
 		if stall == o.ProduceStall && x.producerExpiryCutoff > x.from && x.from < at.Add(stall.From+metadataRefreshDelay) {
 			x.appendedRecords = sm.drawObservedRecords(&sm.spec.Groups[g], &x, o.Backlog.EarlyRecords)

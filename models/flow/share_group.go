@@ -86,7 +86,7 @@ func (sm *simulation) prepareShareGroup(group int, g *consumerGroup) {
 		sm.attachCollapseTimer(group, g)
 		g.share.firstRecordTime = func(p int32) sim.Time {
 			x := readOutage{from: g.now, recordsVisibleAt: g.now.Add(g.spec.Config.Share.LockDuration)}
-			sm.startAtFirstRecord(&x, g.spec.Topics[g.partitions[p].topicIndex], g.partitions[p].partitionNumber)
+			sm.startAtFirstRecord(&x, g.spec.Topics[g.partitions[p].topicIndex], g.partitions[p].partitionNumber, 0)
 			return x.from
 		}
 	}

@@ -37,7 +37,8 @@ func (sm *simulation) blockOnShareState(group int, g *consumerGroup) {
 			own := sm.cluster.replicasByPartition[sm.cluster.firstPartitionByTopic[g.spec.Topics[x.topicIndex]]+x.partitionNumber]
 			isIdle := slices.ContainsFunc(own, isStopped) && stall != b.downtime && random.Float64() >= busyFraction
 			outage := readOutage{from: b.at, partition: int32(p), memberResumeTimes: []consumerResumeTime{{at: b.at.Add(stall)}}}
-			if stall > 0 && !isIdle && sm.startAtFirstRecord(&outage, g.spec.Topics[x.topicIndex], x.partitionNumber) {
+			if stall > 0 && !isIdle && sm.startAtFirstRecord(&outage, g.spec.Topics[x.topicIndex], x.partitionNumber, 0) {
+				outage.appendedRecords = 0 // The first record is processed, and only its acknowledgement waits.
 				sm.readOutagesByGroup[group] = append(sm.readOutagesByGroup[group], outage)
 			}
 		}

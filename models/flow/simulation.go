@@ -335,7 +335,7 @@ func (sm *simulation) applyIncidentOutcome(at sim.Time, class *affectedPartition
 		tail := float64(o.UnreplicatedRecords.DrawRecordCount(sm.random.Float64()))
 		sm.distributeLosses(p, class.ackedRecordsSafeByStream, at, at.Add(max(0, o.UnderReplicatedTime-o.LeaderlessTime)), recordLosses{lostAcked: o.LostAckedRecords + tail, truncated: o.TruncatedRecords + tail, writtenButReportedFailed: o.PhantomRecords, duplicated: o.DuplicatedRecords})
 		sm.distributeUnconfirmedLosses(p, at, o.LostAcksZeroRecords)
-		sm.addReadOutages(p, at, outcome, draw)
+		sm.addReadOutages(p, at, outcome, draw, sm.timeoutSlack(at, class, o, o.ProduceStall))
 	}
 }
 
