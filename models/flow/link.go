@@ -308,11 +308,11 @@ func (sm *simulation) forwardingBufferDelay(group int) *stats.Sketch {
 	w := sm.forwardingProducer(group)
 	loadEnd, last := sm.loadAndRunEnd()
 	for _, stalls := range w.overlappingStalls() {
-		full := w.bufferFullPeriod(stalls, loadEnd)
+		full := w.fullBuffers(stalls, loadEnd)
 		for _, x := range stalls {
 			until := min(x.stallsNewRecordsUntil, loadEnd)
-			if full.to > full.from {
-				until = min(until, full.from)
+			if len(full) > 0 {
+				until = min(until, full[0].from)
 			}
 			if end := min(x.to, last); until > x.from {
 				addFineUniformDistribution(delay, end.Sub(until), end.Sub(x.from), x.recordFraction*w.offeredRecords(x.from, until))

@@ -28,9 +28,9 @@ func (sm *simulation) blockGroupOnFullProducerBuffers(group int) {
 	w := sm.forwardingProducer(group)
 	loadEnds, _ := sm.loadAndRunEnd()
 	for _, stalls := range w.overlappingStalls() {
-		if full := w.bufferFullPeriod(stalls, loadEnds); full.to > full.from {
+		for _, full := range w.fullBuffers(stalls, loadEnds) {
 			for p := range sm.groupPartitionCount(group) {
-				sm.readOutagesByGroup[group] = append(sm.readOutagesByGroup[group], readOutage{from: full.from, partition: int32(p), memberResumeTimes: []consumerResumeTime{{at: w.bufferDrainTime(stalls, loadEnds)}}})
+				sm.readOutagesByGroup[group] = append(sm.readOutagesByGroup[group], readOutage{from: full.from, partition: int32(p), memberResumeTimes: []consumerResumeTime{{at: full.to}}})
 			}
 		}
 	}

@@ -1,13 +1,10 @@
 package flow
 
 import (
-	"cmp"
-	"math"
 	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/impact"
-	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -108,16 +105,14 @@ func (ps *producerState) overlappingStalls() (groups [][]writeStall) {
 // as in flight. Records of the warm-up have no latency (countAckedBatch in models/batch).
 func (ps *producerState) computeStalledRecordOutcomes(warmupEnd, loadEnd, last sim.Time) {
 	for _, stalls := range ps.overlappingStalls() {
-		full, lost, left := ps.dropPeriod(stalls, loadEnd), 0.0, 0.0
-		if full.to > full.from {
-			ps.dropPeriods = append(ps.dropPeriods, full)
-		}
+		drops, lost, left := dropPeriodsOf(ps.fullBuffers(stalls, loadEnd)), 0.0, 0.0
+		ps.dropPeriods = append(ps.dropPeriods, drops...)
 		for _, x := range stalls {
 			endless := x.to > last
 			if x = x.clampTo(loadEnd); endless {
 				x.to = last
 			}
-			n, expired := x.recordFraction*ps.offeredRecords(x.from, x.stallsNewRecordsUntil), ps.expiredRecords(&x, full)
+			n, expired := x.recordFraction*ps.offeredRecords(x.from, x.stallsNewRecordsUntil), ps.expiredRecords(&x, drops)
 			lost += expired
 			ps.attributeToTopics(&x, clientOutcomes{expired: expired})
 			measuredFrom := max(x.from, min(warmupEnd, x.stallsNewRecordsUntil))
@@ -156,9 +151,9 @@ func (x writeStall) clampTo(end sim.Time) writeStall {
 	return x
 }
 
-// expiredRecords returns how many records expire during a stall. Records offered while the buffer
-// is full are left to countExpiredRefills.
-func (ps *producerState) expiredRecords(x *writeStall, full timeSpan) float64 {
+// expiredRecords returns how many records expire during a stall. Records offered in the given drop
+// periods, which are sorted, are left to countExpiredRefills.
+func (ps *producerState) expiredRecords(x *writeStall, drops []timeSpan) float64 {
 	if x.kind == failsInTransaction {
 		return float64(x.recordFraction*ps.offeredRecords(x.from, x.stallsNewRecordsUntil)) - ps.droppedDuring(x)
 	}
@@ -166,132 +161,14 @@ func (ps *producerState) expiredRecords(x *writeStall, full timeSpan) float64 {
 	if x.kind == waitsForCommit || limit == scenario.Forever || x.to.Sub(x.from) <= limit {
 		return 0
 	}
-	until := min(x.stallsNewRecordsUntil, x.to.Add(-limit))
-	if full.to <= full.from {
-		return x.recordFraction * ps.offeredRecords(x.from, until)
-	}
-	records := ps.offeredRecords(x.from, min(until, max(full.from, x.from)))
-	if again := max(full.to, x.from); until.Sub(again) > ps.spec.Config.MaxBlock { // Also count the records that enter the buffer after it has space again.
-		records += ps.offeredRecords(again, until)
+	records := 0.0
+	for _, admitted := range subtractSpans([]timeSpan{{x.from, min(x.stallsNewRecordsUntil, x.to.Add(-limit))}}, drops) {
+		// After a drop period, records wait for space, and their timeout starts up to max.block.ms later.
+		if admitted.from == x.from || x.to.Add(-limit).Sub(admitted.from) > ps.spec.Config.MaxBlock {
+			records += ps.offeredRecords(admitted.from, admitted.to)
+		}
 	}
 	return x.recordFraction * records
-}
-
-// countExpiredRefills counts the records that enter a full buffer and expire there as expired rather
-// than dropped. Each record that expires makes room for a new one, so the buffer fills again at the
-// same pace once per delivery.timeout.ms.
-func (ps *producerState) countExpiredRefills(loadEnd sim.Time) {
-	timeout := ps.spec.Config.DeliveryTimeout
-	if timeout == scenario.Forever || timeout <= 0 || ps.recordCounts.LostToFullBuffer == 0 {
-		return
-	}
-	records := 0.0
-	for _, stalls := range ps.overlappingStalls() {
-		full, start := ps.dropPeriod(stalls, loadEnd), earliestStallStart(stalls)
-		fillTime, lastEntry := min(full.from.Sub(start), timeout), min(full.to, ps.bufferDrainTime(stalls, loadEnd).Add(-timeout), loadEnd)
-		if full.to <= full.from || fillTime <= 0 || lastEntry.Sub(start) <= timeout {
-			continue
-		}
-		elapsed := lastEntry.Sub(start) - timeout
-		refills := float64(elapsed/timeout) + min(1, float64(elapsed%timeout)/float64(fillTime))
-		refilled, buffered := float64(refills*ps.bufferCount(start)*ps.bufferCapacityRecords()), recordCountEpsilon
-		records += refilled
-		for _, x := range stalls {
-			buffered += ps.bufferedRecords(x.clampTo(loadEnd))
-		}
-		for _, x := range stalls {
-			ps.attributeToTopics(&x, clientOutcomes{refilled: refilled * ps.bufferedRecords(x.clampTo(loadEnd)) / buffered})
-		}
-	}
-	expired := min(roundToInt(records), ps.recordCounts.LostToFullBuffer)
-	ps.recordCounts.LostToFullBuffer -= expired
-	ps.recordCounts.LostExpired += expired
-}
-
-// dropPeriod returns the period in which a producer drops records because stalled records fill its
-// buffers. Records for healthy partitions are dropped too, because stalled records take any space
-// that becomes free.
-//
-// The period ends before the stall does, for two reasons. A record waits up to max.block.ms for
-// space, so a client without that limit drops nothing. In addition, expired records make room for
-// new ones, which are still buffered when the stall ends.
-func (ps *producerState) dropPeriod(stalls []writeStall, loadEnd sim.Time) timeSpan {
-	full := ps.bufferFullPeriod(stalls, loadEnd)
-	if ps.spec.Config.MaxBlock == scenario.Forever {
-		return timeSpan{}
-	}
-	ends := ps.bufferDrainTime(stalls, loadEnd)
-	duration := ends.Sub(earliestStallStart(stalls))
-	freed := min(duration-ps.spec.Config.DeliveryTimeout, full.from.Sub(earliestStallStart(stalls)))
-	return timeSpan{full.from, min(full.to, ends.Add(-ps.spec.Config.MaxBlock-max(0, freed)))}
-}
-
-// bufferFullPeriod returns the period from when stalled records fill the buffers until no more
-// records join the stalls.
-func (ps *producerState) bufferFullPeriod(stalls []writeStall, loadEnd sim.Time) timeSpan {
-	buffered, capacity := 0.0, ps.bufferCount(earliestStallStart(stalls))*ps.bufferCapacityRecords()
-	for _, x := range stalls {
-		buffered += ps.bufferedRecords(x.clampTo(loadEnd))
-	}
-	if buffered <= capacity {
-		return timeSpan{}
-	}
-	from, until := earliestStallStart(stalls), stalls[0].stallsNewRecordsUntil
-	for _, x := range stalls {
-		until = max(until, x.stallsNewRecordsUntil)
-	}
-	until = min(until, ps.bufferDrainTime(stalls, loadEnd))
-	offered := 0.0
-	for _, x := range stalls {
-		x = x.clampTo(min(until, loadEnd))
-		offered += x.recordFraction * ps.offeredRecords(x.from, x.stallsNewRecordsUntil)
-	}
-	if offered <= capacity {
-		return timeSpan{}
-	}
-	return timeSpan{from.Add(time.Duration(float64(until.Sub(from)) * capacity / offered)), until}
-}
-
-// bufferedRecords returns how many records of a stall are in the client's buffer when it ends.
-func (ps *producerState) bufferedRecords(x writeStall) float64 {
-	if x.kind != waitsInBuffer {
-		return 0
-	}
-	return x.recordFraction*ps.offeredRecords(x.from, x.stallsNewRecordsUntil) - ps.expiredRecords(&x, timeSpan{})
-}
-
-// bufferDrainTime returns when a full producer buffer has space again, which is when the remaining
-// write stalls hold too few records to fill it. Stalled records expire after delivery.timeout.ms,
-// so even a long stall uses limited space. A stall that ends within that timeout of the last stall
-// is treated as ending together with it.
-func (ps *producerState) bufferDrainTime(stalls []writeStall, loadEnd sim.Time) sim.Time {
-	last, capacity := latestStallEnd(stalls), ps.bufferCount(earliestStallStart(stalls))*ps.bufferCapacityRecords()
-	for _, x := range slices.SortedStableFunc(slices.Values(stalls), func(a, b writeStall) int { return cmp.Compare(b.to, a.to) }) {
-		if capacity -= ps.bufferedRecords(x.clampTo(loadEnd)); capacity >= 0 {
-			continue
-		}
-		if last.Sub(x.to) > ps.spec.Config.DeliveryTimeout {
-			return x.to
-		}
-		break
-	}
-	return last
-}
-
-// bufferCapacityRecords returns how many records fit into one client's buffer. The Java client allocates
-// memory in whole batches (BufferPool.java, batch.size) and fills them with compressed records. kgo
-// counts uncompressed records.
-func (ps *producerState) bufferCapacityRecords() float64 {
-	c, size := &ps.spec.Config, float64(max(1, ps.spec.RecordSize.Mean))
-	if ps.spec.Client == scenario.Java && float64(c.BatchSize) > size {
-		return math.Floor(float64(c.BufferMemory)/float64(c.BatchSize)) * recordsPerFullBatch(ps.spec)
-	}
-	return min(float64(c.BufferMemory)/size, float64(c.BufferRecords))
-}
-
-// recordsPerFullBatch returns how many records of the mean size fit into one batch of a producer.
-func recordsPerFullBatch(p *scenario.Producer) float64 {
-	return max(1, math.Floor(float64(p.Config.BatchSize)/producer.EstimatedCompressedSize(&p.Config, float64(max(1, p.RecordSize.Mean)))))
 }
 
 // partitionRerouteTimes holds the times at which clients learn that a partition has no leader or too few

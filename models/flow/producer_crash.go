@@ -334,12 +334,9 @@ func (e *crashEffects) hasCrashAt(at sim.Time) bool {
 // ended the given stalls.
 func (ps *producerState) countStalledCrashLosses(ended []writeStall) {
 	for _, x := range ended {
-		full := timeSpan{}
-		if i := slices.IndexFunc(ps.dropPeriods, x.overlaps); i >= 0 {
-			full = ps.dropPeriods[i]
-		}
-		records := -ps.expiredRecords(&x, full)
-		for _, admitted := range subtractSpans([]timeSpan{{x.from, x.stallsNewRecordsUntil}}, unionSpans(ps.dropPeriods)) {
+		drops := unionSpans(ps.dropPeriods)
+		records := -ps.expiredRecords(&x, drops)
+		for _, admitted := range subtractSpans([]timeSpan{{x.from, x.stallsNewRecordsUntil}}, drops) {
 			records += float64(x.recordFraction * ps.offeredRecords(admitted.from, admitted.to))
 		}
 		ps.crashEffects.stalledLosses = append(ps.crashEffects.stalledLosses, stalledLoss{x.to, max(0, records)})

@@ -114,22 +114,14 @@ func (ps *producerState) unacknowledgedRecords(now sim.Time) float64 {
 			sum += ps.offeredRecords(h.from, min(h.to, now))
 		}
 	}
+	drops := unionSpans(ps.dropPeriods)
 	for _, x := range ps.writeStalls {
-		at := slices.IndexFunc(ps.dropPeriods, func(h timeSpan) bool { return h.from < x.to && x.from < h.to })
-		full := timeSpan{}
-		if at >= 0 {
-			full = ps.dropPeriods[at]
-		}
 		if now >= x.to {
-			sum += ps.expiredRecords(&x, full)
+			sum += ps.expiredRecords(&x, drops)
 			continue
 		}
-		if until := min(now, x.stallsNewRecordsUntil); x.from < until {
-			n := ps.offeredRecords(x.from, until)
-			if from, to := max(full.from, x.from), min(full.to, until); from < to {
-				n -= ps.offeredRecords(from, to)
-			}
-			sum += x.recordFraction * n
+		for _, admitted := range subtractSpans([]timeSpan{{x.from, min(now, x.stallsNewRecordsUntil)}}, drops) {
+			sum += float64(x.recordFraction * ps.offeredRecords(admitted.from, admitted.to))
 		}
 	}
 	return sum

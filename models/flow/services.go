@@ -128,8 +128,8 @@ func (sm *simulation) addServiceWaitsForKafka(services *timelapse.DayInput, serv
 	if !s.Acknowledged {
 		loadEnd, _ := sm.loadAndRunEnd()
 		for _, stalls := range w.overlappingStalls() {
-			if full, ends := w.bufferFullPeriod(stalls, loadEnd), w.bufferDrainTime(stalls, loadEnd); full.to > full.from {
-				services.ProduceStalls = append(services.ProduceStalls, timelapse.ProduceStall{ServiceIndex: service, From: full.from, Until: ends, ResumeAt: ends, StalledFraction: 1, Timeout: w.spec.Config.MaxBlock})
+			for _, full := range w.fullBuffers(stalls, loadEnd) {
+				services.ProduceStalls = append(services.ProduceStalls, timelapse.ProduceStall{ServiceIndex: service, From: full.from, Until: full.to, ResumeAt: full.to, StalledFraction: 1, Timeout: w.spec.Config.MaxBlock})
 			}
 		}
 		return nil

@@ -81,8 +81,10 @@ const allRecordsFractionThreshold = 1 - 1e-6
 func (ps *producerState) periodsWithoutAcks(loadEnd sim.Time) []timeSpan {
 	var spans []timeSpan
 	for _, stalls := range ps.overlappingStalls() {
-		if full := ps.dropPeriod(stalls, loadEnd); full.to > full.from {
-			spans = append(spans, timeSpan{full.from, ps.bufferDrainTime(stalls, loadEnd)})
+		for _, full := range ps.fullBuffers(stalls, loadEnd) {
+			if full.drops.to > full.drops.from {
+				spans = append(spans, full.timeSpan)
+			}
 		}
 	}
 	boundaries := make([]sim.Time, 0, 2*len(ps.writeStalls))
