@@ -102,13 +102,16 @@ func (s *Sampler) recordRateBracketFor(incident *Incident, t *compressedTimeline
 // log2ConnectionLoad returns the base-2 logarithm of the ratio between the records that a leader receives in
 // the full scenario and in the reduced one, or 0 if the ratio does not matter or exceeds 1.
 //
-// It matters to librdkafka if a machine is lost. The client sends until its socket is full, and notices
-// that the machine is back only if it is still sending.
+// It matters to librdkafka, which sends until its socket is full. If a machine is lost, the client notices
+// that it is back only if it is still sending. A paused leader that resumes acknowledges as many bytes of the
+// backlog as it can read before it learns that it was replaced.
 func (s *Sampler) log2ConnectionLoad(incident *Incident, k *sampleKey) int {
-	isLost := func(f scenario.Fault) bool { return f.Kind == scenario.MachineLoss && f.Duration != scenario.Forever }
+	isSilent := func(f scenario.Fault) bool {
+		return (f.Kind == scenario.MachineLoss || isPause(f)) && f.Duration != scenario.Forever
+	}
 	usesLibrdkafka := func(p scenario.Producer) bool { return p.Client == scenario.Librdkafka }
 	clients, topic := &s.topicClientsByIndex[incident.TopicIndex], &s.spec.Topics[incident.TopicIndex]
-	if !slices.ContainsFunc(k.faults, isLost) || slices.ContainsFunc(k.faults, isPause) || !slices.ContainsFunc(clients.distinctProducerConfigs, usesLibrdkafka) {
+	if !slices.ContainsFunc(k.faults, isSilent) || !slices.ContainsFunc(clients.distinctProducerConfigs, usesLibrdkafka) {
 		return 0
 	}
 	simulated := 0
