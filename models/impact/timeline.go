@@ -1,6 +1,7 @@
 package impact
 
 import (
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -8,8 +9,10 @@ import (
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
+	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/kafka/share"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
 // A compressedTimeline maps the instants at which an incident's faults begin and end to those of its
@@ -24,7 +27,7 @@ type compressedTimeline struct {
 
 // timelineOf returns the timeline of an incident, with its waits shortened and rounded.
 func (s *Sampler) timelineOf(incident *Incident) *compressedTimeline {
-	t := &compressedTimeline{faults: incident.faultsWithConfigChanges(), warmup: max(warmupFor(incident), s.metadataAge(incident))}
+	t := &compressedTimeline{faults: incident.faultsWithConfigChanges(), warmup: max(warmupFor(incident), s.metadataAge(incident), s.timeToConnect(incident))}
 	t.logAgeBeyondWarmup = max(0, incident.LogAge-t.warmup)
 	original := batch.FaultBoundaryTimes(t.faults)
 	longest := s.maxSimulatedWait(incident)
@@ -76,6 +79,30 @@ func warmupFor(incident *Incident) time.Duration {
 		return writebackTime
 	}
 	return incidentWarmup
+}
+
+// timeToConnect returns how long producers without keys must run before a pause, so that they are connected to
+// the leader as they are in the full scenario. Without a connection, they would give up after the connection
+// setup timeout instead of the request timeout. It returns 0 if the incident is sampled with keys.
+func (s *Sampler) timeToConnect(incident *Incident) (longest time.Duration) {
+	const choices = 3 // After three times the mean wait for a choice, 95 % of the instances have made one.
+	const limit = 2 * time.Minute
+	if !s.isRateSensitive(incident) {
+		return 0
+	}
+	clients := &s.topicClientsByIndex[incident.TopicIndex]
+	instances := float64(clients.producerInstanceCount) * clients.simulatedProducerFraction()
+	rate := reducedPartitionsPerPlacement * math.Exp2(math.Floor(clients.log2Rate(incident.RatePerPartition*unit.Rate(clients.simulatedProducerFraction())))) / instances
+	for i := range clients.distinctProducerConfigs {
+		if p := &clients.distinctProducerConfigs[i]; p.Keys.Count == 0 {
+			run := producer.StickyRunAtRate(p.Client, &p.Config, unit.Bytes(compressedRecordBytes(p)), rate)
+			longest = max(longest, time.Duration(min(choices*run/rate, limit.Seconds())*float64(time.Second)))
+		}
+	}
+	if incident.ClientAge > 0 {
+		longest = min(longest, incident.ClientAge)
+	}
+	return longest.Round(incidentWarmup)
 }
 
 // metadataAge returns the rounded time since the producers' last periodic metadata refresh, or 0 if it
