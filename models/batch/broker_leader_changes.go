@@ -28,8 +28,8 @@ type leaderChangeQueue struct {
 	resignLeaderChanges        []int32 // changes that end the broker's leadership of a partition, as metadata log indexes
 	followerChanges            []int32 // changes to partitions that the broker already follows, as metadata log indexes
 	pendingFollowerChangeCount int     // number of followerChanges that have not been processed yet
-	// Partitions of __consumer_offsets that no group uses are not simulated. They are counted here
-	// because each leadership change still takes CPU time.
+	// Partitions of __consumer_offsets that no group uses, and those that a reduced scenario omits, are not
+	// simulated. They are counted here because each leadership change still takes CPU time.
 	unusedPartitionsToLead, unusedPartitionsToFollow int
 	formerLeaderReplicas                             []replicaID // replicas that lost leadership; their delayed consumer fetches fail once all queued changes are applied
 }
@@ -48,7 +48,7 @@ func (s *servers) enqueueLeaderChange(now sim.Time, b nodeID, change int32, batc
 	queue := &s.net.brokers[b].leaderChanges
 	if queue.lastMetadataBatch != batchIndex {
 		queue.lastMetadataBatch = batchIndex
-		unused := s.unusedOffsetsReplicasPerBroker()
+		unused := s.unusedOffsetsReplicasPerBroker() + s.topology.cluster.OmittedReplicasPerBroker
 		leads := unused / max(1, s.topology.brokerCount-1)
 		if s.net.brokers[b].wantsShutdown {
 			leads = 0

@@ -7,6 +7,7 @@ import (
 	"math"
 	"math/bits"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/batch"
@@ -85,6 +86,7 @@ func (s *Sampler) reducedSpec(k *sampleKey) *scenario.Spec {
 	topic.Config.Tiered.Enabled = false
 	topic.Assignment = k.replicaAssignment(topic.ReplicationFactor)
 	topic.Partitions = len(topic.Assignment)
+	cluster.OmittedReplicasPerBroker = s.omittedReplicasPerBroker(k)
 	spec := &scenario.Spec{
 		Name: "slice", Source: "slice", Warmup: k.warmup, Drain: time.Minute, Replications: 1,
 		Seed:     rng.DeriveSeed(s.spec.Seed, k.faultHash()),
@@ -197,6 +199,29 @@ func (s *Sampler) omittedPartitionsPerFetcher(cluster int) int {
 		return 0
 	}
 	return int(math.Exp2(math.Round(2*math.Log2(partitions)) / 2))
+}
+
+// omittedReplicasPerBroker returns how many more replicas a broker has in the full cluster than in the reduced
+// one, rounded to a power of √2. It returns 0 unless a controlled shutdown can lose records. The old leader
+// acknowledges acks=1 writes until it has applied the change of their partition, which takes longer the more
+// replicas it has.
+func (s *Sampler) omittedReplicasPerBroker(k *sampleKey) int {
+	isStop := func(f scenario.Fault) bool { return f.Kind == scenario.BrokerStop }
+	if !slices.ContainsFunc(k.faults, isStop) || !s.topicClientsByIndex[k.topicIndex].hasAcksOneProducer() {
+		return 0
+	}
+	cluster, replicas := s.spec.Topics[k.topicIndex].Cluster, 0.0
+	for i := range s.spec.Topics {
+		if t := &s.spec.Topics[i]; t.Cluster == cluster {
+			replicas += float64(t.Partitions*t.ReplicationFactor) / float64(len(s.spec.Clusters[cluster].Brokers))
+		}
+	}
+	for _, c := range k.placementClasses {
+		if strings.Contains(string(c), "\x01") {
+			replicas -= float64(k.partitionCountForPlacement(c))
+		}
+	}
+	return int(math.Exp2(math.Round(2*math.Log2(max(0, replicas))) / 2))
 }
 
 // deratedHardware returns h with utilizationPercent of its capacity removed. This represents other

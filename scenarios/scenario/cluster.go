@@ -32,6 +32,9 @@ type Cluster struct {
 	// OmittedPartitionsPerFetcher is the number of partitions in each follower's fetch session that
 	// cost CPU time but are not simulated. Only the reduced scenarios of models/impact set it.
 	OmittedPartitionsPerFetcher int `json:",omitempty"`
+	// OmittedReplicasPerBroker is the number of replicas that a reduced scenario leaves out on each broker.
+	// They prolong the leader changes of a controlled shutdown.
+	OmittedReplicasPerBroker int `json:",omitempty"`
 	// HasStratifiedStalls makes the write stalls of all brokers and runs one stratified sample. The
 	// flow model sets it for its baselines, which are too short for random stalls.
 	HasStratifiedStalls bool `json:",omitempty"`
