@@ -29,11 +29,6 @@ func (p *precomputedScenario) sourceApproximations(c *conditions) []approximatio
 			reason:  "A producer with arrivals: after_ack waits for one throttling broker at a time, but the model gives it the quota of all brokers.",
 		},
 		{
-			applies: c.hasWriteStall && slices.ContainsFunc(p.spec.Producers, p.expiresOpenBatches),
-			metrics: []string{"records.lost.expired"}, bias: result.TooLow, factor: 4,
-			reason: "A batch expires with its oldest record. If it fills slowly, it takes newer records with it, which the model does not count.",
-		},
-		{
 			applies: p.hasOversizedRecordsThatFailOthers(), bias: result.TooLow, metrics: []string{"records.lost.expired"},
 			reason: "A record that is too large also fails the rest of its transaction, or of its batch in franz-go and librdkafka. The model counts only the record.",
 		},
@@ -58,15 +53,4 @@ func (p *precomputedScenario) sourceApproximations(c *conditions) []approximatio
 			reason: "A group reads the records that its own calls publish, so they multiply without end. The model follows only the first rounds.",
 		},
 	}
-}
-
-// expiresOpenBatches reports whether a broker outage outlasts the delivery timeout of a Java producer with
-// keys, and the producer needs more than a tenth of that timeout to fill a batch.
-func (p *precomputedScenario) expiresOpenBatches(x scenario.Producer) bool {
-	timeout := x.Config.DeliveryTimeout
-	batchesPerRecord := float64(x.RecordSize.Mean) / float64(x.Config.BatchSize)
-	openBatches := float64(x.Instances * len(x.TopicIndexes()) * p.spec.Topics[x.Topic].Partitions)
-	return x.Client == scenario.Java && x.Keys.Count > 0 &&
-		x.Rate.MeanRate(0, p.spec.Duration)*batchesPerRecord*timeout.Seconds()/10 < openBatches &&
-		slices.ContainsFunc(p.spec.Faults, func(f scenario.Fault) bool { return stopsBrokers(&f) && f.Duration > timeout })
 }

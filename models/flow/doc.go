@@ -23,11 +23,11 @@
 // (degradation_replication.go). degradation_disk.go finds when a page cache stops absorbing a slow disk.
 // degradation_saturation.go takes stalls and duplicates from a longer sample if writes queue up.
 //
-// Stage 2 simulates producers. producer.go, producer_buffer.go, route.go and standby.go compute which
-// records are buffered, dropped, expired or rerouted while partitions are unavailable. The remaining
-// records form streams: the records that one producer writes to one topic, by time and partition.
-// transactional_producer.go first turns the stalls of single partitions and coordinators
-// (transaction_outages.go) into stalls of whole producer instances (transactional_instance.go).
+// Stage 2 simulates producers. producer.go, producer_buffer.go, producer_expiry.go, route.go and
+// standby.go compute which records are buffered, dropped, expired or rerouted while partitions are
+// unavailable. The remaining records form streams: the records that one producer writes to one topic, by
+// time and partition. transactional_producer.go first turns the stalls of single partitions and
+// coordinators (transaction_outages.go) into stalls of whole producer instances (transactional_instance.go).
 //
 // Stage 3 simulates consumer groups (group.go). While all members keep up, a group jumps from one
 // event to the next. Otherwise it advances in steps that are short compared with the age of its

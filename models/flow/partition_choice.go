@@ -45,6 +45,71 @@ func (sm *simulation) drawTimeToFirstRecord(s *recordStream, partition int, at s
 	return scaleDuration(time.Second, min(mean*random.Exp(), maxTimeToFirstRecord.Seconds()))
 }
 
+// A stallRecovery describes when the instances of a producer get past a sampled stall.
+type stallRecovery struct {
+	keepsLeader bool                  // whether the leader only waits for a follower
+	slack       time.Duration         // the result of timeoutSlack
+	flushStarts []impact.TimeInterval // see impact.Backlog; empty if all instances resume together
+}
+
+const (
+	// A delivery timeout that spans choicesWithoutGaps choices passes without one with a probability of 2e-9.
+	choicesWithoutGaps = 20
+	// maxInstancesWithGaps is the most instances whose open batches are simulated. The batches of more
+	// instances hardly ever expire together.
+	maxInstancesWithGaps = 8
+)
+
+// drawLongestWait returns the longest time in which records of a stream wait for a stalled partition and
+// none is acknowledged (closeAckGap in models/batch). If instances rarely choose the partition, the wait
+// differs from the sampled stall in three ways. It begins with the first record. It is interrupted whenever
+// all waiting records have expired. It ends only when an instance that has recovered writes to the partition.
+func (sm *simulation) drawLongestWait(s *recordStream, partition int, stall timeSpan, r stallRecovery) (longest time.Duration) {
+	first := sm.drawTimeToFirstRecord(s, partition, stall.from)
+	if first == 0 {
+		return stall.to.Sub(stall.from)
+	}
+	start, resume := stall.from.Add(first), stall.to.Add(min(first, r.slack, s.config.MetadataMaxAge))
+	if start >= resume {
+		return 0
+	}
+	p, timeout := &sm.spec.Producers[s.producerIndex], s.config.DeliveryTimeout
+	perChoice, perRecord := sm.secondsPerChoice(s, stall.from)
+	// A batch that cannot be sent and never fills takes all records of its instance until it expires.
+	var batchExpiries []sim.Time
+	if !r.keepsLeader && p.Instances <= maxInstancesWithGaps && sm.recordGapInBatch(s, partition, stall.from)*(recordsPerFullBatch(p)-1) > timeout.Seconds() {
+		batchExpiries = make([]sim.Time, p.Instances)
+	}
+	if perRecord > timeout.Seconds() { // The records of one choice do not keep the wait going.
+		perChoice = perRecord
+	}
+	mean := scaleDuration(time.Second, min(perChoice/(float64(p.Instances)*s.recordFractionOfPartition(partition)), maxTimeToFirstRecord.Seconds()))
+	random := rng.New(sm.seed, fmt.Sprint("stream/", s.producerIndex, "/", s.topicIndex, "-", partition, "/", int64(stall.from)), "later records")
+	end, expiry := sim.Never, sim.Never
+	for at := start; at < end; at = at.Add(random.ExpDuration(mean)) {
+		if at > expiry {
+			longest, start, end = max(longest, expiry.Sub(start)), at, sim.Never
+		}
+		instance, recovered := random.IntN(p.Instances), resume
+		if len(r.flushStarts) > 0 {
+			recovered = resume.Add(max(0, r.flushStarts[instance%len(r.flushStarts)].From))
+		}
+		end = min(end, max(at, recovered))
+		switch {
+		case batchExpiries != nil:
+			if at >= batchExpiries[instance] {
+				batchExpiries[instance], expiry = at.Add(timeout), at.Add(timeout)
+			}
+		case timeout/choicesWithoutGaps > mean:
+			at = max(at, resume.Add(-choicesWithoutGaps*mean))
+		default:
+			expiry = at.Add(scaleDuration(time.Second, perChoice-perRecord)).Add(timeout)
+		}
+	}
+	_, last := sm.loadAndRunEnd()
+	return max(longest, min(end, expiry, max(last, stall.to)).Sub(start))
+}
+
 // timeoutSlack returns how much later a stall can begin without becoming shorter. A producer that waits for
 // a replaced leader starts its timeout with its first request, as long as that broker does not respond.
 func (sm *simulation) timeoutSlack(at sim.Time, class *affectedPartitionSet, o *impact.Outcome, stall impact.TimeInterval) (slack time.Duration) {

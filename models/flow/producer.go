@@ -40,6 +40,7 @@ type writeStall struct {
 	recordFraction        float64  // fraction of the producer's records that stall
 	kind                  stallKind
 	topics                topicMix
+	recordGap             float64 // mean seconds between the records of a batch; see recordGapInBatch
 }
 
 // A stallKind determines what happens to the records of a stall.
@@ -149,26 +150,6 @@ func (ps *producerState) droppedDuring(x *writeStall) (records float64) {
 func (x writeStall) clampTo(end sim.Time) writeStall {
 	x.from, x.to, x.stallsNewRecordsUntil = min(x.from, end), min(x.to, end), min(x.stallsNewRecordsUntil, end)
 	return x
-}
-
-// expiredRecords returns how many records expire during a stall. Records offered in the given drop
-// periods, which are sorted, are left to countExpiredRefills.
-func (ps *producerState) expiredRecords(x *writeStall, drops []timeSpan) float64 {
-	if x.kind == failsInTransaction {
-		return float64(x.recordFraction*ps.offeredRecords(x.from, x.stallsNewRecordsUntil)) - ps.droppedDuring(x)
-	}
-	limit := ps.spec.Config.DeliveryTimeout
-	if x.kind == waitsForCommit || limit == scenario.Forever || x.to.Sub(x.from) <= limit {
-		return 0
-	}
-	records := 0.0
-	for _, admitted := range subtractSpans([]timeSpan{{x.from, min(x.stallsNewRecordsUntil, x.to.Add(-limit))}}, drops) {
-		// After a drop period, records wait for space, and their timeout starts up to max.block.ms later.
-		if admitted.from == x.from || x.to.Add(-limit).Sub(admitted.from) > ps.spec.Config.MaxBlock {
-			records += ps.offeredRecords(admitted.from, admitted.to)
-		}
-	}
-	return x.recordFraction * records
 }
 
 // partitionRerouteTimes holds the times at which clients learn that a partition has no leader or too few

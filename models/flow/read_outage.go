@@ -57,7 +57,7 @@ func (sm *simulation) addReadOutagesOfGroup(r groupReading, at sim.Time, o *impa
 		}
 		x.partition, x.firstMemberResumeIndex, x.isForwarded = r.index, draw, sm.hasOnlyForwardedRecords(topic)
 		if x.recordsVisibleAt > at.Add(stall.From) { // Otherwise the write stall belongs to a later fault.
-			x.producerExpiryCutoff = max(x.producerExpiryCutoff, sm.recordExpiryCutoff(topic, at.Add(stall.To)))
+			x.producerExpiryCutoff = max(x.producerExpiryCutoff, sm.recordExpiryCutoff(topic, number, timeSpan{at.Add(stall.From), at.Add(stall.To)}))
 		}
 		if x.producerExpiryCutoff > x.from {
 			x.appendedRecords = 0
@@ -113,21 +113,23 @@ func (sm *simulation) hasOnlyForwardedRecords(topic int) bool {
 	return !slices.ContainsFunc(sm.streamIndexesByTopic[topic], func(i int) bool { return sm.streams[i].forwardingGroupIndex == noIndex })
 }
 
-// recordExpiryCutoff returns the time before which all stalled records of a topic expire in their
-// producers. resume is when writes succeed again; it is returned unchanged if the run ends first.
+// recordExpiryCutoff returns the time before which all records of a partition's write stall expire in
+// their producers. It returns the end of the stall if the run ends first.
 // Records of a forwarding group never expire, because the group retries them. Nor do those that wait
 // for a commit.
-func (sm *simulation) recordExpiryCutoff(topic int, resume sim.Time) sim.Time {
-	if _, last := sm.loadAndRunEnd(); resume > last {
-		return resume
+func (sm *simulation) recordExpiryCutoff(topic, partition int, stall timeSpan) sim.Time {
+	cutoff := stall.to
+	if _, last := sm.loadAndRunEnd(); cutoff > last {
+		return cutoff
 	}
-	longest := time.Duration(0)
 	for _, i := range sm.streamIndexesByTopic[topic] {
-		if longest = max(longest, sm.streams[i].config.DeliveryTimeout); sm.streams[i].forwardingGroupIndex != noIndex || sm.isHeldDuringCommits(&sm.streams[i]) {
-			longest = scenario.Forever
+		s := &sm.streams[i]
+		if s.forwardingGroupIndex != noIndex || sm.isHeldDuringCommits(s) {
+			return stall.to.Add(-scenario.Forever)
 		}
+		cutoff = min(cutoff, expiryCutoff(&sm.spec.Producers[s.producerIndex], stall, sm.recordGapInBatch(s, partition, stall.from)))
 	}
-	return resume.Add(-longest)
+	return cutoff
 }
 
 // sampleReadOutage returns the outage that one group experiences in a partition, or false if the

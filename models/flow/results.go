@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 // buildCounts returns all counts of the run except the broker load. Every record is counted under
@@ -66,16 +67,23 @@ func (sm *simulation) producerResults(i int, unprocessed []unprocessedRecords) t
 	if w.backlog != nil {
 		out.ThrottledTime = w.backlog.throttledTime
 	}
-	lostAcked := roundKeepingSum(losses, func(l *recordLosses) float64 { return l.lostAcked })
+	// A mean loss of less than one record must not become a run without losses every time.
+	random := rng.New(sm.seed, "producer/"+w.spec.Name, "rounding of losses")
+	uniform := random.Float64()
+	lostAcked := roundSumsDown(uniform, losses, func(l *recordLosses) float64 { return l.lostAcked })
 	unconfirmed := roundKeepingSum(losses, func(l *recordLosses) float64 { return l.lostUnconfirmed })
-	truncated := roundKeepingSum(losses, func(l *recordLosses) float64 { return l.truncated })
+	truncated := roundSumsDown(uniform, losses, func(l *recordLosses) float64 { return l.truncated })
 	phantom := roundKeepingSum(losses, func(l *recordLosses) float64 { return l.writtenButReportedFailed })
 	duplicated := roundKeepingSum(losses, func(l *recordLosses) float64 { return l.duplicated })
 	deleted := roundKeepingSum(unprocessed, func(u *unprocessedRecords) float64 { return u.deleted })
 	skipped := roundKeepingSum(unprocessed, func(u *unprocessedRecords) float64 { return u.skipped })
 	pending := roundKeepingSum(unprocessed, func(u *unprocessedRecords) float64 { return u.pending })
+	expiredButWritten := roundKeepingSum(losses, func(l *recordLosses) float64 { return l.expiredButWritten })
 	for k, aborted := range sm.fractionsLostToAborts(i) {
-		sm.assignOutcomes(&out.ByTopic[k], aborted, &tally.TopicRecords{RecordCounts: tally.RecordCounts{
+		r := &out.ByTopic[k]
+		written := min(expiredButWritten[k], r.LostExpired)
+		r.LostExpired, r.WrittenButReportedFailed = r.LostExpired-written, r.WrittenButReportedFailed+written
+		sm.assignOutcomes(r, aborted, &tally.TopicRecords{RecordCounts: tally.RecordCounts{
 			LostAcked: lostAcked[k], LostUnconfirmed: unconfirmed[k], Truncated: truncated[k], WrittenButReportedFailed: phantom[k],
 			DuplicatedWrites: duplicated[k], LostToRetention: deleted[k], LostSkipped: skipped[k], InFlightAtEnd: pending[k],
 		}})

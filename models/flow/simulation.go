@@ -79,7 +79,10 @@ type simulation struct {
 }
 
 // recordLosses counts the effects of incidents on a producer's records for one topic.
-type recordLosses struct{ lostAcked, truncated, writtenButReportedFailed, duplicated, lostUnconfirmed float64 }
+type recordLosses struct {
+	lostAcked, truncated, writtenButReportedFailed, duplicated, lostUnconfirmed float64
+	expiredButWritten                                                           float64 // records that their producer counts as expired
+}
 
 func (p *precomputedScenario) newSimulation(ctx context.Context, sampler *impact.Sampler, seed uint64) *simulation {
 	clone := *p
@@ -318,12 +321,16 @@ func (sm *simulation) applyIncidentOutcome(at sim.Time, class *affectedPartition
 	sm.recordUnhealthyPartitions(sm.seriesLayout.UnderMinISRSeriesIndex(), at.Add(o.ISRShrinkDelay), o.UnderMinISRTime, len(class.partitions))
 	for _, stall := range o.ProduceStalls() {
 		reroute := sm.rerouteTimesFor(at, class, o, stall, othersWritable)
-		slack := sm.timeoutSlack(at, class, o, stall)
+		recovery := stallRecovery{keepsLeader: class.placement[0] == 0, slack: sm.timeoutSlack(at, class, o, stall)}
+		if stall == o.ProduceStall {
+			recovery.flushStarts = o.Backlog.FlushStarts
+		}
 		reroute.leaderlessAt = sm.advanceForShutdown(class, at.Add(stall.From), reroute.leaderlessAt)
 		for _, p := range class.partitions {
-			t.LongestProduceStall = max(t.LongestProduceStall, sm.stallPartition(p, timeSpan{at.Add(stall.From), at.Add(stall.To)}, reroute, class.placement[0] == 0, slack))
+			t.LongestProduceStall = max(t.LongestProduceStall, sm.stallPartition(p, timeSpan{at.Add(stall.From), at.Add(stall.To)}, reroute, recovery))
 		}
 	}
+	sm.countExpiredAppends(at, class, o)
 	for i, p := range class.partitions {
 		outcome := o
 		if class.timesInSyncBeforeSlowest != nil && slowest != scenario.Forever {
@@ -384,8 +391,8 @@ func (sm *simulation) advanceForShutdown(class *affectedPartitionSet, stalledAt,
 
 // stallPartition records that writes to a partition were not acknowledged during the period gap,
 // and returns the longest wait of a record. others holds the times at which producers
-// without keys switch to other partitions. slack is the result of timeoutSlack.
-func (sm *simulation) stallPartition(p int32, gap timeSpan, others partitionRerouteTimes, keepsLeader bool, slack time.Duration) (longest time.Duration) {
+// without keys switch to other partitions.
+func (sm *simulation) stallPartition(p int32, gap timeSpan, others partitionRerouteTimes, recovery stallRecovery) (longest time.Duration) {
 	topic, number := sm.cluster.topicOf(p)
 	for i := range sm.streams {
 		s := &sm.streams[i]
@@ -394,7 +401,11 @@ func (sm *simulation) stallPartition(p int32, gap timeSpan, others partitionRero
 		}
 		until, waited := gap.to, sm.longestWaitBetweenCrashes(s, gap)
 		if waited > 0 {
-			waited = max(0, waited-max(0, sm.drawTimeToFirstRecord(s, number, gap.from)-min(slack, s.config.MetadataMaxAge)))
+			if drawn := sm.drawLongestWait(s, number, gap, recovery); waited < gap.to.Sub(gap.from) { // The warm-up or a crash shortens the wait.
+				waited = min(waited, drawn)
+			} else {
+				waited = drawn
+			}
 		}
 		if reroute := others.rerouteTimeFor(&sm.spec.Producers[s.producerIndex]); reroute < gap.to {
 			until = reroute
@@ -402,7 +413,7 @@ func (sm *simulation) stallPartition(p int32, gap timeSpan, others partitionRero
 				waited = min(waited, until.Sub(sm.measuredPartOf(gap).from)+limit)
 			}
 		}
-		sm.recordStall(streamStall{gap, until, i, s.recordFractionOfPartition(number), waitsInBuffer, keepsLeader, number})
+		sm.recordStall(streamStall{gap, until, i, s.recordFractionOfPartition(number), waitsInBuffer, recovery.keepsLeader, number})
 		if !s.isRerouted { // Skip records that may go to another cluster, which recordReroutedStalls handles later.
 			longest = max(longest, waited)
 		}
@@ -457,6 +468,7 @@ func (sm *simulation) distributeLosses(p int32, safe []bool, at, last sim.Time, 
 		l.lostAcked += lossFraction * o.lostAcked
 		l.truncated += lossFraction * o.truncated
 		l.writtenButReportedFailed += part * o.writtenButReportedFailed
+		l.expiredButWritten += float64(part * o.expiredButWritten)
 		sm.countDuplicatedWrites(s, float64(part*o.duplicated))
 		sm.noteTruncation(number, truncation{stream: s, at: at, recordFraction: s.recordFractionOfPartition(number), truncated: lossFraction * o.truncated, lost: lossFraction * o.lostAcked})
 		sm.notePartitionLoss(partitionLoss{s, number, at, lossFraction * o.lostAcked, part * o.duplicated})

@@ -95,12 +95,8 @@ func (sm *simulation) avoidanceOf(x streamStall, stalls []streamStall) stallAvoi
 	s, until := &sm.streams[x.streamIndex], x.stallsNewRecordsUntil
 	p, seconds := &sm.spec.Producers[s.producerIndex], until.Sub(x.from).Seconds()
 	a := stallAvoidance{timeSpan{x.from, until}, x.from, 1, 1, 0}
-	stalledFraction := 0.0
-	for _, other := range stalls {
-		if other.streamIndex == x.streamIndex && other.contains(x.from+(until-x.from)/2) {
-			stalledFraction += other.recordFraction
-		}
-	}
+	stalls = slices.DeleteFunc(slices.Clone(stalls), func(other streamStall) bool { return other.streamIndex != x.streamIndex })
+	stalledFraction := stalledFractionAt(stalls, x.from+(until-x.from)/2)
 	if p.Client == scenario.Librdkafka && p.Partitioner == scenario.DefaultPartitioner { // It draws once more (stickyPartitionLibrdkafka).
 		a.leaderlessMultiple = min(1, stalledFraction)
 	}
@@ -111,9 +107,11 @@ func (sm *simulation) avoidanceOf(x streamStall, stalls []streamStall) stallAvoi
 	evenRate := rate / float64(s.partitionCount)
 	sentBy := func(seconds float64) float64 { return evenRate * min(seconds, customPartitionerReactionTime.Seconds()) }
 	if p.Partitioner == scenario.DefaultPartitioner {
-		sentBy = newStalledQueues(p, s, rate, stalledFraction).simulate(seconds, rng.New(sm.seed, "producer/"+p.Name, "stalled partitions"))
+		q := newStalledQueues(p, s, rate, stalledFraction)
+		q.blockOthers(stalls, a.timeSpan, stalledFraction)
+		sentBy = q.simulate(seconds, rng.New(sm.seed, "producer/"+p.Name, "stalled partitions"))
 	}
-	a.expiredUntil = min(until, max(x.from, x.to.Add(-s.config.DeliveryTimeout)))
+	a.expiredUntil = min(until, max(x.from, expiryCutoff(p, x.timeSpan, sm.recordGapInBatch(s, x.partitionNumber, x.from))))
 	early := a.expiredUntil.Sub(x.from).Seconds()
 	if early > 0 {
 		a.expiredMultiple = sentBy(early) / (evenRate * early)
@@ -122,6 +120,16 @@ func (sm *simulation) avoidanceOf(x streamStall, stalls []streamStall) stallAvoi
 		a.storedMultiple = (sentBy(seconds) - sentBy(early)) / (evenRate * (seconds - early))
 	}
 	return a
+}
+
+// stalledFractionAt returns the fraction of a stream's records that the given stalls cover at a time.
+func stalledFractionAt(stalls []streamStall, at sim.Time) (fraction float64) {
+	for i := range stalls {
+		if stalls[i].contains(at) {
+			fraction += stalls[i].recordFraction
+		}
+	}
+	return fraction
 }
 
 // stalledQueues simulates the choices of a default partitioner while some partitions do not drain
@@ -134,6 +142,27 @@ type stalledQueues struct {
 	recordsPerSecond             float64 // of one producer instance, for these partitions
 	stalledRecords, otherRecords float64 // records per choice of a stalled and of a healthy partition
 	timeoutSeconds               float64
+	blockedPhases                []blockedPhase // in time order
+}
+
+// A blockedPhase is a time in which some of the healthy partitions do not drain either, for example because
+// their connection is blocked. Their queues are then as long as those of the stalled partitions.
+type blockedPhase struct{ untilSeconds, blockedCount float64 }
+
+// blockOthers adds the phases of the first half of a period in which more than the given fraction of the
+// records stalls.
+func (q *stalledQueues) blockOthers(stalls []streamStall, period timeSpan, stalledFraction float64) {
+	middle := period.from + (period.to-period.from)/2
+	times := []sim.Time{period.from, middle}
+	for i := range stalls {
+		times = append(times, max(period.from, min(stalls[i].from, middle)), max(period.from, min(stalls[i].to, middle)))
+	}
+	slices.Sort(times)
+	times = slices.Compact(times)
+	for i, until := range times[1:] {
+		blocked := (min(1, stalledFractionAt(stalls, times[i])) - stalledFraction) / (1 - stalledFraction)
+		q.blockedPhases = append(q.blockedPhases, blockedPhase{until.Sub(period.from).Seconds(), q.healthyCount * max(0, blocked)})
+	}
 }
 
 // javaBatchesPerStalledChoice is how many batches the Java client fills before it leaves a partition
@@ -144,7 +173,7 @@ func newStalledQueues(p *scenario.Producer, s *recordStream, recordsPerSecond, s
 	const maxStalledCount = 32 // Larger topics are scaled down, because the result hardly depends on their size.
 	stalled := min(maxStalledCount, max(1, math.Round(stalledFraction*float64(s.partitionCount))))
 	total, records := stalled/stalledFraction, max(1, float64(kgoBytesPerStickyPartition)/float64(max(1, p.RecordSize.Mean)))
-	q := &stalledQueues{p.Client == scenario.Java, int(stalled), total - stalled, recordsPerSecond * total / float64(s.partitionCount), records, records, s.config.DeliveryTimeout.Seconds()}
+	q := &stalledQueues{p.Client == scenario.Java, int(stalled), total - stalled, recordsPerSecond * total / float64(s.partitionCount), records, records, s.config.DeliveryTimeout.Seconds(), nil}
 	if q.isJava { // After one batch, the client leaves a healthy partition as soon as its queue has drained.
 		batch := float64(s.config.BatchSize) / float64(s.meanRecordBytes)
 		q.stalledRecords = max(1, javaBatchesPerStalledChoice*math.Floor(batch))
@@ -166,10 +195,10 @@ func (q *stalledQueues) weight(choices, longest int) float64 {
 // stalled partition after some seconds. The queues are steady once their first records have expired,
 // so a long stall is extrapolated.
 func (q *stalledQueues) simulate(seconds float64, random rng.Stream) func(seconds float64) float64 {
-	const simulatedQueues, simulatedTimeouts = 128, 3
-	horizon, instances := min(seconds, simulatedTimeouts*q.timeoutSeconds), simulatedQueues/q.stalledCount
+	const simulatedQueues, simulatedTimeouts, enoughChoices = 128, 3, 10_000
+	horizon, instances := min(seconds, simulatedTimeouts*q.timeoutSeconds), 0
 	var times []float64
-	for range instances {
+	for ; instances < simulatedQueues/q.stalledCount && len(times) < enoughChoices; instances++ {
 		times = append(times, q.choiceTimes(horizon, &random)...)
 	}
 	sentBy := func(seconds float64) (records float64) {
@@ -190,15 +219,29 @@ func (q *stalledQueues) simulate(seconds float64, random rng.Stream) func(second
 func (q *stalledQueues) choiceTimes(horizon float64, random *rng.Stream) (times []float64) {
 	choices := make([]int, q.stalledCount) // for each partition, the choices whose records have not expired
 	var chosen []int                       // the partition for each entry of times
+	phases := q.blockedPhases
 	for at, expired := 0.0, 0; ; {
+		for len(phases) > 0 && phases[0].untilSeconds <= at {
+			phases = phases[1:]
+		}
+		phase := blockedPhase{untilSeconds: math.Inf(1)}
+		if len(phases) > 0 {
+			phase = phases[0]
+		}
 		longest, total := slices.Max(choices), 0.0
 		for _, n := range choices {
 			total += q.weight(n, longest)
 		}
-		next := at + random.Exp()*q.healthyCount*q.weight(0, longest)/total*q.otherRecords/q.recordsPerSecond
-		if expired < len(times) && times[expired]+q.timeoutSeconds < next {
+		// This is the mean number of records that other partitions receive before the next choice of a stalled one.
+		others := (q.healthyCount-phase.blockedCount)*q.weight(0, longest)/total*q.otherRecords + phase.blockedCount*q.stalledRecords/float64(q.stalledCount)
+		next := at + random.Exp()*others/q.recordsPerSecond
+		if expired < len(times) && times[expired]+q.timeoutSeconds < min(next, phase.untilSeconds) {
 			choices[chosen[expired]]--
 			at, expired = max(at, times[expired]+q.timeoutSeconds), expired+1
+			continue
+		}
+		if next > phase.untilSeconds {
+			at = phase.untilSeconds
 			continue
 		}
 		if next >= horizon {

@@ -112,6 +112,7 @@ func (x *writeStall) merge(other *writeStall) {
 		*x = *other
 		return
 	}
+	x.recordGap += (other.recordGap - x.recordGap) * other.recordFraction / (x.recordFraction + other.recordFraction)
 	m := &x.topics
 	added := m.totalWeight * other.recordFraction / x.recordFraction
 	for _, t := range other.topics.weights {
@@ -174,11 +175,17 @@ func divideByWeight(records int64, weights []float64) []int64 {
 // roundKeepingSum rounds one count of each topic such that the results add up to the rounded sum.
 // Otherwise a loss of less than half a record in each of many topics would disappear.
 func roundKeepingSum[T any](topics []T, countOf func(*T) float64) []int64 {
+	return roundSumsDown(0.5, topics, countOf)
+}
+
+// roundSumsDown is like roundKeepingSum, but adds an offset from 0 to 1 to the sum and rounds down. With
+// a uniformly random offset, each result has the mean of its count.
+func roundSumsDown[T any](offset float64, topics []T, countOf func(*T) float64) []int64 {
 	rounded, sum := make([]int64, len(topics)), 0.0
 	for k := range topics {
-		before := roundToInt(sum)
+		before := int64(sum + offset)
 		sum += countOf(&topics[k])
-		rounded[k] = roundToInt(sum) - before
+		rounded[k] = int64(sum+offset) - before
 	}
 	return rounded
 }

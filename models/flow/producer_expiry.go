@@ -1,0 +1,88 @@
+package flow
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// expiredRecords returns how many records expire during a stall. Records offered in the given drop
+// periods, which are sorted, are left to countExpiredRefills.
+func (ps *producerState) expiredRecords(x *writeStall, drops []timeSpan) float64 {
+	if x.kind == failsInTransaction {
+		return float64(x.recordFraction*ps.offeredRecords(x.from, x.stallsNewRecordsUntil)) - ps.droppedDuring(x)
+	}
+	limit := ps.spec.Config.DeliveryTimeout
+	if x.kind == waitsForCommit || limit == scenario.Forever || x.to.Sub(x.from) <= limit {
+		return 0
+	}
+	records, cutoff := 0.0, expiryCutoff(ps.spec, x.timeSpan, x.recordGap)
+	for _, admitted := range subtractSpans([]timeSpan{{x.from, min(x.stallsNewRecordsUntil, cutoff)}}, drops) {
+		// After a drop period, records wait for space, and their timeout starts up to max.block.ms later.
+		if admitted.from == x.from || x.to.Add(-limit).Sub(admitted.from) > ps.spec.Config.MaxBlock {
+			records += ps.offeredRecords(admitted.from, admitted.to)
+		}
+	}
+	return x.recordFraction * records
+}
+
+// recordGapInBatch returns the mean seconds between two records of a stream in one batch, if a partition
+// stalls at the given time. It returns 0 if records expire one by one. Without keys, an instance fills one
+// batch at a time.
+func (sm *simulation) recordGapInBatch(s *recordStream, partition int, at sim.Time) float64 {
+	p := &sm.spec.Producers[s.producerIndex]
+	if p.Client != scenario.Java || partition == noIndex {
+		return 0
+	}
+	_, gap := sm.secondsPerChoice(s, at)
+	if share := s.recordFractionOfPartition(partition); p.Keys.Count > 0 && share > 0 {
+		return gap / share
+	}
+	return gap
+}
+
+// expiryCutoff returns the mean time before which the records of a stall expire. gap is the result of
+// recordGapInBatch.
+//
+// A Java batch expires with its oldest record (ProducerBatch.hasReachedDeliveryTimeout). The batch that
+// is open one delivery timeout before the stall ends therefore takes newer records with it. The first
+// record of a stall is sent alone. Each later batch stays open until it is full or expires, so the
+// time for which the current batch stays open is a sawtooth. Random arrivals blur its phase by a variance
+// of gap² per record, which damps it towards its mean like a wrapped normal distribution.
+func expiryCutoff(p *scenario.Producer, stall timeSpan, gap float64) sim.Time {
+	cutoff := stall.to.Add(-p.Config.DeliveryTimeout)
+	if cutoff <= stall.from || gap == 0 {
+		return cutoff
+	}
+	elapsed := cutoff.Sub(stall.from).Seconds()
+	open := min(gap*(recordsPerFullBatch(p)-1), p.Config.DeliveryTimeout.Seconds())
+	period := open + gap
+	sawtooth, mean := max(0, open-math.Mod(max(0, elapsed-2*gap), period)), open*open/(2*period)
+	damping := math.Exp(-2 * math.Pi * math.Pi * elapsed * gap / (period * period))
+	hasTwoRecords := 1 - float64(math.Exp(-elapsed/gap)*(1+elapsed/gap))
+	return cutoff.Add(scaleDuration(time.Second, hasTwoRecords*(mean+float64(damping*(sawtooth-mean)))))
+}
+
+// countExpiredAppends counts the records that reach the log of stalled partitions, but expire before they are
+// acknowledged. Sampled producers have no delivery timeout, so a sample shows these records as appended when the
+// stall begins, or as duplicated by a late request. The former are counted once per leader, because each
+// connection has one request in the purgatory and each sampled partition has a leader of its own.
+func (sm *simulation) countExpiredAppends(at sim.Time, class *affectedPartitionSet, o *impact.Outcome) {
+	stall := timeSpan{at.Add(o.ProduceStall.From), at.Add(o.ProduceStall.To)}
+	var leaders []kafka.BrokerID
+	for _, p := range class.partitions {
+		if topic, number := sm.cluster.topicOf(p); sm.recordExpiryCutoff(topic, number, stall) <= stall.from {
+			continue
+		}
+		records := o.DuplicatedRecords
+		if leader := sm.cluster.leaderAt(p, at); !slices.Contains(leaders, leader) {
+			leaders, records = append(leaders, leader), max(records, o.Backlog.EarlyRecords)
+		}
+		sm.distributeLosses(p, class.ackedRecordsSafeByStream, at, stall.to, recordLosses{expiredButWritten: records})
+	}
+}
