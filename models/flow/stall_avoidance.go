@@ -112,6 +112,15 @@ func (sm *simulation) avoidanceOf(x streamStall, stalls []streamStall) stallAvoi
 		sentBy = q.simulate(seconds, rng.New(sm.seed, "producer/"+p.Name, "stalled partitions"))
 	}
 	a.expiredUntil = min(until, max(x.from, expiryCutoff(p, x.timeSpan, sm.recordGapInBatch(s, x.partitionNumber, x.from))))
+	// Queues grow fastest at first. If they fill the buffer, only their growth until then matters.
+	capacity := sm.producers[s.producerIndex].bufferCapacityRecords() / (stalledFraction * float64(s.partitionCount))
+	queued := func(at sim.Time) float64 { return sentBy(at.Sub(x.from).Seconds()) }
+	if peakAt := min(until, x.from.Add(s.config.DeliveryTimeout)); queued(peakAt) > capacity {
+		fullAt := firstTimeAbove(x.from, peakAt, capacity, queued)
+		a.storedMultiple = queued(fullAt) / (evenRate * fullAt.Sub(x.from).Seconds())
+		a.expiredMultiple = a.storedMultiple
+		return a
+	}
 	early := a.expiredUntil.Sub(x.from).Seconds()
 	if early > 0 {
 		a.expiredMultiple = sentBy(early) / (evenRate * early)
