@@ -83,15 +83,6 @@ func (sm *simulation) flushSecondsPerRecord(o *impact.Outcome, streams []int) fl
 	return o.Backlog.BatchInterval.Seconds() / max(1, recordsPerInterval)
 }
 
-// drawCutOffSchedule returns how a cut-off record stream sends its records to a partition after one of an
-// outcome's stalls. Only the longest stall has sampled flushes.
-func (sm *simulation) drawCutOffSchedule(partition int32, at sim.Time, o *impact.Outcome, stall impact.TimeInterval, stream int) flushSchedule {
-	if stall != o.ProduceStall {
-		o = &impact.Outcome{ProduceStall: stall}
-	}
-	return sm.drawFlushSchedule(partition, at, o, []int{stream})
-}
-
 // releasesGradually reports whether a topic's groups receive the backlog of an outcome's longest stall by its
 // flushSchedule. Otherwise they receive the backlog when the last instance has flushed.
 func (sm *simulation) releasesGradually(topic int, at sim.Time, o *impact.Outcome) bool {

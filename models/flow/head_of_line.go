@@ -11,6 +11,7 @@ import (
 // A blockedLeader is a broker whose responses wait for a failed follower.
 type blockedLeader struct {
 	stall      impact.TimeInterval // its longest write stall
+	backlog    impact.Backlog      // how producers send the records that waited behind that stall
 	partitions []int               // numbers of its stalled partitions
 }
 
@@ -33,7 +34,7 @@ func (sm *simulation) applyHeadOfLineBlocking(at sim.Time, classes []affectedPar
 			}
 			_, number := sm.cluster.topicOf(p)
 			if leader.partitions = append(leader.partitions, number); wait.To > leader.stall.To {
-				leader.stall = wait
+				leader.stall, leader.backlog = wait, outcomes[i].Backlog.WithoutDelays()
 			}
 		}
 	}
@@ -58,7 +59,7 @@ func (sm *simulation) stallUnaffectedPartitions(topic int, at sim.Time, leaders 
 				}
 				wait.From += sm.meanUnblockedTime(s, share, timeSpan{at.Add(wait.From), at.Add(wait.To)})
 				sm.recordStall(streamStall{timeSpan{at.Add(wait.From), at.Add(wait.To)}, at.Add(wait.To), i, s.recordFractionOfPartition(n), waitsInBuffer, true, n})
-				sm.addReadOutages(p, at, &impact.Outcome{ProduceStall: wait, ConsumerGroupOutcomes: sm.readStallsForAllGroups(topic, wait)}, 0, 0)
+				sm.addReadOutages(p, at, &impact.Outcome{ProduceStall: wait, Backlog: leader.backlog, ConsumerGroupOutcomes: sm.readStallsForAllGroups(topic, wait)}, 0, 0)
 			}
 		}
 	}

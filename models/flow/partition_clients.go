@@ -151,7 +151,7 @@ func (sm *simulation) applyCutOffOutcomes(x *incident, t *topicSample, stream in
 					continue
 				}
 				if s.forwardingGroupIndex == noIndex && gap.to < c.runEnd && (t.outcomes == nil || t.outcomes[i].ProduceStall.To < stall.To/2) {
-					schedule := sm.drawCutOffSchedule(p, at, o, stall, stream)
+					schedule := sm.drawFlushSchedule(p, at, o.OutcomeOfStall(stall), []int{stream})
 					t.releases = append(t.releases, recordRelease{stallIndex: len(sm.writeStalls), schedule: schedule})
 				}
 				sm.recordStall(streamStall{timeSpan: gap, stallsNewRecordsUntil: gap.to, streamIndex: stream, recordFraction: share, partitionNumber: number})

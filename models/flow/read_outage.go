@@ -38,9 +38,11 @@ func (sm *simulation) addReadOutagesOfGroup(r groupReading, at sim.Time, o *impa
 	topic, number := sm.cluster.topicOf(p)
 	changesLeader := o.CleanElections+o.UncleanElections > 0
 	isGradual := sm.releasesGradually(topic, at, o)
-	if isGradual {
-		schedule := sm.drawFlushSchedule(p, at, o, sm.streamIndexesByTopic[topic])
-		sm.partitionReleasesByGroup[g] = append(sm.partitionReleasesByGroup[g], partitionRelease{schedule, r.index})
+	for _, stall := range o.ProduceStalls() {
+		if one := o.OutcomeOfStall(stall); sm.releasesGradually(topic, at, one) {
+			schedule := sm.drawFlushSchedule(p, at, one, sm.streamIndexesByTopic[topic])
+			sm.partitionReleasesByGroup[g] = append(sm.partitionReleasesByGroup[g], partitionRelease{schedule, r.index})
+		}
 	}
 	for _, delays := range o.ReadOutages(r.position) {
 		stall := o.ProduceStallOf(&delays)

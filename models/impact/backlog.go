@@ -37,6 +37,12 @@ func (b *Backlog) FlushPeriod() TimeInterval {
 	return all
 }
 
+// WithoutDelays returns the Backlog of a stall whose flushes were not sampled. They begin when that stall ends,
+// and are as fast as those of b.
+func (b *Backlog) WithoutDelays() Backlog {
+	return Backlog{FlushStarts: []TimeInterval{{}}, BatchInterval: b.BatchInterval}
+}
+
 // maxRetrySpread is how far apart one stall can end in partitions that retry independently: the default of
 // retry.backoff.max.ms, plus 20 % of jitter (KIP-580).
 const maxRetrySpread = 1200 * time.Millisecond
@@ -81,6 +87,15 @@ func estimateRange(times []time.Duration) TimeInterval {
 	first, last := slices.Min(times), slices.Max(times)
 	gap := min((last-first)/time.Duration(max(1, len(times)-1)), max(0, maxRetrySpread-(last-first))/2)
 	return TimeInterval{first - gap, last + gap}
+}
+
+// OutcomeOfStall returns o if the given write stall is its longest. Otherwise it returns an outcome with only that
+// stall.
+func (o *Outcome) OutcomeOfStall(stall TimeInterval) *Outcome {
+	if stall == o.ProduceStall {
+		return o
+	}
+	return &Outcome{ProduceStall: stall, Backlog: o.Backlog.WithoutDelays()}
 }
 
 // WithoutLateFlushes returns a group's outcome without the time in which its consumers only wait for
