@@ -216,7 +216,13 @@ func (g *consumerGroup) scheduleFlushes() {
 // deliverFlushes passes the records that have reached the log by now to their consumers.
 func (g *consumerGroup) deliverFlushes() {
 	a, hasDelivered, flushTime := &g.connectivity.arrivals, false, time.Duration(0)
-	var spread []recordRange // records that arrive one batch at a time
+	var spread []recordRange // records that arrive one batch at a time, or well before the step's last flush
+	latest := sim.Time(0)
+	for i := range a.flushes {
+		if start := a.flushes[i].span.from; start < g.now {
+			latest = max(latest, start)
+		}
+	}
 	for i := range a.flushes {
 		f := &a.flushes[i]
 		if f.span.from >= g.now {
@@ -229,6 +235,10 @@ func (g *consumerGroup) deliverFlushes() {
 			f.records.count = sent.count
 			sent, f.records = f.records.split(sent.count * float64(g.now-f.span.from) / float64(f.span.to-f.span.from))
 			f.span.from, f.hasBegun = g.now, true
+		}
+		if !isSpread && g.canProcessWithin(&sent, latest.Sub(f.span.from)) {
+			spread = append(spread, sent)
+			continue
 		}
 		if isSpread && sent.count > minObservableBacklog {
 			first, rest := sent.split(minObservableBacklog)
@@ -247,6 +257,13 @@ func (g *consumerGroup) deliverFlushes() {
 		g.deliver(records)
 	}
 	g.scheduleFlushes()
+}
+
+// canProcessWithin reports whether the owner of a readable partition can fetch and process its records in the
+// given time.
+func (g *consumerGroup) canProcessWithin(records *recordRange, d time.Duration) bool {
+	x := &g.partitions[records.partition]
+	return x.blockedSince == sim.Never && records.count < (d-2*g.oneWayNetworkDelay).Seconds()*g.maxThroughput(&g.members[x.ownerIndex])
 }
 
 // addWithheldRecords adds to a flush that begins now the records that its instances have held back since the
