@@ -163,7 +163,7 @@ func newConsumerGroup(spec *scenario.Spec, group int, streams []recordStream, on
 	}
 	g.arrivalsByStream, g.readableFractionByStream, g.maxMemberShareByStream = make([]float64, len(g.streams)), make([]float64, len(g.streams)), make([]float64, len(g.streams))
 	g.blockedArrivalsByStream, g.meanRecordBytes = make([]float64, len(g.streams)), g.meanRecordSize()
-	g.unprocessedCountsByStream, g.oneWayNetworkDelay, g.processingCost = make([]unprocessedRecords, len(g.streams)), oneWayDelay, newProcessingCost(config, oneWayDelay)
+	g.unprocessedCountsByStream, g.oneWayNetworkDelay, g.processingCost = make([]unprocessedRecords, len(g.streams)), oneWayDelay, newProcessingCost(config, &spec.Clusters[config.Cluster], oneWayDelay)
 	g.membership = rebalance.New(config, &spec.Clusters[config.Cluster], topics, oneWayDelay)
 	if at := spec.ProtocolMigrationTime(group); at != scenario.Forever {
 		g.membership.MigrateFrom(at, spec.GroupAfterProtocolMigration(group), topics)

@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -167,15 +168,24 @@ func (gm *groupMetrics) recordStep(g *consumerGroup, next sim.Time, laggingArriv
 const minObservableBacklog = float64(shortestGroupStep / time.Millisecond)
 
 // recordLagAfterUnblock records the lag of members whose partitions have just been unblocked, as
-// the batch model's next periodic lag measurement would observe it. It allows for the round trip of
-// the fetch. flushTime is how long the producers take to write the backlog, oldest record first. If the
-// consumers keep up with them, the measurement finds only the latest batch, or nothing after the flush.
+// the batch model's next periodic lag measurement would observe it. It allows for the round trips and
+// the transfer of the fetches. flushTime is how long the producers take to write the backlog. Records are
+// written and processed oldest first, so the slower side determines the age that is left.
 func (gm *groupMetrics) recordLagAfterUnblock(g *consumerGroup, flushTime time.Duration) {
 	measuredAt := g.now.Add(scaleDuration(shortestGroupStep, gm.random.Float64()))
-	backlog, remaining := 0.0, 0.0
+	backlog, remaining, ageShare := 0.0, 0.0, 0.0
+	if unsent := flushTime - measuredAt.Sub(g.now); unsent > 0 {
+		ageShare = float64(unsent) / float64(flushTime)
+	}
+	fetchRecords := max(1, float64(g.spec.Config.PartitionFetchMax)/g.meanRecordBytes)
+	pollRecords := min(g.maxPollRecords(), fetchRecords)
+	fetchSecondsPerRecord := float64(g.meanRecordBytes*g.processingCost.fetchSecondsPerByte) + (2*g.oneWayNetworkDelay).Seconds()/fetchRecords
 	add := func(records, recordsPerSecond float64, readyAt sim.Time) {
 		work := max(0, measuredAt.Sub(max(g.now.Add(2*g.oneWayNetworkDelay), readyAt)))
-		backlog, remaining = backlog+records, remaining+max(0, records-float64(work.Seconds()*recordsPerSecond))
+		done := work.Seconds() / (1/recordsPerSecond + fetchSecondsPerRecord)
+		if backlog += records; records-done > recordCountEpsilon { // A record lags until its whole poll is processed.
+			remaining, ageShare = remaining+records-done, max(ageShare, 1-(done-math.Mod(done, pollRecords))/records)
+		}
 	}
 	for _, i := range g.laggingMembers {
 		m := &g.members[i]
@@ -186,14 +196,10 @@ func (gm *groupMetrics) recordLagAfterUnblock(g *consumerGroup, flushTime time.D
 			add(g.blockedBacklog(p, g.now)-g.arrivedWhileBlocked(p, g.now), g.share.evenThroughput(p), g.now)
 		}
 	}
-	age := g.oldestRecordAge()
-	if remaining <= recordCountEpsilon { // A record lags until it is fully processed.
-		unsent := flushTime - measuredAt.Sub(g.now)
-		if unsent <= 0 {
-			return
-		}
-		age = scaleDuration(age, float64(unsent)/float64(flushTime))
+	if ageShare == 0 {
+		return
 	}
+	age := scaleDuration(g.oldestRecordAge(), ageShare)
 	_, lag := g.totalLag(g.now) // Include the partitions whose owners have not found their leaders yet.
 	lag -= backlog - remaining
 	gm.previousStepLag.lagRecords, gm.previousStepLag.oldestRecordAge = max(gm.previousStepLag.lagRecords, lag), max(gm.previousStepLag.oldestRecordAge, age)

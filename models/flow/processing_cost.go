@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/services/timelapse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
 // processingCost holds the time that a group's members spend per record. It is precomputed because
@@ -19,16 +20,20 @@ type processingCost struct {
 	maxPollRecords                 float64 // value of the consumer setting max.poll.records
 	commitLatency                  time.Duration
 	commitSecondsPerRecord         float64 // commit latency, amortized per record
+	fetchSecondsPerByte            float64 // time that a broker takes to send records over one connection
 
 	serviceWaitSecondsPerRecord float64                    // current wait for downstream services per record
 	serviceLatencies            []timelapse.ProcessingTime // current and future latencies of downstream services; nil if the group calls none
 	maxConcurrentServiceCallers float64                    // number of members that can call downstream services at the same time
 }
 
-func newProcessingCost(group *scenario.Group, oneWayDelay time.Duration) processingCost {
+func newProcessingCost(group *scenario.Group, cluster *scenario.Cluster, oneWayDelay time.Duration) processingCost {
+	h := cluster.Brokers[0].Hardware
+	connection := scenario.ConnectionLoad{Window: cluster.Windows().Fetch(&group.Config), RTT: cluster.MedianRTT()}
 	p := processingCost{
 		workSecondsPerRecord: group.Processing.Time.Seconds(), threadCount: float64(max(1, group.Processing.Threads)), attemptsPerRecord: 1,
 		clientOverheadSecondsPerRecord: host.ClientCPUCostOf(group.Client).PerConsumedRecord.Seconds(), maxPollRecords: float64(max(1, group.Config.MaxPollRecords)),
+		fetchSecondsPerByte: 1/min(connection.Limit(), float64(h.NetworkBurst)) + h.InlineCPUPerMB().Seconds()/float64(unit.MB),
 	}
 	p.threadCount = min(p.threadCount, p.maxPollRecords) // A poll cannot keep more threads busy than it has records.
 	if group.Delivery == scenario.ExactlyOnce {
