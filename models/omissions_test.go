@@ -3,13 +3,16 @@ package models_test
 import (
 	"math"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/effort"
+	"github.com/kafkasim/kafkasim/internal/generate"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -25,11 +28,16 @@ consumers: [{group: g, topics: [events], members: 2, processing: {time: 1 ms}}]
 func simulateOmissionScenario(t *testing.T, model string, overrides ...string) (*scenario.Spec, *result.Set) {
 	t.Helper()
 	spec := mustParse(t, "omissions.yaml", []byte(omissionScenario), overrides...)
+	return spec, simulateInModel(t, spec, model)
+}
+
+func simulateInModel(t *testing.T, spec *scenario.Spec, model string) *result.Set {
+	t.Helper()
 	set, err := models.Simulate(t.Context(), spec, models.Options{Plane: model, Workers: 1, SamplesPerIncident: 3})
 	if err != nil {
 		t.Fatal(err)
 	}
-	return spec, set
+	return set
 }
 
 // evaluateAtMost evaluates max(metric) <= limit, without a minimum number of runs.
@@ -39,8 +47,62 @@ func evaluateAtMost(spec *scenario.Spec, set *result.Set, metric string, limit f
 	return objectives.EvaluateExpectations(set, &own)[0]
 }
 
-// If a metric is above 0 in every run of the batch model, the flow model must not confirm that it is 0. The
-// test covers every metric and label, in scenarios with effects that the flow model leaves out.
+// checkNoFalsePass checks that the flow model does not confirm that a metric is 0 if it is above 0 in every run
+// of the batch model, and returns these metrics. It skips traffic, because the flow model counts only records.
+func checkNoFalsePass(t *testing.T, spec *scenario.Spec, batch, flow *result.Set) (harmed []string) {
+	t.Helper()
+	for i := range batch.Metrics {
+		m := &batch.Metrics[i]
+		values := batch.Values(m)
+		if m.Kind == result.Distribution {
+			values = m.PerRunValues("max")
+		}
+		if !(slices.Min(values) > 0) || m.Unit == "bytes/s" {
+			continue
+		}
+		harmed = append(harmed, m.Name)
+		if evaluateAtMost(spec, flow, m.Name, 0).Verdict == result.Pass {
+			t.Errorf("%s passes as 0, but is %v in the batch model", m.Name, values)
+		}
+	}
+	return harmed
+}
+
+// The scenarios combine random features and faults. The test covers the totals of counts and gauges.
+func TestFlowModelPassesNoFalseZeroInGeneratedScenarios(t *testing.T) {
+	t.Parallel()
+	catalog, err := generate.NewFeatureCatalog()
+	if err != nil {
+		t.Fatal(err)
+	}
+	target := generate.TestTarget{Model: "batch", CheckSupported: func(spec *scenario.Spec) error {
+		_, err := models.ChooseModel(spec, "batch")
+		return err
+	}}
+	for seed := range effort.ByTestMode(1, 16, 600) {
+		t.Run(strconv.Itoa(seed), func(t *testing.T) {
+			t.Parallel()
+			x := catalog.RandomScenario(target, uint64(seed))
+			if x.RejectionError != nil {
+				t.Skip(x.RejectionError)
+			}
+			t.Log(x.YAMLText)
+			spec, problems := parse.Scenario("generated.yaml", []byte(x.YAMLText), parse.Options{ReadFile: parse.ReadFiles(catalog.Files)})
+			if spec == nil {
+				t.Fatal(problems)
+			}
+			spec.Replications = 3
+			batch := simulateInModel(t, spec, "batch")
+			batch.Metrics = slices.DeleteFunc(batch.Metrics, func(m result.Metric) bool {
+				metric, isTotal := scenario.MetricByName(m.Name)
+				return !isTotal || metric.Direction == scenario.MoreIsBetter || m.Kind == result.Distribution
+			})
+			checkNoFalsePass(t, spec, batch, simulateInModel(t, spec, "flow"))
+		})
+	}
+}
+
+// The test covers every metric and label, in scenarios with effects that the flow model leaves out.
 func TestFlowModelNeverPassesWhatItDidNotCompute(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
@@ -68,27 +130,16 @@ func TestFlowModelNeverPassesWhatItDidNotCompute(t *testing.T) {
 			"consumers.g.commit=before_processing", "consumers.g.processing.time=9 ms", shortSession,
 			"faults=[{at: 15 s, kind: consumer_pause, target: member 1 of g, duration: 20 s}]",
 		}},
+		{"outage at the end of the load", "under_replicated.time", []string{
+			"duration=20 s", "faults=[{at: 15 s, kind: machine_loss, target: broker 1, duration: 30 s}]",
+		}},
+		{"no drain", "records.in_flight_at_end", []string{"duration=10 s", "drain=0 s", "consumers.g.processing.time=8 ms"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
 			_, batch := simulateOmissionScenario(t, "batch", c.overrides...)
 			spec, flow := simulateOmissionScenario(t, "flow", c.overrides...)
-			var harmed []string
-			for i := range batch.Metrics {
-				m := &batch.Metrics[i]
-				values := batch.Values(m)
-				if m.Kind == result.Distribution {
-					values = m.PerRunValues("max")
-				}
-				if !(slices.Min(values) > 0) {
-					continue
-				}
-				harmed = append(harmed, m.Name)
-				if evaluateAtMost(spec, flow, m.Name, 0).Verdict == result.Pass {
-					t.Errorf("%s passes as 0, but is %v in the batch model", m.Name, values)
-				}
-			}
-			if !slices.Contains(harmed, c.harmed) {
+			if !slices.Contains(checkNoFalsePass(t, spec, batch, flow), c.harmed) {
 				t.Errorf("%s is not above 0 in the batch model, so the scenario tests nothing", c.harmed)
 			}
 		})
@@ -97,7 +148,8 @@ func TestFlowModelNeverPassesWhatItDidNotCompute(t *testing.T) {
 
 func TestOmittedMetricHasNoValueAndNoData(t *testing.T) {
 	t.Parallel()
-	spec, set := simulateOmissionScenario(t, "flow", "replications=1", "faults=[{at: 15 s, kind: broker_stop, target: broker 1, duration: 5 s}]")
+	spec, set := simulateOmissionScenario(t, "flow", "replications=1", "producers.app.config={enable.idempotence: false}",
+		"faults=[{at: 15 s, kind: broker_stop, target: broker 1, duration: 5 s}]")
 	for _, name := range []string{"records.out_of_order", "records.out_of_order{group=g}"} {
 		m, _ := set.Metric(name)
 		got := evaluateAtMost(spec, set, name, 0)
@@ -149,6 +201,43 @@ func TestProducerMetricsOfAForwardedTopicHaveNoData(t *testing.T) {
 		}
 		if got := evaluateAtMost(spec, set, "records.lost.acked{topic=events}", 0); got.Verdict != result.Pass {
 			t.Errorf("%s model, first topic: %v (%s)", model, got.Verdict, got.Words)
+		}
+	}
+}
+
+// An autoscaled group is outside the conditions under which the flow model confirms that an outage causes no
+// duplicates. That withholds only a 0, and leaves the verdicts of a group with a fixed size alone.
+func TestOnlyUnconfirmedZerosAreWithheld(t *testing.T) {
+	t.Parallel()
+	const outage, crash = "{at: 15 s, kind: broker_stop, target: broker 1, duration: 5 s}", "{at: 17 s, kind: consumer_crash, target: member 1 of g}"
+	const autoscaler = "consumers.g.autoscaler={kind: keda, min: 2, max: 3, lag_threshold: 100000}"
+	for _, c := range []struct {
+		overrides []string
+		want      result.Verdict
+	}{
+		{[]string{"faults=[" + outage + "]"}, result.Pass},
+		{[]string{"faults=[" + outage + "]", autoscaler}, result.NoData},
+		{[]string{"faults=[" + outage + ", " + crash + "]", autoscaler}, result.Pass},
+	} {
+		spec, set := simulateOmissionScenario(t, "flow", append(c.overrides, "replications=1")...)
+		if got := evaluateAtMost(spec, set, "records.duplicated.consumed", 1e6); got.Verdict != c.want {
+			t.Errorf("%v: %v (%s), want %v", c.overrides, got.Verdict, got.Words, c.want)
+		}
+	}
+}
+
+// A forwarding group that crashes writes its uncommitted records to the second topic again.
+func TestForwardedDuplicatesAreDeclared(t *testing.T) {
+	t.Parallel()
+	for _, model := range []string{"batch", "flow"} {
+		for faults, want := range map[string]result.Verdict{
+			"[]": result.Pass, "[{at: 7 s, kind: consumer_crash, target: members of g, duration: 1 s}]": result.NoData,
+		} {
+			spec, set := simulateOmissionScenario(t, model, "replications=1", "duration=15 s", "consumers.g.forward={topic: copies}",
+				"consumers.g.config={session.timeout.ms: 6000, heartbeat.interval.ms: 2000}", "faults="+faults)
+			if got := evaluateAtMost(spec, set, "records.duplicated.produced", 0); got.Verdict != want {
+				t.Errorf("%s model with the faults %s: %v (%s), want %v", model, faults, got.Verdict, got.Words, want)
+			}
 		}
 	}
 }

@@ -102,6 +102,7 @@ func (r *Runner) run(ctx context.Context, index int, rec *eventLogRecorder) (out
 		Series: w.cluster.metrics.timeSeries.series, Warnings: w.warnings,
 		Decisions: scalingDecisions(r.model.prepared.topology.spec, w.cluster.consumers.scalerByGroup), Operator: w.injector.operatorLog(),
 	}
+	out.Omissions = result.ForwardingOmissions(r.model.prepared.topology.spec, out.Observations)
 	out.Warnings = append(out.Warnings, result.KEDAStuckWarnings(out.Decisions, w.engine.Now().Sub(0)-prologueDuration)...)
 	if err := result.CheckRecordConservation(out); err != nil {
 		w.failInvariant("%v", err)

@@ -170,6 +170,7 @@ func (sm *simulation) addContendedProduceLatency(producer int) (records float64,
 		latency := all[i].ProduceLatencyByProducer[sm.producerIndexInTopic(producer)]
 		sm.producers[producer].latency.MergeScaled(latency, 1, n)
 		if records += n; n >= 1 && all[i].durationNanos > float64(catchUpSampleInterval) && latency.Max() > int64(impact.MaxMeasurableProduceLatency) {
+			sm.hasQueueBehindCatchUp = true
 			sm.warnings = append(sm.warnings, "producer "+sm.spec.Producers[producer].Name+" queues up behind replicas that catch up, so its latency is a lower bound "+
 				"and records may expire; throttle the replication, or simulate some minutes with --plane batch")
 		}

@@ -314,7 +314,7 @@ func (p *precomputedScenario) outageApproximations() []approximation {
 		},
 		{
 			applies: namesMembers, metrics: []string{"records.duplicated.consumed", "rebalance.pause", "lag.committed"},
-			reason: "A consumer that cannot reach its coordinator stops reading a partition when it is reassigned, and reconnects at an estimated time.",
+			reason: "When a consumer reaches its coordinator again, and how many records it processes from lost partitions until then, are estimates.",
 		},
 		{
 			applies: namesPart, metrics: append([]string{"records.lost.buffer", "records.lost.expired"}, lag...),

@@ -39,6 +39,7 @@ type precomputedScenario struct {
 	publishingGroups       publishingGroups
 	activityByGroup        [][]timelapse.GroupActivity // how the groups called services in the previous pass; nil in the first
 	racks                  rackLayout
+	scenarioOmissions      []result.Omission // what no run computes
 
 	busyConnectionsByCluster   []busyConnections
 	producersLimitedByRequests []*scenario.Producer
@@ -89,6 +90,7 @@ func NewWithKeyDistributionCache(spec *scenario.Spec, keyShares *workload.Partit
 	p.precomputed.findProducersLimitedByRequests()
 	p.precomputed.estimateUploadDiskReads()
 	p.precomputed.configureServiceModel()
+	p.precomputed.scenarioOmissions = Omissions(spec, false)
 	for i := range spec.Clusters {
 		h := spec.Clusters[i].Brokers[0].Hardware
 		p.precomputed.networkDelayByCluster = append(p.precomputed.networkDelayByCluster, h.RTTCrossRack.Median/2+h.CPUPerRequest+h.ClientDelay.Median+h.Wakeup.Median)

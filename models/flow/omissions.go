@@ -19,13 +19,18 @@ type omission struct {
 	reason  string
 }
 
-// Omissions returns what the flow model does not compute for a scenario. An effect belongs here if it is
-// left out entirely, so that a metric can be 0 where the batch model shows harm. An effect that is only
-// estimated roughly belongs to Approximations.
+// Omissions returns what the flow model does not compute for a scenario. This file lists the effects that are
+// known to be left out, so that even a figure above 0 is only a lower bound. omissions_zeros.go covers the
+// effects that are not known. An effect that is only estimated roughly belongs to Approximations.
 func Omissions(spec *scenario.Spec, isOverloaded bool) (list []result.Omission) {
+	s := scenarioQuery{spec}
 	otherFaults, affected := splitOffClientFaults(spec)
-	withoutClientFaults := scenarioQuery{otherFaults}.allOmissions(isOverloaded)
-	for i, o := range (scenarioQuery{spec}).allOmissions(isOverloaded) {
+	all := s.allOmissions()
+	withoutClientFaults := all
+	if len(otherFaults.Faults) < len(spec.Faults) {
+		withoutClientFaults = scenarioQuery{otherFaults}.allOmissions()
+	}
+	for i, o := range all {
 		switch {
 		case !o.applies:
 		case withoutClientFaults[i].applies:
@@ -34,18 +39,41 @@ func Omissions(spec *scenario.Spec, isOverloaded bool) (list []result.Omission) 
 			list = append(list, result.Omission{Metrics: o.metrics, Reason: o.reason, OnlyFor: affected})
 		}
 	}
-	return list
+	if isOverloaded {
+		list = append(list, s.overloadOmission())
+	}
+	return append(list, s.unconfirmedZeros(affected)...)
 }
 
 // allOmissions returns the same omissions for every scenario, each marked with whether it applies.
-func (s scenarioQuery) allOmissions(isOverloaded bool) []omission {
-	return slices.Concat(s.clusterOmissions(isOverloaded), s.producerOmissions(), s.consumerOmissions(),
+func (s scenarioQuery) allOmissions() []omission {
+	return slices.Concat(s.clusterOmissions(), s.producerOmissions(), s.consumerOmissions(),
 		s.failingRecordOmissions(), s.windowOmissions())
+}
+
+func (s scenarioQuery) overloadOmission() result.Omission {
+	metrics := []string{"under_replicated.time", "under_min_isr.time", "isr.shrinks", "isr.expands"}
+	if s.hasProducer(canRetryWithoutIdempotence) {
+		metrics = append(metrics, "records.duplicated.produced", "records.out_of_order")
+	}
+	return result.Omission{
+		Metrics: metrics,
+		Reason:  "brokers are overloaded, and the flow model assumes that their followers stay in the ISR and that no request is retried",
+	}
 }
 
 // omissions returns what the flow model did not compute in this run.
 func (sm *simulation) omissions() []result.Omission {
-	list := Omissions(sm.spec, len(sm.overloads()) > 0)
+	list := slices.Clone(sm.scenarioOmissions)
+	if len(sm.overloads()) > 0 {
+		list = append(list, scenarioQuery{sm.spec}.overloadOmission())
+	}
+	if sm.hasQueueBehindCatchUp {
+		list = append(list, result.Omission{
+			Metrics: []string{"records.lost.expired", "records.lost.buffer", "produce.latency", "delivery.latency"},
+			Reason:  "the flow model does not simulate how long records queue up behind replicas that catch up",
+		})
+	}
 	if !sm.hasUnsimulatedOverload {
 		return list
 	}
@@ -85,18 +113,13 @@ func (s scenarioQuery) mayCauseRetries(f *scenario.Fault) bool {
 	return s.mayExpireSessions(f) || slowsNetwork(f) && s.hasProducer(timesOut)
 }
 
-func (s scenarioQuery) clusterOmissions(isOverloaded bool) []omission {
+func (s scenarioQuery) clusterOmissions() []omission {
 	overlapsDegradation := func(outage *scenario.Fault) bool {
 		return stopsBrokers(outage) && s.hasFault(func(f *scenario.Fault) bool {
 			return isDegradation(f) && (f.Process != nil || outage.Process != nil || outage.At >= f.At && outage.At-f.At <= f.Duration)
 		})
 	}
 	return []omission{
-		{
-			isOverloaded,
-			[]string{"under_replicated.time", "under_min_isr.time", "isr.shrinks", "isr.expands"},
-			"brokers are overloaded, and the flow model assumes that their followers stay in the ISR",
-		},
 		{
 			s.hasFault(s.mayExpireSessions),
 			[]string{
@@ -111,19 +134,14 @@ func (s scenarioQuery) clusterOmissions(isOverloaded bool) []omission {
 			"the flow model does not simulate leaders that are fenced on a slow or lossy network",
 		},
 		{
-			(isOverloaded || s.hasFault(s.mayCauseRetries)) && s.hasProducer(canRetryWithoutIdempotence),
+			s.hasFault(s.mayCauseRetries) && s.hasProducer(canRetryWithoutIdempotence),
 			[]string{"records.duplicated.produced"},
-			"the flow model does not simulate requests that are retried because a broker or its network is slow",
+			"the flow model does not simulate requests that are retried because the network is slow",
 		},
 		{
 			s.hasFault(overlapsDegradation),
 			[]string{"records.lost.acked", "records.truncated"},
 			"the flow model does not simulate the failure of a broker whose followers are slowed by another fault",
-		},
-		{
-			len(s.Groups) > 0 && (isOverloaded || s.hasFault(affectsServers)),
-			[]string{"records.out_of_order"},
-			"the flow model does not count records that are reordered by the retries of a producer",
 		},
 	}
 }
@@ -184,16 +202,6 @@ func (s scenarioQuery) consumerOmissions() []omission {
 	lag := []string{"lag.time", "lag.records", "lag.committed", "lag.drain", "delivery.latency", "records.in_flight_at_end"}
 	return []omission{
 		{
-			s.hasGroup(commitsEarly) && s.hasFaultOfKind(scenario.ConsumerPause, scenario.ConsumerHang, scenario.SlowDownstream),
-			[]string{"records.out_of_order"},
-			"the flow model does not count committed records that a consumer processes after it has lost its partitions",
-		},
-		{
-			s.hasFaultOfKind(scenario.ConsumerPause) && s.hasGroup(func(g *scenario.Group) bool { return g.Commit == scenario.CommitBeforeProcessing }),
-			[]string{"records.duplicated.consumed"},
-			"the flow model does not count the duplicates of a paused consumer that commits before processing",
-		},
-		{
 			s.hasFault(stopsMember) && s.hasGroup(func(g *scenario.Group) bool {
 				return g.StoresOffsetsBeforeProcessing() &&
 					(g.Writer != nil || g.Processing.Failing != nil || s.hasFaultOfKind(scenario.ConsumerHang))
@@ -208,7 +216,7 @@ func (s scenarioQuery) consumerOmissions() []omission {
 			"the flow model does not simulate that librdkafka gives up its partitions if its coordinator is silent",
 		},
 		{
-			s.hasGroup(func(g *scenario.Group) bool { return g.IsShareGroup() && g.Config.Quota.LimitsConsumers() }),
+			s.hasGroup(isShareGroupWithQuota),
 			[]string{"records.lost.skipped"},
 			"the flow model does not simulate the deliveries that a share group loses to its quota",
 		},

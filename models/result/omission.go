@@ -4,6 +4,8 @@ import (
 	"math"
 	"slices"
 	"strings"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // An Omission names metrics that a model does not compute for a scenario, or computes without an effect
@@ -15,6 +17,8 @@ type Omission struct {
 	// OnlyFor lists the producers and groups that are affected, as labels such as {group=billing}. It is
 	// empty if all are. Totals, the metrics of topics and the outcomes of records are always affected.
 	OnlyFor []string `json:"only_for,omitempty"`
+	// AppliesOnlyToZero limits the omission to metrics that are 0 in all runs. Set.SetOmissions resolves it.
+	AppliesOnlyToZero bool `json:"-"`
 }
 
 func (o *Omission) covers(metric string) bool {
@@ -44,7 +48,15 @@ func (s *Set) FindOmission(metrics ...string) *Omission {
 // SetOmissions stores the omissions and removes the value of each omitted metric that is 0 in all runs.
 // The outcomes of records keep their values, because they must add up to the generated records.
 func (s *Set) SetOmissions(omissions []Omission) {
-	s.Omissions = omissions
+	s.Omissions = nil
+	for _, o := range omissions {
+		if o.AppliesOnlyToZero {
+			o.Metrics, o.AppliesOnlyToZero = slices.DeleteFunc(slices.Clone(o.Metrics), s.hasNoZero), false
+		}
+		if len(o.Metrics) > 0 {
+			s.Omissions = append(s.Omissions, o)
+		}
+	}
 	for i := range s.Metrics {
 		m := &s.Metrics[i]
 		name, _ := SplitMetricName(m.Name)
@@ -56,6 +68,31 @@ func (s *Set) SetOmissions(omissions []Omission) {
 			s.Ledger[k].Mean, s.Ledger[k].Total = math.NaN(), math.NaN()
 		}
 	}
+}
+
+// hasNoZero reports whether a metric is absent, has no value or is above 0 in some run.
+func (s *Set) hasNoZero(name string) bool {
+	m, found := s.Metric(name)
+	return !found || m.Mean != 0
+}
+
+// ForwardingOmissions returns an omission if a group wrote records to its destination topic again in a run.
+// Records count under the topic to which the application sent them, so no model counts these duplicates.
+func ForwardingOmissions(spec *scenario.Spec, run []Observation) []Omission {
+	for i := range spec.Groups {
+		g := &spec.Groups[i]
+		if g.Forward == nil || g.Delivery == scenario.ExactlyOnce {
+			continue
+		}
+		duplicates := "records.duplicated.consumed{group=" + g.Name + "}"
+		if slices.ContainsFunc(run, func(o Observation) bool { return o.Name == duplicates && o.Value > 0 }) {
+			return []Omission{{
+				Metrics: []string{"records.duplicated.produced"},
+				Reason:  "records that a group forwards twice count only as records.duplicated.consumed",
+			}}
+		}
+	}
+	return nil
 }
 
 // WithOmittedCountsAsZero returns a copy of the result in which omitted counts without a value are 0. It

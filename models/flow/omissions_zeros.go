@@ -1,0 +1,190 @@
+package flow
+
+import (
+	"math/bits"
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// A metric that is 0 in all runs is either really 0 or was not computed. This file lists the conditions under
+// which the flow model can tell the difference. Under any other condition, a 0 is withheld.
+
+// A conditionSet is a set of things that happen in a scenario.
+type conditionSet uint16
+
+const (
+	regularLoad   conditionSet = 1 << iota
+	externalFault              // of producers, services or the object store
+	serverOutage
+	serverSlowdown // a degradation, a reassignment or a change of settings
+	membershipChange
+	consumerStall
+	switchToMirror
+	earlyConsumerFault // hits a whole group before its first commit
+	lateConsumerFault  // the group has not recovered when the load ends
+	lateOutage         // the load ends before the controller can fence the broker
+	onlyReplicaLoss
+	unclassifiedFault
+
+	undisturbed    = regularLoad | externalFault
+	consumerFaults = membershipChange | consumerStall | switchToMirror | earlyConsumerFault | lateConsumerFault
+	serverFaults   = serverOutage | serverSlowdown | lateOutage | onlyReplicaLoss
+	anyKnownFault  = undisturbed | consumerFaults | serverFaults
+)
+
+// describeFirst returns a clause for the first condition of a set that is not empty.
+func (c conditionSet) describeFirst() string {
+	return [...]string{
+		"for these settings", "after a fault outside Kafka", "after an outage or a network partition",
+		"while brokers are slow or reconfigured", "after a rebalance", "after a consumer stalls", "after a group switch",
+		"if a group is disturbed before its first commit", "if a fault of consumers outlasts the load",
+		"after an outage just before the load ends",
+		"after a partition loses its only replica", "for this kind of fault",
+	}[bits.TrailingZeros16(uint16(c))]
+}
+
+// conditionsOf returns the conditions that a fault causes.
+func (s scenarioQuery) conditionsOf(f *scenario.Fault) (c conditionSet) {
+	switch f.Kind { //nolint:exhaustive // the other kinds are classified by the default case
+	case scenario.ProducerCrash, scenario.ClusterEvacuation, scenario.ObjectStoreOutage,
+		scenario.ServiceSlow, scenario.ServiceCrash, scenario.ServiceErrors, scenario.ServiceWrong:
+		return externalFault
+	case scenario.Reassign, scenario.AddBrokers, scenario.RemoveBroker, scenario.ConfigChange:
+		return serverSlowdown
+	case scenario.ConsumerCrash, scenario.ConsumerStop, scenario.NodeLoss, scenario.AddPartitions:
+		c = membershipChange
+	case scenario.ConsumerPause, scenario.ConsumerHang, scenario.SlowDownstream:
+		c = consumerStall
+	case scenario.GroupSwitchToMirror:
+		c = switchToMirror
+	default:
+		switch {
+		case isDegradation(f):
+			return serverSlowdown
+		case stopsBrokers(f), isPartitionFault(f), f.Kind == scenario.ControllerCrash:
+			return s.conditionsOfOutage(f)
+		case f.Kind != scenario.RollingRestart:
+			return unclassifiedFault
+		}
+		c = membershipChange
+	}
+	hitsOneOfSeveral := f.Target.Kind == scenario.TargetGroupMember && f.Target.Node > 0 && s.Groups[f.Target.Group].Members > 1
+	if hitsOneOfSeveral || f.Process != nil {
+		return c
+	}
+	return c | when(f.At == 0, earlyConsumerFault) | when(f.Kind != scenario.AddPartitions && f.Duration > s.Duration-f.At, lateConsumerFault)
+}
+
+func (s scenarioQuery) conditionsOfOutage(f *scenario.Fault) conditionSet {
+	isLate := func(c scenario.Cluster) bool { return f.Process == nil && f.At > s.Duration-c.Config.SessionTimeout }
+	hasOneReplica := func(t scenario.Topic) bool { return t.ReplicationFactor == 1 }
+	return serverOutage | when(slices.ContainsFunc(s.Clusters, isLate), lateOutage) |
+		when(f.Kind.Traits().DestroysData && slices.ContainsFunc(s.Topics, hasOneReplica), onlyReplicaLoss)
+}
+
+func when(holds bool, c conditionSet) conditionSet {
+	if holds {
+		return c
+	}
+	return 0
+}
+
+// A zeroRule states the conditions under which a 0 of some metrics is a result.
+type zeroRule struct {
+	subject       string // completes "the flow model does not simulate all"
+	metrics       []string
+	computedUnder conditionSet
+}
+
+// isBasicGroup reports whether a group only fetches, processes and commits, with a fixed number of members. The
+// generated comparisons with the batch model combine such groups with every kind of fault.
+func isBasicGroup(g *scenario.Group) bool {
+	return g.Autoscaler == nil && g.Forward == nil && g.Processing.Failing == nil && !hasQuota(g) &&
+		g.Commit != scenario.CommitBeforeProcessing
+}
+
+// clusterZeroRules returns the rules for brokers and producers. A metric must satisfy all rules that name it.
+func (s scenarioQuery) clusterZeroRules() []zeroRule {
+	hitsController := func(f *scenario.Fault) bool {
+		return f.Target.Kind == scenario.TargetController || f.Target.Kind == scenario.TargetActiveController
+	}
+	mayLoseQuorum := s.hasFault(hitsController) && s.hasFault(func(f *scenario.Fault) bool { return stopsBrokers(f) && !hitsController(f) })
+	expiresInFailover := s.hasProducer(func(p *scenario.Producer) bool {
+		return p.Config.DeliveryTimeout < s.Clusters[s.Topics[p.Topic].Cluster].Config.SessionTimeout
+	})
+	isThrottled := s.hasProducer(func(p *scenario.Producer) bool { return p.Config.Quota.LimitsProducers() }) || s.hasGroup(hasQuota)
+	compactsByAge := slices.ContainsFunc(s.Topics, func(t scenario.Topic) bool {
+		return t.Config.IsCompacted() && t.Config.Compaction.MaxLag < s.Duration
+	})
+	const withoutOutage = undisturbed | consumerFaults | serverSlowdown
+	return []zeroRule{
+		{"effects", result.MetricNamesWithPrefix(""), anyKnownFault},
+		{"latencies", []string{"produce.latency", "delivery.latency"}, 0},
+		{
+			"changes of the ISR", []string{"under_replicated.time", "under_min_isr.time", "fencings"},
+			withoutOutage | when(!mayLoseQuorum, serverOutage|onlyReplicaLoss),
+		},
+		{"timeouts of producers", []string{"records.phantom", "records.lost.buffer"}, withoutOutage | when(!expiresInFailover, serverFaults)},
+		{"throttling", []string{"throttled.time"}, when(!s.hasGroup(isShareGroupWithQuota), undisturbed) | when(!isThrottled, anyKnownFault)},
+		{"logs that are due for compaction", []string{"compaction.backlog"}, when(!compactsByAge, anyKnownFault)},
+	}
+}
+
+// consumerZeroRules returns the rules for consumer groups.
+func (s scenarioQuery) consumerZeroRules() []zeroRule {
+	const mildFaults = undisturbed | serverSlowdown | membershipChange | consumerStall | switchToMirror
+	areBasic := s.allGroups(func(g *scenario.Group) bool { return isBasicGroup(g) || g.Delivery == scenario.ExactlyOnce })
+	commitLate := s.allGroups(func(g *scenario.Group) bool { return g.Commit != scenario.CommitBeforeProcessing })
+	haveFixedSize := s.allGroups(func(g *scenario.Group) bool { return g.Autoscaler == nil }) && !s.hasFaultOfKind(scenario.AddPartitions)
+	neverRetry := s.allGroups(func(g *scenario.Group) bool { return g.Processing.Failing == nil })
+	areIdempotent := !s.hasProducer(func(p *scenario.Producer) bool { return !p.Config.Idempotence })
+	keepOrder := consumerFaults&^consumerStall | when(!s.hasGroup(commitsEarly), consumerStall) | when(areIdempotent && areBasic, serverFaults)
+	drain := when(!s.hasGroup(isShareGroupWithQuota), undisturbed) | when(!s.hasGroup(hasQuota), mildFaults|serverOutage|onlyReplicaLoss)
+	return []zeroRule{
+		{"rebalances", []string{"rebalances"}, mildFaults | lateConsumerFault | when(haveFixedSize, serverFaults)},
+		{
+			"redeliveries", []string{"records.duplicated.consumed", "windows.wrong.duplicated"},
+			undisturbed | serverSlowdown | consumerFaults&^(consumerStall|switchToMirror) |
+				when(!s.hasFault(stopsBrokers), switchToMirror) | when(areBasic, serverFaults|consumerStall),
+		},
+		{"reordered records", []string{"records.out_of_order"}, undisturbed | when(!s.HasShareGroup(), keepOrder)},
+		{"skipped records", []string{"records.lost.skipped"}, mildFaults | lateConsumerFault | when(commitLate, serverOutage|lateOutage)},
+		{"deleted records", []string{"records.lost.retention"}, anyKnownFault &^ earlyConsumerFault},
+		{"reads of old records", []string{"tiered.read", "records.superseded"}, when(neverRetry, anyKnownFault)},
+		{"records in flight", []string{"records.in_flight_at_end"}, when(s.Drain > 0, drain)},
+	}
+}
+
+func hasQuota(g *scenario.Group) bool { return g.Config.Quota.LimitsConsumers() }
+
+func isShareGroupWithQuota(g *scenario.Group) bool { return g.IsShareGroup() && hasQuota(g) }
+
+// unconfirmedZeros returns an omission for each rule whose conditions the scenario exceeds. affectedClients are
+// the labels of the clients that the faults of single clients can affect.
+func (s scenarioQuery) unconfirmedZeros(affectedClients []string) (list []result.Omission) {
+	general, ofClients := regularLoad, conditionSet(0)
+	for i := range s.Faults {
+		if f := &s.Faults[i]; clientTargetsOf(f) == nil {
+			general |= s.conditionsOf(f)
+		} else {
+			ofClients |= s.conditionsOf(f)
+		}
+	}
+	for _, r := range append(s.clusterZeroRules(), s.consumerZeroRules()...) {
+		missing := (general | ofClients) &^ r.computedUnder
+		if missing == 0 {
+			continue
+		}
+		o := result.Omission{
+			Metrics: r.metrics, AppliesOnlyToZero: true,
+			Reason: "the flow model does not simulate all " + r.subject + " " + missing.describeFirst(),
+		}
+		if missing&general == 0 {
+			o.OnlyFor = affectedClients
+		}
+		list = append(list, o)
+	}
+	return list
+}
