@@ -50,7 +50,7 @@ func (sm *simulation) forwardingProducer(group int) *producerState {
 	for _, x := range sm.forwardingStallsByGroup[group] {
 		if all := w.offeredRecords(x.from, x.stallsNewRecordsUntil); all > 0 {
 			part := sm.streams[sm.streams[x.streamIndex].sourceStreamIndex].recordsBetween(x.from, x.stallsNewRecordsUntil) / all
-			w.addStall(writeStall{x.timeSpan, x.stallsNewRecordsUntil, part * x.recordFraction, x.kind, topicMix{}, 0})
+			w.addStall(writeStall{x.timeSpan, x.stallsNewRecordsUntil, part * x.recordFraction, x.kind, topicMix{}, stalledBatches{}})
 		}
 	}
 	return &w

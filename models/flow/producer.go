@@ -40,7 +40,7 @@ type writeStall struct {
 	recordFraction        float64  // fraction of the producer's records that stall
 	kind                  stallKind
 	topics                topicMix
-	recordGap             float64 // mean seconds between the records of a batch; see recordGapInBatch
+	batches               stalledBatches
 }
 
 // A stallKind determines what happens to the records of a stall.

@@ -25,6 +25,43 @@ type fullBuffer struct {
 	lastArrival sim.Time      // when the last record joins one of the stalls
 }
 
+// stalledBatches describes how a Java producer batches the records of a stall. Both values are means over
+// the records, and are 0 for other clients.
+type stalledBatches struct {
+	recordGap float64 // seconds between the records of a batch; see recordGapInBatch
+	// blockedConnections is the number of connections of an instance that would wait for a response if all of
+	// its records stalled in this way.
+	blockedConnections float64
+}
+
+func (sm *simulation) stalledBatchesOf(x *streamStall) stalledBatches {
+	s := &sm.streams[x.streamIndex]
+	b := stalledBatches{recordGap: sm.recordGapInBatch(s, x.partitionNumber, x.from)}
+	if b.recordGap > 0 && x.keepsLeader {
+		brokers := len(sm.spec.Clusters[sm.spec.Topics[s.topicIndex].Cluster].Brokers)
+		b.blockedConnections = min(float64(brokers), float64(s.partitionCount)/s.fractionOfProducerRate)
+	}
+	return b
+}
+
+// moveTowards mixes in the batches of other records, which are the given fraction of all.
+func (b *stalledBatches) moveTowards(other stalledBatches, fraction float64) {
+	b.recordGap += float64(fraction * (other.recordGap - b.recordGap))
+	b.blockedConnections += float64(fraction * (other.blockedConnections - b.blockedConnections))
+}
+
+// spaceOf returns the buffer space, in records, that some records of a stall occupy. The requests in flight on a
+// blocked connection were sent after linger.ms, but each of their batches reserves batch.size (BufferPool.java).
+func (ps *producerState) spaceOf(x *writeStall, records float64) float64 {
+	if x.batches.blockedConnections == 0 {
+		return records
+	}
+	full := recordsPerFullBatch(ps.spec)
+	sent := min(full, 1+ps.spec.Config.Linger.Seconds()/x.batches.recordGap)
+	requests := x.recordFraction * x.batches.blockedConnections * float64(ps.spec.Config.MaxInFlight) * float64(ps.spec.Instances)
+	return records + float64(min(records/sent, requests)*(full-sent))
+}
+
 // fullBuffers returns the periods in which overlapping stalls fill a producer's buffers, in time order.
 // Each stall that ends frees its space, so the remaining stalls may fill the buffers again.
 func (ps *producerState) fullBuffers(stalls []writeStall, loadEnd sim.Time) (all []fullBuffer) {
@@ -33,7 +70,7 @@ func (ps *producerState) fullBuffers(stalls []writeStall, loadEnd sim.Time) (all
 	capacity, c := ps.bufferCount(earliestStallStart(stalls))*ps.bufferCapacityRecords(), &ps.spec.Config
 	offered := 0.0
 	for _, x := range left {
-		offered += float64(x.recordFraction * ps.offeredRecords(x.from, x.stallsNewRecordsUntil))
+		offered += ps.spaceOf(&x, x.recordFraction*ps.offeredRecords(x.from, x.stallsNewRecordsUntil))
 	}
 	if offered <= capacity {
 		return nil
@@ -47,14 +84,19 @@ func (ps *producerState) fullBuffers(stalls []writeStall, loadEnd sim.Time) (all
 		for _, x := range b.stalls {
 			b.lastArrival = max(b.lastArrival, min(x.stallsNewRecordsUntil, b.to, loadEnd))
 		}
-		held := func(at sim.Time) float64 { return ps.bufferedRecords(b.stalls, drops, at) }
-		if b.lastArrival <= start || held(b.lastArrival) <= capacity {
-			continue
-		}
+		held := func(at sim.Time) float64 { return ps.occupiedSpace(b.stalls, drops, at) }
 		if b.from = start; len(drops) > 0 {
 			b.from = max(start, drops[len(drops)-1].to)
 		}
-		b.from = firstTimeAbove(b.from, b.lastArrival, capacity, held)
+		// The buffer is fullest just before the first records expire, or at the end.
+		peakAt := min(b.lastArrival, max(b.from, start.Add(c.DeliveryTimeout)))
+		if held(peakAt) <= capacity {
+			peakAt = b.lastArrival
+		}
+		if held(peakAt) <= capacity {
+			continue
+		}
+		b.from = firstTimeAbove(b.from, peakAt, capacity, held)
 		for _, admitted := range subtractSpans([]timeSpan{{max(start, b.from.Add(-c.DeliveryTimeout)), b.from}}, drops) {
 			b.fillTime += admitted.to.Sub(admitted.from)
 		}
@@ -83,17 +125,21 @@ func dropPeriodsOf(all []fullBuffer) (periods []timeSpan) {
 	return periods
 }
 
-// bufferedRecords returns how many records of the stalls have been neither dropped nor expired at the given
-// time, if the buffer had room for all of them.
-func (ps *producerState) bufferedRecords(stalls []writeStall, drops []timeSpan, at sim.Time) (records float64) {
+// occupiedSpace returns the buffer space, in records, of the stalled records that have been neither dropped nor
+// expired at the given time. It may exceed the capacity.
+func (ps *producerState) occupiedSpace(stalls []writeStall, drops []timeSpan, at sim.Time) (space float64) {
 	oldest := at.Add(-ps.spec.Config.DeliveryTimeout)
 	for i := range stalls {
-		x := &stalls[i]
+		x, records := &stalls[i], 0.0
 		for _, admitted := range subtractSpans([]timeSpan{{max(x.from, oldest), min(x.stallsNewRecordsUntil, at)}}, drops) {
 			records += float64(x.recordFraction * ps.offeredRecords(admitted.from, admitted.to))
 		}
+		if x.from >= oldest { // Otherwise the first requests have expired.
+			records = ps.spaceOf(x, records)
+		}
+		space += records
 	}
-	return records
+	return space
 }
 
 // countExpiredRefills counts the records that enter a full buffer and expire there as expired rather
@@ -116,9 +162,9 @@ func (ps *producerState) countExpiredRefills(loadEnd sim.Time) {
 			}
 			refilled := float64((fillsBy(lastEntry) - fillsBy(b.drops.from)) * ps.bufferCount(start) * ps.bufferCapacityRecords())
 			records += refilled
-			buffered := recordCountEpsilon + ps.bufferedRecords(b.stalls, nil, b.lastArrival)
+			buffered := recordCountEpsilon + ps.occupiedSpace(b.stalls, nil, b.lastArrival)
 			for i := range b.stalls {
-				ps.attributeToTopics(&b.stalls[i], clientOutcomes{refilled: refilled * ps.bufferedRecords(b.stalls[i:i+1], nil, b.lastArrival) / buffered})
+				ps.attributeToTopics(&b.stalls[i], clientOutcomes{refilled: refilled * ps.occupiedSpace(b.stalls[i:i+1], nil, b.lastArrival) / buffered})
 			}
 		}
 	}
@@ -140,5 +186,5 @@ func (ps *producerState) bufferCapacityRecords() float64 {
 
 // recordsPerFullBatch returns how many records of the mean size fit into one batch of a producer.
 func recordsPerFullBatch(p *scenario.Producer) float64 {
-	return max(1, math.Floor(float64(p.Config.BatchSize)/producer.EstimatedCompressedSize(&p.Config, float64(max(1, p.RecordSize.Mean)))))
+	return max(1, math.Floor(float64(p.Config.BatchSize-producer.JavaBatchOverhead)/producer.EstimatedCompressedSize(&p.Config, float64(max(1, p.RecordSize.Mean)))))
 }

@@ -313,11 +313,11 @@ func (ps *producerState) splitStallsAtCrashes() (ended []writeStall) {
 				continue
 			}
 			part := x.recordFraction * c.runningFraction
-			lost := writeStall{timeSpan{x.from, c.from}, min(x.stallsNewRecordsUntil, c.from), part, x.kind, x.topics.clone(), x.recordGap}
+			lost := writeStall{timeSpan{x.from, c.from}, min(x.stallsNewRecordsUntil, c.from), part, x.kind, x.topics.clone(), x.batches}
 			ended, ps.writeStalls[i].recordFraction = append(ended, lost), x.recordFraction-part
 			ps.writeStalls = append(ps.writeStalls, lost)
 			if resumesAt < x.stallsNewRecordsUntil {
-				ps.addStall(writeStall{timeSpan{resumesAt, x.to}, x.stallsNewRecordsUntil, part, x.kind, x.topics.clone(), x.recordGap})
+				ps.addStall(writeStall{timeSpan{resumesAt, x.to}, x.stallsNewRecordsUntil, part, x.kind, x.topics.clone(), x.batches})
 			}
 		}
 		ps.writeStalls = slices.DeleteFunc(ps.writeStalls, func(x writeStall) bool { return x.recordFraction <= 0 })

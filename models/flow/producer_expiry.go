@@ -21,7 +21,7 @@ func (ps *producerState) expiredRecords(x *writeStall, drops []timeSpan) float64
 	if x.kind == waitsForCommit || limit == scenario.Forever || x.to.Sub(x.from) <= limit {
 		return 0
 	}
-	records, cutoff := 0.0, expiryCutoff(ps.spec, x.timeSpan, x.recordGap)
+	records, cutoff := 0.0, expiryCutoff(ps.spec, x.timeSpan, x.batches.recordGap)
 	for _, admitted := range subtractSpans([]timeSpan{{x.from, min(x.stallsNewRecordsUntil, cutoff)}}, drops) {
 		// After a drop period, records wait for space, and their timeout starts up to max.block.ms later.
 		if admitted.from == x.from || x.to.Add(-limit).Sub(admitted.from) > ps.spec.Config.MaxBlock {

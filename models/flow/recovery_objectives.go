@@ -95,7 +95,7 @@ func (sm *simulation) writesResumeAt(o *primaryOutage) sim.Time {
 	standby.spec, standby.rateCurve = &sm.spec.Producers[sm.streams[o.primaryStream].producerIndex], sm.streams[o.primaryStream].rateCurve
 	for _, x := range sm.writeStalls {
 		if x.streamIndex == o.standbyStream {
-			standby.addStall(writeStall{x.timeSpan, x.stallsNewRecordsUntil, x.recordFraction, x.kind, topicMix{}, 0})
+			standby.addStall(writeStall{x.timeSpan, x.stallsNewRecordsUntil, x.recordFraction, x.kind, topicMix{}, stalledBatches{}})
 		}
 	}
 	loadEnd, _ := sm.loadAndRunEnd()

@@ -173,13 +173,13 @@ func (sm *simulation) assignStallsToProducers() {
 	for _, x := range sm.writeStalls {
 		s := &sm.streams[x.streamIndex]
 		w := &sm.producers[s.producerClientIndex]
-		gap := sm.recordGapInBatch(s, x.partitionNumber, x.from)
+		batches := sm.stalledBatchesOf(&x)
 		if !s.isRerouted {
-			w.addStall(writeStall{x.timeSpan, x.stallsNewRecordsUntil, s.fractionOfProducerRate * x.recordFraction, x.kind, sm.topicMixOf(s), gap})
+			w.addStall(writeStall{x.timeSpan, x.stallsNewRecordsUntil, s.fractionOfProducerRate * x.recordFraction, x.kind, sm.topicMixOf(s), batches})
 			continue
 		}
 		for _, y := range intersectSpans([]timeSpan{{x.from, x.stallsNewRecordsUntil}}, s.activePeriods) { // Stall only the records sent while the producer was routed to this topic.
-			w.addStall(writeStall{timeSpan{y.from, x.to}, y.to, s.fractionOfProducerRate * x.recordFraction, x.kind, sm.topicMixOf(s), gap})
+			w.addStall(writeStall{timeSpan{y.from, x.to}, y.to, s.fractionOfProducerRate * x.recordFraction, x.kind, sm.topicMixOf(s), batches})
 		}
 	}
 }

@@ -116,14 +116,12 @@ func (sm *simulation) avoidanceOf(x streamStall, stalls []streamStall) stallAvoi
 	capacity := sm.producers[s.producerIndex].bufferCapacityRecords() / (stalledFraction * float64(s.partitionCount))
 	queued := func(at sim.Time) float64 { return sentBy(at.Sub(x.from).Seconds()) }
 	if peakAt := min(until, x.from.Add(s.config.DeliveryTimeout)); queued(peakAt) > capacity {
-		fullAt := firstTimeAbove(x.from, peakAt, capacity, queued)
-		a.storedMultiple = queued(fullAt) / (evenRate * fullAt.Sub(x.from).Seconds())
-		a.expiredMultiple = a.storedMultiple
-		return a
+		seconds = firstTimeAbove(x.from, peakAt, capacity, queued).Sub(x.from).Seconds()
 	}
-	early := a.expiredUntil.Sub(x.from).Seconds()
+	early := min(seconds, a.expiredUntil.Sub(x.from).Seconds())
 	if early > 0 {
 		a.expiredMultiple = sentBy(early) / (evenRate * early)
+		a.storedMultiple = a.expiredMultiple
 	}
 	if early < seconds {
 		a.storedMultiple = (sentBy(seconds) - sentBy(early)) / (evenRate * (seconds - early))
@@ -185,7 +183,7 @@ func newStalledQueues(p *scenario.Producer, s *recordStream, recordsPerSecond, s
 	q := &stalledQueues{p.Client == scenario.Java, int(stalled), total - stalled, recordsPerSecond * total / float64(s.partitionCount), records, records, s.config.DeliveryTimeout.Seconds(), nil}
 	if q.isJava { // After one batch, the client leaves a healthy partition as soon as its queue has drained.
 		batch := float64(s.config.BatchSize) / float64(s.meanRecordBytes)
-		q.stalledRecords = max(1, javaBatchesPerStalledChoice*math.Floor(batch))
+		q.stalledRecords = javaBatchesPerStalledChoice * recordsPerFullBatch(p)
 		q.otherRecords = min(q.stalledRecords, max(1, math.Ceil(batch)+float64(recordsPerSecond*s.config.Linger.Seconds())/2))
 	}
 	return q

@@ -112,7 +112,7 @@ func (x *writeStall) merge(other *writeStall) {
 		*x = *other
 		return
 	}
-	x.recordGap += (other.recordGap - x.recordGap) * other.recordFraction / (x.recordFraction + other.recordFraction)
+	x.batches.moveTowards(other.batches, other.recordFraction/(x.recordFraction+other.recordFraction))
 	m := &x.topics
 	added := m.totalWeight * other.recordFraction / x.recordFraction
 	for _, t := range other.topics.weights {

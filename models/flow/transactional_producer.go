@@ -59,7 +59,7 @@ func (sm *simulation) simulateTransactions(client int) (histories []instanceHist
 	w, merged := &sm.producers[client], producerState{}
 	for _, x := range sm.writeStalls {
 		if s := &sm.streams[x.streamIndex]; s.producerClientIndex == client {
-			merged.addStall(writeStall{x.timeSpan, x.stallsNewRecordsUntil, s.fractionOfProducerRate * x.recordFraction, x.kind, topicMix{}, 0})
+			merged.addStall(writeStall{x.timeSpan, x.stallsNewRecordsUntil, s.fractionOfProducerRate * x.recordFraction, x.kind, topicMix{}, stalledBatches{}})
 		}
 	}
 	_, runEnd := sm.loadAndRunEnd()

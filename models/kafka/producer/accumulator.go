@@ -137,7 +137,7 @@ func (a *accumulator) estimateBatchSize(uncompressed unit.Bytes) unit.Bytes {
 	if a.config.CompressionRatio != 1 {
 		uncompressed = unit.Bytes(EstimatedCompressedSize(a.config, float64(uncompressed)))
 	}
-	return javaBatchOverhead + uncompressed
+	return JavaBatchOverhead + uncompressed
 }
 
 // EstimatedCompressedSize returns the bytes that the Java client reserves in a batch for records of
@@ -154,7 +154,7 @@ func (a *accumulator) wireSize(uncompressed unit.Bytes) unit.Bytes {
 	if ratio := a.config.CompressionRatio; ratio != 1 {
 		uncompressed = unit.Bytes(float64(uncompressed) * ratio)
 	}
-	return javaBatchOverhead + uncompressed
+	return JavaBatchOverhead + uncompressed
 }
 
 // isFull reports whether batch b can take no more records (MemoryRecordsBuilder.isFull).

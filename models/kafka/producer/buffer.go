@@ -10,7 +10,7 @@ import (
 // (DefaultRecordBatch.RECORD_BATCH_OVERHEAD), and kgo also counts its length prefix (sink.go
 // newRecordBatch).
 const (
-	javaBatchOverhead unit.Bytes = 61
+	JavaBatchOverhead unit.Bytes = 61
 	kgoBatchOverhead  unit.Bytes = 65
 )
 
@@ -120,7 +120,7 @@ func (p *Producer) rejectionReason(r Record) DeliveryOutcome {
 // topic's settings.
 func IsRecordTooLarge(client scenario.Client, c *scenario.ProducerConfig, size unit.Bytes) bool {
 	if client != scenario.FranzGo { // KafkaProducer.ensureValidRecordSize, rd_kafka_msg_new0
-		size += javaBatchOverhead
+		size += JavaBatchOverhead
 		return size > c.MaxRequestSize || int64(size) > c.BufferMemory
 	}
 	return kgoBatchOverhead+size > c.BatchSize || int64(size) > c.BufferMemory
@@ -189,7 +189,7 @@ func (p *Producer) appendRecordToBufferJava(now sim.Time, r Record) (BatchID, in
 			p.acc.updateReadiness(now, partition)
 			continue
 		}
-		need := max(p.config.BatchSize, javaBatchOverhead+r.Size)
+		need := max(p.config.BatchSize, JavaBatchOverhead+r.Size)
 		if int64(p.acc.memoryUsed+need) > p.config.BufferMemory {
 			return NoBatch, NoRecord
 		}

@@ -20,7 +20,7 @@ func (p *Producer) splitBatchJava(q *producerPartition, id BatchID, records []Re
 	room := unit.Bytes(0)
 	for i, r := range records {
 		if piece == NoBatch || p.acc.estimateSplitBatchSize(p.acc.batches[piece].uncompressedBytes)+r.Size > room {
-			room = max(size, javaBatchOverhead+r.Size)
+			room = max(size, JavaBatchOverhead+r.Size)
 			piece = p.acc.allocateBatch(oversized.Partition, oversized.CreatedAt)
 			p.acc.insertAfter(&p.acc.incompleteBatches, incompleteBatchList, older, piece)
 			p.acc.enqueue(q, before, piece)
@@ -48,7 +48,7 @@ func (a *accumulator) splitTargetSize(b *Batch, records []Record) unit.Bytes {
 	}
 	size := b.Bytes / 2
 	for _, r := range records {
-		size = max(size, javaBatchOverhead+r.Size)
+		size = max(size, JavaBatchOverhead+r.Size)
 	}
 	return size
 }
@@ -62,5 +62,5 @@ func (a *accumulator) estimateSplitBatchSize(uncompressed unit.Bytes) unit.Bytes
 	if a.config.CompressionRatio != 1 {
 		uncompressed = unit.Bytes(float64(uncompressed) * javaCompressionSafetyFactor)
 	}
-	return javaBatchOverhead + uncompressed
+	return JavaBatchOverhead + uncompressed
 }

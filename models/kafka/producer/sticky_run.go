@@ -18,7 +18,7 @@ func RecordsPerStickyPartition(client scenario.Client, c *scenario.ProducerConfi
 	if client != scenario.Java {
 		return math.Ceil(float64(KgoBytesPerStickyPartition) / float64(size))
 	}
-	return max(1, math.Ceil(float64(c.BatchSize)/(float64(javaBatchOverhead)+EstimatedCompressedSize(c, float64(size)))))
+	return max(1, math.Ceil(float64(c.BatchSize)/(float64(JavaBatchOverhead)+EstimatedCompressedSize(c, float64(size)))))
 }
 
 // StickyRunAtRate is RecordsPerStickyPartition for an instance that sends the given records per second
