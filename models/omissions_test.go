@@ -133,6 +133,10 @@ func TestFlowModelNeverPassesWhatItDidNotCompute(t *testing.T) {
 		{"outage at the end of the load", "under_replicated.time", []string{
 			"duration=20 s", "faults=[{at: 15 s, kind: machine_loss, target: broker 1, duration: 30 s}]",
 		}},
+		{"records expire while a producer is cut off", "records.phantom", []string{
+			"duration=40 s", "producers.app.config={acks: 1, delivery.timeout.ms: 10000, request.timeout.ms: 5000}",
+			"faults=[{at: 10 s, kind: partition, between: [[producer app], [broker 1, broker 2, broker 3]], duration: 15 s}]",
+		}},
 		{"no drain", "records.in_flight_at_end", []string{"duration=10 s", "drain=0 s", "consumers.g.processing.time=8 ms"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {

@@ -3,6 +3,7 @@ package flow
 import (
 	"math/bits"
 	"slices"
+	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -112,7 +113,7 @@ func (s scenarioQuery) clusterZeroRules() []zeroRule {
 	}
 	mayLoseQuorum := s.hasFault(hitsController) && s.hasFault(func(f *scenario.Fault) bool { return stopsBrokers(f) && !hitsController(f) })
 	expiresInFailover := s.hasProducer(func(p *scenario.Producer) bool {
-		return p.Config.DeliveryTimeout < s.Clusters[s.Topics[p.Topic].Cluster].Config.SessionTimeout
+		return expiresIn(p, s.Clusters[s.Topics[p.Topic].Cluster].Config.SessionTimeout)
 	})
 	isThrottled := s.hasProducer(func(p *scenario.Producer) bool { return p.Config.Quota.LimitsProducers() }) || s.hasGroup(hasQuota)
 	compactsByAge := slices.ContainsFunc(s.Topics, func(t scenario.Topic) bool {
@@ -127,9 +128,39 @@ func (s scenarioQuery) clusterZeroRules() []zeroRule {
 			withoutOutage | when(!mayLoseQuorum, serverOutage|onlyReplicaLoss),
 		},
 		{"timeouts of producers", []string{"records.phantom", "records.lost.buffer"}, withoutOutage | when(!expiresInFailover, serverFaults)},
+		{
+			"retransmitted requests", []string{"records.duplicated.produced", "records.duplicated.consumed"},
+			withoutOutage | when(!s.cutsOffProducer(retriesAfter), serverFaults),
+		},
+		{"expired requests", []string{"records.phantom"}, withoutOutage | when(!s.cutsOffProducer(expiresIn), serverFaults)},
 		{"throttling", []string{"throttled.time"}, when(!s.hasGroup(isShareGroupWithQuota), undisturbed) | when(!isThrottled, anyKnownFault)},
 		{"logs that are due for compaction", []string{"compaction.backlog"}, when(!compactsByAge, anyKnownFault)},
 	}
+}
+
+// cutsOffProducer reports whether a network partition cuts off a producer for long enough to match. A request
+// that the producer has given up may still be in the log, or reach it when TCP retransmits it.
+func (s scenarioQuery) cutsOffProducer(matches func(*scenario.Producer, time.Duration) bool) bool {
+	return s.hasFault(func(f *scenario.Fault) bool {
+		targets := slices.Concat([]scenario.Target{f.Target}, f.Between[0], f.Between[1])
+		for i := range s.Producers {
+			includesProducer := func(t scenario.Target) bool {
+				return t.Kind == scenario.TargetClients || t.Kind == scenario.TargetProducer && t.Producer == i
+			}
+			if isPartitionFault(f) && matches(&s.Producers[i], f.Duration) && slices.ContainsFunc(targets, includesProducer) {
+				return true
+			}
+		}
+		return false
+	})
+}
+
+func expiresIn(p *scenario.Producer, outage time.Duration) bool {
+	return outage > p.Config.DeliveryTimeout
+}
+
+func retriesAfter(p *scenario.Producer, outage time.Duration) bool {
+	return canRetryWithoutIdempotence(p) && outage > p.Config.RequestTimeout && !expiresIn(p, outage)
 }
 
 // consumerZeroRules returns the rules for consumer groups.
