@@ -41,6 +41,7 @@ type flush struct {
 	records  recordRange
 	span     timeSpan // when the records reach the log
 	hasBegun bool
+	delays   []time.Duration // those of the flushSchedule that begin together; nil once the flush has begun
 	// withheldShare is the share of the partition's new records that join the flush until it begins.
 	withheldShare float64
 	withheldSince sim.Time
@@ -185,7 +186,7 @@ func (g *consumerGroup) addFlushes(backlog recordRange, f *flushSchedule, delive
 			n++
 		}
 		start, share := f.stallEnd.Add(rest[0]), float64(n)/float64(len(f.delays))
-		x := flush{records: backlog, span: timeSpan{start, start.Add(duration)}}
+		x := flush{records: backlog, span: timeSpan{start, start.Add(duration)}, delays: rest[:n]}
 		x.records.count *= share
 		x.records.from = min(backlog.to, max(backlog.from, start.Add(-deliveryTimeout)))
 		if withholds && len(rest) < len(f.delays) {
@@ -216,6 +217,7 @@ func (g *consumerGroup) scheduleFlushes() {
 // deliverFlushes passes the records that have reached the log by now to their consumers.
 func (g *consumerGroup) deliverFlushes() {
 	a, hasDelivered, flushTime := &g.connectivity.arrivals, false, time.Duration(0)
+	var starts []sim.Time    // when each instance begins to send to each partition
 	var spread []recordRange // records that arrive one batch at a time, or well before the step's last flush
 	latest := sim.Time(0)
 	for i := range a.flushes {
@@ -230,6 +232,10 @@ func (g *consumerGroup) deliverFlushes() {
 		}
 		g.addWithheldRecords(f)
 		remainingTime := f.span.to.Sub(f.span.from)
+		for _, d := range f.delays {
+			starts = append(starts, f.span.from.Add(d-f.delays[0]))
+		}
+		f.delays = nil
 		sent, isSpread := f.records, remainingTime > shortestGroupStep || f.hasBegun
 		if f.records.count = 0; f.span.to > g.now {
 			f.records.count = sent.count
@@ -252,6 +258,7 @@ func (g *consumerGroup) deliverFlushes() {
 	if hasDelivered {
 		g.hasJustUnblockedPartition = true
 		g.metrics.recordLagAfterUnblock(g, flushTime)
+		g.metrics.recordAgeOfFurtherFlushes(g, starts)
 	}
 	for _, records := range spread { // They count as lag only if consumers have not processed them by the end of the step.
 		g.deliver(records)

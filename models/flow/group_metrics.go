@@ -206,6 +206,19 @@ func (gm *groupMetrics) recordLagAfterUnblock(g *consumerGroup, flushTime time.D
 	gm.lagPeak.Observe(time.Duration(g.now), int64(lag+0.5), g.now <= gm.warmupEnd)
 }
 
+// recordAgeOfFurtherFlushes gives each flush after the first one of a step its own chance to meet the lag
+// measurement. The oldest records of a flush lag until they are fetched and their poll is committed.
+func (gm *groupMetrics) recordAgeOfFurtherFlushes(g *consumerGroup, starts []sim.Time) {
+	slices.Sort(starts)
+	lagging := time.Duration(0)
+	for i := 1; i < len(starts); i++ {
+		lagging += min(starts[i].Sub(starts[i-1]), 2*g.oneWayNetworkDelay+g.commitLatency())
+	}
+	if lagging > 0 && scaleDuration(shortestGroupStep, gm.random.Float64()) < lagging {
+		gm.previousStepLag.oldestRecordAge = max(gm.previousStepLag.oldestRecordAge, g.oldestRecordAge())
+	}
+}
+
 // endRebalancePause ends a partition's rebalance pause, if the partition had no owner.
 func (gm *groupMetrics) endRebalancePause(x *groupPartition, at sim.Time) {
 	if x.unownedSince != sim.Never {

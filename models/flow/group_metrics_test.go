@@ -1,0 +1,26 @@
+package flow
+
+import (
+	"testing"
+	"time"
+
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// Flushes that follow each other within a round trip for a whole measurement interval are certain to meet
+// the measurement. Simultaneous ones have no chance beyond that of the first.
+func TestConsecutiveFlushesMeetTheLagMeasurement(t *testing.T) {
+	t.Parallel()
+	for gap, want := range map[time.Duration]time.Duration{0: 0, time.Millisecond: time.Minute} { // order: the cases are independent
+		g := simulateGroup(parseSpec(t, oneHourScenario))
+		g.oneWayNetworkDelay = time.Millisecond
+		g.deliver(recordRange{count: 1, from: g.now.Add(-time.Minute), to: g.now})
+		var starts []sim.Time
+		for i := range time.Duration(51) {
+			starts = append(starts, g.now.Add(i*gap))
+		}
+		if g.metrics.recordAgeOfFurtherFlushes(g, starts); g.metrics.previousStepLag.oldestRecordAge != want {
+			t.Errorf("flushes %v apart: measured the age %v, want %v", gap, g.metrics.previousStepLag.oldestRecordAge, want)
+		}
+	}
+}
