@@ -74,6 +74,7 @@ type GroupImpact struct {
 	// DelayVisibleAsLag is the final part of LongestDeliveryDelay, during which the record was
 	// below the high watermark and therefore counted as consumer lag.
 	DelayVisibleAsLag time.Duration
+	LongestLag        Interval // longest time in which the group lagged without processing a record
 }
 
 // An Interval is a span of time, measured from the start of the scenario.
@@ -216,13 +217,16 @@ func (m *partitionMeter) onDelivered(group int, groupPartition groupPartitionID,
 
 // sampleLag adds one sampling interval to the lag duration of each partition in which a consumer
 // group is currently behind, and resets it where the group has caught up.
-func (m *partitionMeter) sampleLag(w *world) {
+func (m *partitionMeter) sampleLag(w *world, now sim.Time) {
 	for g := range w.topology.groups {
 		for groupPartition, read := range w.topology.groups[g].partitions {
 			switch rep, hasLeader := w.cluster.leaderOf(read.partition); {
 			case !hasLeader:
 			case rep.highWatermark > w.cluster.processedOffset(&w.cluster.consumers.groups[g], int32(groupPartition)):
 				m.lagDurations[g][groupPartition] += metricSampleInterval
+				if d, longest := m.lagDurations[g][groupPartition], &m.groupImpacts[g][groupPartition].LongestLag; d > longest.length() {
+					*longest = Interval{From: timeSinceScenarioStart(now) - d, To: timeSinceScenarioStart(now)}
+				}
 			default:
 				m.lagDurations[g][groupPartition] = 0
 			}
@@ -262,7 +266,7 @@ func (m *partitionMeter) sampleAndCheckRecovery(w *world, now sim.Time) bool {
 	if m == nil {
 		return false
 	}
-	m.sampleLag(w)
+	m.sampleLag(w, now)
 	for len(m.statesAtFaultBoundaries) < len(m.faultBoundaryTimes) && m.faultBoundaryTimes[len(m.statesAtFaultBoundaries)] <= now.Add(metricSampleInterval) {
 		m.statesAtFaultBoundaries = append(m.statesAtFaultBoundaries, w.partitionStates())
 	}

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/batch"
-	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -125,15 +124,4 @@ func (sm *simulation) pickMetadataBroker(p *networkPartition, sides sideSet, g *
 	return brokers[kafka.LeastLoadedNode(len(brokers), g.random.IntN(len(brokers)), func(i int) kafka.NodeConnectionState {
 		return kafka.NodeConnectionState{Ready: g.spec.Client == scenario.Java && slices.Contains(leaders, brokers[i])}
 	})]
-}
-
-// showLagOnceWritten makes delayed records count as lag as soon as the new leader has them. A sample
-// reports a later time if the record with the longest delay is not the first in the log.
-func showLagOnceWritten(o *impact.Outcome) {
-	for _, g := range o.ConsumerGroupOutcomes {
-		written := o.ProduceStallOf(&g).To
-		for i, delay := range g.DeliveryDelays {
-			g.VisibleLagIntervals[i].From = min(g.VisibleLagIntervals[i].From, max(delay.From, written))
-		}
-	}
 }

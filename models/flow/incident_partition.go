@@ -251,9 +251,6 @@ func (x *incident) adjustOutcome(partitions []int32, o *impact.Outcome) {
 			*d += catchUp
 		}
 	}
-	if x.hasNetworkPartition() && o.CleanElections+o.UncleanElections > 0 {
-		showLagOnceWritten(o)
-	}
 	if o.FailoverTime > remaining {
 		o.FailoverTime, o.CleanElections, o.UncleanElections = 0, 0, 0
 	}

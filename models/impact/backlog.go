@@ -115,6 +115,9 @@ func (o *Outcome) WithoutLateFlushes(g GroupOutcome) GroupOutcome {
 		if f := g.FetchStalls[i]; f.duration() > maxHealthyResponseGap && f.overlaps(d) {
 			resume = min(max(resume, f.To), d.To)
 		}
+		if g.VisibleLagIntervals[i].duration() > maxHealthyResponseGap { // A deposed leader keeps answering a late consumer.
+			resume = d.To
+		}
 		g.DeliveryDelays[i].To, g.VisibleLagIntervals[i] = resume, TimeInterval{min(first, g.VisibleLagIntervals[i].From), resume}
 	}
 	return g
