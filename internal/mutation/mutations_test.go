@@ -276,9 +276,9 @@ func mutations() []mutation {
 		},
 		{
 			description: "the flow model does not free producer buffer space when records expire",
-			file:        "models/flow/producer.go",
-			old:         "-max(0, freed)",
-			new:         "-min(0, freed)",
+			file:        "models/flow/producer_buffer.go",
+			old:         "freed := max(0,",
+			new:         "freed := min(0,",
 			pkg:         flowTestPackage, testPattern: flowVsBatchTestPattern + "two-racks-die$",
 		},
 		{
