@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -80,7 +81,8 @@ func (sm *simulation) addReadOutagesOfGroup(r groupReading, at sim.Time, o *impa
 // outage, or 0 if a group fetches and processes them between two lag measurements.
 func (sm *simulation) drawObservedRecords(g *scenario.Group, x *readOutage, records float64) float64 {
 	wait := max(0, medianResumeTime(x.memberResumeTimes).at.Sub(x.recordsVisibleAt))
-	if records == 0 || wait > time.Second {
+	isHeldByBatchCall := clientrules.Of(g.Client).WaitsForFullBatch && records < float64(g.Config.MaxPollRecords) // See awaitFullBatch.
+	if records == 0 || wait > time.Second || isHeldByBatchCall {
 		return records
 	}
 	seconds := (2 * sm.networkDelayByCluster[g.Cluster]).Seconds() + float64(math.Ceil(records)*g.Processing.Time.Seconds())
