@@ -16,6 +16,9 @@ import (
 type incident struct {
 	brokerFaults []brokerFault
 	context      *incidentContext // nil if no network partition or controller outage affects the incident
+	// withoutPartitions holds the incidents that the other faults form on their own. They apply to the topics
+	// for which sparesWritesTo holds.
+	withoutPartitions []incident
 }
 
 // minRejoinTime is the minimum time from a broker's return until its replicas are in sync. It

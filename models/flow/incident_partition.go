@@ -56,9 +56,16 @@ func (sm *simulation) partitionsPerLeader(x *incident, classes []affectedPartiti
 }
 
 // incidents returns the incidents of a run, in the order in which they begin.
-func (sm *simulation) incidents() []incident {
-	list := groupIntoIncidents(sm.faultsToSample(), &sm.cluster)
+func (sm *simulation) incidents() []incident { return sm.incidentsOf(sm.faultsToSample()) }
+
+// incidentsOf returns the incidents that the given faults form.
+func (sm *simulation) incidentsOf(faults []brokerFault) []incident {
+	isPartition := func(b brokerFault) bool { return b.partition != nil }
+	list := groupIntoIncidents(faults, &sm.cluster)
 	for i := range list {
+		if all := list[i].brokerFaults; slices.ContainsFunc(all, isPartition) {
+			list[i].withoutPartitions = sm.incidentsOf(slices.DeleteFunc(slices.Clone(all), isPartition))
+		}
 		if sm.hasQuorumFault {
 			sm.addContext(&list[i])
 		}
@@ -67,6 +74,19 @@ func (sm *simulation) incidents() []incident {
 		}
 	}
 	return list
+}
+
+// sparesWritesTo reports whether an incident has network partitions, but they only cut off clients that do not
+// write to a topic. Such partitions count as faults of all brokers that the clients cannot reach. A sample would
+// merge those brokers into one leader, whose blocked connections would stall the whole topic.
+func (sm *simulation) sparesWritesTo(x *incident, topic int) bool {
+	return x.hasNetworkPartition() && !slices.ContainsFunc(x.context.partitions, func(p *networkPartition) bool {
+		return unionOfSides(p.brokerSides)|unionOfSides(p.voterSides)|p.clientSides == bothSides ||
+			slices.ContainsFunc(sm.streamIndexesByTopic[topic], func(i int) bool {
+				sides, _ := p.sidesOfStream(&sm.streams[i])
+				return sides != 0
+			})
+	})
 }
 
 // faultsToSample returns the broker faults in time order. A network partition is a fault of all

@@ -178,11 +178,28 @@ func (sm *simulation) pickIncidentSampleIndex() int {
 // applyIncident samples the impact of an incident from the batch model and applies it to each
 // affected topic.
 func (sm *simulation) applyIncident(x *incident) error {
+	draw := sm.pickIncidentSampleIndex()
+	fencingsCounted, err := sm.applyIncidentToTopics(x, draw, false, func(int) bool { return true })
+	if err != nil {
+		return err
+	}
+	isSpared := func(topic int) bool { return sm.sparesWritesTo(x, topic) }
+	for i := range x.withoutPartitions {
+		if _, err := sm.applyIncidentToTopics(&x.withoutPartitions[i], draw, fencingsCounted, isSpared); err != nil {
+			return err
+		}
+	}
+	sm.cluster.setPlacementToTime(x.brokerFaults[0].at)
+	return sm.sampleCoordinatorOutages(x, draw)
+}
+
+// applyIncidentToTopics applies an incident to the selected topics, and reports whether its fenced brokers have
+// been counted.
+func (sm *simulation) applyIncidentToTopics(x *incident, draw int, fencingsCounted bool, isSelected func(topic int) bool) (bool, error) {
 	at := x.brokerFaults[0].at
 	sm.cluster.setPlacementToTime(at)
-	draw := sm.pickIncidentSampleIndex()
 	classes, replicaCounts := x.classifyPartitions(&sm.cluster)
-	fencingsCounted := false
+	classes = slices.DeleteFunc(classes, func(c affectedPartitionSet) bool { return !isSelected(c.topicIndex) })
 	for len(classes) > 0 {
 		topic, n := classes[0].topicIndex, 1
 		for n < len(classes) && classes[n].topicIndex == topic {
@@ -198,18 +215,18 @@ func (sm *simulation) applyIncident(x *incident) error {
 		sm.applyTopicHistory(&request, x)
 		request.StartsWithFirstController, request.ClientAge = x.context != nil, at.Sub(0)
 		sample := topicSample{request: request, replicaCounts: replicaCounts, classes: classes[:n], draw: draw, firstWriteStall: len(sm.writeStalls)}
-		if len(faults) > 0 { // A network partition may affect only some clients.
+		if len(faults) > 0 && !sm.sparesWritesTo(x, topic) { // A network partition may affect only some clients.
 			if err := sm.applyIncidentToTopic(x, &sample, !fencingsCounted); err != nil {
-				return err
+				return false, err
 			}
 			fencingsCounted = true
 		}
 		if err := sm.applyClientPartitions(x, &sample); err != nil {
-			return err
+			return false, err
 		}
 		classes = classes[n:]
 	}
-	return sm.sampleCoordinatorOutages(x, draw)
+	return fencingsCounted, nil
 }
 
 // applyIncidentToTopic samples the impact of an incident on one topic, stores it in t and applies it.
