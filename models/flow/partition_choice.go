@@ -3,6 +3,7 @@ package flow
 import (
 	"fmt"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/impact"
@@ -49,6 +50,7 @@ func (sm *simulation) drawTimeToFirstRecord(s *recordStream, partition int, at s
 type stallRecovery struct {
 	keepsLeader bool                  // whether the leader only waits for a follower
 	slack       time.Duration         // the result of timeoutSlack
+	lostUntil   sim.Time              // the result of leaderMachineLostUntil
 	flushStarts []impact.TimeInterval // see impact.Backlog; empty if all instances resume together
 }
 
@@ -70,6 +72,11 @@ func (sm *simulation) drawLongestWait(s *recordStream, partition int, stall time
 		return stall.to.Sub(stall.from)
 	}
 	start, resume := stall.from.Add(first), stall.to.Add(min(first, r.slack, s.config.MetadataMaxAge))
+	// A machine that returns does not answer the requests that it has missed, so they still have to time out.
+	if limit := s.config.RequestTimeout + s.config.RequestOverhead; start < r.lostUntil && first < s.config.MetadataMaxAge &&
+		stall.to.Sub(stall.from) > limit-metadataRefreshDelay {
+		resume = max(resume, start.Add(limit))
+	}
 	if start >= resume {
 		return 0
 	}
@@ -123,6 +130,19 @@ func (sm *simulation) timeoutSlack(at sim.Time, class *affectedPartitionSet, o *
 		}
 	}
 	return slack
+}
+
+// leaderMachineLostUntil returns when the machine of a partition's leader returns, if a stall begins with its
+// loss. Otherwise it returns 0.
+func (sm *simulation) leaderMachineLostUntil(p int32, stalledAt sim.Time) sim.Time {
+	for i := range sm.brokerFaults {
+		b := &sm.brokerFaults[i]
+		if (b.kind == scenario.MachineLoss || b.kind == scenario.RackLoss) && b.at.Sub(stalledAt).Abs() <= metadataRefreshDelay &&
+			slices.Contains(b.brokers, sm.cluster.leaderAt(p, b.at)) {
+			return b.restartAt()
+		}
+	}
+	return 0
 }
 
 // maxRecordsOfQuietTopic is the most records that a topic receives during an outage for it to count as

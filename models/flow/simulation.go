@@ -345,6 +345,7 @@ func (sm *simulation) applyIncidentOutcome(at sim.Time, class *affectedPartition
 		}
 		reroute.leaderlessAt = sm.advanceForShutdown(class, at.Add(stall.From), reroute.leaderlessAt)
 		for _, p := range class.partitions {
+			recovery.lostUntil = sm.leaderMachineLostUntil(p, at.Add(stall.From))
 			t.LongestProduceStall = max(t.LongestProduceStall, sm.stallPartition(p, timeSpan{at.Add(stall.From), at.Add(stall.To)}, reroute, recovery))
 		}
 	}
