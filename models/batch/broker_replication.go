@@ -129,7 +129,7 @@ func (s *servers) retransmitTimerFor(m *message) retransmitTimer {
 
 // releaseBlockedMessages schedules the delivery of messages whose link is no longer partitioned.
 func (s *servers) releaseBlockedMessages(now sim.Time) {
-	kept := s.net.blockedMessages[:0]
+	kept, timerStarts := s.net.blockedMessages[:0], s.net.retransmitTimerStarts()
 	for _, id := range s.net.blockedMessages {
 		m := &s.net.messages[id]
 		if s.net.linkFaults[s.net.linkIndex(m.from, m.to)].blockingFaultCount > 0 {
@@ -140,9 +140,12 @@ func (s *servers) releaseBlockedMessages(now sim.Time) {
 		var resendAt sim.Time
 		switch br := &s.net.brokers[min(int(m.from), s.topology.brokerCount-1)]; {
 		case m.kind != msgControllerRequest || m.connectTimeout == 0:
-			timer := s.retransmitTimerFor(m)
-			resendAt = timer.firstRetransmitAfter(m.leftMachineAt, now)
-			m.exceedsOrphanTimeout = resendAt.Sub(m.leftMachineAt) >= tcpOrphanTimeout
+			timer, startedAt := s.retransmitTimerFor(m), m.leftMachineAt
+			if first, ok := timerStarts[socket{m.conn, m.from}]; ok && m.connectTimeout == 0 {
+				startedAt = first
+			}
+			resendAt = timer.firstRetransmitAfter(startedAt, now)
+			m.exceedsOrphanTimeout = resendAt.Sub(startedAt) >= tcpOrphanTimeout
 		case controllerChannelFor(m.requestSubtype) == alterPartitionChannel:
 			from := br.reconnectStartByChannel[alterPartitionChannel]
 			if from == sim.Never { // The channel has turned to another controller since it sent the request.

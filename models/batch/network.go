@@ -230,6 +230,27 @@ func (t *retransmitTimer) firstRetransmitAfter(sent, heal sim.Time) sim.Time {
 	return at
 }
 
+// A socket is one end of a connection.
+type socket struct {
+	conn connID
+	node nodeID
+}
+
+// retransmitTimerStarts returns when each socket sent the oldest of its blocked messages. A socket has only one
+// retransmission timer, which later data does not restart (RFC 6298, section 5). Once the oldest segment is
+// acknowledged, the others follow without a further timeout.
+func (n *network) retransmitTimerStarts() map[socket]sim.Time {
+	starts := map[socket]sim.Time{}
+	for _, id := range n.blockedMessages {
+		if m := &n.messages[id]; m.conn >= 0 && m.connectTimeout == 0 {
+			if at, ok := starts[socket{m.conn, m.from}]; !ok || m.leftMachineAt < at {
+				starts[socket{m.conn, m.from}] = m.leftMachineAt
+			}
+		}
+	}
+	return starts
+}
+
 // dataRetransmitTimer returns a node's retransmission schedule for data whose smoothed round-trip
 // time is rtt.
 func (n *network) dataRetransmitTimer(node nodeID, rtt time.Duration) retransmitTimer {
