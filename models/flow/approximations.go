@@ -1,7 +1,6 @@
 package flow
 
 import (
-	"math"
 	"slices"
 	"time"
 
@@ -101,9 +100,8 @@ func (c *conditions) addFault(spec *scenario.Spec, f *scenario.Fault) {
 	if !isPartitionFault(f) && !isCombinedController && (!isBrokerFault(f.Kind) || f.Target.Kind == scenario.TargetGroupMember) {
 		c.hasRebalances = c.hasRebalances || f.Target.Kind == scenario.TargetGroupMember && f.Kind != scenario.SlowDownstream || f.Kind == scenario.NodeLoss
 		if f.Kind == scenario.SlowDownstream {
-			g := &spec.Groups[f.Target.Group]
-			pollSeconds := g.Processing.Time.Seconds() * f.Factor * math.Ceil(float64(g.Config.MaxPollRecords)/float64(max(1, g.Processing.Threads)))
-			c.hasSlowDownstream, c.exceedsPollInterval = true, c.exceedsPollInterval || pollSeconds >= g.Config.MaxPollInterval.Seconds()
+			c.hasSlowDownstream = true
+			c.exceedsPollInterval = c.exceedsPollInterval || isEvictedBySlowdown(spec, &spec.Groups[f.Target.Group])
 		}
 		return
 	}
@@ -254,7 +252,7 @@ func (c *conditions) consumerApproximations() []approximation {
 			reason: "A dashboard can miss a lag that lasts only a moment. The model always reports it.",
 		},
 		{
-			applies: c.hasLongPolls && c.hasRebalances, metrics: []string{"rebalance.pause"},
+			applies: c.hasLongPolls && c.hasRebalances || c.exceedsPollInterval, metrics: []string{"rebalance.pause"},
 			reason: "A rebalance waits for the consumers that are processing a poll. The sizes of those polls are estimated.",
 		},
 		{
@@ -272,10 +270,6 @@ func (c *conditions) consumerApproximations() []approximation {
 		{
 			applies: c.hasSlowDownstream, bias: result.TooLow, metrics: []string{"delivery.latency"}, statistics: []string{"p99", "max"},
 			reason: "A slow consumer works through its backlog partition by partition, but the model takes the oldest records first.",
-		},
-		{
-			applies: c.exceedsPollInterval, metrics: []string{"rebalance.pause", "lag.committed"},
-			reason: "Slowed consumers exceed max.poll.interval.ms. How long their partitions wait for a new owner depends on the order in which they rejoin.",
 		},
 		{
 			applies: c.hasGroupNearQuota,

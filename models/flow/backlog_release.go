@@ -1,14 +1,18 @@
 package flow
 
 import (
+	"cmp"
+	"fmt"
 	"math"
 	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 // The records that wait in a write stall do not reach the log at once. Each producer instance
@@ -19,6 +23,7 @@ import (
 type flushSchedule struct {
 	stallEnd         sim.Time
 	delays           []time.Duration // from stallEnd until each equal part of the instances begins, in ascending order
+	longestWait      time.Duration   // upper limit of the age of a part's records when it begins; 0 if unknown
 	secondsPerRecord float64         // duration of a part's flush, per record of the whole backlog
 }
 
@@ -51,7 +56,7 @@ type flush struct {
 // that, a group without lag is finished and would miss them.
 func (sm *simulation) flushesUnderLoad(at sim.Time, o *impact.Outcome) bool {
 	loadEnd, _ := sm.loadAndRunEnd()
-	return len(o.Backlog.FlushStarts) > 0 && at.Add(o.ProduceStall.To).Add(o.Backlog.FlushPeriod().To+2*synRetransmitInterval) < loadEnd
+	return len(o.Backlog.FlushStarts) > 0 && at.Add(o.ProduceStall.To).Add(o.Backlog.FlushPeriod().To+2*flushMargin) < loadEnd
 }
 
 // drawFlushSchedule returns how the given record streams send their records to a partition after an outcome's
@@ -67,9 +72,14 @@ func (sm *simulation) drawFlushSchedule(partition int32, at sim.Time, o *impact.
 		f.delays = append(f.delays, s.From-first+scaleDuration(s.To-s.From, sm.flushRandom.Float64()))
 	}
 	slices.Sort(f.delays)
-	f.shiftForLeader(sm.cluster.leaderAt(partition, at), slices.ContainsFunc(sm.networkPartitions, func(p *networkPartition) bool {
-		return p.anyClientSides() != 0 && at.Add(o.ProduceStall.From) < p.to && p.to <= end
-	}))
+	leader, stall := sm.cluster.leaderAt(partition, at), timeSpan{at.Add(o.ProduceStall.From), f.stallEnd}
+	f.shiftForLeader(leader)
+	f.longestWait = stall.to.Sub(stall.from) + f.delays[len(f.delays)-1]
+	if i := slices.IndexFunc(sm.networkPartitions, func(p *networkPartition) bool {
+		return p.anyClientSides() != 0 && stall.from < p.to && p.to <= end
+	}); i >= 0 {
+		sm.delayReconnects(&f, leader, stall, sm.networkPartitions[i].to, streams)
+	}
 	f.secondsPerRecord = sm.flushSecondsPerRecord(o, streams)
 	return f
 }
@@ -97,22 +107,57 @@ func (sm *simulation) releasesGradually(topic int, at sim.Time, o *impact.Outcom
 // stallEndTolerance is how far apart the ends of one stall can be in the partitions of a sample.
 const stallEndTolerance = 4 * shortestGroupStep
 
-// synRetransmitInterval is the shortest time between two attempts to open a connection (tcpSYNTimeout in
-// models/batch). Each connection has its own phase.
-const synRetransmitInterval = time.Second
+// flushMargin is how long before the end of the load a flush must begin, so that the group still receives it.
+const flushMargin = time.Second
 
 // shiftForLeader adapts a schedule to a partition with the given leader. The sampled delays are those of the
-// connections to one broker. Other connections recover independently, so their delays lie in between. isReconnect
-// is true if the stall ends when a retransmission gets through a network partition that has healed.
-func (f *flushSchedule) shiftForLeader(leader kafka.BrokerID, isReconnect bool) {
+// connections to one broker. Other connections recover independently, so their delays lie in between.
+func (f *flushSchedule) shiftForLeader(leader kafka.BrokerID) {
 	_, fraction := math.Modf(float64(leader) * math.Phi) // spreads any number of brokers evenly
 	sampled := slices.Clone(f.delays)
 	for i := 1; i < len(sampled)-1; i++ {
 		f.delays[i] += scaleDuration(min(sampled[i+1]-sampled[i], sampled[i]-sampled[i-1]), fraction-0.5)
 	}
-	for i := 0; i < len(sampled) && isReconnect; i++ {
-		f.delays[i] += scaleDuration(synRetransmitInterval, fraction)
+}
+
+// delayReconnects adapts the schedule of a stall that ends when a retransmission gets through a network partition
+// that has healed. The timers of a connection start with its first request in the stall. The sample's producers
+// send that request at once, but a slow producer sends it after an exponential wait. The intervals between
+// retransmissions double (RFC 6298), so a connection that starts late enough gets through one attempt earlier.
+func (sm *simulation) delayReconnects(f *flushSchedule, leader kafka.BrokerID, stall timeSpan, healsAt sim.Time, streams []int) {
+	if len(streams) == 0 {
+		return
 	}
+	loadEnd, _ := sm.loadAndRunEnd()
+	limit := min(healsAt.Sub(stall.from)-stall.to.Sub(stall.from)/2, loadEnd.Sub(stall.from)-f.longestWait-flushMargin)
+	s := &sm.streams[streams[0]]
+	gap := sm.meanRequestGap(leader, stall.from, streams)
+	random := rng.New(sm.seed, fmt.Sprintf("producer/%d/broker/%d", s.producerIndex, leader), "first requests")
+	for i := 0; i < len(f.delays) && limit > 0; i++ {
+		f.delays[i] += random.ExpDuration(gap) % limit
+	}
+	slices.Sort(f.delays)
+}
+
+// meanRequestGap returns how long a producer instance of the given streams needs on average until it sends a record
+// to a leader. An instance without keys can do so only when it changes its partition.
+func (sm *simulation) meanRequestGap(leader kafka.BrokerID, at sim.Time, streams []int) time.Duration {
+	requestRate, instances := 0.0, 0.0
+	for _, i := range streams {
+		s := &sm.streams[i]
+		p, share := &sm.spec.Producers[s.producerIndex], 0.0
+		for n := range sm.spec.Topics[s.topicIndex].Partitions {
+			if sm.cluster.leaderAt(int32(sm.cluster.firstPartitionByTopic[s.topicIndex]+n), at) == leader {
+				share += s.recordFractionOfPartition(n)
+			}
+		}
+		count, run := float64(max(1, p.Instances)), 1.0
+		if p.Keys.Count == 0 && s.rateAt(at) > 0 {
+			run = max(1, producer.StickyRunAtRate(p.Client, s.config, s.meanRecordBytes, s.rateAt(at)/count))
+		}
+		requestRate, instances = requestRate+share*s.rateAt(at)/run, instances+count
+	}
+	return scaleDuration(time.Second, min(instances/max(requestRate, recordCountEpsilon), time.Hour.Seconds()))
 }
 
 // scheduleReleases schedules the arrival of the records that waited in the write stalls of a group's topics.
@@ -180,6 +225,7 @@ func (sm *simulation) releasePartition(g *consumerGroup, r *partitionRelease) {
 // hold back their new records.
 func (g *consumerGroup) addFlushes(backlog recordRange, f *flushSchedule, deliveryTimeout time.Duration, withholds bool) {
 	duration := scaleDuration(time.Second, backlog.count*f.secondsPerRecord)
+	maxAge := min(deliveryTimeout, cmp.Or(f.longestWait, deliveryTimeout))
 	for rest := f.delays; len(rest) > 0; {
 		n := 1 // Merge the parts that begin in the same step.
 		for n < len(rest) && rest[n]-rest[0] < shortestGroupStep {
@@ -188,7 +234,7 @@ func (g *consumerGroup) addFlushes(backlog recordRange, f *flushSchedule, delive
 		start, share := f.stallEnd.Add(rest[0]), float64(n)/float64(len(f.delays))
 		x := flush{records: backlog, span: timeSpan{start, start.Add(duration)}, delays: rest[:n]}
 		x.records.count *= share
-		x.records.from = min(backlog.to, max(backlog.from, start.Add(-deliveryTimeout)))
+		x.records.from = min(backlog.to, max(backlog.from, start.Add(-maxAge)))
 		if withholds && len(rest) < len(f.delays) {
 			x.withheldShare, x.withheldSince = share, g.now
 			g.withhold(backlog.partition, share)
@@ -196,6 +242,9 @@ func (g *consumerGroup) addFlushes(backlog recordRange, f *flushSchedule, delive
 		g.connectivity.arrivals.flushes, rest = append(g.connectivity.arrivals.flushes, x), rest[n:]
 	}
 }
+
+// awaitsFlushes reports whether producers still hold records of a write stall for the group's partitions.
+func (g *consumerGroup) awaitsFlushes() bool { return len(g.connectivity.arrivals.flushes) > 0 }
 
 // scheduleFlushes schedules the next delivery of flushed records, unless one is scheduled by then.
 func (g *consumerGroup) scheduleFlushes() {
@@ -246,8 +295,10 @@ func (g *consumerGroup) deliverFlushes() {
 			spread = append(spread, sent)
 			continue
 		}
-		if isSpread && sent.count > minObservableBacklog {
-			first, rest := sent.split(minObservableBacklog)
+		// A consumer that keeps up with a flush lags by the records that arrive during one fetch.
+		waiting := max(1, sent.count*float64(2*g.oneWayNetworkDelay)/float64(shortestGroupStep))
+		if isSpread && sent.count > waiting && !g.usesBatchCalls() {
+			first, rest := sent.split(waiting)
 			sent, spread = first, append(spread, rest)
 		}
 		if g.deliver(sent) {
@@ -267,10 +318,11 @@ func (g *consumerGroup) deliverFlushes() {
 }
 
 // canProcessWithin reports whether the owner of a readable partition can fetch and process its records in the
-// given time.
+// given time. A batch call waits for further records instead.
 func (g *consumerGroup) canProcessWithin(records *recordRange, d time.Duration) bool {
 	x := &g.partitions[records.partition]
-	return x.blockedSince == sim.Never && records.count < (d-2*g.oneWayNetworkDelay).Seconds()*g.maxThroughput(&g.members[x.ownerIndex])
+	return x.blockedSince == sim.Never && !g.usesBatchCalls() &&
+		records.count < (d-2*g.oneWayNetworkDelay).Seconds()*g.maxThroughput(&g.members[x.ownerIndex])
 }
 
 // addWithheldRecords adds to a flush that begins now the records that its instances have held back since the

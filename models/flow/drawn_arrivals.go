@@ -23,6 +23,7 @@ import (
 type drawnArrivals struct {
 	sources        []arrivalSource // one per consumed stream; nil if the group's arrivals are never drawn
 	isPerRecord    bool            // single records are drawn; otherwise only the partition of each run is
+	hasEvictions   bool            // a slowdown makes a full poll exceed max.poll.interval.ms
 	isPermanent    bool
 	isActive       bool
 	activeUntil    sim.Time
@@ -56,6 +57,7 @@ const (
 	longJob               = time.Second // processing time from which a record is long
 	maxRareRecordRate     = 2           // records/s per member; gaps of up to a few seconds are common below it
 	maxLongJobRate        = 20          // records/s per member, which several threads can reach
+	maxEvictedRecordRate  = 50          // records/s per member; limits the cost of drawing them around evictions
 	maxStickyInstances    = 16          // the runs of more instances add up to an even flow
 	maxDrawnMemberSteps   = 1_000_000   // steps multiplied by members, which take about 0.2 s
 	maxDrawnRanges        = 256         // chance hardly affects a longer backlog, which grows evenly instead
@@ -78,7 +80,8 @@ const (
 
 // prepareDrawnArrivals decides whether and when the group's arrivals are drawn. Blocking retries draw
 // their own records, and a share group draws them only for its randomQueue.
-func (g *consumerGroup) prepareDrawnArrivals(loadEnd sim.Time, seed uint64) {
+func (g *consumerGroup) prepareDrawnArrivals(spec *scenario.Spec, loadEnd sim.Time, seed uint64) {
+	g.drawn.hasEvictions = isEvictedBySlowdown(spec, g.spec)
 	if blocksOnFailingRecords(g.spec) || g.failedToForm || g.merger != nil || g.compacted != nil ||
 		len(g.spec.Processing.Calls) > 0 || len(g.streams) == 0 {
 		return
@@ -105,7 +108,9 @@ func (g *consumerGroup) prepareDrawnArrivals(loadEnd sim.Time, seed uint64) {
 	if g.share != nil {
 		return
 	}
-	d.isPerRecord = hasLongJobs || rate <= maxRareRecordRate
+	// Each poll of a slowed member is a multiple of the previous one, so chance in the first small polls decides
+	// when it is evicted. With an even flow, all members would leave and rejoin together.
+	d.isPerRecord = hasLongJobs || rate <= maxRareRecordRate || rate <= maxEvictedRecordRate && d.hasEvictions
 	if !d.isPerRecord && !slices.ContainsFunc(sources, func(s arrivalSource) bool { return s.hasLongRuns }) {
 		return
 	}
@@ -114,6 +119,16 @@ func (g *consumerGroup) prepareDrawnArrivals(loadEnd sim.Time, seed uint64) {
 	d.shortestStep = min(max(job/stepsPerJob, longestWait/stepsPerJob/2, shortestDrawnStepTime), longestGroupStep)
 	d.remainingSteps = maxDrawnMemberSteps / max(1, len(g.members))
 	d.isPermanent = hasQueues && loadEnd.Sub(0)/d.shortestStep <= time.Duration(d.remainingSteps/2)
+}
+
+// isEvictedBySlowdown reports whether a slow_downstream fault makes a full poll of a group exceed
+// max.poll.interval.ms.
+func isEvictedBySlowdown(spec *scenario.Spec, g *scenario.Group) bool {
+	pollSeconds := g.Processing.Time.Seconds() * math.Ceil(float64(g.Config.MaxPollRecords)/float64(max(1, g.Processing.Threads)))
+	return slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool {
+		return f.Kind == scenario.SlowDownstream && spec.Groups[f.Target.Group].Name == g.Name &&
+			pollSeconds*f.Factor >= g.Config.MaxPollInterval.Seconds()
+	})
 }
 
 func (g *consumerGroup) activeMemberCount() float64 {

@@ -127,6 +127,7 @@ type consumer struct {
 	hasFailedCommit          bool        // the commit that was due after the last poll was not possible
 	isLagging                bool
 	isDrainingWriteStall     bool // the member lags because producers flush their buffers after a write stall
+	isNewlySlowed            bool // a slowdown that leads to evictions has begun since the member's last poll
 	pause                    pauseState
 	hangsUntil               sim.Time // the member starts no poll before this time (consumer_hang)
 	batchCallEndsAt          sim.Time // the member processes no records before this time (awaitFullBatch)
@@ -544,11 +545,13 @@ func (g *consumerGroup) runStep(next sim.Time, slice time.Duration) {
 	g.unblockPartitions()
 	g.laggingMembers = slices.DeleteFunc(g.laggingMembers, func(i int32) bool {
 		m := &g.members[i]
-		if g.drawn.isActive && g.membership.Members[i].Up || m.queuedRecords() > recordCountEpsilon || m.pollRecordCount > 0 ||
+		hasRecords := m.queuedRecords() > recordCountEpsilon || m.pollRecordCount > 0
+		m.isDrainingWriteStall = m.isDrainingWriteStall && hasRecords
+		if g.drawn.isActive && g.membership.Members[i].Up || hasRecords ||
 			m.busy.to != 0 || g.membership.Members[i].Paused || g.isHung(i) || m.commitReturnsAt > g.now {
 			return false
 		}
-		m.isLagging, m.isDrainingWriteStall, g.identicalMemberSetsStale = false, false, true
+		m.isLagging, g.identicalMemberSetsStale = false, true
 		for k, w := range m.recordFractionByStream {
 			g.maxMemberShareByStream[k] = max(g.maxMemberShareByStream[k], w)
 		}

@@ -177,6 +177,7 @@ func (g *consumerGroup) applyEvent(f *memberEvent) {
 		g.endHang(f.member)
 	case memberSlowdownStarts:
 		m.slowdownFactor *= f.slowdownFactor
+		m.isNewlySlowed, g.identicalMemberSetsStale = g.drawn.hasEvictions && !g.drawn.isPerRecord, true
 		g.slowedMemberCount++
 	case memberSlowdownEnds:
 		m.slowdownFactor /= f.slowdownFactor

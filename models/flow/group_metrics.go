@@ -163,10 +163,6 @@ func (gm *groupMetrics) recordStep(g *consumerGroup, next sim.Time, laggingArriv
 	addUniformDistribution(&gm.lagTime, before.oldestRecordAge, age, float64(d))
 }
 
-// minObservableBacklog is the part of a flush, in records, that waits for consumers at a lag measurement.
-// Producers flush their buffers at about one record per millisecond.
-const minObservableBacklog = float64(shortestGroupStep / time.Millisecond)
-
 // recordLagAfterUnblock records the lag of members whose partitions have just been unblocked, as
 // the batch model's next periodic lag measurement would observe it. It allows for the round trips and
 // the transfer of the fetches. flushTime is how long the producers take to write the backlog. Records are

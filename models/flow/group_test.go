@@ -49,7 +49,7 @@ func simulateGroupWithSeed(spec *scenario.Spec, seed uint64) *consumerGroup {
 	g.metrics.initialize(&p.precomputed, 0)
 	g.formGroup()
 	loadEnd, last := p.precomputed.loadAndRunEnd()
-	g.prepareDrawnArrivals(loadEnd, seed)
+	g.prepareDrawnArrivals(spec, loadEnd, seed)
 	g.scheduleFaults(spec, 0)
 	g.timeline = groupTimeline{nil, loadEnd, last}
 	g.prepareFailingRecords(seed)

@@ -77,7 +77,7 @@ func (g *consumerGroup) areIdentical(a, b int32) bool {
 
 // dependsOnOwnClient reports whether a member's progress depends on more than its backlog and speed.
 func (g *consumerGroup) dependsOnOwnClient(i int32) bool {
-	return g.isHung(i) || max(g.members[i].batchCallEndsAt, g.members[i].commitReturnsAt) > g.now ||
+	return g.isHung(i) || g.members[i].isNewlySlowed || max(g.members[i].batchCallEndsAt, g.members[i].commitReturnsAt) > g.now ||
 		g.membership.AwaitsPoll(i) || !g.membership.CanCommit(i)
 }
 

@@ -52,6 +52,12 @@ func (g *consumerGroup) advanceMember(i int32, next sim.Time, slice time.Duratio
 // tryPoll starts a member's next poll in the step that ends at next, and reports whether it got records.
 func (g *consumerGroup) tryPoll(i int32, at, next sim.Time) bool {
 	m := &g.members[i]
+	if m.queuedRecords() >= g.maxPollRecords() {
+		m.batchCallEndsAt = min(m.batchCallEndsAt, at)
+	} else if g.awaitsFlushes() && m.batchCallEndsAt > g.now+(next-g.now)/2 {
+		// Flushes are delivered when a step ends. A call that is open for most of the step receives them.
+		return false
+	}
 	return !g.membership.Members[i].Leaving && at >= max(m.busy.to, m.commitReturnsAt) && g.canPoll(m) && g.startPoll(i, at, g.pollsToCombine(i, next.Sub(at)))
 }
 
@@ -60,6 +66,9 @@ func (g *consumerGroup) tryPoll(i int32, at, next sim.Time) bool {
 func (g *consumerGroup) endPoll(i int32) bool {
 	g.seekToFailedRecord(i)
 	g.finishPoll(i)
+	if m := &g.members[i]; g.usesBatchCalls() && g.awaitsFlushes() {
+		m.batchCallEndsAt = m.pollEnd.Add(scenario.BatchCallTimeout)
+	}
 	return g.members[i].busy.to == 0 || !g.membership.AwaitsPoll(i)
 }
 
@@ -110,10 +119,11 @@ func (g *consumerGroup) startPoll(member int32, at sim.Time, polls float64) bool
 	m, limit := &g.members[member], g.limitPollToNextFailure(member, g.limitPollToFetchRate(member, polls*g.maxPollRecords()))
 	polls = math.Ceil(limit / g.maxPollRecords())
 	wasEmpty := m.fetchBuffer.recordCount <= recordCountEpsilon
-	if wasEmpty {
-		if m.brokerBacklog.recordCount <= recordCountEpsilon {
-			return false
-		}
+	if wasEmpty && m.brokerBacklog.recordCount <= recordCountEpsilon {
+		return false
+	}
+	startsWithFirstResponse := wasEmpty && !g.usesBatchCalls()
+	if startsWithFirstResponse {
 		// The buffer is empty, so fetch only the first partition's records. The member is waiting
 		// and processes the first response at once.
 		others := m.brokerBacklog.keepFirstPartition()
@@ -125,13 +135,14 @@ func (g *consumerGroup) startPoll(member int32, at sim.Time, polls float64) bool
 			m.brokerBacklog.append(l)
 		}
 	}
-	if m.isDrainingWriteStall && wasEmpty {
+	if m.isNewlySlowed || m.isDrainingWriteStall && startsWithFirstResponse {
 		// Producers need many round trips to flush their buffers, so a waiting fetch returns only a part
 		// of the backlog. Full polls would keep the members in phase and overstate the peak of the lag.
-		polls = 1
+		// After a slowdown, equal first polls would likewise make all members leave and rejoin together.
+		polls, m.isNewlySlowed = 1, false
 		limit = min(limit, max(1, g.random.Float64()*min(g.maxPollRecords(), m.fetchBuffer.recordCount)))
 	}
-	if (polls > 1 || g.rules.Prefetches && !wasEmpty) && m.fetchBuffer.recordCount < limit { // librdkafka fetches while the application works.
+	if (polls > 1 || g.rules.Prefetches && !startsWithFirstResponse) && m.fetchBuffer.recordCount < limit { // librdkafka fetches while the application works.
 		g.refillBuffer(m, at, limit-m.fetchBuffer.recordCount)
 	}
 	m.currentPollRecords = m.fetchBuffer.take(g.limitPollToFailedRecord(m, limit), m.currentPollRecords[:0])
@@ -154,11 +165,17 @@ func (g *consumerGroup) startPoll(member int32, at sim.Time, polls float64) bool
 	return true
 }
 
+// usesBatchCalls reports whether the group's polls are librdkafka calls for several records. They collect the
+// responses of all brokers.
+func (g *consumerGroup) usesBatchCalls() bool {
+	return g.rules.WaitsForFullBatch && g.maxPollRecords() > 1
+}
+
 // awaitFullBatch delays the next poll of a waiting member that has just received a backlog. A batch call
 // of librdkafka returns only when it is full or times out (waitForFullBatch in models/batch).
 func (g *consumerGroup) awaitFullBatch(m *consumer) {
 	switch {
-	case !g.rules.WaitsForFullBatch || g.maxPollRecords() == 1 || m.pollRecordCount > 0:
+	case !g.usesBatchCalls() || m.pollRecordCount > 0:
 	case m.queuedRecords() >= g.maxPollRecords():
 		m.batchCallEndsAt = 0
 	case m.batchCallEndsAt <= g.now:
@@ -173,10 +190,10 @@ func (g *consumerGroup) awaitFullBatch(m *consumer) {
 const maxSkippedFetches = 2
 
 // includeInFetch reports whether the next fetch includes a partition. If not, it counts the fetch
-// as skipped.
+// as skipped. librdkafka omits no partition, because it fetches while it buffers data.
 func (g *consumerGroup) includeInFetch(p int32) bool {
 	x := &g.partitions[p]
-	if x.fetchesToSkip == 0 {
+	if x.fetchesToSkip == 0 || g.rules.Prefetches {
 		return true
 	}
 	x.fetchesToSkip--

@@ -126,7 +126,7 @@ func (sm *simulation) prepareGroup(i int) (err error) {
 	sm.blockOnSilentCoordinator(i, g)
 	sm.prepareShareGroup(i, g)
 	slices.SortStableFunc(sm.readOutagesByGroup[i], func(a, b readOutage) int { return int(a.from - b.from) })
-	g.prepareDrawnArrivals(loadEnd, sm.seed)
+	g.prepareDrawnArrivals(spec, loadEnd, sm.seed)
 	g.scheduleFaults(spec, i)
 	sm.scheduleBlockedCommits(g)
 	sm.scheduleConnectivityChanges(i, g)
