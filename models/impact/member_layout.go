@@ -31,7 +31,7 @@ func (s *Sampler) setMemberLayout(k *sampleKey) {
 	if members > 0 && members < topic.Partitions && k.affectedBrokersShareRack && !k.isRateSensitive {
 		k.unaffectedPartitionCount = k.partitionsForLeaderShare(min(len(s.spec.Clusters[topic.Cluster].Brokers), minReducedBrokers))
 	}
-	partitions := len(k.replicaAssignment(topic.ReplicationFactor))
+	partitions := len(k.replicaAssignment(topic.ReplicationFactor, topic.ReplicationFactor))
 	if n := max(min(members, minSharingMembers), (partitions*members+topic.Partitions-1)/topic.Partitions); n < partitions {
 		k.sharingMemberCount = n
 	}

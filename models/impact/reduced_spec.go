@@ -67,7 +67,8 @@ const (
 // same settings share cached simulations.
 func (s *Sampler) reducedSpec(k *sampleKey) *scenario.Spec {
 	original := &s.spec.Topics[k.topicIndex]
-	cluster := s.reducedCluster(original.Cluster, k.affectedBrokerCount+original.ReplicationFactor, k.utilizationPercent)
+	healthyBrokers := s.healthyBrokerCount(k)
+	cluster := s.reducedCluster(original.Cluster, k.affectedBrokerCount+healthyBrokers, k.utilizationPercent)
 	if racks := cluster.Racks(); k.affectedBrokersShareRack && len(racks) > 1 {
 		for i := range cluster.Brokers {
 			cluster.Brokers[i].Rack = racks[0]
@@ -84,7 +85,7 @@ func (s *Sampler) reducedSpec(k *sampleKey) *scenario.Spec {
 	topic.Config.Compaction.Policy = kafkaconfig.CleanupDelete                                     // The flow model simulates the log cleaner.
 	topic.Config.RetentionTime, topic.Config.RetentionBytes = scenario.Forever, scenario.Unbounded // Disable retention here, because the flow model applies it.
 	topic.Config.Tiered.Enabled = false
-	topic.Assignment = k.replicaAssignment(topic.ReplicationFactor)
+	topic.Assignment = k.replicaAssignment(topic.ReplicationFactor, healthyBrokers)
 	topic.Partitions = len(topic.Assignment)
 	cluster.OmittedReplicasPerBroker = s.omittedReplicasPerBroker(k)
 	spec := &scenario.Spec{
@@ -111,6 +112,24 @@ func (s *Sampler) reducedSpec(k *sampleKey) *scenario.Spec {
 		spec.Duration = instants[len(instants)-1] + min(maxRecoveryTime, s.spec.Duration+s.spec.Drain)
 	}
 	return spec
+}
+
+// healthyBrokerCount returns how many unaffected brokers hold replicas in a reduced scenario. With one for each
+// replica, the reduced cluster can be larger than the full one. That matters to franz-go, which requests metadata
+// from all brokers in turn, and would meet an unresponsive one too rarely.
+func (s *Sampler) healthyBrokerCount(k *sampleKey) int {
+	topic, clients := &s.spec.Topics[k.topicIndex], &s.topicClientsByIndex[k.topicIndex]
+	hasFranzGo := slices.ContainsFunc(clients.distinctProducerConfigs, func(p scenario.Producer) bool { return p.Client == scenario.FranzGo }) ||
+		slices.ContainsFunc(clients.distinctConsumerGroups, func(g scenario.Group) bool { return g.Client == scenario.FranzGo })
+	isUnresponsive := func(f scenario.Fault) bool { return isPause(f) || f.Kind == scenario.MachineLoss }
+	if !hasFranzGo || !slices.ContainsFunc(k.faults, isUnresponsive) || k.unaffectedPartitionCount > 0 {
+		return topic.ReplicationFactor
+	}
+	count := max(1, len(s.spec.Clusters[topic.Cluster].Brokers)-k.affectedBrokerCount)
+	for _, c := range k.placementClasses {
+		count = max(count, strings.Count(string(c), "\x00"))
+	}
+	return min(count, topic.ReplicationFactor)
 }
 
 func isPartition(f scenario.Fault) bool { return f.Kind == scenario.NetworkPartition }
@@ -241,7 +260,7 @@ func deratedHardware(h *scenario.Hardware, utilizationPercent int) *scenario.Har
 
 // replicaAssignment returns the replica assignment of the simulated topic: first the partitions of
 // each affected placement, in order, then the unaffected partitions.
-func (k *sampleKey) replicaAssignment(replicationFactor int) [][]int {
+func (k *sampleKey) replicaAssignment(replicationFactor, healthyBrokers int) [][]int {
 	var placed [][]int
 	place := func(c PlacementClass) {
 		replicas, turn := make([]int, replicationFactor), len(placed)
@@ -251,7 +270,9 @@ func (k *sampleKey) replicaAssignment(replicationFactor int) [][]int {
 		for i := range replicas {
 			replicas[i] = int(c[i])
 			if c[i] == 0 { // Place unaffected replicas round-robin on the unaffected brokers.
-				replicas[i] = k.affectedBrokerCount + 1 + (turn+i)%replicationFactor
+				replicas[i] = k.affectedBrokerCount + 1 + (turn+i)%healthyBrokers
+			} else if healthyBrokers < replicationFactor { // There is no broker to spare for this replica's turn.
+				turn += healthyBrokers - 1
 			}
 		}
 		placed = append(placed, replicas)
