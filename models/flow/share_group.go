@@ -32,6 +32,8 @@ type shareGroup struct {
 	// firstRecordTime draws when a partition receives its next record. It is the current time unless
 	// records are rare.
 	firstRecordTime func(p int32) sim.Time
+	// drawArrivalRate draws the rate per second at which a partition receives its next record.
+	drawArrivalRate func(p int32) float64
 }
 
 type sharedPartition struct {
@@ -47,15 +49,6 @@ type shareMember struct {
 	partitions   []int32
 	rate         float64 // records per second
 	spare, offer float64 // unused capacity in the current step, and the part of it offered to each partition
-}
-
-// A heldLock is a fetch that a member has acquired but does not process. The other members can
-// process one in-flight window before the partition stalls.
-type heldLock struct {
-	member, partition int32
-	records, room     float64
-	createdAt         sim.Time // creation time of the oldest held record
-	expiresAt         sim.Time
 }
 
 // A share group's step is an eighth of the age of its backlog, because a fluid queue changes
@@ -88,6 +81,13 @@ func (sm *simulation) prepareShareGroup(group int, g *consumerGroup) {
 			x := readOutage{from: g.now, recordsVisibleAt: g.now.Add(g.spec.Config.Share.LockDuration)}
 			sm.startAtFirstRecord(&x, g.spec.Topics[g.partitions[p].topicIndex], g.partitions[p].partitionNumber, 0)
 			return x.from
+		}
+		g.share.drawArrivalRate = func(p int32) (rate float64) {
+			x := &g.partitions[p]
+			for _, i := range sm.streamIndexesByTopic[g.spec.Topics[x.topicIndex]] {
+				rate += sm.drawArrivalRate(&sm.streams[i], x.partitionNumber, g.now, &g.random)
+			}
+			return rate
 		}
 	}
 }
@@ -141,12 +141,6 @@ func (s *shareGroup) advance(end sim.Time) {
 		}
 		s.runShareStep(min(until, s.stepEnd()))
 	}
-}
-
-func (s *shareGroup) isLockHeld(h heldLock) bool { return s.now < h.expiresAt }
-
-func (s *shareGroup) holdsNoLocks() bool {
-	return s == nil || !slices.ContainsFunc(s.heldLocks, s.isLockHeld)
 }
 
 // stepEnd returns the end of the next step, which is no later than the end of a stall.
@@ -321,8 +315,10 @@ func (s *shareGroup) onMemberEvent(e *memberEvent) {
 	switch e.kind { //nolint:exhaustive // other events do not affect locks
 	case memberPauses, memberHangs:
 		if isWorking {
-			s.holdLocks(e.member, e.member)
+			s.holdLocks(e.member, e.member, e.kind == memberHangs)
 		}
+	case connectivityChanges:
+		s.holdLocksOfCutOffMembers()
 	case memberSlowdownEnds:
 		if isWorking {
 			s.countRestOfExpiredPolls(e.member)
@@ -335,7 +331,7 @@ func (s *shareGroup) onMemberEvent(e *memberEvent) {
 			s.redeliverPolls(own[0], s.random.Float64()*(1-1/max(s.batchRecords, s.maxPollRecords())))
 		}
 		if isWorking && (e.isHostLost || s.deployment.OutageOf(s.spec.PodOfConsumer(int(e.member)), s.now.Sub(0)) != nil) {
-			s.holdLocks(e.member, noOwner)
+			s.holdLocks(e.member, noOwner, false)
 		}
 	}
 }
@@ -364,28 +360,4 @@ func (s *shareGroup) redeliverPolls(p int32, polls float64) {
 func (s *shareGroup) isWorking(i int32) bool {
 	m := &s.membership.Members[i]
 	return m.Up && !m.Paused && !m.Leaving && !s.isHung(i)
-}
-
-// holdLocks makes one fetch per broker stay locked. holder is noOwner if the locks can only expire.
-func (s *shareGroup) holdLocks(member, holder int32) {
-	config, own := &s.spec.Config.Share, s.sharers[member].partitions
-	for _, p := range own[:min(len(own), s.concurrentFetches())] {
-		if s.recordsBetween(s.now, s.now.Add(time.Second))+s.shared[p].backlog > 0 {
-			s.heldLocks = append(s.heldLocks, heldLock{
-				member: holder, partition: p, records: s.fetchSize(p), room: float64(config.MaxRecordLocks),
-				createdAt: oldestTimestamp(s.partitions[p].backlog, s.now), expiresAt: s.now.Add(config.LockDuration),
-			})
-		}
-	}
-}
-
-// releaseLocks ends a member's locks. A member that resumes processes its records even if their
-// locks have expired and another member has processed them.
-func (s *shareGroup) releaseLocks(member int32, resumes bool) {
-	s.heldLocks = slices.DeleteFunc(s.heldLocks, func(h heldLock) bool {
-		if h.member == member && resumes && !s.isLockHeld(h) {
-			s.metrics.duplicatesByTopic[s.partitions[h.partition].topicIndex] += h.records
-		}
-		return h.member == member || h.member == noOwner && !s.isLockHeld(h)
-	})
 }

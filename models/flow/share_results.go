@@ -129,7 +129,7 @@ func (s *shareGroup) countExpiredLocks(p int32, length time.Duration) {
 // (c − lock duration)² / 2c seconds of such records on average.
 func (s *shareGroup) countRestOfExpiredPolls(member int32) {
 	m, lock, held := &s.sharers[member], s.spec.Config.Share.LockDuration, 0.0
-	for _, p := range m.partitions[:min(len(m.partitions), s.concurrentFetches())] {
+	for _, p := range s.fetchedPartitions(member) {
 		if s.expiryDurations[p] >= lock {
 			held += s.shared[p].pollRecords
 		}

@@ -1,0 +1,120 @@
+package flow
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/rng"
+)
+
+// A heldLock is a fetch that a member has acquired but does not process. The other members can
+// process one in-flight window before the partition stalls.
+type heldLock struct {
+	member, partition int32
+	records, room     float64
+	createdAt         sim.Time // creation time of the oldest held record; Never if the member has processed them
+	expiresAt         sim.Time
+}
+
+func (s *shareGroup) isLockHeld(h heldLock) bool { return s.now < h.expiresAt }
+
+func (s *shareGroup) holdsNoLocks() bool {
+	return s == nil || !slices.ContainsFunc(s.heldLocks, s.isLockHeld)
+}
+
+// fetchedPartitions returns one partition for each fetch that a member can have at a time.
+func (s *shareGroup) fetchedPartitions(member int32) []int32 {
+	own := s.sharers[member].partitions
+	return own[:min(len(own), s.concurrentFetches())]
+}
+
+// holdLocks locks the records that a member has acquired when it stops, and those that its pending fetches
+// still acquire. A member that hangs keeps fetching until it has records. holder is noOwner if the locks can
+// only expire.
+func (s *shareGroup) holdLocks(member, holder int32, hangs bool) {
+	for _, p := range s.fetchedPartitions(member) {
+		if hangs && s.recordsBetween(s.now, s.now.Add(time.Second)) > 0 || s.drawIsProcessing(member, p) || s.drawFetchSuccess(member, p) {
+			s.addLock(holder, p, oldestTimestamp(s.partitions[p].backlog, s.now), sim.Never)
+		}
+	}
+}
+
+// holdLocksOfCutOffMembers locks the records of the members that lose a leader now. Such a member finishes its
+// poll but cannot acknowledge it, or never receives the response to its pending fetch. The locks do not matter
+// if no other member can reach the leader.
+func (s *shareGroup) holdLocksOfCutOffMembers() {
+	for i := range s.connectivity.cuts {
+		for member := range int32(len(s.sharers)) {
+			for _, p := range s.fetchedPartitions(member) {
+				stall := s.connectivity.cuts[i].stallOf(member, p)
+				canFetch := func(other int32) bool { return s.connectivity.canFetchDuring(other, p, stall) }
+				if stall.from != s.now || stall.to <= s.now || !s.isWorking(member) || !slices.ContainsFunc(s.shared[p].members, canFetch) {
+					continue
+				}
+				if s.drawIsProcessing(member, p) {
+					if s.addLock(noOwner, p, sim.Never, stall.to); stall.to.Sub(s.now) > s.spec.Config.Share.LockDuration {
+						s.redeliverPolls(p, 1)
+					}
+				} else if s.drawFetchSuccess(member, p) {
+					s.addLock(noOwner, p, s.now, stall.to)
+				}
+			}
+		}
+	}
+}
+
+// addLock locks one fetch of a partition until it is released or expires.
+func (s *shareGroup) addLock(holder, p int32, createdAt, releasedAt sim.Time) {
+	config := &s.spec.Config.Share
+	s.heldLocks = append(s.heldLocks, heldLock{
+		member: holder, partition: p, records: s.fetchSize(p), room: float64(config.MaxRecordLocks),
+		createdAt: createdAt, expiresAt: min(releasedAt, s.now.Add(config.LockDuration)),
+	})
+}
+
+// drawIsProcessing reports whether a member is processing the fetch that contains a partition.
+func (s *shareGroup) drawIsProcessing(member, p int32) bool {
+	if s.shared[p].backlog > 0 {
+		return true
+	}
+	capacity := s.maxThroughput(&s.members[member]) * float64(max(1, s.metrics.runningMemberCount))
+	busyFraction := s.recordsBetween(s.now, s.now.Add(time.Second)) / capacity
+	return s.random.Float64()*float64(len(s.fetchedPartitions(member))) < busyFraction
+}
+
+// drawFetchSuccess reports whether a member's pending fetch acquires records before fetch.max.wait.ms ends it.
+// If x records arrive per wait as a Poisson process, a fetch times out with probability e^−x, and lasts
+// (1 − e^−x) / x waits on average. The member therefore spends x / (e^x − 1) of its idle time in such fetches.
+func (s *shareGroup) drawFetchSuccess(member, p int32) bool {
+	partitionsPerFetch := float64(len(s.sharers[member].partitions)) / float64(len(s.fetchedPartitions(member)))
+	x := s.drawArrivalRate(p) * partitionsPerFetch * s.spec.Config.FetchMaxWait.Seconds()
+	return x > 0 && s.random.Float64() >= x/math.Expm1(x)
+}
+
+// drawArrivalRate returns the rate per second at which the next record of a stream reaches a partition. Without
+// keys, it depends on whether an instance is writing to the partition or has yet to choose it.
+func (sm *simulation) drawArrivalRate(s *recordStream, partition int, at sim.Time, random *rng.Stream) float64 {
+	perChoice, perRecord := sm.secondsPerChoice(s, at)
+	instances, share := float64(sm.spec.Producers[s.producerIndex].Instances), s.recordFractionOfPartition(partition)
+	if perChoice <= perRecord {
+		return s.rateAt(at) * share
+	}
+	rate := instances * share / perChoice
+	if !random.Bernoulli(math.Pow(1-share, instances)) {
+		rate += 1 / perRecord
+	}
+	return rate
+}
+
+// releaseLocks ends a member's locks. A member that resumes processes its records even if their
+// locks have expired and another member has processed them.
+func (s *shareGroup) releaseLocks(member int32, resumes bool) {
+	s.heldLocks = slices.DeleteFunc(s.heldLocks, func(h heldLock) bool {
+		if h.member == member && resumes && !s.isLockHeld(h) {
+			s.metrics.duplicatesByTopic[s.partitions[h.partition].topicIndex] += h.records
+		}
+		return h.member == member || h.member == noOwner && !s.isLockHeld(h)
+	})
+}
