@@ -23,19 +23,16 @@ func (sm *simulation) blockOnShareState(group int, g *consumerGroup) {
 	random := rng.New(sm.seed, "group/"+g.spec.Name, "share state")
 	for i := range sm.brokerFaults {
 		b := &sm.brokerFaults[i]
-		if b.kind == scenario.BrokerStop || b.partition != nil {
-			continue
-		}
 		isStopped := func(r kafka.BrokerID) bool { return slices.Contains(b.brokers, r) }
 		busyFraction := g.recordsBetween(max(0, b.at.Add(-time.Second)), b.at) / g.maxThroughput(&consumer{slowdownFactor: 1}) / float64(max(1, g.spec.Members))
 		for p := range g.partitions {
 			x := &g.partitions[p]
 			replicas := placed[batch.ShareStatePartitionFor(g.spec, sm.spec.Topics[g.spec.Topics[x.topicIndex]].Name, x.partitionNumber)]
-			stall := sm.shareStateStall(g.spec, b, replicas)
+			stall, isBelowMinISR := sm.shareStateStall(g.spec, i, replicas)
 			// If the fault also stops the partition's high watermark, only a poll in progress is left to
 			// acknowledge until the broker is fenced. Later writes wait only below the state's min ISR.
 			own := sm.cluster.replicasByPartition[sm.cluster.firstPartitionByTopic[g.spec.Topics[x.topicIndex]]+x.partitionNumber]
-			isIdle := slices.ContainsFunc(own, isStopped) && stall != b.downtime && random.Float64() >= busyFraction
+			isIdle := slices.ContainsFunc(own, isStopped) && !isBelowMinISR && random.Float64() >= busyFraction
 			outage := readOutage{from: b.at, partition: int32(p), memberResumeTimes: []consumerResumeTime{{at: b.at.Add(stall)}}}
 			if stall > 0 && !isIdle && sm.startAtFirstRecord(&outage, g.spec.Topics[x.topicIndex], x.partitionNumber, 0) {
 				outage.appendedRecords = 0 // The first record is processed, and only its acknowledgement waits.
@@ -45,25 +42,46 @@ func (sm *simulation) blockOnShareState(group int, g *consumerGroup) {
 	}
 }
 
-// shareStateStall returns how long a fault blocks writes to a partition of __share_group_state with
-// the given replicas (onShareStateRetry in models/batch).
-func (sm *simulation) shareStateStall(g *scenario.Group, b *brokerFault, replicas []kafka.BrokerID) time.Duration {
-	survivors := slices.DeleteFunc(slices.Clone(replicas), func(r kafka.BrokerID) bool { return slices.Contains(b.brokers, r) })
+// shareStateStall returns how long the broker fault with the given index blocks writes to a partition of
+// __share_group_state with the given replicas (onShareStateRetry in models/batch).
+func (sm *simulation) shareStateStall(g *scenario.Group, fault int, replicas []kafka.BrokerID) (stall time.Duration, isBelowMinISR bool) {
+	b := &sm.brokerFaults[fault]
+	var isr []kafka.BrokerID      // before the fault
+	var downtimes []time.Duration // from the fault until each replica is back
+	for _, r := range replicas {
+		downtime := time.Duration(0)
+		for i := range sm.brokerFaults[:fault] {
+			if earlier := &sm.brokerFaults[i]; slices.Contains(earlier.brokers, r) {
+				downtime = max(downtime, earlier.restartAt().Sub(b.at))
+			}
+		}
+		if downtime == 0 {
+			isr = append(isr, r)
+		}
+		if slices.Contains(b.brokers, r) {
+			downtime = max(downtime, b.downtime)
+		}
+		downtimes = append(downtimes, downtime)
+	}
+	slices.Sort(downtimes)
+	belowMinISR := downtimes[min(len(replicas), g.Config.Share.StateMinISR)-1]
 	outage := sm.spec.Clusters[g.Cluster].Config.SessionTimeout
 	if b.keepsRunning() {
 		outage = min(outage, b.downtime)
 	}
 	switch {
-	case len(survivors) == len(replicas):
-		return 0
-	case len(survivors) < min(len(replicas), g.Config.Share.StateMinISR):
-		return b.downtime
-	case survivors[0] == replicas[0]: // The write waits for a follower.
-		return share.StateStall(outage, g.Config.Share.StateWriteTimeout)
-	case b.isSilent():
-		return share.StateStall(max(outage, min(b.downtime, share.StateRequestTimeout+1)), share.StateRequestTimeout)
+	case !b.affectsAnyBroker(isr):
+		return 0, false
+	case belowMinISR > 0:
+		return share.StateStall(belowMinISR, 0), true
+	case b.kind == scenario.BrokerStop:
+		return 0, false
+	case !slices.Contains(b.brokers, isr[0]): // The write waits for a follower.
+		return share.StateStall(outage, g.Config.Share.StateWriteTimeout), false
+	case b.isSilent() || b.partition != nil:
+		return share.StateStall(max(outage, min(b.downtime, share.StateRequestTimeout+1)), share.StateRequestTimeout), false
 	}
-	return share.StateStall(outage, 0)
+	return share.StateStall(outage, 0), false
 }
 
 // isSilent reports whether the failed brokers neither respond nor close their connections.
