@@ -27,15 +27,57 @@ func estimateBatchRecords(spec *scenario.Spec, g *consumerGroup) float64 {
 	return max(1, sum/totalRate)
 }
 
+// A stalledBatch is the size of the batches of the records that were produced during a write stall. These
+// batches keep filling while they wait, and a member acquires a whole batch even if it exceeds max.poll.records.
+type stalledBatch struct {
+	timeSpan
+	records float64
+}
+
+// addStalledBatches estimates the batches of each write stall of a share group's partitions. A record shares
+// its batch with the rest of its instance's run for that partition, and with the instance's other runs.
+func (sm *simulation) addStalledBatches(g *consumerGroup) {
+	for _, stall := range sm.writeStalls {
+		s := &sm.streams[stall.streamIndex]
+		if !slices.Contains(g.spec.Topics, s.topicIndex) {
+			continue
+		}
+		p := g.partitionIndexOf(s.topicIndex, stall.partitionNumber)
+		perChoice, perRecord := sm.secondsPerChoice(s, stall.from)
+		if p < 0 || perChoice == 0 || stall.recordFraction == 0 {
+			continue
+		}
+		producer, share := &sm.spec.Producers[s.producerIndex], s.recordFractionOfPartition(stall.partitionNumber)
+		sent := min(stall.to.Sub(stall.from), s.config.DeliveryTimeout).Seconds() / perRecord // by one instance, to all partitions
+		if stall.keepsLeader {                                                                // The batches that the instance can still send keep their usual size.
+			sent -= float64(float64(s.config.MaxInFlight) * g.share.batchRecords)
+		}
+		records := min(sent, float64(sent*share)+perChoice/perRecord, recordsPerFullBatch(producer))
+		g.share.stalledBatches[p] = append(g.share.stalledBatches[p], stalledBatch{stall.timeSpan, records})
+	}
+}
+
+// nextBatchRecords returns the size of the oldest batch that waits in a partition.
+func (s *shareGroup) nextBatchRecords(p int32) float64 {
+	records, oldest := s.batchRecords, oldestTimestamp(s.partitions[p].backlog, s.partitions[p].blockedSince)
+	for _, b := range s.stalledBatches[p] {
+		if b.contains(oldest) {
+			records = max(records, b.records)
+		}
+	}
+	return records
+}
+
 // fetchSize returns how many records one fetch acquires from a partition: a batch while the group
 // keeps up, and up to max.poll.records of a backlog.
 func (s *shareGroup) fetchSize(p int32) float64 {
 	config, x := &s.spec.Config.Share, &s.shared[p]
 	limit := min(s.maxPollRecords(), float64(config.MaxRecordLocks))
+	batch := s.nextBatchRecords(p)
 	if !config.RecordLimit {
-		limit = math.Ceil(limit/s.batchRecords) * s.batchRecords
+		limit = math.Ceil(limit/batch) * batch
 	}
-	return min(limit, max(s.batchRecords, x.backlog))
+	return min(limit, max(batch, x.backlog))
 }
 
 // redeliveryWait returns how long a released record waits until the next batch or the timeout
@@ -134,7 +176,7 @@ func (s *shareGroup) setDemand(p int32, seconds float64) {
 		return
 	}
 	config := &s.spec.Config.Share
-	x.pollRecords = s.fetchSize(p)
+	x.pollRecords, x.hasStalledBatch = s.fetchSize(p), s.nextBatchRecords(p) > max(s.maxPollRecords(), s.batchRecords)
 	fetchesInWindow, pollSeconds := max(1, float64(config.MaxRecordLocks)/x.pollRecords), x.pollRecords*members/rate
 	x.workers = min(members, fetchesInWindow)
 	x.deliveriesPerRecord = share.ExpectedDeliveries(config, x.pollRecords, members/rate, fetches/members)

@@ -28,7 +28,8 @@ type shareGroup struct {
 	interruptedPolls []float64
 	latencies        latencyRun
 	collapse         collapseTimer
-	expiryDurations  []time.Duration // how long each partition's polls have been too long for their locks
+	stalledBatches   [][]stalledBatch // indexed like partitions
+	expiryDurations  []time.Duration  // how long each partition's polls have been too long for their locks
 	// firstRecordTime draws when a partition receives its next record. It is the current time unless
 	// records are rare.
 	firstRecordTime func(p int32) sim.Time
@@ -43,6 +44,7 @@ type sharedPartition struct {
 	pollRecords                          float64 // size of a fetch
 	workers                              float64 // members that process the partition at the same time
 	deliveriesPerRecord                  float64
+	hasStalledBatch                      bool // the next fetch is a batch that grew beyond a poll during a write stall
 }
 
 type shareMember struct {
@@ -66,6 +68,7 @@ func newShareGroup(spec *scenario.Spec, g *consumerGroup) *shareGroup {
 	return &shareGroup{
 		consumerGroup: g, shared: make([]sharedPartition, len(g.partitions)), sharers: make([]shareMember, len(g.members)),
 		interruptedPolls: make([]float64, len(g.spec.Topics)), expiryDurations: make([]time.Duration, len(g.partitions)),
+		stalledBatches:  make([][]stalledBatch, len(g.partitions)),
 		firstRecordTime: func(int32) sim.Time { return g.now },
 		brokerCount:     len(spec.Clusters[g.spec.Cluster].Brokers), batchRecords: estimateBatchRecords(spec, g),
 		shortestStep: min(max(2*shortestGroupStep, spec.Duration/maxShareSteps), longestGroupStep),
@@ -77,6 +80,7 @@ func (sm *simulation) prepareShareGroup(group int, g *consumerGroup) {
 	if g.share != nil {
 		sm.blockOnShareState(group, g)
 		sm.attachCollapseTimer(group, g)
+		sm.addStalledBatches(g)
 		g.share.firstRecordTime = func(p int32) sim.Time {
 			x := readOutage{from: g.now, recordsVisibleAt: g.now.Add(g.spec.Config.Share.LockDuration)}
 			sm.startAtFirstRecord(&x, g.spec.Topics[g.partitions[p].topicIndex], g.partitions[p].partitionNumber, 0)

@@ -114,13 +114,16 @@ func (p *precomputedScenario) shareGroupApproximations(c *conditions) []approxim
 }
 
 // countExpiredLocks counts the duplicates of a step. No lock expires until polls have been too long for a
-// whole lock duration.
+// whole lock duration, but the batch of a write stall is repeated in full.
 func (s *shareGroup) countExpiredLocks(p int32, length time.Duration) {
 	step, duration := &s.shared[p], &s.expiryDurations[p]
 	if *duration += length; step.deliveriesPerRecord <= 1 {
 		*duration = 0
 	}
 	fraction := min(1, max(0, float64(*duration-s.spec.Config.Share.LockDuration)/float64(length)))
+	if step.hasStalledBatch {
+		fraction = 1
+	}
 	s.metrics.duplicatesByTopic[s.partitions[p].topicIndex] += float64(fraction * step.delivered * (step.deliveriesPerRecord - 1))
 }
 
