@@ -380,6 +380,9 @@ func (g *consumerGroup) totalLag(now sim.Time) (all, visible float64) {
 		if all += n + g.partitions[p].neverVisibleRecords; g.partitions[p].recordsVisibleAt > now || g.isReadableAt(p, now) {
 			n -= g.arrivedWhileBlocked(p, now)
 		}
+		if g.share != nil {
+			n += g.share.openPolls[p].processedRecords
+		}
 		visible += n
 	}
 	return all, visible

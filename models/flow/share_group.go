@@ -29,6 +29,7 @@ type shareGroup struct {
 	latencies        latencyRun
 	collapse         collapseTimer
 	stalledBatches   [][]stalledBatch // indexed like partitions
+	openPolls        []openPolls      // indexed like partitions
 	expiryDurations  []time.Duration  // how long each partition's polls have been too long for their locks
 	// firstRecordTime draws when a partition receives its next record. It is the current time unless
 	// records are rare.
@@ -68,7 +69,7 @@ func newShareGroup(spec *scenario.Spec, g *consumerGroup) *shareGroup {
 	return &shareGroup{
 		consumerGroup: g, shared: make([]sharedPartition, len(g.partitions)), sharers: make([]shareMember, len(g.members)),
 		interruptedPolls: make([]float64, len(g.spec.Topics)), expiryDurations: make([]time.Duration, len(g.partitions)),
-		stalledBatches:  make([][]stalledBatch, len(g.partitions)),
+		stalledBatches: make([][]stalledBatch, len(g.partitions)), openPolls: make([]openPolls, len(g.partitions)),
 		firstRecordTime: func(int32) sim.Time { return g.now },
 		brokerCount:     len(spec.Clusters[g.spec.Cluster].Brokers), batchRecords: estimateBatchRecords(spec, g),
 		shortestStep: min(max(2*shortestGroupStep, spec.Duration/maxShareSteps), longestGroupStep),
@@ -192,6 +193,7 @@ func (s *shareGroup) runShareStep(next sim.Time) {
 			s.remoteReads.recordReads(s.consumerGroup, next, s.shared[p].delivered, s.shared[p].arrivals)
 		}
 		s.drainBacklog(p, next)
+		s.advancePolls(p)
 	}
 	s.latencies.flush()
 	start := s.now
@@ -285,8 +287,38 @@ func (s *shareGroup) resumeIfDrained(p int32) bool {
 		return false
 	}
 	x.blockedSince, s.shared[p].backlog, s.expiryDurations[p] = sim.Never, 0, 0
+	s.openPolls[p] = openPolls{}
 	s.adjustMemberShares(p, x.ownerIndex, 1)
 	return true
+}
+
+// openPolls describes the polls in progress of a partition with a backlog. The fluid queue has served their
+// processed records, but a record lags until its poll ends. The members begin together when a backlog appears.
+type openPolls struct{ records, processedRecords float64 }
+
+// advancePolls adds the deliveries of a step to a partition's polls, and ends those that are complete.
+func (s *shareGroup) advancePolls(p int32) {
+	polls, step := &s.openPolls[p], &s.shared[p]
+	if polls.processedRecords == 0 {
+		polls.records = min(step.pollRecords*s.concurrentPolls(p), step.backlog)
+		if polls.records <= s.evenThroughput(p)*s.shortestStep.Seconds() { // Steps cannot time polls this short.
+			return
+		}
+	}
+	isRepeated := step.deliveriesPerRecord > 1 // The fluid queue then serves a record after its first poll has ended.
+	if polls.processedRecords += step.delivered; polls.processedRecords >= polls.records || step.delivered == 0 || isRepeated {
+		polls.processedRecords = 0
+	}
+}
+
+// concurrentPolls returns the mean number of polls that process a partition's backlog at the same time.
+func (s *shareGroup) concurrentPolls(p int32) (polls float64) {
+	for _, i := range s.shared[p].members {
+		if s.isWorking(i) {
+			polls += 1 / float64(len(s.sharers[i].partitions))
+		}
+	}
+	return min(polls, float64(s.spec.Config.Share.MaxRecordLocks)/s.fetchSize(p))
 }
 
 // nextPollTime returns how long a poll that begins now takes. It speeds up when a slowdown ends.
@@ -343,13 +375,7 @@ func (s *shareGroup) onMemberEvent(e *memberEvent) {
 // onLeaderChange redelivers a partition's polls in progress, because locks exist only in the memory
 // of the leader.
 func (s *shareGroup) onLeaderChange(p int32) {
-	polls := 0.0
-	for _, i := range s.shared[p].members {
-		if s.isWorking(i) {
-			polls += 1 / float64(len(s.sharers[i].partitions))
-		}
-	}
-	s.redeliverPolls(p, min(polls, float64(s.spec.Config.Share.MaxRecordLocks)/s.fetchSize(p)))
+	s.redeliverPolls(p, s.concurrentPolls(p))
 }
 
 // redeliverPolls counts a number of processed polls of a partition as duplicates.

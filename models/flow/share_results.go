@@ -91,7 +91,7 @@ func (p *precomputedScenario) shareGroupApproximations(c *conditions) []approxim
 		},
 		{
 			applies: hasShareGroup && c.hasBrokerFault, metrics: append([]string{"records.duplicated.consumed"}, lag...),
-			reason: "A share group's waits for __share_group_state are estimated for each broker fault separately.",
+			reason: "A share group's waits for __share_group_state are estimated from its replicas and retry backoffs.",
 		},
 		{
 			applies: has(func(g *scenario.Group) bool { return g.FullPollTime() >= g.Config.Share.LockDuration }),
