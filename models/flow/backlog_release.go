@@ -9,7 +9,6 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -56,7 +55,7 @@ type flush struct {
 // that, a group without lag is finished and would miss them.
 func (sm *simulation) flushesUnderLoad(at sim.Time, o *impact.Outcome) bool {
 	loadEnd, _ := sm.loadAndRunEnd()
-	return len(o.Backlog.FlushStarts) > 0 && at.Add(o.ProduceStall.To).Add(o.Backlog.FlushPeriod().To+2*flushMargin) < loadEnd
+	return len(o.Backlog.FlushStarts) > 0 && at.Add(o.ProduceStall.To).Add(o.Backlog.FlushPeriod().To+2*synRetransmitInterval) < loadEnd
 }
 
 // drawFlushSchedule returns how the given record streams send their records to a partition after an outcome's
@@ -107,17 +106,23 @@ func (sm *simulation) releasesGradually(topic int, at sim.Time, o *impact.Outcom
 // stallEndTolerance is how far apart the ends of one stall can be in the partitions of a sample.
 const stallEndTolerance = 4 * shortestGroupStep
 
-// flushMargin is how long before the end of the load a flush must begin, so that the group still receives it.
-const flushMargin = time.Second
+// synRetransmitInterval is the shortest time between two attempts to open a connection (tcpSYNTimeout in
+// models/batch). Each connection has its own phase.
+const synRetransmitInterval = time.Second
 
 // shiftForLeader adapts a schedule to a partition with the given leader. The sampled delays are those of the
 // connections to one broker. Other connections recover independently, so their delays lie in between.
 func (f *flushSchedule) shiftForLeader(leader kafka.BrokerID) {
-	_, fraction := math.Modf(float64(leader) * math.Phi) // spreads any number of brokers evenly
-	sampled := slices.Clone(f.delays)
+	sampled, fraction := slices.Clone(f.delays), phaseOfLeader(leader)
 	for i := 1; i < len(sampled)-1; i++ {
 		f.delays[i] += scaleDuration(min(sampled[i+1]-sampled[i], sampled[i]-sampled[i-1]), fraction-0.5)
 	}
+}
+
+// phaseOfLeader returns a fraction below 1. The fractions of any number of brokers are spread evenly.
+func phaseOfLeader(leader kafka.BrokerID) float64 {
+	_, fraction := math.Modf(float64(leader) * math.Phi)
+	return fraction
 }
 
 // delayReconnects adapts the schedule of a stall that ends when a retransmission gets through a network partition
@@ -128,9 +133,15 @@ func (sm *simulation) delayReconnects(f *flushSchedule, leader kafka.BrokerID, s
 	if len(streams) == 0 {
 		return
 	}
-	loadEnd, _ := sm.loadAndRunEnd()
-	limit := min(healsAt.Sub(stall.from)-stall.to.Sub(stall.from)/2, loadEnd.Sub(stall.from)-f.longestWait-flushMargin)
 	s := &sm.streams[streams[0]]
+	if healsAt.Sub(stall.from) > s.config.RequestTimeout+synRetransmitInterval { // The producer is opening a new connection.
+		for i := range f.delays {
+			f.delays[i] += scaleDuration(synRetransmitInterval, phaseOfLeader(leader))
+		}
+		return
+	}
+	loadEnd, _ := sm.loadAndRunEnd()
+	limit := min(healsAt.Sub(stall.from)-stall.to.Sub(stall.from)/2, loadEnd.Sub(stall.from)-f.longestWait-synRetransmitInterval)
 	gap := sm.meanRequestGap(leader, stall.from, streams)
 	random := rng.New(sm.seed, fmt.Sprintf("producer/%d/broker/%d", s.producerIndex, leader), "first requests")
 	for i := 0; i < len(f.delays) && limit > 0; i++ {
@@ -140,7 +151,7 @@ func (sm *simulation) delayReconnects(f *flushSchedule, leader kafka.BrokerID, s
 }
 
 // meanRequestGap returns how long a producer instance of the given streams needs on average until it sends a record
-// to a leader. An instance without keys can do so only when it changes its partition.
+// to a leader.
 func (sm *simulation) meanRequestGap(leader kafka.BrokerID, at sim.Time, streams []int) time.Duration {
 	requestRate, instances := 0.0, 0.0
 	for _, i := range streams {
@@ -151,11 +162,7 @@ func (sm *simulation) meanRequestGap(leader kafka.BrokerID, at sim.Time, streams
 				share += s.recordFractionOfPartition(n)
 			}
 		}
-		count, run := float64(max(1, p.Instances)), 1.0
-		if p.Keys.Count == 0 && s.rateAt(at) > 0 {
-			run = max(1, producer.StickyRunAtRate(p.Client, s.config, s.meanRecordBytes, s.rateAt(at)/count))
-		}
-		requestRate, instances = requestRate+share*s.rateAt(at)/run, instances+count
+		requestRate, instances = requestRate+float64(share*s.rateAt(at)), instances+float64(max(1, p.Instances))
 	}
 	return scaleDuration(time.Second, min(instances/max(requestRate, recordCountEpsilon), time.Hour.Seconds()))
 }
