@@ -12,17 +12,12 @@ import (
 )
 
 // A fullBuffer is a period from when stalled records fill a producer's buffers until one of their stalls
-// ends. Records for healthy partitions cannot be sent either, because stalled records take any space that
-// becomes free.
+// ends. While there is no space, records for healthy partitions cannot be sent either.
 type fullBuffer struct {
 	timeSpan
-	// drops is the period in which the producer drops new records; it may be empty. It ends before the
-	// stall does, for two reasons. A record waits up to max.block.ms for space. In addition, expired
-	// records make room for new ones, which are still buffered when the stall ends.
-	drops       timeSpan
-	stalls      []writeStall  // the stalls that fill the buffers
-	fillTime    time.Duration // how long they need to fill empty buffers
-	lastArrival sim.Time      // when the last record joins one of the stalls
+	// drops are the periods in which the producer drops new records, in time order; there may be none. Between
+	// them, expired records make room for new ones.
+	drops []timeSpan
 }
 
 // stalledBatches describes how a Java producer batches the records of a stall. Both values are means over
@@ -67,7 +62,7 @@ func (ps *producerState) spaceOf(x *writeStall, records float64) float64 {
 func (ps *producerState) fullBuffers(stalls []writeStall, loadEnd sim.Time) (all []fullBuffer) {
 	left := slices.DeleteFunc(slices.Clone(stalls), func(x writeStall) bool { return x.kind != waitsInBuffer })
 	slices.SortStableFunc(left, func(a, b writeStall) int { return cmp.Compare(a.to, b.to) })
-	capacity, c := ps.bufferCount(earliestStallStart(stalls))*ps.bufferCapacityRecords(), &ps.spec.Config
+	capacity := ps.bufferCount(earliestStallStart(stalls)) * ps.bufferCapacityRecords()
 	offered := 0.0
 	for _, x := range left {
 		offered += ps.spaceOf(&x, x.recordFraction*ps.offeredRecords(x.from, x.stallsNewRecordsUntil))
@@ -80,97 +75,108 @@ func (ps *producerState) fullBuffers(stalls []writeStall, loadEnd sim.Time) (all
 		if i > 0 && left[i].to == left[i-1].to {
 			continue
 		}
-		b, start := fullBuffer{timeSpan: timeSpan{to: left[i].to}, stalls: left[i:]}, earliestStallStart(left[i:])
-		for _, x := range b.stalls {
-			b.lastArrival = max(b.lastArrival, min(x.stallsNewRecordsUntil, b.to, loadEnd))
+		end, lastArrival := left[i].to, sim.Time(0)
+		for _, x := range left[i:] {
+			lastArrival = max(lastArrival, min(x.stallsNewRecordsUntil, end, loadEnd))
 		}
-		held := func(at sim.Time) float64 { return ps.occupiedSpace(b.stalls, drops, at) }
-		if b.from = start; len(drops) > 0 {
-			b.from = max(start, drops[len(drops)-1].to)
-		}
-		// The buffer is fullest just before the first records expire, or at the end.
-		peakAt := min(b.lastArrival, max(b.from, start.Add(c.DeliveryTimeout)))
-		if held(peakAt) <= capacity {
-			peakAt = b.lastArrival
-		}
-		if held(peakAt) <= capacity {
+		periods := ps.periodsWithoutSpace(left[i:], drops, lastArrival, capacity)
+		if len(periods) == 0 {
 			continue
 		}
-		b.from = firstTimeAbove(b.from, peakAt, capacity, held)
-		for _, admitted := range subtractSpans([]timeSpan{{max(start, b.from.Add(-c.DeliveryTimeout)), b.from}}, drops) {
-			b.fillTime += admitted.to.Sub(admitted.from)
-		}
-		if c.MaxBlock != scenario.Forever {
-			freed := max(0, min(b.to.Sub(start)-c.DeliveryTimeout, b.fillTime))
-			b.drops = timeSpan{b.from, min(b.lastArrival, b.to.Add(-c.MaxBlock-freed))}
-		}
-		if b.drops.to > b.drops.from {
-			drops = append(drops, b.drops)
-		}
+		b := fullBuffer{timeSpan{periods[0].from, end}, ps.dropsDuring(periods, lastArrival, end)}
 		if len(all) > 0 {
 			b.from = max(b.from, all[len(all)-1].to)
 		}
-		all = append(all, b)
+		all, drops = append(all, b), append(drops, b.drops...)
 	}
 	return all
+}
+
+// maxBufferCycles limits how many periods without space one stall causes. In a longer stall, each period
+// stands for several cycles.
+const maxBufferCycles = 64
+
+// periodsWithoutSpace returns the periods before lastArrival in which the records of some stalls fill the
+// buffers. It leaves out the records that were dropped earlier. Records expire at the pace at which they
+// arrived, so the buffers fill anew in each cycle of delivery.timeout.ms.
+func (ps *producerState) periodsWithoutSpace(stalls []writeStall, dropped []timeSpan, lastArrival sim.Time, capacity float64) []timeSpan {
+	start, timeout := earliestStallStart(stalls), ps.spec.Config.DeliveryTimeout
+	refused := slices.Clone(dropped)
+	// fillsAt returns when the records that have not expired at the given time filled the buffers.
+	fillsAt := func(end sim.Time) (at sim.Time, isFull bool) {
+		oldest := max(start, end.Add(-timeout))
+		held := func(at sim.Time) float64 { return ps.occupiedSpace(stalls, refused, timeSpan{oldest, at}) }
+		if at = oldest; len(refused) > 0 {
+			at = max(at, refused[len(refused)-1].to)
+		}
+		if at >= end || held(end) <= capacity {
+			return end, false
+		}
+		return firstTimeAbove(at, end, capacity, held), true
+	}
+	cycles := time.Duration(0)
+	if timeout > 0 {
+		cycles = lastArrival.Sub(start) / timeout
+	}
+	for k, merged := time.Duration(0), time.Duration(1); k < cycles; k += merged {
+		if k > 0 { // The first and the last cycle are never merged.
+			merged = max(1, min(1+cycles/maxBufferCycles, cycles-1-k))
+		}
+		from := start.Add(k * timeout)
+		if at, isFull := fillsAt(from.Add(timeout)); isFull {
+			refused = append(refused, timeSpan{from.Add(merged * at.Sub(from)), from.Add(merged * timeout)})
+		}
+	}
+	if at, isFull := fillsAt(lastArrival); isFull {
+		refused = append(refused, timeSpan{at, lastArrival})
+	}
+	return refused[len(dropped):]
+}
+
+// dropsDuring returns when the records were offered that are dropped in some periods without space. A record
+// waits up to max.block.ms for space, and holds up the records behind it. The stall ends at the given time.
+func (ps *producerState) dropsDuring(periods []timeSpan, lastArrival, end sim.Time) (drops []timeSpan) {
+	maxBlock, waited := ps.spec.Config.MaxBlock, time.Duration(0)
+	if maxBlock == scenario.Forever {
+		return nil
+	}
+	for _, x := range periods {
+		if x.to == lastArrival {
+			x.to = end
+		}
+		if d := (timeSpan{x.from.Add(-waited), min(lastArrival, x.to.Add(-maxBlock))}); d.to > d.from {
+			drops = append(drops, d)
+		}
+		waited = min(maxBlock, waited+x.to.Sub(x.from))
+	}
+	return drops
 }
 
 // dropPeriodsOf returns the periods in which full buffers drop records.
 func dropPeriodsOf(all []fullBuffer) (periods []timeSpan) {
 	for i := range all {
-		if drops := all[i].drops; drops.to > drops.from {
-			periods = append(periods, drops)
-		}
+		periods = append(periods, all[i].drops...)
 	}
 	return periods
 }
 
-// occupiedSpace returns the buffer space, in records, of the stalled records that have been neither dropped nor
-// expired at the given time. It may exceed the capacity.
-func (ps *producerState) occupiedSpace(stalls []writeStall, drops []timeSpan, at sim.Time) (space float64) {
-	oldest := at.Add(-ps.spec.Config.DeliveryTimeout)
+// occupiedSpace returns the buffer space, in records, of the stalled records that arrive in a period and are not
+// refused. It may exceed the capacity.
+func (ps *producerState) occupiedSpace(stalls []writeStall, refused []timeSpan, period timeSpan) (space float64) {
+	admitted := subtractSpans([]timeSpan{period}, refused)
 	for i := range stalls {
 		x, records := &stalls[i], 0.0
-		for _, admitted := range subtractSpans([]timeSpan{{max(x.from, oldest), min(x.stallsNewRecordsUntil, at)}}, drops) {
-			records += float64(x.recordFraction * ps.offeredRecords(admitted.from, admitted.to))
+		for _, a := range admitted {
+			if from, to := max(a.from, x.from), min(a.to, x.stallsNewRecordsUntil); from < to {
+				records += float64(x.recordFraction * ps.offeredRecords(from, to))
+			}
 		}
-		if x.from >= oldest { // Otherwise the first requests have expired.
+		if x.from >= period.from { // Otherwise the first requests have expired.
 			records = ps.spaceOf(x, records)
 		}
 		space += records
 	}
 	return space
-}
-
-// countExpiredRefills counts the records that enter a full buffer and expire there as expired rather
-// than dropped. Each record that expires makes room for a new one, so the buffer fills again at the
-// same pace once per delivery.timeout.ms.
-func (ps *producerState) countExpiredRefills(loadEnd sim.Time) {
-	timeout := ps.spec.Config.DeliveryTimeout
-	if timeout == scenario.Forever || timeout <= 0 || ps.recordCounts.LostToFullBuffer == 0 {
-		return
-	}
-	records := 0.0
-	for _, stalls := range ps.overlappingStalls() {
-		for _, b := range ps.fullBuffers(stalls, loadEnd) {
-			start, lastEntry := earliestStallStart(b.stalls), min(b.drops.to, latestStallEnd(b.stalls).Add(-timeout))
-			if lastEntry <= b.drops.from || b.fillTime <= 0 {
-				continue
-			}
-			fillsBy := func(at sim.Time) float64 {
-				return float64(at.Sub(start)/timeout) + min(1, float64(at.Sub(start)%timeout)/float64(b.fillTime))
-			}
-			refilled := float64((fillsBy(lastEntry) - fillsBy(b.drops.from)) * ps.bufferCount(start) * ps.bufferCapacityRecords())
-			records += refilled
-			buffered := recordCountEpsilon + ps.occupiedSpace(b.stalls, nil, b.lastArrival)
-			for i := range b.stalls {
-				ps.attributeToTopics(&b.stalls[i], clientOutcomes{refilled: refilled * ps.occupiedSpace(b.stalls[i:i+1], nil, b.lastArrival) / buffered})
-			}
-		}
-	}
-	expired := min(roundToInt(records), ps.recordCounts.LostToFullBuffer)
-	ps.recordCounts.LostToFullBuffer -= expired
-	ps.recordCounts.LostExpired += expired
 }
 
 // bufferCapacityRecords returns how many records fit into one client's buffer. The Java client allocates

@@ -12,7 +12,7 @@ import (
 )
 
 // expiredRecords returns how many records expire during a stall. Records offered in the given drop
-// periods, which are sorted, are left to countExpiredRefills.
+// periods, which are sorted, never enter the buffer.
 func (ps *producerState) expiredRecords(x *writeStall, drops []timeSpan) float64 {
 	if x.kind == failsInTransaction {
 		return float64(x.recordFraction*ps.offeredRecords(x.from, x.stallsNewRecordsUntil)) - ps.droppedDuring(x)
@@ -23,8 +23,10 @@ func (ps *producerState) expiredRecords(x *writeStall, drops []timeSpan) float64
 	}
 	records, cutoff := 0.0, expiryCutoff(ps.spec, x.timeSpan, x.batches.recordGap)
 	for _, admitted := range subtractSpans([]timeSpan{{x.from, min(x.stallsNewRecordsUntil, cutoff)}}, drops) {
-		// After a drop period, records wait for space, and their timeout starts up to max.block.ms later.
-		if admitted.from == x.from || x.to.Add(-limit).Sub(admitted.from) > ps.spec.Config.MaxBlock {
+		if len(drops) > 0 && admitted.from > drops[0].from { // These records wait for space before their timeout starts.
+			admitted.to = min(admitted.to, cutoff.Add(-ps.spec.Config.MaxBlock))
+		}
+		if admitted.to > admitted.from {
 			records += ps.offeredRecords(admitted.from, admitted.to)
 		}
 	}

@@ -147,7 +147,6 @@ func (sm *simulation) computeStalledRecordOutcomes() {
 		sm.producers[i].computeStalledRecordOutcomes(sim.Time(sm.spec.Warmup), loadEnd, last)
 		sm.producers[i].countStalledCrashLosses(endedByCrashes)
 		sm.producers[i].recordCounts.LostToFullBuffer = sm.droppedRecords(i)
-		sm.producers[i].countExpiredRefills(loadEnd)
 		sm.producers[i].addBacklogEffects()
 	}
 	for i := range sm.streams {

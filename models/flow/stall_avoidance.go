@@ -22,10 +22,8 @@ const (
 // A stallAvoidance describes how many records a producer without keys sends to a stalled partition,
 // as a multiple of the partition's even share.
 type stallAvoidance struct {
-	timeSpan                                 // period in which new records join the stall
-	expiredUntil                    sim.Time // records that are sent before this time expire
-	expiredMultiple, storedMultiple float64  // before and after expiredUntil
-	leaderlessMultiple              float64  // from the end of the period until the end of the stall
+	phases             []rateMultiple // divide the period in which new records join the stall; at least one
+	leaderlessMultiple float64        // from the end of that period until the end of the stall
 }
 
 // minAvoidedStall is the shortest write stall that partitioners are taken to react to.
@@ -33,8 +31,8 @@ const minAvoidedStall = time.Second
 
 // avoidStalledPartitions adjusts the records that join the write stalls of one incident and topic, from
 // index first on, if their producers have no keys. While a stalled partition has a leader, only the length
-// of its queue steers records away from it. The queue grows fastest at first, so the records that expire
-// get a stall of their own. The first sharedCount stalls also block the partition's consumers.
+// of its queue steers records away from it. The queue grows fastest at first, so each phase of its growth
+// gets a stall of its own. The first sharedCount stalls also block the partition's consumers.
 func (sm *simulation) avoidStalledPartitions(first, sharedCount int) {
 	if first == len(sm.writeStalls) {
 		return
@@ -71,18 +69,18 @@ func (sm *simulation) avoidStalledPartitions(first, sharedCount int) {
 // splitAvoidedStall applies an avoidance to the write stall with the given index, and returns the
 // partition's share of records during the stall.
 func (sm *simulation) splitAvoidedStall(index int, a *stallAvoidance) []rateMultiple {
-	x := sm.writeStalls[index]
-	multiples := []rateMultiple{{timeSpan{a.expiredUntil, a.to}, a.storedMultiple}}
-	if a.expiredMultiple != a.storedMultiple && a.expiredUntil > x.from {
-		expired := x
-		expired.stallsNewRecordsUntil, expired.recordFraction = a.expiredUntil, x.recordFraction*a.expiredMultiple
-		sm.writeStalls, multiples = append(sm.writeStalls, expired), append(multiples, rateMultiple{timeSpan{x.from, a.expiredUntil}, a.expiredMultiple})
-		sm.writeStalls[index].from = a.expiredUntil
+	x, last := sm.writeStalls[index], a.phases[len(a.phases)-1]
+	multiples := slices.Clone(a.phases)
+	for _, phase := range a.phases[:len(a.phases)-1] {
+		early := x
+		early.from, early.stallsNewRecordsUntil, early.recordFraction = phase.from, phase.to, x.recordFraction*phase.multiple
+		sm.writeStalls = append(sm.writeStalls, early)
 	}
-	sm.writeStalls[index].recordFraction *= a.storedMultiple
-	if a.to < x.to { // The producer has learned that the partition has no leader.
-		multiples = append(multiples, rateMultiple{timeSpan{a.to, x.to}, a.leaderlessMultiple})
-		if x.from, x.stallsNewRecordsUntil, x.recordFraction = a.to, x.to, x.recordFraction*a.leaderlessMultiple; x.recordFraction > 0 {
+	sm.writeStalls[index].from = last.from
+	sm.writeStalls[index].recordFraction *= last.multiple
+	if last.to < x.to { // The producer has learned that the partition has no leader.
+		multiples = append(multiples, rateMultiple{timeSpan{last.to, x.to}, a.leaderlessMultiple})
+		if x.from, x.stallsNewRecordsUntil, x.recordFraction = last.to, x.to, x.recordFraction*a.leaderlessMultiple; x.recordFraction > 0 {
 			sm.writeStalls = append(sm.writeStalls, x)
 		}
 	}
@@ -94,7 +92,7 @@ func (sm *simulation) splitAvoidedStall(index int, a *stallAvoidance) []rateMult
 func (sm *simulation) avoidanceOf(x streamStall, stalls []streamStall) stallAvoidance {
 	s, until := &sm.streams[x.streamIndex], x.stallsNewRecordsUntil
 	p, seconds := &sm.spec.Producers[s.producerIndex], until.Sub(x.from).Seconds()
-	a := stallAvoidance{timeSpan{x.from, until}, x.from, 1, 1, 0}
+	a := stallAvoidance{phases: []rateMultiple{{timeSpan{x.from, until}, 1}}}
 	stalls = slices.DeleteFunc(slices.Clone(stalls), func(other streamStall) bool { return other.streamIndex != x.streamIndex })
 	stalledFraction := stalledFractionAt(stalls, x.from+(until-x.from)/2)
 	if p.Client == scenario.Librdkafka && p.Partitioner == scenario.DefaultPartitioner { // It draws once more (stickyPartitionLibrdkafka).
@@ -108,25 +106,48 @@ func (sm *simulation) avoidanceOf(x streamStall, stalls []streamStall) stallAvoi
 	sentBy := func(seconds float64) float64 { return evenRate * min(seconds, customPartitionerReactionTime.Seconds()) }
 	if p.Partitioner == scenario.DefaultPartitioner {
 		q := newStalledQueues(p, s, rate, stalledFraction)
-		q.blockOthers(stalls, a.timeSpan, stalledFraction)
+		q.blockOthers(stalls, timeSpan{x.from, until}, stalledFraction)
 		sentBy = q.simulate(seconds, rng.New(sm.seed, "producer/"+p.Name, "stalled partitions"))
 	}
-	a.expiredUntil = min(until, max(x.from, expiryCutoff(p, x.timeSpan, sm.recordGapInBatch(s, x.partitionNumber, x.from))))
-	// Queues grow fastest at first. If they fill the buffer, only their growth until then matters.
+	growth := queueGrowth{
+		timeSpan: timeSpan{x.from, until}, evenRate: evenRate,
+		sentBy: func(at sim.Time) float64 { return sentBy(at.Sub(x.from).Seconds()) },
+	}
+	expiredUntil := expiryCutoff(p, x.timeSpan, sm.recordGapInBatch(s, x.partitionNumber, x.from))
 	capacity := sm.producers[s.producerIndex].bufferCapacityRecords() / (stalledFraction * float64(s.partitionCount))
-	queued := func(at sim.Time) float64 { return sentBy(at.Sub(x.from).Seconds()) }
-	if peakAt := min(until, x.from.Add(s.config.DeliveryTimeout)); queued(peakAt) > capacity {
-		seconds = firstTimeAbove(x.from, peakAt, capacity, queued).Sub(x.from).Seconds()
-	}
-	early := min(seconds, a.expiredUntil.Sub(x.from).Seconds())
-	if early > 0 {
-		a.expiredMultiple = sentBy(early) / (evenRate * early)
-		a.storedMultiple = a.expiredMultiple
-	}
-	if early < seconds {
-		a.storedMultiple = (sentBy(seconds) - sentBy(early)) / (evenRate * (seconds - early))
-	}
+	a.phases = growth.phases(expiredUntil, x.from.Add(s.config.DeliveryTimeout), capacity)
 	return a
+}
+
+// queueGrowth describes the records that one producer instance sends to a stalled partition.
+type queueGrowth struct {
+	timeSpan                        // period in which new records join the stall
+	evenRate float64                // records per second without the stall
+	sentBy   func(sim.Time) float64 // with an unlimited buffer
+}
+
+// multipleDuring returns the mean rate between two times, as a multiple of the even rate.
+func (q *queueGrowth) multipleDuring(from, to sim.Time) float64 {
+	return (q.sentBy(to) - q.sentBy(from)) / (q.evenRate * to.Sub(from).Seconds())
+}
+
+// phases divides the period into parts with a constant rate. The records that are sent before expiredUntil
+// expire, beginning at firstExpiry. capacity is the partition's share of the buffer, in records.
+func (q *queueGrowth) phases(expiredUntil, firstExpiry sim.Time, capacity float64) (phases []rateMultiple) {
+	from := q.from
+	// A queue is longest just before its first records expire. If it fills the buffer, only its growth until
+	// then matters in that first cycle.
+	if peakAt := min(q.to, firstExpiry); q.sentBy(peakAt) > capacity {
+		fullAt := max(from+1, firstTimeAbove(from, peakAt, capacity, q.sentBy))
+		phases, from = append(phases, rateMultiple{timeSpan{from, peakAt}, q.multipleDuring(from, fullAt)}), peakAt
+	}
+	for _, to := range []sim.Time{min(expiredUntil, q.to), q.to} {
+		if to > from {
+			phases = append(phases, rateMultiple{timeSpan{from, to}, q.multipleDuring(from, to)})
+			from = to
+		}
+	}
+	return phases
 }
 
 // stalledFractionAt returns the fraction of a stream's records that the given stalls cover at a time.

@@ -82,7 +82,7 @@ func (ps *producerState) periodsWithoutAcks(loadEnd sim.Time) []timeSpan {
 	var spans []timeSpan
 	for _, stalls := range ps.overlappingStalls() {
 		for _, full := range ps.fullBuffers(stalls, loadEnd) {
-			if full.drops.to > full.drops.from {
+			if len(full.drops) > 0 {
 				spans = append(spans, full.timeSpan)
 			}
 		}
@@ -114,13 +114,4 @@ func earliestStallStart(stalls []writeStall) sim.Time {
 		first = min(first, x.from)
 	}
 	return first
-}
-
-// latestStallEnd returns the time at which the last stall ends.
-func latestStallEnd(stalls []writeStall) sim.Time {
-	last := stalls[0].to
-	for _, x := range stalls {
-		last = max(last, x.to)
-	}
-	return last
 }

@@ -57,7 +57,6 @@ func (sm *simulation) countDuplicatedWrites(s *recordStream, records float64) {
 type clientOutcomes struct {
 	expired, pending, phantom float64
 	crashed                   float64 // records that were waiting when their instance crashed
-	refilled                  float64 // the expired records that entered a full buffer (countExpiredRefills)
 }
 
 func (o *clientOutcomes) addScaled(other clientOutcomes, factor float64) {
@@ -65,7 +64,6 @@ func (o *clientOutcomes) addScaled(other clientOutcomes, factor float64) {
 	o.pending += float64(factor * other.pending)
 	o.phantom += float64(factor * other.phantom)
 	o.crashed += float64(factor * other.crashed)
-	o.refilled += float64(factor * other.refilled)
 }
 
 // outcomesOfTopic returns the counts of the topic at a position among the producer's topics.
@@ -138,13 +136,12 @@ func (ps *producerState) clientCountsByTopic() []tally.TopicRecords {
 		return divideByWeight(records, mapSlice(ps.outcomesByTopic, weightOf))
 	}
 	// A full buffer and a dead instance affect all topics alike.
-	offeredWhileFull := (float64(total.LostToFullBuffer) + sum.refilled) / topics
 	lostToCrashes := ps.recordsLostToCrashes()
 	offeredWhileDown := max(0, lostToCrashes-sum.crashed) / topics
 
 	generated := divide(roundToInt(ps.generatedRecords(0, ps.rateCurve.End())), func(*clientOutcomes) float64 { return 1 })
-	dropped := divide(total.LostToFullBuffer, func(o *clientOutcomes) float64 { return max(0, offeredWhileFull-o.refilled) })
-	expired := divide(total.LostExpired, func(o *clientOutcomes) float64 { return o.expired + o.refilled })
+	dropped := divide(total.LostToFullBuffer, func(*clientOutcomes) float64 { return 1 })
+	expired := divide(total.LostExpired, func(o *clientOutcomes) float64 { return o.expired })
 	pending := divide(total.InFlightAtEnd, func(o *clientOutcomes) float64 { return o.pending })
 	phantom := divide(total.WrittenButReportedFailed, func(o *clientOutcomes) float64 { return o.phantom })
 	crashed := divide(roundToInt(lostToCrashes), func(o *clientOutcomes) float64 { return offeredWhileDown + o.crashed })
