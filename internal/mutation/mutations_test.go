@@ -277,8 +277,8 @@ func mutations() []mutation {
 		{
 			description: "the flow model does not free producer buffer space when records expire",
 			file:        "models/flow/producer_buffer.go",
-			old:         "freed := max(0,",
-			new:         "freed := min(0,",
+			old:         "earliestStallStart(stalls), ps.spec.Config.DeliveryTimeout",
+			new:         "earliestStallStart(stalls), scenario.Forever",
 			pkg:         flowTestPackage, testPattern: flowVsBatchTestPattern + "two-racks-die$",
 		},
 		{
