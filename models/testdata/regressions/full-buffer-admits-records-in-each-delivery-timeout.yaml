@@ -17,7 +17,7 @@ producers:
     config: {batch.size: 1000, buffer.memory: 4000000, delivery.timeout.ms: 60000, max.block.ms: 0}
 faults: [{at: 30 s, kind: broker_crash, target: leader of events-0, duration: 10 min}]
 expect:
-  - records.lost.buffer > 70000
-  - records.lost.buffer < 90000
-  - records.lost.expired > 31000
-  - records.lost.expired < 41000
+  - min(records.lost.buffer) > 70000
+  - max(records.lost.buffer) < 90000
+  - min(records.lost.expired) > 31000
+  - max(records.lost.expired) < 41000
