@@ -333,8 +333,8 @@ func (e *crashEffects) hasCrashAt(at sim.Time) bool {
 // countStalledCrashLosses counts the records that were neither dropped nor expired when crashes
 // ended the given stalls.
 func (ps *producerState) countStalledCrashLosses(ended []writeStall) {
+	drops := unionSpans(ps.dropPeriods)
 	for _, x := range ended {
-		drops := unionSpans(ps.dropPeriods)
 		records := -ps.expiredRecords(&x, drops)
 		for _, admitted := range subtractSpans([]timeSpan{{x.from, x.stallsNewRecordsUntil}}, drops) {
 			records += float64(x.recordFraction * ps.offeredRecords(admitted.from, admitted.to))
