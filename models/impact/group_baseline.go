@@ -80,7 +80,7 @@ func (s *Sampler) groupBaselineAt(ctx context.Context, topic, group int, rounded
 // roundGroupRate returns the rate that is simulated in place of rate: the nearest power of √2,
 // capped at maxRate but no less than lowest.
 func roundGroupRate(rate, maxRate, lowest unit.Rate) unit.Rate {
-	step := unit.Rate(math.Exp2(math.Round(2*math.Log2(float64(max(rate, lowest)))) / 2))
+	step := unit.Rate(roundToPowerOfSqrt2(float64(max(rate, lowest))))
 	return min(step, max(maxRate, lowest))
 }
 

@@ -217,8 +217,11 @@ func (s *Sampler) omittedPartitionsPerFetcher(cluster int) int {
 	if time.Duration(partitions)*h.CPUPerPartition <= 2*h.CPUPerRequest {
 		return 0
 	}
-	return int(math.Exp2(math.Round(2*math.Log2(partitions)) / 2))
+	return int(roundToPowerOfSqrt2(partitions))
 }
+
+// roundToPowerOfSqrt2 returns the power of √2 that is nearest to x on a logarithmic scale, or 0 if x is 0.
+func roundToPowerOfSqrt2(x float64) float64 { return math.Exp2(math.Round(2*math.Log2(x)) / 2) }
 
 // omittedReplicasPerBroker returns how many more replicas a broker has in the full cluster than in the reduced
 // one, rounded to a power of √2. It returns 0 unless a controlled shutdown can lose records. The old leader
@@ -240,7 +243,7 @@ func (s *Sampler) omittedReplicasPerBroker(k *sampleKey) int {
 			replicas -= float64(k.partitionCountForPlacement(c))
 		}
 	}
-	return int(math.Exp2(math.Round(2*math.Log2(max(0, replicas))) / 2))
+	return int(roundToPowerOfSqrt2(max(0, replicas)))
 }
 
 // deratedHardware returns h with utilizationPercent of its capacity removed. This represents other
