@@ -126,25 +126,19 @@ type queueGrowth struct {
 	sentBy   func(sim.Time) float64 // with an unlimited buffer
 }
 
-// multipleDuring returns the mean rate between two times, as a multiple of the even rate.
-func (q *queueGrowth) multipleDuring(from, to sim.Time) float64 {
-	return (q.sentBy(to) - q.sentBy(from)) / (q.evenRate * to.Sub(from).Seconds())
-}
-
 // phases divides the period into parts with a constant rate. The records that are sent before expiredUntil
 // expire, beginning at firstExpiry. capacity is the partition's share of the buffer, in records.
 func (q *queueGrowth) phases(expiredUntil, firstExpiry sim.Time, capacity float64) (phases []rateMultiple) {
-	from := q.from
-	// A queue is longest just before its first records expire. If it fills the buffer, only its growth until
-	// then matters in that first cycle.
+	from, ends := q.from, []sim.Time{min(expiredUntil, q.to), q.to}
+	// A queue is longest just before its first records expire. If it fills the buffer, the time matters.
 	if peakAt := min(q.to, firstExpiry); q.sentBy(peakAt) > capacity {
-		fullAt := max(from+1, firstTimeAbove(from, peakAt, capacity, q.sentBy))
-		phases, from = append(phases, rateMultiple{timeSpan{from, peakAt}, q.multipleDuring(from, fullAt)}), peakAt
+		ends = append(ends, firstTimeAbove(from, peakAt, capacity, q.sentBy), peakAt)
 	}
-	for _, to := range []sim.Time{min(expiredUntil, q.to), q.to} {
+	slices.Sort(ends)
+	for _, to := range ends {
 		if to > from {
-			phases = append(phases, rateMultiple{timeSpan{from, to}, q.multipleDuring(from, to)})
-			from = to
+			multiple := (q.sentBy(to) - q.sentBy(from)) / (q.evenRate * to.Sub(from).Seconds())
+			phases, from = append(phases, rateMultiple{timeSpan{from, to}, multiple}), to
 		}
 	}
 	return phases
