@@ -302,9 +302,13 @@ func (g *consumerGroup) unblockPartitions() {
 		m.brokerBacklog.add(recordRange{count: arrived, from: max(x.blockedSince, x.earliestAppendTime), to: g.now, partition: p})
 		g.awaitFullBatch(m)
 		x.blockedSince, x.fetchesToSkip = sim.Never, g.random.IntN(maxSkippedFetches+1)
-		if g.now.Sub(x.recordsVisibleAt) <= 2*shortestGroupStep { // The owner's fetch was waiting when writes resumed.
+		switch delay := g.now.Sub(x.recordsVisibleAt); {
+		case delay <= 2*shortestGroupStep: // The owner's fetch was waiting when writes resumed.
 			m.isDrainingWriteStall, x.fetchesToSkip = true, 0
 			flushTime = max(flushTime, scaleDuration(time.Second, arrived*x.flushSecondsPerRecord))
+		case delay <= maxSkippedFetches*g.spec.Config.FetchMaxWait+2*shortestGroupStep:
+			// A sampled consumer waits out its pending fetches, so the delay already includes them.
+			x.fetchesToSkip = max(0, x.fetchesToSkip-int(delay/max(shortestGroupStep, g.spec.Config.FetchMaxWait))-1)
 		}
 		g.adjustMemberShares(p, x.ownerIndex, 1)
 		return true
