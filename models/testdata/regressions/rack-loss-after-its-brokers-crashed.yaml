@@ -15,5 +15,5 @@ faults:
   - {at: 60 s, kind: rack_loss, target: rack 1}
   - {at: 90 s, kind: rack_loss, target: rack 2}
 expect:
-  - records.delivered > 1750
-  - records.delivered < 1850
+  - min(records.delivered) > 1750
+  - max(records.delivered) < 1850
