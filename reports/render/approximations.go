@@ -18,7 +18,7 @@ func approximationSection(set *result.Set) section {
 		omissions = append(omissions, set.Omissions[i].String())
 	}
 	return section{visibility: inFullOutputAndPages, blocks: []block{
-		section{id: "incidents", title: "Incidents simulated in detail", isCollapsed: true, blocks: []block{bullets(styleNormal, set.Incidents...)}},
+		section{id: "incidents", title: "Samples of incidents (long outages are shortened)", isCollapsed: true, blocks: []block{bullets(styleNormal, set.Incidents...)}},
 		section{id: "approximations", title: "Approximations", isCollapsed: true, blocks: []block{bullets(styleNormal, approximations...)}},
 		section{id: "not-computed", title: "Not computed", isCollapsed: true, blocks: []block{bullets(styleNormal, omissions...)}},
 	}}
