@@ -68,7 +68,7 @@ func checkNoFalsePass(t *testing.T, spec *scenario.Spec, batch, flow *result.Set
 	return harmed
 }
 
-// The scenarios combine random features and faults. The test covers the totals of counts and gauges.
+// The scenarios combine random features and faults. The test covers counts and gauges, with all labels.
 func TestFlowModelPassesNoFalseZeroInGeneratedScenarios(t *testing.T) {
 	t.Parallel()
 	catalog, err := generate.NewFeatureCatalog()
@@ -94,8 +94,9 @@ func TestFlowModelPassesNoFalseZeroInGeneratedScenarios(t *testing.T) {
 			spec.Replications = 3
 			batch := simulateInModel(t, spec, "batch")
 			batch.Metrics = slices.DeleteFunc(batch.Metrics, func(m result.Metric) bool {
-				metric, isTotal := scenario.MetricByName(m.Name)
-				return !isTotal || metric.Direction == scenario.MoreIsBetter || m.Kind == result.Distribution
+				name, _ := result.SplitMetricName(m.Name)
+				metric, found := scenario.MetricByName(name)
+				return !found || metric.Direction == scenario.MoreIsBetter || m.Kind == result.Distribution
 			})
 			checkNoFalsePass(t, spec, batch, simulateInModel(t, spec, "flow"))
 		})
@@ -226,6 +227,33 @@ func TestOnlyUnconfirmedZerosAreWithheld(t *testing.T) {
 		spec, set := simulateOmissionScenario(t, "flow", append(c.overrides, "replications=1")...)
 		if got := evaluateAtMost(spec, set, "records.duplicated.consumed", 1e6); got.Verdict != c.want {
 			t.Errorf("%v: %v (%s), want %v", c.overrides, got.Verdict, got.Words, c.want)
+		}
+	}
+}
+
+// The clients of the topic events have default settings. The clients of the topic copies cause an omission.
+func TestOmissionsApplyOnlyToTheClientsThatTheyConcern(t *testing.T) {
+	t.Parallel()
+	const stop, pause = "{at: 15 s, kind: broker_stop, target: broker 1, duration: 5 s}", "{at: 15 s, kind: broker_pause, target: broker 1, duration: 5 s}"
+	const crash = ", {at: 17 s, kind: consumer_crash, target: member 1 of g}"
+	for _, c := range []struct{ producer, group, faults, omitted, computed string }{
+		{
+			"", ", autoscaler: {kind: keda, min: 2, max: 3, lag_threshold: 100000}", stop + crash,
+			"records.duplicated.consumed{group=h}", "records.duplicated.consumed",
+		},
+		{"", ", client: librdkafka", pause, "rebalances{group=h}", "rebalances{group=g}"},
+		{", config: {acks: 0}", "", stop, "records.lost.unconfirmed{producer=other}", "records.lost.unconfirmed{producer=app}"},
+		{", config: {enable.idempotence: false}", "", stop, "records.out_of_order{group=h}", "records.out_of_order{group=g}"},
+	} {
+		spec, set := simulateOmissionScenario(t, "flow", "replications=1", "faults=["+c.faults+"]",
+			"producers=[{name: app, topic: events, rate: 200/s, record_size: 1 KB}, "+
+				"{name: other, topic: copies, rate: 50/s, record_size: 1 KB"+c.producer+"}]",
+			"consumers=[{group: g, topics: [events], members: 2, processing: {time: 1 ms}}, "+
+				"{group: h, topics: [copies], members: 2, processing: {time: 1 ms}"+c.group+"}]")
+		for metric, want := range map[string]result.Verdict{c.omitted: result.NoData, c.computed: result.Pass} {
+			if got := evaluateAtMost(spec, set, metric, 1e6); got.Verdict != want {
+				t.Errorf("%s: %v (%s), want %v", metric, got.Verdict, got.Words, want)
+			}
 		}
 	}
 }

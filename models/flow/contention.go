@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/stats"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -170,12 +171,28 @@ func (sm *simulation) addContendedProduceLatency(producer int) (records float64,
 		latency := all[i].ProduceLatencyByProducer[sm.producerIndexInTopic(producer)]
 		sm.producers[producer].latency.MergeScaled(latency, 1, n)
 		if records += n; n >= 1 && all[i].durationNanos > float64(catchUpSampleInterval) && latency.Max() > int64(impact.MaxMeasurableProduceLatency) {
-			sm.hasQueueBehindCatchUp = true
-			sm.warnings = append(sm.warnings, "producer "+sm.spec.Producers[producer].Name+" queues up behind replicas that catch up, so its latency is a lower bound "+
-				"and records may expire; throttle the replication, or simulate some minutes with --plane batch")
+			sm.reportQueueBehindCatchUp(producer)
 		}
 	}
 	return records, err
+}
+
+// reportQueueBehindCatchUp records that a producer queued up, and warns about it. Only reassignments and
+// replacements have a throttle. A broker that returns with its own replicas catches up without one.
+func (sm *simulation) reportQueueBehindCatchUp(producer int) {
+	if slices.Contains(sm.producersBehindCatchUp, producer) {
+		return
+	}
+	sm.producersBehindCatchUp = append(sm.producersBehindCatchUp, producer)
+	p := &sm.spec.Producers[producer]
+	advice := "to measure the effect, simulate a few minutes with a shorter fault and --plane batch"
+	if (scenarioQuery{sm.spec}).hasFault(func(f *scenario.Fault) bool { return f.Move != nil }) {
+		advice = "add or lower throttle: on the fault that moves replicas, or simulate a few minutes with --plane batch"
+	} else if sm.spec.Clusters[sm.spec.Topics[p.Topic].Cluster].HasAutomaticBrokerReplacement() {
+		advice = "add or lower throttle: under the cluster's operator, or simulate a few minutes with --plane batch"
+	}
+	sm.warnings = append(sm.warnings, "producer "+p.Name+" queues up behind replicas that catch up, so its latency is a lower bound "+
+		"and records may expire; "+advice)
 }
 
 // addContendedConsumerMetrics adds the delivery latency and lag of a group while its topics competed with

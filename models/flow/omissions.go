@@ -23,55 +23,50 @@ type omission struct {
 // known to be left out, so that even a figure above 0 is only a lower bound. omissions_zeros.go covers the
 // effects that are not known. An effect that is only estimated roughly belongs to Approximations.
 func Omissions(spec *scenario.Spec, isOverloaded bool) (list []result.Omission) {
-	s := scenarioQuery{spec}
-	otherFaults, affected := splitOffClientFaults(spec)
-	all := s.allOmissions()
-	withoutClientFaults := all
-	if len(otherFaults.Faults) < len(spec.Faults) {
-		withoutClientFaults = scenarioQuery{otherFaults}.allOmissions()
-	}
-	for i, o := range all {
-		switch {
-		case !o.applies:
-		case withoutClientFaults[i].applies:
-			list = append(list, result.Omission{Metrics: o.metrics, Reason: o.reason})
-		default:
-			list = append(list, result.Omission{Metrics: o.metrics, Reason: o.reason, OnlyFor: affected})
-		}
-	}
+	list = scopedOmissions(spec, scopeQuery.allOmissions)
 	if isOverloaded {
-		list = append(list, s.overloadOmission())
+		list = append(list, overloadOmissions(spec)...)
 	}
-	return append(list, s.unconfirmedZeros(affected)...)
+	for _, o := range scopedOmissions(spec, scopeQuery.unconfirmedZeros) {
+		o.AppliesOnlyToZero = true
+		list = append(list, o)
+	}
+	return list
 }
 
 // allOmissions returns the same omissions for every scenario, each marked with whether it applies.
-func (s scenarioQuery) allOmissions() []omission {
+func (s scopeQuery) allOmissions() []omission {
 	return slices.Concat(s.clusterOmissions(), s.producerOmissions(), s.consumerOmissions(),
 		s.failingRecordOmissions(), s.windowOmissions())
 }
 
-func (s scenarioQuery) overloadOmission() result.Omission {
-	metrics := []string{"under_replicated.time", "under_min_isr.time", "isr.shrinks", "isr.expands"}
-	if s.hasProducer(canRetryWithoutIdempotence) {
-		metrics = append(metrics, "records.duplicated.produced", "records.out_of_order")
+func overloadOmissions(spec *scenario.Spec) []result.Omission {
+	list := []result.Omission{{
+		Metrics: []string{"under_replicated.time", "under_min_isr.time", "isr.shrinks", "isr.expands"},
+		Reason:  "brokers are overloaded, and the flow model assumes that their followers stay in the ISR",
+	}}
+	retrying := slices.DeleteFunc(allIndexesOf(spec.Producers), func(p int) bool { return !canRetryWithoutIdempotence(&spec.Producers[p]) })
+	if len(retrying) == 0 {
+		return list
 	}
-	return result.Omission{
-		Metrics: metrics,
-		Reason:  "brokers are overloaded, and the flow model assumes that their followers stay in the ISR and that no request is retried",
-	}
+	return append(list, result.Omission{
+		Metrics: []string{"records.duplicated.produced", "records.out_of_order"},
+		Reason:  "brokers are overloaded, and the flow model assumes that no request is retried",
+		OnlyFor: labelsDownstreamOf(spec, retrying),
+	})
 }
 
 // omissions returns what the flow model did not compute in this run.
 func (sm *simulation) omissions() []result.Omission {
 	list := slices.Clone(sm.scenarioOmissions)
 	if len(sm.overloads()) > 0 {
-		list = append(list, scenarioQuery{sm.spec}.overloadOmission())
+		list = append(list, overloadOmissions(sm.spec)...)
 	}
-	if sm.hasQueueBehindCatchUp {
+	if len(sm.producersBehindCatchUp) > 0 {
 		list = append(list, result.Omission{
 			Metrics: []string{"records.lost.expired", "records.lost.buffer", "produce.latency", "delivery.latency"},
 			Reason:  "the flow model does not simulate how long records queue up behind replicas that catch up",
+			OnlyFor: labelsDownstreamOf(sm.spec, sm.producersBehindCatchUp),
 		})
 	}
 	if !sm.hasUnsimulatedOverload {
@@ -99,7 +94,7 @@ func slowsNetwork(f *scenario.Fault) bool {
 }
 
 // mayExpireSessions reports whether a slow or lossy network can expire the session of a broker or a consumer.
-func (s scenarioQuery) mayExpireSessions(f *scenario.Fault) bool {
+func (s scopeQuery) mayExpireSessions(f *scenario.Fault) bool {
 	expiresBroker := func(c scenario.Cluster) bool { return guarantee.MayExpireSession(&c.Config, f) }
 	expiresConsumer := func(g *scenario.Group) bool {
 		return guarantee.LongestRequestDelay(f) >= g.Config.SessionTimeout-g.Config.HeartbeatInterval
@@ -108,12 +103,12 @@ func (s scenarioQuery) mayExpireSessions(f *scenario.Fault) bool {
 }
 
 // mayCauseRetries reports whether a slow or lossy network can fence a leader or time out a produce request.
-func (s scenarioQuery) mayCauseRetries(f *scenario.Fault) bool {
+func (s scopeQuery) mayCauseRetries(f *scenario.Fault) bool {
 	timesOut := func(p *scenario.Producer) bool { return guarantee.LongestRequestDelay(f) >= p.Config.RequestTimeout }
 	return s.mayExpireSessions(f) || slowsNetwork(f) && s.hasProducer(timesOut)
 }
 
-func (s scenarioQuery) clusterOmissions() []omission {
+func (s scopeQuery) clusterOmissions() []omission {
 	overlapsDegradation := func(outage *scenario.Fault) bool {
 		return stopsBrokers(outage) && s.hasFault(func(f *scenario.Fault) bool {
 			return isDegradation(f) && (f.Process != nil || outage.Process != nil || outage.At >= f.At && outage.At-f.At <= f.Duration)
@@ -146,7 +141,7 @@ func (s scenarioQuery) clusterOmissions() []omission {
 	}
 }
 
-func (s scenarioQuery) producerOmissions() []omission {
+func (s scopeQuery) producerOmissions() []omission {
 	changesMessageLimit := s.hasFault(func(f *scenario.Fault) bool {
 		return slices.ContainsFunc(f.Change, func(v scenario.ConfigChangeValue) bool { return v.Name == "max.message.bytes" })
 	})
@@ -180,7 +175,7 @@ func stopsMember(f *scenario.Fault) bool {
 	return f.Target.Kind == scenario.TargetGroupMember && f.Kind != scenario.SlowDownstream || f.Kind == scenario.NodeLoss
 }
 
-func (s scenarioQuery) failingRecordOmissions() []omission {
+func (s scopeQuery) failingRecordOmissions() []omission {
 	rebalancesWhileBlocked := func(g *scenario.Group) bool {
 		return blocksOnFailingRecords(g) && (g.Autoscaler != nil || s.hasFault(stopsMember))
 	}
@@ -198,7 +193,7 @@ func (s scenarioQuery) failingRecordOmissions() []omission {
 	}
 }
 
-func (s scenarioQuery) consumerOmissions() []omission {
+func (s scopeQuery) consumerOmissions() []omission {
 	lag := []string{"lag.time", "lag.records", "lag.committed", "lag.drain", "delivery.latency", "records.in_flight_at_end"}
 	return []omission{
 		{
@@ -237,7 +232,7 @@ func (s scenarioQuery) consumerOmissions() []omission {
 	}
 }
 
-func (s scenarioQuery) cutsOffForwardingMember(f *scenario.Fault) bool {
+func (s scopeQuery) cutsOffForwardingMember(f *scenario.Fault) bool {
 	return cutsOffMember(f, func(group int) bool { return s.Groups[group].Forward != nil })
 }
 
@@ -247,15 +242,16 @@ func cutsOffMember(f *scenario.Fault, matches func(group int) bool) bool {
 		func(t scenario.Target) bool { return t.Kind == scenario.TargetGroupMember && matches(t.Group) })
 }
 
-func (s scenarioQuery) windowOmissions() []omission {
+func (s scopeQuery) windowOmissions() []omission {
 	readsAborted := func(g *scenario.Group) bool {
 		return g.Windows != nil && !g.Config.ReadCommitted && s.hasGroup(func(forwarder *scenario.Group) bool {
 			return forwarder.Forward != nil && forwarder.Writer.Config.Transactional &&
 				slices.ContainsFunc(s.TopicsReachedFrom(forwarder.Writer.TopicIndexes()...), func(t int) bool { return slices.Contains(g.Topics, t) })
 		})
 	}
+	hasWindows := s.hasGroup(func(g *scenario.Group) bool { return g.Windows != nil })
 	// A single producer instance writes each partition in the order of its timestamps.
-	interleaves := len(s.Producers) > 1 || s.hasProducer(func(p *scenario.Producer) bool { return p.Instances > 1 }) ||
+	interleaves := len(s.producers) > 1 || s.hasProducer(func(p *scenario.Producer) bool { return p.Instances > 1 }) ||
 		s.hasGroup(func(g *scenario.Group) bool { return g.Forward != nil || len(g.Topics) > 1 })
 	return []omission{
 		{
@@ -266,7 +262,7 @@ func (s scenarioQuery) windowOmissions() []omission {
 			"the flow model does not count records that batching or processing retries make late",
 		},
 		{
-			s.HasWindows() && s.hasFaultOfKind(scenario.GroupSwitchToMirror),
+			hasWindows && s.hasFaultOfKind(scenario.GroupSwitchToMirror),
 			[]string{"records.late", "windows.wrong.late"},
 			"the flow model does not count replayed records as late after a group switch",
 		},
@@ -276,7 +272,7 @@ func (s scenarioQuery) windowOmissions() []omission {
 			"the flow model does not add the records of aborted transactions to windows",
 		},
 		{
-			s.HasWindows() && s.hasProducer(func(p *scenario.Producer) bool { return p.Sessions != nil && p.Sessions.RegionChange != nil }),
+			hasWindows && s.hasProducer(func(p *scenario.Producer) bool { return p.Sessions != nil && p.Sessions.RegionChange != nil }),
 			[]string{"windows.wrong", "windows.wrong.split"},
 			"the flow model computes window results as if no session changed its region",
 		},

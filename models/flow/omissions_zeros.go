@@ -47,7 +47,7 @@ func (c conditionSet) describeFirst() string {
 }
 
 // conditionsOf returns the conditions that a fault causes.
-func (s scenarioQuery) conditionsOf(f *scenario.Fault) (c conditionSet) {
+func (s scopeQuery) conditionsOf(f *scenario.Fault) (c conditionSet) {
 	switch f.Kind { //nolint:exhaustive // the other kinds are classified by the default case
 	case scenario.ProducerCrash, scenario.ClusterEvacuation, scenario.ObjectStoreOutage,
 		scenario.ServiceSlow, scenario.ServiceCrash, scenario.ServiceErrors, scenario.ServiceWrong:
@@ -78,11 +78,11 @@ func (s scenarioQuery) conditionsOf(f *scenario.Fault) (c conditionSet) {
 	return c | when(f.At == 0, earlyConsumerFault) | when(f.Kind != scenario.AddPartitions && f.Duration > s.Duration-f.At, lateConsumerFault)
 }
 
-func (s scenarioQuery) conditionsOfOutage(f *scenario.Fault) conditionSet {
+func (s scopeQuery) conditionsOfOutage(f *scenario.Fault) conditionSet {
 	isLate := func(c scenario.Cluster) bool { return f.Process == nil && f.At > s.Duration-c.Config.SessionTimeout }
-	hasOneReplica := func(t scenario.Topic) bool { return t.ReplicationFactor == 1 }
+	hasOneReplica := func(t *scenario.Topic) bool { return t.ReplicationFactor == 1 }
 	return serverOutage | when(slices.ContainsFunc(s.Clusters, isLate), lateOutage) |
-		when(f.Kind.Traits().DestroysData && slices.ContainsFunc(s.Topics, hasOneReplica), onlyReplicaLoss)
+		when(f.Kind.Traits().DestroysData && s.hasTopic(hasOneReplica), onlyReplicaLoss)
 }
 
 func when(holds bool, c conditionSet) conditionSet {
@@ -107,7 +107,7 @@ func isBasicGroup(g *scenario.Group) bool {
 }
 
 // clusterZeroRules returns the rules for brokers and producers. A metric must satisfy all rules that name it.
-func (s scenarioQuery) clusterZeroRules() []zeroRule {
+func (s scopeQuery) clusterZeroRules() []zeroRule {
 	hitsController := func(f *scenario.Fault) bool {
 		return f.Target.Kind == scenario.TargetController || f.Target.Kind == scenario.TargetActiveController
 	}
@@ -116,7 +116,7 @@ func (s scenarioQuery) clusterZeroRules() []zeroRule {
 		return expiresIn(p, s.Clusters[s.Topics[p.Topic].Cluster].Config.SessionTimeout)
 	})
 	isThrottled := s.hasProducer(func(p *scenario.Producer) bool { return p.Config.Quota.LimitsProducers() }) || s.hasGroup(hasQuota)
-	compactsByAge := slices.ContainsFunc(s.Topics, func(t scenario.Topic) bool {
+	compactsByAge := s.hasTopic(func(t *scenario.Topic) bool {
 		return t.Config.IsCompacted() && t.Config.Compaction.MaxLag < s.Duration
 	})
 	const withoutOutage = undisturbed | consumerFaults | serverSlowdown
@@ -140,10 +140,10 @@ func (s scenarioQuery) clusterZeroRules() []zeroRule {
 
 // cutsOffProducer reports whether a network partition cuts off a producer for long enough to match. A request
 // that the producer has given up may still be in the log, or reach it when TCP retransmits it.
-func (s scenarioQuery) cutsOffProducer(matches func(*scenario.Producer, time.Duration) bool) bool {
+func (s scopeQuery) cutsOffProducer(matches func(*scenario.Producer, time.Duration) bool) bool {
 	return s.hasFault(func(f *scenario.Fault) bool {
 		targets := slices.Concat([]scenario.Target{f.Target}, f.Between[0], f.Between[1])
-		for i := range s.Producers {
+		for _, i := range s.producers {
 			includesProducer := func(t scenario.Target) bool {
 				return t.Kind == scenario.TargetClients || t.Kind == scenario.TargetProducer && t.Producer == i
 			}
@@ -164,7 +164,7 @@ func retriesAfter(p *scenario.Producer, outage time.Duration) bool {
 }
 
 // consumerZeroRules returns the rules for consumer groups.
-func (s scenarioQuery) consumerZeroRules() []zeroRule {
+func (s scopeQuery) consumerZeroRules() []zeroRule {
 	const mildFaults = undisturbed | serverSlowdown | membershipChange | consumerStall | switchToMirror
 	areBasic := s.allGroups(func(g *scenario.Group) bool { return isBasicGroup(g) || g.Delivery == scenario.ExactlyOnce })
 	commitLate := s.allGroups(func(g *scenario.Group) bool { return g.Commit != scenario.CommitBeforeProcessing })
@@ -180,7 +180,7 @@ func (s scenarioQuery) consumerZeroRules() []zeroRule {
 			undisturbed | serverSlowdown | consumerFaults&^(consumerStall|switchToMirror) |
 				when(!s.hasFault(stopsBrokers), switchToMirror) | when(areBasic, serverFaults|consumerStall),
 		},
-		{"reordered records", []string{"records.out_of_order"}, undisturbed | when(!s.HasShareGroup(), keepOrder)},
+		{"reordered records", []string{"records.out_of_order"}, undisturbed | when(!s.hasGroup((*scenario.Group).IsShareGroup), keepOrder)},
 		{"skipped records", []string{"records.lost.skipped"}, mildFaults | lateConsumerFault | when(commitLate, serverOutage|lateOutage)},
 		{"deleted records", []string{"records.lost.retention"}, anyKnownFault &^ earlyConsumerFault},
 		{"reads of old records", []string{"tiered.read", "records.superseded"}, when(neverRetry, anyKnownFault)},
@@ -192,28 +192,16 @@ func hasQuota(g *scenario.Group) bool { return g.Config.Quota.LimitsConsumers() 
 
 func isShareGroupWithQuota(g *scenario.Group) bool { return g.IsShareGroup() && hasQuota(g) }
 
-// unconfirmedZeros returns an omission for each rule whose conditions the scenario exceeds. affectedClients are
-// the labels of the clients that the faults of single clients can affect.
-func (s scenarioQuery) unconfirmedZeros(affectedClients []string) (list []result.Omission) {
-	general, ofClients := regularLoad, conditionSet(0)
+// unconfirmedZeros returns an omission for each rule. It applies if the scope exceeds the rule's conditions.
+func (s scopeQuery) unconfirmedZeros() (list []omission) {
+	conditions := regularLoad
 	for i := range s.Faults {
-		if f := &s.Faults[i]; clientTargetsOf(f) == nil {
-			general |= s.conditionsOf(f)
-		} else {
-			ofClients |= s.conditionsOf(f)
-		}
+		conditions |= s.conditionsOf(&s.Faults[i])
 	}
 	for _, r := range append(s.clusterZeroRules(), s.consumerZeroRules()...) {
-		missing := (general | ofClients) &^ r.computedUnder
-		if missing == 0 {
-			continue
-		}
-		o := result.Omission{
-			Metrics: r.metrics, AppliesOnlyToZero: true,
-			Reason: "the flow model does not simulate all " + r.subject + " " + missing.describeFirst(),
-		}
-		if missing&general == 0 {
-			o.OnlyFor = affectedClients
+		var o omission
+		if missing := conditions &^ r.computedUnder; missing != 0 {
+			o = omission{true, r.metrics, "the flow model does not simulate all " + r.subject + " " + missing.describeFirst()}
 		}
 		list = append(list, o)
 	}

@@ -24,7 +24,3 @@ func (s scenarioQuery) hasProducer(matches func(*scenario.Producer) bool) bool {
 func (s scenarioQuery) hasGroup(matches func(*scenario.Group) bool) bool {
 	return slices.ContainsFunc(s.Groups, func(g scenario.Group) bool { return matches(&g) })
 }
-
-func (s scenarioQuery) allGroups(matches func(*scenario.Group) bool) bool {
-	return !s.hasGroup(func(g *scenario.Group) bool { return !matches(g) })
-}

@@ -35,7 +35,7 @@ type simulation struct {
 	writeLimits                       []writeLimit
 	readLimits                        []writeLimit               // limits on the rate at which each group can read a record stream
 	overloadedResourcesByBroker       [][resourcesPerBroker]bool // resources that the regular traffic overloads; nil if it cannot
-	hasQueueBehindCatchUp             bool                       // a producer queued up for longer than the sample of a catch-up can measure
+	producersBehindCatchUp            []int                      // producers that queued up for longer than the sample of a catch-up can measure
 	hasUnsimulatedOverload            bool                       // catch-up traffic or reads from disk overloaded a broker
 	forwardingStallsByGroup           [][]streamStall            // write stalls of the records that each consumer group forwards
 	topicResults                      []tally.Topic

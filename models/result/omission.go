@@ -3,6 +3,7 @@ package result
 import (
 	"math"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -12,10 +13,10 @@ import (
 // that can make them arbitrarily worse. Their figures are at best a lower bound on the harm, so no
 // objective on them can pass.
 type Omission struct {
-	Metrics []string `json:"metrics"` // names without labels
+	Metrics []string `json:"metrics"` // a name without a label includes its labelled metrics
 	Reason  string   `json:"reason"`  // a clause on what is left out
-	// OnlyFor lists the producers and groups that are affected, as labels such as {group=billing}. It is
-	// empty if all are. Totals, the metrics of topics and the outcomes of records are always affected.
+	// OnlyFor lists the topics, producers and groups that are affected, as labels such as {group=billing}. It is
+	// empty if all are. Totals and metrics with other labels are always affected.
 	OnlyFor []string `json:"only_for,omitempty"`
 	// AppliesOnlyToZero limits the omission to metrics that are 0 in all runs. Set.SetOmissions resolves it.
 	AppliesOnlyToZero bool `json:"-"`
@@ -23,9 +24,12 @@ type Omission struct {
 
 func (o *Omission) covers(metric string) bool {
 	name, label := SplitMetricName(metric)
-	isClient := strings.HasPrefix(label, "{group=") || strings.HasPrefix(label, "{producer=")
-	return slices.Contains(o.Metrics, name) &&
-		(!isClient || len(o.OnlyFor) == 0 || slices.Contains(o.OnlyFor, label) || isRecordOutcome(name))
+	if !slices.Contains(o.Metrics, name) {
+		return slices.Contains(o.Metrics, metric)
+	}
+	key, _, _ := strings.Cut(label, "=")
+	isScoped := (key == "{topic" || key == "{producer" || key == "{group") && !strings.Contains(label, ",")
+	return !isScoped || len(o.OnlyFor) == 0 || slices.Contains(o.OnlyFor, label)
 }
 
 func isRecordOutcome(name string) bool {
@@ -33,7 +37,24 @@ func isRecordOutcome(name string) bool {
 }
 
 // String describes the omission, as in "rebalances: the flow model does not…".
-func (o *Omission) String() string { return strings.Join(o.Metrics, ", ") + ": " + o.Reason + "." }
+func (o *Omission) String() string {
+	const maxLabelled = 3 // A scenario can have hundreds of topics.
+	var names []string
+	labelled := 0
+	for _, name := range o.Metrics {
+		if strings.Contains(name, "{") {
+			if labelled++; labelled > maxLabelled {
+				continue
+			}
+		}
+		names = append(names, name)
+	}
+	text := strings.Join(names, ", ")
+	if labelled > maxLabelled {
+		text += " and " + strconv.Itoa(labelled-maxLabelled) + " more"
+	}
+	return text + ": " + o.Reason + "."
+}
 
 // FindOmission returns the first omission that covers one of the metrics, which may have labels, or nil.
 func (s *Set) FindOmission(metrics ...string) *Omission {
@@ -51,7 +72,7 @@ func (s *Set) SetOmissions(omissions []Omission) {
 	s.Omissions = nil
 	for _, o := range omissions {
 		if o.AppliesOnlyToZero {
-			o.Metrics, o.AppliesOnlyToZero = slices.DeleteFunc(slices.Clone(o.Metrics), s.hasNoZero), false
+			o.Metrics, o.AppliesOnlyToZero = s.zerosCoveredBy(&o), false
 		}
 		if len(o.Metrics) > 0 {
 			s.Omissions = append(s.Omissions, o)
@@ -70,15 +91,27 @@ func (s *Set) SetOmissions(omissions []Omission) {
 	}
 }
 
-// hasNoZero reports whether a metric is absent, has no value or is above 0 in some run.
-func (s *Set) hasNoZero(name string) bool {
-	m, found := s.Metric(name)
-	return !found || m.Mean != 0
+// zerosCoveredBy returns the metrics of an omission that are 0 in all runs. A total of 0 includes its labelled
+// metrics. If the total is not 0, each labelled metric that is 0 is listed.
+func (s *Set) zerosCoveredBy(o *Omission) (zeros []string) {
+	for _, name := range o.Metrics {
+		if m, found := s.Metric(name); found && m.Mean == 0 {
+			zeros = append(zeros, name)
+		}
+	}
+	totals := zeros
+	for i := range s.Metrics {
+		m := &s.Metrics[i]
+		if name, _ := SplitMetricName(m.Name); m.Mean == 0 && !slices.Contains(totals, name) && o.covers(m.Name) {
+			zeros = append(zeros, m.Name)
+		}
+	}
+	return zeros
 }
 
 // ForwardingOmissions returns an omission if a group wrote records to its destination topic again in a run.
 // Records count under the topic to which the application sent them, so no model counts these duplicates.
-func ForwardingOmissions(spec *scenario.Spec, run []Observation) []Omission {
+func ForwardingOmissions(spec *scenario.Spec, run []Observation) (list []Omission) {
 	for i := range spec.Groups {
 		g := &spec.Groups[i]
 		if g.Forward == nil || g.Delivery == scenario.ExactlyOnce {
@@ -86,13 +119,33 @@ func ForwardingOmissions(spec *scenario.Spec, run []Observation) []Omission {
 		}
 		duplicates := "records.duplicated.consumed{group=" + g.Name + "}"
 		if slices.ContainsFunc(run, func(o Observation) bool { return o.Name == duplicates && o.Value > 0 }) {
-			return []Omission{{
+			list = AppendOmissions(list, Omission{
 				Metrics: []string{"records.duplicated.produced"},
 				Reason:  "records that a group forwards twice count only as records.duplicated.consumed",
-			}}
+				OnlyFor: labelsAroundTopic(spec, *g.Forward),
+			})
 		}
 	}
-	return nil
+	return list
+}
+
+// labelsAroundTopic returns the labels of the topics and producers whose records pass through a topic.
+func labelsAroundTopic(spec *scenario.Spec, topic int) (labels []string) {
+	if len(spec.Clusters) > 1 { // Producers can switch to the topics of another cluster.
+		return nil
+	}
+	downstream := spec.TopicsReachedFrom(topic)
+	for t := range spec.Topics {
+		if slices.Contains(downstream, t) || slices.Contains(spec.TopicsReachedFrom(t), topic) {
+			labels = append(labels, "{topic="+spec.Topics[t].Name+"}")
+		}
+	}
+	for i := range spec.Producers {
+		if p := &spec.Producers[i]; slices.Contains(spec.TopicsReachedFrom(p.TopicIndexes()...), topic) {
+			labels = append(labels, "{producer="+p.Name+"}")
+		}
+	}
+	return labels
 }
 
 // WithOmittedCountsAsZero returns a copy of the result in which omitted counts without a value are 0. It
@@ -118,11 +171,18 @@ func (m *Metric) setConstant(value float64, runs int) {
 	m.Samples, m.Quantiles, m.Mean, m.CI95 = f.perRunValues, f.quantiles, f.mean, f.ci95
 }
 
-// AppendOmissions appends the omissions that are not in the list yet.
+// AppendOmissions appends the omissions that are not in the list yet, and widens those that are listed for
+// other topics, producers or groups.
 func AppendOmissions(list []Omission, more ...Omission) []Omission {
 	for _, o := range more {
-		if !slices.ContainsFunc(list, func(x Omission) bool { return x.Reason == o.Reason && slices.Equal(x.OnlyFor, o.OnlyFor) }) {
+		i := slices.IndexFunc(list, func(x Omission) bool { return x.Reason == o.Reason && slices.Equal(x.Metrics, o.Metrics) })
+		switch {
+		case i < 0:
 			list = append(list, o)
+		case len(o.OnlyFor) == 0:
+			list[i].OnlyFor = nil
+		case len(list[i].OnlyFor) > 0 && !slices.Equal(list[i].OnlyFor, o.OnlyFor):
+			list[i].OnlyFor = slices.Compact(slices.Sorted(slices.Values(slices.Concat(list[i].OnlyFor, o.OnlyFor))))
 		}
 	}
 	return list

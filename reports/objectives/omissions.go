@@ -10,11 +10,16 @@ import (
 // withholdOmitted gives an objective no data if the model does not compute its metric, or a loss from
 // which the metric follows. A failure stands if what was left out could only make it worse.
 func (ev *objectiveEvaluator) withholdOmitted(out objectiveOutcome) objectiveOutcome {
-	name, _ := result.SplitMetricName(ev.metric.Name)
+	name, label := result.SplitMetricName(ev.metric.Name)
 	losses := slices.DeleteFunc(result.LostRecordMetricNames(), func(loss string) bool {
 		return !isReducedBy(name, loss) && name != "records.delivered" && name != "regions.lost" &&
 			(name != "loss.probability" || loss != "records.lost.acked")
 	})
+	if metric, _ := scenario.MetricByName(name); slices.Contains(metric.AllowedLabels, "producer") {
+		for i := range losses { // The losses have the same labels as the metric.
+			losses[i] += label
+		}
+	}
 	omission := ev.results.FindOmission(append(losses, ev.metric.Name)...)
 	if omission == nil || out.verdict == result.Fail && ev.isTooHarmful(out.estimate.Value) {
 		return out
