@@ -270,17 +270,22 @@ func (g *consumerGroup) scheduleFlushes() {
 	}
 }
 
+// latestFlushStart returns when the last of the flushes before a given time began, or 0 if none has.
+func latestFlushStart(flushes []flush, before sim.Time) (latest sim.Time) {
+	for i := range flushes {
+		if start := flushes[i].span.from; start < before {
+			latest = max(latest, start)
+		}
+	}
+	return latest
+}
+
 // deliverFlushes passes the records that have reached the log by now to their consumers.
 func (g *consumerGroup) deliverFlushes() {
 	a, hasDelivered, flushTime := &g.connectivity.arrivals, false, time.Duration(0)
 	var starts []sim.Time    // when each instance begins to send to each partition
 	var spread []recordRange // records that arrive one batch at a time, or well before the step's last flush
-	latest := sim.Time(0)
-	for i := range a.flushes {
-		if start := a.flushes[i].span.from; start < g.now {
-			latest = max(latest, start)
-		}
-	}
+	latest := latestFlushStart(a.flushes, g.now)
 	for i := range a.flushes {
 		f := &a.flushes[i]
 		if f.span.from >= g.now {

@@ -140,8 +140,8 @@ func (g *consumerGroup) applyEvent(f *memberEvent) {
 	if g.deferStartUntilReconnect(f) || g.applyZoneEvent(f) || g.applyNodeEvent(f) {
 		return
 	}
-	m, c := &g.members[f.member], &g.membership.Members[f.member]
 	if g.failedToForm {
+		c := &g.membership.Members[f.member]
 		c.Up = f.kind == memberStarts || c.Up && f.kind != memberCrashes && f.kind != memberLeaves
 		g.metrics.recordMemberCount(g)
 		return
@@ -151,8 +151,15 @@ func (g *consumerGroup) applyEvent(f *memberEvent) {
 	if g.share != nil {
 		g.share.onMemberEvent(f)
 	}
+	g.changeMember(f)
+	g.metrics.recordMemberCount(g)
+}
+
+// changeMember applies an event to a member of a group that has formed.
+func (g *consumerGroup) changeMember(f *memberEvent) {
+	m, c := &g.members[f.member], &g.membership.Members[f.member]
 	switch f.kind {
-	case faultOnAllMembers, serviceLatencyChanges, nodeFails, zoneFails, memberRescheduled: // These events are handled earlier in this function or by its caller.
+	case faultOnAllMembers, serviceLatencyChanges, nodeFails, zoneFails, memberRescheduled: // applyEvent or its caller handles these.
 	case connectivityChanges:
 		g.updateConnectivity()
 	case clusterGoesDown:
@@ -183,7 +190,6 @@ func (g *consumerGroup) applyEvent(f *memberEvent) {
 		m.slowdownFactor /= f.slowdownFactor
 		g.slowedMemberCount--
 	}
-	g.metrics.recordMemberCount(g)
 }
 
 // crashMember stops a member without a commit or a LeaveGroup request.

@@ -16,8 +16,8 @@ func TestConsecutiveFlushesMeetTheLagMeasurement(t *testing.T) {
 		g.oneWayNetworkDelay = time.Millisecond
 		g.deliver(recordRange{count: 1, from: g.now.Add(-time.Minute), to: g.now})
 		var starts []sim.Time
-		for i := range time.Duration(51) {
-			starts = append(starts, g.now.Add(i*gap))
+		for i := range 51 {
+			starts = append(starts, g.now.Add(time.Duration(i)*gap))
 		}
 		if g.metrics.recordAgeOfFurtherFlushes(g, starts); g.metrics.previousStepLag.oldestRecordAge != want {
 			t.Errorf("flushes %v apart: measured the age %v, want %v", gap, g.metrics.previousStepLag.oldestRecordAge, want)

@@ -124,12 +124,14 @@ func (s scopeQuery) clusterZeroRules() []zeroRule {
 		{"effects", result.MetricNamesWithPrefix(""), anyKnownFault},
 		{"latencies", []string{"produce.latency", "delivery.latency"}, 0},
 		{
-			"changes of the ISR", []string{"under_replicated.time", "under_min_isr.time", "fencings"},
+			"changes of the ISR",
+			[]string{"under_replicated.time", "under_min_isr.time", "fencings"},
 			withoutOutage | when(!mayLoseQuorum, serverOutage|onlyReplicaLoss),
 		},
 		{"timeouts of producers", []string{"records.phantom", "records.lost.buffer"}, withoutOutage | when(!expiresInFailover, serverFaults)},
 		{
-			"retransmitted requests", []string{"records.duplicated.produced", "records.duplicated.consumed"},
+			"retransmitted requests",
+			[]string{"records.duplicated.produced", "records.duplicated.consumed"},
 			withoutOutage | when(!s.cutsOffProducer(retriesAfter), serverFaults),
 		},
 		{"expired requests", []string{"records.phantom"}, withoutOutage | when(!s.cutsOffProducer(expiresIn), serverFaults)},
@@ -176,7 +178,8 @@ func (s scopeQuery) consumerZeroRules() []zeroRule {
 	return []zeroRule{
 		{"rebalances", []string{"rebalances"}, mildFaults | lateConsumerFault | when(haveFixedSize, serverFaults)},
 		{
-			"redeliveries", []string{"records.duplicated.consumed", "windows.wrong.duplicated"},
+			"redeliveries",
+			[]string{"records.duplicated.consumed", "windows.wrong.duplicated"},
 			undisturbed | serverSlowdown | consumerFaults&^(consumerStall|switchToMirror) |
 				when(!s.hasFault(stopsBrokers), switchToMirror) | when(areBasic, serverFaults|consumerStall),
 		},

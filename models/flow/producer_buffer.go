@@ -114,17 +114,18 @@ func (ps *producerState) periodsWithoutSpace(stalls []writeStall, dropped []time
 		}
 		return firstTimeAbove(at, end, capacity, held), true
 	}
-	cycles := time.Duration(0)
+	cycles := 0
 	if timeout > 0 {
-		cycles = lastArrival.Sub(start) / timeout
+		cycles = int(lastArrival.Sub(start) / timeout)
 	}
-	for k, merged := time.Duration(0), time.Duration(1); k < cycles; k += merged {
+	for k, merged := 0, 1; k < cycles; k += merged {
 		if k > 0 { // The first and the last cycle are never merged.
 			merged = max(1, min(1+cycles/maxBufferCycles, cycles-1-k))
 		}
-		from := start.Add(k * timeout)
+		from := start.Add(time.Duration(k) * timeout)
 		if at, isFull := fillsAt(from.Add(timeout)); isFull {
-			refused = append(refused, timeSpan{from.Add(merged * at.Sub(from)), from.Add(merged * timeout)})
+			admits, length := time.Duration(merged)*at.Sub(from), time.Duration(merged)*timeout
+			refused = append(refused, timeSpan{from.Add(admits), from.Add(length)})
 		}
 	}
 	if at, isFull := fillsAt(lastArrival); isFull {

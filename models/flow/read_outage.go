@@ -33,18 +33,24 @@ type groupReading struct {
 	timeoutSlack     time.Duration // of the outcome's write stall
 }
 
+// addPartitionReleases records how the backlog of each write stall of an outcome reaches one group.
+func (sm *simulation) addPartitionReleases(r groupReading, at sim.Time, o *impact.Outcome) {
+	topic, _ := sm.cluster.topicOf(r.partition)
+	for _, stall := range o.ProduceStalls() {
+		if one := o.OutcomeOfStall(stall); sm.releasesGradually(topic, at, one) {
+			schedule := sm.drawFlushSchedule(r.partition, at, one, sm.streamIndexesByTopic[topic])
+			sm.partitionReleasesByGroup[r.group] = append(sm.partitionReleasesByGroup[r.group], partitionRelease{schedule, r.index})
+		}
+	}
+}
+
 // addReadOutagesOfGroup records the read outages of a partition for one group.
 func (sm *simulation) addReadOutagesOfGroup(r groupReading, at sim.Time, o *impact.Outcome, draw int) {
 	g, p := r.group, r.partition
 	topic, number := sm.cluster.topicOf(p)
 	changesLeader := o.CleanElections+o.UncleanElections > 0
 	isGradual := sm.releasesGradually(topic, at, o)
-	for _, stall := range o.ProduceStalls() {
-		if one := o.OutcomeOfStall(stall); sm.releasesGradually(topic, at, one) {
-			schedule := sm.drawFlushSchedule(p, at, one, sm.streamIndexesByTopic[topic])
-			sm.partitionReleasesByGroup[g] = append(sm.partitionReleasesByGroup[g], partitionRelease{schedule, r.index})
-		}
-	}
+	sm.addPartitionReleases(r, at, o)
 	for _, delays := range o.ReadOutages(r.position) {
 		stall := o.ProduceStallOf(&delays)
 		if isGradual && stall == o.ProduceStall {

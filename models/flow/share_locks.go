@@ -48,20 +48,24 @@ func (s *shareGroup) holdLocksOfCutOffMembers() {
 	for i := range s.connectivity.cuts {
 		for member := range int32(len(s.sharers)) {
 			for _, p := range s.fetchedPartitions(member) {
-				stall := s.connectivity.cuts[i].stallOf(member, p)
-				canFetch := func(other int32) bool { return s.connectivity.canFetchDuring(other, p, stall) }
-				if stall.from != s.now || stall.to <= s.now || !s.isWorking(member) || !slices.ContainsFunc(s.shared[p].members, canFetch) {
-					continue
-				}
-				if s.drawIsProcessing(member, p) {
-					if s.addLock(noOwner, p, sim.Never, stall.to); stall.to.Sub(s.now) > s.spec.Config.Share.LockDuration {
-						s.redeliverPolls(p, 1)
-					}
-				} else if s.drawFetchSuccess(member, p) {
-					s.addLock(noOwner, p, s.now, stall.to)
-				}
+				s.holdLocksDuring(s.connectivity.cuts[i].stallOf(member, p), member, p)
 			}
 		}
+	}
+}
+
+// holdLocksDuring locks a member's records of one partition, if the member's stall begins now.
+func (s *shareGroup) holdLocksDuring(stall timeSpan, member, p int32) {
+	canFetch := func(other int32) bool { return s.connectivity.canFetchDuring(other, p, stall) }
+	if stall.from != s.now || stall.to <= s.now || !s.isWorking(member) || !slices.ContainsFunc(s.shared[p].members, canFetch) {
+		return
+	}
+	if s.drawIsProcessing(member, p) {
+		if s.addLock(noOwner, p, sim.Never, stall.to); stall.to.Sub(s.now) > s.spec.Config.Share.LockDuration {
+			s.redeliverPolls(p, 1)
+		}
+	} else if s.drawFetchSuccess(member, p) {
+		s.addLock(noOwner, p, s.now, stall.to)
 	}
 }
 
