@@ -102,6 +102,7 @@ func (s *Sampler) reducedSpec(k *sampleKey) *scenario.Spec {
 		spec.Faults = append(spec.Faults, f)
 	}
 	for i := range spec.Groups {
+		keepShareStateWritable(&spec.Groups[i], k.affectedBrokerCount, len(s.spec.Clusters[original.Cluster].Brokers))
 		if g := &spec.Groups[i]; slices.ContainsFunc(k.faults, isPartition) {
 			g.Config.MetadataMaxAge = scenario.Forever // The flow model simulates the refreshes that lead consumers away from a deposed leader.
 		} else if g.Commit == scenario.CommitAfterEachPoll {
@@ -112,6 +113,16 @@ func (s *Sampler) reducedSpec(k *sampleKey) *scenario.Spec {
 		spec.Duration = instants[len(instants)-1] + min(maxRecoveryTime, s.spec.Duration+s.spec.Drain)
 	}
 	return spec
+}
+
+// keepShareStateWritable lets __share_group_state survive the failure of the given number of brokers. In a reduced
+// cluster, its replicas would fail together far more often than in the full one. The flow model has the real
+// placement, and adds the stalls below the minimum ISR itself. The state is left alone if every broker of the full
+// cluster has a replica of it, because the sample then overstates nothing.
+func keepShareStateWritable(g *scenario.Group, failedBrokers, fullClusterSize int) {
+	if c := &g.Config.Share; g.IsShareGroup() && failedBrokers > 1 && fullClusterSize > c.StateReplicationFactor {
+		c.StateReplicationFactor, c.StateMinISR = max(c.StateReplicationFactor, failedBrokers+1), 1
+	}
 }
 
 // healthyBrokerCount returns how many unaffected brokers hold replicas in a reduced scenario. With one for each
