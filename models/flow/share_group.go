@@ -30,6 +30,7 @@ type shareGroup struct {
 	collapse         collapseTimer
 	stalledBatches   [][]stalledBatch // indexed like partitions
 	openPolls        []openPolls      // indexed like partitions
+	failingWrites    [][]timeSpan     // when the writes of each partition's state use up their attempts
 	expiryDurations  []time.Duration  // how long each partition's polls have been too long for their locks
 	// firstRecordTime draws when a partition receives its next record. It is the current time unless
 	// records are rare.
@@ -70,6 +71,7 @@ func newShareGroup(spec *scenario.Spec, g *consumerGroup) *shareGroup {
 		consumerGroup: g, shared: make([]sharedPartition, len(g.partitions)), sharers: make([]shareMember, len(g.members)),
 		interruptedPolls: make([]float64, len(g.spec.Topics)), expiryDurations: make([]time.Duration, len(g.partitions)),
 		stalledBatches: make([][]stalledBatch, len(g.partitions)), openPolls: make([]openPolls, len(g.partitions)),
+		failingWrites:   make([][]timeSpan, len(g.partitions)),
 		firstRecordTime: func(int32) sim.Time { return g.now },
 		brokerCount:     len(spec.Clusters[g.spec.Cluster].Brokers), batchRecords: estimateBatchRecords(spec, g),
 		shortestStep: min(max(2*shortestGroupStep, spec.Duration/maxShareSteps), longestGroupStep),
@@ -192,6 +194,7 @@ func (s *shareGroup) runShareStep(next sim.Time) {
 		if s.isRemote(p) {
 			s.remoteReads.recordReads(s.consumerGroup, next, s.shared[p].delivered, s.shared[p].arrivals)
 		}
+		s.countFailedAcknowledgements(p, next)
 		s.drainBacklog(p, next)
 		s.advancePolls(p)
 	}

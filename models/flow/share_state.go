@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/share"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -37,9 +38,29 @@ func (sm *simulation) blockOnShareState(group int, g *consumerGroup) {
 			if stall > 0 && !isIdle && sm.startAtFirstRecord(&outage, g.spec.Topics[x.topicIndex], x.partitionNumber, 0) {
 				outage.appendedRecords = 0 // The first record is processed, and only its acknowledgement waits.
 				sm.readOutagesByGroup[group] = append(sm.readOutagesByGroup[group], outage)
+				// A new leader cannot load the state, so it delivers no record that could be repeated.
+				keepsLeader := !isStopped(sm.leaderBeforeFault(own, i))
+				if failsAt := outage.from.Add(shareStateRetryTime()); isBelowMinISR && keepsLeader && failsAt < b.at.Add(stall) {
+					g.share.failingWrites[p] = append(g.share.failingWrites[p], timeSpan{failsAt, b.at.Add(stall)})
+				}
 			}
 		}
 	}
+}
+
+// leaderBeforeFault returns the first of a partition's replicas that no earlier broker fault holds down.
+func (sm *simulation) leaderBeforeFault(replicas []kafka.BrokerID, fault int) kafka.BrokerID {
+	return replicas[max(0, slices.IndexFunc(replicas, func(r kafka.BrokerID) bool { return sm.remainingDowntime(r, fault) == 0 }))]
+}
+
+// remainingDowntime returns how long earlier faults still hold a broker down when the given broker fault begins.
+func (sm *simulation) remainingDowntime(broker kafka.BrokerID, fault int) (downtime time.Duration) {
+	for i := range sm.brokerFaults[:fault] {
+		if earlier := &sm.brokerFaults[i]; slices.Contains(earlier.brokers, broker) {
+			downtime = max(downtime, earlier.restartAt().Sub(sm.brokerFaults[fault].at))
+		}
+	}
+	return downtime
 }
 
 // shareStateStall returns how long the broker fault with the given index blocks writes to a partition of
@@ -49,12 +70,7 @@ func (sm *simulation) shareStateStall(g *scenario.Group, fault int, replicas []k
 	var isr []kafka.BrokerID      // before the fault
 	var downtimes []time.Duration // from the fault until each replica is back
 	for _, r := range replicas {
-		downtime := time.Duration(0)
-		for i := range sm.brokerFaults[:fault] {
-			if earlier := &sm.brokerFaults[i]; slices.Contains(earlier.brokers, r) {
-				downtime = max(downtime, earlier.restartAt().Sub(b.at))
-			}
-		}
+		downtime := sm.remainingDowntime(r, fault)
 		if downtime == 0 {
 			isr = append(isr, r)
 		}
@@ -82,6 +98,35 @@ func (sm *simulation) shareStateStall(g *scenario.Group, fault int, replicas []k
 		return share.StateStall(max(outage, min(b.downtime, share.StateRequestTimeout+1)), share.StateRequestTimeout), false
 	}
 	return share.StateStall(outage, 0), false
+}
+
+// shareStateRetryTime returns how long a leader retries a write that is rejected at once: the sum of its backoffs.
+func shareStateRetryTime() (sum time.Duration) {
+	for attempt := 1; attempt < share.StateAttempts; attempt++ {
+		sum += min(share.StateBackoff<<attempt, share.StateBackoffMax)
+	}
+	return sum
+}
+
+// countFailedAcknowledgements counts a step's duplicates in a partition whose state cannot be written. A member
+// waits until its acknowledgement fails, and then acquires the oldest available records. Each record is therefore
+// processed once for each delivery that the limit allows (completeShareStateRequest in models/batch).
+func (s *shareGroup) countFailedAcknowledgements(p int32, next sim.Time) {
+	x, failing := &s.partitions[p], time.Duration(0)
+	for _, w := range s.failingWrites[p] {
+		failing = max(failing, min(w.to, next).Sub(max(w.from, s.now)))
+	}
+	if failing == 0 || x.recordsVisibleAt > s.now {
+		return
+	}
+	polls := s.concurrentPolls(p)
+	if polls == 0 {
+		return
+	}
+	config := &s.spec.Config.Share
+	held := min(polls*s.maxPollRecords(), float64(config.MaxRecordLocks), s.blockedBacklog(p, s.now))
+	cycleSeconds := shareStateRetryTime().Seconds() + held/s.evenThroughput(p)
+	s.metrics.duplicatesByTopic[x.topicIndex] += float64(held * failing.Seconds() / cycleSeconds * (1 - 1/float64(config.DeliveryLimit)))
 }
 
 // isSilent reports whether the failed brokers neither respond nor close their connections.
