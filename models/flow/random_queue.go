@@ -10,10 +10,11 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// A randomQueue measures the lag that random arrivals cause while a group keeps up on average. The peak
+// A randomQueue measures the lag and latency that random arrivals cause while a group keeps up on average. The peak
 // of that lag differs between runs and grows with their length, so it cannot come from the short sample
 // that all runs share (impact.GroupBaseline). The queue covers the periods that the group skips as
-// lag-free, and does not affect the group. Each load level gets a limited number of records.
+// lag-free, and adds nothing to the group's backlog. It shares its sources and its random stream with the group's
+// drawnArrivals, so it does change which arrivals those draw later. Each load level gets a limited number of records.
 type randomQueue struct {
 	sources         []arrivalSource // one per consumed stream; nil if the sample provides the lag
 	maxLevelRecords int
@@ -26,9 +27,10 @@ type randomQueue struct {
 	arrivals           []recordRange // scratch buffer of drawRandomQueue
 }
 
-// A drawnLag holds the lag at one load level, weighted by time.
+// A drawnLag holds the lag at one load level, weighted by time, and the latency of each record.
 type drawnLag struct {
 	lagTime, lagRecords stats.Sketch
+	deliveryLatency     stats.Sketch
 	recordCount         int
 }
 
@@ -130,7 +132,7 @@ func (g *consumerGroup) advanceRandomQueue(until sim.Time, lag *drawnLag) {
 		for i := range q.members {
 			m := &q.members[i]
 			if m.polledCount == 0 || m.pollEnd <= q.now {
-				g.pollRandomQueue(i)
+				g.pollRandomQueue(i, lag)
 			}
 			if m.polledCount > 0 {
 				next, oldest = min(next, m.pollEnd), min(oldest, m.oldest)
@@ -149,7 +151,7 @@ func (g *consumerGroup) advanceRandomQueue(until sim.Time, lag *drawnLag) {
 }
 
 // pollRandomQueue ends a member's poll, and starts the next one if records are available.
-func (g *consumerGroup) pollRandomQueue(member int) {
+func (g *consumerGroup) pollRandomQueue(member int, lag *drawnLag) {
 	q, m := &g.queue, &g.queue.members[member]
 	q.recordCount -= m.polledCount
 	m.fetched = m.fetched[m.polledCount:]
@@ -160,6 +162,11 @@ func (g *consumerGroup) pollRandomQueue(member int) {
 	if m.polledCount = min(available, int(g.maxPollRecords())); m.polledCount > 0 {
 		m.oldest = slices.Min(m.fetched)
 		m.pollEnd = q.now.Add(g.drawPollTime(&g.members[member], q.now, float64(m.polledCount)))
+		rounds := func(records int) float64 { return math.Ceil(float64(records) / g.processingCost.threadCount) }
+		for k, createdAt := range m.fetched[:m.polledCount] { // Latency ends with the record, not with its poll.
+			processedAt := q.now.Add(scaleDuration(m.pollEnd.Sub(q.now), rounds(k+1)/rounds(m.polledCount)))
+			lag.deliveryLatency.Add(int64(processedAt.Sub(createdAt)), 1)
+		}
 	}
 }
 
@@ -183,7 +190,7 @@ func (g *consumerGroup) fetchFromRandomQueue(m *queueMember) (available int) {
 	return available
 }
 
-// withDrawnLag returns the baseline of a load level with the lag of the group's randomQueue, if it has any.
+// withDrawnLag returns the baseline of a load level with the lag and latency of the group's randomQueue, if it has any.
 func (q *randomQueue) withDrawnLag(b weightedBaseline, level int) weightedBaseline {
 	if level >= len(q.levels) || q.levels[level].lagTime.Count() == 0 {
 		return b
@@ -191,6 +198,11 @@ func (q *randomQueue) withDrawnLag(b weightedBaseline, level int) weightedBaseli
 	drawn, committed := *b.baseline, new(stats.Sketch)
 	committed.MergeScaled(drawn.CommittedLag, b.memberCountRatio, float64(drawn.CommittedLag.Count()))
 	drawn.LagTime, drawn.LagRecords, drawn.CommittedLag = &q.levels[level].lagTime, &q.levels[level].lagRecords, committed
+	if latency := &q.levels[level].deliveryLatency; latency.Count() > 0 {
+		// The queue omits the time from the producer to the consumer, which the sample's fastest record includes.
+		drawn.DeliveryLatency = new(stats.Sketch)
+		mergeWithOffset(drawn.DeliveryLatency, latency, float64(max(0, b.baseline.DeliveryLatency.Min()-latency.Min())))
+	}
 	drawn.MemberCount *= b.memberCountRatio
 	b.baseline, b.memberCountRatio = &drawn, 1
 	return b
