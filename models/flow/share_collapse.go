@@ -34,6 +34,10 @@ const (
 	// maxSampledUtilization is the load, relative to the members' capacity, above which the fluid queue
 	// builds a backlog so quickly that a sample adds nothing.
 	maxSampledUtilization = 1.1
+	// A check can delay a collapse by one interval. These two ratios of the elapsed time to the interval keep that
+	// error below 0.5 % of the elapsed time, and limit a long run to about 1,000 more checks each time it doubles.
+	earlyCollapseCheckRatio = 240  // reaches one minute after 4 h
+	lateCollapseCheckRatio  = 1440 // exceeds one minute after a day
 )
 
 // attachCollapseTimer makes a share group sample its collapses. A sample has one topic and all of the
@@ -69,7 +73,7 @@ func (sm *simulation) attachCollapseTimer(group int, g *consumerGroup) {
 // minute from the fourth hour, and less often after a day. A check ends a step, so an interval that depended on the
 // length of the run would change its early results.
 func collapseCheckInterval(elapsed time.Duration) time.Duration {
-	return max(time.Second, min(elapsed/(4*60), time.Minute), elapsed/(24*60))
+	return max(time.Second, min(elapsed/earlyCollapseCheckRatio, time.Minute), elapsed/lateCollapseCheckRatio)
 }
 
 // checkForCollapses advances the partitions towards their collapses if a check is due, and returns
