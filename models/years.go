@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka/tiered"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/years"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -85,7 +86,7 @@ func simulateYearlyModelWithSamples(ctx context.Context, spec *scenario.Spec, op
 	}
 	builder := result.NewBuilder(newHeader(spec, "years", options, result.Grid{}))
 	builder.AddScenarioWarnings(spec)
-	builder.AddWarnings(slices.Concat(compaction.OverloadWarnings(spec), tiered.OverloadWarnings(spec)))
+	builder.AddWarnings(diag.Texts(slices.Concat(compaction.OverloadWarnings(spec), tiered.OverloadWarnings(spec))))
 	for i := range spec.Replications {
 		if err := builder.Add(study.SampleRunResult(i)); err != nil {
 			return nil, err

@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/harness/journal"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -92,7 +93,7 @@ func (a *runAnalyzer) analyze() (result.Replication, error) {
 		return result.Replication{}, err
 	}
 	counts := a.collectRunCounts()
-	a.warnings = append(a.warnings, counts.UnfinishedActivityWarnings()...)
+	a.warnings = append(a.warnings, diag.Texts(counts.UnfinishedActivityWarnings())...)
 	a.detectDisturbances()
 	out := result.Replication{
 		Index: a.runObservations.RepetitionIndex, Observations: counts.MetricObservations(), Series: series,

@@ -3,6 +3,7 @@ package batch
 import (
 	"time"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -48,7 +49,8 @@ func (s *servers) warnIfFlushMsIsIneffective() {
 	}
 	for i := range s.topology.spec.Topics {
 		if s.topology.spec.Topics[i].Config.FlushTime != scenario.Forever {
-			s.addWarning("flush.ms and log.flush.interval.ms cause only one flush, 30 s after a broker starts; set log.flush.scheduler.interval.ms to flush periodically")
+			s.addWarning(diag.FlushIneffective.Warning(
+				"flush.ms and log.flush.interval.ms cause only one flush, 30 s after a broker starts; set log.flush.scheduler.interval.ms to flush periodically"))
 			return
 		}
 	}

@@ -1,13 +1,13 @@
 package batch
 
 import (
-	"fmt"
 	"math"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/kafka/replication"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -182,7 +182,8 @@ func (s *servers) onRegistrationTimeout(now sim.Time, b nodeID) {
 	if br.epoch != kafka.NoBrokerEpoch {
 		return
 	}
-	s.addWarning(fmt.Sprintf("broker %d found no controller to register with for %s (initial.broker.registration.timeout.ms), exited and was not restarted",
+	s.addWarning(diag.BrokerNotRegistered.Warningf(
+		"broker %d found no controller to register with for %s (initial.broker.registration.timeout.ms), exited and was not restarted",
 		b+1, s.topology.cluster.Config.RegistrationTimeout))
 	s.shutDownCleanly(now, b)
 	br.registrationFailed = true

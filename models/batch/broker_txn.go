@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -410,8 +411,9 @@ func (s *servers) warnIfPollOutlastsTxn(i producerID) {
 		return
 	}
 	if m := &s.cluster.consumers.members[member]; m.isTxnCommitDue && m.isProcessing && !s.net.processes[m.node].paused {
-		s.addWarning("group " + m.config.Name + " took longer than transaction.timeout.ms to process a poll, so its transaction was aborted " +
-			"and the records were processed again; lower max.poll.records or raise transaction.timeout.ms")
+		s.addWarning(diag.TransactionTimedOut.Warning(
+			"group " + m.config.Name + " took longer than transaction.timeout.ms to process a poll, so its transaction was aborted " +
+				"and the records were processed again; lower max.poll.records or raise transaction.timeout.ms"))
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka/replication"
 	"github.com/kafkasim/kafkasim/models/nodes"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -246,7 +247,8 @@ func (cl *clients) applyMemberEffect(now sim.Time, i memberID, e *groups.MemberE
 		m.stateMachineWakeAt = e.WakeAt
 		cl.engine.Schedule(max(now, e.WakeAt), evMemberTimer, m.node, int64(e.WakeAt))
 	case groups.MemberFailed:
-		cl.addWarning("a consumer in group " + m.config.Name + " left the group permanently: " + e.Error.String())
+		cl.addWarning(diag.ConsumerLeftGroup.Warning(
+			"a consumer in group " + m.config.Name + " left the group permanently: " + e.Error.String()))
 	}
 }
 

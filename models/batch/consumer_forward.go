@@ -5,6 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -97,7 +98,7 @@ func (cl *clients) onForwardRejected(i memberID) {
 		return
 	}
 	m.hasForwardingFailed = true
-	cl.addWarning(cl.topology.spec.RejectedRecordMessage(m.config))
+	cl.addWarning(diag.RecordRejected.Warning(cl.topology.spec.RejectedRecordMessage(m.config)).About(m.config.Name))
 	cl.rewindToFirstUnackedOffsets(m)
 }
 

@@ -6,6 +6,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/replication"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -26,7 +27,8 @@ func (cl *clients) resetPosition(now sim.Time, i memberID, o *ownedPartition) {
 	switch {
 	case c.ResetNone:
 		o.isConsumptionStopped = true
-		cl.addWarning("a consumer in group " + m.config.Name + " stopped because it has no valid offset and auto.offset.reset is none")
+		cl.addWarning(diag.NoValidOffset.Warning(
+			"a consumer in group " + m.config.Name + " stopped because it has no valid offset and auto.offset.reset is none"))
 	case c.ResetDuration > 0 && m.rules.ValidatesPositions:
 		o.fetchOffset, o.positionHint = positionAtAgeBeforeNewest, int64(c.ResetDuration)
 	case c.ResetDuration > 0:

@@ -1,11 +1,11 @@
 package batch
 
 import (
-	"fmt"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/controller"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -53,7 +53,8 @@ func (s *servers) warnIfQuorumLost(f *scenario.Fault) {
 		}
 	}
 	if 2*up <= len(s.topology.controllerNodeIDs) {
-		s.addWarning(fmt.Sprintf("rack_loss (line %d) left %d of %d controllers: no leader is elected until a majority is back",
+		s.addWarning(diag.QuorumLost.Warningf(
+			"rack_loss (line %d) left %d of %d controllers: no leader is elected until a majority is back",
 			f.Line, up, len(s.topology.controllerNodeIDs)))
 	}
 }

@@ -1,7 +1,6 @@
 package batch
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
@@ -9,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka/controller"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/models/result/tally"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/operator"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -108,10 +108,11 @@ func (inj *injector) onFaultStart(now sim.Time, i int32) {
 // share a single warning, because they are numerous and do not appear in the scenario file.
 func (inj *injector) warnFaultSkipped(i int32, f *scenario.Fault, reason string) {
 	if f.IsSampled {
-		inj.addWarning(scenario.SkippedRandomFaultsWarning)
+		inj.addWarning(diag.FaultSkipped.Warning(scenario.SkippedRandomFaultsWarning))
 		return
 	}
-	inj.addWarning(fmt.Sprintf("fault %d (line %d) at %s was skipped: %s", i+1, f.Line, f.At, reason))
+	inj.addWarning(diag.FaultSkipped.Warningf(
+		"fault %d (line %d) at %s was skipped: %s", i+1, f.Line, f.At, reason))
 }
 
 // injectFault applies a fault to one node.
@@ -294,7 +295,7 @@ func (inj *injector) changeTopicConfig(now sim.Time, f *scenario.Fault) {
 	config := &inj.topicConfig[f.Topic]
 	for _, c := range f.Change {
 		if err := kafkaconfig.ApplyTopicSetting(config, c.Name, c.Value); err != nil {
-			inj.addWarning(fmt.Sprintf("config_change at %s: %v", f.At, err))
+			inj.addWarning(diag.ConfigChangeRejected.Warningf("config_change at %s: %v", f.At, err))
 			return
 		}
 	}

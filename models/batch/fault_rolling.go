@@ -1,12 +1,12 @@
 package batch
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -35,7 +35,8 @@ func (inj *injector) warnOfUnfinishedRestarts() {
 			if f.Target.Kind == scenario.TargetGroupMember {
 				noun = "member"
 			}
-			inj.addWarning(fmt.Sprintf("rolling_restart (line %d) was not finished when the run ended: %d of %s had restarted", f.Line, done, result.FormatCount(len(a.affectedNodes), noun)))
+			inj.addWarning(diag.RestartIncomplete.Warningf(
+				"rolling_restart (line %d) was not finished when the run ended: %d of %s had restarted", f.Line, done, result.FormatCount(len(a.affectedNodes), noun)))
 		}
 	}
 }

@@ -99,11 +99,12 @@ func (r *Runner) run(ctx context.Context, index int, rec *eventLogRecorder) (out
 	}
 	out = result.Replication{
 		Index: index, Fingerprint: w.engine.Fingerprint(), Observations: w.collectMetricValues(),
-		Series: w.cluster.metrics.timeSeries.series, Warnings: w.warnings,
+		Series:    w.cluster.metrics.timeSeries.series,
 		Decisions: scalingDecisions(r.model.prepared.topology.spec, w.cluster.consumers.scalerByGroup), Operator: w.injector.operatorLog(),
 	}
 	out.Omissions = result.ForwardingOmissions(r.model.prepared.topology.spec, out.Observations)
-	out.Warnings = append(out.Warnings, result.KEDAStuckWarnings(out.Decisions, w.engine.Now().Sub(0)-prologueDuration)...)
+	out.AddWarnings(w.warnings...)
+	out.AddWarnings(result.KEDAStuckWarnings(out.Decisions, w.engine.Now().Sub(0)-prologueDuration)...)
 	if err := result.CheckRecordConservation(out); err != nil {
 		w.failInvariant("%v", err)
 		return result.Replication{}, w.invariantViolation

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/models/services"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -68,7 +69,7 @@ type env struct {
 	runFinished                  bool
 	invariantViolation           error
 	recentEvents                 recentEventBuffer
-	warnings                     []string
+	warnings                     []diag.Warning
 }
 
 // network models the processes, the machines that they run on, and the messages in transit
@@ -266,8 +267,8 @@ func (e *env) isPartitionNotYetCreated(p kafka.PartitionID) bool {
 }
 
 // addWarning adds a warning to the result unless the result already contains it.
-func (e *env) addWarning(text string) {
-	if !slices.Contains(e.warnings, text) {
-		e.warnings = append(e.warnings, text)
+func (e *env) addWarning(warning diag.Warning) {
+	if !slices.Contains(e.warnings, warning) {
+		e.warnings = append(e.warnings, warning)
 	}
 }

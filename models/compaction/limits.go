@@ -5,6 +5,7 @@ import (
 	"math"
 
 	"github.com/kafkasim/kafkasim/models/kafka/cleaner"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -64,11 +65,12 @@ func Limits(spec *scenario.Spec, cluster int) (all []Limit) {
 
 // OverloadWarnings returns a warning for each cluster whose log cleaners cannot sustain the mean load.
 // The backlog may take longer than a run to appear.
-func OverloadWarnings(spec *scenario.Spec) (warnings []string) {
+func OverloadWarnings(spec *scenario.Spec) (warnings []diag.Warning) {
 	for i := 0; i < len(spec.Clusters) && spec.HasCompactedTopic(); i++ {
 		if d := SteadyDemand(spec, i); d.Utilization() > 1 {
 			limit := Limits(spec, i)[0]
-			warnings = append(warnings, "the log cleaner cannot sustain this load, so compacted logs can grow larger than reported: "+limit.Reason+"; "+limit.Fix)
+			warnings = append(warnings, diag.CleanerOverloaded.Warning(
+				"the log cleaner cannot sustain this load, so compacted logs can grow larger than reported: "+limit.Reason+"; "+limit.Fix))
 		}
 	}
 	return warnings

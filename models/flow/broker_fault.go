@@ -1,11 +1,11 @@
 package flow
 
 import (
-	"fmt"
 	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -72,7 +72,7 @@ func (b *brokerFault) keepsRunning() bool {
 // resolveBrokerFaults resolves the targets of the scenario's broker faults and returns them in time
 // order, together with the crashes in diskFull. It also resolves the controller faults and network
 // partitions, and stores them in sm. It returns a warning for each fault that has no live target.
-func (sm *simulation) resolveBrokerFaults(diskFull []brokerFault, random *rng.Stream) (all []brokerFault, warnings []string) {
+func (sm *simulation) resolveBrokerFaults(diskFull []brokerFault, random *rng.Stream) (all []brokerFault, warnings []diag.Warning) {
 	spec, c := sm.spec, &sm.cluster
 	all, sm.controllerOutages, sm.networkPartitions = slices.Clone(diskFull), nil, nil
 	sm.pendingRestarts = nil
@@ -99,8 +99,8 @@ func (sm *simulation) resolveBrokerFaults(diskFull []brokerFault, random *rng.St
 		if skipReason == "" {
 			continue
 		}
-		if text := describeSkippedFault(group[0], f, skipReason); !slices.Contains(warnings, text) {
-			warnings = append(warnings, text)
+		if w := describeSkippedFault(group[0], f, skipReason); !slices.Contains(warnings, w) {
+			warnings = append(warnings, w)
 		}
 	}
 	all = sm.appendRestartsUntil(all, sim.Never)
@@ -223,16 +223,16 @@ func groupSimultaneousFaults(spec *scenario.Spec, faults []int) (groups [][]int)
 }
 
 // skippedFaultWarning returns the warning for fault i, whose target is already down.
-func skippedFaultWarning(i int, f *scenario.Fault) string {
+func skippedFaultWarning(i int, f *scenario.Fault) diag.Warning {
 	return describeSkippedFault(i, f, targetIsDown)
 }
 
 // describeSkippedFault returns the warning for fault i, which was skipped for the given reason.
-func describeSkippedFault(i int, f *scenario.Fault, reason string) string {
+func describeSkippedFault(i int, f *scenario.Fault, reason string) diag.Warning {
 	if f.IsSampled {
-		return scenario.SkippedRandomFaultsWarning
+		return diag.FaultSkipped.Warning(scenario.SkippedRandomFaultsWarning)
 	}
-	return fmt.Sprintf("fault %d (line %d) at %s was skipped: %s", i+1, f.Line, f.At, reason)
+	return diag.FaultSkipped.Warningf("fault %d (line %d) at %s was skipped: %s", i+1, f.Line, f.At, reason)
 }
 
 // markQuorumLoss finds the faults that cost a cluster its controller quorum in combined mode, where

@@ -348,7 +348,7 @@ func (sm *simulation) fillBrokerLoad(s *tally.Counts, intervals []steadyInterval
 			}
 		}
 	}
-	sm.warnings = append(sm.warnings, over.warnings(result.UnsimulatedOverloadSuffix+". Consumers are assumed to read their backlog evenly from all brokers")...)
+	sm.warnings = append(sm.warnings, over.warnings(result.UnsimulatedOverloadWarning)...)
 	sm.hasUnsimulatedOverload = over != overloadStats{}
 	fillUtilization(s, machines)
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/tally"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -81,7 +82,7 @@ func TestDiskOverloadsWhenBurstCreditRunsOut(t *testing.T) {
 		s := new(tally.Counts)
 		d.applyWriteLimits()
 		d.fillBrokerLoad(s, d.steadyIntervals())
-		return s, d.warnings
+		return s, diag.Texts(d.warnings)
 	}
 	_, warnings := use("cluster.hardware.disk_burst", "30 MB/s", "cluster.hardware.disk_credit", "30 min")
 	const want = "6 brokers are overloaded (bottleneck: disk), first about 1 h into the run, after their burst credits run out"

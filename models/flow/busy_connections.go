@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -115,8 +116,9 @@ func (sm *simulation) busyConnectionFaults(cluster int) ([]degradingFault, error
 // shouldSampleConnections reports whether the connections are busy with this run's placement, and one
 // sample can represent the run. It adds a warning if overloaded connections cannot be sampled.
 func (sm *simulation) shouldSampleConnections(b busyConnections, peak *impact.Degradation) bool {
-	const warning = "socket buffers may limit the throughput, but the flow model does not apply that limit " +
-		"if partitions move or at millions of records per second; simulate a few seconds of the peak with --plane batch"
+	warning := diag.SocketBuffersIgnored.Warning(
+		"socket buffers may limit the throughput, but the flow model does not apply that limit " +
+			"if partitions move or at millions of records per second; simulate a few seconds of the peak with --plane batch")
 	busiest, _ := peak.BusiestFetcherLoad(sm.spec)
 	if b.replication = busiest / b.fetcherLimit; b.utilization() < minPlacedUtilization && !b.hasQueuedRequests {
 		return false

@@ -1,10 +1,10 @@
 package flow
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/operator"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -69,7 +69,8 @@ func (cs *catchUpSimulator) delayRegistration(b *brokerFault) {
 	b.downtime = scenario.Forever
 	cs.quorum = cs.simulateQuorum(cs.clusterIndex, cs.brokerFaults) // In combined mode, controllers exit too.
 	for _, x := range b.brokers {
-		cs.warnings = append(cs.warnings, fmt.Sprintf("broker %d found no controller to register with for %s (initial.broker.registration.timeout.ms), exited and was not restarted",
+		cs.warnings = append(cs.warnings, diag.BrokerNotRegistered.Warningf(
+			"broker %d found no controller to register with for %s (initial.broker.registration.timeout.ms), exited and was not restarted",
 			int(x)-cs.cluster.brokerIDOffsets[cs.clusterIndex], timeout))
 	}
 }

@@ -4,12 +4,13 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // combinationWarnings returns a warning for each combination of features in the scenario whose
 // interaction the flow model leaves out, and which can change the result by a large factor.
-func (p *precomputedScenario) combinationWarnings() (warnings []string) {
+func (p *precomputedScenario) combinationWarnings() (warnings []diag.Warning) {
 	movesOffsets := slices.ContainsFunc(p.spec.Faults, func(f scenario.Fault) bool {
 		return f.Kind == scenario.AddPartitions || f.Kind == scenario.GroupSwitchToMirror
 	})
@@ -44,7 +45,7 @@ func (p *precomputedScenario) combinationWarnings() (warnings []string) {
 		},
 	} {
 		if c.applies {
-			warnings = append(warnings, c.text)
+			warnings = append(warnings, diag.CombinationIgnored.Warning(c.text))
 		}
 	}
 	return warnings

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/stats"
@@ -191,8 +192,9 @@ func (sm *simulation) reportQueueBehindCatchUp(producer int) {
 	} else if sm.spec.Clusters[sm.spec.Topics[p.Topic].Cluster].HasAutomaticBrokerReplacement() {
 		advice = "add or lower throttle: under the cluster's operator, or simulate a few minutes with --plane batch"
 	}
-	sm.warnings = append(sm.warnings, "producer "+p.Name+" queues up behind replicas that catch up, so its latency is a lower bound "+
-		"and records may expire; "+advice)
+	sm.warnings = append(sm.warnings, diag.CatchUpContention.Warning(
+		"producer "+p.Name+" queues up behind replicas that catch up, so its latency is a lower bound "+
+			"and records may expire; "+advice))
 }
 
 // addContendedConsumerMetrics adds the delivery latency and lag of a group while its topics competed with

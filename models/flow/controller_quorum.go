@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/controller"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -332,7 +333,7 @@ func (sm *simulation) quorumOf(clusterIndex int) quorumHistory {
 
 // quorumLossWarnings returns a warning for each cluster whose controllers lose their majority. The
 // loss affects no metric unless a broker fails too, so it would otherwise go unnoticed.
-func (sm *simulation) quorumLossWarnings() (warnings []string) {
+func (sm *simulation) quorumLossWarnings() (warnings []diag.Warning) {
 	_, last := sm.loadAndRunEnd()
 	for c, h := range sm.quorumByCluster {
 		if slices.ContainsFunc(h, func(p quorumPeriod) bool { return !p.hasMajority && min(p.to, last).Sub(p.from) > time.Second }) {
@@ -340,7 +341,8 @@ func (sm *simulation) quorumLossWarnings() (warnings []string) {
 			if len(sm.spec.Clusters) > 1 {
 				name = " of cluster " + sm.spec.Clusters[c].Name
 			}
-			warnings = append(warnings, "the controllers"+name+" lost their quorum: no broker is fenced and no leader is elected until a majority is back")
+			warnings = append(warnings, diag.QuorumLost.Warning(
+				"the controllers"+name+" lost their quorum: no broker is fenced and no leader is elected until a majority is back"))
 		}
 	}
 	return warnings

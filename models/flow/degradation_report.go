@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/zones"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -55,17 +56,18 @@ func (s machineSlowdown) applyToCPU(use float64, h *scenario.Hardware) float64 {
 // warnOfBrokerFaultsDuring warns if a broker fails while its cluster is degraded. The impact of
 // such a failure is sampled from a cluster that is otherwise healthy.
 func (sm *simulation) warnOfBrokerFaultsDuring(periods []degradedPeriod) {
-	const text = "a broker is down while its cluster is degraded, and the two are simulated separately; " +
-		"slow followers can make a failover lose more records and leave fewer replicas in sync"
+	warning := diag.FaultDuringDegradation.Warning(
+		"a broker is down while its cluster is degraded, and the two are simulated separately; " +
+			"slow followers can make a failover lose more records and leave fewer replicas in sync")
 	for i := range periods {
 		x := &periods[i]
 		if x.request.IsFaultFree() && !x.atPeakLoad.HasLaggingFollower() {
 			continue
 		}
-		if !slices.Contains(sm.warnings, text) && slices.ContainsFunc(sm.brokerFaults, func(b brokerFault) bool {
+		if !slices.Contains(sm.warnings, warning) && slices.ContainsFunc(sm.brokerFaults, func(b brokerFault) bool {
 			return b.at < x.to && x.from < b.restartAt() && len(b.brokers) > 0 && sm.cluster.clusterOf(b.brokers[0]) == x.request.ClusterIndex
 		}) {
-			sm.warnings = append(sm.warnings, text)
+			sm.warnings = append(sm.warnings, warning)
 		}
 	}
 }

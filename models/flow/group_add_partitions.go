@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -59,8 +60,9 @@ func (sm *simulation) scheduleAddedPartitions(g *consumerGroup) {
 		t.restoreTime = scaleDuration(t.restoreTime, float64(len(g.partitions))/float64(g.createdPartitionCount()))
 		if t.taskStores != nil {
 			t.taskStores.fullRestoreTime = t.restoreTime
-			sm.warnings = append(sm.warnings, "group "+g.spec.Name+" is assumed to own the added partitions from the start, but a stateful Kafka Streams "+
-				"application stops when its input topic has more partitions than its changelog topics")
+			sm.warnings = append(sm.warnings, diag.StreamsPartitionsAdded.Warning(
+				"group "+g.spec.Name+" is assumed to own the added partitions from the start, but a stateful Kafka Streams "+
+					"application stops when its input topic has more partitions than its changelog topics"))
 		}
 	}
 	for k := range g.streams {

@@ -3,6 +3,7 @@ package flow
 import (
 	"math"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -72,7 +73,7 @@ func (sm *simulation) failTasksOnOversizedRecords(group int) {
 	first, before := 0, len(sm.readOutagesByGroup[group])
 	defer func() {
 		if len(sm.readOutagesByGroup[group]) > before {
-			sm.warnings = append(sm.warnings, sm.spec.RejectedRecordMessage(g))
+			sm.warnings = append(sm.warnings, diag.RecordRejected.Warning(sm.spec.RejectedRecordMessage(g)).About(g.Name))
 		}
 	}()
 	for _, t := range g.Topics {

@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/models/services/timelapse"
 	"github.com/kafkasim/kafkasim/models/workload"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -23,7 +24,7 @@ type precomputedScenario struct {
 	streamIndexesByTopic   [][]int           // indexes of the record streams that write to each topic
 	groupSimulationOrder   []int             // group indexes; each group comes after the groups that forward records to it
 	groupQuotas            []*quotaAllowance // quota limits of each consumer group; nil if the group has no quota
-	quotaWarnings          []string          // warnings about effects of quotas that the flow model ignores
+	quotaWarnings          []diag.Warning    // warnings about effects of quotas that the flow model ignores
 	jointlySimulatedGroups [][]int           // sets of consumer groups that are simulated together, in simulation order
 	producers              []producerState   // producer clients: one per Spec.Producers entry, then one per extra cluster written to
 	partitionShareCache    *workload.PartitionFractionCache

@@ -1,10 +1,10 @@
 package flow
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/nodes"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -50,7 +50,8 @@ func (g *consumerGroup) failNode(fault int) {
 	d, f := g.nodes.simulation, &g.faults[fault]
 	lost, rescheduleAt := g.nodes.pools.LoseNode(g.now, f)
 	if len(lost) == 0 {
-		d.warnings = append(d.warnings, fmt.Sprintf("fault %d (line %d) at %s was skipped: %s", fault+1, f.Line, f.At, nodes.NodeFaultSkipReason))
+		d.warnings = append(d.warnings, diag.FaultSkipped.Warningf(
+			"fault %d (line %d) at %s was skipped: %s", fault+1, f.Line, f.At, nodes.NodeFaultSkipReason))
 	}
 	for _, m := range lost {
 		other := d.groups[m.GroupIndex]

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -28,25 +29,25 @@ func (o *overloadStats) add(resource int, at sim.Time, hadBurstCredit bool) {
 	x.brokers, x.hadBurstCredit = x.brokers+1, x.hadBurstCredit || hadBurstCredit
 }
 
-// warnings returns one warning per overloaded resource, each ending in suffix. Times are rounded so
+// warnings returns one warning per overloaded resource, made by newWarning. Times are rounded so
 // that replications produce the same text.
-func (o *overloadStats) warnings(suffix string) []string {
-	var messages []string
+func (o *overloadStats) warnings(newWarning func(brokers int, resource, onset string) diag.Warning) []diag.Warning {
+	var warnings []diag.Warning
 	for r := range o {
 		x := &o[r]
 		if x.brokers == 0 {
 			continue
 		}
-		text := result.OverloadWarningPrefix(x.brokers, host.Resource(r).String())
+		onset := ""
 		if at := formatRoughTime(time.Duration(x.firstAt)); at != "" {
-			text += ", first about " + at + " into the run"
+			onset += ", first about " + at + " into the run"
 		}
 		if x.hadBurstCredit {
-			text += ", after their burst credits run out"
+			onset += ", after their burst credits run out"
 		}
-		messages = append(messages, text+suffix)
+		warnings = append(warnings, newWarning(x.brokers, host.Resource(r).String(), onset))
 	}
-	return messages
+	return warnings
 }
 
 // formatRoughTime formats a time with one or two significant digits, or returns "" if it rounds to 0.
@@ -77,7 +78,7 @@ func (o *overloadSimulator) reportOverloads() {
 			}
 		}
 	}
-	sm.warnings = append(sm.warnings, stats.warnings("")...)
+	sm.warnings = append(sm.warnings, stats.warnings(result.OverloadWarning)...)
 }
 
 // overloadApproximations returns the limitations that apply if the mean load of a cluster's brokers

@@ -1,12 +1,12 @@
 package flow
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -89,7 +89,8 @@ func (sm *simulation) limitProducersByRequests() {
 		default:
 			advice += ". The results ignore this limit; --plane batch applies it"
 		}
-		sm.warnings = append(sm.warnings, fmt.Sprintf("producer %s can send at most about %s with %s, because a broker handles one request per connection at a time; %s",
+		sm.warnings = append(sm.warnings, diag.ProducerConnectionLimit.Warningf(
+			"producer %s can send at most about %s with %s, because a broker handles one request per connection at a time; %s",
 			p.Name, result.FormatQuantity(result.RoundSignificant(maxProducerThroughput(sm.spec, p), 2), "bytes/s"), result.FormatCount(p.Instances, "instance"), advice))
 	}
 }

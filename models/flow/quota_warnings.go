@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/host"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -27,9 +28,13 @@ func (p *precomputedScenario) addQuotaWarnings(client string, claims []quotaUsag
 		})
 		switch busy := requests * host.RequestThreadTime(cluster.Brokers[0].Hardware, 0).Seconds(); {
 		case c.key.settingName == requestPercentageQuota && 100*busy > c.requestPercentageLimit:
-			p.quotaWarnings = append(p.quotaWarnings, client+" is throttled by request_percentage at peak load until its requests grow larger; the flow model does not count the added latency and lag, so simulate a few minutes with --plane batch")
+			p.quotaWarnings = append(p.quotaWarnings, diag.RequestQuotaIgnored.Warning(
+				client+" is throttled by request_percentage at peak load until its requests grow larger; "+
+					"the flow model does not count the added latency and lag, so simulate a few minutes with --plane batch"))
 		case hasBrokerFault && peak > c.maxRecordsPerSecond*(brokers-1)/brokers:
-			p.quotaWarnings = append(p.quotaWarnings, client+" reaches its "+c.key.settingName+" while a broker is down, because the quota applies per broker; the flow model assumes the quota of all brokers, so simulate the fault with --plane batch")
+			p.quotaWarnings = append(p.quotaWarnings, diag.QuotaDuringOutage.Warning(
+				client+" reaches its "+c.key.settingName+" while a broker is down, because the quota applies per broker; "+
+					"the flow model assumes the quota of all brokers, so simulate the fault with --plane batch"))
 		}
 	}
 }

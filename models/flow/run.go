@@ -47,10 +47,11 @@ func (r *Runner) Run(ctx context.Context, number int) (result.Replication, error
 	d.fillBrokerLoad(counts, intervals)
 	counts.CrossZone = d.crossZoneTraffic(intervals)
 	d.scraper.finish(d, intervals)
-	out := result.Replication{Index: number, Observations: counts.MetricObservations(), Series: series, Warnings: append(d.warnings, counts.UnfinishedActivityWarnings()...), Decisions: d.scalingDecisions(), Operator: d.operatorLog()}
+	out := result.Replication{Index: number, Observations: counts.MetricObservations(), Series: series, Decisions: d.scalingDecisions(), Operator: d.operatorLog()}
 	out.Reassignment, out.Overloads, out.Omissions = d.clusterOperations.LongestReassignment(), d.overloads(), d.omissions()
 	out.Omissions = append(out.Omissions, result.ForwardingOmissions(d.spec, out.Observations)...)
-	out.Warnings = append(out.Warnings, result.KEDAStuckWarnings(out.Decisions, d.spec.Duration+d.spec.Drain)...)
+	out.AddWarnings(slices.Concat(d.warnings, counts.UnfinishedActivityWarnings())...)
+	out.AddWarnings(result.KEDAStuckWarnings(out.Decisions, d.spec.Duration+d.spec.Drain)...)
 	if err := result.CheckRecordConservation(out); err != nil {
 		return out, bug.Errorf("%v", err)
 	}

@@ -1,7 +1,6 @@
 package flow
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"time"
@@ -10,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/models/services/timelapse"
 	"github.com/kafkasim/kafkasim/models/workload"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/stats"
@@ -222,7 +222,7 @@ func (sm *simulation) fillServiceSeries(series []result.Series) {
 
 // serviceBacklogWarnings returns a warning that names the services that had a backlog for longer
 // than one time series step, and when this first happened.
-func (sm *simulation) serviceBacklogWarnings() []string {
+func (sm *simulation) serviceBacklogWarnings() []diag.Warning {
 	var names []string
 	first := sim.Never
 	for i := range sm.spec.Services {
@@ -236,7 +236,8 @@ func (sm *simulation) serviceBacklogWarnings() []string {
 	if len(names) == 0 {
 		return nil
 	}
-	return []string{fmt.Sprintf("calls pile up at %s, starting %s", strings.Join(names, ", "), describeOnset(sm.spec, first.Sub(0), sm.timeGrid.Step))}
+	return []diag.Warning{diag.ServiceBacklog.Warningf("calls pile up at %s, starting %s",
+		strings.Join(names, ", "), describeOnset(sm.spec, first.Sub(0), sm.timeGrid.Step))}
 }
 
 // describeOnset describes when a problem began, in words that most runs share. It gives the start of

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/nodes"
 	"github.com/kafkasim/kafkasim/models/result/tally"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -30,7 +31,7 @@ type simulation struct {
 	forcedSampleNumberOfFirstIncident int               // which batch model run (from 1) the first incident uses; 0 picks one at random
 	producers                         []producerState   // copy of the scenario's producers, with their state in this run
 	crashesByProducer                 [][]producerCrash // nil if no producer crashes
-	crashWarnings                     []string
+	crashWarnings                     []diag.Warning
 	writeStalls                       []streamStall
 	writeLimits                       []writeLimit
 	readLimits                        []writeLimit               // limits on the rate at which each group can read a record stream
@@ -73,7 +74,7 @@ type simulation struct {
 	serviceRun                        serviceRun
 	contentionByTopic                 [][contentionKindCount]catchUpContention // competition of each topic's records with catch-up traffic; nil if no replica caught up
 	clusterOperations                 tally.ClusterOperations
-	warnings                          []string
+	warnings                          []diag.Warning
 	scraper                           *scraper // records Prometheus metrics during the run; nil if they are not scraped
 
 	leaderlessCountedUntil, underMinISRCountedUntil, unavailableCountedUntil countedUntilByPartition

@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/tiered"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -284,9 +285,11 @@ func (sm *simulation) finishRemoteReads() {
 				shared += o.peakUtilization
 			}
 		}
-		const text = "reads from the object store overloaded the brokers' reader threads or quota, so the time that consumers need to catch up is only a rough estimate; raise remote.log.reader.threads"
-		if (r.hasTimeouts || shared > 0 && shared+r.peakUtilization > 1) && !slices.Contains(sm.warnings, text) {
-			sm.warnings = append(sm.warnings, text)
+		warning := diag.RemoteReadsOverloaded.Warning(
+			"reads from the object store overloaded the brokers' reader threads or quota, so the time that " +
+				"consumers need to catch up is only a rough estimate; raise remote.log.reader.threads")
+		if (r.hasTimeouts || shared > 0 && shared+r.peakUtilization > 1) && !slices.Contains(sm.warnings, warning) {
+			sm.warnings = append(sm.warnings, warning)
 		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/tiered"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -315,6 +316,7 @@ func (sm *simulation) finishUploads() {
 	}
 	sm.simulateUploads()
 	if sm.extraLoads = append(sm.extraLoads, sm.uploads.loads...); sm.uploads.bottleneck != "" {
-		sm.warnings = append(sm.warnings, "uploads to the object store fell behind the producers, because "+sm.uploads.bottleneck)
+		sm.warnings = append(sm.warnings, diag.UploadsOverloaded.Warning(
+			"uploads to the object store fell behind the producers, because "+sm.uploads.bottleneck))
 	}
 }

@@ -2,11 +2,11 @@ package result
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -40,7 +40,7 @@ func CollectScalingDecisions(spec *scenario.Spec, histories []autoscale.History)
 // up to one member per partition. This happens when the last step is within the HPA's tolerance. A
 // group is reported only if it was stuck for longer than the HPA's scale-down stabilization window.
 // All decisions must come from one run, and end is the time at which that run ended.
-func KEDAStuckWarnings(decisions []Decision, end time.Duration) (messages []string) {
+func KEDAStuckWarnings(decisions []Decision, end time.Duration) (warnings []diag.Warning) {
 	var warnedGroups []string
 	for i := range decisions {
 		d, until := &decisions[i], end
@@ -52,10 +52,11 @@ func KEDAStuckWarnings(decisions []Decision, end time.Duration) (messages []stri
 		}
 		if until-d.At > autoscale.DownscaleStabilizationWindow {
 			warnedGroups = append(warnedGroups, d.Group)
-			messages = append(messages, fmt.Sprintf("KEDA kept group %s just below one consumer per partition despite its lag. KEDA never requests more than that, and the "+
-				"last step is within the HPA's tolerance (10 %% by default). Set ensureEvenDistributionOfPartitions: "+
-				"\"true\" in the trigger, or a smaller tolerance in scaleUp", d.Group))
+			warnings = append(warnings, diag.AutoscalerStuck.Warningf(
+				"KEDA kept group %s just below one consumer per partition despite its lag. KEDA never requests more than that, and the "+
+					"last step is within the HPA's tolerance (10 %% by default). Set ensureEvenDistributionOfPartitions: "+
+					"\"true\" in the trigger, or a smaller tolerance in scaleUp", d.Group))
 		}
 	}
-	return messages
+	return warnings
 }

@@ -4,6 +4,7 @@
 package result
 
 import (
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/operator"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
@@ -11,17 +12,23 @@ import (
 // A Replication holds the observations of one simulated run or of one repetition of a measurement.
 // All replications in a Set list the same observations in the same order.
 type Replication struct {
-	Index        int
-	Fingerprint  uint64 // hash of all simulated events; 0 for a measured run
-	Observations []Observation
-	Series       []Series
-	Warnings     []string
-	Overloads    []Overload // reported by the flow and yearly models
-	Omissions    []Omission
-	Decisions    []Decision           // decisions of all autoscalers in this run, in chronological order
-	Operator     []operator.Entry     // log of the cluster's Kubernetes operator
-	Reassignment *ReassignmentDetails // the longest reassignment; nil if there is none or the model reports no details
-	Alerts       []Alert              // outcome of the alerting rules in this run
+	Index         int
+	Fingerprint   uint64 // hash of all simulated events; 0 for a measured run
+	Observations  []Observation
+	Series        []Series
+	Warnings      []string       // the text of each warning; see AddWarnings
+	TypedWarnings []diag.Warning // Warnings with their kinds; missing in the parts of earlier releases
+	Overloads     []Overload     // reported by the flow and yearly models
+	Omissions     []Omission
+	Decisions     []Decision           // decisions of all autoscalers in this run, in chronological order
+	Operator      []operator.Entry     // log of the cluster's Kubernetes operator
+	Reassignment  *ReassignmentDetails // the longest reassignment; nil if there is none or the model reports no details
+	Alerts        []Alert              // outcome of the alerting rules in this run
+}
+
+// AddWarnings appends warnings to the run.
+func (r *Replication) AddWarnings(warnings ...diag.Warning) {
+	r.Warnings, r.TypedWarnings = append(r.Warnings, diag.Texts(warnings)...), append(r.TypedWarnings, warnings...)
 }
 
 // An Observation is the value of one metric in one run. The metric's kind in the catalogue

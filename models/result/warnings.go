@@ -4,18 +4,30 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
 // overloadMarker precedes the name of the resource in a warning about overloaded brokers.
 const overloadMarker = " overloaded (bottleneck: "
 
-// OverloadWarningPrefix returns the beginning of a warning that the load on some brokers exceeds the
-// capacity of a resource.
-func OverloadWarningPrefix(brokers int, resource string) string {
+// OverloadWarning returns the warning that the regular traffic of some brokers exceeds the capacity
+// of a resource. onset continues the sentence, as in ", first about 1 h into the run".
+func OverloadWarning(brokers int, resource, onset string) diag.Warning {
+	subject := fmt.Sprintf("%d brokers are", brokers)
 	if brokers == 1 {
-		return "1 broker is" + overloadMarker + resource + ")"
+		subject = "1 broker is"
 	}
-	return fmt.Sprintf("%d brokers are%s%s)", brokers, overloadMarker, resource)
+	text := subject + overloadMarker + resource + ")" + onset
+	return diag.Warning{Kind: diag.BrokersOverloaded, Text: text, Subject: resource, Detail: onset}
+}
+
+// UnsimulatedOverloadWarning is like OverloadWarning for an overload whose effects the results ignore.
+func UnsimulatedOverloadWarning(brokers int, resource, onset string) diag.Warning {
+	w := OverloadWarning(brokers, resource, onset)
+	w.Kind = diag.UnsimulatedOverload
+	w.Text += UnsimulatedOverloadSuffix + ". Consumers are assumed to read their backlog evenly from all brokers"
+	return w
 }
 
 // cutOverloadWarning returns the resource that an overload warning names, and the text after its
@@ -33,7 +45,7 @@ func cutOverloadWarning(warning string) (resource, details string, ok bool) {
 	return "", "", false
 }
 
-// IsOverloadWarning reports whether a warning was built with OverloadWarningPrefix.
+// IsOverloadWarning reports whether a warning was built with OverloadWarning.
 func IsOverloadWarning(warning string) bool {
 	_, _, ok := cutOverloadWarning(warning)
 	return ok

@@ -10,8 +10,8 @@ import (
 func TestOverloadWarningsAreParsed(t *testing.T) {
 	const details = ", first about 1 h into the run"
 	for _, prefix := range []string{
-		result.OverloadWarningPrefix(1, "network in"),
-		result.OverloadWarningPrefix(3, "network in"),
+		result.OverloadWarning(1, "network in", "").Text,
+		result.OverloadWarning(3, "network in", "").Text,
 		"1 broker gets more than its network in can do",
 		"3 brokers get more than their network in can do",
 	} {

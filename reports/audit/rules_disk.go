@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/compaction"
 	"github.com/kafkasim/kafkasim/models/kafka/tiered"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
@@ -19,7 +20,7 @@ func isFullDiskWarning(text string) bool { return strings.Contains(text, parse.F
 // Without any information on the traffic, it only adds notes.
 func (r *Report) checkDiskSpace(s *Setup) {
 	retention := slices.DeleteFunc(s.Spec.AmbiguityWarnings(), func(w string) bool { return !isFullDiskWarning(w) })
-	for _, text := range slices.Concat(retention, tiered.OverloadWarnings(s.Spec), compaction.OverloadWarnings(s.Spec)) {
+	for _, text := range slices.Concat(retention, diag.Texts(tiered.OverloadWarnings(s.Spec)), diag.Texts(compaction.OverloadWarnings(s.Spec))) {
 		if s.IsTrafficAssumed {
 			r.Notes = append(r.Notes, "at the assumed traffic, "+text)
 			continue

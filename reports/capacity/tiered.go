@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/render"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -22,7 +23,7 @@ func addUploads(r *render.CapacityReport, spec *scenario.Spec, usages []plan.Res
 	limit, setting := d.BrokerLimit()
 	s := render.CapacitySection{Title: "Tiered storage"}
 	addNotef(&s, "Each broker uploads %s on average, and can upload %s (%s).", formatLoad(unit.ByteRate(d.BytesPerSecond), 1), formatLoad(unit.ByteRate(limit), 1), setting)
-	for _, warning := range tiered.QuotaWarnings(spec) {
+	for _, warning := range diag.Texts(tiered.QuotaWarnings(spec)) {
 		addNotef(&s, "%s", asSentence(warning))
 	}
 	reason, fix := d.Overload()

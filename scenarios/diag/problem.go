@@ -1,5 +1,5 @@
-// Package diag provides the building blocks of diagnostics for scenario files: the Problem type,
-// suggestions for misspelled names, and the redaction of secrets.
+// Package diag provides the building blocks of diagnostics for scenarios and runs: the Problem and Warning
+// types and their kinds, suggestions for misspelled names, and the redaction of secrets.
 package diag
 
 import "fmt"

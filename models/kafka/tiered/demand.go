@@ -3,6 +3,7 @@ package tiered
 import (
 	"fmt"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -71,22 +72,24 @@ func (d *UploadDemand) Overload() (reason, fix string) {
 }
 
 // OverloadWarnings returns a warning for each cluster whose uploads cannot sustain the mean load.
-func OverloadWarnings(spec *scenario.Spec) (warnings []string) {
+func OverloadWarnings(spec *scenario.Spec) (warnings []diag.Warning) {
 	for i := range spec.Clusters {
 		d := SteadyUploads(spec, i)
 		if reason, fix := d.Overload(); reason != "" {
-			warnings = append(warnings, "uploads to the object store cannot sustain this load, so the disks eventually fill up: "+reason+"; "+fix)
+			warnings = append(warnings, diag.UploadsOverloaded.Warning(
+				"uploads to the object store cannot sustain this load, so the disks eventually fill up: "+reason+"; "+fix))
 		}
 	}
 	return warnings
 }
 
 // QuotaWarnings returns a warning for each cluster whose uploads keep up only because they exceed their quota.
-func QuotaWarnings(spec *scenario.Spec) (warnings []string) {
+func QuotaWarnings(spec *scenario.Spec) (warnings []diag.Warning) {
 	for i := range spec.Clusters {
 		if d := SteadyUploads(spec, i); d.BytesPerSecond > d.configuredQuota && d.Quota <= 1 {
-			warnings = append(warnings, fmt.Sprintf("each broker uploads %.1f MB/s despite its upload quota of %.1f MB/s, because Kafka lets one whole segment pass every %d s; "+
-				"with a smaller segment.bytes, uploads could fall behind", d.BytesPerSecond/1e6, d.configuredQuota/1e6, quotaMemorySeconds))
+			warnings = append(warnings, diag.UploadQuotaExceeded.Warningf(
+				"each broker uploads %.1f MB/s despite its upload quota of %.1f MB/s, because Kafka lets one whole segment pass every %d s; "+
+					"with a smaller segment.bytes, uploads could fall behind", d.BytesPerSecond/1e6, d.configuredQuota/1e6, quotaMemorySeconds))
 		}
 	}
 	return warnings

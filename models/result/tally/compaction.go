@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/compaction"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
 // Compaction holds the size of a compacted topic and the log cleaners' work on it, summed over its
@@ -93,7 +94,7 @@ func (c *Counts) totalCompaction() (sum Compaction) {
 }
 
 // cleanerWarnings warns about an overloaded log cleaner if the run was too short to show its backlog.
-func (c *Counts) cleanerWarnings() []string {
+func (c *Counts) cleanerWarnings() []diag.Warning {
 	if sum := c.totalCompaction(); !c.Cleaner.Known || result.IsCleanerBehind(c.Cleaner.BusyFraction, sum.BacklogBytes, sum.LogBytes) {
 		return nil
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka/tiered"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
@@ -68,15 +69,18 @@ func (c *Counts) MetricObservations() []result.Observation {
 
 // UnfinishedActivityWarnings returns a warning for everything that was incomplete when the run ended:
 // consumer lag that had not drained, service requests in flight, and cluster operations.
-func (c *Counts) UnfinishedActivityWarnings() (warnings []string) {
+func (c *Counts) UnfinishedActivityWarnings() (warnings []diag.Warning) {
 	for g := range c.Groups {
 		if c.Groups[g].LagPeak.IsUndrained() {
-			warnings = append(warnings, "group "+c.Spec.Groups[g].Name+" had not drained its lag when the run ended, so it has no value for lag.drain")
+			warnings = append(warnings, diag.LagNotDrained.Warning(
+				"group "+c.Spec.Groups[g].Name+" had not drained its lag when the run ended, so it has no value for lag.drain"))
 		}
 	}
 	for i := range c.RequestCountsByCaller {
 		if r := &c.RequestCountsByCaller[i]; result.HasTooManyRequestsInFlight(float64(r.InFlight), float64(r.Total)) {
-			warnings = append(warnings, "requests from "+c.Spec.Requests[i].Name+" were still pending when the run ended and are excluded from requests.availability; set a timeout or a longer drain")
+			warnings = append(warnings, diag.RequestsPending.Warning(
+				"requests from "+c.Spec.Requests[i].Name+" were still pending when the run ended "+
+					"and are excluded from requests.availability; set a timeout or a longer drain"))
 		}
 	}
 	return slices.Concat(warnings, c.rolloutWarnings(), c.cleanerWarnings(), tiered.QuotaWarnings(c.Spec), c.maintenanceAndDiskWarnings())

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -97,22 +98,25 @@ func (l *metricValueList) markLastUnfinished(elapsed time.Duration, inProgress b
 
 // maintenanceAndDiskWarnings returns a warning for each unfinished task, one if replicas were still out of
 // sync, and one if a disk was full.
-func (c *Counts) maintenanceAndDiskWarnings() (warnings []string) {
+func (c *Counts) maintenanceAndDiskWarnings() (warnings []diag.Warning) {
 	o := &c.ClusterOperations
 	for i, t := range slices.Concat(o.Reassignments, o.RollingRestarts) {
-		metric := "reassign.time"
+		kind, metric := diag.ReassignmentUnfinished, "reassign.time"
 		if i >= len(o.Reassignments) {
-			metric = "restart.time"
+			kind, metric = diag.RestartUnfinished, "restart.time"
 		}
-		if text := t.Name + " had not finished when the load ended, so " + metric + " has no value"; t.FinishedAt > c.Spec.Duration && !slices.Contains(warnings, text) {
-			warnings = append(warnings, text)
+		warning := kind.Warningf("%s had not finished when the load ended, so %s has no value", t.Name, metric)
+		if t.FinishedAt > c.Spec.Duration && !slices.Contains(warnings, warning) {
+			warnings = append(warnings, warning)
 		}
 	}
 	if slices.ContainsFunc(c.Topics, func(t Topic) bool { return t.HasRecoveringReplica }) {
-		warnings = append(warnings, "some replicas were still out of sync when the run ended, so under_replicated.time is only a lower bound")
+		warnings = append(warnings, diag.ReplicasOutOfSync.Warning(
+			"some replicas were still out of sync when the run ended, so under_replicated.time is only a lower bound"))
 	}
 	if o.MaxDiskUsedFraction >= 1 {
-		warnings = append(warnings, "a broker stopped because its disk was full; see disk.full.after for the time")
+		warnings = append(warnings, diag.DiskFull.Warning(
+			"a broker stopped because its disk was full; see disk.full.after for the time"))
 	}
 	return warnings
 }

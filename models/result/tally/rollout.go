@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -141,11 +142,13 @@ func affectedUsers(users int, steps []scenario.RolloutStep, counts []RolloutStep
 }
 
 // rolloutWarnings returns a warning for each validator that missed a problem which users saw.
-func (c *Counts) rolloutWarnings() (warnings []string) {
+func (c *Counts) rolloutWarnings() (warnings []diag.Warning) {
 	for i := range c.RequestCountsByCaller {
 		q, r := &c.Spec.Requests[i], &c.RequestCountsByCaller[i].Rollout
 		if q.Rollout != nil && q.Rollout.Validator != nil && !r.HasAlarm && slices.ContainsFunc(r.Steps, func(s RolloutStepCounts) bool { return s.Wrong > 0 }) {
-			warnings = append(warnings, "the validator of the rollout to "+c.Spec.Services[q.Rollout.To].Name+" raised no alarm although users got wrong results, so such runs have no value for rollout.detection_time")
+			warnings = append(warnings, diag.ValidatorMissedErrors.Warning(
+				"the validator of the rollout to "+c.Spec.Services[q.Rollout.To].Name+" raised no alarm "+
+					"although users got wrong results, so such runs have no value for rollout.detection_time"))
 		}
 	}
 	return warnings

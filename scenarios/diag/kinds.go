@@ -1,0 +1,68 @@
+package diag
+
+// Kinds of warnings about a load that exceeds a capacity.
+const (
+	BrokersOverloaded       Kind = "brokers_overloaded"   // Subject is the resource, and Detail describes the onset
+	UnsimulatedOverload     Kind = "unsimulated_overload" // like BrokersOverloaded, but the results ignore its effects
+	CleanerOverloaded       Kind = "cleaner_overloaded"
+	UploadsOverloaded       Kind = "uploads_overloaded"
+	UploadQuotaExceeded     Kind = "upload_quota_exceeded"
+	RemoteReadsOverloaded   Kind = "remote_reads_overloaded"
+	ServiceBacklog          Kind = "service_backlog"
+	ProducerConnectionLimit Kind = "producer_connection_limit"
+	DiskFull                Kind = "disk_full"
+	AutoscalerStuck         Kind = "autoscaler_stuck"
+	TombstonesMissed        Kind = "tombstones_missed"
+	HardwareGuess           Kind = "hardware_guess"
+)
+
+// Kinds of warnings about events in a run.
+const (
+	FaultSkipped          Kind = "fault_skipped"
+	ConfigChangeRejected  Kind = "config_change_rejected"
+	QuorumLost            Kind = "quorum_lost"
+	BrokerNotRegistered   Kind = "broker_not_registered"
+	RecordRejected        Kind = "record_rejected" // Subject is the group that could not forward the record
+	TransactionTimedOut   Kind = "transaction_timed_out"
+	ConsumerLeftGroup     Kind = "consumer_left_group"
+	NoValidOffset         Kind = "no_valid_offset"
+	FlushIneffective      Kind = "flush_ineffective"
+	ValidatorMissedErrors Kind = "validator_missed_errors"
+)
+
+// Kinds of warnings about activities that had not finished when a run ended.
+const (
+	ReassignmentUnfinished Kind = "reassignment_unfinished"
+	RestartUnfinished      Kind = "restart_unfinished"
+	RestartIncomplete      Kind = "restart_incomplete" // counts the nodes that a rolling restart had reached
+	ReplicasOutOfSync      Kind = "replicas_out_of_sync"
+	LagNotDrained          Kind = "lag_not_drained"
+	RequestsPending        Kind = "requests_pending"
+)
+
+// Kinds of warnings about the limits of a model.
+const (
+	SocketBuffersIgnored   Kind = "socket_buffers_ignored"
+	CatchUpContention      Kind = "catch_up_contention"
+	FaultDuringDegradation Kind = "fault_during_degradation"
+	StreamsPartitionsAdded Kind = "streams_partitions_added"
+	RequestQuotaIgnored    Kind = "request_quota_ignored"
+	QuotaDuringOutage      Kind = "quota_during_outage"
+	CombinationIgnored     Kind = "combination_ignored"
+	RecoveryNotReported    Kind = "recovery_not_reported"
+	WindowsNotReported     Kind = "windows_not_reported"
+	FewIncidentSamples     Kind = "few_incident_samples"
+	TotalLossUncertain     Kind = "total_loss_uncertain"
+)
+
+// Kinds of warnings about a measurement on real Kafka.
+const (
+	MeasurementDisturbed    Kind = "measurement_disturbed" // Number is the repetition, from 1, and Detail is the reason
+	UserlandProxy           Kind = "userland_proxy"
+	MeasuredWithoutTLS      Kind = "measured_without_tls"
+	CrossZoneNotMeasured    Kind = "cross_zone_not_measured"
+	StreamsRebalanceDiffers Kind = "streams_rebalance_differs"
+	ClusterNotRecovered     Kind = "cluster_not_recovered"
+	RebalancesNotCounted    Kind = "rebalances_not_counted"
+	ShareLagOverstated      Kind = "share_lag_overstated"
+)

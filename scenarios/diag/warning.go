@@ -1,0 +1,43 @@
+package diag
+
+import "fmt"
+
+// A Kind identifies a type of warning or problem independently of its wording. Results store it in
+// warning_kinds, so a released value must never change.
+type Kind string
+
+// A Warning is a sentence for the user, together with the facts that code may inspect.
+type Warning struct {
+	Kind Kind
+	Text string
+	// Subject, Number and Detail are set only for the kinds whose comments mention them.
+	Subject string
+	Number  int
+	Detail  string // a part of Text that reports quote in their own sentences
+}
+
+// Warning returns a warning of kind k.
+func (k Kind) Warning(text string) Warning { return Warning{Kind: k, Text: text} }
+
+// Warningf returns a warning of kind k with a formatted text.
+func (k Kind) Warningf(format string, args ...any) Warning {
+	return k.Warning(fmt.Sprintf(format, args...))
+}
+
+// About returns w with the given Subject.
+func (w Warning) About(subject string) Warning {
+	w.Subject = subject
+	return w
+}
+
+// String returns the warning's text.
+func (w Warning) String() string { return w.Text }
+
+// Texts returns the text of each warning.
+func Texts(warnings []Warning) []string {
+	var texts []string
+	for _, w := range warnings {
+		texts = append(texts, w.Text)
+	}
+	return texts
+}
