@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/failure"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -13,7 +14,7 @@ import (
 // broker crash or a rolling restart.
 type standardFault struct {
 	name, description string
-	yamlEntries       []string            // entries for the scenario's faults list, starting at faultStart
+	entries           []failure.Fault     // entries for the scenario's faults list, starting at faultStart
 	duration          time.Duration       // time from the start of the fault until full recovery
 	skipReason        string              // why the fault does not apply to the setup; empty if it does
 	overrides         []scenario.Override // further changes to the scenario
@@ -63,47 +64,52 @@ func standardFaults(spec *scenario.Spec) []standardFault {
 	if fb.targetTopic == nil {
 		return []standardFault{{description: "all standard faults", skipReason: "the scenario has no traffic"}}
 	}
-	leader := "leader of " + fb.targetTopic.Name + "-0"
+	topic, outage := fb.targetTopic.Name, periodOf(fb.downtime)
 	duration := fb.downtime + fb.startupTime + recoveryTime + fb.catchUpTime(fb.downtime)
 	return []standardFault{
-		{name: "broker-crash", description: "one broker crashes", duration: duration, yamlEntries: []string{fb.faultYAML("broker_crash", leader, fb.downtime)}},
-		fb.twoBrokerCrashFault(leader, duration),
+		{
+			name: "broker-crash", description: "one broker crashes", duration: duration,
+			entries: fb.inCluster(failure.LeaderCrash(topic, outage)),
+		},
+		fb.twoBrokerCrashFault(duration),
 		fb.rackLossFault(duration),
-		{name: "frozen-leader", description: "a leader pauses", duration: duration, yamlEntries: []string{fb.faultYAML("broker_pause", leader, fb.downtime)}},
-		fb.isolatedLeaderFault(leader, duration),
+		{
+			name: "frozen-leader", description: "a leader pauses", duration: duration,
+			entries: fb.inCluster(failure.LeaderPause(topic, outage)),
+		},
+		fb.isolatedLeaderFault(duration),
 		fb.rollingRestartFault(),
 		fb.consumerCrashFault(),
 	}
 }
 
-// faultYAML formats a fault as an entry of a scenario's faults list, with the cluster's name if it
-// has one.
-func (fb *faultBuilder) faultYAML(kind, target string, downtime time.Duration) string {
-	return fmt.Sprintf("{at: %s, kind: %s, target: %s, duration: %s%s}", formatSeconds(faultStart), kind, target, formatSeconds(downtime), fb.clusterYAMLField())
+// periodOf returns the period of a standard fault that lasts for downtime.
+func periodOf(downtime time.Duration) failure.Period {
+	return failure.Period{At: failure.WholeSeconds(faultStart), Duration: failure.WholeSeconds(downtime)}
 }
 
-func (fb *faultBuilder) clusterYAMLField() string {
-	if fb.cluster.Name == "" {
-		return ""
+// inCluster assigns faults to the targeted cluster.
+func (fb *faultBuilder) inCluster(faults ...failure.Fault) []failure.Fault {
+	for i := range faults {
+		faults[i].Cluster = fb.cluster.Name
 	}
-	return ", cluster: " + fb.cluster.Name
+	return faults
 }
 
 // twoBrokerCrashFault returns a fault that crashes two brokers at once. If the topic has at least
 // two replicas, both brokers hold a replica of the same partition.
-func (fb *faultBuilder) twoBrokerCrashFault(leader string, duration time.Duration) standardFault {
+func (fb *faultBuilder) twoBrokerCrashFault(duration time.Duration) standardFault {
 	f := standardFault{name: "two-brokers-crash", description: "two brokers crash at once", duration: duration}
 	if n := len(fb.cluster.Brokers); n < 3 {
 		f.skipReason = fmt.Sprintf("the cluster has only %s", result.FormatCount(n, "broker"))
 		return f
 	}
-	// Crash the follower first. If the leader crashed first, the flow model would immediately
-	// promote the follower, and the target "follower of" would no longer match it.
-	first, second := "follower of "+fb.targetTopic.Name+"-0", leader
+	topic, outage := fb.targetTopic.Name, periodOf(fb.downtime)
 	if fb.targetTopic.ReplicationFactor == 1 {
-		first, second = leader, "random"
+		f.entries = fb.inCluster(failure.LeaderCrash(topic, outage), failure.BrokerCrash(failure.RandomBroker, outage))
+	} else {
+		f.entries = fb.inCluster(failure.TwoReplicasDown(scenario.BrokerCrash, topic, outage)...)
 	}
-	f.yamlEntries = []string{fb.faultYAML("broker_crash", first, fb.downtime), fb.faultYAML("broker_crash", second, fb.downtime)}
 	return f
 }
 
@@ -130,13 +136,13 @@ func (fb *faultBuilder) rackLossFault(duration time.Duration) standardFault {
 		}
 		return brokers(a) - brokers(b)
 	})
-	f.yamlEntries = []string{fb.faultYAML("rack_loss", "rack "+worst, fb.downtime)}
+	f.entries = fb.inCluster(failure.ZoneOutage(worst, periodOf(fb.downtime)))
 	return f
 }
 
 // isolatedLeaderFault returns a network partition that separates a leader from all other servers, but
 // not from its clients.
-func (fb *faultBuilder) isolatedLeaderFault(leader string, duration time.Duration) standardFault {
+func (fb *faultBuilder) isolatedLeaderFault(duration time.Duration) standardFault {
 	f := standardFault{name: "leader-cut-off", description: "a leader is cut off from the other servers, but not from its clients", duration: duration}
 	if len(fb.cluster.Brokers) < 2 {
 		f.skipReason = "the cluster has only 1 broker"
@@ -144,7 +150,7 @@ func (fb *faultBuilder) isolatedLeaderFault(leader string, duration time.Duratio
 	}
 	var others []string // all servers on the other side of the partition; listing the leader here does not cut it off from itself
 	for _, rack := range fb.cluster.AllRacks() {
-		others = append(others, "rack "+rack)
+		others = append(others, failure.Rack(rack))
 	}
 	for i := range fb.cluster.Brokers {
 		if fb.cluster.Brokers[i].Rack == "" {
@@ -156,7 +162,7 @@ func (fb *faultBuilder) isolatedLeaderFault(leader string, duration time.Duratio
 			others = append(others, fmt.Sprintf("controller %d", 101+i))
 		}
 	}
-	f.yamlEntries = []string{fmt.Sprintf("{at: %s, kind: partition, between: [[%s], %s], duration: %s%s}", formatSeconds(faultStart), leader, yamlList(others), formatSeconds(fb.downtime), fb.clusterYAMLField())}
+	f.entries = fb.inCluster(failure.LeaderIsolation(fb.targetTopic.Name, others, periodOf(fb.downtime)))
 	return f
 }
 
@@ -169,10 +175,10 @@ func (fb *faultBuilder) rollingRestartFault() standardFault {
 	perBroker := stop + max(fb.cluster.Config.SessionTimeout, fb.startupTime) + pause
 	available := maxFaultCaseDuration - faultStart - recoveryTime
 	f := standardFault{name: "rolling-restart", description: "a rolling restart of all brokers"}
-	brokers, target := len(fb.cluster.Brokers), "each"
+	brokers, target := len(fb.cluster.Brokers), failure.EachBroker
 	if time.Duration(brokers)*perBroker > available {
 		if racks := fb.cluster.Racks(); len(racks) > 1 && racks[0] != "" {
-			f.description, target = "a rolling restart of one rack", "rack "+racks[0]
+			f.description, target = "a rolling restart of one rack", failure.Rack(racks[0])
 			brokers = len(slices.DeleteFunc(slices.Clone(fb.cluster.Brokers), func(b scenario.Broker) bool { return b.Rack != racks[0] }))
 		}
 	}
@@ -182,7 +188,8 @@ func (fb *faultBuilder) rollingRestartFault() standardFault {
 			brokers, result.FormatQuantity(f.duration.Seconds(), "s"), result.FormatQuantity(maxFaultCaseDuration.Seconds(), "s"))
 		return f
 	}
-	f.yamlEntries = []string{fmt.Sprintf("{at: %s, kind: rolling_restart, target: %s, pause: %s%s}", formatSeconds(faultStart), target, formatSeconds(pause), fb.clusterYAMLField())}
+	start := failure.Period{At: failure.WholeSeconds(faultStart)}
+	f.entries = fb.inCluster(failure.RollingRestart(target, start, failure.WholeSeconds(pause)))
 	return f
 }
 
@@ -197,7 +204,7 @@ func (fb *faultBuilder) consumerCrashFault() standardFault {
 	}
 	g := &fb.spec.Groups[at]
 	f.duration = g.Config.SessionTimeout + recoveryTime + fb.catchUpTime(g.Config.SessionTimeout)
-	f.yamlEntries = []string{fmt.Sprintf("{at: %s, kind: consumer_crash, target: %q, duration: %s}", formatSeconds(faultStart), "member 1 of "+g.Name, formatSeconds(recoveryTime))}
+	f.entries = []failure.Fault{failure.ConsumerCrash(g.Name, periodOf(recoveryTime))}
 	return f
 }
 

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/scenarios/failure"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -52,8 +53,9 @@ func OrdinaryCasesFor(spec *scenario.Spec, read parse.ReadFile) (cases []FaultCa
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
 		burst.overrides = append(burst.overrides, scenario.Override{
-			Path:  "producers." + p.Name + ".rate",
-			Value: fmt.Sprintf("{shape: constant, rate: %f/s, bursts: [{at: %s, factor: 3, hold: 30 s}]}", p.Rate.PeakWithoutBursts(), formatSeconds(faultStart)),
+			Path: "producers." + p.Name + ".rate",
+			Value: fmt.Sprintf("{shape: constant, rate: %f/s, bursts: [{at: %s, factor: 3, hold: 30 s}]}",
+				p.Rate.PeakWithoutBursts(), failure.WholeSeconds(faultStart)),
 		})
 	}
 	return casesFor(spec, read, append(faults, burst))
@@ -63,16 +65,19 @@ func casesFor(spec *scenario.Spec, read parse.ReadFile, faults []standardFault) 
 	if _, err := models.ChooseModel(spec, "auto"); err != nil {
 		return nil, []string{"all standard faults: " + err.Error()}
 	}
-	common := append(constantPeakOverrides(spec), scenario.Override{Path: "warmup", Value: "5 s"}, scenario.Override{Path: "objectives", Value: yamlList(faultIndependentObjectives(spec))})
+	objectives := "[" + strings.Join(faultIndependentObjectives(spec), ", ") + "]"
+	common := append(constantPeakOverrides(spec),
+		scenario.Override{Path: "warmup", Value: "5 s"}, scenario.Override{Path: "objectives", Value: objectives})
 	for _, f := range faults {
 		if f.skipReason != "" {
 			skipped = append(skipped, f.description+": "+f.skipReason)
 			continue
 		}
+		duration := min(maxFaultCaseDuration, faultStart+f.duration)
 		c := FaultCase{Name: f.name, Description: f.description, Overrides: append(slices.Concat(common, f.overrides),
 			scenario.Override{Path: "description", Value: f.description},
-			scenario.Override{Path: "duration", Value: formatSeconds(min(maxFaultCaseDuration, faultStart+f.duration))},
-			scenario.Override{Path: "faults", Value: yamlList(f.yamlEntries)},
+			scenario.Override{Path: "duration", Value: string(failure.WholeSeconds(duration))},
+			scenario.Override{Path: "faults", Value: failure.List(f.entries...)},
 		)}
 		var err error
 		if c.Spec, err = parseWithOverrides(spec, c.Overrides, read); err != nil {
@@ -121,12 +126,4 @@ func constantPeakOverrides(spec *scenario.Spec) []scenario.Override {
 		}
 	}
 	return set
-}
-
-// yamlList formats items as a single-line YAML list.
-func yamlList(items []string) string { return "[" + strings.Join(items, ", ") + "]" }
-
-// formatSeconds formats a duration in whole seconds, in scenario syntax.
-func formatSeconds(d time.Duration) string {
-	return fmt.Sprintf("%d s", int64(d.Round(time.Second).Seconds()))
 }

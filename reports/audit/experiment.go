@@ -8,12 +8,13 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/failure"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // An experiment simulates one failure with the user's settings, and again with a fix.
 type experiment struct {
-	failure       failure
+	incident      incident
 	before, after trial
 }
 
@@ -87,7 +88,7 @@ func (t *trial) simulatedRate() float64 {
 
 // overrides returns the --set values that turn the user's scenario into the trial.
 // The records have keys, so that every partition receives some before the fault.
-func (t *trial) overrides(cluster string, f *failure) []scenario.Override {
+func (t *trial) overrides(cluster string, f *incident) []scenario.Override {
 	var config []string
 	for _, name := range slices.Sorted(maps.Keys(t.producerSettings)) {
 		config = append(config, fmt.Sprintf("%s: %q", name, t.producerSettings[name]))
@@ -104,7 +105,7 @@ func (t *trial) overrides(cluster string, f *failure) []scenario.Override {
 		"duration", fmt.Sprint(max(120, f.runSeconds), " s"), "warmup", "5 s", "replications", fmt.Sprint(trialRuns), "objectives", "[]", "alerts", "[]", "consumers", "[" + t.group + "]", cluster + ".logs", "empty",
 		"topics", fmt.Sprintf("[{name: t, %s, config: {%s: %d, %s: %t}}]", layout, minISRSetting, t.minISR, uncleanSetting, t.isUnclean),
 		"producers", fmt.Sprintf("[{name: p, topic: t, rate: %g/s, record_size: 1 KiB, keys: {count: 10000}, client: %s, config: {%s}}]", t.simulatedRate(), t.client.Name(), strings.Join(config, ", ")),
-		"faults", "[" + strings.Join(faults, ", ") + "]",
+		"faults", failure.List(faults...),
 	}
 	if t.hasGroup {
 		values = append(values, "consumers", "[{group: g, topics: [t], members: 1, processing: 0.1 ms}]", cluster+".config.offsets.topic.replication.factor", fmt.Sprint(t.offsetsReplicas))
@@ -156,7 +157,7 @@ func (l *laboratory) test(ctx context.Context, f *Finding) error {
 		if err != nil {
 			return err
 		}
-		r.evidence = fmt.Sprintf("If %s, %s (simulated for topic %s at %s records/s).", e.failure.description, before, e.before.topic.Name, result.FormatRoundedCount(e.before.recordsPerSecond))
+		r.evidence = fmt.Sprintf("If %s, %s (simulated for topic %s at %s records/s).", e.incident.description, before, e.before.topic.Name, result.FormatRoundedCount(e.before.recordsPerSecond))
 		r.effect = " With this fix, " + after + "."
 		l.results[key] = r
 	}
@@ -166,7 +167,7 @@ func (l *laboratory) test(ctx context.Context, f *Finding) error {
 
 // runTrial simulates a trial and describes its outcome as a clause.
 func (l *laboratory) runTrial(ctx context.Context, f *Finding, t *trial) (string, error) {
-	spec, err := l.setup.withOverrides(t.overrides(l.setup.Spec.Clusters[0].OverridePath(), &f.experiment.failure)...)
+	spec, err := l.setup.withOverrides(t.overrides(l.setup.Spec.Clusters[0].OverridePath(), &f.experiment.incident)...)
 	if err != nil {
 		return "", fmt.Errorf("cannot test the finding %q: %w", f.Title, err)
 	}

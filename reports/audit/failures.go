@@ -3,89 +3,124 @@ package audit
 import (
 	"fmt"
 	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/failure"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A failure is a list of faults that shows the weakness of a setting. The faults refer to the
-// topic t of a trial.
-type failure struct {
+// An incident is a list of faults that shows the weakness of a setting.
+type incident struct {
 	description string // completes "If …"
-	faults      []string
-	fixedFaults []string // the same failure in a cluster with the zones a, b and c; nil if it does not differ
-	runSeconds  int      // length of the run, if 2 min is not enough
+	faults      []failure.Fault
+	fixedFaults []failure.Fault // the same failure in a cluster with the zones a, b and c; nil if it does not differ
+	runSeconds  int             // length of the run, if 2 min is not enough
 }
 
-func fault(at int, kind, target string, seconds int) string {
-	return fmt.Sprintf("{at: %d s, kind: %s, target: %q, duration: %d s}", at, kind, target, seconds)
-}
-
+// The names of the topic and the group in a trial.
 const (
-	leader   = "leader of t-0"
-	follower = "follower of t-0"
-	// outageSeconds is longer than the stall of a healthy cluster, which is at most the producer's
-	// request timeout of 30 s plus an election.
-	outageSeconds = 90
+	trialTopic = "t"
+	trialGroup = "g"
 )
 
-func leaderCrash() failure {
-	return failure{description: "a broker is down for 90 s", faults: []string{fault(10, "broker_crash", leader, outageSeconds)}}
-}
-
-func leaderPause() failure {
-	return failure{description: "a broker freezes for 20 s", faults: []string{fault(10, "broker_pause", leader, 20)}}
-}
-
-func leaderCutOff() failure {
-	return failure{description: "a broker's machine fails", faults: []string{fault(10, "machine_loss", leader, outageSeconds)}}
-}
-
-func diskLoss() failure {
-	return failure{description: "a broker loses its disk after 60 s of writes", faults: []string{fault(60, "disk_loss", leader, 20)}}
-}
-
-func zoneLoss(rack string) failure {
-	return failure{
-		description: "a zone is down for 90 s",
-		faults:      []string{fault(10, "rack_loss", "rack "+rack, outageSeconds)}, fixedFaults: []string{fault(10, "rack_loss", "rack a", outageSeconds)},
+// period returns the period with a start and a length in seconds.
+func period(at, seconds int) failure.Period {
+	return failure.Period{
+		At:       failure.WholeSeconds(time.Duration(at) * time.Second),
+		Duration: failure.WholeSeconds(time.Duration(seconds) * time.Second),
 	}
+}
+
+// longOutage lasts longer than the stall of a healthy cluster, which is at most the producer's
+// request timeout of 30 s plus an election.
+func longOutage() failure.Period { return period(10, 90) }
+
+func newIncident(description string, faults ...failure.Fault) incident {
+	return incident{description: description, faults: faults}
+}
+
+func leaderCrash() incident {
+	p := longOutage()
+	return newIncident(fmt.Sprintf("a broker is down for %s", p.Duration), failure.LeaderCrash(trialTopic, p))
+}
+
+func leaderPause() incident {
+	p := period(10, 20)
+	return newIncident(fmt.Sprintf("a broker freezes for %s", p.Duration), failure.LeaderPause(trialTopic, p))
+}
+
+func leaderCutOff() incident {
+	return newIncident("a broker's machine fails",
+		failure.New(scenario.MachineLoss, failure.Leader(trialTopic), longOutage()))
+}
+
+func diskLoss() incident {
+	p := period(60, 20)
+	return newIncident(fmt.Sprintf("a broker loses its disk after %s of writes", p.At),
+		failure.New(scenario.DiskLoss, failure.Leader(trialTopic), p))
+}
+
+func zoneLoss(rack string) incident {
+	p := longOutage()
+	in := newIncident(fmt.Sprintf("a zone is down for %s", p.Duration), failure.ZoneOutage(rack, p))
+	in.fixedFaults = []failure.Fault{failure.ZoneOutage("a", p)}
+	return in
 }
 
 // followersThenDiskLoss stops the followers one after another, so that each has left the ISR
 // before the next is chosen.
-func followersThenDiskLoss(replicas int) failure {
-	f := failure{description: "the followers are down and the leader then loses its disk"}
+func followersThenDiskLoss(replicas int) incident {
+	var faults []failure.Fault
 	for i := range replicas - 1 {
 		at := 10 + 20*i/(replicas-1)
-		f.faults = append(f.faults, fault(at, "broker_stop", follower, 60-at))
+		faults = append(faults, failure.New(scenario.BrokerStop, failure.Follower(trialTopic), period(at, 60-at)))
 	}
-	f.faults = append(f.faults, "{at: 50 s, kind: disk_loss, target: "+leader+"}") // The leader does not return empty, which would erase its followers too (KIP-966).
-	return f
+	// The leader does not return empty, which would erase its followers too (KIP-966).
+	faults = append(faults, failure.New(scenario.DiskLoss, failure.Leader(trialTopic), failure.Period{At: "50 s"}))
+	return newIncident("the followers are down and the leader then loses its disk", faults...)
 }
 
-func staleReplicaReturnsFirst(replicas int) failure {
-	return failure{
-		description: "a follower is down for 30 s and returns after the other replicas have crashed",
-		faults:      slices.Concat([]string{fault(10, "broker_stop", follower, 35)}, slices.Repeat([]string{fault(40, "broker_crash", follower, 40)}, replicas-2), []string{fault(40, "broker_crash", leader, 40)}),
-	}
+func staleReplicaReturnsFirst(replicas int) incident {
+	follower, crash := failure.Follower(trialTopic), period(40, 40)
+	return newIncident("a follower is down for 30 s and returns after the other replicas have crashed", slices.Concat(
+		[]failure.Fault{failure.New(scenario.BrokerStop, follower, period(10, 35))},
+		slices.Repeat([]failure.Fault{failure.BrokerCrash(follower, crash)}, replicas-2),
+		[]failure.Fault{failure.LeaderCrash(trialTopic, crash)},
+	)...)
 }
 
-func controllerAndBrokerCrash() failure {
-	return failure{
-		description: "the active controller and a broker are down for 90 s",
-		faults:      []string{fault(10, "controller_crash", "active controller", outageSeconds), fault(10, "broker_crash", leader, outageSeconds)},
-	}
+func leaderCrashWithSlowFollower() incident {
+	return newIncident("a leader crashes while it waits for a slow follower",
+		failure.New(scenario.BrokerPause, failure.Follower(trialTopic), period(10, 4)),
+		failure.LeaderCrash(trialTopic, period(12, 20)))
 }
 
-func twoReplicasInOneZone() failure {
-	return failure{
-		description: "a zone with two replicas of a partition is down for 90 s",
-		faults:      []string{fault(10, "machine_loss", follower, outageSeconds), fault(10, "machine_loss", leader, outageSeconds)},
+func controllerAndBrokerCrash() incident {
+	p := longOutage()
+	return newIncident(fmt.Sprintf("the active controller and a broker are down for %s", p.Duration),
+		failure.New(scenario.ControllerCrash, "active controller", p), failure.LeaderCrash(trialTopic, p))
+}
+
+// twoReplicasInOneZone approximates the outage of a zone whose brokers have no rack.
+func twoReplicasInOneZone() incident {
+	p := longOutage()
+	return incident{
+		description: fmt.Sprintf("a zone with two replicas of a partition is down for %s", p.Duration),
+		faults:      failure.TwoReplicasDown(scenario.MachineLoss, trialTopic, p),
+		fixedFaults: zoneLoss("a").faults,
 	}
 }
 
 // slowRollingRestart takes every broker down in turn, so that it includes a group's coordinator.
-func slowRollingRestart(brokers int) failure {
-	return failure{
-		description: "each broker in turn is down for 60 s", runSeconds: 20 + 100*brokers,
-		faults: []string{"{at: 10 s, kind: rolling_restart, target: each, duration: 60 s, pause: 20 s}"},
+func slowRollingRestart(brokers int) incident {
+	p := period(10, 60)
+	return incident{
+		description: fmt.Sprintf("each broker in turn is down for %s", p.Duration), runSeconds: 20 + 100*brokers,
+		faults: []failure.Fault{failure.RollingRestart(failure.EachBroker, p, "20 s")},
 	}
+}
+
+func consumerCrashDuringBatch() incident {
+	return newIncident("a consumer crashes while it processes a batch of 500 records at 50 ms each",
+		failure.ConsumerCrash(trialGroup, period(80, 5)))
 }

@@ -177,11 +177,10 @@ func (in *inspector) checkRackAwareness() {
 	if in.cluster.Racks()[0] != "" || base.brokers <= safeReplicationFactor || base.replicas < safeReplicationFactor {
 		return
 	}
-	failure := twoReplicasInOneZone()
-	failure.fixedFaults = zoneLoss("a").faults
 	in.add(Finding{
 		Severity: Warning, Rule: "rack-awareness", statement: "The brokers have no broker.rack, so several replicas of a partition can be in one zone",
-		Fix: "Set broker.rack to each broker's zone, and reassign the partitions.", experiment: &experiment{failure, base, base.inThreeZones()},
+		Fix:        "Set broker.rack to each broker's zone, and reassign the partitions.",
+		experiment: &experiment{twoReplicasInOneZone(), base, base.inThreeZones()},
 	}, "", in.cluster.OverridePath(), "brokers")
 }
 

@@ -27,12 +27,9 @@ func (in *inspector) checkOffsetStores() {
 		base.group, fixed.group = fmt.Sprintf(group, true), fmt.Sprintf(group, false)
 		f := Finding{
 			Severity: Critical, Rule: "offset-store", noun: "group", statement: setting + "=true, so a crash can skip records",
-			Fix:      "Set " + setting + "=false, and store each offset after processing (store_offsets in Python, StoreOffset in .NET).",
-			Evidence: "An application that takes one record per call, as with Consume() in .NET, skips at most that record.",
-			experiment: &experiment{failure{
-				description: "a consumer crashes while it processes a batch of 500 records at 50 ms each",
-				faults:      []string{fault(80, "consumer_crash", "member 1 of g", 5)},
-			}, base, fixed},
+			Fix:        "Set " + setting + "=false, and store each offset after processing (store_offsets in Python, StoreOffset in .NET).",
+			Evidence:   "An application that takes one record per call, as with Consume() in .NET, skips at most that record.",
+			experiment: &experiment{consumerCrashDuringBatch(), base, fixed},
 		}
 		if in.settings[owner+" "+setting].DefaultSource != "" {
 			f.statement = "librdkafka's automatic offset store, so a crash can skip records unless the code turns it off"
@@ -89,10 +86,7 @@ func (in *inspector) checkLibrdkafkaProducer(p *scenario.Producer) {
 		in.add(Finding{
 			Severity: Warning, Rule: "idempotence", noun: "producer", statement: "idempotence disabled, so retries can duplicate and reorder records",
 			Fix: "Set enable.idempotence=true, with acks=all and at most 5 requests in flight.", changes: in.newLibrdkafkaChange(owner, idempotence, "true"),
-			experiment: &experiment{failure{
-				description: "a leader crashes while it waits for a slow follower",
-				faults:      []string{fault(10, "broker_pause", follower, 4), fault(12, "broker_crash", leader, 20)},
-			}, before, fixed},
+			experiment: &experiment{leaderCrashWithSlowFollower(), before, fixed},
 		}, p.Name, owner, idempotence)
 	}
 	if wait := p.Config.Librdkafka.SocketTimeout; wait >= time.Minute {
