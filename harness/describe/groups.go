@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/kafkasim/kafkasim/scenarios/writer"
 )
 
 func (w *scenarioWriter) writeConsumers() {
@@ -20,13 +22,11 @@ func (w *scenarioWriter) writeConsumers() {
 		lines = append(lines, w.consumerGroupYAMLLines(g, topics)...)
 	}
 	if hasGroups {
-		w.writeLine("\nconsumers:")
+		w.Lines("", "consumers:")
 	} else {
-		w.writeLine("\nconsumers: []")
+		w.Lines("", "consumers: []")
 	}
-	for _, l := range lines {
-		w.writeLine("%s", l)
-	}
+	w.Lines(lines...)
 }
 
 // userTopicsOfGroup returns the topics that a consumer group reads and that the generated scenario
@@ -66,14 +66,11 @@ func (w *scenarioWriter) consumerGroupYAMLLines(g *Group, topics []string) []str
 		lines = append(lines, fmt.Sprintf("  # The group's original name is %q.", sanitizeLine(g.Name)))
 	}
 	processing := w.processingTimeYAMLLine(g, topics)
-	for i, t := range topics {
-		topics[i] = quoteIfNeeded(t)
-	}
 	protocol, remark := rebalanceProtocolOf(g)
 	lines = append(
 		lines,
 		"  - group: "+name,
-		"    topics: ["+strings.Join(topics, ", ")+"]",
+		"    topics: "+writer.FlowList(topics, writer.Name),
 		fmt.Sprintf("    members: %d", len(g.Members)),
 		"    protocol: "+protocol+remark,
 		"    "+processing,

@@ -5,9 +5,10 @@ import (
 	"fmt"
 	"slices"
 	"strings"
-	"unicode"
 
+	"github.com/kafkasim/kafkasim/scenarios/failure"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/writer"
 )
 
 // RatePlaceholder is written in place of a produce rate that the user must fill in. Until it is
@@ -26,25 +27,22 @@ func (c *Cluster) ScenarioYAML() ([]byte, error) {
 	w.writeProducers()
 	w.writeConsumers()
 	w.writeExampleFaults()
-	filled := bytes.ReplaceAll(w.out.Bytes(), []byte(RatePlaceholder), []byte("rate: 1/s"))
+	text := []byte(w.String())
+	filled := bytes.ReplaceAll(text, []byte(RatePlaceholder), []byte("rate: 1/s"))
 	measured := func(string) ([]byte, error) { return c.HistoryCSV(), nil }
 	if _, problems := parse.Scenario("found", filled, parse.Options{ReadFile: measured}); len(problems) > 0 {
 		p := problems[0]
 		return nil, fmt.Errorf("cannot describe the cluster at %s as a scenario: %s", c.BootstrapAddress, p.Message)
 	}
-	return w.out.Bytes(), nil
+	return text, nil
 }
 
 // A scenarioWriter formats one Cluster as scenario YAML.
 type scenarioWriter struct {
+	writer.Writer
 	cluster        *Cluster
-	out            bytes.Buffer
 	brokerIDs      []int32 // IDs of the brokers that are live or host a replica, in ascending order
 	usedGroupNames map[string]bool
-}
-
-func (w *scenarioWriter) writeLine(format string, args ...any) {
-	fmt.Fprintf(&w.out, format+"\n", args...)
 }
 
 // collectBrokerIDs collects the IDs of all brokers. A broker that is down is missing from the
@@ -74,44 +72,44 @@ func (w *scenarioWriter) writeHeader() {
 	if c.ID != "" {
 		idText = ", id " + sanitizeLine(c.ID) + ","
 	}
-	w.writeLine("# Snapshot of the Kafka cluster at %s%s taken on %s.", c.BootstrapAddress, idText, c.FetchedAt.UTC().Format("2006-01-02 at 15:04 UTC"))
-	w.writeLine("# Some values cannot be read from a cluster. Check those marked as a guess, and replace")
-	w.writeLine("# any placeholders. Then simulate the cluster with `kafkasim run`.")
+	w.Linef("# Snapshot of the Kafka cluster at %s%s taken on %s.", c.BootstrapAddress, idText, c.FetchedAt.UTC().Format("2006-01-02 at 15:04 UTC"))
+	w.Lines("# Some values cannot be read from a cluster. Check those marked as a guess, and replace")
+	w.Lines("# any placeholders. Then simulate the cluster with `kafkasim run`.")
 	for _, text := range c.FetchProblems {
-		w.writeLine("# Could not read %s.", sanitizeLine(text))
+		w.Linef("# Could not read %s.", sanitizeLine(text))
 	}
 	for _, text := range c.MetricHistoryWarnings {
-		w.writeLine("# Warning: %s.", sanitizeLine(text))
+		w.Linef("# Warning: %s.", sanitizeLine(text))
 	}
 	for _, sentence := range c.Omissions() {
-		w.writeLine("# %s", sentence)
+		w.Linef("# %s", sentence)
 	}
-	w.writeLine("scenario: found")
-	w.writeLine("description: The cluster at %s.", c.BootstrapAddress)
+	w.Lines("scenario: found")
+	w.Linef("description: The cluster at %s.", c.BootstrapAddress)
 	if c.MetricHistory != nil {
-		w.writeLine("duration: %s          # the period queried from Prometheus", formatDuration(c.MetricHistory.Duration()))
+		w.Linef("duration: %s          # the period queried from Prometheus", formatDuration(c.MetricHistory.Duration()))
 	} else {
-		w.writeLine("duration: 60 s          # how long the producers write")
-		w.writeLine("drain: 30 s             # extra time for records that are still in flight")
-		w.writeLine("warmup: 10 s            # excluded from latency, lag and stall metrics")
+		w.Lines("duration: 60 s          # how long the producers write")
+		w.Lines("drain: 30 s             # extra time for records that are still in flight")
+		w.Lines("warmup: 10 s            # excluded from latency, lag and stall metrics")
 	}
-	w.writeLine("runs: 20                # each run uses different random numbers")
-	w.writeLine("seed: 1")
+	w.Lines("runs: 20                # each run uses different random numbers")
+	w.Lines("seed: 1")
 }
 
 func (w *scenarioWriter) writeCluster() {
 	c := w.cluster
-	w.writeLine("\ncluster:")
+	w.Lines("", "cluster:")
 	version, why := detectVersion(c.SoftwareVersion, c.MetadataVersion)
-	w.writeLine("  kafka: %q  # %s", version, why)
+	w.Linef("  kafka: %q  # %s", version, why)
 	w.writeBrokers()
 	w.writeControllers()
-	w.writeLine("  hardware: container  # a guess: a profile, or a map such as {profile: m5.large-gp3, cores: 4}")
+	w.Lines("  hardware: container  # a guess: a profile, or a map such as {profile: m5.large-gp3, cores: 4}")
 	switch {
 	case c.ELRVersion == Unknown:
-		w.writeLine("  # features: {eligible_leader_replicas: true}  # unknown; enabled in clusters created with 4.1 or later")
+		w.Lines("  # features: {eligible_leader_replicas: true}  # unknown; enabled in clusters created with 4.1 or later")
 	default:
-		w.writeLine("  features: {eligible_leader_replicas: %t}", c.ELRVersion > 0)
+		w.Linef("  features: {eligible_leader_replicas: %t}", c.ELRVersion > 0)
 	}
 	w.writeBrokerConfig()
 }
@@ -122,23 +120,23 @@ func (w *scenarioWriter) writeBrokers() {
 		racks[w.cluster.Brokers[i].ID] = w.cluster.Brokers[i].Rack
 	}
 	if !w.hasSequentialIDs() {
-		w.writeLine("  # Brokers are renumbered from 1, in the order of their IDs: %s.", formatIDs(w.brokerIDs))
+		w.Linef("  # Brokers are renumbered from 1, in the order of their IDs: %s.", formatIDs(w.brokerIDs))
 	}
 	for _, id := range w.brokerIDs {
 		if _, here := racks[id]; !here {
-			w.writeLine("  # Broker %d (id %d) has replicas but was offline.", w.scenarioBrokerNumber(id), id)
+			w.Linef("  # Broker %d (id %d) has replicas but was offline.", w.scenarioBrokerNumber(id), id)
 		}
 	}
 	if !w.hasRacks() {
-		w.writeLine("  brokers: %d", len(w.brokerIDs))
+		w.Linef("  brokers: %d", len(w.brokerIDs))
 		return
 	}
-	w.writeLine("  brokers:")
+	w.Lines("  brokers:")
 	for _, id := range w.brokerIDs {
 		if rack := racks[id]; rack == "" {
-			w.writeLine("    - {}  # without a rack")
+			w.Lines("    - {}  # without a rack")
 		} else {
-			w.writeLine("    - {rack: %s}", w.sanitizeName("rack", rack))
+			w.Linef("    - {rack: %s}", w.sanitizeName("rack", rack))
 		}
 	}
 }
@@ -162,7 +160,7 @@ func (w *scenarioWriter) hasSequentialIDs() bool {
 func (w *scenarioWriter) writeControllers() {
 	voters := w.cluster.QuorumVoterIDs
 	if voters == nil {
-		w.writeLine("  controllers: 1  # a guess: the number of dedicated controllers, or 0 for combined mode")
+		w.Lines("  controllers: 1  # a guess: the number of dedicated controllers, or 0 for combined mode")
 		return
 	}
 	combined := 0
@@ -177,13 +175,13 @@ func (w *scenarioWriter) writeControllers() {
 		if len(voters) > 1 && w.hasRacks() {
 			guess = "; a guess: spread evenly over the racks; to place them, use [{rack: NAME}, …]"
 		}
-		w.writeLine("  controllers: %d  # dedicated controllers: %s%s", len(voters), formatIDs(voters), guess)
+		w.Linef("  controllers: %d  # dedicated controllers: %s%s", len(voters), formatIDs(voters), guess)
 	case combined == len(w.brokerIDs) && combined == len(voters) && combined <= 3:
-		w.writeLine("  controllers: 0  # combined mode: the brokers are also the controllers")
+		w.Lines("  controllers: 0  # combined mode: the brokers are also the controllers")
 	case combined == len(voters):
-		w.writeLine("  controllers: 0  # combined mode on broker IDs %s; the simulation uses three, spread over the racks", formatIDs(voters))
+		w.Linef("  controllers: 0  # combined mode on broker IDs %s; the simulation uses three, spread over the racks", formatIDs(voters))
 	default:
-		w.writeLine("  controllers: %d  # a guess: some of the controllers (%s) are also brokers, which a scenario cannot express", len(voters)-combined, formatIDs(voters))
+		w.Linef("  controllers: %d  # a guess: some of the controllers (%s) are also brokers, which a scenario cannot express", len(voters)-combined, formatIDs(voters))
 	}
 }
 
@@ -199,13 +197,7 @@ func formatIDs(ids []int32) string {
 // sanitizeLine replaces unprintable characters and collapses whitespace, so that text is safe
 // inside a YAML comment.
 func sanitizeLine(text string) string {
-	printable := strings.Map(func(r rune) rune {
-		if unicode.IsPrint(r) {
-			return r
-		}
-		return ' '
-	}, text)
-	return strings.Join(strings.Fields(printable), " ")
+	return strings.Join(strings.Fields(writer.Printable(text)), " ")
 }
 
 // sanitizeName converts a rack or group name to a valid scenario name, which uses the characters
@@ -231,37 +223,22 @@ func (w *scenarioWriter) sanitizeName(kind, name string) string {
 		}
 		w.usedGroupNames[legal] = true
 	}
-	return quoteIfNeeded(legal)
-}
-
-// quoteIfNeeded quotes a word that YAML might parse as something other than a string.
-func quoteIfNeeded(word string) string {
-	isPlain := word[0] >= 'a' && word[0] <= 'z' || word[0] >= 'A' && word[0] <= 'Z' || word[0] == '_'
-	switch strings.ToLower(word) {
-	case "null", "true", "false", "yes", "no", "on", "off", "y", "n":
-		isPlain = false
-	}
-	if isPlain {
-		return word
-	}
-	return `"` + word + `"`
+	return writer.Name(legal)
 }
 
 func (w *scenarioWriter) writeExampleFaults() {
-	target := "random"
+	target, period := failure.RandomBroker, failure.Period{At: "20 s", Duration: "20 s"}
 	if topics := w.userTopics(); len(topics) > 0 {
-		target = "leader of " + topics[0].Name + "-0"
+		target = failure.Leader(topics[0].Name)
 	}
-	w.writeLine("\n# Uncomment to inject a fault and set objectives:")
-	w.writeLine("# faults:")
-	at, duration := "20 s", "20 s"
-	if w.cluster.MetricHistory != nil {
-		at, duration = formatDuration(w.cluster.MetricHistory.Duration()/2), "10 min"
+	if history := w.cluster.MetricHistory; history != nil {
+		period = failure.Period{At: failure.Time(formatDuration(history.Duration() / 2)), Duration: "10 min"}
 	}
-	w.writeLine("#   - {at: %s, kind: broker_crash, target: %s, duration: %s}", at, target, duration)
-	w.writeLine("# objectives:")
-	w.writeLine("#   - records.lost.acked == 0")
-	w.writeLine("#   - max(produce.stall) < 30 s")
+	w.Lines("", "# Uncomment to inject a fault and set objectives:")
+	w.WithPrefix("# ", func() {
+		w.List("faults", failure.BrokerCrash(target, period).String())
+		w.List("objectives", "records.lost.acked == 0", "max(produce.stall) < 30 s")
+	})
 }
 
 // userTopics returns the non-internal topics that have partitions.

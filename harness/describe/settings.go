@@ -22,19 +22,17 @@ func (w *scenarioWriter) writeBrokerConfig() {
 	}
 	lines = append(lines, w.offsetsTopicConfigLines()...)
 	if slices.ContainsFunc(lines, func(l string) bool { return !strings.HasPrefix(l, "#") }) {
-		w.writeLine("  config:")
+		w.Lines("  config:")
 	} else {
 		remark := ""
 		if slices.ContainsFunc(w.cluster.Brokers, func(b Broker) bool { return b.SettingsUnknown }) {
 			remark = "  # a guess: Kafka's defaults"
 		}
-		w.writeLine("  config: {}%s", remark)
+		w.Linef("  config: {}%s", remark)
 	}
-	for _, l := range lines {
-		w.writeLine("    %s", l)
-	}
+	w.WithPrefix("    ", func() { w.Lines(lines...) })
 	if omitted > 0 {
-		w.writeLine("  # Omitted: %d settings for addresses, directories, roles and security.", omitted)
+		w.Linef("  # Omitted: %d settings for addresses, directories, roles and security.", omitted)
 	}
 }
 

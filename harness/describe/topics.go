@@ -6,18 +6,19 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/writer"
 )
 
 func (w *scenarioWriter) writeTopics() {
-	w.writeLine("\ntopics:")
+	w.Lines("", "topics:")
 	userTopics := w.userTopics()
 	if len(userTopics) == 0 {
-		w.writeLine("  # The cluster has no user topics. This one is an example.")
-		w.writeLine("  - {name: events, partitions: 6, replication_factor: %d}", min(3, max(1, len(w.brokerIDs))))
+		w.Lines("  # The cluster has no user topics. This one is an example.")
+		w.Linef("  - {name: events, partitions: 6, replication_factor: %d}", min(3, max(1, len(w.brokerIDs))))
 	}
 	for _, t := range userTopics {
-		w.writeLine("  - name: %s", quoteIfNeeded(t.Name))
-		w.writeLine("    partitions: %d", len(t.Partitions))
+		w.Linef("  - name: %s", writer.Name(t.Name))
+		w.Linef("    partitions: %d", len(t.Partitions))
 		w.writeReplicaAssignment(t)
 		w.writeTopicConfig(t)
 	}
@@ -31,11 +32,11 @@ func (w *scenarioWriter) writeReplicaAssignment(t *Topic) {
 	for _, p := range t.Partitions {
 		rf = min(rf, len(p.Replicas))
 	}
-	w.writeLine("    replication_factor: %d", max(1, rf))
+	w.Linef("    replication_factor: %d", max(1, rf))
 	var rows []string
 	for _, p := range t.Partitions {
 		if len(p.Replicas) != rf || rf == 0 {
-			w.writeLine("    # Partitions have %d or more replicas, as during a reassignment, so the assignment is omitted.", rf)
+			w.Linef("    # Partitions have %d or more replicas, as during a reassignment, so the assignment is omitted.", rf)
 			return
 		}
 		row := make([]string, rf)
@@ -51,12 +52,12 @@ func (w *scenarioWriter) writeReplicaAssignment(t *Topic) {
 			row = ", " + row
 		}
 		if len(text)+len(row) > width {
-			w.writeLine("%s,", text)
+			w.Linef("%s,", text)
 			text, row = "      ", strings.TrimPrefix(row, ", ")
 		}
 		text += row
 	}
-	w.writeLine("%s]", text)
+	w.Linef("%s]", text)
 }
 
 func (w *scenarioWriter) writeTopicConfig(t *Topic) {
@@ -75,29 +76,27 @@ func (w *scenarioWriter) writeTopicConfig(t *Topic) {
 		}
 	}
 	if len(config) > 0 {
-		w.writeLine("    config: {%s}", strings.Join(config, ", "))
+		w.Linef("    config: {%s}", strings.Join(config, ", "))
 	}
 	for _, r := range remarks {
-		w.writeLine("    %s", r)
+		w.Linef("    %s", r)
 	}
 }
 
 // writeProducers writes one producer for each topic that receives records or whose traffic is
 // unknown.
 func (w *scenarioWriter) writeProducers() {
-	w.writeLine("\n# Kafka does not list active producers, so each topic gets one producer for all its traffic.")
+	w.Lines("", "# Kafka does not list active producers, so each topic gets one producer for all its traffic.")
 	var lines []string
 	for _, t := range w.userTopics() {
 		lines = append(lines, w.producerYAMLLines(t)...)
 	}
 	if !slices.ContainsFunc(lines, func(l string) bool { return strings.HasPrefix(l, "  - ") }) {
-		w.writeLine("producers: []")
+		w.Lines("producers: []")
 	} else {
-		w.writeLine("producers:")
+		w.Lines("producers:")
 	}
-	for _, l := range lines {
-		w.writeLine("%s", l)
-	}
+	w.Lines(lines...)
 }
 
 func (w *scenarioWriter) producerYAMLLines(t *Topic) []string {
@@ -123,8 +122,8 @@ func (w *scenarioWriter) producerYAMLLines(t *Topic) []string {
 		size = fmt.Sprintf("record_size: %d B  # mean size on disk: compressed, including batch overhead", bytes)
 	}
 	return []string{
-		"  - name: " + quoteIfNeeded(t.Name),
-		"    topic: " + quoteIfNeeded(t.Name),
+		"  - name: " + writer.Name(t.Name),
+		"    topic: " + writer.Name(t.Name),
 		"    instances: 1        # a guess",
 		"    " + rate,
 		"    " + size,

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/writer"
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
@@ -19,18 +20,24 @@ import (
 // added.
 func (p *Plan) ApplyToScenario(source string, spec *scenario.Spec, d *Demand) string {
 	text := withTieredTopics(normalizeText(source), spec, d)
-	cluster := p.ClusterYAML(&spec.Clusters[0], d)
-	if root, _ := yamltree.Read([]byte(text), false); root.Get("clusters") != nil { // The scenario uses a "clusters" map with one entry, so keep that form.
-		below := strings.ReplaceAll(strings.TrimPrefix(cluster, "cluster:\n"), "\n  ", "\n    ")
-		cluster = "clusters:\n  " + spec.Clusters[0].Name + ":\n  " + below
+	var cluster, faults writer.Writer
+	was := &spec.Clusters[0]
+	if root, _ := yamltree.Read([]byte(text), false); root.Get("clusters") != nil {
+		// The scenario uses a "clusters" map with one entry, so keep that form.
+		cluster.Lines("clusters:", "  "+was.Name+":")
+		cluster.WithPrefix("  ", func() { p.writeCluster(&cluster, was, d) })
+	} else {
+		cluster.Lines("cluster:")
+		p.writeCluster(&cluster, was, d)
 	}
-	text = setTopLevelSection(withPlannedClientRacks(withEnoughConsumers(text, spec, d), spec, d), cluster)
+	text = setTopLevelSection(withPlannedClientRacks(withEnoughConsumers(text, spec, d), spec, d), cluster.String())
 	if len(spec.Faults) == 0 && spec.Duration >= 24*time.Hour {
 		group := ""
 		if len(spec.Groups) > 0 {
 			group = spec.Groups[0].Name
 		}
-		text = setTopLevelSection(text, d.FaultsYAML(group))
+		d.writeFaults(&faults, group)
+		text = setTopLevelSection(text, faults.String())
 	}
 	return p.adaptScenarioToPlannedCluster(text, spec, d)
 }

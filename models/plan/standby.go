@@ -1,10 +1,10 @@
 package plan
 
 import (
-	"fmt"
-	"strings"
 	"time"
 
+	"github.com/kafkasim/kafkasim/scenarios/failure"
+	"github.com/kafkasim/kafkasim/scenarios/writer"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -38,24 +38,29 @@ func (d *Demand) mirrorCores() int {
 // fail over to an identical cluster that a mirror fills. All traffic is in one topic.
 func (p *Plan) RegionOutageYAML(d Demand) string {
 	d.Partitions = p.Partitions
-	var b strings.Builder
-	line := func(format string, args ...any) { fmt.Fprintf(&b, format+"\n", args...) }
-	cluster := strings.TrimPrefix(p.ClusterYAML(nil, &d), "cluster:")
-	if !strings.Contains(cluster, "\n  config:") {
-		cluster += "  config:\n"
+	var w writer.Writer
+	clusters := []string{"primary", "standby"}
+	w.Lines("scenario: region-outage", "duration: 1 h", "drain: 10 min", "replications: 6", "clusters:")
+	for _, name := range clusters {
+		w.Linef("  %s:", name)
+		w.WithPrefix("  ", func() { p.writeCluster(&w, nil, &d, "socket.send.buffer.bytes: -1") })
 	}
-	cluster = strings.ReplaceAll(cluster+"    socket.send.buffer.bytes: -1", "\n", "\n  ")
-	line("scenario: region-outage\nduration: 1 h\ndrain: 10 min\nreplications: 6")
-	line("clusters:\n  primary:%[1]s\n  standby:%[1]s", cluster)
-	line("links: [{between: [primary, standby], rtt: %d ms}]\ntopics:", StandbyRTT.Milliseconds())
-	for _, name := range []string{"primary", "standby"} {
-		line("  - {name: events, cluster: %s, partitions: %d, replication_factor: %d, config: {min.insync.replicas: %d}}", name, p.Partitions, ceilInt(d.ReplicationFactor), d.MinInSyncReplicas())
+	w.Linef("links: [{between: [primary, standby], rtt: %d ms}]", StandbyRTT.Milliseconds())
+	w.Lines("topics:")
+	for _, name := range clusters {
+		w.Linef("  - {name: events, cluster: %s, partitions: %d, replication_factor: %d, config: {min.insync.replicas: %d}}",
+			name, p.Partitions, ceilInt(d.ReplicationFactor), d.MinInSyncReplicas())
 	}
-	line("producers:\n  - {name: apps, topic: events, cluster: primary, location: primary, instances: %d, rate: %s MB/s, record_size: %d B,",
-		max(3, ceilInt(float64(d.PeakIngress/safePartitionWriteRate))), formatDecimal(float64(d.PeakIngress)/1e6), int64(d.RecordSize))
-	line("     standby: {topic: events, cluster: standby, after: %g s}}", FailoverDelay.Seconds())
-	line("consumers:\n  - {group: mirror, cluster: primary, topics: [events], members: %d, processing: {time: %s us},", d.mirrorCores(), formatDecimal(1e6*float64(d.RecordSize)/float64(mirrorThroughputPerCore)))
-	line("     forward: {topic: events, cluster: standby}, config: {receive.buffer.bytes: -1}}")
-	line("faults: [{at: 40 min, kind: broker_crash, target: cluster primary, duration: 5 min}]")
-	return b.String()
+	w.Lines("producers:")
+	instances := max(3, ceilInt(float64(d.PeakIngress/safePartitionWriteRate)))
+	w.Linef("  - {name: apps, topic: events, cluster: primary, location: primary, instances: %d, rate: %s MB/s, "+
+		"record_size: %d B,", instances, formatDecimal(float64(d.PeakIngress)/1e6), int64(d.RecordSize))
+	w.Linef("     standby: {topic: events, cluster: standby, after: %g s}}", FailoverDelay.Seconds())
+	w.Lines("consumers:")
+	w.Linef("  - {group: mirror, cluster: primary, topics: [events], members: %d, processing: {time: %s us},",
+		d.mirrorCores(), formatDecimal(1e6*float64(d.RecordSize)/float64(mirrorThroughputPerCore)))
+	w.Lines("     forward: {topic: events, cluster: standby}, config: {receive.buffer.bytes: -1}}")
+	outage := failure.BrokerCrash("cluster primary", failure.Period{At: "40 min", Duration: "5 min"})
+	w.Linef("faults: %s", failure.List(outage))
+	return w.String()
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/writer"
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -96,12 +97,12 @@ func (d *Demand) SetLocalRetention(local time.Duration) {
 	d.TieredBytes, d.RetainedBytes = d.RetainedBytes, unit.Bytes(min(float64(d.RetainedBytes), float64(d.PeakIngress)*local.Seconds()))
 }
 
-// objectStoreYAML returns the object_store line of a cluster, or "" if it is nil or has the default.
-func objectStoreYAML(c *scenario.Cluster) string {
-	if c == nil || !c.Config.Tiered.Enabled || c.ObjectStore == scenario.DefaultObjectStore() {
-		return ""
+// writeObjectStore writes the object_store key of a cluster, unless c is nil or has the default.
+func writeObjectStore(w *writer.Writer, c *scenario.Cluster) {
+	if c != nil && c.Config.Tiered.Enabled && c.ObjectStore != scenario.DefaultObjectStore() {
+		w.Linef("  object_store: {latency: %s, throughput: %s MB/s}",
+			quantity.FormatDuration(c.ObjectStore.Latency), formatDecimal(float64(c.ObjectStore.Throughput)/1e6))
 	}
-	return fmt.Sprintf("  object_store: {latency: %s, throughput: %s MB/s}\n", quantity.FormatDuration(c.ObjectStore.Latency), formatDecimal(float64(c.ObjectStore.Throughput)/1e6))
 }
 
 // withTieredTopics returns a scenario's source in which d.LocalRetention is set for the topics that it

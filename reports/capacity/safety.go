@@ -10,6 +10,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/failure"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -196,7 +197,7 @@ func (o *SafetyOption) simulateZoneOutage(evaluate ScenarioEvaluator) error {
 	if err != nil || o.Zone != nil {
 		return err
 	}
-	if spec, err = o.daySpec(fmt.Sprintf("[{at: 12 h, kind: rack_loss, target: %q, duration: %g h}]", "rack "+spec.Clusters[0].Brokers[0].Rack, plan.ZoneOutageDuration.Hours())); err != nil {
+	if spec, err = o.daySpec(failure.List(plan.ZoneOutage(spec.Clusters[0].Brokers[0].Rack))); err != nil {
 		return err
 	}
 	spec.Name = "zone outage (" + o.Name + ")"

@@ -10,7 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/inventory"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/writer"
 )
 
 // A client is a producer or consumer group of the scenario.
@@ -172,23 +172,19 @@ func (b *builder) mostSimilarTopic(name string) string {
 }
 
 func (b *builder) writeClientTopics(c *client) {
-	names := make([]string, len(c.topics))
-	for i, name := range c.topics {
-		names[i] = quote(name)
-	}
-	switch list := "[" + strings.Join(names, ", ") + "]"; {
+	switch list := writer.FlowList(c.topics, writer.Value); {
 	case c.topicDoubt != "":
 		b.guess("    topics", list, c.topicDoubt)
 	case len(c.Topics) > 0:
-		b.lines = append(b.lines, line{text: "    topics: " + list, comment: scenario.SourceComment + " " + c.Topics[0].Location.String()})
+		b.cite("    topics: "+list, c.Topics[0].Location.String())
 	default:
-		b.text("    topics: %s", list)
+		b.out.Linef("    topics: %s", list)
 	}
 }
 
 func (b *builder) writeClientLibrary(c *client) {
 	if c.Librdkafka != (configfile.Location{}) {
-		b.lines = append(b.lines, line{text: "    client: librdkafka", comment: scenario.SourceComment + " " + c.Librdkafka.String()})
+		b.cite("    client: librdkafka", c.Librdkafka.String())
 	}
 	if library := c.OtherLibrary; library.Value != "" {
 		b.guess("    client", "java", "the nearest modelled client to "+library.Value)
@@ -211,7 +207,7 @@ func (c *client) settings() (all []setting) {
 // writeProducers writes the producers. Every topic gets the same share of the traffic.
 func (b *builder) writeProducers() {
 	traffic := b.chooseTraffic()
-	b.text("producers:")
+	b.out.Lines("producers:")
 	for i := range b.producers {
 		p := &b.producers[i]
 		share := 0.0
@@ -219,7 +215,7 @@ func (b *builder) writeProducers() {
 			writers := slices.DeleteFunc(slices.Clone(b.producers), func(other client) bool { return !slices.Contains(other.topics, name) })
 			share += 1 / float64(len(writers)*len(b.topics))
 		}
-		b.text("  - name: %s", quote(p.name))
+		b.out.Linef("  - name: %s", writer.Value(p.name))
 		b.writeClientTopics(p)
 		b.writeClientLibrary(p)
 		b.guess("    rate", formatRate(traffic.recordsPerSecond*share), traffic.source)
@@ -235,13 +231,13 @@ func (b *builder) writeProducers() {
 
 func (b *builder) writeGroups() {
 	perTopic := b.chooseTraffic().recordsPerSecond / float64(len(b.topics))
-	b.text("consumers:")
+	b.out.Lines("consumers:")
 	for i := range b.groups {
 		g := &b.groups[i]
 		if g.isPlaceholder {
-			b.guess("  - group", quote(g.name), "the files have no consumers")
+			b.guess("  - group", writer.Value(g.name), "the files have no consumers")
 		} else {
-			b.text("  - group: %s", quote(g.name))
+			b.out.Linef("  - group: %s", writer.Value(g.name))
 		}
 		b.writeClientTopics(g)
 		b.writeClientLibrary(g)
@@ -263,7 +259,8 @@ func (b *builder) writeGroupSize(g *client) {
 	if i := slices.IndexFunc(b.found.Autoscalers, g.isScaledBy); i >= 0 {
 		a := b.found.Autoscalers[i]
 		if id := "autoscaler " + a.Location.String(); !b.rejected[id] {
-			b.lines = append(b.lines, line{text: "    autoscaler: {from: " + quote(b.Reference(a.File)) + "}", id: id, source: a.Location})
+			b.out.Lines("    autoscaler: {from: " + writer.Value(b.Reference(a.File)) + "}")
+			b.markOptional(id, a.Location)
 			return
 		}
 	}
@@ -275,14 +272,12 @@ func (b *builder) writeGroupSize(g *client) {
 }
 
 func (b *builder) writeAlerts() {
-	start := len(b.lines)
-	b.text("alerts:")
-	for _, file := range b.found.AlertFiles {
-		if id := "alerts " + file; !b.rejected[id] {
-			b.lines = append(b.lines, line{text: "  - " + quote(b.Reference(file)), id: id, source: configfile.Location{File: file}})
+	b.out.Section("alerts:", func() {
+		for _, file := range b.found.AlertFiles {
+			if id := "alerts " + file; !b.rejected[id] {
+				b.out.Lines("  - " + writer.Value(b.Reference(file)))
+				b.markOptional(id, configfile.Location{File: file})
+			}
 		}
-	}
-	if len(b.lines) == start+1 {
-		b.lines = b.lines[:start]
-	}
+	})
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/writer"
 )
 
 // manifestLineID identifies the from: key of a Strimzi cluster.
@@ -22,7 +23,7 @@ const usualNodeCount = 3
 
 func (b *builder) writeCluster() {
 	c := b.Cluster
-	b.text("cluster:")
+	b.out.Lines("cluster:")
 	if _, hasBrokers := inventory.Count(c.Brokers); c.Format == inventory.Strimzi && hasBrokers && !b.rejected[manifestLineID] {
 		b.writeStrimziCluster()
 		return
@@ -38,19 +39,20 @@ func (b *builder) writeCluster() {
 func (b *builder) writeStrimziCluster() {
 	var names []string
 	for _, file := range b.Cluster.Files {
-		names = append(names, quote(b.Reference(file)))
+		names = append(names, writer.Value(b.Reference(file)))
 	}
 	from := strings.Join(names, ", ")
 	if len(names) > 1 {
 		from = "[" + from + "]"
 	}
-	b.lines = append(b.lines, line{text: "  from: " + from, id: manifestLineID})
+	b.out.Lines("  from: " + from)
+	b.markOptional(manifestLineID, configfile.Location{})
 	if b.brokerCount, _ = inventory.Count(b.Cluster.Brokers); b.needsRackGuess {
 		b.guess("  racks", min(usualNodeCount, b.brokerCount), rackGuessReason)
 	}
 	b.writeHardware()
 	if len(b.brokerOverrides) > 0 {
-		b.lines = append(b.lines, line{text: "  config: {" + strings.Join(b.brokerOverrides, ", ") + "}", comment: "# turns off what is not modelled"})
+		b.out.Commented("  config: {"+strings.Join(b.brokerOverrides, ", ")+"}", "# turns off what is not modelled")
 	}
 }
 
@@ -68,12 +70,11 @@ func (b *builder) writeVersion() {
 func (b *builder) writeBrokers() {
 	c := b.Cluster
 	if len(c.BrokerRacks) > 0 {
-		racks := make([]string, len(c.BrokerRacks))
-		for i, rack := range c.BrokerRacks {
-			racks[i] = "{rack: " + quote(toName(rack.Value)) + "}"
-		}
-		b.brokerCount = len(racks)
-		b.lines = append(b.lines, line{text: "  brokers: [" + strings.Join(racks, ", ") + "]", comment: scenario.SourceComment + " " + c.BrokerRacks[0].Location.String()})
+		b.brokerCount = len(c.BrokerRacks)
+		brokers := writer.FlowList(c.BrokerRacks, func(rack inventory.Property) string {
+			return "{rack: " + writer.Value(toName(rack.Value)) + "}"
+		})
+		b.cite("  brokers: "+brokers, c.BrokerRacks[0].Location.String())
 		return
 	}
 	atLeast, _ := inventory.Count(b.brokerDefault("default.replication.factor"))
@@ -106,25 +107,22 @@ func (b *builder) writeControllers() {
 // unknown, because the guessed traffic could overflow it.
 func (b *builder) writeHardware() {
 	c := b.Cluster
-	start := len(b.lines)
-	b.text("  hardware:")
-	b.value("    profile", c.InstanceType)
-	b.value("    disk", c.DiskSize)
-	throughput, limit := c.DiskThroughput, scenario.VolumeBandwidth(c.InstanceType.Value)
-	if rate, err := quantity.ParseThroughput(throughput.Value); err == nil && limit > 0 {
-		if rate > limit {
-			throughput.Value = fmt.Sprintf("%g MB/s", float64(limit)/1e6)
+	b.out.Section("  hardware:", func() {
+		b.value("    profile", c.InstanceType)
+		b.value("    disk", c.DiskSize)
+		throughput, limit := c.DiskThroughput, scenario.VolumeBandwidth(c.InstanceType.Value)
+		if rate, err := quantity.ParseThroughput(throughput.Value); err == nil && limit > 0 {
+			if rate > limit {
+				throughput.Value = fmt.Sprintf("%g MB/s", float64(limit)/1e6)
+			}
+			b.value("    disk_write", throughput)
+			b.value("    disk_read", throughput)
 		}
-		b.value("    disk_write", throughput)
-		b.value("    disk_read", throughput)
-	}
-	if len(b.lines) == start+1 {
-		b.lines = b.lines[:start]
-	}
+	})
 	if c.DiskSize.Value == "" {
-		b.lines = append(b.lines, line{text: "  logs: full", comment: "# use empty for a new cluster"})
+		b.out.Commented("  logs: full", "# use empty for a new cluster")
 	} else {
-		b.lines = append(b.lines, line{text: "  # logs: full", comment: "# enable it once the rates are right; guessed ones may overflow the disks"})
+		b.out.Commented("  # logs: full", "# enable it once the rates are right; guessed ones may overflow the disks")
 	}
 }
 
@@ -229,7 +227,7 @@ func (b *builder) topicIndex(name string) int {
 
 // writeTopics writes the topics. One that gives no size, or -1, has the defaults of the brokers.
 func (b *builder) writeTopics() {
-	b.text("topics:")
+	b.out.Lines("topics:")
 	orDefault := func(p inventory.Property, name string) inventory.Property {
 		if p.Value == "" || p.Value == "-1" {
 			return b.brokerDefault(name)
@@ -238,7 +236,7 @@ func (b *builder) writeTopics() {
 	}
 	for i := range b.topics {
 		t := &b.topics[i]
-		b.text("  - name: %s", quote(t.Name))
+		b.out.Linef("  - name: %s", writer.Value(t.Name))
 		partitions, replicas := orDefault(t.Partitions, "num.partitions"), orDefault(t.ReplicationFactor, "default.replication.factor")
 		if one := (inventory.Property{Value: "1", Location: t.Location}); t.isDefined && t.File != "" && b.Cluster.Format == inventory.Strimzi {
 			partitions, replicas = cmp.Or(partitions, one), cmp.Or(replicas, one) // Kafka's defaults apply.

@@ -10,9 +10,11 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/configfile"
+	"github.com/kafkasim/kafkasim/scenarios/failure"
 	"github.com/kafkasim/kafkasim/scenarios/inventory"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/writer"
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
@@ -64,8 +66,9 @@ func (e *AmbiguousClusterError) Error() string {
 type builder struct {
 	Draft
 	Options
-	found *inventory.Inventory
-	lines []line
+	found   *inventory.Inventory
+	out     writer.Writer
+	origins map[int]origin // of the optional lines in out, by line number
 	// rejected holds the IDs of the lines that the parser did not accept.
 	rejected map[string]bool
 
@@ -156,10 +159,7 @@ func (b *builder) collectWarnings() {
 // reject marks the lines that have problems, and reports whether the next attempt will differ.
 func (b *builder) reject(problems []scenario.Problem) (changed bool) {
 	for _, p := range problems {
-		if p.Line < 1 || p.Line > len(b.lines) {
-			continue
-		}
-		l := b.lines[p.Line-1]
+		l := b.origins[p.Line]
 		suggestion := regexp.MustCompile(`; write (\S+: \S+) to simulate without it`).FindStringSubmatch(p.Message)
 		switch {
 		case l.id == manifestLineID && suggestion != nil && !slices.Contains(b.brokerOverrides, suggestion[1]):
@@ -181,21 +181,22 @@ func (b *builder) note(at configfile.Location, affectsDurability bool, format st
 
 // write formats the whole scenario.
 func (b *builder) write() {
-	b.lines = nil
-	b.text("# Shows what this cluster loses when a leader crashes, and how long writes stall.")
-	b.text("# Check each value that is marked as a guess. Then delete the mark, because an objective")
-	b.text("# that depends on a guess cannot pass. Run `kafkasim init` to see more options.")
-	b.text("scenario: my-cluster")
-	b.text("duration: 60 s")
-	b.text("warmup: 10 s")
+	b.out, b.origins = writer.Writer{}, map[int]origin{}
+	b.out.Lines("# Shows what this cluster loses when a leader crashes, and how long writes stall.")
+	b.out.Lines("# Check each value that is marked as a guess. Then delete the mark, because an objective")
+	b.out.Lines("# that depends on a guess cannot pass. Run `kafkasim init` to see more options.")
+	b.out.Lines("scenario: my-cluster")
+	b.out.Lines("duration: 60 s")
+	b.out.Lines("warmup: 10 s")
 	b.writeCluster()
 	b.writeTopics()
 	b.writeProducers()
 	b.writeGroups()
 	b.writeAlerts()
-	b.text("faults: [{at: 20 s, kind: broker_crash, target: leader of %s-0, duration: 20 s}]", b.producers[0].topics[0])
-	b.text("objectives: [records.lost.acked == 0, max(produce.stall) < 30 s]")
-	b.Text = formatLines(b.lines)
+	crash := failure.LeaderCrash(b.producers[0].topics[0], failure.Period{At: "20 s", Duration: "20 s"})
+	b.out.Lines("faults: " + failure.List(crash))
+	b.out.Lines("objectives: [records.lost.acked == 0, max(produce.stall) < 30 s]")
+	b.Text = []byte(b.out.String())
 }
 
 // IsManifest reports whether source contains one or more Kubernetes manifests.

@@ -1,47 +1,53 @@
 package draft
 
 import (
-	"bytes"
 	"fmt"
 	"regexp"
 	"slices"
 	"strconv"
 	"strings"
-	"unicode"
 
 	"github.com/kafkasim/kafkasim/scenarios/configfile"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/inventory"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/writer"
 )
 
-// A line is one line of the scenario.
-type line struct {
-	text, comment string
-	// id identifies a line that may be left out if the parser rejects it. It is "" for other lines.
+// An origin identifies a line that may be left out if the parser rejects it.
+type origin struct {
 	id     string
 	source configfile.Location
 }
 
-// text adds a line without a comment.
-func (b *builder) text(format string, args ...any) {
-	b.lines = append(b.lines, line{text: fmt.Sprintf(format, args...)})
+// markOptional records the origin of the last line.
+func (b *builder) markOptional(id string, source configfile.Location) {
+	b.origins[b.out.Len()] = origin{id, source}
 }
 
 // guess adds a line whose value the files do not give.
 func (b *builder) guess(key string, value any, reason string) {
-	b.lines = append(b.lines, line{text: fmt.Sprintf("%s: %v", key, value), comment: scenario.GuessComment + " " + reason})
+	b.out.Commented(fmt.Sprintf("%s: %v", key, value), scenario.GuessComment+" "+reason)
 }
+
+// cite adds a line with a comment that gives its source.
+func (b *builder) cite(text, source string) { b.out.Commented(text, scenario.SourceComment+" "+source) }
 
 // value adds a line with a value from the files. It adds nothing and returns false if the value is
 // missing or has been rejected. key includes the indentation.
 func (b *builder) value(key string, p inventory.Property) bool {
+	return b.valueFrom(key, p, p.Location.String())
+}
+
+// valueFrom is like value, with another text for the source.
+func (b *builder) valueFrom(key string, p inventory.Property, source string) bool {
 	id := fmt.Sprint(key, p.Location)
 	if p.Value == "" || b.rejected[id] {
 		return false
 	}
-	b.lines = append(b.lines, line{key + ": " + quote(configfile.WithDefaults(p.Value)), scenario.SourceComment + " " + p.Location.String(), id, p.Location})
+	b.cite(key+": "+writer.Value(configfile.WithDefaults(p.Value)), source)
+	b.markOptional(id, p.Location)
 	return true
 }
 
@@ -74,16 +80,13 @@ func settingsOf(all []inventory.Property) (settings []setting) {
 
 // writeConfig adds a config: map with the settings that can affect the results.
 func (b *builder) writeConfig(indent string, scope kafkaconfig.SettingScope, settings []setting) {
-	start := len(b.lines)
-	b.text("%sconfig:", indent)
-	for _, s := range settings {
-		if isRelevant(scope, s.Property) {
-			b.writeSetting(indent+"  "+s.Name, s)
+	b.out.Section(indent+"config:", func() {
+		for _, s := range settings {
+			if isRelevant(scope, s.Property) {
+				b.writeSetting(indent+"  "+s.Name, s)
+			}
 		}
-	}
-	if len(b.lines) == start+1 {
-		b.lines = b.lines[:start]
-	}
+	})
 }
 
 func (b *builder) writeSetting(key string, s setting) {
@@ -103,12 +106,12 @@ func (b *builder) writeSetting(key string, s setting) {
 		b.note(s.Location, false, "%s is ignored, because its value cannot be determined from the files", s.Name)
 	case !isValid:
 	case s.doubt != "":
-		b.guess(key, quote(configfile.WithDefaults(s.Value)), s.doubt)
-		b.lines[len(b.lines)-1].id, b.lines[len(b.lines)-1].source = fmt.Sprint(key, s.Location), s.Location
+		b.guess(key, writer.Value(configfile.WithDefaults(s.Value)), s.doubt)
+		b.markOptional(fmt.Sprint(key, s.Location), s.Location)
+	case s.framework != "":
+		b.valueFrom(key, s.Property, "default of "+s.framework)
 	default:
-		if b.value(key, s.Property); s.framework != "" {
-			b.lines[len(b.lines)-1].comment = scenario.SourceComment + " default of " + s.framework
-		}
+		b.value(key, s.Property)
 	}
 }
 
@@ -130,31 +133,4 @@ func isRelevant(scope kafkaconfig.SettingScope, p inventory.Property) bool {
 	}
 	return slices.Contains([]string{"default.replication.factor", "num.partitions"}, p.Name) ||
 		scope.DefinesSetting(p.Name) && (scope.AffectsResults(p.Name, p.Value, true) || scope.ClassifyUnusedSetting(p.Name, p.Value).Status == kafkaconfig.NotModelled)
-}
-
-// quote returns text as a YAML scalar.
-func quote(text string) string {
-	if regexp.MustCompile(`^-?\w[\w./ -]*$`).MatchString(text) && !strings.EqualFold(text, "null") && !strings.HasSuffix(text, " ") {
-		return text
-	}
-	return strings.ReplaceAll(strconv.Quote(text), "#", `\x23`) // The escape keeps the text from looking like a comment.
-}
-
-// formatLines joins lines and aligns their comments.
-func formatLines(lines []line) []byte {
-	const commentColumn = 44
-	var out bytes.Buffer
-	for _, l := range lines {
-		text := l.text
-		if l.comment != "" {
-			text = fmt.Sprintf("%-*s %s", commentColumn, text, l.comment)
-		}
-		out.WriteString(strings.Map(func(c rune) rune {
-			if !unicode.IsPrint(c) {
-				return ' '
-			}
-			return c
-		}, text) + "\n")
-	}
-	return out.Bytes()
 }
