@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
 // maxEmbeddingDepth limits how deeply files are embedded in each other.
@@ -13,10 +14,10 @@ const maxEmbeddingDepth = 3
 
 // Flatten returns the values below n as properties with dotted names. An environment variable keeps
 // its own name, and an embedded file contributes its properties without a prefix.
-func (n *Node) Flatten() []Property { return n.FlattenAs("") }
+func Flatten(n *yamltree.Node) []Property { return FlattenAs(n, "") }
 
 // FlattenAs is like Flatten for the value of a key, such as env, that determines how it is read.
-func (n *Node) FlattenAs(key string) []Property {
+func FlattenAs(n *yamltree.Node, key string) []Property {
 	var f flattener
 	f.visit("", key, n)
 	return f.properties
@@ -24,16 +25,16 @@ func (n *Node) FlattenAs(key string) []Property {
 
 // FlattenDocuments returns the properties of a YAML file for all profiles. A later document
 // overrides an earlier one.
-func FlattenDocuments(documents []*Node) []Property { return flattenDocuments(documents, 0) }
+func FlattenDocuments(documents []*yamltree.Node) []Property { return flattenDocuments(documents, 0) }
 
-func flattenDocuments(documents []*Node, depth int) (all []Property) {
+func flattenDocuments(documents []*yamltree.Node, depth int) (all []Property) {
 	for _, document := range documents {
 		all = Override(all, assignProfiles(flattenDocument(document, depth)))
 	}
 	return all
 }
 
-func flattenDocument(n *Node, depth int) []Property {
+func flattenDocument(n *yamltree.Node, depth int) []Property {
 	f := flattener{depth: depth}
 	f.visit("", "", n)
 	if n.Get("services") != nil { // A Compose file has the shell's syntax for defaults.
@@ -50,21 +51,21 @@ type flattener struct {
 }
 
 // visit adds the values below n, which has the given dotted name and is the value of key.
-func (f *flattener) visit(name, key string, n *Node) {
+func (f *flattener) visit(name, key string, n *yamltree.Node) {
 	switch {
 	case n == nil:
-	case n.isScalar:
+	case n.Kind == yamltree.Scalar:
 		f.visitScalar(name, key, n)
-	case n.Keys == nil:
+	case n.Kind == yamltree.List:
 		f.visitList(name, key, n)
-	case n.Get("value") != nil && isVariableName(n.Get("name").Text(), key):
-		f.visit(n.Get("name").Text(), n.Get("name").Text(), n.Get("value"))
+	case n.Get("value") != nil && isVariableName(n.Get("name").TrimmedText(), key):
+		f.visit(n.Get("name").TrimmedText(), n.Get("name").TrimmedText(), n.Get("value"))
 	default:
-		for i, childKey := range n.Keys {
-			if IsEnvVarName(childKey) && strings.Contains(childKey, "_") || key == "environment" || strings.Contains(childKey, "__") {
-				f.visit(childKey, childKey, n.Items[i])
+		for _, e := range n.Entries {
+			if IsEnvVarName(e.Key) && strings.Contains(e.Key, "_") || key == "environment" || strings.Contains(e.Key, "__") {
+				f.visit(e.Key, e.Key, e.Value)
 			} else {
-				f.visit(strings.TrimPrefix(name+"."+childKey, "."), childKey, n.Items[i])
+				f.visit(strings.TrimPrefix(name+"."+e.Key, "."), e.Key, e.Value)
 			}
 		}
 	}
@@ -75,48 +76,48 @@ func isVariableName(name, listKey string) bool {
 	return IsEnvVarName(name) || name != "" && (listKey == "env" || listKey == "environment")
 }
 
-func (f *flattener) visitList(name, key string, n *Node) {
+func (f *flattener) visitList(name, key string, n *yamltree.Node) {
 	var words []string
 	for i, item := range n.Items {
-		variable, value, isAssignment := strings.Cut(item.Text(), "=")
+		variable, value, isAssignment := strings.Cut(item.TrimmedText(), "=")
 		switch {
 		case item == nil:
 		case isAssignment && isVariableName(variable, key):
-			f.properties = append(f.properties, Property{Name: variable, Value: unquoteEnvValue(value), Location: item.Location})
+			f.properties = append(f.properties, Property{Name: variable, Value: unquoteEnvValue(value), Location: LocationOf(item)})
 			f.addArguments(item)
-		case item.isScalar:
-			words = append(words, item.text)
+		case item.Kind == yamltree.Scalar:
+			words = append(words, item.Text)
 			f.addArguments(item)
 		default:
 			f.visit(name+"["+strconv.Itoa(i)+"]", key, item)
 		}
 	}
 	if len(words) > 0 {
-		f.properties = append(f.properties, Property{Name: name, Value: strings.Join(words, ","), Location: n.Location})
+		f.properties = append(f.properties, Property{Name: name, Value: strings.Join(words, ","), Location: LocationOf(n)})
 	}
 }
 
-func (f *flattener) visitScalar(name, key string, n *Node) {
+func (f *flattener) visitScalar(name, key string, n *yamltree.Node) {
 	if f.depth < maxEmbeddingDepth && isEmbeddedFile(key, n) {
-		if embedded, err := n.readEmbedded(key, f.depth+1); err == nil {
+		if embedded, err := readScalarAsFile(n, key, f.depth+1); err == nil {
 			f.properties = append(f.properties, embedded...)
 			return
 		}
 	}
-	f.properties = append(f.properties, n.Property(name))
+	f.properties = append(f.properties, PropertyOf(n, name))
 	f.addArguments(n)
 }
 
 // addArguments adds the properties that a scalar sets as --NAME=VALUE or -DNAME=VALUE, as in a
 // container's args or in JAVA_TOOL_OPTIONS.
-func (f *flattener) addArguments(n *Node) {
-	if !strings.Contains(n.text, "--") && !strings.Contains(n.text, "-D") {
+func (f *flattener) addArguments(n *yamltree.Node) {
+	if !strings.Contains(n.Text, "--") && !strings.Contains(n.Text, "-D") {
 		return
 	}
 	argument := regexp.MustCompile(`(?:^|[\s="'])(?:--|-D)((?:spring|kafka|mp|quarkus)\.[\w.\[\]-]+)=([^\s"']+)`)
-	for i, line := range strings.Split(n.text, "\n") {
-		at := n.Location
-		if n.isBlock {
+	for i, line := range strings.Split(n.Text, "\n") {
+		at := LocationOf(n)
+		if n.IsBlock {
 			at.Line += i + 1
 		}
 		for _, parts := range argument.FindAllStringSubmatch(line, -1) {
@@ -126,33 +127,33 @@ func (f *flattener) addArguments(n *Node) {
 }
 
 // isEmbeddedFile reports whether the scalar under key holds a whole configuration file.
-func isEmbeddedFile(key string, n *Node) bool {
+func isEmbeddedFile(key string, n *yamltree.Node) bool {
 	if key == "SPRING_APPLICATION_JSON" {
 		return true
 	}
-	if !n.isBlock && !strings.ContainsAny(n.text, "\n=") {
+	if !n.IsBlock && !strings.ContainsAny(n.Text, "\n=") {
 		return false
 	}
 	return regexp.MustCompile(`(?i)\.(properties|ya?ml|json|conf|cfg|config|env)$`).MatchString(key) ||
-		n.isBlock && regexp.MustCompile(`(?i)(config|configuration|properties|settings)$`).MatchString(key)
+		n.IsBlock && regexp.MustCompile(`(?i)(config|configuration|properties|settings)$`).MatchString(key)
 }
 
 // ReadEmbedded returns the properties of the file that a scalar holds. name determines the syntax.
-func (n *Node) ReadEmbedded(name string) ([]Property, error) {
+func ReadEmbedded(n *yamltree.Node, name string) ([]Property, error) {
 	if n == nil {
 		return nil, nil
 	}
-	return n.readEmbedded(name, 1)
+	return readScalarAsFile(n, name, 1)
 }
 
-func (n *Node) readEmbedded(name string, depth int) ([]Property, error) {
-	start := n.Location
-	if n.isBlock {
+func readScalarAsFile(n *yamltree.Node, name string, depth int) ([]Property, error) {
+	start := LocationOf(n)
+	if n.IsBlock {
 		start.Line++
 	}
-	all, err := readEmbedded(name, n.text, start, depth)
+	all, err := readEmbedded(name, n.Text, start, depth)
 	for i := range all {
-		if !n.isBlock { // The line breaks of a quoted string are escapes, not lines of the file.
+		if !n.IsBlock { // The line breaks of a quoted string are escapes, not lines of the file.
 			all[i].Line = n.Line
 		}
 	}

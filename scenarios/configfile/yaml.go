@@ -1,7 +1,6 @@
 package configfile
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -15,52 +14,20 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
-// A Node is a YAML value. Its methods accept a nil Node, which stands for a missing or null value.
-type Node struct {
-	Location
-	Keys  []string // keys of a map, parallel to Items; nil for a list or scalar
-	Items []*Node  // values of a map, or items of a list
+// LocationOf returns the file and line of a value, which must not be nil.
+func LocationOf(n *yamltree.Node) Location { return Location{n.File, n.Line} }
 
-	text               string
-	isScalar, isQuoted bool
-	isBlock            bool // whether the scalar is a block (|), whose text starts on the next line
-}
+// ValueAt returns the scalar at a path of nested keys as a property without a name.
+func ValueAt(n *yamltree.Node, path ...string) Property { return PropertyOf(n.Get(path...), "") }
 
-// Get returns the value at a path of nested keys.
-func (n *Node) Get(path ...string) *Node {
-	for _, key := range path {
-		if n == nil || !slices.Contains(n.Keys, key) {
-			return nil
-		}
-		n = n.Items[slices.Index(n.Keys, key)]
-	}
-	return n
-}
-
-// Text returns the text of a scalar without surrounding space, or "".
-func (n *Node) Text() string {
-	if n == nil {
-		return ""
-	}
-	return strings.TrimSpace(n.text)
-}
-
-// List returns the items of a list or the values of a map.
-func (n *Node) List() []*Node {
-	if n == nil {
-		return nil
-	}
-	return n.Items
-}
-
-// Property returns a scalar as a property with the given name.
-func (n *Node) Property(name string) Property {
+// PropertyOf returns a scalar as a property with the given name. The property is missing if n is nil.
+func PropertyOf(n *yamltree.Node, name string) Property {
 	if n == nil {
 		return Property{}
 	}
-	p := Property{Name: name, Value: n.Text(), Location: n.Location}
+	p := Property{Name: name, Value: n.TrimmedText(), Location: LocationOf(n)}
 	switch word := strings.ToLower(p.Value); { // YAML 1.1 has more words for booleans.
-	case n.isQuoted:
+	case n.Quoted:
 	case word == "yes" || word == "on":
 		p.Value = "true"
 	case word == "no" || word == "off":
@@ -69,29 +36,13 @@ func (n *Node) Property(name string) Property {
 	return p
 }
 
-// MergedOver returns the map n with the entries of base that it lacks, as Helm merges values files.
-func (n *Node) MergedOver(base *Node) *Node {
-	if n == nil || base == nil || n.Keys == nil || base.Keys == nil {
-		return cmp.Or(n, base)
-	}
-	merged := &Node{Location: n.Location, Keys: slices.Clone(n.Keys)}
-	for _, key := range base.Keys {
-		if !slices.Contains(n.Keys, key) {
-			merged.Keys = append(merged.Keys, key)
-		}
-	}
-	for _, key := range merged.Keys {
-		merged.Items = append(merged.Items, n.Get(key).MergedOver(base.Get(key)))
-	}
-	return merged
-}
-
 // ErrTemplate is returned for YAML that is valid only after a template engine has rendered it.
 var ErrTemplate = errors.New("the file is an unrendered template; render it first, for example with `helm template`, and pass the output")
 
 // ReadYAML parses all documents of a YAML or JSON file and expands their aliases. JSON may have
-// comments, as .NET allows. An error never quotes the file, which may contain secrets.
-func ReadYAML(text string, start Location) (documents []*Node, err error) {
+// comments, as .NET allows. A null value is a nil node, because these files use it to unset a key.
+// An error never quotes the file, which may contain secrets.
+func ReadYAML(text string, start Location) (documents []*yamltree.Node, err error) {
 	if regexp.MustCompile(`(?m)^\s*(- )?\{[{%]|^[^#"'\n]*: +\{\{`).MatchString(text) {
 		err = ErrTemplate
 	}
@@ -151,25 +102,30 @@ const (
 	maxDepth = 100
 )
 
-// A converter builds Nodes from the YAML library's tree.
+// A converter builds a yamltree.Node from the YAML library's tree.
 type converter struct {
 	start          Location
 	remainingNodes int
 	hasTemplateKey bool // whether a key is a map, which is how YAML parses {{ .Values.x }}
 }
 
-func (c *converter) convert(from *yaml.Node, depth int) *Node {
+func (c *converter) positionOf(from *yaml.Node) yamltree.Position {
+	return yamltree.Position{File: c.start.File, Line: c.start.Line + from.Line - 1, Column: from.Column}
+}
+
+func (c *converter) convert(from *yaml.Node, depth int) *yamltree.Node {
 	if c.remainingNodes--; c.remainingNodes < 0 || depth > maxDepth {
 		c.remainingNodes = -1
 		return nil
 	}
-	n := &Node{Location: Location{c.start.File, c.start.Line + from.Line - 1}}
+	n := &yamltree.Node{Position: c.positionOf(from)}
 	switch from.Kind {
 	case yaml.AliasNode:
 		return c.convert(from.Alias, depth+1)
 	case yaml.MappingNode:
-		c.convertEntries(n, from.Content, depth)
+		n.Kind, n.Entries = yamltree.Map, c.convertEntries(from.Content, depth)
 	case yaml.SequenceNode:
+		n.Kind = yamltree.List
 		for _, item := range from.Content {
 			n.Items = append(n.Items, c.convert(item, depth+1))
 		}
@@ -177,42 +133,43 @@ func (c *converter) convert(from *yaml.Node, depth int) *Node {
 		if from.Tag == "!!null" {
 			return nil
 		}
-		n.text, n.isScalar, n.isQuoted = from.Value, true, from.Style&^yaml.TaggedStyle != 0
-		n.isBlock = from.Style&(yaml.LiteralStyle|yaml.FoldedStyle) != 0
+		n.Kind, n.Text, n.Quoted = yamltree.Scalar, from.Value, from.Style&^yaml.TaggedStyle != 0
+		n.IsBlock = from.Style&(yaml.LiteralStyle|yaml.FoldedStyle) != 0
 	}
 	return n
 }
 
-// convertEntries fills a map. Its own keys take precedence over those that it merges with <<.
-func (c *converter) convertEntries(n *Node, content []*yaml.Node, depth int) {
-	n.Keys = []string{}
+// convertEntries returns the entries of a map. Its own keys take precedence over those that it
+// merges with <<.
+func (c *converter) convertEntries(content []*yaml.Node, depth int) (entries []yamltree.Entry) {
 	index := map[string]int{}
-	set := func(key string, value *Node, replaces bool) {
-		if i, exists := index[key]; !exists {
-			index[key], n.Keys, n.Items = len(n.Keys), append(n.Keys, key), append(n.Items, value)
+	set := func(e yamltree.Entry, replaces bool) {
+		if i, exists := index[e.Key]; !exists {
+			index[e.Key], entries = len(entries), append(entries, e)
 		} else if replaces {
-			n.Items[i] = value
+			entries[i] = e
 		}
 	}
 	for pair := range slices.Chunk(content, 2) {
 		c.hasTemplateKey = c.hasTemplateKey || pair[0].Kind == yaml.MappingNode
 		value := c.convert(pair[1], depth+1)
 		if pair[0].Value != "<<" {
-			set(pair[0].Value, value, true)
+			set(yamltree.Entry{Key: pair[0].Value, Position: c.positionOf(pair[0]), Value: value}, true)
 			continue
 		}
-		for _, merged := range value.maps() {
-			for i, key := range merged.Keys {
-				set(key, merged.Items[i], false)
-			}
+		for _, e := range entriesToMerge(value) {
+			set(e, false)
 		}
 	}
+	return entries
 }
 
-// maps returns n if it is a map, or else the maps that it lists.
-func (n *Node) maps() []*Node {
-	if n != nil && n.Keys != nil {
-		return []*Node{n}
+// entriesToMerge returns the entries of the value of a << key, which is a map or a list of maps.
+func entriesToMerge(n *yamltree.Node) (entries []yamltree.Entry) {
+	for _, source := range append([]*yamltree.Node{n}, n.ItemsOrNil()...) {
+		if source.IsMap() {
+			entries = append(entries, source.Entries...)
+		}
 	}
-	return slices.DeleteFunc(slices.Clone(n.List()), func(item *Node) bool { return item == nil })
+	return entries
 }

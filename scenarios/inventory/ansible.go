@@ -8,23 +8,24 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/configfile"
+	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
 const ansibleFormat = "Ansible"
 
 // importAnsible imports the variables of a Kafka role, from a variables file, an inventory or a
 // playbook. It reports whether it found broker settings or hosts.
-func (r *reader) importAnsible(f File, n *configfile.Node) bool {
+func (r *reader) importAnsible(f File, n *yamltree.Node) bool {
 	c := &Cluster{Name: f.Path, Format: ansibleFormat, Location: configfile.Location{File: f.Path}}
 	var all []Property
 	for _, scope := range variableScopes(n) {
-		for i, key := range scope.Keys {
-			all = append(all, ansibleSettings(key, scope.Items[i])...)
-			if strings.HasPrefix(key, "kafka_topic") {
-				r.importAnsibleTopics(scope.Items[i])
+		for _, e := range scope.Entries {
+			all = append(all, ansibleSettings(e.Key, e.Value)...)
+			if strings.HasPrefix(e.Key, "kafka_topic") {
+				r.importAnsibleTopics(e.Value)
 			}
 		}
-		c.Version = firstPresent(scope.Get("kafka_version").Property(""), c.Version)
+		c.Version = firstPresent(configfile.ValueAt(scope, "kafka_version"), c.Version)
 	}
 	brokers, count := yamlGroup(n, brokerGroupPattern)
 	if c.Brokers = count; !isBrokerConfig(all) && c.Brokers.Value == "" {
@@ -37,14 +38,14 @@ func (r *reader) importAnsible(f File, n *configfile.Node) bool {
 }
 
 // variableScopes returns the maps of variables in a variables file, an inventory or a playbook.
-func variableScopes(n *configfile.Node) []*configfile.Node {
-	scopes := []*configfile.Node{n, n.Get("all", "vars"), n.Get("kafka_broker", "vars"), n.Get("all", "children", "kafka", "vars")}
-	if n.Keys == nil {
-		for _, play := range n.List() {
+func variableScopes(n *yamltree.Node) []*yamltree.Node {
+	scopes := []*yamltree.Node{n, n.Get("all", "vars"), n.Get("kafka_broker", "vars"), n.Get("all", "children", "kafka", "vars")}
+	if !n.IsMap() {
+		for _, play := range n.Values() {
 			scopes = append(scopes, play.Get("vars"))
 		}
 	}
-	return slices.DeleteFunc(scopes, func(scope *configfile.Node) bool { return scope == nil })
+	return slices.DeleteFunc(scopes, func(scope *yamltree.Node) bool { return scope == nil })
 }
 
 // Patterns for the names of host groups.
@@ -66,18 +67,19 @@ func (c *Cluster) describeControllerHosts(brokers []string, findGroup func(patte
 
 // yamlGroup is like iniGroup for an inventory in YAML. Of several groups, one that is named after
 // brokers is preferred.
-func yamlGroup(n *configfile.Node, pattern string) (hosts []string, count Property) {
+func yamlGroup(n *yamltree.Node, pattern string) (hosts []string, count Property) {
 	if n == nil {
 		return nil, Property{}
 	}
-	for i, name := range n.Keys {
-		found, foundCount := yamlGroup(n.Items[i].Get("children"), pattern)
-		list := n.Items[i].Get("hosts")
-		if found == nil && len(list.List()) > 0 && list.Keys != nil && regexp.MustCompile("^"+pattern+"$").MatchString(name) &&
-			!slices.ContainsFunc(list.Keys, func(host string) bool { return strings.Contains(host, "[") }) {
-			found, foundCount = list.Keys, countAt(len(list.Keys), list.Location)
+	for _, group := range n.Entries {
+		found, foundCount := yamlGroup(group.Value.Get("children"), pattern)
+		list := group.Value.Get("hosts")
+		names := list.Keys()
+		if found == nil && len(names) > 0 && regexp.MustCompile("^"+pattern+"$").MatchString(group.Key) &&
+			!slices.ContainsFunc(names, func(host string) bool { return strings.Contains(host, "[") }) {
+			found, foundCount = names, countAt(len(names), configfile.LocationOf(list))
 		}
-		if found != nil && (hosts == nil || strings.Contains(name, "broker")) {
+		if found != nil && (hosts == nil || strings.Contains(group.Key, "broker")) {
 			hosts, count = found, foundCount
 		}
 	}
@@ -144,13 +146,13 @@ func iniGroup(f File, name string) (hosts []string, count Property) {
 }
 
 // importAnsibleTopics imports a list of topics that have a name and a number of partitions.
-func (r *reader) importAnsibleTopics(list *configfile.Node) {
-	for _, n := range list.List() {
-		if n.Get("name").Text() != "" && n.Get("partitions") != nil {
+func (r *reader) importAnsibleTopics(list *yamltree.Node) {
+	for _, n := range list.Values() {
+		if n.Get("name").TrimmedText() != "" && n.Get("partitions") != nil {
 			r.addTopic(Topic{
-				Name: n.Get("name").Text(), Location: n.Location, Partitions: n.Get("partitions").Property(""),
-				ReplicationFactor: firstPresent(n.Get("replication_factor").Property(""), n.Get("replica_factor").Property(""), n.Get("replicas").Property("")),
-				Settings:          slices.Concat(n.Get("config").Flatten(), n.Get("configs").Flatten(), n.Get("options").Flatten()),
+				Name: n.Get("name").TrimmedText(), Location: configfile.LocationOf(n), Partitions: configfile.ValueAt(n, "partitions"),
+				ReplicationFactor: firstPresent(configfile.ValueAt(n, "replication_factor"), configfile.ValueAt(n, "replica_factor"), configfile.ValueAt(n, "replicas")),
+				Settings:          slices.Concat(configfile.Flatten(n.Get("config")), configfile.Flatten(n.Get("configs")), configfile.Flatten(n.Get("options"))),
 			})
 		}
 	}
@@ -158,13 +160,13 @@ func (r *reader) importAnsibleTopics(list *configfile.Node) {
 
 // ansibleSettings returns the settings in one variable: either kafka_SETTING, or a map of settings
 // such as cp-ansible's kafka_broker_custom_properties.
-func ansibleSettings(key string, value *configfile.Node) []Property {
+func ansibleSettings(key string, value *yamltree.Node) []Property {
 	name, isKafka := strings.CutPrefix(strings.TrimPrefix(key, "apache_"), "kafka_")
 	switch {
 	case !isKafka || value == nil || strings.HasPrefix(name, "connect") || strings.HasPrefix(name, "controller_custom") || strings.HasPrefix(name, "rest"):
 		return nil
-	case value.Keys != nil:
-		all := value.Flatten()
+	case value.IsMap():
+		all := configfile.Flatten(value)
 		for i := range all {
 			all[i].Name = strings.ReplaceAll(all[i].Name, "_", ".")
 		}
@@ -178,7 +180,7 @@ func ansibleSettings(key string, value *configfile.Node) []Property {
 	}
 	var all []Property
 	for _, name := range names {
-		all = append(all, value.Property(strings.ReplaceAll(name, "_", ".")))
+		all = append(all, configfile.PropertyOf(value, strings.ReplaceAll(name, "_", ".")))
 	}
 	return all
 }

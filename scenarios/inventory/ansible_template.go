@@ -64,7 +64,7 @@ func (r *reader) resolveAnsibleVariables(all []Property) []Property {
 func (r *reader) ansibleVariable(name, usedIn string) Property {
 	var defaults, others []Property
 	for _, scope := range r.ansibleScopes {
-		p := scope.Get(strings.Split(name, ".")...).Property(name)
+		p := configfile.PropertyOf(scope.Get(strings.Split(name, ".")...), name)
 		switch {
 		case p.Value == "":
 		case path.Base(path.Dir(p.File)) != "defaults":

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/configfile"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
 // A node is a broker or controller process with its settings under Kafka's names.
@@ -78,17 +79,17 @@ func brokerSettings(all []Property) []Property {
 }
 
 // overrideArguments returns the settings that a command passes to kafka-server-start with --override.
-func overrideArguments(arguments ...*configfile.Node) (found []Property) {
+func overrideArguments(arguments ...*yamltree.Node) (found []Property) {
 	pattern, follows := regexp.MustCompile(`--override[\s=\\]+["']?([a-z.]+)=["']?([^\s"']*)`), false
 	for _, n := range arguments {
-		for _, word := range append([]*configfile.Node{n}, n.List()...) {
-			text := word.Text()
+		for _, word := range append([]*yamltree.Node{n}, n.Values()...) {
+			text := word.TrimmedText()
 			if follows {
 				text = "--override " + text
 			}
-			follows = word.Text() == "--override"
+			follows = word.TrimmedText() == "--override"
 			for _, parts := range pattern.FindAllStringSubmatch(text, -1) {
-				found = append(found, Property{Name: parts[1], Value: configfile.Interpolate(parts[2], nil), Location: word.Location})
+				found = append(found, Property{Name: parts[1], Value: configfile.Interpolate(parts[2], nil), Location: configfile.LocationOf(word)})
 			}
 		}
 	}

@@ -8,15 +8,16 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/configfile"
+	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
 // importCompose imports the brokers and applications of a Compose file, and reports whether n is one.
-func (r *reader) importCompose(f File, n *configfile.Node) bool {
+func (r *reader) importCompose(f File, n *yamltree.Node) bool {
 	services := n.Get("services")
-	if services == nil && n.Get("kafka", "image").Text() != "" && n.Get("kafka", "environment") != nil { // The first file format had no services key.
+	if services == nil && n.Get("kafka", "image").TrimmedText() != "" && n.Get("kafka", "environment") != nil { // The first file format had no services key.
 		services = n
 	}
-	if services == nil || services.Keys == nil || !slices.ContainsFunc(services.List(), func(s *configfile.Node) bool {
+	if !services.IsMap() || !slices.ContainsFunc(services.Values(), func(s *yamltree.Node) bool {
 		return s.Get("image") != nil || s.Get("build") != nil || s.Get("environment") != nil
 	}) {
 		return false
@@ -24,16 +25,17 @@ func (r *reader) importCompose(f File, n *configfile.Node) bool {
 	variables, _ := r.fileAt(f.Path, ".env")
 	var clusters []brokerSet
 	versions := map[string]Property{}
-	for i, service := range services.Items {
+	for _, e := range services.Entries {
+		service := e.Value
 		if service == nil {
 			continue
 		}
 		environment := r.composeEnvironment(f, services, service, variables)
-		image, replicas := service.Get("image").Property(""), firstPresent(service.Get("deploy", "replicas").Property(""), service.Get("scale").Property(""))
+		image, replicas := configfile.ValueAt(service, "image"), firstPresent(configfile.ValueAt(service, "deploy", "replicas"), configfile.ValueAt(service, "scale"))
 		image.Value = configfile.Interpolate(image.Value, variables)
-		broker := node{service.Location, brokerSettings(slices.Concat(r.mountedServerProperties(f, service), environment, overrideArguments(service.Get("command"), service.Get("entrypoint"))))}
+		broker := node{configfile.LocationOf(service), brokerSettings(slices.Concat(r.mountedServerProperties(f, service), environment, overrideArguments(service.Get("command"), service.Get("entrypoint"))))}
 		if !isComposeBroker(service, image.Value, broker) {
-			r.addApplication(Application{Name: services.Keys[i], Location: service.Location, Properties: environment, Replicas: replicas})
+			r.addApplication(Application{Name: e.Key, Location: configfile.LocationOf(service), Properties: environment, Replicas: replicas})
 			continue
 		}
 		r.importCreateTopics(environment)
@@ -49,7 +51,9 @@ func (r *reader) importCompose(f File, n *configfile.Node) bool {
 	for _, set := range clusters {
 		c := &Cluster{Name: f.Path, Format: Compose, Location: set.nodes[0].Location, Version: versions[set.nodes[0].String()]}
 		if len(clusters) > 1 {
-			c.Name = services.Keys[slices.IndexFunc(services.Items, func(s *configfile.Node) bool { return s != nil && s.Location == c.Location })]
+			c.Name = services.Entries[slices.IndexFunc(services.Entries, func(e yamltree.Entry) bool {
+				return e.Value != nil && configfile.LocationOf(e.Value) == c.Location
+			})].Key
 		}
 		r.addComposeCluster(c, set.nodes)
 	}
@@ -84,7 +88,7 @@ const maxComposeReplicas = 1000
 
 // isComposeBroker reports whether a service runs a broker or controller. Broker images are also
 // used for jobs that create topics, so the image alone is not enough.
-func isComposeBroker(service *configfile.Node, image string, n node) bool {
+func isComposeBroker(service *yamltree.Node, image string, n node) bool {
 	if regexp.MustCompile(`(?i)zookeeper|connect|rest|registry|ksql|ui\b|manager|exporter`).MatchString(path.Base(image)) && !isBrokerImage(image) {
 		return false
 	}
@@ -109,18 +113,18 @@ func addToQuorum(clusters []brokerSet, n node) []brokerSet {
 
 // composeEnvironment returns the environment of a service, including its env_file and the service
 // that it extends. A value that is just a variable gets the location of that variable.
-func (r *reader) composeEnvironment(f File, services, service *configfile.Node, variables []Property) (all []Property) {
-	sources := []*configfile.Node{service}
+func (r *reader) composeEnvironment(f File, services, service *yamltree.Node, variables []Property) (all []Property) {
+	sources := []*yamltree.Node{service}
 	if extends := service.Get("extends"); extends.Get("file") != nil {
-		r.note(extends.Location, true, "the service extends one in another file, which is not applied; pass the output of `docker compose config`")
-	} else if base := services.Get(cmp.Or(extends.Text(), extends.Get("service").Text())); base != nil {
-		sources = []*configfile.Node{base, service}
+		r.note(configfile.LocationOf(extends), true, "the service extends one in another file, which is not applied; pass the output of `docker compose config`")
+	} else if base := services.Get(cmp.Or(extends.TrimmedText(), extends.Get("service").TrimmedText())); base != nil {
+		sources = []*yamltree.Node{base, service}
 	}
 	for _, source := range sources {
-		for _, file := range append([]*configfile.Node{source.Get("env_file")}, source.Get("env_file").List()...) {
+		for _, file := range append([]*yamltree.Node{source.Get("env_file")}, source.Get("env_file").Values()...) {
 			all = configfile.Override(all, r.readEnvFile(f, file, service))
 		}
-		all = configfile.Override(all, slices.Concat(source.Get("environment").FlattenAs("environment"), source.Get("entrypoint").Flatten(), source.Get("command").Flatten()))
+		all = configfile.Override(all, slices.Concat(configfile.FlattenAs(source.Get("environment"), "environment"), configfile.Flatten(source.Get("entrypoint")), configfile.Flatten(source.Get("command"))))
 	}
 	for i := range all {
 		all[i].Value = configfile.Interpolate(all[i].Value, variables)
@@ -128,28 +132,28 @@ func (r *reader) composeEnvironment(f File, services, service *configfile.Node, 
 	return all
 }
 
-func (r *reader) readEnvFile(f File, entry, service *configfile.Node) []Property {
-	name := cmp.Or(entry.Text(), entry.Get("path").Text())
+func (r *reader) readEnvFile(f File, entry, service *yamltree.Node) []Property {
+	name := cmp.Or(entry.TrimmedText(), entry.Get("path").TrimmedText())
 	if name == "" {
 		return nil
 	}
 	all, ok := r.fileAt(f.Path, name)
-	if !ok && isBrokerImage(service.Get("image").Text()) {
-		r.note(entry.Location, true, "the broker's env_file %s is not among the files", name)
+	if !ok && isBrokerImage(service.Get("image").TrimmedText()) {
+		r.note(configfile.LocationOf(entry), true, "the broker's env_file %s is not among the files", name)
 	}
 	return all
 }
 
 // mountedServerProperties returns the properties of a server.properties that a service mounts.
-func (r *reader) mountedServerProperties(f File, service *configfile.Node) []Property {
-	for _, volume := range service.Get("volumes").List() {
-		source, _, _ := strings.Cut(cmp.Or(volume.Text(), volume.Get("source").Text()), ":")
-		if !strings.Contains(volume.Text()+volume.Get("target").Text(), "server.properties") {
+func (r *reader) mountedServerProperties(f File, service *yamltree.Node) []Property {
+	for _, volume := range service.Get("volumes").Values() {
+		source, _, _ := strings.Cut(cmp.Or(volume.TrimmedText(), volume.Get("source").TrimmedText()), ":")
+		if !strings.Contains(volume.TrimmedText()+volume.Get("target").TrimmedText(), "server.properties") {
 			continue
 		}
 		all, ok := r.fileAt(f.Path, source)
 		if !ok {
-			r.note(volume.Location, true, "the broker mounts %s, which is not among the files", source)
+			r.note(configfile.LocationOf(volume), true, "the broker mounts %s, which is not among the files", source)
 		}
 		return all
 	}

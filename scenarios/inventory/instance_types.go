@@ -7,6 +7,7 @@ import (
 	"github.com/hashicorp/hcl/v2/hclsyntax"
 
 	"github.com/kafkasim/kafkasim/scenarios/configfile"
+	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
 // definesBrokerInstances reports whether a Terraform block defines virtual machines or Kubernetes
@@ -40,25 +41,25 @@ func (r *reader) applyBrokerInstanceType() {
 
 // describeBrokerHardware sets the instance type and the volume throughput of a Strimzi cluster, if
 // all its broker pools agree on them.
-func (r *reader) describeBrokerHardware(c *Cluster, pools []*configfile.Node) {
+func (r *reader) describeBrokerHardware(c *Cluster, pools []*yamltree.Node) {
 	var types, throughputs []Property
 	for _, pool := range pools {
 		if hasRole(pool, "broker") {
 			types = append(types, requiredInstanceType(pool.Get("spec", "template", "pod")))
-			throughputs = append(throughputs, r.storageClassThroughput(pool.Get("spec", "storage", "class").Text()))
+			throughputs = append(throughputs, r.storageClassThroughput(pool.Get("spec", "storage", "class").TrimmedText()))
 		}
 	}
 	c.InstanceType, c.DiskThroughput = commonValue(types), commonValue(throughputs)
 }
 
 // requiredInstanceType returns the only instance type that a pod's node affinity allows.
-func requiredInstanceType(pod *configfile.Node) Property {
+func requiredInstanceType(pod *yamltree.Node) Property {
 	var types []Property
-	for _, term := range pod.Get("affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution", "nodeSelectorTerms").List() {
-		for _, e := range term.Get("matchExpressions").List() {
-			if e.Get("key").Text() == "node.kubernetes.io/instance-type" && e.Get("operator").Text() == "In" {
-				for _, value := range e.Get("values").List() {
-					types = append(types, value.Property(""))
+	for _, term := range pod.Get("affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution", "nodeSelectorTerms").Values() {
+		for _, e := range term.Get("matchExpressions").Values() {
+			if e.Get("key").TrimmedText() == "node.kubernetes.io/instance-type" && e.Get("operator").TrimmedText() == "In" {
+				for _, value := range e.Get("values").Values() {
+					types = append(types, configfile.ValueAt(value))
 				}
 			}
 		}
@@ -70,8 +71,8 @@ func requiredInstanceType(pod *configfile.Node) Property {
 // of AWS, GCP or Azure.
 func (r *reader) storageClassThroughput(name string) Property {
 	for _, n := range r.resources {
-		if n.Get("kind").Text() == "StorageClass" && nameOf(n) == name {
-			parameter := func(key, unit string) Property { return withUnit(n.Get("parameters", key).Property(""), unit) }
+		if n.Get("kind").TrimmedText() == "StorageClass" && nameOf(n) == name {
+			parameter := func(key, unit string) Property { return withUnit(configfile.ValueAt(n, "parameters", key), unit) }
 			return firstPresent(parameter("throughput", "MiB/s"), parameter("provisioned-throughput-on-create", "MiB/s"), parameter("DiskMBpsReadWrite", "MB/s"))
 		}
 	}

@@ -7,14 +7,15 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/configfile"
+	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
-func nameOf(resource *configfile.Node) string { return resource.Get("metadata", "name").Text() }
+func nameOf(resource *yamltree.Node) string { return resource.Get("metadata", "name").TrimmedText() }
 
 // kindOf returns the kind of a resource, qualified by its vendor where kinds are ambiguous.
-func kindOf(resource *configfile.Node) string {
-	kind := resource.Get("kind").Text()
-	if strings.HasPrefix(resource.Get("apiVersion").Text(), "platform.confluent.io/") {
+func kindOf(resource *yamltree.Node) string {
+	kind := resource.Get("kind").TrimmedText()
+	if strings.HasPrefix(resource.Get("apiVersion").TrimmedText(), "platform.confluent.io/") {
 		return "confluent/" + kind
 	}
 	return kind
@@ -24,7 +25,7 @@ func kindOf(resource *configfile.Node) string {
 // refer to them.
 func (r *reader) importKubernetes() {
 	r.importStrimziClusters()
-	var mounted []*configfile.Node
+	var mounted []*yamltree.Node
 	for _, n := range r.resources {
 		switch kindOf(n) {
 		case "confluent/Kafka":
@@ -32,9 +33,9 @@ func (r *reader) importKubernetes() {
 		case "KafkaTopic", "confluent/KafkaTopic":
 			r.importKafkaTopic(n)
 		case "KafkaCluster":
-			r.note(n.Location, true, "Koperator's KafkaCluster resource is not supported; pass the output of `kafka-topics --describe`, or use --from-cluster")
+			r.note(configfile.LocationOf(n), true, "Koperator's KafkaCluster resource is not supported; pass the output of `kafka-topics --describe`, or use --from-cluster")
 		case "KafkaConnect", "KafkaConnector", "KafkaMirrorMaker2", "KafkaBridge":
-			r.addApplication(Application{Name: nameOf(n), Location: n.Location, Properties: n.Flatten(), Replicas: n.Get("spec", "replicas").Property("")})
+			r.addApplication(Application{Name: nameOf(n), Location: configfile.LocationOf(n), Properties: configfile.Flatten(n), Replicas: configfile.ValueAt(n, "spec", "replicas")})
 		case "Deployment", "StatefulSet", "DeploymentConfig", "ReplicationController", "Rollout":
 			mounted = append(mounted, r.importWorkload(n)...)
 		case "ScaledObject":
@@ -53,54 +54,54 @@ func (r *reader) importKubernetes() {
 }
 
 // importUnusedConfigMap imports a ConfigMap whose workload is not among the files.
-func (r *reader) importUnusedConfigMap(n *configfile.Node) {
-	all := n.Get("data").Flatten()
+func (r *reader) importUnusedConfigMap(n *yamltree.Node) {
+	all := configfile.Flatten(n.Get("data"))
 	if !isBrokerConfig(all) {
-		r.addApplication(Application{Name: nameOf(n), Location: n.Location, Properties: all})
+		r.addApplication(Application{Name: nameOf(n), Location: configfile.LocationOf(n), Properties: all})
 		return
 	}
-	c := &Cluster{Name: nameOf(n), Format: "ConfigMap", Location: n.Location}
-	c.describeSettings([]node{{n.Location, brokerSettings(all)}})
+	c := &Cluster{Name: nameOf(n), Format: "ConfigMap", Location: configfile.LocationOf(n)}
+	c.describeSettings([]node{{configfile.LocationOf(n), brokerSettings(all)}})
 	r.addCluster(c)
 }
 
 // importWorkload imports a workload as a cluster or an application, and returns its ConfigMaps.
-func (r *reader) importWorkload(n *configfile.Node) (configMaps []*configfile.Node) {
+func (r *reader) importWorkload(n *yamltree.Node) (configMaps []*yamltree.Node) {
 	pod := n.Get("spec", "template", "spec")
 	configMaps = r.configMapsOf(n, pod)
 	var files []Property
 	for _, configMap := range configMaps {
-		files = configfile.Override(files, configMap.Get("data").Flatten())
+		files = configfile.Override(files, configfile.Flatten(configMap.Get("data")))
 	}
-	replicas := firstPresent(n.Get("spec", "replicas").Property(""), countAt(1, n.Location))
+	replicas := firstPresent(configfile.ValueAt(n, "spec", "replicas"), countAt(1, configfile.LocationOf(n)))
 	all := files
-	for _, container := range pod.Get("containers").List() {
-		own := slices.Concat(container.Get("env").FlattenAs("env"), r.referencedVariables(n, container), container.Get("command").Flatten(), container.Get("args").Flatten())
-		broker := node{n.Location, brokerSettings(slices.Concat(files, own, overrideArguments(container.Get("command"), container.Get("args"))))}
-		image := container.Get("image").Property("")
+	for _, container := range pod.Get("containers").Values() {
+		own := slices.Concat(configfile.FlattenAs(container.Get("env"), "env"), r.referencedVariables(n, container), configfile.Flatten(container.Get("command")), configfile.Flatten(container.Get("args")))
+		broker := node{configfile.LocationOf(n), brokerSettings(slices.Concat(files, own, overrideArguments(container.Get("command"), container.Get("args"))))}
+		image := configfile.ValueAt(container, "image")
 		isServer := broker.get("process.roles", "listeners", "advertised.listeners", "inter.broker.listener.name").Name != ""
-		if !strings.Contains(nameOf(n)+container.Get("name").Text(), "zoo") && (isServer || isBrokerImage(image.Value) && !runsClientTool(container) && (kindOf(n) == "StatefulSet" || len(broker.settings) > 0)) {
+		if !strings.Contains(nameOf(n)+container.Get("name").TrimmedText(), "zoo") && (isServer || isBrokerImage(image.Value) && !runsClientTool(container) && (kindOf(n) == "StatefulSet" || len(broker.settings) > 0)) {
 			r.importBrokerWorkload(n, broker, replicas, image)
 			return configMaps
 		}
 		all = configfile.Override(all, own)
 	}
-	r.addApplication(Application{Name: nameOf(n), Location: n.Location, Properties: all, Replicas: replicas})
+	r.addApplication(Application{Name: nameOf(n), Location: configfile.LocationOf(n), Properties: all, Replicas: replicas})
 	return configMaps
 }
 
 // runsClientTool reports whether a container runs one of the tools in a Kafka image, and no broker.
-func runsClientTool(container *configfile.Node) bool {
+func runsClientTool(container *yamltree.Node) bool {
 	var command strings.Builder
-	for _, word := range slices.Concat(container.Get("command").List(), container.Get("args").List()) {
-		command.WriteString(word.Text() + " ")
+	for _, word := range slices.Concat(container.Get("command").Values(), container.Get("args").Values()) {
+		command.WriteString(word.TrimmedText() + " ")
 	}
 	return regexp.MustCompile(`kafka-(console|producer|consumer|verifiable|mirror)-|connect-(distributed|standalone|mirror)|^(sleep|tail) `).MatchString(command.String()) &&
 		!strings.Contains(command.String(), "kafka-server-start")
 }
 
 // importBrokerWorkload adds the pods of a workload to the cluster with the same quorum, or to a new one.
-func (r *reader) importBrokerWorkload(n *configfile.Node, broker node, replicas, image Property) {
+func (r *reader) importBrokerWorkload(n *yamltree.Node, broker node, replicas, image Property) {
 	if r.imported[n.File] = true; !broker.isBroker() {
 		return // The brokers list their controllers.
 	}
@@ -115,15 +116,15 @@ func (r *reader) importBrokerWorkload(n *configfile.Node, broker node, replicas,
 			return
 		}
 	}
-	c := &Cluster{Name: nameOf(n), Format: kindOf(n), Location: n.Location, Brokers: replicas, Version: versionOfImage(image)}
+	c := &Cluster{Name: nameOf(n), Format: kindOf(n), Location: configfile.LocationOf(n), Brokers: replicas, Version: versionOfImage(image)}
 	if c.describeSettings([]node{broker}); c.Controllers.Value == "1" && broker.get("zookeeper.connect").Value != "" {
 		c.Controllers = Property{} // The address of a Service stands for any number of pods.
 	}
 	if c.Controllers.Value == "" {
 		c.Controllers = r.zooKeeperReplicas(n.File)
 	}
-	for _, claim := range n.Get("spec", "volumeClaimTemplates").List() {
-		c.DiskSize = firstPresent(c.DiskSize, sumOfSizes(claim.Get("spec", "resources", "requests", "storage").Property("")))
+	for _, claim := range n.Get("spec", "volumeClaimTemplates").Values() {
+		c.DiskSize = firstPresent(c.DiskSize, sumOfSizes(configfile.ValueAt(claim, "spec", "resources", "requests", "storage")))
 	}
 	r.addCluster(c)
 }
@@ -132,28 +133,28 @@ func (r *reader) importBrokerWorkload(n *configfile.Node, broker node, replicas,
 // only one among all files.
 func (r *reader) zooKeeperReplicas(file string) Property {
 	name := regexp.MustCompile(`zookeeper|\bzk\b|zoo$`)
-	found := slices.DeleteFunc(slices.Clone(r.resources), func(n *configfile.Node) bool {
+	found := slices.DeleteFunc(slices.Clone(r.resources), func(n *yamltree.Node) bool {
 		return n.Get("spec", "template") == nil || !name.MatchString(nameOf(n))
 	})
 	if len(found) > 1 {
-		found = slices.DeleteFunc(found, func(n *configfile.Node) bool { return sharedPathLength(n.File, file) < strings.Count(file, "/") })
+		found = slices.DeleteFunc(found, func(n *yamltree.Node) bool { return sharedPathLength(n.File, file) < strings.Count(file, "/") })
 	}
 	if len(found) != 1 {
 		return Property{}
 	}
-	return firstPresent(found[0].Get("spec", "replicas").Property(""), countAt(1, found[0].Location))
+	return firstPresent(configfile.ValueAt(found[0], "spec", "replicas"), countAt(1, configfile.LocationOf(found[0])))
 }
 
 // configMapsOf returns the ConfigMaps that a pod mounts or takes its environment from, and the one
 // with the workload's own name.
-func (r *reader) configMapsOf(workload, pod *configfile.Node) (found []*configfile.Node) {
+func (r *reader) configMapsOf(workload, pod *yamltree.Node) (found []*yamltree.Node) {
 	names := []string{nameOf(workload)}
-	for _, volume := range pod.Get("volumes").List() {
-		names = append(names, volume.Get("configMap", "name").Text())
+	for _, volume := range pod.Get("volumes").Values() {
+		names = append(names, volume.Get("configMap", "name").TrimmedText())
 	}
-	for _, container := range pod.Get("containers").List() {
-		for _, source := range container.Get("envFrom").List() {
-			names = append(names, source.Get("configMapRef", "name").Text())
+	for _, container := range pod.Get("containers").Values() {
+		for _, source := range container.Get("envFrom").Values() {
+			names = append(names, source.Get("configMapRef", "name").TrimmedText())
 		}
 	}
 	for _, name := range names {
@@ -166,19 +167,19 @@ func (r *reader) configMapsOf(workload, pod *configfile.Node) (found []*configfi
 
 // referencedVariables returns the environment variables that a container takes from elsewhere. A
 // value that is not among the files becomes a placeholder.
-func (r *reader) referencedVariables(workload, container *configfile.Node) (found []Property) {
-	for _, variable := range container.Get("env").List() {
-		if name := variable.Get("name").Text(); variable.Get("valueFrom") != nil {
+func (r *reader) referencedVariables(workload, container *yamltree.Node) (found []Property) {
+	for _, variable := range container.Get("env").Values() {
+		if name := variable.Get("name").TrimmedText(); variable.Get("valueFrom") != nil {
 			reference := variable.Get("valueFrom", "configMapKeyRef")
-			value := r.nearestResource("ConfigMap", cmp.Or(reference.Get("name").Text(), "?"), workload.File).Get("data", reference.Get("key").Text())
-			found = append(found, firstPresent(value.Property(name), Property{Name: name, Value: "${valueFrom}", Location: variable.Location}))
+			value := r.nearestResource("ConfigMap", cmp.Or(reference.Get("name").TrimmedText(), "?"), workload.File).Get("data", reference.Get("key").TrimmedText())
+			found = append(found, firstPresent(configfile.PropertyOf(value, name), Property{Name: name, Value: "${valueFrom}", Location: configfile.LocationOf(variable)}))
 		}
 	}
 	return found
 }
 
 // nearestResource returns the resource of a kind that is nearest to a file. name may be "" for any.
-func (r *reader) nearestResource(kind, name, file string) (nearest *configfile.Node) {
+func (r *reader) nearestResource(kind, name, file string) (nearest *yamltree.Node) {
 	for _, n := range r.resources {
 		if kindOf(n) == kind && (name == "" || nameOf(n) == name) && (nearest == nil || sharedPathLength(n.File, file) > sharedPathLength(nearest.File, file)) {
 			nearest = n
@@ -187,41 +188,41 @@ func (r *reader) nearestResource(kind, name, file string) (nearest *configfile.N
 	return nearest
 }
 
-func (r *reader) importScaledObject(n *configfile.Node) {
-	for _, trigger := range n.Get("spec", "triggers").List() {
-		if group := trigger.Get("metadata", "consumerGroup").Text(); group != "" {
-			r.Autoscalers = append(r.Autoscalers, Autoscaler{group, trigger.Get("metadata", "topic").Text(), n.Location})
+func (r *reader) importScaledObject(n *yamltree.Node) {
+	for _, trigger := range n.Get("spec", "triggers").Values() {
+		if group := trigger.Get("metadata", "consumerGroup").TrimmedText(); group != "" {
+			r.Autoscalers = append(r.Autoscalers, Autoscaler{group, trigger.Get("metadata", "topic").TrimmedText(), configfile.LocationOf(n)})
 			return
 		}
 	}
 }
 
 // importKafkaTopic imports a KafkaTopic of Strimzi, Confluent for Kubernetes or Koperator.
-func (r *reader) importKafkaTopic(n *configfile.Node) {
+func (r *reader) importKafkaTopic(n *yamltree.Node) {
 	spec := n.Get("spec")
 	get := func(keys ...string) (p Property) {
 		for _, key := range keys {
-			p = firstPresent(p, spec.Get(key).Property(key))
+			p = firstPresent(p, configfile.PropertyOf(spec.Get(key), key))
 		}
 		return p
 	}
 	r.addTopic(Topic{
-		Name: cmp.Or(get("topicName", "name").Value, nameOf(n)), ClusterName: cmp.Or(strimziClusterOf(n), spec.Get("kafkaClusterRef", "name").Text()), Location: n.Location,
+		Name: cmp.Or(get("topicName", "name").Value, nameOf(n)), ClusterName: cmp.Or(strimziClusterOf(n), spec.Get("kafkaClusterRef", "name").TrimmedText()), Location: configfile.LocationOf(n),
 		Partitions: get("partitions", "partitionCount"), ReplicationFactor: get("replicas", "replicationFactor"),
-		Settings: slices.Concat(spec.Get("config").Flatten(), spec.Get("configs").Flatten()),
+		Settings: slices.Concat(configfile.Flatten(spec.Get("config")), configfile.Flatten(spec.Get("configs"))),
 	})
 }
 
 // importConfluentCluster imports a Kafka resource of Confluent for Kubernetes.
-func (r *reader) importConfluentCluster(n *configfile.Node) {
+func (r *reader) importConfluentCluster(n *yamltree.Node) {
 	spec := n.Get("spec")
 	c := &Cluster{
-		Name: nameOf(n), Format: "Confluent for Kubernetes", Location: n.Location, Brokers: spec.Get("replicas").Property(""),
-		Version: versionOfImage(spec.Get("image", "application").Property("")), DiskSize: sumOfSizes(spec.Get("dataVolumeCapacity").Property("")),
+		Name: nameOf(n), Format: "Confluent for Kubernetes", Location: configfile.LocationOf(n), Brokers: configfile.ValueAt(spec, "replicas"),
+		Version: versionOfImage(configfile.ValueAt(spec, "image", "application")), DiskSize: sumOfSizes(configfile.ValueAt(spec, "dataVolumeCapacity")),
 	}
 	var overrides []Property
-	for _, line := range spec.Get("configOverrides", "server").List() {
-		setting, _ := line.ReadEmbedded("") // One line cannot exceed the limits.
+	for _, line := range spec.Get("configOverrides", "server").Values() {
+		setting, _ := configfile.ReadEmbedded(line, "") // One line cannot exceed the limits.
 		overrides = append(overrides, setting...)
 	}
 	c.Settings = brokerSettings(overrides)
@@ -230,10 +231,10 @@ func (r *reader) importConfluentCluster(n *configfile.Node) {
 		quorum = r.nearestResource("confluent/Zookeeper", "", n.File)
 	}
 	if quorum != nil && sharedPathLength(quorum.File, n.File) >= strings.Count(n.File, "/") {
-		c.Controllers = quorum.Get("spec", "replicas").Property("")
+		c.Controllers = configfile.ValueAt(quorum, "spec", "replicas")
 	}
 	if racks := spec.Get("rackAssignment"); racks != nil {
-		c.RackAwareness, c.RackCount = Property{Value: "true", Location: racks.Location}, racks.Get("availabilityZoneCount").Property("")
+		c.RackAwareness, c.RackCount = Property{Value: "true", Location: configfile.LocationOf(racks)}, configfile.ValueAt(racks, "availabilityZoneCount")
 	}
 	r.addCluster(c)
 }

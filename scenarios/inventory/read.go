@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/configfile"
+	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
 // A reader builds an Inventory. Formats whose files refer to each other are collected first, and
@@ -16,13 +17,13 @@ import (
 type reader struct {
 	Inventory
 	files       []File
-	resources   []*configfile.Node // Kubernetes resources
+	resources   []*yamltree.Node // Kubernetes resources
 	terraform   []File
 	serverSets  [][]node // server.properties files, by cluster
 	alterations []Topic  // settings that kafka-configs commands give to topics
 	imported    map[string]bool
 
-	ansibleScopes []*configfile.Node  // maps of Ansible variables
+	ansibleScopes []*yamltree.Node    // maps of Ansible variables
 	composeNodes  map[*Cluster][]node // the nodes of each cluster in Compose files
 
 	brokerInstanceTypes []Property // of the virtual machines and node groups that Terraform defines for Kafka
@@ -136,21 +137,21 @@ func (r *reader) readYAML(f File) error {
 }
 
 // importDocument imports a YAML document, and reports whether it has one of the known formats.
-func (r *reader) importDocument(f File, n *configfile.Node) bool {
+func (r *reader) importDocument(f File, n *yamltree.Node) bool {
 	switch {
 	case strings.HasPrefix(path.Base(f.Path), "kustomization."):
 		if n.Get("patches") != nil || n.Get("patchesStrategicMerge") != nil || n.Get("patchesJson6902") != nil {
 			r.note(configfile.Location{File: f.Path}, r.folderDefinesKafka(f), "Kustomize patches are not applied; to include them, pass the output of `kubectl kustomize`")
 		}
 	case n.Get("items") != nil && n.Get("apiVersion") != nil:
-		for _, item := range n.Get("items").List() {
+		for _, item := range n.Get("items").Values() {
 			r.importDocument(f, item)
 		}
-	case n.Get("kind").Text() != "" && (n.Get("apiVersion") != nil || n.Get("metadata") != nil):
+	case n.Get("kind").TrimmedText() != "" && (n.Get("apiVersion") != nil || n.Get("metadata") != nil):
 		r.resources = append(r.resources, n)
 	case n.Get("scenario") != nil && n.Get("duration") != nil: // A scenario is not part of the user's setup.
 		r.imported[f.Path] = true
-	case slices.ContainsFunc(n.Get("groups").List(), func(group *configfile.Node) bool { return group.Get("rules") != nil }):
+	case slices.ContainsFunc(n.Get("groups").Values(), func(group *yamltree.Node) bool { return group.Get("rules") != nil }):
 		r.addAlertFile(f.Path)
 	default:
 		return r.importCompose(f, n) || r.importHelmValues(f, n) || r.importAnsible(f, n)

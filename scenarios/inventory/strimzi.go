@@ -5,10 +5,11 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/configfile"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
-func strimziClusterOf(resource *configfile.Node) string {
-	return resource.Get("metadata", "labels", "strimzi.io/cluster").Text()
+func strimziClusterOf(resource *yamltree.Node) string {
+	return resource.Get("metadata", "labels", "strimzi.io/cluster").TrimmedText()
 }
 
 // importStrimziClusters imports each Kafka resource with its node pools. It leaves the placement of
@@ -20,18 +21,18 @@ func (r *reader) importStrimziClusters() {
 			clusters = append(clusters, strimziCluster(n))
 		}
 	}
-	pools := map[*Cluster][]*configfile.Node{}
+	pools := map[*Cluster][]*yamltree.Node{}
 	for _, n := range r.resources {
 		if kindOf(n) != "KafkaNodePool" {
 			continue
 		}
 		owners := nearestClusters(clusters, strimziClusterOf(n), n.File)
 		if len(owners) == 0 {
-			owners = []*Cluster{{Name: strimziClusterOf(n), Format: Strimzi, Location: n.Location}}
+			owners = []*Cluster{{Name: strimziClusterOf(n), Format: Strimzi, Location: configfile.LocationOf(n)}}
 			clusters = append(clusters, owners...)
 		}
 		for _, c := range owners {
-			if !slices.ContainsFunc(pools[c], func(other *configfile.Node) bool { return nameOf(other) == nameOf(n) }) {
+			if !slices.ContainsFunc(pools[c], func(other *yamltree.Node) bool { return nameOf(other) == nameOf(n) }) {
 				pools[c], c.Files = append(pools[c], n), append(c.Files, n.File)
 			}
 		}
@@ -44,32 +45,32 @@ func (r *reader) importStrimziClusters() {
 	}
 }
 
-func strimziCluster(n *configfile.Node) *Cluster {
+func strimziCluster(n *yamltree.Node) *Cluster {
 	kafka := n.Get("spec", "kafka")
 	c := &Cluster{
-		Name: nameOf(n), Format: Strimzi, Location: n.Location, Version: kafka.Get("version").Property(""), Settings: brokerSettings(kafka.Get("config").Flatten()),
-		Brokers: kafka.Get("replicas").Property(""), Controllers: n.Get("spec", "zookeeper", "replicas").Property(""), DiskSize: strimziDiskSize(kafka),
+		Name: nameOf(n), Format: Strimzi, Location: configfile.LocationOf(n), Version: configfile.ValueAt(kafka, "version"), Settings: brokerSettings(configfile.Flatten(kafka.Get("config"))),
+		Brokers: configfile.ValueAt(kafka, "replicas"), Controllers: configfile.ValueAt(n, "spec", "zookeeper", "replicas"), DiskSize: strimziDiskSize(kafka),
 	}
 	if tiered := kafka.Get("tieredStorage"); tiered != nil {
-		c.Settings = configfile.Override(c.Settings, []Property{{Name: kafkaconfig.TieredClusterSetting, Value: "true", Location: tiered.Location}})
+		c.Settings = configfile.Override(c.Settings, []Property{{Name: kafkaconfig.TieredClusterSetting, Value: "true", Location: configfile.LocationOf(tiered)}})
 	}
 	if rack := kafka.Get("rack"); rack != nil {
-		c.RackAwareness = Property{Value: "true", Location: rack.Location}
+		c.RackAwareness = Property{Value: "true", Location: configfile.LocationOf(rack)}
 	}
 	return c
 }
 
 // strimziDiskSize returns the total size of the volumes of a node pool or Kafka resource.
-func strimziDiskSize(spec *configfile.Node) Property {
-	sizes := []Property{spec.Get("storage", "size").Property("")}
-	for _, volume := range spec.Get("storage", "volumes").List() {
-		sizes = append(sizes, volume.Get("size").Property(""))
+func strimziDiskSize(spec *yamltree.Node) Property {
+	sizes := []Property{configfile.ValueAt(spec, "storage", "size")}
+	for _, volume := range spec.Get("storage", "volumes").Values() {
+		sizes = append(sizes, configfile.ValueAt(volume, "size"))
 	}
 	return sumOfSizes(sizes...)
 }
 
 // describeNodePools counts the brokers and controllers of a cluster's node pools.
-func (c *Cluster) describeNodePools(pools []*configfile.Node) {
+func (c *Cluster) describeNodePools(pools []*yamltree.Node) {
 	var brokers, controllers Property
 	isCombined := true
 	add := func(total *Property, replicas Property) {
@@ -79,7 +80,7 @@ func (c *Cluster) describeNodePools(pools []*configfile.Node) {
 		}
 	}
 	for _, pool := range pools {
-		replicas := pool.Get("spec", "replicas").Property("")
+		replicas := configfile.ValueAt(pool, "spec", "replicas")
 		if hasRole(pool, "broker") {
 			add(&brokers, replicas)
 			c.DiskSize = firstPresent(strimziDiskSize(pool.Get("spec")), c.DiskSize)
@@ -95,6 +96,6 @@ func (c *Cluster) describeNodePools(pools []*configfile.Node) {
 	}
 }
 
-func hasRole(pool *configfile.Node, role string) bool {
-	return slices.ContainsFunc(pool.Get("spec", "roles").List(), func(n *configfile.Node) bool { return n.Text() == role })
+func hasRole(pool *yamltree.Node, role string) bool {
+	return slices.ContainsFunc(pool.Get("spec", "roles").Values(), func(n *yamltree.Node) bool { return n.TrimmedText() == role })
 }

@@ -91,25 +91,25 @@ func documentedDefaults(text string) map[string]string {
 	all := map[string]string{}
 	var walk func(current *jsonSchema, n *node, path string)
 	walk = func(current *jsonSchema, n *node, path string) {
-		for _, e := range n.entries {
-			if p := current.property(e.key); p != nil {
-				walk(p, e.value, path+e.key+".")
+		for _, e := range n.Entries {
+			if p := current.property(e.Key); p != nil {
+				walk(p, e.Value, path+e.Key+".")
 			}
 		}
-		for i, item := range n.items {
-			name := item.entryName()
+		for i, item := range n.Items {
+			name := entryName(item)
 			if name == "" {
 				name = quantity.FormatInt(int64(i))
 			}
 			walk(current, item, path+name+".")
 		}
-		if n.kind != mapNode {
+		if n.Kind != mapNode {
 			return
 		}
-		if kind := n.get("kind"); kind != nil {
-			kindInfo, _ := autoscale.FindKind(kind.text)
+		if kind := n.Use("kind"); kind != nil {
+			kindInfo, _ := autoscale.FindKind(kind.Text)
 			for _, k := range kindInfo.ConfigKeys {
-				if n.get(k.Name) == nil && k.Default != "" && !k.IsInHPABehaviorBlock() { // Skip scale_up_* and scale_down_* keys, because setting one changes the scaling rules.
+				if n.Use(k.Name) == nil && k.Default != "" && !k.IsInHPABehaviorBlock() { // Skip scale_up_* and scale_down_* keys, because setting one changes the scaling rules.
 					all[path+k.Name] = k.Default
 				}
 			}
@@ -119,7 +119,7 @@ func documentedDefaults(text string) map[string]string {
 				continue // See above.
 			}
 			doc := current.property(key).Description
-			if _, value, found := strings.Cut(doc, " (default: "); found && n.get(key) == nil && key != "from" && all[path+key] == "" {
+			if _, value, found := strings.Cut(doc, " (default: "); found && n.Use(key) == nil && key != "from" && all[path+key] == "" {
 				all[path+key] = strings.TrimSuffix(value, ")")
 			}
 		}

@@ -11,17 +11,17 @@ func Paths(source []byte) []string {
 	var all []string
 	var walk func(n *node, path string)
 	walk = func(n *node, path string) {
-		for _, e := range n.entries {
-			walk(e.value, path+e.key+".")
+		for _, e := range n.Entries {
+			walk(e.Value, path+e.Key+".")
 		}
-		for i, item := range n.items {
-			name := item.entryName()
+		for i, item := range n.Items {
+			name := entryName(item)
 			if name == "" {
 				name = strconv.Itoa(i)
 			}
 			walk(item, path+name+".")
 		}
-		if len(n.entries)+len(n.items) == 0 && path != "" {
+		if len(n.Entries)+len(n.Items) == 0 && path != "" {
 			all = append(all, path[:len(path)-1])
 		}
 	}

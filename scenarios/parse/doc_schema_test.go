@@ -56,30 +56,30 @@ func newSchemaValidator(tb testing.TB) func(source []byte) error {
 // get their JSON types.
 func toJSONValue(n *node) any {
 	switch {
-	case n.kind == mapNode:
-		m := make(map[string]any, len(n.entries))
-		for _, e := range n.entries {
-			m[e.key] = toJSONValue(e.value)
+	case n.Kind == mapNode:
+		m := make(map[string]any, len(n.Entries))
+		for _, e := range n.Entries {
+			m[e.Key] = toJSONValue(e.Value)
 		}
 		return m
-	case n.kind == listNode:
-		list := make([]any, len(n.items))
-		for i, item := range n.items {
+	case n.Kind == listNode:
+		list := make([]any, len(n.Items))
+		for i, item := range n.Items {
 			list[i] = toJSONValue(item)
 		}
 		return list
-	case n.kind == emptyNode:
+	case n.Kind == emptyNode:
 		return nil
-	case !n.quoted && (n.text == "true" || n.text == "false"):
-		return n.text == "true"
-	case !n.quoted && quantity.IsNumber(n.text):
-		v, err := quantity.DecodeNumber(n.text)
+	case !n.Quoted && (n.Text == "true" || n.Text == "false"):
+		return n.Text == "true"
+	case !n.Quoted && quantity.IsNumber(n.Text):
+		v, err := quantity.DecodeNumber(n.Text)
 		if err != nil {
 			panic(err) // Unreachable, because quantity.IsNumber accepted the text.
 		}
 		return v
 	}
-	return n.text
+	return n.Text
 }
 
 func TestShippedScenariosAreValid(t *testing.T) {

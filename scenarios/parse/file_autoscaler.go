@@ -73,13 +73,13 @@ func autoscalerDecoder(dst *yamlValue[rawAutoscaler]) decoder {
 		schema: autoscalerJSONSchema,
 		decode: func(r *parser, label string, n *node) {
 			f := &dst.val
-			if from := n.get("from"); from != nil {
+			if from := n.Use("from"); from != nil {
 				n = r.importAutoscaler(f, n, from)
 			}
-			if n.kind == mapNode {
-				kind := n.get("kind")
+			if n.Kind == mapNode {
+				kind := n.Use("kind")
 				if kind != nil {
-					f.kindInfo, _ = autoscale.FindKind(kind.text)
+					f.kindInfo, _ = autoscale.FindKind(kind.Text)
 				}
 				f.params = make([]yamlValue[autoscalerParam], len(f.kindInfo.ConfigKeys))
 				n = r.canonicalizeAutoscalerKeys(n, f.kindInfo.ConfigKeys)
@@ -93,9 +93,9 @@ func autoscalerDecoder(dst *yamlValue[rawAutoscaler]) decoder {
 func autoscalerSchema(f *rawAutoscaler) mapSchema {
 	s := mapSchema{"an autoscaler", commonAutoscalerFields(f)}
 	if f.yamlNode != nil {
-		if kind := f.yamlNode.get("kind"); kind != nil && kind.kind == scalarNode {
-			s.displayName += " of kind " + kind.text
-			s.fields = append(s.fields, mapAndListAutoscalerFields(f, f.kindInfo.UsesHPA, kind.text == "schedule")...)
+		if kind := f.yamlNode.Use("kind"); kind != nil && kind.Kind == scalarNode {
+			s.displayName += " of kind " + kind.Text
+			s.fields = append(s.fields, mapAndListAutoscalerFields(f, f.kindInfo.UsesHPA, kind.Text == "schedule")...)
 		}
 	}
 	for i, p := range f.kindInfo.ConfigKeys {
@@ -130,8 +130,8 @@ func mapAndListAutoscalerFields(f *rawAutoscaler, hasBehavior, hasSteps bool) (f
 func autoscalerParamDecoder(dst *yamlValue[autoscalerParam], k *autoscale.ConfigKey, autoscaler *node) decoder {
 	return scalarDecoder(dst, func(text string) (autoscalerParam, error) {
 		metric := ""
-		if m := autoscaler.get("metric"); m != nil {
-			metric = m.text
+		if m := autoscaler.Use("metric"); m != nil {
+			metric = m.Text
 		}
 		return parseAutoscalerParam(k, text, metric)
 	}, func() *jsonSchema { return &jsonSchema{Types: []string{"string", "number", "boolean"}} })
@@ -167,10 +167,10 @@ func mergeParamDoc(kind, doc, others string) string {
 
 // keyPosition returns the position of the named key, or of the autoscaler if the key is absent.
 func (f *rawAutoscaler) keyPosition(name string) position {
-	if n := f.yamlNode.get(name); n != nil {
-		return n.pos
+	if n := f.yamlNode.Use(name); n != nil {
+		return n.Position
 	}
-	return f.yamlNode.pos
+	return f.yamlNode.Position
 }
 
 // rawExtraMetric is an additional metric of a HorizontalPodAutoscaler, listed under the also: key.

@@ -103,10 +103,10 @@ func producerDecoder(dst *yamlValue[rawProducer]) decoder {
 	read := f.decode
 	f.decode = func(r *parser, label string, n *node) {
 		p := &dst.val
-		p.hasOnlySettings = n.get("topic") == nil && n.get("topics") == nil && n.get("rate") == nil
-		p.needsRecordSize, p.needsTopic, p.meanRecordSize = !p.hasOnlySettings, !p.hasOnlySettings && n.get("topics") == nil, peekMeanRecordSize(n)
-		arrivals := n.get("arrivals")
-		p.needsRate = p.needsRecordSize && (arrivals == nil || arrivals.text != "after_ack")
+		p.hasOnlySettings = n.Use("topic") == nil && n.Use("topics") == nil && n.Use("rate") == nil
+		p.needsRecordSize, p.needsTopic, p.meanRecordSize = !p.hasOnlySettings, !p.hasOnlySettings && n.Use("topics") == nil, peekMeanRecordSize(n)
+		arrivals := n.Use("arrivals")
+		p.needsRate = p.needsRecordSize && (arrivals == nil || arrivals.Text != "after_ack")
 		read(r, label, n)
 	}
 	return f
@@ -116,9 +116,9 @@ func clientLibraryDecoder(dst *yamlValue[scenario.Client]) decoder {
 	known := enumDecoder(dst, enumChoice[scenario.Client]{"java", scenario.Java}, enumChoice[scenario.Client]{"franz-go", scenario.FranzGo},
 		enumChoice[scenario.Client]{"librdkafka", scenario.Librdkafka})
 	return decoder{schema: known.schema, decode: func(r *parser, label string, n *node) {
-		if nearest := kafkaconfig.DescribeNearestClient(n.text); nearest != "" {
+		if nearest := kafkaconfig.DescribeNearestClient(n.Text); nearest != "" {
 			dst.node = n
-			r.errorf(n.pos, "%s: %s is not one of java, franz-go and librdkafka; %s", label, n.text, nearest)
+			r.errorf(n.Position, "%s: %s is not one of java, franz-go and librdkafka; %s", label, n.Text, nearest)
 			return
 		}
 		known.decode(r, label, n)
@@ -229,7 +229,7 @@ type rawProcessing struct {
 func processingDecoder(dst *yamlValue[rawProcessing]) decoder {
 	full, shorthand := mapDecoder(dst, processingSchema), durationDecoder(&dst.val.meanTime, 0)
 	return decoder{schema: unionDecoder{scalar: shorthand, object: full}.toDecoder().schema, decode: func(r *parser, label string, n *node) {
-		if n.kind != scalarNode {
+		if n.Kind != scalarNode {
 			full.decode(r, label, n)
 			return
 		}

@@ -32,7 +32,7 @@ func durationOrForeverDecoder(dst *yamlValue[time.Duration]) decoder {
 			return &jsonSchema{OneOf: []*jsonSchema{limited.schema(), {Enum: []string{"forever"}}}}
 		},
 		decode: func(r *parser, label string, n *node) {
-			if n.kind == scalarNode && n.text == "forever" {
+			if n.Kind == scalarNode && n.Text == "forever" {
 				dst.set(n, scenario.Forever)
 				return
 			}

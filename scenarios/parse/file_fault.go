@@ -45,7 +45,7 @@ func faultDecoder(f *yamlValue[rawFault]) decoder {
 	return decoder{
 		schema: func() *jsonSchema { return &jsonSchema{OneOf: []*jsonSchema{single.schema(), fleet.schema()}} },
 		decode: func(r *parser, label string, n *node) {
-			if n.kind != mapNode || n.get("fleet") == nil {
+			if n.Kind != mapNode || n.Use("fleet") == nil {
 				single.decode(r, label, n)
 				return
 			}
@@ -108,13 +108,13 @@ func faultKindDecoder(dst *yamlValue[scenario.FaultKind]) decoder {
 	d := enumDecoder(dst, append(faultKindChoices(), faultKindAliases()...)...)
 	decode := d.decode
 	d.decode = func(r *parser, label string, n *node) {
-		scope, _, _ := strings.Cut(n.text, "_")
-		if n.kind != scalarNode || scope != "region" && scope != "cluster" && scope != "datacenter" {
+		scope, _, _ := strings.Cut(n.Text, "_")
+		if n.Kind != scalarNode || scope != "region" && scope != "cluster" && scope != "datacenter" {
 			decode(r, label, n)
 			return
 		}
 		dst.node = n
-		r.errorf(n.pos, "%s: %s is not a valid value; to lose a whole region or cluster, write `kind: machine_loss` and `target: cluster NAME`", label, quantity.Quote(n.text))
+		r.errorf(n.Position, "%s: %s is not a valid value; to lose a whole region or cluster, write `kind: machine_loss` and `target: cluster NAME`", label, quantity.Quote(n.Text))
 	}
 	return d
 }

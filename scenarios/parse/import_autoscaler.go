@@ -38,12 +38,12 @@ type positionedMessage struct {
 
 // setKey adds a scenario key with the value n.
 func (m *manifestImport) setKey(key string, n *node) {
-	m.translatedEntries = append(m.translatedEntries, mapEntry{key, n.pos, n})
+	m.translatedEntries = append(m.translatedEntries, mapEntry{Key: key, Position: n.Position, Value: n})
 }
 
 // setScalarKey adds a scenario key with a scalar value.
 func (m *manifestImport) setScalarKey(key, text string, pos position) {
-	m.setKey(key, &node{kind: scalarNode, pos: pos, text: text})
+	m.setKey(key, &node{Kind: scalarNode, Position: pos, Text: text})
 }
 
 // notModelledSuffix ends the warning about a manifest key that is ignored.
@@ -56,18 +56,18 @@ type keyHandler func(*node)
 // handleKeys passes each entry of the map n to the handler for its key. It adds a warning for each
 // key that is not in handlers.
 func (m *manifestImport) handleKeys(n *node, path string, handlers map[string]keyHandler) {
-	for _, e := range n.entries {
-		handle, known := handlers[e.key]
+	for _, e := range n.Entries {
+		handle, known := handlers[e.Key]
 		switch {
 		case !known:
-			text := path + e.key + notModelledSuffix
-			if near := diag.Suggest(e.key, slices.Sorted(maps.Keys(handlers))); near != "" {
+			text := path + e.Key + notModelledSuffix
+			if near := diag.Suggest(e.Key, slices.Sorted(maps.Keys(handlers))); near != "" {
 				text += "; did you mean " + near + "?"
 			}
-			m.warnings = append(m.warnings, positionedMessage{e.pos, text})
-		case handle != nil && e.value.kind != emptyNode:
-			e.value.wasRead = true
-			handle(e.value)
+			m.warnings = append(m.warnings, positionedMessage{e.Position, text})
+		case handle != nil && e.Value.Kind != emptyNode:
+			e.Value.IsUsed = true
+			handle(e.Value)
 		}
 	}
 }
@@ -75,7 +75,7 @@ func (m *manifestImport) handleKeys(n *node, path string, handlers map[string]ke
 // copyToKeyHandler returns a handler that copies the value unchanged to the given scenario key.
 func (m *manifestImport) copyToKeyHandler(key string) keyHandler {
 	return func(n *node) {
-		n.markAllUsed()
+		n.MarkAllUsed()
 		m.setKey(key, n)
 	}
 }
@@ -84,19 +84,19 @@ func (m *manifestImport) copyToKeyHandler(key string) keyHandler {
 // from: key refers to.
 func (r *parser) importAutoscaler(f *rawAutoscaler, n, from *node) *node {
 	stringDecoder(&f.manifestPath).decode(r, "from", from)
-	fallback := &node{kind: mapNode, pos: n.pos, entries: []mapEntry{{"from", from.pos, from}}}
+	fallback := &node{Kind: mapNode, Position: n.Position, Entries: []mapEntry{{Key: "from", Position: from.Position, Value: from}}}
 	if !f.manifestPath.valid || r.readFile == nil {
 		return fallback
 	}
 	source, err := r.readFile(f.manifestPath.val)
 	if err != nil {
-		r.errorf(from.pos, "from: %v", err)
+		r.errorf(from.Position, "from: %v", err)
 		return fallback
 	}
 	m := &manifestImport{scenarioNode: n}
-	m.importPodResources = func(target *node) { r.importWorkloadCPU(m, f.manifestPath.val, from.pos, source, target) }
+	m.importPodResources = func(target *node) { r.importWorkloadCPU(m, f.manifestPath.val, from.Position, source, target) }
 	before := len(r.problems)
-	if found := r.findAutoscalerManifest(f.manifestPath.val, from.pos, source, r.groupWithAutoscaler(n)); found != nil {
+	if found := r.findAutoscalerManifest(f.manifestPath.val, from.Position, source, r.groupWithAutoscaler(n)); found != nil {
 		r.translateAutoscaler(m, found)
 		r.emitMetricKeys(m)
 	}
@@ -104,7 +104,7 @@ func (r *parser) importAutoscaler(f *rawAutoscaler, n, from *node) *node {
 		return fallback
 	}
 	for _, e := range m.translatedEntries {
-		e.value.normalizeNumbers()
+		normalizeNumbers(e.Value)
 	}
 	f.importWarnings, f.lagTopic = m.warnings, m.lagTopic
 	return m.mergedNode()
@@ -112,18 +112,18 @@ func (r *parser) importAutoscaler(f *rawAutoscaler, n, from *node) *node {
 
 // normalizeNumbers recursively unquotes numbers, which templates often quote, and turns 24.0 into
 // 24.
-func (n *node) normalizeNumbers() {
-	if n.quoted && quantity.IsNumber(n.text) {
-		n.quoted = false
+func normalizeNumbers(n *node) {
+	if n.Quoted && quantity.IsNumber(n.Text) {
+		n.Quoted = false
 	}
-	if !n.quoted {
-		n.text = strings.TrimSuffix(n.text, ".0")
+	if !n.Quoted {
+		n.Text = strings.TrimSuffix(n.Text, ".0")
 	}
-	for _, e := range n.entries {
-		e.value.normalizeNumbers()
+	for _, e := range n.Entries {
+		normalizeNumbers(e.Value)
 	}
-	for _, item := range n.items {
-		item.normalizeNumbers()
+	for _, item := range n.Items {
+		normalizeNumbers(item)
 	}
 }
 
@@ -131,16 +131,16 @@ func (n *node) normalizeNumbers() {
 // scenario's keys take precedence.
 func (m *manifestImport) mergedNode() *node {
 	merged := *m.scenarioNode
-	merged.entries = slices.Clone(m.scenarioNode.entries)
-	kind := (&node{entries: m.translatedEntries}).get("kind")
-	kindInfo, _ := autoscale.FindKind(kind.text)
+	merged.Entries = slices.Clone(m.scenarioNode.Entries)
+	kind := (&node{Entries: m.translatedEntries}).Use("kind")
+	kindInfo, _ := autoscale.FindKind(kind.Text)
 	for _, e := range m.translatedEntries {
-		name, _ := canonicalAutoscalerKey(e.key, kindInfo.ConfigKeys)
-		if !slices.ContainsFunc(m.scenarioNode.entries, func(own mapEntry) bool {
-			n, _ := canonicalAutoscalerKey(own.key, kindInfo.ConfigKeys)
+		name, _ := canonicalAutoscalerKey(e.Key, kindInfo.ConfigKeys)
+		if !slices.ContainsFunc(m.scenarioNode.Entries, func(own mapEntry) bool {
+			n, _ := canonicalAutoscalerKey(own.Key, kindInfo.ConfigKeys)
 			return n == name
 		}) {
-			merged.entries = append(merged.entries, e)
+			merged.Entries = append(merged.Entries, e)
 		}
 	}
 	return &merged
@@ -148,10 +148,10 @@ func (m *manifestImport) mergedNode() *node {
 
 // groupWithAutoscaler returns the name of the consumer group that has the given autoscaler node.
 func (r *parser) groupWithAutoscaler(autoscaler *node) string {
-	if groups := r.root.get("consumers"); groups != nil {
-		for _, g := range groups.items {
-			if g.get("autoscaler") == autoscaler {
-				return g.entryName()
+	if groups := r.root.Use("consumers"); groups != nil {
+		for _, g := range groups.Items {
+			if g.Use("autoscaler") == autoscaler {
+				return entryName(g)
 			}
 		}
 	}
@@ -159,10 +159,10 @@ func (r *parser) groupWithAutoscaler(autoscaler *node) string {
 }
 
 // watchesGroup reports whether a manifest has a KEDA trigger for the consumer group.
-func (n *node) watchesGroup(group string) bool {
-	return slices.ContainsFunc(n.items, func(item *node) bool { return item.watchesGroup(group) }) ||
-		slices.ContainsFunc(n.entries, func(e mapEntry) bool {
-			return e.key == "consumerGroup" && e.value.text == group || e.value.watchesGroup(group)
+func watchesGroup(n *node, group string) bool {
+	return slices.ContainsFunc(n.Items, func(item *node) bool { return watchesGroup(item, group) }) ||
+		slices.ContainsFunc(n.Entries, func(e mapEntry) bool {
+			return e.Key == "consumerGroup" && e.Value.Text == group || watchesGroup(e.Value, group)
 		})
 }
 
@@ -177,7 +177,7 @@ func (r *parser) findAutoscalerManifest(name string, pos position, source []byte
 	}
 	if text := timeseries.DecodeText(source); isTerraform(text) {
 		root := parseTerraform(text)
-		root.setImportPositions(name, 0, pos)
+		setImportPositions(root, name, 0, pos)
 		r.importedFileByName(name).addParsedManifest(0, root)
 		roots = []*node{root}
 	} else if len(roots) == 0 && strings.Contains(text, "StepAdjustments") {
@@ -185,16 +185,16 @@ func (r *parser) findAutoscalerManifest(name string, pos position, source []byte
 	}
 	var found []*node
 	for _, root := range roots {
-		found = root.collectAutoscalers(found)
+		found = collectAutoscalers(root, found)
 	}
 	found = r.completeAWSPolicies(found, roots)
-	switch own := slices.DeleteFunc(slices.Clone(found), func(n *node) bool { return !n.watchesGroup(group) }); {
+	switch own := slices.DeleteFunc(slices.Clone(found), func(n *node) bool { return !watchesGroup(n, group) }); {
 	case len(own) == 1:
 		return own[0]
 	case len(found) == 1:
 		return found[0]
 	case len(found) > 1:
-		r.errorf(found[1].pos, "from: the file contains %d autoscalers, but a group can have only one; save this group's autoscaler in its own file", len(found))
+		r.errorf(found[1].Position, "from: the file contains %d autoscalers, but a group can have only one; save this group's autoscaler in its own file", len(found))
 	case len(otherKinds) > 0:
 		r.errorf(pos, "from: %s contains no ScaledObject, HorizontalPodAutoscaler or target tracking policy, only %s", name, strings.Join(otherKinds, ", "))
 	default:
@@ -234,7 +234,7 @@ func (r *parser) loadManifests(name string, pos position, source []byte, wanted 
 		if root == nil || len(inner.problems) > 0 {
 			return nil, nil, false
 		}
-		root.setImportPositions(name, document.lineOffset, pos)
+		setImportPositions(root, name, document.lineOffset, pos)
 		r.importedFileByName(name).addParsedManifest(i, root)
 		roots = append(roots, root)
 	}
@@ -242,43 +242,35 @@ func (r *parser) loadManifests(name string, pos position, source []byte, wanted 
 }
 
 // setImportPositions moves every node of an imported document to pos, which is where the scenario
-// refers to the file. Each node's original file, line and column are kept in importedFrom.
+// refers to the file. Each node's original file, line and column are kept in ImportedFrom.
 // lineOffset is the number of lines before the document.
-func (n *node) setImportPositions(file string, lineOffset int, pos position) {
-	move := func(p *position) {
-		within := fmt.Sprintf("%s:%d:%d", file, lineOffset+p.line, p.column)
+func setImportPositions(n *node, file string, lineOffset int, pos position) {
+	n.UpdatePositions(func(p *position) {
+		within := fmt.Sprintf("%s:%d:%d", file, lineOffset+p.Line, p.Column)
 		*p = pos
-		p.importedFrom = within
-	}
-	move(&n.pos)
-	for i := range n.entries {
-		move(&n.entries[i].pos)
-		n.entries[i].value.setImportPositions(file, lineOffset, pos)
-	}
-	for _, item := range n.items {
-		item.setImportPositions(file, lineOffset, pos)
-	}
+		p.ImportedFrom = within
+	})
 }
 
 // collectAutoscalers appends all supported autoscaler manifests in n to found.
-func (n *node) collectAutoscalers(found []*node) []*node {
-	kind := n.get("kind")
+func collectAutoscalers(n *node, found []*node) []*node {
+	kind := n.Use("kind")
 	switch {
-	case n.kind == listNode:
-		for _, item := range n.items {
-			found = item.collectAutoscalers(found)
+	case n.Kind == listNode:
+		for _, item := range n.Items {
+			found = collectAutoscalers(item, found)
 		}
-	case n.get("items") != nil:
-		return n.get("items").collectAutoscalers(found)
-	case n.get("ScalingPolicies") != nil: // The file is the output of the AWS command describe-scaling-policies.
-		return n.get("ScalingPolicies").collectAutoscalers(found)
-	case n.get("Resources") != nil: // The file is a CloudFormation template.
-		for _, e := range n.get("Resources").entries {
-			if properties := e.value.get("Properties"); properties != nil && properties.targetTrackingConfig() != nil {
+	case n.Use("items") != nil:
+		return collectAutoscalers(n.Use("items"), found)
+	case n.Use("ScalingPolicies") != nil: // The file is the output of the AWS command describe-scaling-policies.
+		return collectAutoscalers(n.Use("ScalingPolicies"), found)
+	case n.Use("Resources") != nil: // The file is a CloudFormation template.
+		for _, e := range n.Use("Resources").Entries {
+			if properties := e.Value.Use("Properties"); properties != nil && targetTrackingConfig(properties) != nil {
 				found = append(found, properties)
 			}
 		}
-	case kind != nil && (kind.text == "ScaledObject" || kind.text == "HorizontalPodAutoscaler"), n.targetTrackingConfig() != nil:
+	case kind != nil && (kind.Text == "ScaledObject" || kind.Text == "HorizontalPodAutoscaler"), targetTrackingConfig(n) != nil:
 		found = append(found, n)
 	}
 	return found
@@ -286,11 +278,11 @@ func (n *node) collectAutoscalers(found []*node) []*node {
 
 // translateAutoscaler translates an AWS policy, a KEDA ScaledObject or a HorizontalPodAutoscaler.
 func (r *parser) translateAutoscaler(m *manifestImport, n *node) {
-	kind := n.get("kind")
+	kind := n.Use("kind")
 	switch {
 	case kind == nil:
 		r.translateAWSPolicy(m, n)
-	case kind.text == "ScaledObject":
+	case kind.Text == "ScaledObject":
 		r.translateScaledObject(m, n)
 	default:
 		r.translateHPA(m, n)

@@ -17,28 +17,28 @@ import (
 // replaced by scenario spellings.
 func (r *parser) canonicalizeAutoscalerKeys(n *node, parameters []autoscale.ConfigKey) *node {
 	canonical := *n
-	canonical.entries = nil
-	for _, e := range n.entries {
+	canonical.Entries = nil
+	for _, e := range n.Entries {
 		if isAutoscalerKeyOverridden(e, n, parameters) {
 			continue
 		}
-		if name, unit := canonicalAutoscalerKey(e.key, parameters); name != e.key && e.value.kind == scalarNode {
-			if slices.ContainsFunc(n.entries, func(o mapEntry) bool { return o.key == name && !isAutoscalerKeyOverridden(o, n, parameters) }) {
-				r.errorf(e.pos, "%s and %s are two names for the same key; keep one", e.key, name)
+		if name, unit := canonicalAutoscalerKey(e.Key, parameters); name != e.Key && e.Value.Kind == scalarNode {
+			if slices.ContainsFunc(n.Entries, func(o mapEntry) bool { return o.Key == name && !isAutoscalerKeyOverridden(o, n, parameters) }) {
+				r.errorf(e.Position, "%s and %s are two names for the same key; keep one", e.Key, name)
 				continue
 			}
-			value := *e.value
+			value := *e.Value
 			switch unit { //nolint:exhaustive // values of other units need no conversion
 			case autoscale.DurationValue, autoscale.IntervalValue:
-				if quantity.IsNumber(value.text) {
-					value.text += " s"
+				if quantity.IsNumber(value.Text) {
+					value.Text += " s"
 				}
 			case autoscale.EnumValue:
-				value.text = toSnakeCase(value.text)
+				value.Text = toSnakeCase(value.Text)
 			}
-			e = mapEntry{name, e.pos, &value}
+			e = mapEntry{Key: name, Position: e.Position, Value: &value}
 		}
-		canonical.entries = append(canonical.entries, e)
+		canonical.Entries = append(canonical.Entries, e)
 	}
 	return &canonical
 }
@@ -46,10 +46,10 @@ func (r *parser) canonicalizeAutoscalerKeys(n *node, parameters []autoscale.Conf
 // isAutoscalerKeyOverridden reports whether a later --set assigns the same autoscaler key as e, possibly under
 // an alias.
 func isAutoscalerKeyOverridden(e mapEntry, n *node, parameters []autoscale.ConfigKey) bool {
-	name, _ := canonicalAutoscalerKey(e.key, parameters)
-	return slices.ContainsFunc(n.entries, func(other mapEntry) bool {
-		otherName, _ := canonicalAutoscalerKey(other.key, parameters)
-		return otherName == name && other.pos.line < min(0, e.pos.line)
+	name, _ := canonicalAutoscalerKey(e.Key, parameters)
+	return slices.ContainsFunc(n.Entries, func(other mapEntry) bool {
+		otherName, _ := canonicalAutoscalerKey(other.Key, parameters)
+		return otherName == name && other.Line < min(0, e.Line)
 	})
 }
 

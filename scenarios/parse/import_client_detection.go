@@ -77,28 +77,28 @@ func (r *parser) detectClient(f *importedFile) *clientDetection {
 // selectClient returns the client key of a producer or group, or nil. If the scenario names no
 // client and the imported file configures librdkafka, it adds client: librdkafka.
 func (r *parser) selectClient(scope kafkaconfig.SettingScope, owner *node, name string) *node {
-	config := owner.get("config")
-	if owner.get("client") != nil || owner.get("framework") != nil || config == nil || config.get("file") == nil || r.readFile == nil {
-		return owner.get("client")
+	config := owner.Use("config")
+	if owner.Use("client") != nil || owner.Use("framework") != nil || config == nil || config.Use("file") == nil || r.readFile == nil {
+		return owner.Use("client")
 	}
-	from := config.get("file")
-	if r.importedFileByName(from.text) == nil {
-		if _, err := r.readFile(from.text); err != nil {
+	from := config.Use("file")
+	if r.importedFileByName(from.Text) == nil {
+		if _, err := r.readFile(from.Text); err != nil {
 			return nil
 		}
 	}
-	switch d := r.detectClient(r.importedFileByName(from.text)); {
+	switch d := r.detectClient(r.importedFileByName(from.Text)); {
 	case slices.Contains(d.storedClients, scope.String()+"."+name):
 	case d.evidence == "":
 		return nil
 	case r.librdkafkaConflict != "":
-		r.addCaveat(from.pos, "%s configures librdkafka, but the Java client is simulated, which loses records in different ways. To simulate librdkafka, correct this: %s", from.text, r.librdkafkaConflict)
+		r.addCaveat(from.Position, "%s configures librdkafka, but the Java client is simulated, which loses records in different ways. To simulate librdkafka, correct this: %s", from.Text, r.librdkafkaConflict)
 		return nil
 	default:
 		r.hasDetectedClient = true
-		r.minorWarnings = append(r.minorWarnings, positionedMessage{from.pos, "client: librdkafka is simulated for " + name + ", because " + d.evidence})
+		r.minorWarnings = append(r.minorWarnings, positionedMessage{from.Position, "client: librdkafka is simulated for " + name + ", because " + d.evidence})
 	}
-	client := &node{kind: scalarNode, pos: from.pos, text: kafkaconfig.Librdkafka.Name()}
-	owner.entries = append(owner.entries, mapEntry{"client", from.pos, client})
+	client := &node{Kind: scalarNode, Position: from.Position, Text: kafkaconfig.Librdkafka.Name()}
+	owner.Entries = append(owner.Entries, mapEntry{Key: "client", Position: from.Position, Value: client})
 	return client
 }

@@ -15,31 +15,31 @@ func quorumSettingNames() []string {
 // deriveClusterKeys converts a cluster's controller and ZooKeeper settings into scenario keys,
 // unless the scenario already sets those keys.
 func (r *parser) deriveClusterKeys(cluster *node) {
-	config := cluster.get("config")
-	if cluster.kind != mapNode || config == nil {
+	config := cluster.Use("config")
+	if cluster.Kind != mapNode || config == nil {
 		return
 	}
-	defer config.deleteKeys(quorumSettingNames()...)
-	if zookeeper := config.get("zookeeper.connect"); zookeeper != nil {
-		r.convertZooKeeperToKRaft(cluster, zookeeper.pos, countCommaSeparatedItems(zookeeper))
+	defer config.Delete(quorumSettingNames()...)
+	if zookeeper := config.Use("zookeeper.connect"); zookeeper != nil {
+		r.convertZooKeeperToKRaft(cluster, zookeeper.Position, countCommaSeparatedItems(zookeeper))
 		return
 	}
-	controllers := cluster.get("controllers")
-	roles, voters, servers := config.get("process.roles"), config.get("controller.quorum.voters"), config.get("controller.quorum.bootstrap.servers")
+	controllers := cluster.Use("controllers")
+	roles, voters, servers := config.Use("process.roles"), config.Use("controller.quorum.voters"), config.Use("controller.quorum.bootstrap.servers")
 	switch {
-	case controllers != nil && !controllers.hasText("0"):
-	case roles != nil && strings.Contains(roles.text, "broker") && strings.Contains(roles.text, "controller"):
-		cluster.setDefault("controllers", "0", roles.pos)
+	case controllers != nil && !controllers.HasText("0"):
+	case roles != nil && strings.Contains(roles.Text, "broker") && strings.Contains(roles.Text, "controller"):
+		setDefault(cluster, "controllers", "0", roles.Position)
 		if n := max(countCommaSeparatedItems(voters), countCommaSeparatedItems(servers)); n > 3 {
-			cluster.setDefault("voters", strconv.Itoa(n), roles.pos)
+			setDefault(cluster, "voters", strconv.Itoa(n), roles.Position)
 		}
 	case controllers != nil:
 	case voters != nil:
-		cluster.setDefault("controllers", strconv.Itoa(countCommaSeparatedItems(voters)), voters.pos)
+		setDefault(cluster, "controllers", strconv.Itoa(countCommaSeparatedItems(voters)), voters.Position)
 	case countCommaSeparatedItems(servers) >= 3:
-		cluster.setDefault("controllers", strconv.Itoa(countCommaSeparatedItems(servers)), servers.pos)
+		setDefault(cluster, "controllers", strconv.Itoa(countCommaSeparatedItems(servers)), servers.Position)
 	case servers != nil: // Only warn, because one DNS name may stand for any number of controllers.
-		r.caveats = append(r.caveats, positionedMessage{servers.pos, "controller.quorum.bootstrap.servers does not give the number of controllers, so 1 is simulated; add the number next to config, such as `controllers: 3`"})
+		r.caveats = append(r.caveats, positionedMessage{servers.Position, "controller.quorum.bootstrap.servers does not give the number of controllers, so 1 is simulated; add the number next to config, such as `controllers: 3`"})
 	}
 }
 
@@ -48,13 +48,13 @@ func countCommaSeparatedItems(n *node) int {
 	if n == nil {
 		return 0
 	}
-	return len(strings.FieldsFunc(n.text, func(c rune) bool { return c == ',' || c == ' ' }))
+	return len(strings.FieldsFunc(n.Text, func(c rune) bool { return c == ',' || c == ' ' }))
 }
 
 // setDefault adds a key with a scalar value to a map, unless the key is already present.
-func (n *node) setDefault(key, text string, pos position) {
-	if n.get(key) == nil {
-		n.entries = append(n.entries, mapEntry{key, pos, &node{kind: scalarNode, pos: pos, text: text}})
+func setDefault(n *node, key, text string, pos position) {
+	if n.Use(key) == nil {
+		n.Entries = append(n.Entries, mapEntry{Key: key, Position: pos, Value: &node{Kind: scalarNode, Position: pos, Text: text}})
 	}
 }
 
@@ -62,17 +62,17 @@ func (n *node) setDefault(key, text string, pos position) {
 // controller per ZooKeeper server, and the ZooKeeper session timeout as the broker session timeout.
 func (r *parser) convertZooKeeperToKRaft(cluster *node, pos position, servers int) {
 	session := "18000" // Kafka's default zookeeper.session.timeout.ms (ZkConfigs.java).
-	config := cluster.get("config")
+	config := cluster.Use("config")
 	if config == nil {
-		config = &node{kind: mapNode, pos: pos}
-		cluster.entries = append(cluster.entries, mapEntry{"config", pos, config})
+		config = &node{Kind: mapNode, Position: pos}
+		cluster.Entries = append(cluster.Entries, mapEntry{Key: "config", Position: pos, Value: config})
 	}
-	if timeout := config.get("zookeeper.session.timeout.ms"); timeout != nil {
-		session = timeout.text
+	if timeout := config.Use("zookeeper.session.timeout.ms"); timeout != nil {
+		session = timeout.Text
 	}
-	cluster.setDefault("kafka", "4.0", pos)
-	cluster.setDefault("controllers", strconv.Itoa(min(max(1, servers), maxControllers)), pos)
-	config.setDefault("broker.session.timeout.ms", session, pos)
+	setDefault(cluster, "kafka", "4.0", pos)
+	setDefault(cluster, "controllers", strconv.Itoa(min(max(1, servers), maxControllers)), pos)
+	setDefault(config, "broker.session.timeout.ms", session, pos)
 	r.caveats = append(r.caveats, positionedMessage{pos, fmt.Sprintf("this ZooKeeper cluster is simulated as a KRaft cluster with dedicated controllers, so a dead broker is detected after "+
-		"broker.session.timeout.ms (%s ms) instead of zookeeper.session.timeout.ms", config.get("broker.session.timeout.ms").text)})
+		"broker.session.timeout.ms (%s ms) instead of zookeeper.session.timeout.ms", config.Use("broker.session.timeout.ms").Text)})
 }

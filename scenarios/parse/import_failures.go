@@ -24,15 +24,15 @@ func (s *resolver) importFailureTrace(f *rawFault, rule scenario.FaultSyntax, cl
 	}
 	source, err := s.readFile(f.traceFile.val)
 	if err != nil {
-		s.errorf(f.traceFile.node.pos, "file: %v", err)
+		s.errorf(f.traceFile.node.Position, "file: %v", err)
 		return nil
 	}
 	failures, assumedStart, err := s.parseFailureTrace(source, f.kind.val, rule, cluster)
 	if err != nil {
-		s.errorf(f.traceFile.node.pos, "file: %s, %v", f.traceFile.val, err)
+		s.errorf(f.traceFile.node.Position, "file: %s, %v", f.traceFile.val, err)
 	}
 	if assumedStart != "" {
-		s.warnCaveat(f.traceFile.node.pos, "%s contains clock times, so the run is assumed to start at %s; for a different start, use times since the start of the run, such as 3 h", f.traceFile.val, assumedStart)
+		s.warnCaveat(f.traceFile.node.Position, "%s contains clock times, so the run is assumed to start at %s; for a different start, use times since the start of the run, such as 3 h", f.traceFile.val, assumedStart)
 	}
 	return failures
 }

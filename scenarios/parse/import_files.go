@@ -82,47 +82,36 @@ func (f *importedFile) usedManifestYAML() string {
 	for _, number := range slices.Sorted(maps.Keys(f.parsedManifestsByIndex)) {
 		parses := f.parsedManifestsByIndex[number]
 		for _, other := range parses[1:] {
-			parses[0].mergeWasReadFlags(other)
+			mergeUsedFlags(parses[0], other)
 		}
-		out = append(out, parses[0].formatUsedPartsAsYAML(""))
+		out = append(out, formatUsedPartsAsYAML(parses[0], ""))
 	}
 	return strings.Join(out, "---\n")
 }
 
-// markAllUsed marks n and all its descendants as used.
-func (n *node) markAllUsed() {
-	n.wasRead = true
-	for _, e := range n.entries {
-		e.value.markAllUsed()
-	}
-	for _, item := range n.items {
-		item.markAllUsed()
-	}
-}
-
-// mergeWasReadFlags marks each node of n as used if the matching node of other is used. Both trees
+// mergeUsedFlags marks each node of n as used if the matching node of other is used. Both trees
 // must have been parsed from the same text.
-func (n *node) mergeWasReadFlags(other *node) {
-	n.wasRead = n.wasRead || other.wasRead
-	for i := range n.entries {
-		n.entries[i].value.mergeWasReadFlags(other.entries[i].value)
+func mergeUsedFlags(n, other *node) {
+	n.IsUsed = n.IsUsed || other.IsUsed
+	for i := range n.Entries {
+		mergeUsedFlags(n.Entries[i].Value, other.Entries[i].Value)
 	}
-	for i := range n.items {
-		n.items[i].mergeWasReadFlags(other.items[i])
+	for i := range n.Items {
+		mergeUsedFlags(n.Items[i], other.Items[i])
 	}
 }
 
 // formatUsedPartsAsYAML returns the used parts of n as YAML lines that start with indent, or "" if no part is
 // used.
-func (n *node) formatUsedPartsAsYAML(indent string) string {
+func formatUsedPartsAsYAML(n *node, indent string) string {
 	var out strings.Builder
-	for _, e := range n.entries {
-		out.WriteString(e.value.formatKeyAndUsedPartsAsYAML(indent+formatYAMLScalar(e.key, false)+":", indent+"  "))
+	for _, e := range n.Entries {
+		out.WriteString(formatKeyAndUsedPartsAsYAML(e.Value, indent+formatYAMLScalar(e.Key, false)+":", indent+"  "))
 	}
-	for _, item := range n.items {
-		if item.kind == scalarNode {
-			out.WriteString(item.formatKeyAndUsedPartsAsYAML(indent+"-", ""))
-		} else if text := item.formatUsedPartsAsYAML(indent + "  "); text != "" {
+	for _, item := range n.Items {
+		if item.Kind == scalarNode {
+			out.WriteString(formatKeyAndUsedPartsAsYAML(item, indent+"-", ""))
+		} else if text := formatUsedPartsAsYAML(item, indent+"  "); text != "" {
 			out.WriteString(indent + "- " + text[len(indent)+2:])
 		}
 	}
@@ -130,11 +119,11 @@ func (n *node) formatUsedPartsAsYAML(indent string) string {
 }
 
 // formatKeyAndUsedPartsAsYAML returns key followed by the used parts of n, or "" if no part is used.
-func (n *node) formatKeyAndUsedPartsAsYAML(key, indent string) string {
-	if n.kind == scalarNode && n.wasRead {
-		return key + " " + formatYAMLScalar(n.text, n.quoted) + "\n"
+func formatKeyAndUsedPartsAsYAML(n *node, key, indent string) string {
+	if n.Kind == scalarNode && n.IsUsed {
+		return key + " " + formatYAMLScalar(n.Text, n.Quoted) + "\n"
 	}
-	if text := n.formatUsedPartsAsYAML(indent); text != "" {
+	if text := formatUsedPartsAsYAML(n, indent); text != "" {
 		return key + "\n" + text
 	}
 	return ""

@@ -14,18 +14,18 @@ func frameworkKeyValues() []string { return []string{"streams", "connect", "spri
 // translateInlineFrameworkNames gives the entries of a group's config: map that use a framework's own
 // names the meaning that they have in the framework's file. It leaves Kafka's names unchanged.
 func (r *parser) translateInlineFrameworkNames(filter settingFilter, group *node) {
-	config := group.get("config")
-	if config == nil || group.get("client") != nil && !group.get("client").hasText("java") {
+	config := group.Use("config")
+	if config == nil || group.Use("client") != nil && !group.Use("client").HasText("java") {
 		return
 	}
-	selected := textOrEmpty(group.get("framework"))
-	for _, e := range slices.Clone(config.entries) {
+	selected := textOrEmpty(group.Use("framework"))
+	for _, e := range slices.Clone(config.Entries) {
 		if !filter.isUndefinedInlineName(e) {
 			continue
 		}
 		f := frameworkByName(selected)
 		if h, ok := f.matchInlineName(e); ok {
-			config.deleteKeys(e.key)
+			config.Delete(e.Key)
 			r.applyInlineFrameworkSetting(group, e, h, f.name)
 		} else if selected == "" {
 			r.suggestFramework(config, e)
@@ -36,14 +36,14 @@ func (r *parser) translateInlineFrameworkNames(filter settingFilter, group *node
 // isUndefinedInlineName reports whether an entry of a config: map would be rejected because Kafka's
 // consumer has no such setting.
 func (f settingFilter) isUndefinedInlineName(e mapEntry) bool {
-	return e.value.kind == scalarNode && e.key != "file" && e.key != "profile" && kafkaconfig.ScopeOfSetting(e.key) == 0 &&
-		!slices.Contains(f.modelledSettings, e.key) && f.affectsResults(e.key, e.value.text, false)
+	return e.Value.Kind == scalarNode && e.Key != "file" && e.Key != "profile" && kafkaconfig.ScopeOfSetting(e.Key) == 0 &&
+		!slices.Contains(f.modelledSettings, e.Key) && f.affectsResults(e.Key, e.Value.Text, false)
 }
 
 // matchInlineName looks up a name of the framework, which may lack one of its optional prefixes.
 func (f *clientFramework) matchInlineName(e mapEntry) (settingMatch, bool) {
 	for _, prefix := range append([]string{""}, f.optionalPrefixes...) {
-		p := property{name: prefix + e.key, value: e.value.text}
+		p := property{name: prefix + e.Key, value: e.Value.Text}
 		h, ok := f.matchProperty(p)
 		isCatchAll := h.kafkaName == noEffectMarker && h.wildcardText != "" && f.settingMappings[h.precedence].pattern == "*"
 		if isCatchAll { // It would also accept a misspelled name.
@@ -60,9 +60,9 @@ func (f *clientFramework) matchInlineName(e mapEntry) (settingMatch, bool) {
 func (r *parser) suggestFramework(config *node, e mapEntry) {
 	for _, value := range frameworkKeyValues() {
 		f := frameworkByName(value)
-		if h, ok := f.matchInlineName(e); ok && h.wildcardText == "" && h.kafkaName != noEffectMarker && !kafkaconfig.IsSameNameInAnotherStyle(e.key, h.kafkaName) {
-			r.errorf(e.pos, "%s is a setting of %s; add framework: %s next to config", e.key, f.name, value)
-			config.deleteKeys(e.key)
+		if h, ok := f.matchInlineName(e); ok && h.wildcardText == "" && h.kafkaName != noEffectMarker && !kafkaconfig.IsSameNameInAnotherStyle(e.Key, h.kafkaName) {
+			r.errorf(e.Position, "%s is a setting of %s; add framework: %s next to config", e.Key, f.name, value)
+			config.Delete(e.Key)
 			return
 		}
 	}
@@ -70,39 +70,39 @@ func (r *parser) suggestFramework(config *node, e mapEntry) {
 
 // applyInlineFrameworkSetting applies the entry e, which matched as h, to the group.
 func (r *parser) applyInlineFrameworkSetting(group *node, e mapEntry, h settingMatch, framework string) {
-	config := group.get("config")
+	config := group.Use("config")
 	switch effect, isUnmodelled := strings.CutPrefix(h.kafkaName, notModelledPrefix); {
 	case isUnmodelled:
-		r.addCaveat(e.pos, "%s is not modelled: %s", e.key, effect)
+		r.addCaveat(e.Position, "%s is not modelled: %s", e.Key, effect)
 	case h.kafkaName == noEffectMarker:
 		r.recordIgnoredSetting(kafkaconfig.ConsumerScope, config, e,
 			kafkaconfig.SettingClassification{Status: kafkaconfig.NoEffectOnResults, Reason: "The simulation does not use this setting of " + framework})
 	case h.scope == kafkaconfig.ProducerScope:
-		r.errorf(e.pos, "%s configures the group's producer; move it to producers: [{name: %s, config: {%s: …}}]", e.key, group.entryName(), h.kafkaName)
+		r.errorf(e.Position, "%s configures the group's producer; move it to producers: [{name: %s, config: {%s: …}}]", e.Key, entryName(group), h.kafkaName)
 	case h.kafkaName == membersKey || h.kafkaName == concurrencyKey:
 		r.applyInlineGroupSize(group, e, h.kafkaName)
-	case config.get(h.kafkaName).isOverriddenAfter(e.value): // A later --set uses Kafka's name.
+	case isOverriddenAfter(config.Use(h.kafkaName), e.Value): // A later --set uses Kafka's name.
 	default: // The framework's name takes precedence over Kafka's, as in its file.
-		config.deleteKeys(h.kafkaName)
-		config.entries = append(config.entries, mapEntry{h.kafkaName, e.pos, &node{kind: scalarNode, pos: e.value.pos, text: h.value}})
+		config.Delete(h.kafkaName)
+		config.Entries = append(config.Entries, mapEntry{Key: h.kafkaName, Position: e.Position, Value: &node{Kind: scalarNode, Position: e.Value.Position, Text: h.value}})
 	}
 }
 
 // applyInlineGroupSize applies a number of tasks or threads by the rules of applyGroupSize: it never
 // replaces or multiplies a size that the group's own keys specify.
 func (r *parser) applyInlineGroupSize(group *node, e mapEntry, key string) {
-	hasAutoscaler := group.get("autoscaler") != nil
-	switch n, err := strconv.Atoi(e.value.text); {
+	hasAutoscaler := group.Use("autoscaler") != nil
+	switch n, err := strconv.Atoi(e.Value.Text); {
 	case err != nil || n < 1:
-		r.errorf(e.value.pos, "%s must be a whole number of at least 1", e.key)
-	case group.get(key).hasText(e.value.text):
-	case group.get(key) != nil || hasAutoscaler && key == membersKey:
-		r.addCaveat(e.pos, "%s is not applied to group %s, because the group's own keys determine its size", e.key, group.entryName())
+		r.errorf(e.Value.Position, "%s must be a whole number of at least 1", e.Key)
+	case group.Use(key).HasText(e.Value.Text):
+	case group.Use(key) != nil || hasAutoscaler && key == membersKey:
+		r.addCaveat(e.Position, "%s is not applied to group %s, because the group's own keys determine its size", e.Key, entryName(group))
 	case hasAutoscaler:
-		group.entries = append(group.entries, mapEntry{concurrencyKey, e.pos, e.value})
-	case group.get(membersKey) == nil:
-		group.entries = append(group.entries, mapEntry{membersKey, e.pos, e.value})
+		group.Entries = append(group.Entries, mapEntry{Key: concurrencyKey, Position: e.Position, Value: e.Value})
+	case group.Use(membersKey) == nil:
+		group.Entries = append(group.Entries, mapEntry{Key: membersKey, Position: e.Position, Value: e.Value})
 	case n > 1:
-		r.addCaveat(e.pos, concurrencyNotAppliedFormat, e.key, group.entryName(), n)
+		r.addCaveat(e.Position, concurrencyNotAppliedFormat, e.Key, entryName(group), n)
 	}
 }

@@ -17,20 +17,20 @@ func HardwareProfile(name string, source []byte) (h *scenario.Hardware, calibrat
 	if root == nil {
 		return nil, "", r.sortedProblems()
 	}
-	if root.kind != mapNode {
-		r.errorf(root.pos, "the profile is %s; it must be a map of hardware parameters, such as cores: 4", root.describe())
+	if root.Kind != mapNode {
+		r.errorf(root.Position, "the profile is %s; it must be a map of hardware parameters, such as cores: 4", describeNode(root))
 		return nil, "", r.sortedProblems()
 	}
 	base := new(scenario.Hardware)
-	parameters := &node{kind: mapNode, pos: root.pos}
-	for _, e := range root.entries {
+	parameters := &node{Kind: mapNode, Position: root.Position}
+	for _, e := range root.Entries {
 		switch {
-		case e.key == scenario.CalibrationNotesKey && e.value.kind == scalarNode:
-			calibration = e.value.text
-		case e.key == "profile" && e.value.kind == scalarNode:
-			base = r.lookupBaseProfile(e.value)
+		case e.Key == scenario.CalibrationNotesKey && e.Value.Kind == scalarNode:
+			calibration = e.Value.Text
+		case e.Key == "profile" && e.Value.Kind == scalarNode:
+			base = r.lookupBaseProfile(e.Value)
 		default:
-			parameters.entries = append(parameters.entries, e)
+			parameters.Entries = append(parameters.Entries, e)
 		}
 	}
 	var settings yamlValue[[]scenario.Setting]
@@ -52,9 +52,9 @@ func HardwareProfile(name string, source []byte) (h *scenario.Hardware, calibrat
 // lookupBaseProfile returns the shipped profile that n names. It reports a problem if there is
 // none.
 func (r *parser) lookupBaseProfile(n *node) *scenario.Hardware {
-	h, found := scenario.HardwareByName(n.text)
+	h, found := scenario.HardwareByName(n.Text)
 	if !found {
-		r.errorf(n.pos, "profile: unknown profile %s; %s", quantity.Quote(n.text), didYouMean(n.text, scenario.HardwareNames(), "profiles"))
+		r.errorf(n.Position, "profile: unknown profile %s; %s", quantity.Quote(n.Text), didYouMean(n.Text, scenario.HardwareNames(), "profiles"))
 		return new(scenario.Hardware)
 	}
 	return h
@@ -67,8 +67,8 @@ func (r *parser) checkProfileComplete(parameters *node) {
 		"cores", "speed", "network", "rtt_same_rack", "rtt_cross_rack", "disk_write", "disk_read", "disk_seek", "fsync", "cpu_per_mb",
 		"cpu_per_request", "cpu_idle", "wakeup", "client_delay", "replica_delay", "metadata_apply", "page_cache", "recovery_rate", "clean_load",
 	} {
-		if parameters.get(name) == nil {
-			r.errorf(parameters.pos, "%s is missing in the profile; add it, or inherit it from a built-in profile, such as profile: container", name)
+		if parameters.Use(name) == nil {
+			r.errorf(parameters.Position, "%s is missing in the profile; add it, or inherit it from a built-in profile, such as profile: container", name)
 		}
 	}
 }

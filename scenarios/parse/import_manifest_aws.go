@@ -9,13 +9,13 @@ import (
 
 // targetTrackingConfig returns the configuration of an AWS target tracking policy, or nil. The
 // configuration is either n itself or nested in a put-scaling-policy document.
-func (n *node) targetTrackingConfig() *node {
+func targetTrackingConfig(n *node) *node {
 	for _, key := range []string{"TargetTrackingScalingPolicyConfiguration", "TargetTrackingConfiguration"} {
-		if inner := n.get(key); inner != nil {
+		if inner := n.Use(key); inner != nil {
 			return inner
 		}
 	}
-	if n.get("TargetValue") != nil {
+	if n.Use("TargetValue") != nil {
 		return n
 	}
 	return nil
@@ -24,8 +24,8 @@ func (n *node) targetTrackingConfig() *node {
 // translateAWSPolicy translates a target tracking policy of Application Auto Scaling or EC2 Auto
 // Scaling.
 func (r *parser) translateAWSPolicy(m *manifestImport, n *node) {
-	m.setScalarKey("kind", "target_tracking", n.pos)
-	config := n.targetTrackingConfig()
+	m.setScalarKey("kind", "target_tracking", n.Position)
+	config := targetTrackingConfig(n)
 	if config != n {
 		handlers := map[string]keyHandler{"TargetTrackingScalingPolicyConfiguration": nil, "TargetTrackingConfiguration": nil}
 		for _, key := range []string{
@@ -36,7 +36,7 @@ func (r *parser) translateAWSPolicy(m *manifestImport, n *node) {
 		}
 		handlers["MaxCapacity"] = m.copyToKeyHandler("max")
 		handlers["MinCapacity"] = func(n *node) {
-			if n.text != "0" { // Ignore a minimum of 0, because a group without members could never scale out.
+			if n.Text != "0" { // Ignore a minimum of 0, because a group without members could never scale out.
 				m.setKey("min", n)
 			}
 		}
@@ -49,8 +49,8 @@ func (r *parser) translateAWSPolicy(m *manifestImport, n *node) {
 		"ScaleOutCooldown": m.copySecondsToKeyHandler("scale_out_cooldown"),
 		"ScaleInCooldown":  m.copySecondsToKeyHandler("scale_in_cooldown"),
 		"DisableScaleIn": func(n *node) {
-			if n.text == "true" {
-				m.setScalarKey("low_points", "1000000000", n.pos) // Disable scale-in by requiring more low readings than any run has.
+			if n.Text == "true" {
+				m.setScalarKey("low_points", "1000000000", n.Position) // Disable scale-in by requiring more low readings than any run has.
 			}
 		},
 		"PredefinedMetricSpecification": func(metric *node) {
@@ -61,15 +61,15 @@ func (r *parser) translateAWSPolicy(m *manifestImport, n *node) {
 		"CustomizedMetricSpecification": func(metric *node) {
 			m.handleKeys(metric, "CustomizedMetricSpecification.", map[string]keyHandler{
 				"MetricName": func(n *node) { name = n }, "Namespace": nil, "Dimensions": nil, "Unit": nil, "Statistic": func(n *node) { statistic = n },
-				"Metrics": func(n *node) { name, isPerMember = n.parseAWSMetricMath() },
+				"Metrics": func(n *node) { name, isPerMember = parseAWSMetricMath(n) },
 			})
 		},
 	})
 	switch {
 	case value == nil:
-		r.errorf(config.pos, "the policy has no TargetValue")
+		r.errorf(config.Position, "the policy has no TargetValue")
 	case name == nil:
-		r.errorf(config.pos, "the policy has no metric; add PredefinedMetricSpecification or CustomizedMetricSpecification")
+		r.errorf(config.Position, "the policy has no metric; add PredefinedMetricSpecification or CustomizedMetricSpecification")
 	default:
 		m.selectOverriddenMetric([]*node{name})
 		s, known := r.identifyMetric(m, name)
@@ -79,9 +79,9 @@ func (r *parser) translateAWSPolicy(m *manifestImport, n *node) {
 		switch {
 		case !known:
 		case s.measuredQuantity == "cpu":
-			m.addMetric("cpu", value.text+" %", "", name.pos, value.pos)
-			if statistic != nil && statistic.text != "Average" {
-				m.warnings = append(m.warnings, positionedMessage{statistic.pos, "the statistic " + quantity.Quote(statistic.text) + " is not modelled; the average over all consumers is used"})
+			m.addMetric("cpu", value.Text+" %", "", name.Position, value.Position)
+			if statistic != nil && statistic.Text != "Average" {
+				m.warnings = append(m.warnings, positionedMessage{statistic.Position, "the statistic " + quantity.Quote(statistic.Text) + " is not modelled; the average over all consumers is used"})
 			}
 		default:
 			r.addMonitoringMetric(m, s, name, value, aggregateAverage, 0)
@@ -92,39 +92,39 @@ func (r *parser) translateAWSPolicy(m *manifestImport, n *node) {
 // parseAWSMetricMath returns the metric of a CloudWatch metric math expression, and whether the
 // expression divides it by the number of members, like "backlog per instance" in the AWS
 // documentation. Any other expression is itself returned as the metric name.
-func (n *node) parseAWSMetricMath() (name *node, isPerMember bool) {
+func parseAWSMetricMath(n *node) (name *node, isPerMember bool) {
 	metrics, returned := make(map[string]*node), (*node)(nil)
-	for _, item := range n.items {
-		if id := item.get("Id"); id != nil {
-			if stat := item.get("MetricStat"); stat != nil && stat.get("Metric") != nil {
-				metrics[id.text] = stat.get("Metric").get("MetricName")
+	for _, item := range n.Items {
+		if id := item.Use("Id"); id != nil {
+			if stat := item.Use("MetricStat"); stat != nil && stat.Use("Metric") != nil {
+				metrics[id.Text] = stat.Use("Metric").Use("MetricName")
 			}
 		}
-		if data := item.get("ReturnData"); data == nil || data.text != "false" {
+		if data := item.Use("ReturnData"); data == nil || data.Text != "false" {
 			returned = item
 		}
 	}
 	if returned == nil {
 		return n, false
 	}
-	expression := returned.get("Expression")
+	expression := returned.Use("Expression")
 	if expression == nil {
-		if id := returned.get("Id"); id != nil && metrics[id.text] != nil {
-			return metrics[id.text], false
+		if id := returned.Use("Id"); id != nil && metrics[id.Text] != nil {
+			return metrics[id.Text], false
 		}
 		return returned, false
 	}
-	parts := regexp.MustCompile(`^\s*(\w+)\s*/\s*(\w+)\s*$`).FindStringSubmatch(expression.text)
+	parts := regexp.MustCompile(`^\s*(\w+)\s*/\s*(\w+)\s*$`).FindStringSubmatch(expression.Text)
 	if parts == nil || metrics[parts[1]] == nil || metrics[parts[2]] == nil {
 		return expression, false
 	}
 	memberCountMetrics := []string{"RunningTaskCount", "DesiredTaskCount", "GroupInServiceInstances", "GroupDesiredCapacity"}
-	if !slices.Contains(memberCountMetrics, metrics[parts[2]].text) {
+	if !slices.Contains(memberCountMetrics, metrics[parts[2]].Text) {
 		return expression, false
 	}
 	return metrics[parts[1]], true
 }
 
 func (m *manifestImport) copySecondsToKeyHandler(key string) keyHandler {
-	return func(n *node) { m.setScalarKey(key, n.text+" s", n.pos) }
+	return func(n *node) { m.setScalarKey(key, n.Text+" s", n.Position) }
 }

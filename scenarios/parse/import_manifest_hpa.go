@@ -10,10 +10,10 @@ import (
 
 // translateHPA translates a HorizontalPodAutoscaler (autoscaling/v2, v2beta2, v2beta1 or v1).
 func (r *parser) translateHPA(m *manifestImport, n *node) {
-	m.setScalarKey("kind", "hpa", n.pos)
-	spec := n.get("spec")
-	if spec == nil || spec.kind != mapNode {
-		r.errorf(n.pos, "the HorizontalPodAutoscaler has no spec")
+	m.setScalarKey("kind", "hpa", n.Position)
+	spec := n.Use("spec")
+	if spec == nil || spec.Kind != mapNode {
+		r.errorf(n.Position, "the HorizontalPodAutoscaler has no spec")
 		return
 	}
 	var all []hpaMetric
@@ -22,7 +22,7 @@ func (r *parser) translateHPA(m *manifestImport, n *node) {
 		"scaleTargetRef": nil, "minReplicas": m.copyToKeyHandler("min"), "maxReplicas": m.copyToKeyHandler("max"), "behavior": m.copyToKeyHandler("behavior"),
 		"targetCPUUtilizationPercentage": func(n *node) { cpuPercent = n },
 		"metrics": func(metrics *node) {
-			for _, metric := range metrics.items {
+			for _, metric := range metrics.Items {
 				all = append(all, r.parseHPAMetric(metric))
 			}
 		},
@@ -32,8 +32,8 @@ func (r *parser) translateHPA(m *manifestImport, n *node) {
 		names = append(names, x.name)
 	}
 	m.selectOverriddenMetric(names)
-	if cpuPercent != nil || len(all) == 0 || slices.ContainsFunc(all, func(x hpaMetric) bool { return x.name != nil && x.name.text == "cpu" }) {
-		m.importPodResources(spec.get("scaleTargetRef"))
+	if cpuPercent != nil || len(all) == 0 || slices.ContainsFunc(all, func(x hpaMetric) bool { return x.name != nil && x.name.Text == "cpu" }) {
+		m.importPodResources(spec.Use("scaleTargetRef"))
 	}
 	for _, x := range all {
 		if x.name != nil && x.target != nil {
@@ -42,9 +42,9 @@ func (r *parser) translateHPA(m *manifestImport, n *node) {
 	}
 	switch {
 	case cpuPercent != nil:
-		r.addCPUUtilizationTarget(m, cpuPercent.text, cpuPercent.pos)
+		r.addCPUUtilizationTarget(m, cpuPercent.Text, cpuPercent.Position)
 	case len(all) == 0: // Without metrics, Kubernetes defaults to 80 % average CPU (HorizontalPodAutoscalerSpec).
-		r.addCPUUtilizationTarget(m, "80", spec.pos)
+		r.addCPUUtilizationTarget(m, "80", spec.Position)
 	}
 }
 
@@ -56,42 +56,42 @@ type hpaMetric struct {
 }
 
 func (r *parser) parseHPAMetric(n *node) hpaMetric {
-	kind := n.get("type")
-	if kind == nil || kind.text == "" {
-		r.errorf(n.pos, "a metric has no type")
+	kind := n.Use("type")
+	if kind == nil || kind.Text == "" {
+		r.errorf(n.Position, "a metric has no type")
 		return hpaMetric{}
 	}
-	x := hpaMetric{sourceType: kind.text}
-	if source := n.get(strings.ToLower(kind.text[:1]) + kind.text[1:]); source != nil {
-		x.name = source.get("name")
-		if old := source.get("metricName"); old != nil { // In autoscaling/v2beta1, the name is in the metricName field.
+	x := hpaMetric{sourceType: kind.Text}
+	if source := n.Use(strings.ToLower(kind.Text[:1]) + kind.Text[1:]); source != nil {
+		x.name = source.Use("name")
+		if old := source.Use("metricName"); old != nil { // In autoscaling/v2beta1, the name is in the metricName field.
 			x.name = old
-		} else if metric := source.get("metric"); metric != nil {
-			x.name = metric.get("name")
+		} else if metric := source.Use("metric"); metric != nil {
+			x.name = metric.Use("name")
 		}
-		x.targetType, x.target = source.hpaMetricTarget()
+		x.targetType, x.target = hpaMetricTarget(source)
 	}
 	switch {
-	case !slices.Contains([]string{"Resource", "ContainerResource", "Pods", "Object", "External"}, kind.text):
-		r.errorf(kind.pos, "type: %s is not a Kubernetes metric type; use Resource, ContainerResource, Pods, Object or External", kind.describe())
+	case !slices.Contains([]string{"Resource", "ContainerResource", "Pods", "Object", "External"}, kind.Text):
+		r.errorf(kind.Position, "type: %s is not a Kubernetes metric type; use Resource, ContainerResource, Pods, Object or External", describeNode(kind))
 	case x.target == nil:
-		r.errorf(n.pos, "the metric of type %s has no target", kind.text)
+		r.errorf(n.Position, "the metric of type %s has no target", kind.Text)
 	case x.name == nil:
-		r.errorf(n.pos, "the metric of type %s has no name", kind.text)
+		r.errorf(n.Position, "the metric of type %s has no name", kind.Text)
 	}
 	return x
 }
 
 // hpaMetricTarget returns the target type and target value of an HPA metric.
-func (n *node) hpaMetricTarget() (hpaTargetType, *node) {
+func hpaMetricTarget(n *node) (hpaTargetType, *node) {
 	for _, k := range []struct {
 		name, v2beta1Name string // field names in autoscaling/v2 and v2beta1
 		targetType        hpaTargetType
 	}{{"averageUtilization", "targetAverageUtilization", targetUtilization}, {"averageValue", "targetAverageValue", targetAverageValue}, {"value", "targetValue", targetValue}} {
-		if target := n.get("target"); target != nil && target.get(k.name) != nil {
-			return k.targetType, target.get(k.name)
+		if target := n.Use("target"); target != nil && target.Use(k.name) != nil {
+			return k.targetType, target.Use(k.name)
 		}
-		if v2beta1Name := n.get(k.v2beta1Name); v2beta1Name != nil {
+		if v2beta1Name := n.Use(k.v2beta1Name); v2beta1Name != nil {
 			return k.targetType, v2beta1Name
 		}
 	}
@@ -104,15 +104,15 @@ func (r *parser) addHPAMetric(m *manifestImport, x hpaMetric) {
 	switch {
 	case !known:
 	case x.targetType == targetUtilization:
-		r.addCPUUtilizationTarget(m, x.target.text, x.target.pos)
+		r.addCPUUtilizationTarget(m, x.target.Text, x.target.Position)
 	case x.sourceType == "Resource" || x.sourceType == "ContainerResource":
 		r.addCPUCoresTarget(m, x.target)
 	default:
 		aggregation := aggregateSum // Sum by default, as the HPA does for external metrics and prometheus-adapter for the rest.
-		if x.sourceType == "External" && strings.HasPrefix(x.name.text, "kafka.") {
+		if x.sourceType == "External" && strings.HasPrefix(x.name.Text, "kafka.") {
 			aggregation = aggregateAverage
 			if s.granularity == perPartition && m.overriddenMetric == nil { // Warn, because Datadog's averaging is only a default (external_metrics.aggregator).
-				m.warnings = append(m.warnings, positionedMessage{x.name.pos, quantity.Quote(x.name.text) + " is averaged over the partitions, as the Datadog Cluster Agent does by default; if yours sums them, add `metric: lag` next to from"})
+				m.warnings = append(m.warnings, positionedMessage{x.name.Position, quantity.Quote(x.name.Text) + " is averaged over the partitions, as the Datadog Cluster Agent does by default; if yours sums them, add `metric: lag` next to from"})
 			}
 		}
 		if x.sourceType == "Pods" {
@@ -133,18 +133,18 @@ func (r *parser) addCPUUtilizationTarget(m *manifestImport, percent string, pos 
 
 // addCPUCoresTarget adds a CPU metric whose target is an absolute number of cores.
 func (r *parser) addCPUCoresTarget(m *manifestImport, target *node) {
-	amount, err := parseKubernetesQuantity(target.text)
+	amount, err := parseKubernetesQuantity(target.Text)
 	if err != nil {
-		r.errorf(target.pos, "the cpu target %s %v", quantity.Quote(target.text), err)
+		r.errorf(target.Position, "the cpu target %s %v", quantity.Quote(target.Text), err)
 		return
 	}
 	requests := 1.0 // Default to a CPU request of 1 core, so that utilization equals cores used.
 	if !m.hasKey("requests") {
-		m.setScalarKey("requests", "1", target.pos)
-	} else if parsed, err := parseKubernetesQuantity(m.effectiveValue("requests").text); err == nil && parsed > 0 {
+		m.setScalarKey("requests", "1", target.Position)
+	} else if parsed, err := parseKubernetesQuantity(m.effectiveValue("requests").Text); err == nil && parsed > 0 {
 		requests = parsed
 	}
-	m.addMetric("cpu", formatDecimal(100*amount/requests)+" %", "", target.pos, target.pos)
+	m.addMetric("cpu", formatDecimal(100*amount/requests)+" %", "", target.Position, target.Position)
 }
 
 // parseKubernetesQuantity parses a Kubernetes quantity such as 100k, 500m or 1Gi

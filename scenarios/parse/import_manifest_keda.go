@@ -10,16 +10,16 @@ import (
 // translateScaledObject translates a KEDA ScaledObject (keda.sh/v1alpha1). Most of its keys are
 // also valid scenario keys.
 func (r *parser) translateScaledObject(m *manifestImport, n *node) {
-	m.setScalarKey("kind", "keda", n.pos)
-	spec := n.get("spec")
-	if spec == nil || spec.kind != mapNode {
-		r.errorf(n.pos, "the ScaledObject has no spec")
+	m.setScalarKey("kind", "keda", n.Position)
+	spec := n.Use("spec")
+	if spec == nil || spec.Kind != mapNode {
+		r.errorf(n.Position, "the ScaledObject has no spec")
 		return
 	}
-	if metadata := n.get("metadata"); metadata != nil {
-		r.warnAboutKEDAAnnotations(metadata.get("annotations"))
+	if metadata := n.Use("metadata"); metadata != nil {
+		r.warnAboutKEDAAnnotations(metadata.Use("annotations"))
 	}
-	triggers := spec.get("triggers")
+	triggers := spec.Use("triggers")
 	m.handleKeys(spec, "spec.", map[string]keyHandler{
 		"scaleTargetRef": nil, "triggers": nil,
 		"pollingInterval": m.copyToKeyHandler("pollingInterval"), "cooldownPeriod": m.copyToKeyHandler("cooldownPeriod"),
@@ -28,7 +28,7 @@ func (r *parser) translateScaledObject(m *manifestImport, n *node) {
 			m.handleKeys(advanced, "spec.advanced.", map[string]keyHandler{
 				"restoreToOriginalReplicaCount": nil, // Ignored, because it applies only when the ScaledObject is deleted.
 				"scalingModifiers": func(n *node) {
-					r.caveats = append(r.caveats, positionedMessage{n.pos, "a formula that combines triggers is not modelled; each trigger is evaluated separately"})
+					r.caveats = append(r.caveats, positionedMessage{n.Position, "a formula that combines triggers is not modelled; each trigger is evaluated separately"})
 				},
 				"horizontalPodAutoscalerConfig": func(config *node) {
 					m.handleKeys(config, "spec.advanced.horizontalPodAutoscalerConfig.", map[string]keyHandler{"name": nil, "behavior": m.copyToKeyHandler("behavior")})
@@ -37,10 +37,10 @@ func (r *parser) translateScaledObject(m *manifestImport, n *node) {
 		},
 	})
 	if triggers != nil {
-		r.translateTriggers(m, triggers.items, spec.get("scaleTargetRef"))
+		r.translateTriggers(m, triggers.Items, spec.Use("scaleTargetRef"))
 	}
 	if len(m.metrics)+len(m.skippedMetrics) == 0 && !m.hasKafkaTrigger {
-		r.errorf(n.pos, "the ScaledObject has no supported trigger; add a trigger of type kafka")
+		r.errorf(n.Position, "the ScaledObject has no supported trigger; add a trigger of type kafka")
 	}
 }
 
@@ -49,47 +49,47 @@ func (r *parser) translateScaledObject(m *manifestImport, n *node) {
 // all triggers.
 func (r *parser) translateTriggers(m *manifestImport, all []*node, target *node) {
 	isKafkaTrigger := func(t *node) bool {
-		kind := t.get("type")
-		return kind != nil && (kind.text == "kafka" || kind.text == "apache-kafka")
+		kind := t.Use("type")
+		return kind != nil && (kind.Text == "kafka" || kind.Text == "apache-kafka")
 	}
 	first := slices.IndexFunc(all, isKafkaTrigger)
 	if m.hasKafkaTrigger = first >= 0; m.hasKafkaTrigger {
 		m.translateKafkaTrigger(all[first])
 	}
 	for i, t := range all {
-		kind := t.get("type")
+		kind := t.Use("type")
 		switch {
 		case i == first:
 		case kind == nil:
-			r.errorf(t.pos, "a trigger has no type")
+			r.errorf(t.Position, "a trigger has no type")
 		case isKafkaTrigger(t):
-			r.caveats = append(r.caveats, positionedMessage{t.pos, "a second kafka trigger is not modelled and is ignored; KEDA would use the trigger that requires the most replicas"})
-		case kind.text == "cpu":
+			r.caveats = append(r.caveats, positionedMessage{t.Position, "a second kafka trigger is not modelled and is ignored; KEDA would use the trigger that requires the most replicas"})
+		case kind.Text == "cpu":
 			m.importPodResources(target)
-			if value := t.triggerMetadata("value"); value != nil && t.get("metricType") != nil && t.get("metricType").text == "AverageValue" {
+			if value := triggerMetadata(t, "value"); value != nil && t.Use("metricType") != nil && t.Use("metricType").Text == "AverageValue" {
 				r.addCPUCoresTarget(m, value)
 			} else if value != nil {
-				r.addCPUUtilizationTarget(m, value.text, value.pos)
+				r.addCPUUtilizationTarget(m, value.Text, value.Position)
 			}
 		default:
-			r.translateQueryTrigger(m, t, kind.text)
+			r.translateQueryTrigger(m, t, kind.Text)
 		}
 	}
 	if m.hasKafkaTrigger || len(m.metrics) == 0 {
 		return
 	}
-	if i := slices.IndexFunc(m.metrics, func(f importedMetric) bool { return f.entries[0].value.text != "cpu" }); i >= 0 {
+	if i := slices.IndexFunc(m.metrics, func(f importedMetric) bool { return f.entries[0].Value.Text != "cpu" }); i >= 0 {
 		m.metrics[i].definedByScenario = true
 		m.metrics[i].convertToKEDATrigger()
 		return
 	}
-	r.errorf(all[0].pos, "KEDA with only a cpu trigger is a plain HorizontalPodAutoscaler; replace from with kind: hpa, metric: cpu, target, min and max")
+	r.errorf(all[0].Position, "KEDA with only a cpu trigger is a plain HorizontalPodAutoscaler; replace from with kind: hpa, metric: cpu, target, min and max")
 }
 
 // triggerMetadata returns the value of a key in a trigger's metadata, or nil.
-func (n *node) triggerMetadata(key string) *node {
-	if metadata := n.get("metadata"); metadata != nil {
-		return metadata.get(key)
+func triggerMetadata(n *node, key string) *node {
+	if metadata := n.Use("metadata"); metadata != nil {
+		return metadata.Use(key)
 	}
 	return nil
 }
@@ -107,25 +107,25 @@ func (r *parser) translateQueryTrigger(m *manifestImport, t *node, kind string) 
 		if kind == "cron" {
 			advice = "to simulate fixed times, use autoscaler: {kind: schedule}"
 		}
-		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{t.pos, "the trigger of type " + kind + " is not modelled; " + advice})
+		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{t.Position, "the trigger of type " + kind + " is not modelled; " + advice})
 		return
 	}
-	query, threshold := t.triggerMetadata(keys.query), t.triggerMetadata(keys.threshold)
+	query, threshold := triggerMetadata(t, keys.query), triggerMetadata(t, keys.threshold)
 	if query == nil || threshold == nil {
-		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{t.pos, "the trigger of type " + kind + " needs both a " + keys.query + " and a " + keys.threshold})
+		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{t.Position, "the trigger of type " + kind + " needs both a " + keys.query + " and a " + keys.threshold})
 		return
 	}
 	name := *query
 	aggregation := aggregateSum
-	if metricName, queryAggregation, understood := parseMetricQuery(query.text); understood {
-		name.text, aggregation = metricName, queryAggregation
+	if metricName, queryAggregation, understood := parseMetricQuery(query.Text); understood {
+		name.Text, aggregation = metricName, queryAggregation
 	}
-	if m.scenarioNode.get("metric") != nil && m.overriddenMetric == nil && !m.hasKafkaTrigger {
+	if m.scenarioNode.Use("metric") != nil && m.overriddenMetric == nil && !m.hasKafkaTrigger {
 		m.overriddenMetric = &name
 	}
-	if _, found := lookupMonitoringMetric(name.text); !found && m.overriddenMetric != &name {
+	if _, found := lookupMonitoringMetric(name.Text); !found && m.overriddenMetric != &name {
 		keda, _ := autoscale.FindKind("keda")
-		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{query.pos, "the metric in this query is not recognized; add what it measures next to from, such as `metric: total_lag` (one of " + strings.Join(keda.SupportedMetrics, ", ") + ")"})
+		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{query.Position, "the metric in this query is not recognized; add what it measures next to from, such as `metric: total_lag` (one of " + strings.Join(keda.SupportedMetrics, ", ") + ")"})
 		return
 	}
 	s, found := r.identifyMetric(m, &name)
@@ -133,15 +133,15 @@ func (r *parser) translateQueryTrigger(m *manifestImport, t *node, kind string) 
 		return
 	}
 	valueType := targetAverageValue
-	if kind := t.get("metricType"); kind != nil && kind.text == "Value" {
+	if kind := t.Use("metricType"); kind != nil && kind.Text == "Value" {
 		valueType = targetValue
 	}
 	if r.addMonitoringMetric(m, s, &name, threshold, aggregation, valueType); len(m.metrics) == 0 {
 		return
 	}
-	if activation := t.triggerMetadata(keys.activation); activation != nil && !m.hasKafkaTrigger {
-		unit := strings.TrimLeft(m.metrics[len(m.metrics)-1].entries[1].value.text, "0123456789.")
-		m.setScalarKey("activationLagThreshold", activation.text+unit, activation.pos)
+	if activation := triggerMetadata(t, keys.activation); activation != nil && !m.hasKafkaTrigger {
+		unit := strings.TrimLeft(m.metrics[len(m.metrics)-1].entries[1].Value.Text, "0123456789.")
+		m.setScalarKey("activationLagThreshold", activation.Text+unit, activation.Position)
 	}
 }
 
@@ -149,18 +149,18 @@ func (r *parser) translateQueryTrigger(m *manifestImport, t *node, kind string) 
 // kafka trigger.
 func (f *importedMetric) convertToKEDATrigger() {
 	for i := range f.entries {
-		switch e := &f.entries[i]; e.key {
+		switch e := &f.entries[i]; e.Key {
 		case "metric":
-			if e.value.text == "lag" { // Use total_lag, because KEDA caps only a kafka trigger's lag by the partition count.
-				e.value.text = "total_lag"
+			if e.Value.Text == "lag" { // Use total_lag, because KEDA caps only a kafka trigger's lag by the partition count.
+				e.Value.Text = "total_lag"
 			}
 		case "target":
-			e.key = "lag_threshold"
+			e.Key = "lag_threshold"
 		}
 	}
 	if f.targetType == targetValue && len(f.entries) == 2 { // Set the metric type Value explicitly, because KEDA defaults to AverageValue.
-		at := f.entries[0].pos
-		f.entries = append(f.entries, mapEntry{"metric_type", at, &node{kind: scalarNode, pos: at, text: "value"}})
+		at := f.entries[0].Position
+		f.entries = append(f.entries, mapEntry{Key: "metric_type", Position: at, Value: &node{Kind: scalarNode, Position: at, Text: "value"}})
 	}
 }
 
@@ -169,7 +169,7 @@ func (m *manifestImport) translateKafkaTrigger(t *node) {
 		"type": nil, "name": nil, "authenticationRef": nil,
 		"metricType": m.copyToKeyHandler("metricType"), "useCachedMetrics": m.copyToKeyHandler("useCachedMetrics"),
 		"metadata": func(metadata *node) {
-			handlers := map[string]keyHandler{"topic": func(n *node) { m.lagTopic = n.text }}
+			handlers := map[string]keyHandler{"topic": func(n *node) { m.lagTopic = n.Text }}
 			for _, key := range []string{
 				"lagThreshold", "activationLagThreshold", "offsetResetPolicy", "allowIdleConsumers", "scaleToZeroOnInvalidOffset",
 				"excludePersistentLag", "limitToPartitionsWithLag", "ensureEvenDistributionOfPartitions",
@@ -192,9 +192,9 @@ func (r *parser) warnAboutKEDAAnnotations(annotations *node) {
 	if annotations == nil {
 		return
 	}
-	for _, e := range annotations.entries {
-		if name, keda := strings.CutPrefix(e.key, "autoscaling.keda.sh/"); keda && e.value.text != "false" {
-			r.caveats = append(r.caveats, positionedMessage{e.pos, "the annotation " + name + " is not modelled, so the group is scaled as if it were not set"})
+	for _, e := range annotations.Entries {
+		if name, keda := strings.CutPrefix(e.Key, "autoscaling.keda.sh/"); keda && e.Value.Text != "false" {
+			r.caveats = append(r.caveats, positionedMessage{e.Position, "the annotation " + name + " is not modelled, so the group is scaled as if it were not set"})
 		}
 	}
 }

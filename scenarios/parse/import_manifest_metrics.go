@@ -53,26 +53,26 @@ func (m monitoringMetric) autoscalerMetricName(aggregation partitionAggregation)
 // identifyMetric determines what a metric measures, from its name or from the scenario's metric:
 // key.
 func (r *parser) identifyMetric(m *manifestImport, name *node) (s monitoringMetric, known bool) {
-	s, known = lookupMonitoringMetric(name.text)
+	s, known = lookupMonitoringMetric(name.Text)
 	if name == m.overriddenMetric {
-		guess, _ := guessMetricFromName(name.text)
-		return monitoringMetric{name: name.text, measuredQuantity: m.scenarioNode.get("metric").text, timeUnit: cmp.Or(s.timeUnit, guess.timeUnit), granularity: perMember}, true
+		guess, _ := guessMetricFromName(name.Text)
+		return monitoringMetric{name: name.Text, measuredQuantity: m.scenarioNode.Use("metric").Text, timeUnit: cmp.Or(s.timeUnit, guess.timeUnit), granularity: perMember}, true
 	}
 	if known && s.measuredQuantity == "" {
-		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{name.pos, quantity.Quote(name.text) + " is not modelled"})
+		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{name.Position, quantity.Quote(name.Text) + " is not modelled"})
 		return s, false
 	}
 	if known {
 		return s, true
 	}
-	guess, guessed := guessMetricFromName(name.text)
+	guess, guessed := guessMetricFromName(name.Text)
 	if !guessed {
-		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{name.pos, quantity.Quote(name.text) + " is not a recognized metric; add what it measures next to from, such as `metric: lag` (one of " + strings.Join(autoscale.SupportedMetricNames(), ", ") + ")"})
+		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{name.Position, quantity.Quote(name.Text) + " is not a recognized metric; add what it measures next to from, such as `metric: lag` (one of " + strings.Join(autoscale.SupportedMetricNames(), ", ") + ")"})
 		return s, false
 	}
 	for _, candidate := range autoscale.SupportedMetrics() {
 		if candidate.Name == guess.measuredQuantity {
-			r.caveats = append(r.caveats, positionedMessage{name.pos, quantity.Quote(name.text) + " is not a recognized metric and is assumed to mean: " + candidate.Doc +
+			r.caveats = append(r.caveats, positionedMessage{name.Position, quantity.Quote(name.Text) + " is not a recognized metric and is assumed to mean: " + candidate.Doc +
 				". Add what it measures next to from, such as metric: " + candidate.Name + " (one of " + strings.Join(autoscale.SupportedMetricNames(), ", ") + ")"})
 		}
 	}
@@ -81,9 +81,9 @@ func (r *parser) identifyMetric(m *manifestImport, name *node) (s monitoringMetr
 
 // addMonitoringMetric translates a monitoring metric and its target, and adds them to m.
 func (r *parser) addMonitoringMetric(m *manifestImport, s monitoringMetric, name, target *node, aggregation partitionAggregation, valueType hpaTargetType) {
-	amount, err := parseKubernetesQuantity(target.text)
+	amount, err := parseKubernetesQuantity(target.Text)
 	if err != nil {
-		r.errorf(target.pos, "the target of %s: %s %v", name.text, quantity.Quote(target.text), err)
+		r.errorf(target.Position, "the target of %s: %s %v", name.Text, quantity.Quote(target.Text), err)
 		return
 	}
 	metric, text := s.autoscalerMetricName(aggregation), formatDecimal(amount)
@@ -91,14 +91,14 @@ func (r *parser) addMonitoringMetric(m *manifestImport, s monitoringMetric, name
 	case "lag_time":
 		text += " " + cmp.Or(s.timeUnit, "s")
 		if s.granularity == perPartition && aggregation != aggregateMax {
-			r.caveats = append(r.caveats, positionedMessage{name.pos, quantity.Quote(name.text) + " is a time per partition, so its sum or average is not meaningful. The time of the worst partition is used instead, as " +
+			r.caveats = append(r.caveats, positionedMessage{name.Position, quantity.Quote(name.Text) + " is a time per partition, so its sum or average is not meaningful. The time of the worst partition is used instead, as " +
 				"reported by metrics such as kafka_consumergroup_group_max_lag_seconds"})
 		}
 	case "records_per_second":
 		text += "/s"
 	case "total_lag":
-		if strings.HasSuffix(normalizeMetricName(name.text), "lagmax") && aggregation == aggregateSum && !m.hasKey("metric") {
-			m.warnings = append(m.warnings, positionedMessage{name.pos, quantity.Quote(name.text) + " is treated as the total lag, because prometheus-adapter's default rules sum it over partitions; if yours takes the maximum, add `metric: max_lag` next to from"})
+		if strings.HasSuffix(normalizeMetricName(name.Text), "lagmax") && aggregation == aggregateSum && !m.hasKey("metric") {
+			m.warnings = append(m.warnings, positionedMessage{name.Position, quantity.Quote(name.Text) + " is treated as the total lag, because prometheus-adapter's default rules sum it over partitions; if yours takes the maximum, add `metric: max_lag` next to from"})
 		}
 	}
 	if metric == "total_lag" && valueType != 0 {
@@ -111,7 +111,7 @@ func (r *parser) addMonitoringMetric(m *manifestImport, s monitoringMetric, name
 	case valueType == targetAverageValue && !shared:
 		kind = "average_value"
 	}
-	m.addMetric(metric, text, kind, name.pos, target.pos)
+	m.addMetric(metric, text, kind, name.Position, target.Position)
 	last := &m.metrics[len(m.metrics)-1]
 	last.definedByScenario, last.targetType = name == m.overriddenMetric, valueType
 }
@@ -145,13 +145,13 @@ func (r *parser) emitMetricKeys(m *manifestImport) {
 		first = max(0, slices.IndexFunc(m.metrics, func(f importedMetric) bool { return f.definedByScenario }))
 		m.translatedEntries = append(m.translatedEntries, m.metrics[first].entries...)
 	}
-	also := &node{kind: listNode, pos: m.metrics[0].entries[0].pos}
+	also := &node{Kind: listNode, Position: m.metrics[0].entries[0].Position}
 	for i, f := range m.metrics {
 		if i != first {
-			also.items = append(also.items, &node{kind: mapNode, pos: f.entries[0].pos, entries: f.entries})
+			also.Items = append(also.Items, &node{Kind: mapNode, Position: f.entries[0].Position, Entries: f.entries})
 		}
 	}
-	if len(also.items) > 0 {
+	if len(also.Items) > 0 {
 		m.setKey("also", also)
 	}
 }
@@ -159,10 +159,10 @@ func (r *parser) emitMetricKeys(m *manifestImport) {
 // effectiveValue returns the value of a key from the scenario or else from the manifest, or nil if
 // neither has it.
 func (m *manifestImport) effectiveValue(key string) *node {
-	if own := m.scenarioNode.get(key); own != nil {
+	if own := m.scenarioNode.Use(key); own != nil {
 		return own
 	}
-	return (&node{entries: m.translatedEntries}).get(key)
+	return (&node{Entries: m.translatedEntries}).Use(key)
 }
 
 func (m *manifestImport) hasKey(key string) bool { return m.effectiveValue(key) != nil }
@@ -171,7 +171,7 @@ func (m *manifestImport) hasKey(key string) bool { return m.effectiveValue(key) 
 // defines. It picks the first metric with an unknown name, or else the first modelled metric other
 // than cpu.
 func (m *manifestImport) selectOverriddenMetric(names []*node) {
-	if m.scenarioNode.get("metric") == nil {
+	if m.scenarioNode.Use("metric") == nil {
 		return
 	}
 	for _, isCandidate := range []func(s monitoringMetric, known bool) bool{
@@ -179,7 +179,7 @@ func (m *manifestImport) selectOverriddenMetric(names []*node) {
 		func(s monitoringMetric, _ bool) bool { return s.measuredQuantity != "cpu" && s.measuredQuantity != "" },
 	} {
 		for _, name := range names {
-			if name != nil && m.overriddenMetric == nil && isCandidate(lookupMonitoringMetric(name.text)) {
+			if name != nil && m.overriddenMetric == nil && isCandidate(lookupMonitoringMetric(name.Text)) {
 				m.overriddenMetric = name
 			}
 		}

@@ -16,7 +16,7 @@ import (
 // importStrimziCluster merges the manifest that a cluster's from: key refers to into the cluster.
 // If the file has several Kafka resources, it uses the one with the cluster's name.
 func (r *parser) importStrimziCluster(cluster *node, name string) {
-	from := cluster.get("from")
+	from := cluster.Use("from")
 	if from == nil {
 		return
 	}
@@ -26,7 +26,7 @@ func (r *parser) importStrimziCluster(cluster *node, name string) {
 	}
 	kafka, duplicate := selectKafkaResource(found, name)
 	if duplicate != nil {
-		r.errorf(duplicate.pos, "from: the file contains more than one Kafka resource; save each in its own file, or select them by name: clusters: {%s: {from: …}}", duplicate.resourceName())
+		r.errorf(duplicate.Position, "from: the file contains more than one Kafka resource; save each in its own file, or select them by name: clusters: {%s: {from: …}}", resourceName(duplicate))
 		r.importFailed = true
 		return
 	}
@@ -34,29 +34,29 @@ func (r *parser) importStrimziCluster(cluster *node, name string) {
 	switch {
 	case kafka != nil:
 		m.translateKafkaResource(kafka)
-	case cluster.get("kafka") == nil && cluster.get("config") == nil:
-		m.warnings = append(m.warnings, positionedMessage{found[0].pos, "the file contains node pools but no Kafka resource, so the newest Kafka version and its defaults are simulated"})
+	case cluster.Use("kafka") == nil && cluster.Use("config") == nil:
+		m.warnings = append(m.warnings, positionedMessage{found[0].Position, "the file contains node pools but no Kafka resource, so the newest Kafka version and its defaults are simulated"})
 	}
 	pools, otherClusters := selectNodePools(found, kafka)
-	r.checkReplicaCounts(append(pools, kafka.getPath("spec", "kafka")))
+	r.checkReplicaCounts(append(pools, kafka.Use("spec", "kafka")))
 	m.translateNodePools(pools, kafka)
 	if r.strimziNamesByCluster == nil {
 		r.strimziNamesByCluster = map[string]*scenario.StrimziNames{}
 	}
 	r.strimziNamesByCluster[name] = readStrimziNames(kafka, pools)
 	r.reportUnmodelledKeys(m, from)
-	merged := cluster.withDefaults(m.translatedEntries)
-	if zookeeper := kafka.zooKeeperReplicas(); zookeeper != nil && zookeeper.kind == scalarNode {
-		servers, _ := strconv.Atoi(zookeeper.text) // An invalid replica count parses as 0, which later becomes one server.
-		r.convertZooKeeperToKRaft(merged, zookeeper.pos, servers)
+	merged := withDefaults(cluster, m.translatedEntries)
+	if zookeeper := zooKeeperReplicas(kafka); zookeeper != nil && zookeeper.Kind == scalarNode {
+		servers, _ := strconv.Atoi(zookeeper.Text) // An invalid replica count parses as 0, which later becomes one server.
+		r.convertZooKeeperToKRaft(merged, zookeeper.Position, servers)
 	}
 	switch {
-	case merged.get("brokers") != nil:
+	case merged.Use("brokers") != nil:
 	case len(otherClusters) > 0:
-		r.errorf(kafka.pos, "from: no KafkaNodePool has the label strimzi.io/cluster: %s; the pools belong to %s", kafka.resourceName(), strings.Join(otherClusters, ", "))
+		r.errorf(kafka.Position, "from: no KafkaNodePool has the label strimzi.io/cluster: %s; the pools belong to %s", resourceName(kafka), strings.Join(otherClusters, ", "))
 		r.importFailed = true
 	default:
-		r.errorf(from.pos, "from: the file does not give the number of brokers; add its KafkaNodePools (`kubectl get kafka,kafkanodepools -o yaml`), or add the number next to from, such as `brokers: 3`")
+		r.errorf(from.Position, "from: the file does not give the number of brokers; add its KafkaNodePools (`kubectl get kafka,kafkanodepools -o yaml`), or add the number next to from, such as `brokers: 3`")
 		r.importFailed = true
 	}
 	applyVolumeSize(merged, kafka, pools)
@@ -67,10 +67,10 @@ func (r *parser) importStrimziCluster(cluster *node, name string) {
 // the remaining pools.
 func selectNodePools(manifests []*node, kafka *node) (pools []*node, others []string) {
 	for _, n := range manifests {
-		clusterName := n.strimziClusterLabel()
+		clusterName := strimziClusterLabel(n)
 		switch {
-		case !n.get("kind").hasText("KafkaNodePool"):
-		case kafka == nil, clusterName == "", kafka.resourceName() == "", clusterName == kafka.resourceName():
+		case !n.Use("kind").HasText("KafkaNodePool"):
+		case kafka == nil, clusterName == "", resourceName(kafka) == "", clusterName == resourceName(kafka):
 			pools = append(pools, n)
 		case !slices.Contains(others, clusterName):
 			others = append(others, clusterName)
@@ -83,12 +83,12 @@ func selectNodePools(manifests []*node, kafka *node) (pools []*node, others []st
 // and their spec maps.
 func (r *parser) checkReplicaCounts(manifests []*node) {
 	for _, n := range manifests {
-		if spec := n.getPath("spec"); spec != nil {
+		if spec := n.Use("spec"); spec != nil {
 			n = spec
 		}
-		if replicas := n.getPath("replicas"); replicas != nil {
-			if _, err := strconv.Atoi(replicas.text); err != nil {
-				r.errorf(replicas.pos, "replicas: %s is not a whole number", replicas.describe())
+		if replicas := n.Use("replicas"); replicas != nil {
+			if _, err := strconv.Atoi(replicas.Text); err != nil {
+				r.errorf(replicas.Position, "replicas: %s is not a whole number", describeNode(replicas))
 				r.importFailed = true
 			}
 		}
@@ -100,8 +100,8 @@ func (r *parser) checkReplicaCounts(manifests []*node) {
 func selectKafkaResource(manifests []*node, name string) (kafka, secondCandidate *node) {
 	for _, n := range manifests {
 		switch {
-		case !n.get("kind").hasText("Kafka"):
-		case n.resourceName() == name && name != "":
+		case !n.Use("kind").HasText("Kafka"):
+		case resourceName(n) == name && name != "":
 			return n, nil
 		case kafka == nil:
 			kafka = n
@@ -114,22 +114,22 @@ func selectKafkaResource(manifests []*node, name string) (kafka, secondCandidate
 
 // loadStrimziResources returns the resources of the given kinds in the file that from refers to.
 func (r *parser) loadStrimziResources(from *node, kinds ...string) (found []*node, ok bool) {
-	if len(from.items) > 0 {
-		return r.loadStrimziFiles(from.items, kinds)
+	if len(from.Items) > 0 {
+		return r.loadStrimziFiles(from.Items, kinds)
 	}
 	name, source, ok := r.readReferencedFile("from", from)
 	if !ok {
 		return nil, false
 	}
 	wanted := func(kind string) bool { return slices.Contains(kinds, kind) }
-	roots, others, ok := r.loadManifests(name, from.pos, source, func(_ string, documentKinds []string) bool { return slices.ContainsFunc(documentKinds, wanted) })
+	roots, others, ok := r.loadManifests(name, from.Position, source, func(_ string, documentKinds []string) bool { return slices.ContainsFunc(documentKinds, wanted) })
 	for _, root := range roots {
-		found = root.appendManifestsOfKind(found, wanted)
+		found = appendManifestsOfKind(root, found, wanted)
 	}
 	if slices.ContainsFunc(found, func(n *node) bool {
-		return strings.HasPrefix(textOrEmpty(n.peek("apiVersion")), "platform.confluent.io/")
+		return strings.HasPrefix(textOrEmpty(n.Get("apiVersion")), "platform.confluent.io/")
 	}) {
-		r.errorf(from.pos, "from: %s has resources of Confluent for Kubernetes, not of Strimzi; import it with `kafkasim init --from %[1]s`", name)
+		r.errorf(from.Position, "from: %s has resources of Confluent for Kubernetes, not of Strimzi; import it with `kafkasim init --from %[1]s`", name)
 		found, ok = nil, false
 	}
 	if ok && len(found) == 0 {
@@ -137,11 +137,11 @@ func (r *parser) loadStrimziResources(from *node, kinds ...string) (found []*nod
 		if len(others) > 0 {
 			suffix = ", only " + strings.Join(slices.Compact(others), ", ")
 		}
-		r.errorf(from.pos, "from: %s contains no %s%s", name, strings.Join(kinds, " or "), suffix)
+		r.errorf(from.Position, "from: %s contains no %s%s", name, strings.Join(kinds, " or "), suffix)
 	}
 	for _, other := range others {
 		if i := slices.IndexFunc(kinds, func(kind string) bool { return strings.EqualFold("a "+kind, other) }); i >= 0 {
-			r.caveats = append(r.caveats, positionedMessage{from.pos, fmt.Sprintf("%s: %s is ignored because Kubernetes has no such kind; did you mean %s?", name, other, kinds[i])})
+			r.caveats = append(r.caveats, positionedMessage{from.Position, fmt.Sprintf("%s: %s is ignored because Kubernetes has no such kind; did you mean %s?", name, other, kinds[i])})
 		}
 	}
 	r.importFailed = r.importFailed || len(found) == 0
@@ -161,61 +161,50 @@ func (r *parser) loadStrimziFiles(files []*node, kinds []string) (found []*node,
 }
 
 // appendManifestsOfKind appends the manifests whose kind is wanted to found, descending into lists.
-func (n *node) appendManifestsOfKind(found []*node, wanted func(string) bool) []*node {
-	if n.kind == listNode {
-		for _, item := range n.items {
-			found = item.appendManifestsOfKind(found, wanted)
+func appendManifestsOfKind(n *node, found []*node, wanted func(string) bool) []*node {
+	if n.Kind == listNode {
+		for _, item := range n.Items {
+			found = appendManifestsOfKind(item, found, wanted)
 		}
 		return found
 	}
-	if items := n.get("items"); items != nil {
-		return items.appendManifestsOfKind(found, wanted)
+	if items := n.Use("items"); items != nil {
+		return appendManifestsOfKind(items, found, wanted)
 	}
-	if kind := n.get("kind"); kind != nil && wanted(kind.text) {
+	if kind := n.Use("kind"); kind != nil && wanted(kind.Text) {
 		found = append(found, n)
 	}
 	return found
 }
 
-// getPath returns the value at a path of nested keys, or nil if it does not exist.
-func (n *node) getPath(path ...string) *node {
-	for _, key := range path {
-		if n == nil {
-			return nil
-		}
-		n = n.get(key)
-	}
-	return n
-}
-
 // resourceName returns the metadata.name of a manifest, or "".
-func (n *node) resourceName() string {
-	if name := n.getPath("metadata", "name"); name != nil {
-		return name.text
+func resourceName(n *node) string {
+	if name := n.Use("metadata", "name"); name != nil {
+		return name.Text
 	}
 	return ""
 }
 
 // strimziClusterLabel returns the strimzi.io/cluster label of a manifest, or "".
-func (n *node) strimziClusterLabel() string {
-	if name := n.getPath("metadata", "labels", "strimzi.io/cluster"); name != nil {
-		return name.text
+func strimziClusterLabel(n *node) string {
+	if name := n.Use("metadata", "labels", "strimzi.io/cluster"); name != nil {
+		return name.Text
 	}
 	return ""
 }
 
 // withDefaults returns a copy of the map n with each entry of defaults that n lacks. The config
 // maps are merged setting by setting.
-func (n *node) withDefaults(defaults []mapEntry) *node {
+func withDefaults(n *node, defaults []mapEntry) *node {
 	merged := *n
-	merged.entries = slices.Clone(n.entries)
+	merged.Entries = slices.Clone(n.Entries)
 	for _, e := range defaults {
-		i := slices.IndexFunc(merged.entries, func(existing mapEntry) bool { return existing.key == e.key })
+		i := slices.IndexFunc(merged.Entries, func(existing mapEntry) bool { return existing.Key == e.Key })
 		switch {
 		case i < 0:
-			merged.entries = append(merged.entries, e)
-		case e.key == "config" && merged.entries[i].value.kind == mapNode:
-			merged.entries[i].value = merged.entries[i].value.withDefaults(e.value.entries)
+			merged.Entries = append(merged.Entries, e)
+		case e.Key == "config" && merged.Entries[i].Value.Kind == mapNode:
+			merged.Entries[i].Value = withDefaults(merged.Entries[i].Value, e.Value.Entries)
 		}
 	}
 	return &merged
@@ -233,7 +222,7 @@ func addIgnoredKeys(handlers map[string]keyHandler, keys string) map[string]keyH
 // copyConfig copies a manifest's map of Kafka settings to the config key.
 func (m *manifestImport) copyConfig(config *node) {
 	clone := *config
-	clone.entries = slices.Clone(config.entries)
+	clone.Entries = slices.Clone(config.Entries)
 	m.setKey("config", &clone)
 }
 
@@ -250,10 +239,10 @@ const ignoredHardwareKeys = " resources jvmOptions "
 
 // translateKafkaResource translates the versions and settings of a Strimzi Kafka resource.
 func (m *manifestImport) translateKafkaResource(n *node) {
-	version, metadata := n.getPath("status", "kafkaVersion"), n.getPath("status", "kafkaMetadataVersion") // Start with the versions in status; versions in spec override them below.
-	m.handleOptionalMap(n.get("spec"), "spec.", addIgnoredKeys(map[string]keyHandler{
+	version, metadata := n.Use("status", "kafkaVersion"), n.Use("status", "kafkaMetadataVersion") // Start with the versions in status; versions in spec override them below.
+	m.handleOptionalMap(n.Use("spec"), "spec.", addIgnoredKeys(map[string]keyHandler{
 		"kafka": func(kafka *node) {
-			if config := withTieredStorage(kafka.get("config"), kafka.get("tieredStorage")); config != nil {
+			if config := withTieredStorage(kafka.Use("config"), kafka.Use("tieredStorage")); config != nil {
 				m.copyConfig(config)
 			}
 			m.handleKeys(kafka, "spec.kafka.", addIgnoredKeys(map[string]keyHandler{
@@ -264,52 +253,44 @@ func (m *manifestImport) translateKafkaResource(n *node) {
 		},
 	}, `clusterCa clientsCa entityOperator kafkaExporter maintenanceTimeWindows zookeeper cruiseControl jmxTrans`))
 	if version != nil {
-		m.setScalarKey("kafka", version.text, version.pos)
+		m.setScalarKey("kafka", version.Text, version.Position)
 	}
 	if metadata != nil {
-		m.setKey("features", &node{kind: mapNode, pos: metadata.pos, entries: []mapEntry{{"metadata.version", metadata.pos, metadata}}})
+		m.setKey("features", &node{Kind: mapNode, Position: metadata.Position, Entries: []mapEntry{{Key: "metadata.version", Position: metadata.Position, Value: metadata}}})
 	}
 }
 
 // zooKeeperReplicas returns the number of ZooKeeper servers of a Kafka resource. It returns nil for
 // a KRaft cluster, even if the manifest still contains a number (KafkaMetadataStateManager.java in
 // Strimzi 0.45).
-func (n *node) zooKeeperReplicas() *node {
-	if n == nil || n.getPath("metadata", "annotations", "strimzi.io/kraft").hasText("enabled") || textOrEmpty(n.getPath("spec", "kafka", "version")) >= "4" {
+func zooKeeperReplicas(n *node) *node {
+	if n == nil || n.Use("metadata", "annotations", "strimzi.io/kraft").HasText("enabled") || textOrEmpty(n.Use("spec", "kafka", "version")) >= "4" {
 		return nil
 	}
-	return n.getPath("spec", "zookeeper", "replicas")
+	return n.Use("spec", "zookeeper", "replicas")
 }
 
 // warnAboutEphemeralStorage warns, at most once, that a simulated broker keeps its logs across a
 // restart even if the manifest gives it ephemeral storage.
 func (m *manifestImport) warnAboutEphemeralStorage(n *node) {
 	const lost = "ephemeral storage is lost when Strimzi restarts a broker, but simulated brokers keep their logs; use a disk_loss fault to simulate the loss"
-	if n != nil && n.isEphemeralStorage() && !slices.ContainsFunc(m.warnings, func(n positionedMessage) bool { return n.text == lost }) {
-		m.warnings = append(m.warnings, positionedMessage{n.pos, lost})
+	if n != nil && isEphemeralStorage(n) && !slices.ContainsFunc(m.warnings, func(n positionedMessage) bool { return n.text == lost }) {
+		m.warnings = append(m.warnings, positionedMessage{n.Position, lost})
 	}
 }
 
 // warnAboutTLSListener warns about the first of a Kafka resource's listeners that uses TLS.
 func (m *manifestImport) warnAboutTLSListener(listeners *node) {
-	for _, listener := range listeners.itemsOrNil() {
-		if tls := listener.get("tls"); tls.hasText("true") {
-			m.warnings = append(m.warnings, positionedMessage{tls.pos, strimziTLSListenerWarning})
+	for _, listener := range listeners.ItemsOrNil() {
+		if tls := listener.Use("tls"); tls.HasText("true") {
+			m.warnings = append(m.warnings, positionedMessage{tls.Position, strimziTLSListenerWarning})
 			return
 		}
 	}
 }
 
-func (n *node) isEphemeralStorage() bool {
-	return n.get("type").hasText("ephemeral") || slices.ContainsFunc(n.get("volumes").itemsOrNil(), (*node).isEphemeralStorage)
-}
-
-// itemsOrNil returns the items of a list, or nil if n is nil.
-func (n *node) itemsOrNil() []*node {
-	if n == nil {
-		return nil
-	}
-	return n.items
+func isEphemeralStorage(n *node) bool {
+	return n.Use("type").HasText("ephemeral") || slices.ContainsFunc(n.Use("volumes").ItemsOrNil(), isEphemeralStorage)
 }
 
 // textOrEmpty returns the text of a node, or "" if n is nil.
@@ -317,7 +298,7 @@ func textOrEmpty(n *node) string {
 	if n == nil {
 		return ""
 	}
-	return n.text
+	return n.Text
 }
 
 // A strimziNodePool is a set of nodes with the same roles and placement.
@@ -331,17 +312,17 @@ type strimziNodePool struct {
 
 // parseNodePool reads one KafkaNodePool resource.
 func (m *manifestImport) parseNodePool(n, kafka *node) strimziNodePool {
-	p := strimziNodePool{pos: n.pos}
-	spec := n.get("spec")
+	p := strimziNodePool{pos: n.Position}
+	spec := n.Use("spec")
 	m.handleOptionalMap(spec, "spec.", addIgnoredKeys(map[string]keyHandler{
 		"replicas": func(n *node) {
-			p.pos = n.pos
-			p.nodeCount, _ = strconv.Atoi(n.text) // An invalid replica count parses as 0 nodes.
+			p.pos = n.Position
+			p.nodeCount, _ = strconv.Atoi(n.Text) // An invalid replica count parses as 0 nodes.
 		},
 		"roles": func(roles *node) {
-			for _, role := range roles.items {
-				role.wasRead = true
-				p.isBroker, p.isController = p.isBroker || role.text == "broker", p.isController || role.text == "controller"
+			for _, role := range roles.Items {
+				role.IsUsed = true
+				p.isBroker, p.isController = p.isBroker || role.Text == "broker", p.isController || role.Text == "controller"
 			}
 		},
 		"storage": m.warnAboutEphemeralStorage,
@@ -353,25 +334,25 @@ func (m *manifestImport) parseNodePool(n, kafka *node) strimziNodePool {
 // assignRacks determines the zones of the pool's nodes. The pool's template takes precedence over
 // the template of the Kafka resource (KafkaPool.java).
 func (p *strimziNodePool) assignRacks(spec, kafka *node) {
-	rack := kafka.getPath("spec", "kafka", "rack")
+	rack := kafka.Use("spec", "kafka", "rack")
 	if rack == nil {
 		return
 	}
 	template := func(part string) *node {
-		if own := spec.getPath("template", part); own != nil {
+		if own := spec.Use("template", part); own != nil {
 			return own
 		}
-		return kafka.getPath("spec", "kafka", "template", part)
+		return kafka.Use("spec", "kafka", "template", part)
 	}
-	if variable := rack.get("envVarName"); variable != nil {
-		for _, e := range template("kafkaContainer").getPath("env").itemsOrNil() {
-			if value := e.get("value"); e.get("name").hasText(variable.text) && value != nil {
-				p.racks = []string{value.text}
+	if variable := rack.Use("envVarName"); variable != nil {
+		for _, e := range template("kafkaContainer").Use("env").ItemsOrNil() {
+			if value := e.Use("value"); e.Use("name").HasText(variable.Text) && value != nil {
+				p.racks = []string{value.Text}
 			}
 		}
 	}
-	if label := rack.get("topologyKey"); label != nil {
-		p.racks, p.minZoneCount = template("pod").affinityZones(label.text), template("pod").minTopologyDomains(label.text)
+	if label := rack.Use("topologyKey"); label != nil {
+		p.racks, p.minZoneCount = affinityZones(template("pod"), label.Text), minTopologyDomains(template("pod"), label.Text)
 	}
 }
 
@@ -382,15 +363,15 @@ func (m *manifestImport) translateNodePools(manifests []*node, kafka *node) {
 	for _, n := range manifests {
 		pools = append(pools, m.parseNodePool(n, kafka))
 	}
-	if replicas := kafka.getPath("spec", "kafka", "replicas"); len(pools) == 0 && replicas != nil {
-		implicit := strimziNodePool{pos: replicas.pos, isBroker: true}
-		implicit.nodeCount, _ = strconv.Atoi(replicas.text)
+	if replicas := kafka.Use("spec", "kafka", "replicas"); len(pools) == 0 && replicas != nil {
+		implicit := strimziNodePool{pos: replicas.Position, isBroker: true}
+		implicit.nodeCount, _ = strconv.Atoi(replicas.Text)
 		implicit.assignRacks(nil, kafka)
-		m.warnAboutEphemeralStorage(kafka.getPath("spec", "kafka", "storage"))
+		m.warnAboutEphemeralStorage(kafka.Use("spec", "kafka", "storage"))
 		pools = append(pools, implicit)
 	}
-	if m.scenarioNode.get("racks") != nil || !slices.ContainsFunc(pools, func(p strimziNodePool) bool { return p.isBroker && len(p.racks) > 0 }) {
-		m.setRackCount(pools, kafka.getPath("spec", "kafka", "rack"))
+	if m.scenarioNode.Use("racks") != nil || !slices.ContainsFunc(pools, func(p strimziNodePool) bool { return p.isBroker && len(p.racks) > 0 }) {
+		m.setRackCount(pools, kafka.Use("spec", "kafka", "rack"))
 	}
 	if len(pools) == 0 {
 		return
@@ -419,11 +400,11 @@ func (m *manifestImport) translateNodePools(manifests []*node, kafka *node) {
 func (m *manifestImport) setRackCount(pools []strimziNodePool, rack *node) {
 	i := slices.IndexFunc(pools, func(p strimziNodePool) bool { return p.isBroker && p.minZoneCount != nil })
 	switch {
-	case m.scenarioNode.get("zones") != nil: // This alias of racks overrides the manifest.
+	case m.scenarioNode.Use("zones") != nil: // This alias of racks overrides the manifest.
 	case i >= 0:
 		m.setKey("racks", pools[i].minZoneCount)
-	case rack != nil && m.scenarioNode.get("racks") == nil:
-		m.warnings = append(m.warnings, positionedMessage{rack.pos, "the manifest is rack-aware but does not list its zones; add their number next to from, such as `racks: 3`"})
+	case rack != nil && m.scenarioNode.Use("racks") == nil:
+		m.warnings = append(m.warnings, positionedMessage{rack.Position, "the manifest is rack-aware but does not list its zones; add their number next to from, such as `racks: 3`"})
 	}
 	for i := range pools {
 		pools[i].racks = nil
@@ -444,15 +425,15 @@ func (m *manifestImport) setNodesOfRole(key string, pools []strimziNodePool, has
 		m.setScalarKey(key, strconv.Itoa(total), pos)
 		return
 	}
-	list := &node{kind: listNode, pos: pos}
+	list := &node{Kind: listNode, Position: pos}
 	for _, p := range pools {
 		for i := range p.nodeCount {
-			item := &node{kind: mapNode, pos: p.pos}
+			item := &node{Kind: mapNode, Position: p.pos}
 			if hasRole(p) && len(p.racks) > 0 {
-				item.entries = []mapEntry{{"rack", p.pos, &node{kind: scalarNode, pos: p.pos, text: p.racks[i%len(p.racks)]}}}
+				item.Entries = []mapEntry{{Key: "rack", Position: p.pos, Value: &node{Kind: scalarNode, Position: p.pos, Text: p.racks[i%len(p.racks)]}}}
 			}
 			if hasRole(p) {
-				list.items = append(list.items, item)
+				list.Items = append(list.Items, item)
 			}
 		}
 	}
@@ -461,15 +442,15 @@ func (m *manifestImport) setNodesOfRole(key string, pools []strimziNodePool, has
 
 // affinityZones returns the values that the required node affinity of a pod template allows for a
 // label.
-func (n *node) affinityZones(label string) []string {
-	terms := n.getPath("affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution", "nodeSelectorTerms")
+func affinityZones(n *node, label string) []string {
+	terms := n.Use("affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution", "nodeSelectorTerms")
 	var zones []string
-	for _, term := range terms.itemsOrNil() {
-		for _, e := range term.get("matchExpressions").itemsOrNil() {
-			if key, values := e.get("key"), e.get("values"); key.hasText(label) && e.get("operator").hasText("In") && values != nil {
-				values.markAllUsed()
-				for _, value := range values.items {
-					zones = append(zones, value.text)
+	for _, term := range terms.ItemsOrNil() {
+		for _, e := range term.Use("matchExpressions").ItemsOrNil() {
+			if key, values := e.Use("key"), e.Use("values"); key.HasText(label) && e.Use("operator").HasText("In") && values != nil {
+				values.MarkAllUsed()
+				for _, value := range values.Items {
+					zones = append(zones, value.Text)
 				}
 			}
 		}
@@ -479,10 +460,10 @@ func (n *node) affinityZones(label string) []string {
 
 // minTopologyDomains returns the minimum number of zones that a pod template spreads over, or nil
 // if unspecified.
-func (n *node) minTopologyDomains(label string) *node {
-	for _, c := range n.getPath("topologySpreadConstraints").itemsOrNil() {
-		if c.get("topologyKey").hasText(label) && c.get("minDomains") != nil {
-			return c.get("minDomains")
+func minTopologyDomains(n *node, label string) *node {
+	for _, c := range n.Use("topologySpreadConstraints").ItemsOrNil() {
+		if c.Use("topologyKey").HasText(label) && c.Use("minDomains") != nil {
+			return c.Use("minDomains")
 		}
 	}
 	return nil
@@ -500,8 +481,8 @@ func (r *parser) reportUnmodelledKeys(m *manifestImport, from *node) {
 			unknown = append(unknown, name)
 		}
 	}
-	pos := from.pos
-	pos.importedFrom = append(slices.Clone(from.items), from)[0].text
+	pos := from.Position
+	pos.ImportedFrom = append(slices.Clone(from.Items), from)[0].Text
 	const prefix = "not modelled and ignored: "
 	for _, name := range unknown {
 		i := slices.IndexFunc(r.caveats, func(n positionedMessage) bool { return n.pos == pos && strings.HasPrefix(n.text, prefix) })

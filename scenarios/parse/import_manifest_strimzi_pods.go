@@ -12,9 +12,9 @@ import (
 // readStrimziNames returns the cluster name, namespace and pod names defined by a Strimzi Kafka
 // resource and its node pools. kafka may be nil.
 func readStrimziNames(kafka *node, pools []*node) *scenario.StrimziNames {
-	names := &scenario.StrimziNames{Cluster: kafka.resourceName(), Namespace: textOrEmpty(kafka.getPath("metadata", "namespace"))}
+	names := &scenario.StrimziNames{Cluster: resourceName(kafka), Namespace: textOrEmpty(kafka.Use("metadata", "namespace"))}
 	if len(pools) == 0 {
-		spec := kafka.getPath("spec", "kafka")
+		spec := kafka.Use("spec", "kafka")
 		for id := range replicaCount(spec) {
 			names.Brokers, names.NextNodeID = append(names.Brokers, scenario.StrimziPod{Pool: scenario.DefaultNodePool, NodeID: id, Volume: firstVolumeID(spec)}), id+1
 		}
@@ -22,14 +22,14 @@ func readStrimziNames(kafka *node, pools []*node) *scenario.StrimziNames {
 	}
 	ids := assignNodeIDs(pools)
 	for i, pool := range pools {
-		names.Cluster = cmp.Or(names.Cluster, pool.strimziClusterLabel())
-		names.Namespace = cmp.Or(names.Namespace, textOrEmpty(pool.getPath("metadata", "namespace")))
+		names.Cluster = cmp.Or(names.Cluster, strimziClusterLabel(pool))
+		names.Namespace = cmp.Or(names.Namespace, textOrEmpty(pool.Use("metadata", "namespace")))
 		role := &names.Controllers
 		if hasBrokerRole(pool) {
 			role = &names.Brokers
 		}
 		for _, id := range ids[i] {
-			*role = append(*role, scenario.StrimziPod{Pool: cmp.Or(pool.resourceName(), scenario.DefaultNodePool), NodeID: id, Volume: firstVolumeID(pool.getPath("spec"))})
+			*role = append(*role, scenario.StrimziPod{Pool: cmp.Or(resourceName(pool), scenario.DefaultNodePool), NodeID: id, Volume: firstVolumeID(pool.Use("spec"))})
 			names.NextNodeID = max(names.NextNodeID, id+1)
 		}
 	}
@@ -37,17 +37,17 @@ func readStrimziNames(kafka *node, pools []*node) *scenario.StrimziNames {
 }
 
 func hasBrokerRole(pool *node) bool {
-	return slices.ContainsFunc(pool.getPath("spec", "roles").itemsOrNil(), func(n *node) bool { return n.text == "broker" })
+	return slices.ContainsFunc(pool.Use("spec", "roles").ItemsOrNil(), func(n *node) bool { return n.Text == "broker" })
 }
 
 func replicaCount(spec *node) int {
-	n, _ := strconv.Atoi(textOrEmpty(spec.getPath("replicas"))) // Ignore the error, because checkReplicaCounts reports it.
+	n, _ := strconv.Atoi(textOrEmpty(spec.Use("replicas"))) // Ignore the error, because checkReplicaCounts reports it.
 	return min(max(n, 0), maxBrokers)
 }
 
 func firstVolumeID(spec *node) string {
-	if volumes := spec.getPath("storage", "volumes").itemsOrNil(); len(volumes) > 0 {
-		return textOrEmpty(volumes[0].get("id"))
+	if volumes := spec.Use("storage", "volumes").ItemsOrNil(); len(volumes) > 0 {
+		return textOrEmpty(volumes[0].Use("id"))
 	}
 	return ""
 }
@@ -58,27 +58,27 @@ func firstVolumeID(spec *node) string {
 func assignNodeIDs(pools []*node) [][]int {
 	ids, used := make([][]int, len(pools)), map[int]bool{}
 	take := func(pool, id int) {
-		if !used[id] && len(ids[pool]) < replicaCount(pools[pool].getPath("spec")) && len(used) < 2*maxBrokers {
+		if !used[id] && len(ids[pool]) < replicaCount(pools[pool].Use("spec")) && len(used) < 2*maxBrokers {
 			ids[pool], used[id] = append(ids[pool], id), true
 		}
 	}
 	order := make([]int, len(pools))
 	for i, pool := range pools {
 		order[i] = i
-		for _, item := range pool.getPath("status", "nodeIds").itemsOrNil() {
-			item.wasRead = true
-			if id, err := strconv.Atoi(item.text); err == nil && id >= 0 {
+		for _, item := range pool.Use("status", "nodeIds").ItemsOrNil() {
+			item.IsUsed = true
+			if id, err := strconv.Atoi(item.Text); err == nil && id >= 0 {
 				take(i, id)
 			}
 		}
 	}
-	slices.SortStableFunc(order, func(a, b int) int { return strings.Compare(pools[a].resourceName(), pools[b].resourceName()) })
+	slices.SortStableFunc(order, func(a, b int) int { return strings.Compare(resourceName(pools[a]), resourceName(pools[b])) })
 	lowest := 0
 	for _, i := range order {
-		for _, id := range parseNodeIDs(textOrEmpty(pools[i].getPath("metadata", "annotations", "strimzi.io/next-node-ids"))) {
+		for _, id := range parseNodeIDs(textOrEmpty(pools[i].Use("metadata", "annotations", "strimzi.io/next-node-ids"))) {
 			take(i, id)
 		}
-		for ; len(ids[i]) < replicaCount(pools[i].getPath("spec")) && len(used) < 2*maxBrokers; lowest++ {
+		for ; len(ids[i]) < replicaCount(pools[i].Use("spec")) && len(used) < 2*maxBrokers; lowest++ {
 			take(i, lowest)
 		}
 		slices.Sort(ids[i])

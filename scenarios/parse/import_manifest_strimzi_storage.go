@@ -9,36 +9,36 @@ import (
 // applyVolumeSize sets a cluster's disk size to the volumes of its smallest brokers, unless the
 // scenario sets it.
 func applyVolumeSize(cluster, kafka *node, pools []*node) {
-	specs := []*node{kafka.getPath("spec", "kafka")}
+	specs := []*node{kafka.Use("spec", "kafka")}
 	for _, pool := range pools {
 		if hasBrokerRole(pool) {
-			specs = append(specs, pool.get("spec"))
+			specs = append(specs, pool.Use("spec"))
 		}
 	}
-	smallest, pos := 0, cluster.pos
+	smallest, pos := 0, cluster.Position
 	for _, spec := range specs {
-		if size := volumeMebibytes(spec.getPath("storage")); size > 0 && (smallest == 0 || size < smallest) {
-			smallest, pos = size, spec.pos
+		if size := volumeMebibytes(spec.Use("storage")); size > 0 && (smallest == 0 || size < smallest) {
+			smallest, pos = size, spec.Position
 		}
 	}
-	hardware := cluster.get("hardware")
+	hardware := cluster.Use("hardware")
 	switch {
 	case smallest == 0:
 		return
 	case hardware == nil:
-		hardware = &node{kind: mapNode, pos: pos}
-		cluster.entries = append(cluster.entries, mapEntry{"hardware", pos, hardware})
-	case hardware.kind == scalarNode:
+		hardware = &node{Kind: mapNode, Position: pos}
+		cluster.Entries = append(cluster.Entries, mapEntry{Key: "hardware", Position: pos, Value: hardware})
+	case hardware.Kind == scalarNode:
 		profile := *hardware
-		*hardware = node{kind: mapNode, pos: profile.pos, entries: []mapEntry{{"profile", profile.pos, &profile}}}
+		*hardware = node{Kind: mapNode, Position: profile.Position, Entries: []mapEntry{{Key: "profile", Position: profile.Position, Value: &profile}}}
 	}
-	hardware.setDefault("disk", strconv.Itoa(smallest)+" MiB", pos)
+	setDefault(hardware, "disk", strconv.Itoa(smallest)+" MiB", pos)
 }
 
 // volumeMebibytes returns the total size of a storage definition, which may be nil.
 func volumeMebibytes(storage *node) int {
-	total, _ := configfile.KubernetesMebibytes(textOrEmpty(storage.getPath("size"))) // A missing size counts as 0.
-	for _, volume := range storage.getPath("volumes").itemsOrNil() {
+	total, _ := configfile.KubernetesMebibytes(textOrEmpty(storage.Use("size"))) // A missing size counts as 0.
+	for _, volume := range storage.Use("volumes").ItemsOrNil() {
 		total += volumeMebibytes(volume)
 	}
 	return total

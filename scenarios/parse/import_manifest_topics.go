@@ -16,41 +16,41 @@ func (r *parser) importTopicsAndUsers(root *node) bool {
 }
 
 func (r *parser) importResourceList(root *node, noun, kind string, translate func(*manifestImport, *node)) bool {
-	list := root.get(noun + "s")
-	if list == nil || !slices.ContainsFunc(list.items, func(item *node) bool { return item.get("from") != nil }) {
+	list := root.Use(noun + "s")
+	if list == nil || !slices.ContainsFunc(list.Items, func(item *node) bool { return item.Use("from") != nil }) {
 		return false
 	}
 	var items []*node
-	for _, item := range list.items {
-		from := item.get("from")
+	for _, item := range list.Items {
+		from := item.Use("from")
 		if from == nil {
 			items = append(items, item)
 			continue
 		}
 		if noun == "topic" {
-			item.renameReplicasKey()
+			renameReplicasKey(item)
 		}
 		found, _ := r.loadStrimziResources(from, kind)
 		for _, resource := range r.filterByCluster(found, r.kafkaResourceOf(root, item), from, noun) {
 			m := &manifestImport{scenarioNode: item}
 			translate(m, resource)
 			r.reportUnmodelledKeys(m, from)
-			if name := (&node{entries: m.translatedEntries}).get("name"); name == nil || !strings.HasPrefix(name.text, "__") { // Skip Kafka's internal topics, whose names start with __.
-				merged := item.clone().withDefaults(m.translatedEntries)
-				merged.pos = resource.pos
-				merged.deleteKeys("from")
+			if name := (&node{Entries: m.translatedEntries}).Use("name"); name == nil || !strings.HasPrefix(name.Text, "__") { // Skip Kafka's internal topics, whose names start with __.
+				merged := withDefaults(cloneNode(item), m.translatedEntries)
+				merged.Position = resource.Position
+				merged.Delete("from")
 				items = append(items, merged)
 			}
 		}
 	}
-	list.items = items
+	list.Items = items
 	return true
 }
 
 // translateKafkaTopic translates a Strimzi KafkaTopic resource.
 func (m *manifestImport) translateKafkaTopic(n *node) {
-	name := n.getPath("metadata", "name")
-	if spec := n.get("spec"); spec != nil {
+	name := n.Use("metadata", "name")
+	if spec := n.Use("spec"); spec != nil {
 		m.handleKeys(spec, "spec.", map[string]keyHandler{
 			"topicName": func(n *node) { name = n }, "partitions": m.copyToKeyHandler("partitions"), "replicas": m.copyToKeyHandler("replication_factor"), "config": m.copyConfig,
 		})
@@ -64,13 +64,13 @@ func (m *manifestImport) translateKafkaTopic(n *node) {
 // the cluster is not imported.
 func (r *parser) kafkaResourceOf(root, topic *node) *node {
 	for _, c := range clusterNodes(root) {
-		if clusterName := topic.get("cluster"); c.key != "" && !clusterName.hasText(c.key) || c.value.get("from") == nil {
+		if clusterName := topic.Use("cluster"); c.Key != "" && !clusterName.HasText(c.Key) || c.Value.Use("from") == nil {
 			continue
 		}
 		problems, importFailed := len(r.problems), r.importFailed
-		found, _ := r.loadStrimziResources(c.value.get("from"), "Kafka", "KafkaNodePool")
+		found, _ := r.loadStrimziResources(c.Value.Use("from"), "Kafka", "KafkaNodePool")
 		r.problems, r.importFailed = r.problems[:problems], importFailed // Discard the load's errors, because importStrimziCluster reports them.
-		kafka, _ := selectKafkaResource(found, c.key)
+		kafka, _ := selectKafkaResource(found, c.Key)
 		return kafka
 	}
 	return nil
@@ -82,24 +82,24 @@ func (r *parser) kafkaResourceOf(root, topic *node) *node {
 func (r *parser) filterByCluster(topics []*node, kafka, from *node, noun string) []*node {
 	var clusters []string
 	for _, topic := range topics {
-		if name := topic.strimziClusterLabel(); name != "" && !slices.Contains(clusters, name) {
+		if name := strimziClusterLabel(topic); name != "" && !slices.Contains(clusters, name) {
 			clusters = append(clusters, name)
 		}
 	}
-	pos := from.pos
-	pos.importedFrom = from.text
-	if kafka == nil || kafka.resourceName() == "" {
+	pos := from.Position
+	pos.ImportedFrom = from.Text
+	if kafka == nil || resourceName(kafka) == "" {
 		if len(clusters) > 1 {
 			r.caveats = append(r.caveats, positionedMessage{pos, fmt.Sprintf("the %ss belong to several clusters (%s) but are all simulated in one; keep only one cluster's resources, or import its Kafka resource with cluster: {from: …}", noun, strings.Join(clusters[:min(len(clusters), 5)], ", "))})
 		}
 		return topics
 	}
-	namespace := textOrEmpty(kafka.getPath("metadata", "namespace"))
+	namespace := textOrEmpty(kafka.Use("metadata", "namespace"))
 	inSameCluster := func(topic *node) bool {
-		return topic.strimziClusterLabel() == "" || topic.strimziClusterLabel() == kafka.resourceName()
+		return strimziClusterLabel(topic) == "" || strimziClusterLabel(topic) == resourceName(kafka)
 	}
 	belongs := func(topic *node) bool {
-		name := textOrEmpty(topic.getPath("metadata", "namespace"))
+		name := textOrEmpty(topic.Use("metadata", "namespace"))
 		return inSameCluster(topic) && (name == "" || namespace == "" || name == namespace)
 	}
 	if !slices.ContainsFunc(topics, belongs) {
@@ -107,13 +107,13 @@ func (r *parser) filterByCluster(topics []*node, kafka, from *node, noun string)
 	}
 	if !slices.ContainsFunc(topics, belongs) {
 		if len(topics) > 0 {
-			r.caveats = append(r.caveats, positionedMessage{pos, fmt.Sprintf("the %ss belong to the cluster %s but are simulated in %s", noun, strings.Join(clusters[:min(len(clusters), 5)], ", "), kafka.resourceName())})
+			r.caveats = append(r.caveats, positionedMessage{pos, fmt.Sprintf("the %ss belong to the cluster %s but are simulated in %s", noun, strings.Join(clusters[:min(len(clusters), 5)], ", "), resourceName(kafka))})
 		}
 		return topics
 	}
 	selected := slices.DeleteFunc(slices.Clone(topics), func(topic *node) bool { return !belongs(topic) })
 	if others := len(topics) - len(selected); others > 0 {
-		r.minorWarnings = append(r.minorWarnings, positionedMessage{pos, fmt.Sprintf("ignored %s outside the cluster %s", quantity.FormatCount(others, noun), kafka.resourceName())})
+		r.minorWarnings = append(r.minorWarnings, positionedMessage{pos, fmt.Sprintf("ignored %s outside the cluster %s", quantity.FormatCount(others, noun), resourceName(kafka))})
 	}
 	return selected
 }

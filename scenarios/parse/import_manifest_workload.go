@@ -10,7 +10,7 @@ import (
 // importWorkloadCPU imports the CPU requests and limits of the Deployment or StatefulSet that an
 // autoscaler targets, if it is in the same file. Documents that cannot be parsed are skipped.
 func (r *parser) importWorkloadCPU(m *manifestImport, file string, pos position, source []byte, target *node) {
-	if m.hasKey("requests") || target == nil || target.get("name") == nil {
+	if m.hasKey("requests") || target == nil || target.Use("name") == nil {
 		return
 	}
 	anchors, aliases := regexp.MustCompile(`([:-] +)&\w+`), regexp.MustCompile(`([:-] +)\*(\w+)`)
@@ -18,10 +18,10 @@ func (r *parser) importWorkloadCPU(m *manifestImport, file string, pos position,
 		inner := &parser{fileName: file}
 		text := aliases.ReplaceAllString(anchors.ReplaceAllString(document.text, "$1"), "$1$2")
 		root := loadYAML(inner, []byte(text), position{})
-		if root == nil || len(inner.problems) > 0 || !root.isWorkload(target.get("name").text) {
+		if root == nil || len(inner.problems) > 0 || !isWorkload(root, target.Use("name").Text) {
 			continue
 		}
-		root.setImportPositions(file, document.lineOffset, pos)
+		setImportPositions(root, file, document.lineOffset, pos)
 		r.importedFileByName(file).addParsedManifest(i, root)
 		r.sumContainerCPU(m, root)
 		return
@@ -30,10 +30,10 @@ func (r *parser) importWorkloadCPU(m *manifestImport, file string, pos position,
 
 // isWorkload reports whether a manifest is a Deployment, StatefulSet or Rollout with the given
 // name.
-func (n *node) isWorkload(name string) bool {
-	kind, metadata := n.get("kind"), n.get("metadata")
-	return kind != nil && slices.Contains([]string{"Deployment", "StatefulSet", "Rollout"}, kind.text) &&
-		metadata != nil && metadata.get("name") != nil && metadata.get("name").text == name
+func isWorkload(n *node, name string) bool {
+	kind, metadata := n.Use("kind"), n.Use("metadata")
+	return kind != nil && slices.Contains([]string{"Deployment", "StatefulSet", "Rollout"}, kind.Text) &&
+		metadata != nil && metadata.Use("name") != nil && metadata.Use("name").Text == name
 }
 
 // sumContainerCPU adds up the CPU requests and limits of a pod's containers. A container without a
@@ -41,19 +41,19 @@ func (n *node) isWorkload(name string) bool {
 func (r *parser) sumContainerCPU(m *manifestImport, workload *node) {
 	containers := workload
 	for _, key := range []string{"spec", "template", "spec", "containers"} {
-		if containers = containers.get(key); containers == nil {
+		if containers = containers.Use(key); containers == nil {
 			return
 		}
 	}
 	requests, limits, bounded := 0.0, 0.0, true
-	for _, c := range containers.items {
-		limit := c.containerCPU("limits")
-		request := c.containerCPU("requests")
+	for _, c := range containers.Items {
+		limit := containerCPU(c, "limits")
+		request := containerCPU(c, "requests")
 		if request == 0 { // Use the CPU limit as the missing request, as Kubernetes does.
 			request = limit
 		}
 		if request == 0 {
-			r.caveats = append(r.caveats, positionedMessage{c.pos, "this container has no CPU request, so Kubernetes cannot scale it on CPU; the simulation scales it anyway"})
+			r.caveats = append(r.caveats, positionedMessage{c.Position, "this container has no CPU request, so Kubernetes cannot scale it on CPU; the simulation scales it anyway"})
 			return
 		}
 		requests, limits, bounded = requests+request, limits+limit, bounded && limit > 0
@@ -61,20 +61,20 @@ func (r *parser) sumContainerCPU(m *manifestImport, workload *node) {
 	if requests == 0 {
 		return
 	}
-	m.setScalarKey("requests", formatDecimal(requests), containers.pos)
+	m.setScalarKey("requests", formatDecimal(requests), containers.Position)
 	if bounded {
-		m.setScalarKey("limits", formatDecimal(limits), containers.pos)
+		m.setScalarKey("limits", formatDecimal(limits), containers.Position)
 	}
 }
 
 // containerCPU returns the cores in a container's requests or limits section, or 0 if unset.
-func (n *node) containerCPU(section string) float64 {
+func containerCPU(n *node, section string) float64 {
 	for _, key := range []string{"resources", section, "cpu"} {
-		if n = n.get(key); n == nil {
+		if n = n.Use(key); n == nil {
 			return 0
 		}
 	}
-	v, err := parseKubernetesQuantity(n.text)
+	v, err := parseKubernetesQuantity(n.Text)
 	if err != nil {
 		return 0
 	}

@@ -53,7 +53,7 @@ func (r *parser) loadProperties(f *importedFile, scope kafkaconfig.SettingScope,
 	r.warnAboutMissingProfile(f, found, profile, pos)
 	effective, skipped := configfile.SelectProfile(found, profile)
 	if names := kafkaProfileNames(skipped); len(names) > 0 && profile == "" {
-		pos.importedFrom = f.name
+		pos.ImportedFrom = f.name
 		r.minorWarnings = append(r.minorWarnings, positionedMessage{pos, "these profiles are ignored: " + strings.Join(names, ", ") + "; to select one, add profile: NAME next to file"})
 	}
 	if p, found := findAcksOfUnknownProfile(skipped); found && profile == "" && scope == kafkaconfig.ProducerScope {

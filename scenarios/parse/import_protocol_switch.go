@@ -11,28 +11,28 @@ import (
 // that one scenario can be compared across protocols. It drops the earlier settings that the new
 // protocol rejects, each with a caveat.
 func (r *parser) adaptToOverriddenProtocol(group *node) {
-	config, selector := group.get("config"), group.get("protocol")
+	config, selector := group.Use("config"), group.Use("protocol")
 	if config == nil {
 		return
 	}
-	setting := config.get("group.protocol")
-	isConsumer := setting != nil && strings.EqualFold(setting.text, "consumer")
+	setting := config.Use("group.protocol")
+	isConsumer := setting != nil && strings.EqualFold(setting.Text, "consumer")
 	protocol := textOrEmpty(selector)
 	switch {
 	case setting == nil || protocol == "share":
-	case selector == nil || setting.isOverriddenAfter(selector) && isConsumer != (protocol == "consumer"):
-		group.deleteKeys("protocol")
-		selector, protocol = setting, strings.ToLower(setting.text)
-	case selector.isOverriddenAfter(setting) && isConsumer != (protocol == "consumer"):
-		config.deleteKeys("group.protocol")
+	case selector == nil || isOverriddenAfter(setting, selector) && isConsumer != (protocol == "consumer"):
+		group.Delete("protocol")
+		selector, protocol = setting, strings.ToLower(setting.Text)
+	case isOverriddenAfter(selector, setting) && isConsumer != (protocol == "consumer"):
+		config.Delete("group.protocol")
 	}
-	config.entries = slices.DeleteFunc(config.entries, func(e mapEntry) bool {
+	config.Entries = slices.DeleteFunc(config.Entries, func(e mapEntry) bool {
 		reason := whyProtocolRejects(protocol, e)
-		if reason == "" || !selector.isOverriddenAfter(e.value) {
+		if reason == "" || !isOverriddenAfter(selector, e.Value) {
 			return false
 		}
-		if e.pos.defaultOfFramework == "" {
-			r.addCaveat(e.pos, "%s is ignored, because %s", e.key, reason)
+		if e.DefaultOfFramework == "" {
+			r.addCaveat(e.Position, "%s is ignored, because %s", e.Key, reason)
 		}
 		return true
 	})
@@ -43,12 +43,12 @@ func (r *parser) adaptToOverriddenProtocol(group *node) {
 func whyProtocolRejects(protocol string, e mapEntry) string {
 	isClassic := protocol == "eager" || protocol == "cooperative" || protocol == "classic"
 	switch {
-	case protocol == "consumer" && kafkaconfig.IsBrokerControlledSetting(e.key):
+	case protocol == "consumer" && kafkaconfig.IsBrokerControlledSetting(e.Key):
 		return "the broker controls it in the consumer protocol"
-	case isClassic && e.key == "group.remote.assignor" && e.value.text != "":
+	case isClassic && e.Key == "group.remote.assignor" && e.Value.Text != "":
 		return "it applies only to the consumer protocol"
-	case isClassic && protocol != "classic" && e.key == "partition.assignment.strategy":
-		if _, isEager, err := kafkaconfig.ParseAssignors(e.value.text); err == nil && isEager != (protocol == "eager") {
+	case isClassic && protocol != "classic" && e.Key == "partition.assignment.strategy":
+		if _, isEager, err := kafkaconfig.ParseAssignors(e.Value.Text); err == nil && isEager != (protocol == "eager") {
 			return "it does not select " + protocol + " rebalancing"
 		}
 	}

@@ -21,9 +21,9 @@ func configDecoder(dst *yamlValue[[]scenario.Setting]) decoder {
 	f := settingsDecoder(dst)
 	baseSchema, decode := f.schema, f.decode
 	f.decode = func(r *parser, label string, n *node) {
-		if n.kind == scalarNode && isSettingsFileName(n.text) {
+		if n.Kind == scalarNode && isSettingsFileName(n.Text) {
 			dst.node = n
-			r.errorf(n.pos, "%s: %s looks like a file name; to read the settings from a file, write %s: {file: %s}", label, quantity.Quote(n.text), label, formatYAMLScalar(n.text, false))
+			r.errorf(n.Position, "%s: %s looks like a file name; to read the settings from a file, write %s: {file: %s}", label, quantity.Quote(n.Text), label, formatYAMLScalar(n.Text, false))
 			return
 		}
 		decode(r, label, n)
@@ -52,27 +52,27 @@ func (r *parser) preprocessSettings(root *node) {
 	producers, consumers := newSettingFilter(kafkaconfig.ProducerScope), newSettingFilter(kafkaconfig.ConsumerScope)
 	clusters := clusterNodes(root)
 	for i := range clusters {
-		r.importStrimziCluster(clusters[i].value, clusters[i].key)
-		r.preprocessConfig(brokers, clusters[i].value, clusters[i].key)
-		r.warnAboutInvalidClusterSettings(clusters[i].value.get("config"))
-		r.deriveClusterKeys(clusters[i].value)
+		r.importStrimziCluster(clusters[i].Value, clusters[i].Key)
+		r.preprocessConfig(brokers, clusters[i].Value, clusters[i].Key)
+		r.warnAboutInvalidClusterSettings(clusters[i].Value.Use("config"))
+		r.deriveClusterKeys(clusters[i].Value)
 	}
 	r.importTopicsAndUsers(root)
-	forEachListEntry(root.get("topics"), func(topic *node, name string) {
-		topic.renameReplicasKey()
+	forEachListEntry(root.Use("topics"), func(topic *node, name string) {
+		renameReplicasKey(topic)
 		r.preprocessConfig(topics, topic, name)
-		if i := slices.IndexFunc(clusters, func(c mapEntry) bool { return c.key == "" || topic.get("cluster").hasText(c.key) }); i >= 0 {
-			r.noteIfCompacted(topic.get("config"), clusters[i].value.get("config"))
-			topic.applyPartitionAndReplicaDefaults(clusters[i].value.get("config"))
+		if i := slices.IndexFunc(clusters, func(c mapEntry) bool { return c.Key == "" || topic.Use("cluster").HasText(c.Key) }); i >= 0 {
+			r.noteIfCompacted(topic.Use("config"), clusters[i].Value.Use("config"))
+			applyPartitionAndReplicaDefaults(topic, clusters[i].Value.Use("config"))
 		}
 	})
 	for i := range clusters {
-		clusters[i].value.get("config").deleteKeys("num.partitions", "default.replication.factor")
+		clusters[i].Value.Use("config").Delete("num.partitions", "default.replication.factor")
 	}
-	forEachListEntry(root.get("producers"), func(producer *node, name string) {
+	forEachListEntry(root.Use("producers"), func(producer *node, name string) {
 		r.preprocessClientConfig(producers, producer, r.clientOfProducer(root, producer, name), name)
 	})
-	forEachListEntry(root.get("consumers"), func(group *node, name string) {
+	forEachListEntry(root.Use("consumers"), func(group *node, name string) {
 		r.translateInlineFrameworkNames(consumers, group)
 		r.applyFrameworkDefaults(group)
 		r.preprocessClientConfig(consumers, group, r.selectClient(kafkaconfig.ConsumerScope, group, name), name)
@@ -85,11 +85,11 @@ func (r *parser) preprocessSettings(root *node) {
 // clusterNodes returns the scenario's clusters, keyed by name. A single cluster: has an empty key.
 func clusterNodes(root *node) []mapEntry {
 	var all []mapEntry
-	if one := root.get("cluster"); one != nil {
-		all = append(all, mapEntry{value: one})
+	if one := root.Use("cluster"); one != nil {
+		all = append(all, mapEntry{Value: one})
 	}
-	if several := root.get("clusters"); several != nil {
-		all = append(all, several.entries...)
+	if several := root.Use("clusters"); several != nil {
+		all = append(all, several.Entries...)
 	}
 	return all
 }
@@ -100,78 +100,68 @@ func forEachListEntry(list *node, visit func(entry *node, name string)) {
 	if list == nil {
 		return
 	}
-	for _, item := range list.items {
-		visit(item, item.entryName())
-		for _, overridden := range item.overriddenCopies {
-			visit(overridden.entry, nameOfCopy(overridden.entry.entryName(), overridden.copyNumber))
+	for _, item := range list.Items {
+		visit(item, entryName(item))
+		for _, overridden := range annotationOf(item).overriddenCopies {
+			visit(overridden.entry, nameOfCopy(entryName(overridden.entry), overridden.copyNumber))
 		}
-	}
-}
-
-// hasText reports whether n is a scalar with the given text. n may be nil.
-func (n *node) hasText(text string) bool { return n != nil && n.kind == scalarNode && n.text == text }
-
-// deleteKeys removes keys from the map n, which may be nil.
-func (n *node) deleteKeys(keys ...string) {
-	if n != nil {
-		n.entries = slices.DeleteFunc(n.entries, func(e mapEntry) bool { return slices.Contains(keys, e.key) })
 	}
 }
 
 // preprocessConfig merges and filters the config: map of one cluster, topic or client. Inline
 // settings take precedence over its file, and the file takes precedence over a manifest.
 func (r *parser) preprocessConfig(filter settingFilter, owner *node, name string) {
-	config := owner.get("config")
-	if config == nil || config.kind != mapNode {
+	config := owner.Use("config")
+	if config == nil || config.Kind != mapNode {
 		return
 	}
 	var entries, inline, manifest []mapEntry
-	for _, e := range config.entries {
+	for _, e := range config.Entries {
 		switch {
-		case e.key == "file", e.key == "profile" && config.get("file") != nil:
-		case e.pos.importedFrom != "":
+		case e.Key == "file", e.Key == "profile" && config.Use("file") != nil:
+		case e.ImportedFrom != "":
 			manifest = append(manifest, e)
 		default:
 			inline = append(inline, e)
 		}
 	}
 	file, recordUsed := r.importConfigFile(filter, owner, name)
-	seen := make(map[string]bool, len(config.entries))
+	seen := make(map[string]bool, len(config.Entries))
 	for _, layer := range [][]mapEntry{inline, file, manifest} {
 		higherLayers := maps.Clone(seen)
 		for _, e := range layer {
-			if seen[e.key] || slices.ContainsFunc(kafkaconfig.LowerPrecedenceSynonyms(e.key), func(name string) bool { return higherLayers[name] }) {
+			if seen[e.Key] || slices.ContainsFunc(kafkaconfig.LowerPrecedenceSynonyms(e.Key), func(name string) bool { return higherLayers[name] }) {
 				continue
 			}
-			if seen[e.key] = true; r.acceptSetting(filter, config, e) {
+			if seen[e.Key] = true; r.acceptSetting(filter, config, e) {
 				entries = append(entries, e)
 			}
 		}
 	}
 	recordUsed()
-	config.entries = entries
+	config.Entries = entries
 }
 
 // acceptSetting reports whether an entry of a config: map should be decoded. Ignored settings, and
 // settings that become scenario keys, are recorded separately so that `kafkasim settings` can list
 // them.
 func (r *parser) acceptSetting(filter settingFilter, config *node, e mapEntry) bool {
-	switch c, unusable := filter.classifyUnusableValue(e.key, e.value.text); {
-	case unusable && e.value.kind == scalarNode:
+	switch c, unusable := filter.classifyUnusableValue(e.Key, e.Value.Text); {
+	case unusable && e.Value.Kind == scalarNode:
 		r.recordIgnoredSetting(filter.scope, config, e, c)
-	case e.value.kind != scalarNode || filter.affectsResults(e.key, e.value.text, e.pos.importedFrom != ""):
-		e.value.wasRead = true
-		r.acceptedSettings[e.key] = true
-		if _, modelled := kafkaconfig.FindRule(filter.rules, e.key); !modelled && e.value.kind == scalarNode {
-			config.extraSettings = append(config.extraSettings, e.toSetting())
+	case e.Value.Kind != scalarNode || filter.affectsResults(e.Key, e.Value.Text, e.ImportedFrom != ""):
+		e.Value.IsUsed = true
+		r.acceptedSettings[e.Key] = true
+		if _, modelled := kafkaconfig.FindRule(filter.rules, e.Key); !modelled && e.Value.Kind == scalarNode {
+			addExtraSetting(config, settingOf(e))
 		}
 		return true
 	case filter.isLibrdkafka:
 		r.reportUnusedLibrdkafkaSetting(filter.scope, config, e)
-	case filter.scope.IsKnownSetting(e.key):
-		r.recordIgnoredSetting(filter.scope, config, e, filter.scope.ClassifyUnusedSetting(e.key, e.value.text))
+	case filter.scope.IsKnownSetting(e.Key):
+		r.recordIgnoredSetting(filter.scope, config, e, filter.scope.ClassifyUnusedSetting(e.Key, e.Value.Text))
 	default:
-		r.addCaveat(e.pos, "%s is not a %s setting of Kafka 4.3 and is ignored", e.key, filter.scope)
+		r.addCaveat(e.Position, "%s is not a %s setting of Kafka 4.3 and is ignored", e.Key, filter.scope)
 	}
 	return false
 }
@@ -192,27 +182,27 @@ func frameworkByName(name string) clientFramework {
 // applyFrameworkDefaults adds the defaults of a group's framework to its config. Settings from the
 // scenario or a file take precedence.
 func (r *parser) applyFrameworkDefaults(group *node) {
-	key := group.get("framework")
-	if key == nil || key.kind != scalarNode {
+	key := group.Use("framework")
+	if key == nil || key.Kind != scalarNode {
 		return
 	}
-	selected := frameworkByName(key.text)
-	if client := group.get("client"); client != nil && !client.hasText("java") {
-		r.errorf(key.pos, "framework: %s uses the Java client; remove client: %s", key.text, client.text)
+	selected := frameworkByName(key.Text)
+	if client := group.Use("client"); client != nil && !client.HasText("java") {
+		r.errorf(key.Position, "framework: %s uses the Java client; remove client: %s", key.Text, client.Text)
 		return
 	}
-	config := group.get("config")
+	config := group.Use("config")
 	if config == nil {
-		config = &node{kind: mapNode, pos: key.pos}
-		group.entries = append(group.entries, mapEntry{"config", key.pos, config})
+		config = &node{Kind: mapNode, Position: key.Position}
+		group.Entries = append(group.Entries, mapEntry{Key: "config", Position: key.Position, Value: config})
 	}
-	pos := key.pos
-	pos.importedFrom, pos.defaultOfFramework = selected.name, selected.name
+	pos := key.Position
+	pos.ImportedFrom, pos.DefaultOfFramework = selected.name, selected.name
 	for _, h := range selected.addDefaults(kafkaconfig.ConsumerScope, nil) {
-		if h.kafkaName == "partition.assignment.strategy" && group.get("protocol") != nil {
+		if h.kafkaName == "partition.assignment.strategy" && group.Use("protocol") != nil {
 			continue
 		}
-		config.entries = append(config.entries, mapEntry{h.kafkaName, pos, &node{kind: scalarNode, pos: pos, text: h.value}})
+		config.Entries = append(config.Entries, mapEntry{Key: h.kafkaName, Position: pos, Value: &node{Kind: scalarNode, Position: pos, Text: h.value}})
 	}
 }
 
@@ -220,7 +210,7 @@ func (r *parser) applyFrameworkDefaults(group *node) {
 func (r *parser) addCaveat(pos position, format string, args ...any) {
 	n := positionedMessage{pos, fmt.Sprintf(format, args...)}
 	if !slices.ContainsFunc(r.caveats, func(existing positionedMessage) bool {
-		return existing.text == n.text && existing.pos.importedFrom == pos.importedFrom
+		return existing.text == n.text && existing.pos.ImportedFrom == pos.ImportedFrom
 	}) {
 		r.caveats = append(r.caveats, n)
 	}
@@ -236,39 +226,39 @@ func (r *parser) readReferencedFile(key string, from *node) (name string, source
 	case !fileName.valid:
 		return "", nil, false
 	case r.readFile == nil:
-		r.errorf(from.pos, "%s: cannot read %s, because the scenario was not loaded from a file; put its contents in the scenario", key, quantity.Quote(fileName.val))
+		r.errorf(from.Position, "%s: cannot read %s, because the scenario was not loaded from a file; put its contents in the scenario", key, quantity.Quote(fileName.val))
 		return "", nil, false
 	}
 	source, err := r.readFile(fileName.val)
 	if err != nil {
-		r.errorf(from.pos, "%s: %v", key, err)
+		r.errorf(from.Position, "%s: %v", key, err)
 	}
 	return fileName.val, source, err == nil
 }
 
 // renameReplicasKey renames a topic's replicas key to replication_factor, so that a default or a
 // manifest does not add that key a second time.
-func (n *node) renameReplicasKey() {
-	if i := slices.IndexFunc(n.entries, func(e mapEntry) bool { return e.key == "replicas" }); i >= 0 && n.get("replication_factor") == nil {
-		n.entries[i].key = "replication_factor"
+func renameReplicasKey(n *node) {
+	if i := slices.IndexFunc(n.Entries, func(e mapEntry) bool { return e.Key == "replicas" }); i >= 0 && n.Use("replication_factor") == nil {
+		n.Entries[i].Key = "replication_factor"
 	}
 }
 
 // applyPartitionAndReplicaDefaults fills in a topic's missing partition count and replication factor from the
 // cluster's config. A topic from a manifest falls back to Kafka's default of 1.
-func (n *node) applyPartitionAndReplicaDefaults(config *node) {
-	if n.kind != mapNode || n.get("assignment") != nil {
+func applyPartitionAndReplicaDefaults(n, config *node) {
+	if n.Kind != mapNode || n.Use("assignment") != nil {
 		return
 	}
 	for _, pair := range [][2]string{{"partitions", "num.partitions"}, {"replication_factor", "default.replication.factor"}} {
-		number := &node{pos: n.pos, text: "1"}
-		if config != nil && config.get(pair[1]) != nil {
-			number = config.get(pair[1])
-		} else if n.pos.importedFrom == "" {
+		number := &node{Position: n.Position, Text: "1"}
+		if config != nil && config.Use(pair[1]) != nil {
+			number = config.Use(pair[1])
+		} else if n.ImportedFrom == "" {
 			continue
 		}
-		if n.get(pair[0]) == nil {
-			n.entries = append(n.entries, mapEntry{pair[0], number.pos, &node{kind: scalarNode, pos: number.pos, text: strings.TrimSpace(number.text)}})
+		if n.Use(pair[0]) == nil {
+			n.Entries = append(n.Entries, mapEntry{Key: pair[0], Position: number.Position, Value: &node{Kind: scalarNode, Position: number.Position, Text: strings.TrimSpace(number.Text)}})
 		}
 	}
 }
@@ -276,45 +266,45 @@ func (n *node) applyPartitionAndReplicaDefaults(config *node) {
 // deriveConsumerGroupKeys converts consumer settings into the group keys protocol, delivery and commit,
 // unless the scenario already sets those keys.
 func (r *parser) deriveConsumerGroupKeys(group *node) {
-	config := group.get("config")
-	if config == nil || group.kind != mapNode {
+	config := group.Use("config")
+	if config == nil || group.Kind != mapNode {
 		return
 	}
-	protocol, commit := group.get("protocol"), group.get("commit")
+	protocol, commit := group.Use("protocol"), group.Use("commit")
 	add := func(key, text string, pos position) {
-		group.entries = append(group.entries, mapEntry{key, pos, &node{kind: scalarNode, pos: pos, text: text}})
+		group.Entries = append(group.Entries, mapEntry{Key: key, Position: pos, Value: &node{Kind: scalarNode, Position: pos, Text: text}})
 	}
-	switch groupProtocol := config.get("group.protocol"); {
-	case groupProtocol == nil, protocol.hasText("share"), groupProtocol.pos.importedFrom != "" && protocol != nil: // Ignore group.protocol if it is unset, or imported while the scenario sets protocol.
-	case strings.EqualFold(groupProtocol.text, "consumer") && protocol == nil:
-		add("protocol", "consumer", groupProtocol.pos)
-	case strings.EqualFold(groupProtocol.text, "consumer") != protocol.hasText("consumer"):
-		r.errorf(groupProtocol.pos, "group.protocol is %s, but protocol is %s; use group.protocol: classic with eager and cooperative, or remove one of the two", quantity.Quote(groupProtocol.text), quantity.Quote(protocol.text))
+	switch groupProtocol := config.Use("group.protocol"); {
+	case groupProtocol == nil, protocol.HasText("share"), groupProtocol.ImportedFrom != "" && protocol != nil: // Ignore group.protocol if it is unset, or imported while the scenario sets protocol.
+	case strings.EqualFold(groupProtocol.Text, "consumer") && protocol == nil:
+		add("protocol", "consumer", groupProtocol.Position)
+	case strings.EqualFold(groupProtocol.Text, "consumer") != protocol.HasText("consumer"):
+		r.errorf(groupProtocol.Position, "group.protocol is %s, but protocol is %s; use group.protocol: classic with eager and cooperative, or remove one of the two", quantity.Quote(groupProtocol.Text), quantity.Quote(protocol.Text))
 	}
-	if strategy := config.get("partition.assignment.strategy"); strategy != nil && group.get("protocol") == nil {
-		switch _, eager, err := kafkaconfig.ParseAssignors(strategy.text); {
+	if strategy := config.Use("partition.assignment.strategy"); strategy != nil && group.Use("protocol") == nil {
+		switch _, eager, err := kafkaconfig.ParseAssignors(strategy.Text); {
 		case err != nil: // Skip an invalid strategy here; decoding the setting reports it later.
 		case eager:
-			add("protocol", "eager", strategy.pos)
+			add("protocol", "eager", strategy.Position)
 		default:
-			add("protocol", "cooperative", strategy.pos)
+			add("protocol", "cooperative", strategy.Position)
 		}
 	}
-	switch guarantee := config.get("processing.guarantee"); {
-	case guarantee == nil || group.get("delivery") != nil || strings.EqualFold(guarantee.text, "at_least_once"):
-	case group.get("forward") == nil:
-		r.addCaveat(guarantee.pos, "processing.guarantee: exactly-once processing needs an output topic, so at_least_once is simulated; add forward: TOPIC")
+	switch guarantee := config.Use("processing.guarantee"); {
+	case guarantee == nil || group.Use("delivery") != nil || strings.EqualFold(guarantee.Text, "at_least_once"):
+	case group.Use("forward") == nil:
+		r.addCaveat(guarantee.Position, "processing.guarantee: exactly-once processing needs an output topic, so at_least_once is simulated; add forward: TOPIC")
 	default:
-		add("delivery", "exactly_once", guarantee.pos)
+		add("delivery", "exactly_once", guarantee.Position)
 	}
-	delivery := group.get("delivery")
-	switch autoCommit := config.get("enable.auto.commit"); {
-	case delivery != nil && !delivery.hasText("at_least_once"): // Leave commit unset, because the delivery guarantee determines when to commit.
-	case autoCommit == nil || !strings.EqualFold(autoCommit.text, "false") || group.get("state") != nil:
+	delivery := group.Use("delivery")
+	switch autoCommit := config.Use("enable.auto.commit"); {
+	case delivery != nil && !delivery.HasText("at_least_once"): // Leave commit unset, because the delivery guarantee determines when to commit.
+	case autoCommit == nil || !strings.EqualFold(autoCommit.Text, "false") || group.Use("state") != nil:
 	case commit == nil:
-		add("commit", "after_each_poll", autoCommit.pos)
-	case commit.hasText("after_processing") && autoCommit.pos.importedFrom == "": // Report the conflict only if enable.auto.commit is not from an imported file.
-		r.errorf(autoCommit.pos, "enable.auto.commit is false, but commit: after_processing means auto-commit; use commit: after_each_poll, or remove one of the two")
+		add("commit", "after_each_poll", autoCommit.Position)
+	case commit.HasText("after_processing") && autoCommit.ImportedFrom == "": // Report the conflict only if enable.auto.commit is not from an imported file.
+		r.errorf(autoCommit.Position, "enable.auto.commit is false, but commit: after_processing means auto-commit; use commit: after_each_poll, or remove one of the two")
 	}
-	config.deleteKeys("group.protocol", "enable.auto.commit", "processing.guarantee")
+	config.Delete("group.protocol", "enable.auto.commit", "processing.guarantee")
 }

@@ -22,7 +22,7 @@ func (s *settingsImporter) applyGroupSize(group *node, found []settingMatch, sto
 		}
 	}
 	for _, h := range found {
-		if h.kafkaName == concurrencyKey && group.get(concurrencyKey) == nil {
+		if h.kafkaName == concurrencyKey && group.Use(concurrencyKey) == nil {
 			s.applyConcurrency(group, h, stored)
 		}
 	}
@@ -31,7 +31,7 @@ func (s *settingsImporter) applyGroupSize(group *node, found []settingMatch, sto
 
 // applyMemberCount sets the number of consumers from the file, unless the scenario sets it.
 func (s *settingsImporter) applyMemberCount(group *node, h settingMatch) {
-	if group.get(membersKey) == nil && group.get("autoscaler") == nil {
+	if group.Use(membersKey) == nil && group.Use("autoscaler") == nil {
 		h.kafkaName = membersKey
 		s.addConsumerGroupKey(group, h)
 	}
@@ -43,13 +43,13 @@ func (s *settingsImporter) applyMemberCount(group *node, h settingMatch) {
 func (s *settingsImporter) applyConcurrency(group *node, h settingMatch, stored bool) {
 	perPod, err := strconv.Atoi(h.value)
 	valid := err == nil && perPod >= 1 && perPod <= maxThreads
-	hasAutoscaler, name := group.get("autoscaler") != nil, s.owner.identifyingNames[0]
+	hasAutoscaler, name := group.Use("autoscaler") != nil, s.owner.identifyingNames[0]
 	switch replicas := s.workloadReplicas(); {
 	case hasAutoscaler && !valid:
 		s.addCaveat(s.positionOf(h.property), "%s is %s, which is not a number of consumers, so each pod is simulated with 1; add concurrency: N to group %s", h.name, quantity.Quote(h.value), name)
 	case hasAutoscaler || stored:
 		s.addConsumerGroupKey(group, h)
-	case group.get(membersKey) != nil:
+	case group.Use(membersKey) != nil:
 		if perPod > 1 {
 			s.addCaveat(s.positionOf(h.property), concurrencyNotAppliedFormat, h.name, name, perPod)
 		}
@@ -77,6 +77,6 @@ func (s *settingsImporter) workloadReplicas() int {
 // addConsumerGroupKey adds a setting of the imported file to the consumer group as a scenario key.
 func (s *settingsImporter) addConsumerGroupKey(group *node, h settingMatch) {
 	s.warnAboutPlaceholder(h, h.name, "`"+h.kafkaName+": N` in group "+s.owner.identifyingNames[0])
-	group.entries = append(group.entries, s.newConfigEntry(h))
+	group.Entries = append(group.Entries, s.newConfigEntry(h))
 	s.file.recordUsedSetting(s.owner.storedSettingPrefix, h)
 }

@@ -16,7 +16,7 @@ import (
 // the Spec.
 func (r *parser) importConfigFile(filter settingFilter, owner *node, name string) (entries []mapEntry, recordUsed func()) {
 	recordUsed = func() {}
-	from := owner.get("config").get("file")
+	from := owner.Use("config").Use("file")
 	if from == nil {
 		return nil, recordUsed
 	}
@@ -24,21 +24,21 @@ func (r *parser) importConfigFile(filter settingFilter, owner *node, name string
 	if !ok {
 		return nil, recordUsed
 	}
-	s := &settingsImporter{parser: r, filter: filter, pos: from.pos, file: r.importedFileByName(file)}
+	s := &settingsImporter{parser: r, filter: filter, pos: from.Position, file: r.importedFileByName(file)}
 	if s.file.usedSettings == nil {
 		s.file.usedSettings, s.file.usedSettingsByClient, s.file.views = make(map[string]string), make(map[string]string), make(map[fileViewKey]*fileView)
 	}
-	key := fileViewKey{filter.scope, textOrEmpty(owner.get("config").get("profile")), filter.isLibrdkafka}
+	key := fileViewKey{filter.scope, textOrEmpty(owner.Use("config").Use("profile")), filter.isLibrdkafka}
 	s.file.hasFrameworkNames = s.file.hasFrameworkNames || key.profile != ""
 	r.importingPath = overridePathOf(filter.scope, name)
 	if s.view = s.file.views[key]; s.view == nil {
 		s.view = new(fileView)
-		if s.view.properties, ok = r.loadProperties(s.file, key.scope, key.profile, from.pos); !ok {
+		if s.view.properties, ok = r.loadProperties(s.file, key.scope, key.profile, from.Position); !ok {
 			return nil, recordUsed
 		}
 		s.file.views[key] = s.view
 	}
-	s.owner = settingsOwner{scope: filter.scope, storedSettingPrefix: strings.TrimSuffix(filter.scope.String()+"."+name, "."), identifyingNames: append([]string{name}, owner.topicNames()...)}
+	s.owner = settingsOwner{scope: filter.scope, storedSettingPrefix: strings.TrimSuffix(filter.scope.String()+"."+name, "."), identifyingNames: append([]string{name}, listTopicNames(owner)...)}
 	found, stored := s.storedSettings()
 	if s.file.hasFrameworkNames = s.file.hasFrameworkNames || stored; !stored {
 		found = s.importSettings(owner)
@@ -52,7 +52,7 @@ func (r *parser) importConfigFile(filter settingFilter, owner *node, name string
 	}
 	return entries, func() {
 		for i := range entries {
-			if entries[i].value.wasRead {
+			if entries[i].Value.IsUsed {
 				s.file.recordUsedSetting(s.owner.storedSettingPrefix, found[i])
 			}
 		}
@@ -73,18 +73,18 @@ func overridePathOf(scope kafkaconfig.SettingScope, name string) string {
 func (s *settingsImporter) newConfigEntry(h settingMatch) mapEntry {
 	pos := s.positionOf(h.property)
 	if h.line == 0 {
-		pos.defaultOfFramework = s.classifiedFileProperties().framework.name
+		pos.DefaultOfFramework = s.classifiedFileProperties().framework.name
 	}
-	return mapEntry{key: h.kafkaName, pos: pos, value: &node{kind: scalarNode, pos: pos, text: h.value}}
+	return mapEntry{Key: h.kafkaName, Position: pos, Value: &node{Kind: scalarNode, Position: pos, Text: h.value}}
 }
 
-// topicNames returns the values of a client's topic and topics keys.
-func (n *node) topicNames() (names []string) {
+// listTopicNames returns the values of a client's topic and topics keys.
+func listTopicNames(n *node) (names []string) {
 	for _, key := range []string{"topic", "topics"} {
-		if list := n.get(key); list != nil {
-			for _, item := range append([]*node{list}, list.items...) {
-				if item.text != "" {
-					names = append(names, item.text)
+		if list := n.Use(key); list != nil {
+			for _, item := range append([]*node{list}, list.Items...) {
+				if item.Text != "" {
+					names = append(names, item.Text)
 				}
 			}
 		}
@@ -106,8 +106,8 @@ type settingsImporter struct {
 // number.
 func (s *settingsImporter) positionOf(p property) position {
 	pos := s.pos
-	if pos.importedFrom = s.file.name; p.line > 0 {
-		pos.importedFrom = fmt.Sprintf("%s:%d", cmp.Or(p.file, s.file.name), p.line)
+	if pos.ImportedFrom = s.file.name; p.line > 0 {
+		pos.ImportedFrom = fmt.Sprintf("%s:%d", cmp.Or(p.file, s.file.name), p.line)
 	}
 	return pos
 }
@@ -131,20 +131,20 @@ func (s *settingsImporter) storedSettings() (found []settingMatch, ok bool) {
 // importSettings returns the file's settings for the client. It warns about ambiguous settings,
 // unless the scenario sets them inline.
 func (s *settingsImporter) importSettings(owner *node) (settings []settingMatch) {
-	file, inline := s.classifiedFileProperties(), owner.get("config")
-	s.owner.modelledSettings = slices.DeleteFunc(s.filter.settingsToImport(), func(name string) bool { return inline.get(name) != nil })
+	file, inline := s.classifiedFileProperties(), owner.Use("config")
+	s.owner.modelledSettings = slices.DeleteFunc(s.filter.settingsToImport(), func(name string) bool { return inline.Use(name) != nil })
 	extracted := s.owner.extractSettings(file)
 	s.file.hasFrameworkNames = s.file.hasFrameworkNames || file.framework.name != "" || slices.ContainsFunc(extracted.settings, func(h settingMatch) bool { return h.precedence < 0 })
 	for _, h := range extracted.settings {
-		if inline.get(h.kafkaName) == nil && s.validateSetting(&h) {
+		if inline.Use(h.kafkaName) == nil && s.validateSetting(&h) {
 			settings = append(settings, h)
 		}
 	}
-	if !owner.get("client").hasText("franz-go") && !s.filter.isLibrdkafka { // Add framework defaults only for the Java client, which all frameworks use.
+	if !owner.Use("client").HasText("franz-go") && !s.filter.isLibrdkafka { // Add framework defaults only for the Java client, which all frameworks use.
 		settings = file.framework.addDefaults(s.owner.scope, settings)
 	}
 	settings = slices.DeleteFunc(settings, func(h settingMatch) bool {
-		return inline.get(h.kafkaName) != nil || s.isOverriddenByProtocol(h, owner.get("protocol"))
+		return inline.Use(h.kafkaName) != nil || s.isOverriddenByProtocol(h, owner.Use("protocol"))
 	})
 	s.warnAboutAmbiguities(&extracted, settings)
 	misspelled, unrecognized := s.reportUnknownNames(file, extracted.unknownProperties)
@@ -241,7 +241,7 @@ func (s *settingsImporter) validateSetting(h *settingMatch) bool {
 	if s.expandPlaceholders(h); s.shouldDowngradeErrorToWarning(*h) && h.kafkaName != membersKey && h.kafkaName != concurrencyKey {
 		if message := s.filter.validationError(h.kafkaName, h.value); message != "" {
 			s.addCaveat(s.positionOf(h.property), "ignored: %s", message)
-			s.addUnreadSetting(h.kafkaName, "the value in "+s.positionOf(h.property).importedFrom+" could not be read")
+			s.addUnreadSetting(h.kafkaName, "the value in "+s.positionOf(h.property).ImportedFrom+" could not be read")
 			return false
 		}
 	}
@@ -262,7 +262,7 @@ func (s *settingsImporter) isOverriddenByProtocol(h settingMatch, protocol *node
 		_, unusable := s.filter.classifyUnusableValue(h.kafkaName, h.value)
 		return !unusable
 	case "session.timeout.ms", "heartbeat.interval.ms":
-		if protocol.hasText("consumer") {
+		if protocol.HasText("consumer") {
 			s.addCaveat(s.positionOf(h.property), "%s is ignored, because the broker controls it in the consumer protocol", h.kafkaName)
 			return true
 		}
@@ -317,7 +317,7 @@ func (s *settingsImporter) warnAboutAmbiguities(extracted *clientSettings, setti
 	for i, h := range extracted.ambiguousProperties {
 		if !slices.ContainsFunc(extracted.ambiguousProperties[:i], func(before settingMatch) bool { return before.kafkaName == h.kafkaName }) {
 			s.addCaveat(s.positionOf(h.property), "%s is ignored, but it may be this %s's %s. If so, write %s", h.name, kind, h.kafkaName, s.overrideExample(h.kafkaName, h.value))
-			s.addUnreadSetting(h.kafkaName, s.positionOf(h.property).importedFrom+" may set it")
+			s.addUnreadSetting(h.kafkaName, s.positionOf(h.property).ImportedFrom+" may set it")
 		}
 	}
 }

@@ -24,14 +24,14 @@ type ignoredSetting struct {
 
 // recordIgnoredSetting records a setting that the simulation does not use.
 func (r *parser) recordIgnoredSetting(scope kafkaconfig.SettingScope, config *node, e mapEntry, c kafkaconfig.SettingClassification) {
-	s := e.toSetting()
+	s := settingOf(e)
 	// The names of plugin settings are arbitrary and do not reveal which values are secrets, so all
 	// their values are redacted.
 	isKnown := scope.DefinesSetting(s.Name) || s.Name == "message.max.bytes" // librdkafka's consumer checks it against fetch.max.bytes.
 	if !isKnown && (c.Status == kafkaconfig.NoEffectOnResults || kafkaconfig.IsPluginSetting(s.Name)) || diag.ContainsSecretSettingName(s.Name) || strings.Contains(s.Value, "@") {
 		s.Value = diag.RedactedPlaceholder
 	}
-	r.ignoredSettings = append(r.ignoredSettings, ignoredSetting{c, scope, config, e.pos, s})
+	r.ignoredSettings = append(r.ignoredSettings, ignoredSetting{c, scope, config, e.Position, s})
 }
 
 // classifyUnusableValue classifies an invalid or unmodelled value of a few settings, such as
@@ -112,9 +112,9 @@ func (r *parser) warnAboutInvalidClusterSettings(config *node) {
 		return
 	}
 	types := map[string]string{"num.partitions": "int(1,)", "default.replication.factor": "int", "process.roles": "listof(broker,controller)"}
-	for _, e := range config.entries {
-		if want := kafkaconfig.UnmetValueRequirement(types[e.key], strings.TrimSpace(e.value.text)); want != "" {
-			r.addCaveat(e.pos, "%s=%s is invalid. The value must be %s", e.key, formatSettingValue(e.value.text), want)
+	for _, e := range config.Entries {
+		if want := kafkaconfig.UnmetValueRequirement(types[e.Key], strings.TrimSpace(e.Value.Text)); want != "" {
+			r.addCaveat(e.Position, "%s=%s is invalid. The value must be %s", e.Key, formatSettingValue(e.Value.Text), want)
 		}
 	}
 }
@@ -129,7 +129,7 @@ func (r *parser) attachIgnoredSettings() {
 			s.Status, s.Reason = kafkaconfig.NoEffectOnResults, "It applies only to compacted topics"
 		}
 		s.setting.Status, s.setting.Reason = s.Status, s.Reason
-		s.config.extraSettings = append(s.config.extraSettings, s.setting)
+		addExtraSetting(s.config, s.setting)
 	}
 }
 
@@ -195,7 +195,7 @@ func (s *resolver) warnAboutSettingsWithSameReason(group []*ignoredSetting) {
 		}
 		pos, subject := part[0].pos, kafkaconfig.JoinWords(words, "and")
 		if sources := sourceFiles(part); len(sources) > 1 {
-			pos.importedFrom, subject = "", subject+" in "+kafkaconfig.JoinWords(abbreviateList(sources), "and")
+			pos.ImportedFrom, subject = "", subject+" in "+kafkaconfig.JoinWords(abbreviateList(sources), "and")
 		}
 		predicate := "is not modelled"
 		if part[0].Status == kafkaconfig.InvalidValue {
@@ -251,7 +251,7 @@ func formatSettingValue(value string) string {
 func sourceFiles(settings []*ignoredSetting) []string {
 	var sources []string
 	for _, s := range settings {
-		if source := cmp.Or(scenario.TrimPositionSuffix(scenario.TrimPositionSuffix(s.pos.importedFrom)), "the scenario"); !slices.Contains(sources, source) {
+		if source := cmp.Or(scenario.TrimPositionSuffix(scenario.TrimPositionSuffix(s.pos.ImportedFrom)), "the scenario"); !slices.Contains(sources, source) {
 			sources = append(sources, source)
 		}
 	}
@@ -305,8 +305,8 @@ func (s *resolver) warnAboutHarmlessSettings() {
 // compacted.
 func (r *parser) noteIfCompacted(topic, cluster *node) {
 	none := &node{}
-	policy := cmp.Or(cmp.Or(topic, none).peek("cleanup.policy"), cmp.Or(cluster, none).peek("log.cleanup.policy"))
-	if policy != nil && strings.Contains(policy.text, "compact") {
+	policy := cmp.Or(cmp.Or(topic, none).Get("cleanup.policy"), cmp.Or(cluster, none).Get("log.cleanup.policy"))
+	if policy != nil && strings.Contains(policy.Text, "compact") {
 		r.compactedConfigs = append(r.compactedConfigs, topic, cluster)
 	}
 }

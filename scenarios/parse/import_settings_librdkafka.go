@@ -23,9 +23,9 @@ func newLibrdkafkaFilter(scope kafkaconfig.SettingScope) settingFilter {
 // its client library. client is the node of the client key, or nil.
 func (r *parser) preprocessClientConfig(filter settingFilter, owner, client *node, name string) {
 	r.adaptToOverriddenClient(filter.scope, owner, client)
-	if config := owner.get("config"); config != nil && client.hasText(kafkaconfig.Librdkafka.Name()) {
+	if config := owner.Use("config"); config != nil && client.HasText(kafkaconfig.Librdkafka.Name()) {
 		filter = newLibrdkafkaFilter(filter.scope)
-		config.entries = mergeLibrdkafkaSynonyms(config.entries)
+		config.Entries = mergeLibrdkafkaSynonyms(config.Entries)
 	}
 	r.preprocessConfig(filter, owner, name)
 }
@@ -34,8 +34,8 @@ func (r *parser) preprocessClientConfig(filter settingFilter, owner, client *nod
 // configures a group's producer inherits the group's client.
 func (r *parser) clientOfProducer(root, producer *node, producerName string) *node {
 	client := r.selectClient(kafkaconfig.ProducerScope, producer, producerName)
-	if client == nil && len(producer.topicNames()) == 0 {
-		forEachListEntry(root.get("consumers"), func(group *node, name string) {
+	if client == nil && len(listTopicNames(producer)) == 0 {
+		forEachListEntry(root.Use("consumers"), func(group *node, name string) {
 			if name == producerName {
 				client = r.selectClient(kafkaconfig.ConsumerScope, group, name)
 			}
@@ -48,11 +48,11 @@ func (r *parser) clientOfProducer(root, producer *node, producerName string) *no
 // of its names, an override wins, and otherwise the last one, as in librdkafka.
 func mergeLibrdkafkaSynonyms(entries []mapEntry) (merged []mapEntry) {
 	for _, e := range entries {
-		e.key = kafkaconfig.CanonicalLibrdkafkaName(e.key)
-		i := slices.IndexFunc(merged, func(other mapEntry) bool { return other.key == e.key })
+		e.Key = kafkaconfig.CanonicalLibrdkafkaName(e.Key)
+		i := slices.IndexFunc(merged, func(other mapEntry) bool { return other.Key == e.Key })
 		if i < 0 {
 			merged = append(merged, e)
-		} else if min(e.value.pos.line, 0) <= merged[i].value.pos.line { // The n-th override has line -n.
+		} else if min(e.Value.Line, 0) <= merged[i].Value.Line { // The n-th override has line -n.
 			merged[i] = e
 		}
 	}
@@ -62,17 +62,17 @@ func mergeLibrdkafkaSynonyms(entries []mapEntry) (merged []mapEntry) {
 // reportUnusedLibrdkafkaSetting records a setting that the librdkafka model does not use. A name
 // that librdkafka does not have is an error, or a caveat if it comes from an imported file.
 func (r *parser) reportUnusedLibrdkafkaSetting(scope kafkaconfig.SettingScope, config *node, e mapEntry) {
-	switch c, known := scope.ClassifyUnusedLibrdkafkaSetting(e.key, e.value.text); {
+	switch c, known := scope.ClassifyUnusedLibrdkafkaSetting(e.Key, e.Value.Text); {
 	case known:
-		if e.key == "max.poll.records" && scope == kafkaconfig.ConsumerScope { // Users of the Java client expect an effect.
-			r.minorWarnings = append(r.minorWarnings, positionedMessage{e.pos, "max.poll.records has no effect, because librdkafka applies it only to " +
+		if e.Key == "max.poll.records" && scope == kafkaconfig.ConsumerScope { // Users of the Java client expect an effect.
+			r.minorWarnings = append(r.minorWarnings, positionedMessage{e.Position, "max.poll.records has no effect, because librdkafka applies it only to " +
 				"share consumers; if the application takes several records per call, write processing: {batch: 500}"})
 		}
 		r.recordIgnoredSetting(scope, config, e, c)
-	case e.pos.importedFrom != "":
-		r.addCaveat(e.pos, "ignored: %s", scope.ExplainUnknownLibrdkafkaSetting(e.key))
+	case e.ImportedFrom != "":
+		r.addCaveat(e.Position, "ignored: %s", scope.ExplainUnknownLibrdkafkaSetting(e.Key))
 	default:
-		r.errorf(e.pos, "%s", scope.ExplainUnknownLibrdkafkaSetting(e.key))
+		r.errorf(e.Position, "%s", scope.ExplainUnknownLibrdkafkaSetting(e.Key))
 	}
 }
 

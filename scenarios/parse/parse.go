@@ -55,12 +55,12 @@ func (r *parser) parseScenario(source []byte, o Options) (*scenario.Spec, []scen
 	if root == nil {
 		return nil, r.sortedProblems()
 	}
-	if root.kind != mapNode {
-		if root.kind == emptyNode {
-			r.errorf(root.pos, "the file is empty; a scenario needs at least the keys scenario, duration, cluster and topics. Run `kafkasim init` to create one")
+	if root.Kind != mapNode {
+		if root.Kind == emptyNode {
+			r.errorf(root.Position, "the file is empty; a scenario needs at least the keys scenario, duration, cluster and topics. Run `kafkasim init` to create one")
 			return nil, r.sortedProblems()
 		}
-		r.errorf(root.pos, "the scenario is %s; it must be a map with the keys %s", root.describe(), scenarioSchema(&rawScenario{}).joinedKeyNames())
+		r.errorf(root.Position, "the scenario is %s; it must be a map with the keys %s", describeNode(root), scenarioSchema(&rawScenario{}).joinedKeyNames())
 		return nil, r.sortedProblems()
 	}
 	if r.applyOverrides(root); o.Added != nil {
@@ -74,7 +74,7 @@ func (r *parser) parseScenario(source []byte, o Options) (*scenario.Spec, []scen
 		parser: r, file: &rawScenario{}, spec: &scenario.Spec{Source: r.fileName, Text: diag.RedactYAML(string(source)), Overrides: scenario.RedactOverrides(o.Overrides)},
 		hardwareProfilesByName: make(map[string]*scenario.Hardware), evacuationsByClusterPair: make(map[[2]int]evacuationResult),
 	}
-	s.file.needsTopics = root.get("services") == nil
+	s.file.needsTopics = root.Use("services") == nil
 	scenarioSchema(s.file).decode(r, "scenario", root)
 	s.resolve()
 	if len(r.problems) > 0 {

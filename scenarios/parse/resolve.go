@@ -45,7 +45,7 @@ func (s *resolver) resolve() {
 	spec.Replications = f.runCount.orDefault(20)
 	spec.Seed = f.seed.orDefault(1)
 	if f.warmup.valid && f.duration.valid && spec.Warmup >= spec.Duration {
-		s.errorf(f.warmup.node.pos, "warmup: %s must be shorter than the duration of %s, or there is nothing to report",
+		s.errorf(f.warmup.node.Position, "warmup: %s must be shorter than the duration of %s, or there is nothing to report",
 			quantity.FormatDuration(spec.Warmup), quantity.FormatDuration(spec.Duration))
 	}
 	s.resolveClockValues()
@@ -76,7 +76,7 @@ func (s *resolver) resolvePrecision() {
 	if f.val.metric.valid {
 		ref, err := s.parseMetricRef(f.val.metric.val)
 		if err != nil {
-			s.errorf(f.val.metric.node.pos, "metric: %v", err)
+			s.errorf(f.val.metric.node.Position, "metric: %v", err)
 		}
 		p.Metric = ref.canonicalText
 	}
@@ -86,11 +86,11 @@ func (s *resolver) resolvePrecision() {
 // recordInvalidName records the invalid name of an entry, so that references to it are not reported
 // as further errors.
 func (s *resolver) recordInvalidName(n *yamlValue[string]) {
-	if n.isSet() && n.node.kind == scalarNode {
+	if n.isSet() && n.node.Kind == scalarNode {
 		if s.invalidNames == nil {
 			s.invalidNames = make(map[string]bool)
 		}
-		s.invalidNames[n.node.text] = true
+		s.invalidNames[n.node.Text] = true
 	}
 }
 
@@ -103,7 +103,7 @@ func (s *resolver) checkUniqueNames(noun string, names []*yamlValue[string]) {
 			continue
 		}
 		if previous, duplicate := first[n.val]; duplicate {
-			s.errorf(n.node.pos, "the %s %s is defined twice, first %s; names must be unique", noun, n.val, previous.pos.describe())
+			s.errorf(n.node.Position, "the %s %s is defined twice, first %s; names must be unique", noun, n.val, describePosition(previous.Position))
 			continue
 		}
 		first[n.val] = n.node
@@ -131,12 +131,12 @@ func (s *resolver) lookupCluster(name *yamlValue[string]) (index int, ok bool) {
 	}
 	names := s.clusterNames()
 	if len(names) == 0 {
-		s.errorf(name.node.pos, "cluster: the scenario has a single unnamed cluster; remove this key, or name the cluster with clusters: {%s: {...}}", name.val)
+		s.errorf(name.node.Position, "cluster: the scenario has a single unnamed cluster; remove this key, or name the cluster with clusters: {%s: {...}}", name.val)
 		return -1, false
 	}
 	i := slices.Index(names, name.val)
 	if i < 0 {
-		s.errorf(name.node.pos, "cluster: unknown cluster %s; %s", name.val, didYouMean(name.val, names, "clusters"))
+		s.errorf(name.node.Position, "cluster: unknown cluster %s; %s", name.val, didYouMean(name.val, names, "clusters"))
 		return -1, false
 	}
 	return i, true

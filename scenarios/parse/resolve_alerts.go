@@ -14,7 +14,7 @@ import (
 func (s *resolver) resolveAlerts() {
 	for _, name := range s.file.alertRuleFiles.val {
 		if name.valid {
-			s.loadRuleFile(name.val, name.node.pos)
+			s.loadRuleFile(name.val, name.node.Position)
 		}
 	}
 	for _, o := range s.overrides {
@@ -24,17 +24,17 @@ func (s *resolver) resolveAlerts() {
 	}
 	f := &s.file.scrapeConfig.val
 	if s.spec.Scrape.Interval = f.interval.val; f.interval.val%time.Second != 0 {
-		s.errorf(f.interval.node.pos, "interval: %s is not a whole number of seconds; round it", quantity.FormatDuration(f.interval.val))
+		s.errorf(f.interval.node.Position, "interval: %s is not a whole number of seconds; round it", quantity.FormatDuration(f.interval.val))
 	}
 	for _, l := range f.labels.val {
 		if !regexp.MustCompile(`^[a-zA-Z][a-zA-Z0-9_]*$`).MatchString(l.Name) || slices.Contains([]string{"job", "instance", "pod"}, l.Name) {
-			s.errorf(position{line: l.Line, column: l.Column}, "labels: %s is not a valid label name here; use letters, digits and _, and set job names under jobs", quantity.Quote(l.Name))
+			s.errorf(position{Line: l.Line, Column: l.Column}, "labels: %s is not a valid label name here; use letters, digits and _, and set job names under jobs", quantity.Quote(l.Name))
 		}
 		s.spec.Scrape.Labels = append(s.spec.Scrape.Labels, scenario.Label{Name: l.Name, Value: l.Value})
 	}
 	for _, l := range f.jobNames.val {
 		if jobs := []string{scenario.JobKafka, scenario.JobKafkaExporter, scenario.JobBurrow, scenario.JobKMinion, scenario.JobKubelet, scenario.JobClients}; !slices.Contains(jobs, l.Name) {
-			s.errorf(position{line: l.Line, column: l.Column}, "jobs: unknown job %s; %s", quantity.Quote(l.Name), didYouMean(l.Name, jobs, "jobs"))
+			s.errorf(position{Line: l.Line, Column: l.Column}, "jobs: unknown job %s; %s", quantity.Quote(l.Name), didYouMean(l.Name, jobs, "jobs"))
 		}
 		s.spec.Scrape.Jobs = append(s.spec.Scrape.Jobs, scenario.Label{Name: l.Name, Value: l.Value})
 	}

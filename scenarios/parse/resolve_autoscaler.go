@@ -52,7 +52,7 @@ func (s *resolver) resolveAutoscalerParam(a *autoscale.Config, k *autoscale.Conf
 	case k.Name == "target":
 		a.Target = v.number
 		if given.valid && v.number <= 0 {
-			s.errorf(given.node.pos, "target must be above 0; set the target value per consumer")
+			s.errorf(given.node.Position, "target must be above 0; set the target value per consumer")
 		}
 	case k.Type == autoscale.BoolValue:
 		a.Flags[k.Name] = v.enumValue == "true"
@@ -88,14 +88,14 @@ func (s *resolver) resolveAutoscalerBounds(a *autoscale.Config, f *rawAutoscaler
 		a.Max = f.maxMembers.orDefault(a.Min)
 	}
 	if !f.maxMembers.isSet() && a.Max == 0 {
-		s.errorf(f.yamlNode.pos, "max is missing in an autoscaler of kind %s; add the maximum number of consumers, such as max: 12", a.Kind)
+		s.errorf(f.yamlNode.Position, "max is missing in an autoscaler of kind %s; add the maximum number of consumers, such as max: 12", a.Kind)
 		return
 	}
 	if f.minMembers.valid && a.Max > 0 && a.Min > a.Max {
-		s.errorf(f.minMembers.node.pos, "min: %d is greater than max (%d); lower min or raise max", a.Min, a.Max)
+		s.errorf(f.minMembers.node.Position, "min: %d is greater than max (%d); lower min or raise max", a.Min, a.Max)
 	}
 	if f.minMembers.valid && a.Min == 0 && !f.kindInfo.CanScaleToZero {
-		s.errorf(f.minMembers.node.pos, "min: only keda can scale up from 0 consumers; use at least 1")
+		s.errorf(f.minMembers.node.Position, "min: only keda can scale up from 0 consumers; use at least 1")
 	}
 }
 
@@ -104,16 +104,16 @@ func (s *resolver) resolveAutoscalerMetric(a *autoscale.Config, f *rawAutoscaler
 	a.Metric = f.metric.val
 	switch {
 	case f.metric.valid && len(metrics) == 0:
-		s.errorf(f.metric.node.pos, "metric: an autoscaler of kind %s uses no metric; remove it", a.Kind)
+		s.errorf(f.metric.node.Position, "metric: an autoscaler of kind %s uses no metric; remove it", a.Kind)
 	case f.metric.valid:
 		if !slices.Contains(metrics, a.Metric) {
-			s.errorf(f.metric.node.pos, "metric: an autoscaler of kind %s supports only %s", a.Kind, strings.Join(metrics, ", "))
+			s.errorf(f.metric.node.Position, "metric: an autoscaler of kind %s supports only %s", a.Kind, strings.Join(metrics, ", "))
 		}
 	case f.metric.isSet():
 	case f.kindInfo.DefaultMetric != "":
 		a.Metric = f.kindInfo.DefaultMetric
 	case metrics != nil:
-		s.errorf(f.yamlNode.pos, "metric is missing in an autoscaler of kind %s; add one of %s", a.Kind, strings.Join(metrics, ", "))
+		s.errorf(f.yamlNode.Position, "metric is missing in an autoscaler of kind %s; add one of %s", a.Kind, strings.Join(metrics, ", "))
 	}
 }
 
@@ -127,9 +127,9 @@ func (s *resolver) resolveExtraMetrics(f *rawAutoscaler) (all []autoscale.Metric
 		target, err := parseMetricTarget(x.target.val, x.metric.val)
 		switch {
 		case err != nil:
-			s.errorf(x.target.node.pos, "target: %s %v", quantity.Quote(x.target.val), err)
+			s.errorf(x.target.node.Position, "target: %s %v", quantity.Quote(x.target.val), err)
 		case target <= 0:
-			s.errorf(x.target.node.pos, "target must be above 0")
+			s.errorf(x.target.node.Position, "target must be above 0")
 		}
 		all = append(all, autoscale.MetricTarget{Metric: x.metric.val, Type: x.targetType.val, Target: target})
 	}
@@ -147,9 +147,9 @@ func (s *resolver) resolveHPABehavior(a *autoscale.Config, f *rawAutoscaler) *au
 	if !f.behavior.isSet() && len(params) == 0 {
 		return nil
 	}
-	inFile := slices.IndexFunc(params, func(n *node) bool { return n.pos.overridePath == "" })
-	if inFile >= 0 && f.behavior.isSet() && f.behavior.node.pos.importedFrom == "" {
-		s.errorf(params[inFile].pos, "this key and behavior both set the scaling policy; keep one")
+	inFile := slices.IndexFunc(params, func(n *node) bool { return n.OverridePath == "" })
+	if inFile >= 0 && f.behavior.isSet() && f.behavior.node.ImportedFrom == "" {
+		s.errorf(params[inFile].Position, "this key and behavior both set the scaling policy; keep one")
 		return nil
 	}
 	b := autoscale.DefaultBehavior(a.Parameters["tolerance"])
@@ -252,11 +252,11 @@ func (f *rawAutoscaler) hasParam(name string) bool {
 func (s *resolver) resolveSchedule(a *autoscale.Config, f *rawAutoscaler) {
 	for _, bound := range []*yamlValue[int]{&f.minMembers, &f.maxMembers} {
 		if bound.isSet() {
-			s.errorf(bound.node.pos, "a schedule takes its size only from steps; remove this key")
+			s.errorf(bound.node.Position, "a schedule takes its size only from steps; remove this key")
 		}
 	}
 	if len(f.scheduleSteps.val) == 0 {
-		s.errorf(f.yamlNode.pos, "steps is missing in an autoscaler of kind schedule; add a list such as steps: [{at: 6 h, members: 200}, {at: 22 h, members: 50}]")
+		s.errorf(f.yamlNode.Position, "steps is missing in an autoscaler of kind schedule; add a list such as steps: [{at: 6 h, members: 200}, {at: 22 h, members: 50}]")
 		return
 	}
 	if steps := f.scheduleSteps.val; !slices.ContainsFunc(steps, func(step yamlValue[rawScheduleStep]) bool {
@@ -273,10 +273,10 @@ func (s *resolver) resolveSchedule(a *autoscale.Config, f *rawAutoscaler) {
 			continue
 		}
 		if step.at.val >= scenario.Day {
-			s.errorf(step.at.node.pos, "at: %s is not a time of day; use a value below 24 h, because the schedule repeats daily", quantity.FormatDuration(step.at.val))
+			s.errorf(step.at.node.Position, "at: %s is not a time of day; use a value below 24 h, because the schedule repeats daily", quantity.FormatDuration(step.at.val))
 		}
 		if n := len(a.Steps); n > 0 && step.at.val <= a.Steps[n-1].At {
-			s.errorf(step.at.node.pos, "at: %s is not later than the previous step at %s; sort the steps by time", quantity.FormatDuration(step.at.val), quantity.FormatDuration(a.Steps[n-1].At))
+			s.errorf(step.at.node.Position, "at: %s is not later than the previous step at %s; sort the steps by time", quantity.FormatDuration(step.at.val), quantity.FormatDuration(a.Steps[n-1].At))
 		}
 		a.Steps = append(a.Steps, autoscale.ScheduleStep{At: step.at.val, Members: step.members.val})
 		if a.Min == 0 || step.members.val < a.Min {

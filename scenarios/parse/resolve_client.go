@@ -47,14 +47,14 @@ func (s *resolver) resolveProducer(v *yamlValue[rawProducer]) scenario.Producer 
 	if f.keys.valid {
 		p.Keys = scenario.KeyDistribution{Count: f.keys.val.count.val, Skew: f.keys.val.zipfExponent.val}
 		if f.partitioner.valid && f.partitioner.val != scenario.DefaultPartitioner {
-			s.errorf(f.partitioner.node.pos, "partitioner applies only to records without a key, but this producer has keys; remove it, or set keys: none")
+			s.errorf(f.partitioner.node.Position, "partitioner applies only to records without a key, but this producer has keys; remove it, or set keys: none")
 		}
 	}
 	s.resolveSessions(&p, f)
 	if s.resolveProducerConfig(&p, v) {
 		s.checkRecordSizeLimit(&f.rawLoad, &p)
 		if p.Arrivals == scenario.SendAfterAck && p.Config.Acks == scenario.AcksNone {
-			s.errorf(f.arrivalProcess.node.pos, "arrivals: after_ack does not work with acks=0, because nothing is acknowledged; set acks to 1 or all, or change arrivals")
+			s.errorf(f.arrivalProcess.node.Position, "arrivals: after_ack does not work with acks=0, because nothing is acknowledged; set acks to 1 or all, or change arrivals")
 		}
 	}
 	return p
@@ -68,7 +68,7 @@ func (s *resolver) resolveProducerConfig(p *scenario.Producer, v *yamlValue[rawP
 	}
 	var problems []scenario.Problem
 	settings := s.settingsWithTransactionalID(f)
-	p.Settings, p.Options, p.OtherSettings = settings, f.clientOptions.val, f.config.node.unmodelledSettings()
+	p.Settings, p.Options, p.OtherSettings = settings, f.clientOptions.val, unmodelledSettingsOf(f.config.node)
 	p.Config, problems = kafkaconfig.DecodeProducerConfig(p.Client, settings, f.clientOptions.val)
 	if p.Client == scenario.Librdkafka && len(problems) == 0 {
 		problems = kafkaconfig.CheckLibrdkafkaProducer(&p.Config, p.OtherSettings)
@@ -80,7 +80,7 @@ func (s *resolver) resolveProducerConfig(p *scenario.Producer, v *yamlValue[rawP
 	s.resolveQuota(&p.Config.Quota, "producer "+p.Name, &f.user)
 	if p.Config.Transactional {
 		if p.Client == scenario.Librdkafka {
-			s.warnCaveat(v.node.pos, "the transactions of %s follow the Java client's rules. librdkafka needs one more round trip per transaction, so its latency is a little higher", p.Name)
+			s.warnCaveat(v.node.Position, "the transactions of %s follow the Java client's rules. librdkafka needs one more round trip per transaction, so its latency is a little higher", p.Name)
 		}
 		p.CommitEvery = f.transactions.val.commitInterval.orDefault(scenario.DefaultTransactionCommitInterval)
 	}
@@ -102,7 +102,7 @@ func (s *resolver) checkRecordSizeLimit(f *rawLoad, p *scenario.Producer) {
 			n = f.recordSizeDistribution.val.mean.node
 		}
 		if n != nil {
-			s.errorf(n.pos, "record_size: a record of %s exceeds %s (%s), so the producer would reject it; lower record_size or raise the limit", quantity.FormatBytes(size), name, quantity.FormatBytes(limit))
+			s.errorf(n.Position, "record_size: a record of %s exceeds %s (%s), so the producer would reject it; lower record_size or raise the limit", quantity.FormatBytes(size), name, quantity.FormatBytes(limit))
 		}
 	}
 }
@@ -132,9 +132,9 @@ func (s *resolver) resolveRecordSize(f *rawLoad) scenario.RecordSize {
 		const maxRatio = 14.9
 		switch ratio := float64(p99.val) / float64(mean.val); {
 		case ratio <= 1:
-			s.errorf(p99.node.pos, "p99: %s must be larger than the mean of %s; for a fixed size, write record_size: %s", quantity.FormatBytes(p99.val), quantity.FormatBytes(mean.val), quantity.FormatBytes(mean.val))
+			s.errorf(p99.node.Position, "p99: %s must be larger than the mean of %s; for a fixed size, write record_size: %s", quantity.FormatBytes(p99.val), quantity.FormatBytes(mean.val), quantity.FormatBytes(mean.val))
 		case ratio > maxRatio:
-			s.errorf(p99.node.pos, "p99: %s is more than %v times the mean of %s, which is impossible for a lognormal distribution; lower p99", quantity.FormatBytes(p99.val), maxRatio, quantity.FormatBytes(mean.val))
+			s.errorf(p99.node.Position, "p99: %s is more than %v times the mean of %s, which is impossible for a lognormal distribution; lower p99", quantity.FormatBytes(p99.val), maxRatio, quantity.FormatBytes(mean.val))
 		}
 	}
 	return size
@@ -185,8 +185,8 @@ func (s *resolver) resolveConsumerGroup(v *yamlValue[rawConsumerGroup]) scenario
 		return g
 	}
 	var problems []scenario.Problem
-	g.Settings, g.ClientOptions, g.OtherSettings = f.config.val, f.clientOptions.val, append(f.concurrencySetting(), f.config.node.unmodelledSettings()...)
-	shareSettings := s.separateShareSettings(&g, v.node.pos)
+	g.Settings, g.ClientOptions, g.OtherSettings = f.config.val, f.clientOptions.val, append(f.concurrencySetting(), unmodelledSettingsOf(f.config.node)...)
+	shareSettings := s.separateShareSettings(&g, v.node.Position)
 	g.Config, problems = kafkaconfig.DecodeConsumerConfig(g.Client, g.Protocol, g.Settings, f.clientOptions.val)
 	if len(problems) == 0 {
 		problems = kafkaconfig.CheckSessionTimeout(s.spec.Clusters[g.Cluster].Config, g.Protocol, g.Config, f.config.val)
@@ -216,12 +216,12 @@ func (s *resolver) resolveProcessing(g *scenario.Group, f *rawConsumerGroup) {
 	switch {
 	case p.distribution.isSet() && !p.distribution.valid:
 	case lognormal && !p.p99Time.isSet():
-		s.errorf(p.distribution.node.pos, "distribution: lognormal needs a p99; add one, such as p99: 5 ms")
+		s.errorf(p.distribution.node.Position, "distribution: lognormal needs a p99; add one, such as p99: 5 ms")
 	case !lognormal && p.p99Time.isSet():
-		s.errorf(p.p99Time.node.pos, "p99 applies only to distribution: lognormal; remove p99, or set that distribution")
+		s.errorf(p.p99Time.node.Position, "p99 applies only to distribution: lognormal; remove p99, or set that distribution")
 	case lognormal && p.p99Time.valid && p.meanTime.valid:
 		if ratio := float64(p.p99Time.val) / float64(p.meanTime.val); p.meanTime.val == 0 || ratio <= 1 || ratio > 14.9 {
-			s.errorf(p.p99Time.node.pos, "p99: %s is impossible with a mean of %s; for a lognormal distribution, it must be between 1 and 14.9 times the mean", quantity.FormatDuration(p.p99Time.val), quantity.FormatDuration(p.meanTime.val))
+			s.errorf(p.p99Time.node.Position, "p99: %s is impossible with a mean of %s; for a lognormal distribution, it must be between 1 and 14.9 times the mean", quantity.FormatDuration(p.p99Time.val), quantity.FormatDuration(p.meanTime.val))
 		}
 	}
 }
@@ -248,11 +248,11 @@ func (s *resolver) resolveRateCurve(f *rawLoad) scenario.RateCurve {
 		out.Phase = c.phaseShift.val
 		out.Weekend = c.weekendFactor.orDefault(1)
 		if period := max(1, out.Period); (out.Phase < 0 || out.Phase >= period) && c.phaseShift.valid {
-			s.errorf(c.phaseShift.node.pos, "phase: must be at least 0 and less than the period of %s; write %s, which puts the peak at the same time",
+			s.errorf(c.phaseShift.node.Position, "phase: must be at least 0 and less than the period of %s; write %s, which puts the peak at the same time",
 				quantity.FormatDuration(period), quantity.FormatDuration((out.Phase%period+period)%period))
 		}
 		if weeks := s.spec.Duration / (7 * max(1, out.Period)); out.Weekend != 1 && weeks > maxWeeksWithWeekendFactor {
-			s.errorf(c.weekendFactor.node.pos, "weekend: with a period of %s the run has %d weeks, but the maximum is %d; use a longer period, or remove weekend", quantity.FormatDuration(out.Period), weeks, maxWeeksWithWeekendFactor)
+			s.errorf(c.weekendFactor.node.Position, "weekend: with a period of %s the run has %d weeks, but the maximum is %d; use a longer period, or remove weekend", quantity.FormatDuration(out.Period), weeks, maxWeeksWithWeekendFactor)
 		}
 	case scenario.StepRate:
 		out.Points = s.resolveRatePoints(&c.rateSteps, "steps")
@@ -298,12 +298,12 @@ func (s *resolver) checkRateCurveKeys(c *rawRateCurve, n *node) {
 	for _, x := range shapes {
 		selected := x.shape == c.shape.val
 		for _, key := range append(slices.Clone(x.requiredKeys), x.optionalKeys...) {
-			given := n.get(key)
+			given := n.Use(key)
 			switch {
 			case selected && given == nil && slices.Contains(x.requiredKeys, key):
-				s.errorf(n.pos, "%s is missing in a rate of shape %s; add %s", key, x.name, rateKeyExample(key))
+				s.errorf(n.Position, "%s is missing in a rate of shape %s; add %s", key, x.name, rateKeyExample(key))
 			case !selected && given != nil:
-				s.errorf(given.pos, "%s applies only to shape: %s; remove it, or change the shape", key, x.name)
+				s.errorf(given.Position, "%s applies only to shape: %s; remove it, or change the shape", key, x.name)
 			}
 		}
 	}
@@ -316,7 +316,7 @@ func (f *rawConsumerGroup) concurrencySetting() []scenario.Setting {
 		return nil
 	}
 	n := f.membersPerPod.node
-	return []scenario.Setting{(&mapEntry{concurrencyKey, n.pos, n}).toSetting()}
+	return []scenario.Setting{settingOf(mapEntry{Key: concurrencyKey, Position: n.Position, Value: n})}
 }
 
 // applyGroupQuotaToProducer applies a group's quota to its forwarding or retry producer, unless

@@ -15,7 +15,7 @@ func (s *resolver) resolveClientRack(g *scenario.Group, f *rawConsumerGroup) {
 	if g.Config.Rack == "" || len(s.problems) > 0 {
 		return
 	}
-	pos, c := f.config.node.get("client.rack").pos, &s.spec.Clusters[g.Cluster]
+	pos, c := f.config.node.Use("client.rack").Position, &s.spec.Clusters[g.Cluster]
 	racks := slices.DeleteFunc(c.Racks(), func(rack string) bool { return rack == "" })
 	written, isRemote := formatSettingValue(g.Config.Rack), s.spec.RoundTripTime(g.Location, g.Cluster) > 0
 	if strings.ContainsAny(g.Config.Rack, "${") {

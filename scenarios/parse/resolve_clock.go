@@ -37,9 +37,9 @@ func pointInTimeDecoder(dst *yamlValue[time.Duration], isDaily bool) decoder {
 				return
 			}
 			dst.node = n
-			clock, err := timeseries.ParseClockTime(strings.TrimSpace(n.text))
+			clock, err := timeseries.ParseClockTime(strings.TrimSpace(n.Text))
 			if err != nil {
-				r.errorf(n.pos, "%s: %s %v", label, quantity.Quote(n.text), err)
+				r.errorf(n.Position, "%s: %s %v", label, quantity.Quote(n.Text), err)
 				return
 			}
 			r.clockValues = append(r.clockValues, clockValue{dst, label, clock, isDaily})
@@ -48,7 +48,7 @@ func pointInTimeDecoder(dst *yamlValue[time.Duration], isDaily bool) decoder {
 }
 
 func isClockTime(n *node) bool {
-	return strings.Contains(n.text, ":") && regexp.MustCompile(clockTimePattern).MatchString(n.text)
+	return strings.Contains(n.Text, ":") && regexp.MustCompile(clockTimePattern).MatchString(n.Text)
 }
 
 // resolveClockValues converts each wall-clock time to a time since the start of the run. A time
@@ -71,11 +71,11 @@ func (s *resolver) resolveClockValues() {
 		case v.isDaily:
 			v.dst.set(n, at)
 		case err != nil:
-			s.errorf(n.pos, "%s: %s is a time of day, but only a traffic file with timestamps defines when the run starts; "+
-				"write the time since the start, such as %s if the run starts at midnight", v.label, quantity.Quote(n.text), quantity.FormatDuration(at))
+			s.errorf(n.Position, "%s: %s is a time of day, but only a traffic file with timestamps defines when the run starts; "+
+				"write the time since the start, such as %s if the run starts at midnight", v.label, quantity.Quote(n.Text), quantity.FormatDuration(at))
 		case at < 0 || s.file.duration.valid && at >= s.file.duration.val:
-			s.errorf(n.pos, "%s: %s is outside the run, which starts at %s and lasts %s; use a time within the run",
-				v.label, quantity.Quote(n.text), formatRunStart(start, v.clock.Date != 0), quantity.FormatDuration(s.file.duration.val))
+			s.errorf(n.Position, "%s: %s is outside the run, which starts at %s and lasts %s; use a time within the run",
+				v.label, quantity.Quote(n.Text), formatRunStart(start, v.clock.Date != 0), quantity.FormatDuration(s.file.duration.val))
 		default:
 			v.dst.set(n, at)
 		}
@@ -117,6 +117,6 @@ func (s *resolver) warnAboutScheduleOffset(at *yamlValue[time.Duration]) {
 	if err != nil || start.TimeOfDay < time.Minute || isClockTime(at.node) {
 		return
 	}
-	s.warnCaveat(at.node.pos, "the steps of the schedule count from the start of the run at %s; for a time of day, write at: %q",
+	s.warnCaveat(at.node.Position, "the steps of the schedule count from the start of the run at %s; for a time of day, write at: %q",
 		start.FormatTimeOfDay(), timeseries.ClockTime{TimeOfDay: at.val}.FormatTimeOfDay())
 }

@@ -18,13 +18,13 @@ func (s *resolver) resolveClusters() {
 	}
 	switch {
 	case f.cluster.isSet() && f.clusters.isSet():
-		s.errorf(f.clusters.node.pos, "cluster and clusters are both set; keep one")
+		s.errorf(f.clusters.node.Position, "cluster and clusters are both set; keep one")
 	case !f.cluster.isSet() && !f.clusters.isSet():
-		if s.root.get("cluster") == nil && s.root.get("clusters") == nil {
-			s.errorf(s.root.pos, "cluster is missing in the scenario; add one, such as cluster: {brokers: 3}")
+		if s.root.Use("cluster") == nil && s.root.Use("clusters") == nil {
+			s.errorf(s.root.Position, "cluster is missing in the scenario; add one, such as cluster: {brokers: 3}")
 		}
 	case f.clusters.valid && len(f.clusters.val) == 0:
-		s.errorf(f.clusters.node.pos, "clusters is empty; add a cluster, such as clusters: {primary: {brokers: 3}}")
+		s.errorf(f.clusters.node.Position, "clusters is empty; add a cluster, such as clusters: {primary: {brokers: 3}}")
 	}
 	if f.cluster.isSet() {
 		s.spec.Clusters = append(s.spec.Clusters, s.resolveCluster("", &f.cluster))
@@ -38,7 +38,7 @@ func (s *resolver) resolveClusters() {
 		brokers += len(s.spec.Clusters[i].Brokers)
 	}
 	if brokers > maxBrokers {
-		s.errorf(s.root.pos, "the clusters have %s brokers in total; the maximum is %s", quantity.FormatInt(int64(brokers)), quantity.FormatInt(maxBrokers))
+		s.errorf(s.root.Position, "the clusters have %s brokers in total; the maximum is %s", quantity.FormatInt(int64(brokers)), quantity.FormatInt(maxBrokers))
 	}
 	if len(s.spec.Clusters) == 0 { // Add a placeholder so that validation can go on after the missing-cluster error.
 		s.spec.Clusters = []scenario.Cluster{{}}
@@ -54,7 +54,7 @@ func (s *resolver) resolveCluster(name string, v *yamlValue[rawCluster]) scenari
 	c.ELR = f.features.val.isELREnabled(c.Version)
 	if !s.hasTooManyProblems() {
 		var problems []scenario.Problem
-		c.Settings, c.OtherSettings = withStrimziTLS(&c, f.config.val), f.config.node.unmodelledSettings()
+		c.Settings, c.OtherSettings = withStrimziTLS(&c, f.config.val), unmodelledSettingsOf(f.config.node)
 		c.Config, problems = kafkaconfig.DecodeBrokerConfig(c.Settings)
 		s.addProblems(f.config.node, problems)
 	}
@@ -62,7 +62,7 @@ func (s *resolver) resolveCluster(name string, v *yamlValue[rawCluster]) scenari
 	omitted := f.hardware.omitted(scenario.OmittedHardware{CPU: true, Network: true, Disk: true})
 	c.Brokers = make([]scenario.Broker, max(f.brokerCount.val, len(f.brokerList.val)))
 	if f.brokerList.valid && len(f.brokerList.val) == 0 {
-		s.errorf(f.brokerList.node.pos, "brokers is empty; add at least one broker")
+		s.errorf(f.brokerList.node.Position, "brokers is empty; add at least one broker")
 	}
 	racks := s.resolveRacks(f, len(c.Brokers))
 	for i := range c.Brokers {
@@ -99,7 +99,7 @@ func (s *resolver) resolveRacks(f *rawCluster, brokers int) []string {
 		n = f.rackNames.node
 	}
 	if brokers > 0 && len(names) > max(brokers+len(f.controllerList.val), f.controllerCount.val) {
-		s.errorf(n.pos, "racks: %d racks are too many for %s; each rack needs at least one broker", len(names), quantity.FormatCount(brokers, "broker"))
+		s.errorf(n.Position, "racks: %d racks are too many for %s; each rack needs at least one broker", len(names), quantity.FormatCount(brokers, "broker"))
 	}
 	return names
 }
@@ -110,7 +110,7 @@ func (s *resolver) resolveHardware(f *rawHardware, fallback *scenario.Hardware) 
 	const defaultProfile = "container"
 	switch {
 	case f.profileName.valid:
-		return s.lookupProfile(f.profileName.val, f.profileName.node.pos)
+		return s.lookupProfile(f.profileName.val, f.profileName.node.Position)
 	case f.inlineSettings.valid:
 		base := fallback
 		if base == nil {
@@ -152,7 +152,7 @@ func (s *resolver) lookupProfile(name string, pos position) *scenario.Hardware {
 		}
 	case !ok:
 		s.errorf(pos, "hardware: unknown profile %s; %s", quantity.Quote(name), appendSentence(s.suggestName(name, scenario.HardwareNames(), "profiles"),
-			"Valid forms: "+hardwareDecoder(&rawHardware{}).schema().describeForms("hardware", &node{kind: emptyNode})))
+			"Valid forms: "+hardwareDecoder(&rawHardware{}).schema().describeForms("hardware", &node{Kind: emptyNode})))
 		return nil
 	}
 	s.hardwareProfilesByName[name] = hw
@@ -181,9 +181,9 @@ func (s *resolver) loadProfileFile(name string, pos position) *scenario.Hardware
 
 // valuePosition returns the position of a setting's value.
 func (s *resolver) valuePosition(setting scenario.Setting) position {
-	pos := position{line: setting.ValueLine, column: setting.ValueColumn}
-	if pos.line < 0 {
-		pos.overridePath = s.overrides[-pos.line-1].Path
+	pos := position{Line: setting.ValueLine, Column: setting.ValueColumn}
+	if pos.Line < 0 {
+		pos.OverridePath = s.overrides[-pos.Line-1].Path
 	}
 	return pos
 }
@@ -191,7 +191,7 @@ func (s *resolver) valuePosition(setting scenario.Setting) position {
 func (s *resolver) resolveTopics() {
 	f := s.file
 	if f.topics.valid && len(f.topics.val) == 0 {
-		s.errorf(f.topics.node.pos, "topics is empty; add a topic, such as topics: [{name: events, partitions: 12, replication_factor: 3}]")
+		s.errorf(f.topics.node.Position, "topics is empty; add a topic, such as topics: [{name: events, partitions: 12, replication_factor: 3}]")
 	}
 	first := make(map[string]position)
 	total := 0
@@ -201,9 +201,9 @@ func (s *resolver) resolveTopics() {
 		if v.val.name.valid {
 			key := strconv.Itoa(t.Cluster) + " " + t.Name
 			if before, duplicate := first[key]; duplicate {
-				s.errorf(v.val.name.node.pos, "the topic %s is defined twice, first %s; names must be unique", t.Name, before.describe())
+				s.errorf(v.val.name.node.Position, "the topic %s is defined twice, first %s; names must be unique", t.Name, describePosition(before))
 			} else {
-				first[key] = v.val.name.node.pos
+				first[key] = v.val.name.node.Position
 			}
 		} else {
 			s.recordInvalidName(&v.val.name)
@@ -211,7 +211,7 @@ func (s *resolver) resolveTopics() {
 		before := total
 		total += t.Partitions
 		if total > maxPartitions && before <= maxPartitions {
-			s.errorf(v.node.pos, "with this topic, there are %s partitions in total; the maximum is %s", quantity.FormatInt(int64(total)), quantity.FormatInt(maxPartitions))
+			s.errorf(v.node.Position, "with this topic, there are %s partitions in total; the maximum is %s", quantity.FormatInt(int64(total)), quantity.FormatInt(maxPartitions))
 		}
 		s.recordRepeatedTopics(&v.val.repeatInfo, len(s.spec.Topics), t.Cluster)
 		s.spec.Topics = append(s.spec.Topics, t)
@@ -226,7 +226,7 @@ func (s *resolver) resolveTopic(v *yamlValue[rawTopic]) scenario.Topic {
 	f := &v.val
 	cluster, ok := s.lookupCluster(&f.cluster)
 	if ok && cluster < 0 && len(s.spec.Clusters) > 1 {
-		s.errorf(v.node.pos, "cluster is missing in %s; with several clusters, each topic needs one, such as cluster: %s", describeTopic(f), s.clusterNames()[0])
+		s.errorf(v.node.Position, "cluster is missing in %s; with several clusters, each topic needs one, such as cluster: %s", describeTopic(f), s.clusterNames()[0])
 	}
 	t := scenario.Topic{
 		Name: f.name.val, Cluster: max(0, cluster),
@@ -235,19 +235,19 @@ func (s *resolver) resolveTopic(v *yamlValue[rawTopic]) scenario.Topic {
 	s.resolveAssignment(&t, v)
 	if v.valid && !f.assignment.isSet() {
 		if !f.partitions.isSet() {
-			s.errorf(v.node.pos, "partitions is missing in %s; add a value such as partitions: 12, or an assignment", describeTopic(f))
+			s.errorf(v.node.Position, "partitions is missing in %s; add a value such as partitions: 12, or an assignment", describeTopic(f))
 		}
 		if !f.replicationFactor.isSet() {
-			s.errorf(v.node.pos, "replication_factor is missing in %s; add a value such as replication_factor: 3, or an assignment", describeTopic(f))
+			s.errorf(v.node.Position, "replication_factor is missing in %s; add a value such as replication_factor: 3, or an assignment", describeTopic(f))
 		}
 	}
 	c := &s.spec.Clusters[t.Cluster]
 	if f.replicationFactor.valid && len(c.Brokers) > 0 && t.ReplicationFactor > len(c.Brokers) {
-		s.errorf(f.replicationFactor.node.pos, "replication_factor: %d is more than the cluster's %s; lower it, or add brokers", t.ReplicationFactor, quantity.FormatCount(len(c.Brokers), "broker"))
+		s.errorf(f.replicationFactor.node.Position, "replication_factor: %d is more than the cluster's %s; lower it, or add brokers", t.ReplicationFactor, quantity.FormatCount(len(c.Brokers), "broker"))
 	}
 	if !s.hasTooManyProblems() {
 		var problems []scenario.Problem
-		t.Settings, t.OtherSettings = f.config.val, f.config.node.unmodelledSettings()
+		t.Settings, t.OtherSettings = f.config.val, unmodelledSettingsOf(f.config.node)
 		t.Config, problems = kafkaconfig.DecodeTopicConfig(kafkaconfig.ClusterTopicDefaults(s.clusterConfig(t.Cluster)), f.config.val)
 		s.addProblems(cmp.Or(f.config.node, v.node), problems)
 	}
@@ -276,7 +276,7 @@ func (s *resolver) resolveAssignment(t *scenario.Topic, v *yamlValue[rawTopic]) 
 	if !f.assignment.valid {
 		return
 	}
-	pos := f.assignment.node.pos
+	pos := f.assignment.node.Position
 	lists := f.assignment.val
 	if len(lists) == 0 {
 		s.errorf(pos, "assignment is empty; list the brokers of each partition, such as [[1, 2, 3], [2, 3, 1]]")
@@ -306,15 +306,15 @@ func (s *resolver) resolveReplicas(t *scenario.Topic, v *yamlValue[[]yamlValue[i
 		switch {
 		case !id.valid:
 		case brokers > 0 && id.val > brokers:
-			s.errorf(id.node.pos, "assignment: there is no broker %d; %s", id.val, describeBrokerRange(brokers))
+			s.errorf(id.node.Position, "assignment: there is no broker %d; %s", id.val, describeBrokerRange(brokers))
 		case seen[id.val]:
-			s.errorf(id.node.pos, "assignment: broker %d appears twice; a broker can hold only one replica of a partition", id.val)
+			s.errorf(id.node.Position, "assignment: broker %d appears twice; a broker can hold only one replica of a partition", id.val)
 		}
 		seen[id.val] = true
 		ids = append(ids, id.val)
 	}
 	if len(ids) != t.ReplicationFactor && t.ReplicationFactor > 0 || len(ids) == 0 {
-		s.errorf(v.node.pos, "assignment: this partition has %s, but every partition needs %s", quantity.FormatCount(len(ids), "replica"), quantity.FormatCount(max(1, t.ReplicationFactor), "replica"))
+		s.errorf(v.node.Position, "assignment: this partition has %s, but every partition needs %s", quantity.FormatCount(len(ids), "replica"), quantity.FormatCount(max(1, t.ReplicationFactor), "replica"))
 	}
 	return ids
 }

@@ -23,7 +23,7 @@ func (s *resolver) warnAboutCompaction() {
 	}
 	for i := range s.spec.Clusters {
 		if !s.spec.Clusters[i].Config.Cleaner.IsRunning() {
-			s.warnCaveat(s.rawClusterAt(i).node.pos, "the log cleaner is off, so nothing is compacted; __consumer_offsets then grows without limit, which is not simulated; "+
+			s.warnCaveat(s.rawClusterAt(i).node.Position, "the log cleaner is off, so nothing is compacted; __consumer_offsets then grows without limit, which is not simulated; "+
 				"set log.cleaner.enable=true and log.cleaner.threads to at least 1")
 		}
 	}
@@ -35,15 +35,15 @@ func (s *resolver) resolveChangelog(g *scenario.Group, state *yamlValue[rawConsu
 	name := &state.val.changelog
 	switch {
 	case name.isSet() && state.val.size.isSet():
-		s.errorf(name.node.pos, "size and changelog are both set; keep one")
+		s.errorf(name.node.Position, "size and changelog are both set; keep one")
 	case !name.isSet() && !state.val.size.isSet():
-		s.errorf(state.node.pos, "size is missing in state; add a value such as size: 20 GB, or changelog: TOPIC")
+		s.errorf(state.node.Position, "size is missing in state; add a value such as size: 20 GB, or changelog: TOPIC")
 	case name.valid:
 		topic, err := s.lookupTopic(name.val, g.Cluster)
 		if err == nil {
 			return &topic
 		}
-		s.errorf(name.node.pos, "changelog: %s %v", quantity.QuoteName(name.val), err)
+		s.errorf(name.node.Position, "changelog: %s %v", quantity.QuoteName(name.val), err)
 	}
 	return nil
 }

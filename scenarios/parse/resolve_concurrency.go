@@ -39,7 +39,7 @@ func (s *resolver) resolveGroupSize(g *scenario.Group, v *yamlValue[rawConsumerG
 	pods := f.memberCount.val
 	switch {
 	case f.memberCount.isSet():
-		if g.MembersAreConsumers || f.memberCount.node.pos.importedFrom != "" {
+		if g.MembersAreConsumers || f.memberCount.node.ImportedFrom != "" {
 			pods = g.PodCountForConsumers(pods)
 		}
 	case g.Autoscaler != nil:
@@ -47,7 +47,7 @@ func (s *resolver) resolveGroupSize(g *scenario.Group, v *yamlValue[rawConsumerG
 	case f.membersPerPod.isSet():
 		pods = 1
 	case v.valid && !f.autoscaler.isSet():
-		s.errorf(v.node.pos, "members is missing in a consumer group; add a value such as members: 3, or an autoscaler")
+		s.errorf(v.node.Position, "members is missing in a consumer group; add a value such as members: 3, or an autoscaler")
 	}
 	if a := g.Autoscaler; a != nil {
 		deriveBusyPodCPUUtilization(g)
@@ -58,7 +58,7 @@ func (s *resolver) resolveGroupSize(g *scenario.Group, v *yamlValue[rawConsumerG
 	}
 	g.Members = pods * g.ConsumersPerPod()
 	if g.MembersAreConsumers && f.memberCount.valid && g.Members != f.memberCount.val {
-		s.warn(f.memberCount.node.pos, "members counts consumers and each pod runs %d, so the group starts with %s; if members counts pods, add concurrency: %d next to it",
+		s.warn(f.memberCount.node.Position, "members counts consumers and each pod runs %d, so the group starts with %s; if members counts pods, add concurrency: %d next to it",
 			g.Concurrency, g.FormatPodCount(pods), g.Concurrency)
 	}
 }
@@ -68,12 +68,12 @@ func (s *resolver) resolveGroupSize(g *scenario.Group, v *yamlValue[rawConsumerG
 func (s *resolver) fitPodsToAutoscaler(g *scenario.Group, f *rawConsumerGroup, pods int) int {
 	switch a, members := g.Autoscaler, f.memberCount.node; {
 	case !f.memberCount.valid || a.Max < a.Min:
-	case pods < a.Min && f.autoscaler.node.get("min").isOverriddenAfter(members):
+	case pods < a.Min && isOverriddenAfter(f.autoscaler.node.Use("min"), members):
 		return a.Min
-	case pods > a.Max && f.autoscaler.node.get("max").isOverriddenAfter(members):
+	case pods > a.Max && isOverriddenAfter(f.autoscaler.node.Use("max"), members):
 		return a.Max
 	case pods < a.Min || pods > a.Max:
-		s.errorf(members.pos, "members: %d is outside the autoscaler's range of %d to %d; change members, min or max", f.memberCount.val, g.MembersKeyValueForPods(a.Min), g.MembersKeyValueForPods(a.Max))
+		s.errorf(members.Position, "members: %d is outside the autoscaler's range of %d to %d; change members, min or max", f.memberCount.val, g.MembersKeyValueForPods(a.Min), g.MembersKeyValueForPods(a.Max))
 	}
 	return pods
 }
@@ -83,8 +83,8 @@ func (s *resolver) resolveConcurrency(g *scenario.Group, f *rawConsumerGroup) {
 	if !f.membersPerPod.valid || f.membersPerPod.val == 1 {
 		return
 	}
-	pos, pods := f.membersPerPod.node.pos, f.memberCount.val
-	imported := pos.importedFrom != ""
+	pos, pods := f.membersPerPod.node.Position, f.memberCount.val
+	imported := pos.ImportedFrom != ""
 	if imported {
 		pods = 1
 	}

@@ -18,7 +18,7 @@ func (s *resolver) resolveControllers(c *scenario.Cluster, f *rawCluster, rackNa
 		c.Controllers = len(f.controllerList.val)
 	}
 	if f.controllerList.valid && c.Controllers == 0 {
-		s.errorf(f.controllerList.node.pos, "controllers is empty; for brokers that are also controllers, write controllers: 0")
+		s.errorf(f.controllerList.node.Position, "controllers is empty; for brokers that are also controllers, write controllers: 0")
 	}
 	s.resolveCombinedVoters(c, &f.voterCount)
 	racks := c.Racks()
@@ -39,9 +39,9 @@ func (s *resolver) resolveControllers(c *scenario.Cluster, f *rawCluster, rackNa
 		switch {
 		case !rack.valid:
 		case len(c.AllRacks()) == 0:
-			s.errorf(rack.node.pos, "rack: the cluster has no racks; list them, such as racks: [%s, …]", rack.val)
+			s.errorf(rack.node.Position, "rack: the cluster has no racks; list them, such as racks: [%s, …]", rack.val)
 		case typo >= 0 && !slices.Contains(racks, rack.val):
-			s.errorf(rack.node.pos, "rack: unknown rack %s; did you mean %s?", rack.val, racks[typo])
+			s.errorf(rack.node.Position, "rack: unknown rack %s; did you mean %s?", rack.val, racks[typo])
 		default:
 			c.ControllerRacks[i] = rack.val
 		}
@@ -52,13 +52,13 @@ func (s *resolver) resolveControllers(c *scenario.Cluster, f *rawCluster, rackNa
 // from the default. A voters value written in the scenario is an error if it conflicts with the
 // broker or controller count. An imported value is capped or ignored instead.
 func (s *resolver) resolveCombinedVoters(c *scenario.Cluster, voters *yamlValue[int]) {
-	brokers, inline := len(c.Brokers), voters.valid && voters.node.pos.importedFrom == ""
+	brokers, inline := len(c.Brokers), voters.valid && voters.node.ImportedFrom == ""
 	switch {
 	case !voters.valid || brokers == 0:
 	case inline && c.Controllers > 0:
-		s.errorf(voters.node.pos, "voters applies only if brokers are also controllers; set controllers: 0, or remove voters")
+		s.errorf(voters.node.Position, "voters applies only if brokers are also controllers; set controllers: 0, or remove voters")
 	case inline && voters.val > brokers:
-		s.errorf(voters.node.pos, "voters: %d is more than the cluster's %s; lower it", voters.val, quantity.FormatCount(brokers, "broker"))
+		s.errorf(voters.node.Position, "voters: %d is more than the cluster's %s; lower it", voters.val, quantity.FormatCount(brokers, "broker"))
 	case c.Controllers == 0 && min(voters.val, brokers) != c.VoterCount():
 		c.Combined = min(voters.val, brokers)
 	}

@@ -8,9 +8,9 @@ func (s *resolver) resolveProtocolMigration(f *scenario.Fault, raw *rawFault) {
 	switch {
 	case !raw.newGroupProtocol.valid || f.Target.Kind == scenario.NoTarget:
 	case !targetsAllMembers(f.Target):
-		s.errorf(raw.newGroupProtocol.node.pos, "protocol applies only to a rolling restart of consumers; write target: members of GROUP")
+		s.errorf(raw.newGroupProtocol.node.Position, "protocol applies only to a rolling restart of consumers; write target: members of GROUP")
 	case s.spec.Groups[f.Target.Group].Protocol == scenario.ConsumerProtocol:
-		s.errorf(raw.newGroupProtocol.node.pos, "protocol: %s already uses the consumer protocol; start the group with protocol: eager or cooperative, or remove this key",
+		s.errorf(raw.newGroupProtocol.node.Position, "protocol: %s already uses the consumer protocol; start the group with protocol: eager or cooperative, or remove this key",
 			s.spec.Groups[f.Target.Group].Name)
 	default:
 		f.Protocol = raw.newGroupProtocol.val

@@ -13,25 +13,25 @@ import (
 // destination.
 func (s *resolver) resolveEvacuation(out *scenario.Fault, f *rawFault) {
 	if f.targetBrokers.isSet() {
-		s.errorf(f.targetBrokers.node.pos, "to: an evacuation needs one destination cluster, not a list; write to: cluster NAME")
+		s.errorf(f.targetBrokers.node.Position, "to: an evacuation needs one destination cluster, not a list; write to: cluster NAME")
 	}
 	if !f.evacuationTarget.valid {
 		return
 	}
 	words := s.qualifyClusterTarget(f.evacuationTarget.val)
 	if w, err := parseTarget(words); err != nil || w.kind != scenario.TargetCluster {
-		s.errorf(f.evacuationTarget.node.pos, "to: %s is not a cluster; write to: cluster NAME", quantity.Quote(f.evacuationTarget.val))
+		s.errorf(f.evacuationTarget.node.Position, "to: %s is not a cluster; write to: cluster NAME", quantity.Quote(f.evacuationTarget.val))
 		return
 	}
 	target, err := s.resolveTarget(words, -1)
 	switch {
 	case err != nil:
-		s.errorf(f.evacuationTarget.node.pos, "to: %s %v", quantity.Quote(f.evacuationTarget.val), err)
+		s.errorf(f.evacuationTarget.node.Position, "to: %s %v", quantity.Quote(f.evacuationTarget.val), err)
 		return
 	case out.Target.Kind != scenario.TargetCluster:
 		return
 	case target.Cluster == out.Target.Cluster:
-		s.errorf(f.evacuationTarget.node.pos, "to: this is the cluster that is being evacuated; choose another one")
+		s.errorf(f.evacuationTarget.node.Position, "to: this is the cluster that is being evacuated; choose another one")
 		return
 	}
 	out.To = target.Cluster
@@ -45,11 +45,11 @@ func (s *resolver) resolveEvacuation(out *scenario.Fault, f *rawFault) {
 	}
 	switch x := s.evacuationsByClusterPair[route]; {
 	case len(x.topicsWithoutDestination) == 0 && !x.movesTraffic:
-		s.errorf(f.target.node.pos, "target: no producer writes to cluster %s, so there is nothing to evacuate; choose another cluster", from)
+		s.errorf(f.target.node.Position, "target: no producer writes to cluster %s, so there is nothing to evacuate; choose another cluster", from)
 	case !x.movesTraffic:
-		s.errorf(f.evacuationTarget.node.pos, "to: no producer of cluster %s can move to %s, which has neither a topic with the same name nor a standby topic; add the topics there", from, to)
+		s.errorf(f.evacuationTarget.node.Position, "to: no producer of cluster %s can move to %s, which has neither a topic with the same name nor a standby topic; add the topics there", from, to)
 	case len(x.topicsWithoutDestination) > 0:
-		s.warn(f.evacuationTarget.node.pos, "traffic to %s stays in cluster %s, because %s has neither a topic with the same name nor the producers' standby topic; add the topics there",
+		s.warn(f.evacuationTarget.node.Position, "traffic to %s stays in cluster %s, because %s has neither a topic with the same name nor the producers' standby topic; add the topics there",
 			strings.Join(x.topicsWithoutDestination, ", "), from, to)
 	}
 }

@@ -25,7 +25,7 @@ func (s *resolver) resolveFaults() {
 func (s *resolver) resolveFault(v *yamlValue[rawFault]) scenario.Fault {
 	f := &v.val
 	out := scenario.Fault{
-		At: f.startTime.val, Kind: f.kind.val, Duration: f.duration.orDefault(scenario.Forever), Line: max(0, v.node.pos.line),
+		At: f.startTime.val, Kind: f.kind.val, Duration: f.duration.orDefault(scenario.Forever), Line: max(0, v.node.Line),
 		Delay: f.networkDelay.val, Jitter: f.networkJitter.val, Loss: f.packetLossFraction.val, Factor: f.slowdownFactor.val, Share: f.errorFraction.val, Pause: f.restartPause.val, Topic: -1,
 	}
 	s.checkFaultTime(f, v.node)
@@ -39,7 +39,7 @@ func (s *resolver) resolveFault(v *yamlValue[rawFault]) scenario.Fault {
 	rule := f.kind.val.Traits().YAMLSyntax
 	s.checkFaultKeys(f, v.node, rule)
 	if f.networkDelay.valid && f.networkJitter.valid && f.networkJitter.val > f.networkDelay.val {
-		s.errorf(f.networkJitter.node.pos, "jitter: %s is more than the delay of %s, which would make the delay negative; lower jitter", quantity.FormatDuration(f.networkJitter.val), quantity.FormatDuration(f.networkDelay.val))
+		s.errorf(f.networkJitter.node.Position, "jitter: %s is more than the delay of %s, which would make the delay negative; lower jitter", quantity.FormatDuration(f.networkJitter.val), quantity.FormatDuration(f.networkDelay.val))
 	}
 	if f.isRandom() {
 		out.Process = s.resolveFaultProcess(f, v.node, rule, cluster)
@@ -72,7 +72,7 @@ func (s *resolver) resolveFault(v *yamlValue[rawFault]) scenario.Fault {
 	if f.kind.val == scenario.GroupSwitchToMirror {
 		s.resolveGroupFailover(&out, f)
 	}
-	s.checkShareGroupFault(&out, v.node.pos)
+	s.checkShareGroupFault(&out, v.node.Position)
 	return out
 }
 
@@ -80,14 +80,14 @@ func (s *resolver) checkFaultTime(f *rawFault, n *node) {
 	random := f.isRandom()
 	switch {
 	case !f.startTime.isSet() && !random:
-		s.errorf(n.pos, "at is missing in a fault; add the start time, such as at: 30 s, or a process for a random fault")
+		s.errorf(n.Position, "at is missing in a fault; add the start time, such as at: 30 s, or a process for a random fault")
 	case f.startTime.isSet() && random:
-		s.errorf(f.startTime.node.pos, "at cannot be combined with process, mtbf or each; use either a start time or a random process")
+		s.errorf(f.startTime.node.Position, "at cannot be combined with process, mtbf or each; use either a start time or a random process")
 	case f.startTime.valid && s.file.duration.valid && f.startTime.val >= s.spec.Duration:
-		s.errorf(f.startTime.node.pos, "at: %s is not within the scenario's duration of %s, so the fault would never happen; use an earlier time or a longer duration", quantity.FormatDuration(f.startTime.val), quantity.FormatDuration(s.spec.Duration))
+		s.errorf(f.startTime.node.Position, "at: %s is not within the scenario's duration of %s, so the fault would never happen; use an earlier time or a longer duration", quantity.FormatDuration(f.startTime.val), quantity.FormatDuration(s.spec.Duration))
 	}
 	if f.randomDuration.isSet() && !random {
-		s.errorf(f.randomDuration.node.pos, "duration: a random duration requires a random fault (process: exponential); write a fixed duration, such as 20 s")
+		s.errorf(f.randomDuration.node.Position, "duration: a random duration requires a random fault (process: exponential); write a fixed duration, such as 20 s")
 	}
 }
 
@@ -103,17 +103,17 @@ func kindSpecificFaultKeys() []string {
 func (s *resolver) checkFaultKeys(f *rawFault, n *node, rule scenario.FaultSyntax) {
 	kind := f.kind.val
 	for _, key := range kindSpecificFaultKeys() {
-		given := n.get(key)
+		given := n.Use(key)
 		switch {
 		case given == nil && key == "between" && f.target.isSet(): // Leave it to resolveFaultTarget to report target: used in place of between:.
 		case given == nil && key == "to" && kind == scenario.Reassign:
-			s.errorf(n.pos, "to is missing in a reassign; add the destination brokers, such as to: [4, 5, 6]")
+			s.errorf(n.Position, "to is missing in a reassign; add the destination brokers, such as to: [4, 5, 6]")
 		case given == nil && slices.Contains(rule.RequiredKeys, key):
-			s.errorf(n.pos, "%s is missing in %s; add %s", key, faultKindWithArticle(kind), faultKeyExample(key))
+			s.errorf(n.Position, "%s is missing in %s; add %s", key, faultKindWithArticle(kind), faultKeyExample(key))
 		case given == nil || slices.Contains(rule.RequiredKeys, key) || slices.Contains(rule.OptionalKeys, key):
 		case key == "between" && rule.AllowsBetweenKey:
 		default:
-			s.errorf(given.pos, "%s does not apply to %s; remove it (%s)", key, faultKindWithArticle(kind), describeKindsWithKey(key))
+			s.errorf(given.Position, "%s does not apply to %s; remove it (%s)", key, faultKindWithArticle(kind), describeKindsWithKey(key))
 		}
 	}
 }
@@ -161,15 +161,15 @@ func (s *resolver) resolveFaultTarget(v *yamlValue[rawFault], rule scenario.Faul
 	kind := f.kind.val
 	switch {
 	case kind == scenario.NetworkPartition && f.target.isSet():
-		s.errorf(f.target.node.pos, "target: a network partition has two sides instead of a target; write %s", faultKeyExample("between"))
+		s.errorf(f.target.node.Position, "target: a network partition has two sides instead of a target; write %s", faultKeyExample("between"))
 	case f.endpointsByNetworkSide.isSet() && f.target.isSet():
-		s.errorf(f.target.node.pos, "target and between are both set; keep one")
+		s.errorf(f.target.node.Position, "target and between are both set; keep one")
 	case f.target.valid:
 		return s.resolveExplicitTarget(f, rule, cluster)
 	case f.target.isSet() || f.endpointsByNetworkSide.isSet() || kind == scenario.NetworkPartition:
 	case rule.IsTargetOptional:
 		if cluster < 0 && len(s.spec.Clusters) > 1 {
-			s.errorf(v.node.pos, "target is missing in %s; with several clusters, add cluster: NAME", faultKindWithArticle(kind))
+			s.errorf(v.node.Position, "target is missing in %s; with several clusters, add cluster: NAME", faultKindWithArticle(kind))
 		}
 		return scenario.Target{Kind: scenario.TargetEachBroker, Cluster: max(0, cluster)}
 	default:
@@ -177,13 +177,13 @@ func (s *resolver) resolveFaultTarget(v *yamlValue[rawFault], rule scenario.Faul
 		if rule.AllowsBetweenKey {
 			sides = ", or two sides such as " + faultKeyExample("between")
 		}
-		s.errorf(v.node.pos, "target is missing in %s; add one of %s%s", faultKindWithArticle(kind), formatTargetKinds(rule.AllowedTargets), sides)
+		s.errorf(v.node.Position, "target is missing in %s; add one of %s%s", faultKindWithArticle(kind), formatTargetKinds(rule.AllowedTargets), sides)
 	}
 	return scenario.Target{}
 }
 
 func (s *resolver) resolveExplicitTarget(f *rawFault, rule scenario.FaultSyntax, cluster int) scenario.Target {
-	pos := f.target.node.pos
+	pos := f.target.node.Position
 	text := f.target.val
 	if _, named := s.producerIndexByName[text]; named && f.kind.val == scenario.ProducerCrash {
 		text = "producer " + text // Accept a bare name, because a producer_crash can only target a producer.
@@ -198,7 +198,7 @@ func (s *resolver) resolveExplicitTarget(f *rawFault, rule scenario.FaultSyntax,
 	switch {
 	case errors.Is(err, errNotATarget) && len(rule.AllowedTargets) > 0:
 		hint := "use one of " + formatTargetKinds(rule.AllowedTargets)
-		if meant := s.suggestTarget(text, cluster, rule.AllowedTargets, f.kind.node.hasText("zone_loss")); meant != "" {
+		if meant := s.suggestTarget(text, cluster, rule.AllowedTargets, f.kind.node.HasText("zone_loss")); meant != "" {
 			hint = "write target: " + meant
 		}
 		s.errorf(pos, "target: %s is not a valid target; %s", quantity.Quote(f.target.val), hint)
@@ -234,13 +234,13 @@ func (s *resolver) resolveNetworkSides(f *rawFault, cluster int) (sides [2][]sce
 		return sides
 	}
 	if len(f.endpointsByNetworkSide.val) != 2 {
-		s.errorf(f.endpointsByNetworkSide.node.pos, "between has %s; it needs two sides, such as %s", quantity.FormatCount(len(f.endpointsByNetworkSide.val), "list"), faultKeyExample("between"))
+		s.errorf(f.endpointsByNetworkSide.node.Position, "between has %s; it needs two sides, such as %s", quantity.FormatCount(len(f.endpointsByNetworkSide.val), "list"), faultKeyExample("between"))
 		return sides
 	}
 	for i := range f.endpointsByNetworkSide.val {
 		side := &f.endpointsByNetworkSide.val[i]
 		if side.valid && len(side.val) == 0 {
-			s.errorf(side.node.pos, "between: one side is empty; list at least one target on each side, such as %s", faultKeyExample("between"))
+			s.errorf(side.node.Position, "between: one side is empty; list at least one target on each side, such as %s", faultKeyExample("between"))
 		}
 		for j := range side.val {
 			text := &side.val[j]
@@ -250,11 +250,11 @@ func (s *resolver) resolveNetworkSides(f *rawFault, cluster int) (sides [2][]sce
 			target, err := s.resolveEndpoint(text.val, cluster)
 			switch {
 			case err != nil:
-				s.errorf(text.node.pos, "between: %s %v", quantity.Quote(text.val), err)
+				s.errorf(text.node.Position, "between: %s %v", quantity.Quote(text.val), err)
 			case target.Kind == scenario.TargetEachBroker || target.Kind == scenario.TargetRandomBroker:
-				s.errorf(text.node.pos, "between: %s is ambiguous; list specific brokers", quantity.Quote(text.val))
+				s.errorf(text.node.Position, "between: %s is ambiguous; list specific brokers", quantity.Quote(text.val))
 			case slices.Contains(sides[0], target) || slices.Contains(sides[1], target):
-				s.errorf(text.node.pos, "between: %s appears twice; it can be on only one side", text.val)
+				s.errorf(text.node.Position, "between: %s appears twice; it can be on only one side", text.val)
 			default:
 				sides[i] = append(sides[i], target)
 			}
@@ -281,24 +281,24 @@ func (s *resolver) resolveConfigChange(out *scenario.Fault, v *yamlValue[rawFaul
 	name, n := f.topic.val, f.topic.node
 	switch {
 	case f.topic.isSet() && f.target.isSet():
-		s.errorf(f.target.node.pos, "target and topic are both set; keep one")
+		s.errorf(f.target.node.Position, "target and topic are both set; keep one")
 		return
 	case f.target.valid:
 		words := strings.Fields(f.target.val)
 		if len(words) != 2 || words[0] != "topic" {
-			s.errorf(f.target.node.pos, "target: a config_change cannot target %s; write topic: NAME", quantity.Quote(f.target.val))
+			s.errorf(f.target.node.Position, "target: a config_change cannot target %s; write topic: NAME", quantity.Quote(f.target.val))
 			return
 		}
 		name, n = words[1], f.target.node
 	case !f.topic.isSet() && !f.target.isSet():
-		s.errorf(v.node.pos, "topic is missing in a config_change; add topic: NAME")
+		s.errorf(v.node.Position, "topic is missing in a config_change; add topic: NAME")
 		return
 	case !f.topic.valid:
 		return
 	}
 	topic, err := s.lookupTopic(name, cluster)
 	if err != nil {
-		s.errorf(n.pos, "topic: %s %v", quantity.QuoteName(name), err)
+		s.errorf(n.Position, "topic: %s %v", quantity.QuoteName(name), err)
 		return
 	}
 	out.Topic, out.Target.Cluster = topic, s.spec.Topics[topic].Cluster
@@ -308,12 +308,12 @@ func (s *resolver) resolveConfigChange(out *scenario.Fault, v *yamlValue[rawFaul
 	}
 	for _, setting := range f.config.val {
 		if setting.Name == "cleanup.policy" {
-			s.errorf(f.config.node.pos, "a change of cleanup.policy during a run is not modelled; set it in the topic's config, and compare two scenarios")
+			s.errorf(f.config.node.Position, "a change of cleanup.policy during a run is not modelled; set it in the topic's config, and compare two scenarios")
 		}
 		out.Change = append(out.Change, scenario.ConfigChangeValue{Name: setting.Name, Value: setting.Value})
 	}
 	if f.config.valid && len(f.config.val) == 0 {
-		s.errorf(f.config.node.pos, "config is empty; add the settings to change, such as %s", faultKeyExample("config"))
+		s.errorf(f.config.node.Position, "config is empty; add the settings to change, such as %s", faultKeyExample("config"))
 	}
 }
 
@@ -322,17 +322,17 @@ func (s *resolver) resolveConfigChange(out *scenario.Fault, v *yamlValue[rawFaul
 func (s *resolver) resolveAddPartitions(out *scenario.Fault, v *yamlValue[rawFault], cluster int) {
 	f := &v.val
 	if f.target.isSet() {
-		s.errorf(f.target.node.pos, "target does not apply to add_partitions; write topic: NAME")
+		s.errorf(f.target.node.Position, "target does not apply to add_partitions; write topic: NAME")
 	}
-	if duration := v.node.get("duration"); duration != nil {
-		s.errorf(duration.pos, "duration does not apply to add_partitions, because partitions cannot be removed; remove it")
+	if duration := v.node.Use("duration"); duration != nil {
+		s.errorf(duration.Position, "duration does not apply to add_partitions, because partitions cannot be removed; remove it")
 	}
 	if !f.topic.valid {
 		return
 	}
 	topic, err := s.lookupTopic(f.topic.val, cluster)
 	if err != nil {
-		s.errorf(f.topic.node.pos, "topic: %s %v", quantity.QuoteName(f.topic.val), err)
+		s.errorf(f.topic.node.Position, "topic: %s %v", quantity.QuoteName(f.topic.val), err)
 		return
 	}
 	out.Topic, out.Target.Cluster, out.Partitions = topic, s.spec.Topics[topic].Cluster, f.newPartitionCount.val
@@ -343,7 +343,7 @@ func (s *resolver) resolveAddPartitions(out *scenario.Fault, v *yamlValue[rawFau
 		}
 	}
 	if f.newPartitionCount.valid && f.newPartitionCount.val <= current {
-		s.errorf(f.newPartitionCount.node.pos, "partitions: %s already has %d partitions at that time; write the new total, which must be larger", f.topic.val, current)
+		s.errorf(f.newPartitionCount.node.Position, "partitions: %s already has %d partitions at that time; write the new total, which must be larger", f.topic.val, current)
 	}
 }
 

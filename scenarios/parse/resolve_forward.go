@@ -45,7 +45,7 @@ func (s *resolver) newGroupProducer(g *scenario.Group, f *rawConsumerGroup, topi
 		merged.val.transactions.valid, merged.val.transactions.node = true, f.deliveryGuarantee.node
 	}
 	if f.hasFramework.valid && p.Client == scenario.Java {
-		framework := frameworkByName(f.hasFramework.node.text)
+		framework := frameworkByName(f.hasFramework.node.Text)
 		for _, h := range framework.addDefaults(kafkaconfig.ProducerScope, nil) {
 			if h.kafkaName == "enable.idempotence" && merged.val.transactions.valid {
 				continue // Kafka Connect enables idempotence for transactions (Worker.exactlyOnceSourceTaskProducerConfigs).
@@ -74,9 +74,9 @@ func (s *resolver) takeSettingsOnlyProducer(name, reason string, keys ...string)
 		}
 		return matches
 	})
-	for _, e := range entry.node.entries {
-		if e.key != "name" && e.key != "count" && !slices.Contains(keys, e.key) {
-			s.errorf(e.pos, "%s: %s; remove it", e.key, reason)
+	for _, e := range entry.node.Entries {
+		if e.Key != "name" && e.Key != "count" && !slices.Contains(keys, e.Key) {
+			s.errorf(e.Position, "%s: %s; remove it", e.Key, reason)
 		}
 	}
 	return entry
@@ -89,7 +89,7 @@ func (s *resolver) reportUnusedProducerSettings() {
 		if !v.val.name.valid {
 			continue
 		}
-		s.errorf(v.node.pos, "producer %s has no topic and no rate; add both, or add forward: TOPIC to a group or publishes: TOPIC to a service with the same name",
+		s.errorf(v.node.Position, "producer %s has no topic and no rate; add both, or add forward: TOPIC to a group or publishes: TOPIC to a service with the same name",
 			v.val.name.val)
 	}
 }
@@ -109,7 +109,7 @@ func (s *resolver) checkForwardingCycles() {
 	l := forwardCycleFinder{groups: s.spec.Groups, forwardingGroupsByTopic: forwarders, visitStateByGroup: make([]visitState, len(s.spec.Groups))}
 	for g := range s.spec.Groups {
 		if cycle := l.findCycle(g); cycle != nil {
-			s.errorf(s.file.consumers.val[cycle[0]].val.forwardTarget.val.topic.node.pos, "forward: records would loop forever through %s; forward to a different topic in one of these groups", strings.Join(l.groupNames(cycle), ", "))
+			s.errorf(s.file.consumers.val[cycle[0]].val.forwardTarget.val.topic.node.Position, "forward: records would loop forever through %s; forward to a different topic in one of these groups", strings.Join(l.groupNames(cycle), ", "))
 			return
 		}
 	}

@@ -21,7 +21,7 @@ func resolveRecordsPerCall(g *scenario.Group, batch *yamlValue[int]) {
 	}
 	g.Config.MaxPollRecords = int64(batch.val)
 	g.Settings = slices.DeleteFunc(slices.Clone(g.Settings), func(s scenario.Setting) bool { return s.Name == name })
-	g.Settings = append(g.Settings, scenario.Setting{Name: name, Value: strconv.Itoa(batch.val), Line: batch.node.pos.line})
+	g.Settings = append(g.Settings, scenario.Setting{Name: name, Value: strconv.Itoa(batch.val), Line: batch.node.Line})
 }
 
 // resolveOffsetStore turns off librdkafka's automatic offset store for delivery: at_least_once.
@@ -31,19 +31,19 @@ func (s *resolver) resolveOffsetStore(g *scenario.Group, delivery *yamlValue[sce
 		return
 	}
 	if kafkaconfig.HasSetting(g.Settings, name) {
-		s.errorf(delivery.node.pos, "%s: true can skip records when a consumer crashes, which conflicts with delivery: at_least_once; remove one of them", name)
+		s.errorf(delivery.node.Position, "%s: true can skip records when a consumer crashes, which conflicts with delivery: at_least_once; remove one of them", name)
 		return
 	}
-	s.warnCaveat(delivery.node.pos, "delivery: at_least_once is not librdkafka's default. The simulation assumes that group %s sets %s=false and stores each offset after processing", g.Name, name)
+	s.warnCaveat(delivery.node.Position, "delivery: at_least_once is not librdkafka's default. The simulation assumes that group %s sets %s=false and stores each offset after processing", g.Name, name)
 	g.Config.Librdkafka.AutoOffsetStore = false
-	g.Settings = append(slices.Clip(g.Settings), scenario.Setting{Name: name, Value: "false", Line: delivery.node.pos.line})
+	g.Settings = append(slices.Clip(g.Settings), scenario.Setting{Name: name, Value: "false", Line: delivery.node.Line})
 }
 
 // warnAboutQueuingRequests warns about the first librdkafka producer whose requests may queue up.
 func (s *resolver) warnAboutQueuingRequests() {
 	for i := range s.file.producers.val {
 		if p := &s.spec.Producers[i]; s.spec.HasQueuingRequests(p) {
-			s.warnCaveat(s.file.producers.val[i].node.pos, "the requests of producer %s may queue for seconds, because librdkafka sends one per partition. "+
+			s.warnCaveat(s.file.producers.val[i].node.Position, "the requests of producer %s may queue for seconds, because librdkafka sends one per partition. "+
 				"Only --plane batch simulates this latency; a longer linger.ms avoids it", p.Name)
 			return
 		}

@@ -81,7 +81,7 @@ func (s *resolver) warnAboutInitialLogs(cluster int, f *yamlValue[rawCluster]) {
 	}
 	at, cause := firstLogCopy(s.spec, cluster)
 	if s.spec.Clusters[cluster].FullLogs {
-		s.warnAboutFullLogs(cluster, f.val.hasFullLogs.node.pos, cause != "" || s.spec.HasDiskCapacityLimit())
+		s.warnAboutFullLogs(cluster, f.val.hasFullLogs.node.Position, cause != "" || s.spec.HasDiskCapacityLimit())
 		return
 	}
 	// A file that names the container profile describes the test clusters of kafkasim verify, which
@@ -91,7 +91,7 @@ func (s *resolver) warnAboutInitialLogs(cluster int, f *yamlValue[rawCluster]) {
 	}
 	for i, rate := range s.spec.PartitionWriteRatesByTopic(0) {
 		if t := &s.spec.Topics[i]; t.Cluster == cluster && t.Config.RetentionTime > at && float64(t.Config.RetentionBytes) > rate*at.Seconds() {
-			s.warnCaveat(f.node.pos, "the logs start empty, so for %s, brokers copy only the records of this run and finish too soon; add logs: full to the "+
+			s.warnCaveat(f.node.Position, "the logs start empty, so for %s, brokers copy only the records of this run and finish too soon; add logs: full to the "+
 				"cluster to start with the retained data, or logs: empty if the cluster is new", cause)
 			return
 		}

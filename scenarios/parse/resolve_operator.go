@@ -20,7 +20,7 @@ func (s *resolver) resolveOperators() {
 			}
 		}
 		if f.replicationThrottle.isSet() && !f.brokerReplacementDelay.isSet() {
-			s.errorf(f.replicationThrottle.node.pos, "throttle applies only to brokers that the operator replaces; add a value such as replace_after: 10 min, or remove throttle")
+			s.errorf(f.replicationThrottle.node.Position, "throttle applies only to brokers that the operator replaces; add a value such as replace_after: 10 min, or remove throttle")
 		}
 		strimzi, maxDown := f.usesStrimziRestart.val, maxReplicationFactor-1
 		if strimzi && !f.brokerReplacementDelay.isSet() {

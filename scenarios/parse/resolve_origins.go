@@ -26,7 +26,7 @@ func (s *resolver) collectOrigins() {
 	add := func(owner, name string, value int, nodes ...*node) {
 		size := scenario.Size{Owner: owner, Name: name, Value: value}
 		if i := slices.IndexFunc(nodes, func(n *node) bool { return n != nil }); i >= 0 {
-			size.Source = scenario.Setting{Line: nodes[i].pos.line, ImportLocation: nodes[i].pos.importedFrom}
+			size.Source = scenario.Setting{Line: nodes[i].Line, ImportLocation: nodes[i].ImportedFrom}
 		}
 		s.spec.Sizes = append(s.spec.Sizes, size)
 	}
@@ -48,20 +48,20 @@ func (s *resolver) collectOrigins() {
 
 // collectGuesses records each value below n whose line has a comment that marks it as a guess.
 func (s *resolver) collectGuesses(lines []string, path string, n *node) {
-	for i, item := range n.items {
-		if name := item.entryName(); name != "" {
+	for i, item := range n.Items {
+		if name := entryName(item); name != "" {
 			s.collectGuesses(lines, path+"."+name, item)
-		} else if item.kind == mapNode {
+		} else if item.Kind == mapNode {
 			s.collectGuesses(lines, path+"."+strconv.Itoa(i), item)
 		}
 	}
-	for _, e := range n.entries {
-		child := strings.TrimPrefix(path+"."+e.key, ".")
-		if pos := e.value.pos; e.value.kind != mapNode && pos.importedFrom == "" && pos.line == e.pos.line && pos.line > 0 && pos.line <= len(lines) {
-			if _, reason, isGuess := strings.Cut(lines[pos.line-1], scenario.GuessComment); isGuess {
+	for _, e := range n.Entries {
+		child := strings.TrimPrefix(path+"."+e.Key, ".")
+		if pos := e.Value.Position; e.Value.Kind != mapNode && pos.ImportedFrom == "" && pos.Line == e.Line && pos.Line > 0 && pos.Line <= len(lines) {
+			if _, reason, isGuess := strings.Cut(lines[pos.Line-1], scenario.GuessComment); isGuess {
 				s.spec.Guesses = append(s.spec.Guesses, scenario.Guess{Path: child, Reason: strings.TrimSpace(reason)})
 			}
 		}
-		s.collectGuesses(lines, child, e.value)
+		s.collectGuesses(lines, child, e.Value)
 	}
 }

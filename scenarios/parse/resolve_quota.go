@@ -16,7 +16,7 @@ func (s *resolver) resolveUsers() {
 		v := &s.file.users.val[i]
 		f := &v.val
 		if names[i] = &f.name; v.valid && !f.name.isSet() {
-			s.errorf(v.node.pos, "name is missing in a user; add a name, or import KafkaUser resources with from")
+			s.errorf(v.node.Position, "name is missing in a user; add a name, or import KafkaUser resources with from")
 		}
 		q := scenario.Quota{Of: "user " + f.name.val}
 		rules := kafkaconfig.QuotaSettingRules(&q)
@@ -45,12 +45,12 @@ func (s *resolver) resolveQuota(q *scenario.Quota, client string, user *yamlValu
 	switch {
 	case !user.valid || s.invalidNames[user.val]:
 	case !known && len(s.userNames) == 0:
-		s.errorf(user.node.pos, "user: the scenario defines no users; add users: [{name: %s, config: {producer_byte_rate: 10 MB/s}}], or import KafkaUser resources with users: [{from: FILE}]", user.val)
+		s.errorf(user.node.Position, "user: the scenario defines no users; add users: [{name: %s, config: {producer_byte_rate: 10 MB/s}}], or import KafkaUser resources with users: [{from: FILE}]", user.val)
 	case !known:
-		s.errorf(user.node.pos, "user: %s does not exist; %s", quantity.QuoteName(user.val), s.suggestName(user.val, s.userNames[:min(len(s.userNames), maxSuggestionCandidates)], "users"))
+		s.errorf(user.node.Position, "user: %s does not exist; %s", quantity.QuoteName(user.val), s.suggestName(user.val, s.userNames[:min(len(s.userNames), maxSuggestionCandidates)], "users"))
 	case !shared.LimitsProducers() && !shared.LimitsConsumers():
 	case q.Of != "":
-		s.errorf(user.node.pos, "user: both %s and the config of %s set quotas; set them in only one place", user.val, client)
+		s.errorf(user.node.Position, "user: both %s and the config of %s set quotas; set them in only one place", user.val, client)
 	default:
 		*q = shared
 	}

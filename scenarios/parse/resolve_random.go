@@ -18,8 +18,8 @@ func (f *rawFault) isRandom() bool {
 // together, within or emptied. Only random faults accept them.
 func (s *resolver) rejectCorrelatedFailureKeys(n *node) {
 	for _, key := range []string{"together", "within", "emptied"} {
-		if given := n.get(key); given != nil {
-			s.errorf(given.pos, "%s applies only to random faults; add a separate fault for each broker", key)
+		if given := n.Use(key); given != nil {
+			s.errorf(given.Position, "%s applies only to random faults; add a separate fault for each broker", key)
 		}
 	}
 }
@@ -59,32 +59,32 @@ func randomFaultExample(distribution scenario.FaultDistribution) string {
 func (s *resolver) resolveFaultProcess(f *rawFault, n *node, rule scenario.FaultSyntax, cluster int) *scenario.FaultProcess {
 	distribution := f.failureDistribution.val
 	if !f.failureDistribution.isSet() {
-		s.errorf(n.pos, "process is missing in a random fault; write a fault such as %s", randomFaultExample(distribution))
+		s.errorf(n.Position, "process is missing in a random fault; write a fault such as %s", randomFaultExample(distribution))
 	}
 	if f.failureDistribution.valid || !f.failureDistribution.isSet() {
 		for _, key := range []string{"mtbf", "shape", "median", "p99", "each", "file"} {
-			given, wanted := n.get(key), slices.Contains(randomFaultKeys(distribution), key)
+			given, wanted := n.Use(key), slices.Contains(randomFaultKeys(distribution), key)
 			if given == nil && wanted {
-				s.errorf(n.pos, "%s is missing in a random fault; write a fault such as %s", key, randomFaultExample(distribution))
+				s.errorf(n.Position, "%s is missing in a random fault; write a fault such as %s", key, randomFaultExample(distribution))
 			}
 			if given != nil && !wanted {
-				s.errorf(given.pos, "%s does not apply to process: %s; write a fault such as %s", key, distribution, randomFaultExample(distribution))
+				s.errorf(given.Position, "%s does not apply to process: %s; write a fault such as %s", key, distribution, randomFaultExample(distribution))
 			}
 		}
 	}
 	for _, key := range []string{"target", "between"} {
-		if given := n.get(key); given != nil {
-			s.errorf(given.pos, "%s does not apply to a random fault; select what fails with each: %s", key, failingComponentListText())
+		if given := n.Use(key); given != nil {
+			s.errorf(given.Position, "%s does not apply to a random fault; select what fails with each: %s", key, failingComponentListText())
 		}
 	}
 	switch {
 	case len(rule.AllowedFailureUnits) == 0:
-		s.errorf(f.kind.node.pos, "kind: %s cannot be random; give it a start time, such as at: 30 s", faultKindWithArticle(f.kind.val))
+		s.errorf(f.kind.node.Position, "kind: %s cannot be random; give it a start time, such as at: 30 s", faultKindWithArticle(f.kind.val))
 	case f.failingComponentKind.valid && !slices.Contains(rule.AllowedFailureUnits, f.failingComponentKind.val):
-		s.errorf(f.failingComponentKind.node.pos, "each: %s cannot affect a %s; use one of %s", faultKindWithArticle(f.kind.val), f.failingComponentKind.val, strings.Join(rule.AllowedFailureUnits, ", "))
+		s.errorf(f.failingComponentKind.node.Position, "each: %s cannot affect a %s; use one of %s", faultKindWithArticle(f.kind.val), f.failingComponentKind.val, strings.Join(rule.AllowedFailureUnits, ", "))
 	}
 	if f.medianFailureInterval.valid && f.p99FailureInterval.valid && f.p99FailureInterval.val <= f.medianFailureInterval.val {
-		s.errorf(f.p99FailureInterval.node.pos, "p99: %s must be longer than the median of %s", quantity.FormatDuration(f.p99FailureInterval.val), quantity.FormatDuration(f.medianFailureInterval.val))
+		s.errorf(f.p99FailureInterval.node.Position, "p99: %s must be longer than the median of %s", quantity.FormatDuration(f.p99FailureInterval.val), quantity.FormatDuration(f.medianFailureInterval.val))
 	}
 	return &scenario.FaultProcess{
 		Law: distribution, MTBF: f.mtbf.val, Shape: f.weibullShape.val, Median: f.medianFailureInterval.val, P99: f.p99FailureInterval.val, Each: f.failingComponentKind.val,
@@ -97,15 +97,15 @@ func (s *resolver) resolveCorrelatedFailures(f *rawFault, n *node, rule scenario
 	failureUnit := f.failingComponentKind.val
 	isBrokerSet := failureUnit == "rack" || failureUnit == "cluster"
 	for _, key := range []string{"together", "within", "emptied"} {
-		given := n.get(key)
+		given := n.Use(key)
 		switch {
 		case given == nil:
 		case f.failureDistribution.val == scenario.TraceFileFaults:
-			s.errorf(given.pos, "%s does not apply to process: trace; add a line to the file for each broker", key)
+			s.errorf(given.Position, "%s does not apply to process: trace; add a line to the file for each broker", key)
 		case !slices.Contains(rule.AllowedFailureUnits, "cluster") || key == "emptied" && f.kind.val != scenario.MachineLoss:
-			s.errorf(given.pos, "%s does not apply to %s; it applies to %s", key, faultKindWithArticle(f.kind.val), faultKindsWithCorrelationKey(key))
+			s.errorf(given.Position, "%s does not apply to %s; it applies to %s", key, faultKindWithArticle(f.kind.val), faultKindsWithCorrelationKey(key))
 		case key == "within" && !f.correlatedFailures.isSet():
-			s.errorf(given.pos, "within requires together; add the number of brokers that fail in that time, such as together: 2")
+			s.errorf(given.Position, "within requires together; add the number of brokers that fail in that time, such as together: 2")
 		}
 	}
 	out := f.correlatedFailures.val
@@ -113,9 +113,9 @@ func (s *resolver) resolveCorrelatedFailures(f *rawFault, n *node, rule scenario
 	case !f.failingComponentKind.valid || !slices.Contains(rule.AllowedFailureUnits, "cluster"):
 		return scenario.CorrelatedFailure{}
 	case out.Copies && failureUnit != "cluster":
-		s.errorf(f.correlatedFailures.node.pos, "together: copies requires each: cluster, from which one partition is chosen at random")
+		s.errorf(f.correlatedFailures.node.Position, "together: copies requires each: cluster, from which one partition is chosen at random")
 	case out.Share > 0 && !isBrokerSet:
-		s.errorf(f.correlatedFailures.node.pos, "together: %s is a percentage, which requires each: rack or each: cluster; with each: %s, write a number, such as together: 2", f.correlatedFailures.node.text, failureUnit)
+		s.errorf(f.correlatedFailures.node.Position, "together: %s is a percentage, which requires each: rack or each: cluster; with each: %s, write a number, such as together: 2", f.correlatedFailures.node.Text, failureUnit)
 	case isBrokerSet && !f.correlatedFailures.isSet():
 		out.Share = 1
 	}
@@ -144,14 +144,14 @@ func (s *resolver) resolveRandomDuration(f *rawFault) scenario.RandomDuration {
 	}
 	r := &f.randomDuration.val
 	if r.exponentialMean.isSet() == r.lognormal.isSet() {
-		s.errorf(f.randomDuration.node.pos, "duration: write either {exponential: 10 min} or {lognormal: {median: 10 min, p99: 2 h}}")
+		s.errorf(f.randomDuration.node.Position, "duration: write either {exponential: 10 min} or {lognormal: {median: 10 min, p99: 2 h}}")
 	}
 	if r.exponentialMean.isSet() {
 		return scenario.RandomDuration{Distribution: scenario.ExponentialDistribution, Mean: r.exponentialMean.val}
 	}
 	median, p99 := &r.lognormal.val.median, &r.lognormal.val.p99
 	if median.valid && p99.valid && p99.val <= median.val {
-		s.errorf(p99.node.pos, "p99: %s must be longer than the median of %s", quantity.FormatDuration(p99.val), quantity.FormatDuration(median.val))
+		s.errorf(p99.node.Position, "p99: %s must be longer than the median of %s", quantity.FormatDuration(p99.val), quantity.FormatDuration(median.val))
 	}
 	return scenario.RandomDuration{Distribution: scenario.LognormalDistribution, Median: median.val, P99: p99.val}
 }

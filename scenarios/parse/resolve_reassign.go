@@ -22,7 +22,7 @@ func (s *resolver) registerAddedBrokers() map[*rawFault][]int {
 	for _, f := range adding {
 		c := &s.spec.Clusters[max(0, slices.Index(s.clusterNames(), f.cluster.val))]
 		if len(c.Brokers)+f.addedBrokerCount.val > maxBrokers {
-			s.errorf(f.addedBrokerCount.node.pos, "count: the cluster would exceed the maximum of %s brokers", quantity.FormatInt(maxBrokers))
+			s.errorf(f.addedBrokerCount.node.Position, "count: the cluster would exceed the maximum of %s brokers", quantity.FormatInt(maxBrokers))
 			continue
 		}
 		for racks := c.Racks(); len(racks) > 0 && len(added[f]) < f.addedBrokerCount.val; {
@@ -45,17 +45,17 @@ func (s *resolver) resolveReassignment(out *scenario.Fault, v *yamlValue[rawFaul
 	if f.movesPerBroker.valid {
 		out.Move.MovesPerBroker = new(f.movesPerBroker.val)
 	}
-	if duration := v.node.get("duration"); out.Kind == scenario.ReplaceBroker {
+	if duration := v.node.Use("duration"); out.Kind == scenario.ReplaceBroker {
 		out.Move.Away = f.duration.val
 	} else if duration != nil {
-		s.errorf(duration.pos, "duration: %s lasts until its replicas are copied (see the metric reassign.time); remove it", faultKindWithArticle(out.Kind))
+		s.errorf(duration.Position, "duration: %s lasts until its replicas are copied (see the metric reassign.time); remove it", faultKindWithArticle(out.Kind))
 	}
 	if len(rule.AllowedTargets) > 0 {
 		out.Target = s.resolveFaultTarget(v, rule, cluster)
 		return
 	}
 	if f.target.isSet() {
-		s.errorf(f.target.node.pos, "target does not apply to %s; remove it", faultKindWithArticle(out.Kind))
+		s.errorf(f.target.node.Position, "target does not apply to %s; remove it", faultKindWithArticle(out.Kind))
 	}
 	for _, name := range f.topics.val {
 		if !name.valid {
@@ -63,7 +63,7 @@ func (s *resolver) resolveReassignment(out *scenario.Fault, v *yamlValue[rawFaul
 		}
 		topic, err := s.lookupTopic(name.val, cluster)
 		if err != nil {
-			s.errorf(name.node.pos, "topics: %s %v", quantity.QuoteName(name.val), err)
+			s.errorf(name.node.Position, "topics: %s %v", quantity.QuoteName(name.val), err)
 			continue
 		}
 		out.Move.Topics, cluster = append(out.Move.Topics, topic), s.spec.Topics[topic].Cluster
@@ -72,13 +72,13 @@ func (s *resolver) resolveReassignment(out *scenario.Fault, v *yamlValue[rawFaul
 	out.Move.Topics = slices.Compact(out.Move.Topics)
 	switch {
 	case f.topics.valid && len(f.topics.val) == 0:
-		s.errorf(f.topics.node.pos, "topics is empty; list the topics to move, or remove the key to move all of them")
+		s.errorf(f.topics.node.Position, "topics is empty; list the topics to move, or remove the key to move all of them")
 	case cluster < 0 && len(s.spec.Clusters) > 1 && !f.topics.isSet():
-		s.errorf(v.node.pos, "cluster is missing in %s; with several clusters, add cluster: NAME", faultKindWithArticle(out.Kind))
+		s.errorf(v.node.Position, "cluster is missing in %s; with several clusters, add cluster: NAME", faultKindWithArticle(out.Kind))
 	}
 	out.Target.Cluster = max(0, cluster)
 	if f.evacuationTarget.valid && out.Kind == scenario.Reassign {
-		s.errorf(f.evacuationTarget.node.pos, "to: %s is not a list of brokers; write a list such as to: [4, 5, 6]", quantity.Quote(f.evacuationTarget.val))
+		s.errorf(f.evacuationTarget.node.Position, "to: %s is not a list of brokers; write a list such as to: [4, 5, 6]", quantity.Quote(f.evacuationTarget.val))
 	}
 }
 
@@ -101,9 +101,9 @@ func (s *resolver) assignReassignmentBrokers(raw []*rawFault) {
 // applyReassignment sets the destination brokers of a reassignment, and returns the brokers that
 // are in the cluster afterwards.
 func (s *resolver) applyReassignment(f *scenario.Fault, raw *rawFault, present []int) []int {
-	pos := raw.kind.node.pos
+	pos := raw.kind.node.Position
 	if f.Target.Kind == scenario.TargetBroker && f.Target.Node > 0 && !slices.Contains(present, f.Target.Node) {
-		s.errorf(raw.target.node.pos, "target: broker %d is not in the cluster at %s; choose another broker", f.Target.Node, quantity.FormatDuration(f.At))
+		s.errorf(raw.target.node.Position, "target: broker %d is not in the cluster at %s; choose another broker", f.Target.Node, quantity.FormatDuration(f.At))
 		return present
 	}
 	switch f.Kind { //nolint:exhaustive // a replaced broker keeps its replicas
@@ -117,7 +117,7 @@ func (s *resolver) applyReassignment(f *scenario.Fault, raw *rawFault, present [
 		if !raw.targetBrokers.valid {
 			return present
 		}
-		pos = raw.targetBrokers.node.pos
+		pos = raw.targetBrokers.node.Position
 		f.Move.Onto = s.resolveDestinationBrokers(f, raw, present)
 		f.Move.Fill = f.Move.Onto
 	default:
@@ -136,9 +136,9 @@ func (s *resolver) resolveDestinationBrokers(f *scenario.Fault, raw *rawFault, p
 		switch {
 		case !id.valid:
 		case !slices.Contains(present, id.val):
-			s.errorf(id.node.pos, "to: the cluster has no broker %d at %s; raise brokers, or add an earlier add_brokers fault", id.val, quantity.FormatDuration(f.At))
+			s.errorf(id.node.Position, "to: the cluster has no broker %d at %s; raise brokers, or add an earlier add_brokers fault", id.val, quantity.FormatDuration(f.At))
 		case slices.Contains(brokers, id.val):
-			s.errorf(id.node.pos, "to: broker %d appears twice; list each broker once", id.val)
+			s.errorf(id.node.Position, "to: broker %d appears twice; list each broker once", id.val)
 		default:
 			brokers = append(brokers, id.val)
 		}

@@ -18,7 +18,7 @@ func serviceName(v *scenario.Service) string { return v.Name }
 func (s *resolver) resolveServices() {
 	all := s.file.services.val
 	if s.file.services.valid && len(all) == 0 {
-		s.errorf(s.file.services.node.pos, "services is empty; add a service, such as services: {shop: {threads: 50, time: 1 ms}}")
+		s.errorf(s.file.services.node.Position, "services is empty; add a service, such as services: {shop: {threads: 50, time: 1 ms}}")
 	}
 	names := make([]string, len(all))
 	for i := range all {
@@ -40,8 +40,8 @@ func (s *resolver) resolveServices() {
 		}
 		v.Calls, v.Publishes, v.Acknowledged = s.resolveCalledServices(&f.calledServices), s.resolveServiceProducer(&v, &all[i].value), f.waitsForAck.val
 		for _, key := range []string{"timeout", "retries", "backoff"} {
-			if n := all[i].value.node.get(key); n != nil && !f.calledServices.isSet() {
-				s.errorf(n.pos, "%s applies to downstream calls, but %s makes none; remove it, or add calls: [NAME]", key, names[i])
+			if n := all[i].value.node.Use(key); n != nil && !f.calledServices.isSet() {
+				s.errorf(n.Position, "%s applies to downstream calls, but %s makes none; remove it, or add calls: [NAME]", key, names[i])
 			}
 		}
 		if instances += v.Instances; instances > maxClients && instances-v.Instances <= maxClients {
@@ -71,12 +71,12 @@ func (s *resolver) resolveServiceProducer(v *scenario.Service, raw *yamlValue[ra
 	topic := &raw.val.publishTopic
 	if !topic.valid {
 		if raw.val.waitsForAck.isSet() && !topic.isSet() {
-			s.errorf(raw.val.waitsForAck.node.pos, "answers applies only to a service that publishes; remove it, or add publishes: TOPIC")
+			s.errorf(raw.val.waitsForAck.node.Position, "answers applies only to a service that publishes; remove it, or add publishes: TOPIC")
 		}
 		return nil
 	}
 	if _, taken := s.producerIndexByName[v.Name]; taken {
-		s.errorf(topic.node.pos, "publishes: producer %s sends the service's records, so it cannot have its own topic and rate; remove them from the producer", v.Name)
+		s.errorf(topic.node.Position, "publishes: producer %s sends the service's records, so it cannot have its own topic and rate; remove them from the producer", v.Name)
 		return nil
 	}
 	entry := *s.takeSettingsOnlyProducer(v.Name, "service "+v.Name+" supplies this producer's records, so the producer can set only a client, settings, transactions, keys, sessions and a partitioner",
@@ -86,13 +86,13 @@ func (s *resolver) resolveServiceProducer(v *scenario.Service, raw *yamlValue[ra
 		return nil
 	}
 	if cluster < 0 && len(s.clustersWithTopic(topic.val)) > 1 {
-		s.errorf(topic.node.pos, "publishes: %s exists in several clusters; select one under producers, such as {name: %s, cluster: %s}",
+		s.errorf(topic.node.Position, "publishes: %s exists in several clusters; select one under producers, such as {name: %s, cluster: %s}",
 			quantity.QuoteName(topic.val), v.Name, s.exampleClusterName(s.clustersWithTopic(topic.val)))
 		return nil
 	}
 	to, err := s.lookupTopic(topic.val, cluster)
 	if err != nil {
-		s.errorf(topic.node.pos, "publishes: %s %v", quantity.QuoteName(topic.val), err)
+		s.errorf(topic.node.Position, "publishes: %s %v", quantity.QuoteName(topic.val), err)
 		return nil
 	}
 	p := scenario.Producer{
@@ -124,7 +124,7 @@ func (s *resolver) propagateRequestLoad(q *scenario.RequestSource, f *rawLoad) {
 func (s *resolver) lookupService(key string, name *yamlValue[string]) (int, bool) {
 	i, found := s.serviceIndexByName[name.val]
 	if !found {
-		s.errorf(name.node.pos, "%s: unknown service %s; %s", key, quantity.QuoteName(name.val), s.suggestName(name.val, candidateNames(s.file.services.val, func(n *namedValue[rawService]) string { return n.name }), "services"))
+		s.errorf(name.node.Position, "%s: unknown service %s; %s", key, quantity.QuoteName(name.val), s.suggestName(name.val, candidateNames(s.file.services.val, func(n *namedValue[rawService]) string { return n.name }), "services"))
 	}
 	return i, found
 }
@@ -138,9 +138,9 @@ func (s *resolver) resolveServiceTime(f *rawService) scenario.ServiceTime {
 	byMedian, byMean := l.median.isSet() || l.p99.isSet(), l.mean.isSet() || l.distribution.isSet()
 	switch {
 	case byMedian == byMean || byMedian && !(l.median.isSet() && l.p99.isSet()) || byMean && !l.mean.isSet():
-		s.errorf(f.timeDistribution.node.pos, "time must have the form {median: 2 ms, p99: 20 ms} or {mean: 2 ms, distribution: exponential}")
+		s.errorf(f.timeDistribution.node.Position, "time must have the form {median: 2 ms, p99: 20 ms} or {mean: 2 ms, distribution: exponential}")
 	case byMedian && l.median.valid && l.p99.valid && l.p99.val <= l.median.val:
-		s.errorf(l.p99.node.pos, "p99: %s must be longer than the median of %s; for a fixed time, write time: %s", quantity.FormatDuration(l.p99.val), quantity.FormatDuration(l.median.val), quantity.FormatDuration(l.median.val))
+		s.errorf(l.p99.node.Position, "p99: %s must be longer than the median of %s; for a fixed time, write time: %s", quantity.FormatDuration(l.p99.val), quantity.FormatDuration(l.median.val), quantity.FormatDuration(l.median.val))
 	case byMedian:
 		return scenario.ServiceTime{Distribution: scenario.LognormalDistribution, Time: l.median.val, P99: l.p99.val}
 	}

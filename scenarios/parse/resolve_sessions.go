@@ -43,13 +43,13 @@ func (s *resolver) resolveSessions(p *scenario.Producer, f *rawProducer) {
 	}
 	switch {
 	case v.every.val > v.length.val:
-		s.errorf(v.every.node.pos, "every: %s is longer than the session's length of %s; lower every or raise length", v.every.node.text, v.length.node.text)
+		s.errorf(v.every.node.Position, "every: %s is longer than the session's length of %s; lower every or raise length", v.every.node.Text, v.length.node.Text)
 	case v.length.val/v.every.val > maxEventsPerSession:
-		s.errorf(v.every.node.pos, "every: a session would have more than %d events; raise every or lower length", maxEventsPerSession)
+		s.errorf(v.every.node.Position, "every: a session would have more than %d events; raise every or lower length", maxEventsPerSession)
 	case f.keys.isSet() || f.hasNoRecordKeys.isSet():
-		s.errorf(f.sessions.node.pos, "sessions: the session ID is the record key, so the producer cannot also have keys; remove keys")
+		s.errorf(f.sessions.node.Position, "sessions: the session ID is the record key, so the producer cannot also have keys; remove keys")
 	case p.Partitioner != scenario.DefaultPartitioner:
-		s.errorf(f.sessions.node.pos, "partitioner applies only to records without a key, but the session ID is the key; remove partitioner")
+		s.errorf(f.sessions.node.Position, "partitioner applies only to records without a key, but the session ID is the key; remove partitioner")
 	}
 	p.Sessions = &scenario.Sessions{Length: v.length.val, Every: v.every.val, NoStop: v.noStop.val}
 	p.Keys = scenario.KeyDistribution{Count: scenario.SessionKeyCount}
@@ -58,14 +58,14 @@ func (s *resolver) resolveSessions(p *scenario.Producer, f *rawProducer) {
 // resolveWindows returns the windows of a group, or nil if it has none.
 func (s *resolver) resolveWindows(f *rawConsumerGroup) *scenario.Windows {
 	if f.deduplicate.val && !f.windows.isSet() {
-		s.errorf(f.deduplicate.node.pos, "deduplicate applies to window results, but this group has no windows; add windows: {session: 30 min, grace: 1 min}, or remove deduplicate")
+		s.errorf(f.deduplicate.node.Position, "deduplicate applies to window results, but this group has no windows; add windows: {session: 30 min, grace: 1 min}, or remove deduplicate")
 	}
 	if !f.windows.valid {
 		return nil
 	}
 	v := &f.windows.val
 	if v.gap.isSet() == v.size.isSet() {
-		s.errorf(f.windows.node.pos, "windows needs exactly one of session and size; write {session: 30 min} for session windows or {size: 5 min} for tumbling windows")
+		s.errorf(f.windows.node.Position, "windows needs exactly one of session and size; write {session: 30 min} for session windows or {size: 5 min} for tumbling windows")
 	}
 	return &scenario.Windows{Gap: v.gap.val, Size: v.size.val, Grace: v.grace.val, Deduplicate: f.deduplicate.val}
 }
@@ -81,9 +81,9 @@ func (s *resolver) checkWindowInputs() {
 			switch producer := &s.spec.Producers[p]; {
 			case p >= len(s.file.producers.val) || s.file.producers.val[p].val.sessions.isSet():
 			case producer.Arrivals == scenario.SendPerServiceCall:
-				s.errorf(n.pos, "windows are per session, but the records of service %[1]s have no sessions; under producers, write {name: %[1]s, sessions: {length: 40 min, every: 30 s}}", producer.Name)
+				s.errorf(n.Position, "windows are per session, but the records of service %[1]s have no sessions; under producers, write {name: %[1]s, sessions: {length: 40 min, every: 30 s}}", producer.Name)
 			default:
-				s.errorf(n.pos, "windows are per session, but producer %s has no sessions; add sessions: {length: 40 min, every: 30 s} to it", producer.Name)
+				s.errorf(n.Position, "windows are per session, but producer %s has no sessions; add sessions: {length: 40 min, every: 30 s} to it", producer.Name)
 			}
 		}
 	}

@@ -47,7 +47,7 @@ func (s *resolver) resolveShareRetries(g *scenario.Group, f *rawProcessing) {
 		return
 	}
 	if x.Then == scenario.RetryTopic || slices.Max(x.Pauses) > 0 {
-		s.addCaveat(f.retries.node.pos, "group %s is simulated without retry backoffs and retry topics, because a share group delivers a released record again at once", g.Name)
+		s.addCaveat(f.retries.node.Position, "group %s is simulated without retry backoffs and retry topics, because a share group delivers a released record again at once", g.Name)
 	}
 	x.Then = scenario.BlockAndRetry
 	clear(x.Pauses)
@@ -58,7 +58,7 @@ func (s *resolver) resolveShareGroup(g *scenario.Group, f *rawConsumerGroup, set
 	if !g.IsShareGroup() {
 		return nil
 	}
-	cluster, pos := &s.spec.Clusters[g.Cluster], f.protocol.node.pos
+	cluster, pos := &s.spec.Clusters[g.Cluster], f.protocol.node.Position
 	problems := g.Config.ApplyShareSettings(&cluster.Config.Share, settings)
 	g.Settings = append(g.Settings, settings...)
 	if conflict := shareGroupConflict(g, f); conflict != "" {

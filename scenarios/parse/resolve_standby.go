@@ -18,7 +18,7 @@ func (s *resolver) resolveStandby(p *scenario.Producer, f *rawProducer) *scenari
 	homeCluster := s.spec.Topics[p.Topic].Cluster
 	topic, ok := s.lookupRemoteTopic("topic", &w.topic, &w.cluster, homeCluster, &f.repeatInfo)
 	if ok && s.spec.Topics[topic].Cluster == homeCluster {
-		s.errorf(w.topic.node.pos, "topic: %s is in the producer's own cluster; choose a standby topic in another cluster", s.spec.Topics[topic].Name)
+		s.errorf(w.topic.node.Position, "topic: %s is in the producer's own cluster; choose a standby topic in another cluster", s.spec.Topics[topic].Name)
 	}
 	out.Topic = topic
 	return out
@@ -45,7 +45,7 @@ func (s *resolver) lookupRemoteTopic(key string, name, clusterKey *yamlValue[str
 		err = fmt.Errorf("matches %d topics; choose one of them", len(found))
 	}
 	if err != nil {
-		s.errorf(name.node.pos, "%s: %s %v", key, quotePattern(name.val), err)
+		s.errorf(name.node.Position, "%s: %s %v", key, quotePattern(name.val), err)
 		return 0, false
 	}
 	return found[0], true
@@ -80,9 +80,9 @@ func (s *resolver) resolveGroupFailover(out *scenario.Fault, f *rawFault) {
 	out.Switch = &scenario.MirrorSwitch{Offsets: f.failoverOffsetMode.orDefault(scenario.TranslatedOffsets), Every: f.offsetSyncInterval.orDefault(time.Minute)} // The sync interval defaults to 1 min, as in Kafka's MirrorCheckpointConfig.
 	out.Duration = f.duration.orDefault(time.Second)
 	if out.Target.Kind == scenario.TargetGroupMember && !targetsAllMembers(out.Target) {
-		s.errorf(f.target.node.pos, "target: a group_switch moves the whole group; write members of %s", s.spec.Groups[out.Target.Group].Name)
+		s.errorf(f.target.node.Position, "target: a group_switch moves the whole group; write members of %s", s.spec.Groups[out.Target.Group].Name)
 	}
 	if f.offsetSyncInterval.isSet() && out.Switch.Offsets != scenario.TranslatedOffsets {
-		s.errorf(f.offsetSyncInterval.node.pos, "every applies only to offsets: translated; remove it")
+		s.errorf(f.offsetSyncInterval.node.Position, "every applies only to offsets: translated; remove it")
 	}
 }

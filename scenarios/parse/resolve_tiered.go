@@ -36,13 +36,13 @@ func (s *resolver) checkTieredTopics() {
 	check := func(topic int, n *node) {
 		t := &s.spec.Topics[topic]
 		if conflict := configs[topic].TieredConflict(&s.spec.Clusters[t.Cluster].Config.Tiered); conflict != "" {
-			s.errorf(n.pos, "topic %s: %s", t.Name, conflict)
+			s.errorf(n.Position, "topic %s: %s", t.Name, conflict)
 		}
 	}
 	for i := range configs {
 		configs[i] = s.spec.Topics[i].Config
 		topic := s.file.topics.val[i].node
-		check(i, cmp.Or(topic.getPath("config", kafkaconfig.TieredTopicSetting), topic))
+		check(i, cmp.Or(topic.Use("config", kafkaconfig.TieredTopicSetting), topic))
 	}
 	var changes []int
 	for i := range s.spec.Faults {
@@ -69,22 +69,22 @@ func (s *resolver) warnAboutTieredStorage(cluster int, f *yamlValue[rawCluster])
 		if t := &s.spec.Topics[i]; t.Cluster == cluster {
 			isUsed = isUsed || s.spec.IsEverTiered(i)
 			if t.IsTieredWithoutLocalRetention() {
-				s.warn(s.file.topics.val[i].node.pos, "tiered storage saves no disk space for this topic, because its local retention equals its total retention; set local.retention.ms")
+				s.warn(s.file.topics.val[i].node.Position, "tiered storage saves no disk space for this topic, because its local retention equals its total retention; set local.retention.ms")
 			}
 		}
 	}
 	if c := &s.spec.Clusters[cluster]; isUsed {
 		if c.Config.Tiered.FetchFromLastTieredOffset && c.Version < scenario.V43 {
-			s.warnCaveat(f.node.pos, "follower.fetch.last.tiered.offset.enable has no effect before Kafka 4.3")
+			s.warnCaveat(f.node.Position, "follower.fetch.last.tiered.offset.enable has no effect before Kafka 4.3")
 		}
 		return
 	}
 	if f.val.objectStore.isSet() {
-		s.warn(f.val.objectStore.node.pos, "object_store has no effect, because "+enable)
+		s.warn(f.val.objectStore.node.Position, "object_store has no effect, because "+enable)
 	}
 	for i := range s.spec.Faults {
 		if x := &s.spec.Faults[i]; x.Kind == scenario.ObjectStoreOutage && x.Target.Cluster == cluster {
-			s.warnCaveat(s.file.faults.val[i].node.pos, "this object_store_outage has no effect, because "+enable)
+			s.warnCaveat(s.file.faults.val[i].node.Position, "this object_store_outage has no effect, because "+enable)
 		}
 	}
 }
@@ -92,10 +92,10 @@ func (s *resolver) warnAboutTieredStorage(cluster int, f *yamlValue[rawCluster])
 // withTieredStorage returns the config of a Strimzi Kafka resource, which may be nil, with the setting
 // that the operator adds for spec.kafka.tieredStorage.
 func withTieredStorage(config, tieredStorage *node) *node {
-	if tieredStorage == nil || config != nil && config.kind == listNode {
+	if tieredStorage == nil || config != nil && config.Kind == listNode {
 		return config
 	}
-	pos := tieredStorage.pos
-	enabled := &node{kind: mapNode, pos: pos, entries: []mapEntry{{kafkaconfig.TieredClusterSetting, pos, &node{kind: scalarNode, pos: pos, text: "true"}}}}
-	return enabled.withDefaults(cmp.Or(config, &node{}).entries)
+	pos := tieredStorage.Position
+	enabled := &node{Kind: mapNode, Position: pos, Entries: []mapEntry{{Key: kafkaconfig.TieredClusterSetting, Position: pos, Value: &node{Kind: scalarNode, Position: pos, Text: "true"}}}}
+	return withDefaults(enabled, cmp.Or(config, &node{}).Entries)
 }

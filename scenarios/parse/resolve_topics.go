@@ -116,14 +116,14 @@ func (s *resolver) resolveProducerTopics(p *scenario.Producer, f *rawProducer) {
 	switch {
 	case !ok:
 	case f.topic.isSet() && f.topics.isSet():
-		s.errorf(f.topics.node.pos, "topic and topics are both set; keep one")
+		s.errorf(f.topics.node.Position, "topic and topics are both set; keep one")
 	case f.topic.valid:
 		topics, err := s.lookupTopics(f.topic.val, cluster, &f.repeatInfo)
 		if err == nil && len(topics) > 1 {
 			err = fmt.Errorf("matches %d topics; write topics: [%s] to spread the rate over them, or count: %d for one producer per topic", len(topics), f.topic.val, len(topics))
 		}
 		if err != nil {
-			s.errorf(f.topic.node.pos, "topic: %s %v", quotePattern(f.topic.val), err)
+			s.errorf(f.topic.node.Position, "topic: %s %v", quotePattern(f.topic.val), err)
 		}
 		if len(topics) > 0 {
 			p.Topic = topics[0]
@@ -163,7 +163,7 @@ func (s *resolver) resolveGroupTopics(g *scenario.Group, f *rawConsumerGroup) {
 // cluster. subject is a phrase for error messages, such as "a group reads from".
 func (s *resolver) resolveTopicList(list *yamlValue[[]yamlValue[string]], cluster int, repeat *repeatInfo, subject string) []int {
 	if len(list.val) == 0 {
-		s.errorf(list.node.pos, "topics is empty; list at least one, such as topics: [events]")
+		s.errorf(list.node.Position, "topics is empty; list at least one, such as topics: [events]")
 	}
 	var found []int
 	seen := make(map[int]bool, len(list.val))
@@ -177,15 +177,15 @@ func (s *resolver) resolveTopicList(list *yamlValue[[]yamlValue[string]], cluste
 			err = errTooManyTopicReferences
 		}
 		if err != nil {
-			s.errorf(name.node.pos, "topics: %s %v", quotePattern(name.val), err)
+			s.errorf(name.node.Position, "topics: %s %v", quotePattern(name.val), err)
 			continue
 		}
 		if len(found) > 0 && s.spec.Topics[topics[0]].Cluster != s.spec.Topics[found[0]].Cluster {
-			s.errorf(name.node.pos, "topics: %s is in a different cluster from the previous topics; %s one cluster", name.val, subject)
+			s.errorf(name.node.Position, "topics: %s is in a different cluster from the previous topics; %s one cluster", name.val, subject)
 		}
 		for _, t := range topics {
 			if seen[t] {
-				s.errorf(name.node.pos, "topics: %s appears twice; keep one", s.spec.Topics[t].Name)
+				s.errorf(name.node.Position, "topics: %s appears twice; keep one", s.spec.Topics[t].Name)
 				break
 			}
 			seen[t] = true

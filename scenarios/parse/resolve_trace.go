@@ -14,13 +14,13 @@ const (
 // wall-clock time of the first point.
 func (s *resolver) resolveRateTrace(c *rawRateCurve, n *node) (points []scenario.RatePoint, startTime string) {
 	if c.traceColumn.isSet() && !c.traceFile.isSet() {
-		s.errorf(c.traceColumn.node.pos, "column applies only together with file; remove it")
+		s.errorf(c.traceColumn.node.Position, "column applies only together with file; remove it")
 	}
 	switch {
 	case c.tracePoints.isSet() && c.traceFile.isSet():
-		s.errorf(c.traceFile.node.pos, "file and points are both set; keep one")
+		s.errorf(c.traceFile.node.Position, "file and points are both set; keep one")
 	case !c.tracePoints.isSet() && !c.traceFile.isSet():
-		s.errorf(n.pos, "a rate of shape trace needs a file, or points such as points: [{at: 0 s, rate: 100/s}, ...]")
+		s.errorf(n.Position, "a rate of shape trace needs a file, or points such as points: [{at: 0 s, rate: 100/s}, ...]")
 	case c.tracePoints.valid:
 		return s.resolveRatePoints(&c.tracePoints, "points"), ""
 	case c.traceFile.valid && s.readFile == nil:
@@ -28,19 +28,19 @@ func (s *resolver) resolveRateTrace(c *rawRateCurve, n *node) (points []scenario
 	case c.traceFile.valid:
 		source, err := s.readFile(c.traceFile.val)
 		if err != nil {
-			s.errorf(c.traceFile.node.pos, "file: %v", err)
+			s.errorf(c.traceFile.node.Position, "file: %v", err)
 			return nil, ""
 		}
 		t, err := parseTrace(source, c.traceColumn.val, c.meanRecordSize)
 		if err != nil {
-			s.errorf(c.traceFile.node.pos, "file: %s, %v", c.traceFile.val, err)
+			s.errorf(c.traceFile.node.Position, "file: %s, %v", c.traceFile.val, err)
 			return nil, ""
 		}
 		for _, note := range t.notes {
-			s.warn(c.traceFile.node.pos, "%s: %s", c.traceFile.val, note)
+			s.warn(c.traceFile.node.Position, "%s: %s", c.traceFile.val, note)
 		}
 		for _, caveat := range append(t.caveats, t.caveatsIfTraceEndsEarly(s.spec.Duration)...) {
-			s.warnCaveat(c.traceFile.node.pos, "%s: %s", c.traceFile.val, caveat)
+			s.warnCaveat(c.traceFile.node.Position, "%s: %s", c.traceFile.val, caveat)
 		}
 		c.isTraceInBytes = t.isSourceInBytes
 		return t.points, t.startTime
@@ -53,7 +53,7 @@ func (s *resolver) resolveRatePoints(list *yamlValue[[]yamlValue[rawRatePoint]],
 		return nil
 	}
 	if len(list.val) == 0 {
-		s.errorf(list.node.pos, "%s is empty; add an entry, such as %s: [{at: 0 s, rate: 100/s}]", key, key)
+		s.errorf(list.node.Position, "%s is empty; add an entry, such as %s: [{at: 0 s, rate: 100/s}]", key, key)
 	}
 	var points []scenario.RatePoint
 	for i := range list.val {
@@ -62,10 +62,10 @@ func (s *resolver) resolveRatePoints(list *yamlValue[[]yamlValue[rawRatePoint]],
 			continue
 		}
 		if last := len(points) - 1; last >= 0 && f.at.val <= points[last].At {
-			s.errorf(f.at.node.pos, "at: %s is not later than the previous entry at %s; sort the entries by time", quantity.FormatDuration(f.at.val), quantity.FormatDuration(points[last].At))
+			s.errorf(f.at.node.Position, "at: %s is not later than the previous entry at %s; sort the entries by time", quantity.FormatDuration(f.at.val), quantity.FormatDuration(points[last].At))
 		}
 		if len(points) == 0 && f.at.val != 0 {
-			s.errorf(f.at.node.pos, "at: the first entry of %s is at %s; it must be at 0 s, so that the rate is defined from the start", key, quantity.FormatDuration(f.at.val))
+			s.errorf(f.at.node.Position, "at: the first entry of %s is at %s; it must be at 0 s, so that the rate is defined from the start", key, quantity.FormatDuration(f.at.val))
 		}
 		points = append(points, scenario.RatePoint{At: f.at.val, Rate: f.rate.val})
 	}

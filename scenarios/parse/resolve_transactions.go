@@ -16,8 +16,8 @@ func (s *resolver) settingsWithTransactionalID(f *rawProducer) []scenario.Settin
 	if !f.transactions.valid || slices.ContainsFunc(settings, func(x scenario.Setting) bool { return x.Name == id }) {
 		return settings
 	}
-	pos := f.transactions.node.pos
-	return append(slices.Clip(settings), scenario.Setting{Name: id, Value: f.name.val, Line: pos.line, Column: pos.column, ValueLine: pos.line, ValueColumn: pos.column})
+	pos := f.transactions.node.Position
+	return append(slices.Clip(settings), scenario.Setting{Name: id, Value: f.name.val, Line: pos.Line, Column: pos.Column, ValueLine: pos.Line, ValueColumn: pos.Column})
 }
 
 // resolveDeliveryGuarantee applies a group's delivery key and checks that its commit mode is
@@ -27,19 +27,19 @@ func (s *resolver) resolveDeliveryGuarantee(g *scenario.Group, f *rawConsumerGro
 	switch f.deliveryGuarantee.val {
 	case scenario.AtMostOnce:
 		if f.commitMode.valid && !commitsFirst {
-			s.errorf(f.commitMode.node.pos, "commit conflicts with delivery: at_most_once, which commits offsets before processing; remove commit")
+			s.errorf(f.commitMode.node.Position, "commit conflicts with delivery: at_most_once, which commits offsets before processing; remove commit")
 		}
 		g.Commit, g.Delivery = scenario.CommitBeforeProcessing, scenario.AtMostOnce
 	case scenario.AtLeastOnce:
 		if commitsFirst {
-			s.errorf(f.commitMode.node.pos, "commit: before_processing skips records when a consumer crashes, which conflicts with delivery: at_least_once; remove one of them")
+			s.errorf(f.commitMode.node.Position, "commit: before_processing skips records when a consumer crashes, which conflicts with delivery: at_least_once; remove one of them")
 		}
 	case scenario.ExactlyOnce:
 		if f.commitMode.isSet() {
-			s.errorf(f.commitMode.node.pos, "commit conflicts with delivery: exactly_once, which commits offsets in the group's transactions; remove commit")
+			s.errorf(f.commitMode.node.Position, "commit conflicts with delivery: exactly_once, which commits offsets in the group's transactions; remove commit")
 		}
 		if !f.forwardTarget.val.topic.isSet() {
-			s.errorf(f.deliveryGuarantee.node.pos, "delivery: exactly_once needs an output topic; add forward: TOPIC, or use at_least_once")
+			s.errorf(f.deliveryGuarantee.node.Position, "delivery: exactly_once needs an output topic; add forward: TOPIC, or use at_least_once")
 		}
 		g.Commit, g.Delivery = scenario.CommitAfterEachPoll, scenario.ExactlyOnce
 	}

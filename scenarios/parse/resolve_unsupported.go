@@ -34,11 +34,11 @@ func YearlyModelRejection(feature string) string {
 }
 
 func (s *resolver) markUnsupportedByModels(models scenario.ModelSet, n *node, feature string) {
-	if s.isDuplicateProblem(n.pos, "%s", []any{feature}) {
+	if s.isDuplicateProblem(n.Position, "%s", []any{feature}) {
 		return
 	}
 	r := parser{fileName: s.parser.fileName, importedFileNames: s.importedFileNames}
-	r.errorf(n.pos, "%s", feature)
+	r.errorf(n.Position, "%s", feature)
 	for _, p := range r.problems {
 		p.Planes = models
 		s.spec.Unsupported = append(s.spec.Unsupported, p)

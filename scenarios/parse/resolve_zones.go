@@ -35,21 +35,21 @@ func (s *resolver) resolveZones(f *rawZones, cluster int) []string {
 	case len(c.Brokers) == 0 || s.hasTooManyProblems(): // An invalid cluster already has an error.
 		return nil
 	case !slices.ContainsFunc(c.Brokers, func(b scenario.Broker) bool { return b.Rack != "" }):
-		s.errorf(key.pos, "zones: the cluster has no racks; add racks: 3 to the cluster, or remove zones")
+		s.errorf(key.Position, "zones: the cluster has no racks; add racks: 3 to the cluster, or remove zones")
 		return nil
 	case f.isAll.valid:
 		return slices.DeleteFunc(c.Racks(), func(rack string) bool { return rack == "" })
 	case len(f.names.val) == 0:
-		s.errorf(key.pos, "zones is empty; write zones: all, or list the racks")
+		s.errorf(key.Position, "zones is empty; write zones: all, or list the racks")
 	}
 	var zones []string
 	for _, name := range f.names.val {
 		switch {
 		case !name.valid:
 		case !hasRack(c, name.val):
-			s.errorf(name.node.pos, "zones: unknown rack %s; %s", quantity.QuoteName(name.val), s.suggestName(name.val, c.AllRacks(), "racks"))
+			s.errorf(name.node.Position, "zones: unknown rack %s; %s", quantity.QuoteName(name.val), s.suggestName(name.val, c.AllRacks(), "racks"))
 		case slices.Contains(zones, name.val):
-			s.errorf(name.node.pos, "zones: %s appears twice; keep one", name.val)
+			s.errorf(name.node.Position, "zones: %s appears twice; keep one", name.val)
 		default:
 			zones = append(zones, name.val)
 		}

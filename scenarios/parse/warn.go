@@ -25,13 +25,13 @@ func (s *resolver) collectWarnings() {
 	for i := range s.spec.Clusters {
 		f := s.rawClusterAt(i)
 		s.warnAboutQuorumPlacement(&s.spec.Clusters[i], f)
-		s.warnAboutConflictingTimeouts(&s.spec.Clusters[i], f.node.pos)
+		s.warnAboutConflictingTimeouts(&s.spec.Clusters[i], f.node.Position)
 		s.warnAboutOffsetsTopic(i, f)
-		s.warnAboutBurstCredit(i, f.node.pos)
+		s.warnAboutBurstCredit(i, f.node.Position)
 		s.warnAboutThrottles(i)
 		s.warnAboutTieredStorage(i, f)
 		s.warnAboutInitialLogs(i, f)
-		s.warnAboutFullDisks(i, f.node.pos)
+		s.warnAboutFullDisks(i, f.node.Position)
 	}
 	consumed := consumedTopics(s.spec)
 	for i := range s.spec.Producers {
@@ -42,18 +42,18 @@ func (s *resolver) collectWarnings() {
 	for i := range s.spec.Groups {
 		s.warnAboutConsumer(&s.spec.Groups[i], &s.file.consumers.val[i])
 		s.warnAboutForwarding(&s.spec.Groups[i], &s.file.consumers.val[i])
-		s.warnAboutStreamsSettings(&s.spec.Groups[i], s.file.consumers.val[i].node.pos)
+		s.warnAboutStreamsSettings(&s.spec.Groups[i], s.file.consumers.val[i].node.Position)
 		s.warnAboutSessionGap(&s.spec.Groups[i], &s.file.consumers.val[i].val.windows.val)
 		s.warnAboutAutoscaler(&s.spec.Groups[i], &s.file.consumers.val[i].val.autoscaler.val)
 	}
 	for i := range s.spec.Faults {
-		s.warnAboutSlowRollingRestart(&s.spec.Faults[i], s.file.faults.val[i].node.pos)
-		s.warnAboutExpiredOffsets(&s.spec.Faults[i], s.file.faults.val[i].node.pos)
-		s.warnAboutConfigChangeDuration(&s.spec.Faults[i], s.file.faults.val[i].node.pos)
-		s.warnAboutServiceNetworkFault(&s.spec.Faults[i], s.file.faults.val[i].node.pos)
-		s.warnAboutClientsInCutZone(&s.spec.Faults[i], s.file.faults.val[i].node.pos)
-		s.warnAboutWindowBoundary(&s.spec.Faults[i], s.file.faults.val[i].node.pos)
-		s.warnAboutSharedDisk(&s.spec.Faults[i], s.file.faults.val[i].node.pos)
+		s.warnAboutSlowRollingRestart(&s.spec.Faults[i], s.file.faults.val[i].node.Position)
+		s.warnAboutExpiredOffsets(&s.spec.Faults[i], s.file.faults.val[i].node.Position)
+		s.warnAboutConfigChangeDuration(&s.spec.Faults[i], s.file.faults.val[i].node.Position)
+		s.warnAboutServiceNetworkFault(&s.spec.Faults[i], s.file.faults.val[i].node.Position)
+		s.warnAboutClientsInCutZone(&s.spec.Faults[i], s.file.faults.val[i].node.Position)
+		s.warnAboutWindowBoundary(&s.spec.Faults[i], s.file.faults.val[i].node.Position)
+		s.warnAboutSharedDisk(&s.spec.Faults[i], s.file.faults.val[i].node.Position)
 	}
 	s.warnAboutSocketBuffers()
 	s.warnAboutUnusedQuotas()
@@ -91,10 +91,10 @@ func (s *resolver) warnAboutQuorumPlacement(c *scenario.Cluster, f *yamlValue[ra
 	if len(racks) < 2 || voters == 1 && !slices.ContainsFunc(s.spec.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.RackLoss }) {
 		return
 	}
-	pos := f.node.pos
+	pos := f.node.Position
 	for _, n := range []*node{f.val.controllerCount.node, f.val.controllerList.node} {
 		if n != nil {
-			pos = n.pos
+			pos = n.Position
 		}
 	}
 	for _, rack := range c.VoterRacks() {

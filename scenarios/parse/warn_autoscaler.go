@@ -23,7 +23,7 @@ func (s *resolver) warnAboutAutoscaler(g *scenario.Group, f *rawAutoscaler) {
 		if len(g.Topics) > 1 { // Use the more prominent warning, because the group reads other topics too.
 			report = s.warnCaveat
 		}
-		report(f.manifestPath.node.pos, "the file scales on the lag of topic %s only, but the simulation uses the lag of all of the group's topics", topic)
+		report(f.manifestPath.node.Position, "the file scales on the lag of topic %s only, but the simulation uses the lag of all of the group's topics", topic)
 	}
 	if name := "scale_to_zero_on_invalid_offset"; g.Members == 0 && g.Autoscaler.Flags[name] {
 		s.warn(f.keyPosition(name), "%s: the group never starts, because it has no consumers and no committed offsets, which counts as no lag; set members: 1 in the group, or remove this key", name)

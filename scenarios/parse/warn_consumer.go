@@ -13,14 +13,14 @@ import (
 // warnAboutConsumer warns about a consumer group whose settings prevent it from consuming. The flow
 // model cannot simulate such a group, so the scenario is also marked as unsupported by that model.
 func (s *resolver) warnAboutConsumer(g *scenario.Group, f *yamlValue[rawConsumerGroup]) {
-	s.warnAboutRetryBackoff(g, f.node.pos)
-	s.warnAboutFetchWait(g, f.node.pos)
-	s.warnAboutShareGroup(g, f.node.pos)
+	s.warnAboutRetryBackoff(g, f.node.Position)
+	s.warnAboutFetchWait(g, f.node.Position)
+	s.warnAboutShareGroup(g, f.node.Position)
 	switch c := &g.Config; {
 	case c.ResetNone:
-		s.warn(f.node.pos, "group %s cannot consume: it starts without committed offsets, and auto.offset.reset is none; use earliest or latest", g.Name)
+		s.warn(f.node.Position, "group %s cannot consume: it starts without committed offsets, and auto.offset.reset is none; use earliest or latest", g.Name)
 	case g.Client == scenario.Java && c.FetchMinBytes > 1 && c.FetchMaxWait >= c.RequestTimeout: // Check only the Java client, because franz-go's timeout always exceeds fetch.max.wait.ms.
-		s.warn(f.node.pos, "group %s consumes nothing unless fetch.min.bytes arrive within request.timeout.ms (%s), because its fetches time out; set fetch.max.wait.ms (%s) below that timeout",
+		s.warn(f.node.Position, "group %s consumes nothing unless fetch.min.bytes arrive within request.timeout.ms (%s), because its fetches time out; set fetch.max.wait.ms (%s) below that timeout",
 			g.Name, quantity.FormatDuration(c.RequestTimeout), quantity.FormatDuration(c.FetchMaxWait))
 	default:
 		return
@@ -92,7 +92,7 @@ func (s *resolver) warnAboutForwarding(g *scenario.Group, f *yamlValue[rawConsum
 		s.warnAboutTransactionTimeout("group "+g.Name, g.Writer, f.node)
 	}
 	if record, settings := s.spec.UnforwardableRecordSize(g); record > 0 {
-		s.warn(f.node.pos, "group %s stops at its first record, because it cannot write %s to topic %s; set %s to %d or more",
+		s.warn(f.node.Position, "group %s stops at its first record, because it cannot write %s to topic %s; set %s to %d or more",
 			g.Name, quantity.FormatBytes(record), s.spec.Topics[*g.Forward].Name, strings.Join(settings, " and "), record+scenario.BatchOverheadBytes)
 	}
 }
@@ -104,10 +104,10 @@ func (s *resolver) warnAboutOffsetsTopic(cluster int, f *yamlValue[rawCluster]) 
 	if c.CanCreateOffsetsTopic() || !slices.ContainsFunc(s.spec.Groups, func(g scenario.Group) bool { return g.Cluster == cluster }) {
 		return
 	}
-	pos := f.node.pos
+	pos := f.node.Position
 	for _, n := range []*node{f.val.brokerCount.node, f.val.brokerList.node} {
 		if n != nil {
-			pos = n.pos
+			pos = n.Position
 		}
 	}
 	s.warn(pos, "no consumer group can start: __consumer_offsets needs %s, but the cluster has %d; set offsets.topic.replication.factor: %d in the cluster's config",
@@ -137,7 +137,7 @@ func (s *resolver) warnAboutStandby(p *scenario.Producer, f *rawProducer, consum
 	if p.Standby == nil {
 		return
 	}
-	pos := f.standbyTarget.node.pos
+	pos := f.standbyTarget.node.Position
 	if p.Standby.After > p.Config.DeliveryTimeout {
 		s.warn(pos, "producer %s expires records after %s but fails over to its standby only after %s, so records are lost in between; lower standby.after",
 			p.Name, quantity.FormatDuration(p.Config.DeliveryTimeout), quantity.FormatDuration(p.Standby.After))

@@ -103,7 +103,7 @@ func (s *resolver) warnAboutRareFaults() {
 		if first < 0 {
 			first = i
 		}
-		pos := s.file.faults.val[i].node.pos
+		pos := s.file.faults.val[i].node.Position
 		switch {
 		case len(f.Process.Failures) > 0 && len(tracedFailuresBefore(f.Process, s.spec.Duration)) == 0:
 			s.warn(pos, "no failure in the trace occurs within the scenario's duration of %s", quantity.FormatDuration(s.spec.Duration))
@@ -124,7 +124,7 @@ func (s *resolver) warnAboutRareFaults() {
 	if n := math.Round(share * float64(s.spec.Replications)); n > 0 {
 		runs = fmt.Sprintf("about %.0f", n)
 	}
-	s.warn(s.file.faults.val[first].node.pos, "%s of %s will see a random fault, because one occurs every %s on average; to see its effect, give it a start time with at; "+scenario.YearsFlagHint,
+	s.warn(s.file.faults.val[first].node.Position, "%s of %s will see a random fault, because one occurs every %s on average; to see its effect, give it a start time with at; "+scenario.YearsFlagHint,
 		runs, quantity.FormatCount(s.spec.Replications, "run"), formatRoughDuration(float64(s.spec.Duration)/expected))
 }
 

@@ -17,23 +17,23 @@ func (s *resolver) warnAboutProducer(p *scenario.Producer, f *yamlValue[rawProdu
 	for _, t := range p.TopicIndexes() {
 		topic := &s.spec.Topics[t]
 		if limit := topic.Config.MaxMessageBytes; size > int64(limit) {
-			s.warn(f.node.pos, "the brokers reject records of %s, because topic %s accepts batches of at most %s; set its max.message.bytes, or the cluster's message.max.bytes, to %d or more",
+			s.warn(f.node.Position, "the brokers reject records of %s, because topic %s accepts batches of at most %s; set its max.message.bytes, or the cluster's message.max.bytes, to %d or more",
 				quantity.FormatBytes(p.RecordSize.Mean), topic.Name, quantity.FormatBytes(limit), size)
 			s.excludeYearlyModel(f.node, "records that exceed the max.message.bytes of topic "+topic.Name)
 		}
 	}
 	s.warnAboutTransactionTimeout("producer "+p.Name, p, f.node)
-	s.warnAboutSingleInstance(p, f.node.pos)
+	s.warnAboutSingleInstance(p, f.node.Position)
 	if p.Config.Transactional {
 		if !f.val.transactions.val.commitInterval.isSet() {
-			s.warn(f.node.pos, "producer %s is assumed to commit a transaction every 100 ms; longer transactions delay read_committed consumers more and "+
+			s.warn(f.node.Position, "producer %s is assumed to commit a transaction every 100 ms; longer transactions delay read_committed consumers more and "+
 				"lose more records in a crash; set the interval, such as transactions: {every: 1 s}",
 				p.Name)
 		}
 		// KafkaApis.getCoordinator creates __transaction_state like __consumer_offsets, and
 		// initTransactions blocks until it exists.
 		if c := &s.spec.Clusters[s.spec.Topics[p.TopicIndexes()[0]].Cluster]; c.Config.TransactionsReplicated > len(c.Brokers) {
-			s.warn(f.node.pos, "producer %s could not write to a real cluster: __transaction_state needs %s, but the cluster has %d; set "+
+			s.warn(f.node.Position, "producer %s could not write to a real cluster: __transaction_state needs %s, but the cluster has %d; set "+
 				"transaction.state.log.replication.factor: %d in the cluster's config, which the simulation assumes",
 				p.Name, quantity.FormatCount(c.Config.TransactionsReplicated, "broker"), len(c.Brokers), len(c.Brokers))
 		}
@@ -58,7 +58,7 @@ func (s *resolver) warnAboutRateUnit(p *scenario.Producer, f *rawProducer) {
 	if n == nil {
 		n = f.rateCurve.val.peakRate.node
 	}
-	if n == nil || !strings.ContainsAny(n.text, "MG") || isByteRate(n.text) {
+	if n == nil || !strings.ContainsAny(n.Text, "MG") || isByteRate(n.Text) {
 		return
 	}
 	bandwidth := 0.0
@@ -66,9 +66,9 @@ func (s *resolver) warnAboutRateUnit(p *scenario.Producer, f *rawProducer) {
 		bandwidth += float64(b.Hardware.NetworkBurst)
 	}
 	if offered := float64(p.Rate.Peak) * float64(p.RecordSize.Mean) * p.Config.CompressionRatio; offered > bandwidth {
-		i := strings.IndexAny(n.text, "MG")
-		s.warn(n.pos, "%s is a number of records, which amounts to %.3g GB/s and exceeds the brokers' total network bandwidth of %.3g GB/s; if you mean bytes, write %s %cB/s",
-			n.text, offered/1e9, bandwidth/1e9, strings.TrimSpace(n.text[:i]), n.text[i])
+		i := strings.IndexAny(n.Text, "MG")
+		s.warn(n.Position, "%s is a number of records, which amounts to %.3g GB/s and exceeds the brokers' total network bandwidth of %.3g GB/s; if you mean bytes, write %s %cB/s",
+			n.Text, offered/1e9, bandwidth/1e9, strings.TrimSpace(n.Text[:i]), n.Text[i])
 	}
 }
 
@@ -92,7 +92,7 @@ func (s *resolver) warnAboutTraceStartTimes() {
 			first, name = m, file.val
 		}
 		if offset := m.TimeOfDaySince(first); m.HasZone == first.HasZone && offset >= tolerance && offset <= scenario.Day-tolerance {
-			s.warnCaveat(file.node.pos, "%s starts at %s and %s at %s, but both are aligned with the start of the run; export both from the same time of day", name, first.FormatTimeOfDay(), file.val, m.FormatTimeOfDay())
+			s.warnCaveat(file.node.Position, "%s starts at %s and %s at %s, but both are aligned with the start of the run; export both from the same time of day", name, first.FormatTimeOfDay(), file.val, m.FormatTimeOfDay())
 		}
 	}
 }
@@ -108,6 +108,6 @@ func (s *resolver) warnAboutTransactionTimeout(subject string, p *scenario.Produ
 	if p.AbortedRecordFraction(&s.spec.Clusters[s.spec.Topics[p.TopicIndexes()[0]].Cluster].Config) == 1 {
 		which = "all of its transactions"
 	}
-	s.warn(n.pos, "%s commits every %s, but transaction.timeout.ms is %s, so the brokers abort %s and read_committed consumers never get those records; commit more often with transactions.every, or raise transaction.timeout.ms",
+	s.warn(n.Position, "%s commits every %s, but transaction.timeout.ms is %s, so the brokers abort %s and read_committed consumers never get those records; commit more often with transactions.every, or raise transaction.timeout.ms",
 		subject, quantity.FormatDuration(p.CommitEvery), quantity.FormatDuration(timeout), which)
 }

@@ -102,7 +102,7 @@ func (s *resolver) warnAboutThrottles(cluster int) {
 	if c.HasAutomaticBrokerReplacement() && c.Operator.Throttle != scenario.Unthrottled {
 		t := newTraffic()
 		t.addReplacedBroker(&l, s.spec.PartitionWriteRatesByTopic(0), 1)
-		s.warnIfThrottleTooLow(&t, &s.rawClusterAt(cluster).val.operator.val.replicationThrottle.node.pos, float64(c.Operator.Throttle))
+		s.warnIfThrottleTooLow(&t, &s.rawClusterAt(cluster).val.operator.val.replicationThrottle.node.Position, float64(c.Operator.Throttle))
 	}
 	for _, i := range s.spec.ReplicaMoveFaultIndexes(cluster) {
 		f, t := &s.spec.Faults[i], newTraffic()
@@ -113,7 +113,7 @@ func (s *resolver) warnAboutThrottles(cluster int) {
 			t.addReassignment(s.spec, f, &l, inflow)
 		}
 		if given := &s.file.faults.val[i].val.throttle; given.valid {
-			s.warnIfThrottleTooLow(&t, &given.node.pos, float64(f.Move.Throttle))
+			s.warnIfThrottleTooLow(&t, &given.node.Position, float64(f.Move.Throttle))
 		}
 	}
 }

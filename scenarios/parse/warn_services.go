@@ -14,7 +14,7 @@ func (s *resolver) warnAboutServices() {
 			s.warnAboutRollout(&s.file.requestSources.val[i].val.rollout.val)
 		}
 		if f := &s.file.requestSources.val[i].val; f.retryBufferSize.isSet() && (q.Retries == 0 || q.Backoff == 0) {
-			s.warn(f.retryBufferSize.node.pos, "the buffer of %s has no effect: it holds requests that wait for a retry, which requires both retries and backoff", q.Name)
+			s.warn(f.retryBufferSize.node.Position, "the buffer of %s has no effect: it holds requests that wait for a retry, which requires both retries and backoff", q.Name)
 		}
 	}
 	s.warnAboutUnseenWrongResults(called)

@@ -15,7 +15,7 @@ func (s *resolver) warnAboutSessionGap(g *scenario.Group, f *rawWindows) {
 	}
 	for _, i := range s.spec.ProducersReaching(g) {
 		if p := &s.spec.Producers[i]; p.Sessions != nil && g.Windows.Gap <= p.Sessions.Every {
-			s.warn(f.gap.node.pos, "the session gap of %s is not longer than the %s between two events of %s, so sessions fall apart into single events, which count as correct results; "+
+			s.warn(f.gap.node.Position, "the session gap of %s is not longer than the %s between two events of %s, so sessions fall apart into single events, which count as correct results; "+
 				"use a gap of several times that interval", quantity.FormatDuration(g.Windows.Gap), quantity.FormatDuration(p.Sessions.Every), p.Name)
 			return
 		}

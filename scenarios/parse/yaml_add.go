@@ -21,39 +21,31 @@ func (r *parser) mergeAddedFile(root *node, added *scenario.File) {
 	if extra == nil {
 		return
 	}
-	extra.markFromFile(added.Name)
+	markFromFile(extra, added.Name)
 	addedAny := false
-	for _, e := range extra.entries {
-		switch existing := root.get(e.key); {
-		case !slices.Contains(addableListKeys(), e.key):
-			if !slices.ContainsFunc(scenarioSchema(&rawScenario{}).fields, func(f mapField) bool { return f.key == e.key }) {
-				r.errorf(e.pos, "%s", kafkaconfig.UnknownKeyMessage("key "+quantity.Quote(e.key), e.key, addableListKeys()))
+	for _, e := range extra.Entries {
+		switch existing := root.Use(e.Key); {
+		case !slices.Contains(addableListKeys(), e.Key):
+			if !slices.ContainsFunc(scenarioSchema(&rawScenario{}).fields, func(f mapField) bool { return f.key == e.Key }) {
+				r.errorf(e.Position, "%s", kafkaconfig.UnknownKeyMessage("key "+quantity.Quote(e.Key), e.Key, addableListKeys()))
 			}
-		case e.value.kind != listNode:
-			r.errorf(e.pos, "%s is %s; it must be a list, as in a scenario", e.key, e.value.describe())
+		case e.Value.Kind != listNode:
+			r.errorf(e.Position, "%s is %s; it must be a list, as in a scenario", e.Key, describeNode(e.Value))
 		case existing == nil:
-			root.entries, addedAny = append(root.entries, e), true
+			root.Entries, addedAny = append(root.Entries, e), true
 		default:
-			existing.kind, existing.items, addedAny = listNode, append(existing.items, e.value.items...), true
+			existing.Kind, existing.Items, addedAny = listNode, append(existing.Items, e.Value.Items...), true
 		}
 	}
 	if !addedAny && len(r.problems) == 0 {
-		r.errorf(extra.pos, "the file contains nothing to add; list topics, producers or consumers as in a scenario")
+		r.errorf(extra.Position, "the file contains nothing to add; list topics, producers or consumers as in a scenario")
 	}
 }
 
 // markFromFile marks n and all its descendants as coming from the named file instead of the
 // scenario.
-func (n *node) markFromFile(name string) {
-	relocate := func(pos position) position {
-		return position{importedFrom: fmt.Sprintf("%s:%d:%d", name, pos.line, pos.column)}
-	}
-	n.pos = relocate(n.pos)
-	for _, item := range n.items {
-		item.markFromFile(name)
-	}
-	for i := range n.entries {
-		n.entries[i].pos = relocate(n.entries[i].pos)
-		n.entries[i].value.markFromFile(name)
-	}
+func markFromFile(n *node, name string) {
+	n.UpdatePositions(func(p *position) {
+		*p = position{ImportedFrom: fmt.Sprintf("%s:%d:%d", name, p.Line, p.Column)}
+	})
 }

@@ -63,20 +63,20 @@ type mapSchema struct {
 func scalarDecoder[T any](dst *yamlValue[T], parse func(text string) (T, error), schema func() *jsonSchema) decoder {
 	return decoder{schema: schema, decode: func(r *parser, label string, n *node) {
 		dst.node = n
-		if n.kind == emptyNode {
-			r.errorf(n.pos, "%s is empty; it must be a single value", label)
+		if n.Kind == emptyNode {
+			r.errorf(n.Position, "%s is empty; it must be a single value", label)
 			return
 		}
-		if n.kind != scalarNode {
-			r.errorf(n.pos, "%s is %s; it must be a single value", label, n.describe())
+		if n.Kind != scalarNode {
+			r.errorf(n.Position, "%s is %s; it must be a single value", label, describeNode(n))
 			return
 		}
-		v, err := parse(n.text)
+		v, err := parse(n.Text)
 		if err != nil {
-			if separatorErr := quantity.CheckSeparators(n.text); separatorErr != nil {
+			if separatorErr := quantity.CheckSeparators(n.Text); separatorErr != nil {
 				err = separatorErr
 			}
-			r.errorf(n.pos, "%s: %s %v", label, quantity.Quote(n.text), err)
+			r.errorf(n.Position, "%s: %s %v", label, quantity.Quote(n.Text), err)
 			return
 		}
 		if _, text := any(v).(string); !text {
@@ -92,9 +92,9 @@ func unquotedScalarDecoder[T any](dst *yamlValue[T], parse func(text string) (T,
 	f := scalarDecoder(dst, parse, schema)
 	decode := f.decode
 	f.decode = func(r *parser, label string, n *node) {
-		if n.kind == scalarNode && n.quoted {
+		if n.Kind == scalarNode && n.Quoted {
 			dst.node = n
-			r.errorf(n.pos, "%s: %s is quoted, so YAML treats it as text; remove the quotes", label, strconv.Quote(n.text))
+			r.errorf(n.Position, "%s: %s is quoted, so YAML treats it as text; remove the quotes", label, strconv.Quote(n.Text))
 			return
 		}
 		decode(r, label, n)
@@ -321,13 +321,13 @@ func referenceDecoder(dst *yamlValue[string]) decoder {
 // warnAboutThousandsSeparator warns about a number such as 1.000, which is parsed as 1 but may be
 // meant as one thousand.
 func (r *parser) warnAboutThousandsSeparator(n *node) {
-	if !strings.Contains(n.text, ".") {
+	if !strings.Contains(n.Text, ".") {
 		return // Skip the costly regular expression for text without a period.
 	}
-	parts := regexp.MustCompile(`^([1-9]\d{0,2})\.(\d\d0)(\D.*)?$`).FindStringSubmatch(n.text)
-	if parts != nil && n.kind == scalarNode {
+	parts := regexp.MustCompile(`^([1-9]\d{0,2})\.(\d\d0)(\D.*)?$`).FindStringSubmatch(n.Text)
+	if parts != nil && n.Kind == scalarNode {
 		number := strings.TrimSuffix(strings.TrimRight(parts[1]+"."+parts[2], "0"), ".")
-		r.minorWarnings = append(r.minorWarnings, positionedMessage{n.pos, quantity.Quote(n.text) + " is read as " + number + strings.TrimSpace(parts[3]) + ", because the period is a decimal point; if you mean thousands, write " +
+		r.minorWarnings = append(r.minorWarnings, positionedMessage{n.Position, quantity.Quote(n.Text) + " is read as " + number + strings.TrimSpace(parts[3]) + ", because the period is a decimal point; if you mean thousands, write " +
 			parts[1] + parts[2] + parts[3]})
 	}
 }

@@ -21,8 +21,8 @@ func mapDecoder[T any](dst *yamlValue[T], schemaOf func(*T) mapSchema) decoder {
 		decode: func(r *parser, label string, n *node) {
 			dst.node = n
 			s := schemaOf(&dst.val)
-			if n.kind != mapNode {
-				r.errorf(n.pos, "%s is %s; it must be a map with the keys %s", label, n.describe(), s.joinedKeyNames())
+			if n.Kind != mapNode {
+				r.errorf(n.Position, "%s is %s; it must be a map with the keys %s", label, describeNode(n), s.joinedKeyNames())
 				return
 			}
 			dst.valid = true
@@ -46,28 +46,28 @@ func (s mapSchema) decode(r *parser, label string, n *node) {
 	known := s.keyNames()
 	suggested := make(map[string]bool)
 	seen := make(map[string]mapEntry)
-	for _, e := range n.entries {
-		f, ok := s.lookupField(e.key)
-		if before, duplicate := seen[f.key]; ok && duplicate && e.pos.overridePath == "" {
-			r.errorf(e.pos, "%s and %s are two names for the same key in %s; keep one", before.key, e.key, s.displayName)
+	for _, e := range n.Entries {
+		f, ok := s.lookupField(e.Key)
+		if before, duplicate := seen[f.key]; ok && duplicate && e.OverridePath == "" {
+			r.errorf(e.Position, "%s and %s are two names for the same key in %s; keep one", before.Key, e.Key, s.displayName)
 			continue
 		}
 		seen[f.key] = e
 		if !ok {
-			hint := didYouMean(s.translateKubernetesKey(e.key), known, "known keys")
-			suggested[closestName(s.translateKubernetesKey(e.key), known)] = true
-			r.errorf(e.pos, "unknown key %s in %s; %s", quantity.Quote(e.key), s.displayName, cmp.Or(s.misplacedSettingHint(e.key), s.shortenedSettingHint(e.key), hint))
+			hint := didYouMean(s.translateKubernetesKey(e.Key), known, "known keys")
+			suggested[closestName(s.translateKubernetesKey(e.Key), known)] = true
+			r.errorf(e.Position, "unknown key %s in %s; %s", quantity.Quote(e.Key), s.displayName, cmp.Or(s.misplacedSettingHint(e.Key), s.shortenedSettingHint(e.Key), hint))
 			continue
 		}
-		if e.value = f.emptyIfNull(e.value); e.value.kind == emptyNode {
-			r.errorf(e.value.pos, "%s has no value; add a value or remove the key", e.key)
+		if e.Value = f.emptyIfNull(e.Value); e.Value.Kind == emptyNode {
+			r.errorf(e.Value.Position, "%s has no value; add a value or remove the key", e.Key)
 			continue
 		}
-		f.decodeValue(r, e.key, e.value)
+		f.decodeValue(r, e.Key, e.Value)
 	}
 	for _, f := range s.fields {
-		if f.required && n.get(f.key) == nil && !suggested[f.key] {
-			r.errorf(n.pos, "%s is missing in %s; add %s: %s", f.key, describeMap(s.displayName, label), f.key, f.description)
+		if f.required && n.Use(f.key) == nil && !suggested[f.key] {
+			r.errorf(n.Position, "%s is missing in %s; add %s: %s", f.key, describeMap(s.displayName, label), f.key, f.description)
 		}
 	}
 }
@@ -128,14 +128,14 @@ func (s mapSchema) misplacedSettingHint(name string) string {
 // emptyIfNull turns a missing value into an empty list or map if the field has such a type, because
 // all entries of a section may be commented out.
 func (f *mapField) emptyIfNull(value *node) *node {
-	if value.kind != emptyNode {
+	if value.Kind != emptyNode {
 		return value
 	}
 	switch f.decoder.schema().Type {
 	case "array":
-		return &node{kind: listNode, pos: value.pos}
+		return &node{Kind: listNode, Position: value.Position}
 	case "object":
-		return &node{kind: mapNode, pos: value.pos}
+		return &node{Kind: mapNode, Position: value.Position}
 	}
 	return value
 }
@@ -187,16 +187,16 @@ func listDecoder[T any](dst *yamlValue[[]T], maxLen int, element func(*T) decode
 		},
 		decode: func(r *parser, label string, n *node) {
 			dst.node = n
-			if n.kind != listNode {
-				r.errorf(n.pos, "%s is %s; it must be a list", label, n.describe())
+			if n.Kind != listNode {
+				r.errorf(n.Position, "%s is %s; it must be a list", label, describeNode(n))
 				return
 			}
-			if len(n.items) > maxLen {
-				r.errorf(n.pos, "%s has %d entries; the maximum is %d", label, len(n.items), maxLen)
+			if len(n.Items) > maxLen {
+				r.errorf(n.Position, "%s has %d entries; the maximum is %d", label, len(n.Items), maxLen)
 				return
 			}
-			dst.set(n, make([]T, len(n.items)))
-			for i, item := range n.items {
+			dst.set(n, make([]T, len(n.Items)))
+			for i, item := range n.Items {
 				element(&dst.val[i]).decode(r, fmt.Sprintf("%s[%d]", label, i), item)
 			}
 		},
@@ -219,21 +219,21 @@ func namedMapDecoder[T any](dst *yamlValue[[]namedValue[T]], maxLen int, schemaO
 		},
 		decode: func(r *parser, label string, n *node) {
 			dst.node = n
-			if n.kind != mapNode {
-				r.errorf(n.pos, "%s is %s; it must be a map from names to settings, such as %s: {primary: {...}}", label, n.describe(), label)
+			if n.Kind != mapNode {
+				r.errorf(n.Position, "%s is %s; it must be a map from names to settings, such as %s: {primary: {...}}", label, describeNode(n), label)
 				return
 			}
-			if len(n.entries) > maxLen {
-				r.errorf(n.pos, "%s has %d entries; the maximum is %d", label, len(n.entries), maxLen)
+			if len(n.Entries) > maxLen {
+				r.errorf(n.Position, "%s has %d entries; the maximum is %d", label, len(n.Entries), maxLen)
 				return
 			}
-			dst.set(n, make([]namedValue[T], len(n.entries)))
-			for i, e := range n.entries {
-				if _, err := quantity.DecodeName(e.key); err != nil {
-					r.errorf(e.pos, "%s: the name %s %v", label, quantity.Quote(e.key), err)
+			dst.set(n, make([]namedValue[T], len(n.Entries)))
+			for i, e := range n.Entries {
+				if _, err := quantity.DecodeName(e.Key); err != nil {
+					r.errorf(e.Position, "%s: the name %s %v", label, quantity.Quote(e.Key), err)
 				}
-				dst.val[i].name, dst.val[i].pos = e.key, e.pos
-				mapDecoder(&dst.val[i].value, schemaOf).decode(r, e.key, e.value)
+				dst.val[i].name, dst.val[i].pos = e.Key, e.Position
+				mapDecoder(&dst.val[i].value, schemaOf).decode(r, e.Key, e.Value)
 			}
 		},
 	}
@@ -257,9 +257,9 @@ func (u unionDecoder) toDecoder() decoder {
 		decode: func(r *parser, label string, n *node) {
 			chosen := u.scalar
 			switch {
-			case n.kind == mapNode && u.object.decode != nil:
+			case n.Kind == mapNode && u.object.decode != nil:
 				chosen = u.object
-			case n.kind == listNode && u.list.decode != nil:
+			case n.Kind == listNode && u.list.decode != nil:
 				chosen = u.list
 			}
 			chosen.decode(r, label, n)
@@ -279,52 +279,52 @@ func settingsDecoder(dst *yamlValue[[]scenario.Setting]) decoder {
 		},
 		decode: func(r *parser, label string, n *node) {
 			dst.node = n
-			if n.kind != mapNode {
-				r.errorf(n.pos, "%s is %s; it must be a map of settings, such as %s: {name: value}", label, n.describe(), label)
+			if n.Kind != mapNode {
+				r.errorf(n.Position, "%s is %s; it must be a map of settings, such as %s: {name: value}", label, describeNode(n), label)
 				return
 			}
-			if len(n.entries) > maxSettings {
-				r.errorf(n.pos, "%s has %d entries; the maximum is %d", label, len(n.entries), maxSettings)
+			if len(n.Entries) > maxSettings {
+				r.errorf(n.Position, "%s has %d entries; the maximum is %d", label, len(n.Entries), maxSettings)
 				return
 			}
 			var settings []scenario.Setting
-			for _, e := range n.entries {
-				if name, _, isProperty := strings.Cut(e.key, "="); isProperty && e.value.kind == emptyNode {
-					r.errorf(e.value.pos, "the setting has no value; write %[1]s: VALUE instead of %[1]s=VALUE", strings.TrimSpace(name))
+			for _, e := range n.Entries {
+				if name, _, isProperty := strings.Cut(e.Key, "="); isProperty && e.Value.Kind == emptyNode {
+					r.errorf(e.Value.Position, "the setting has no value; write %[1]s: VALUE instead of %[1]s=VALUE", strings.TrimSpace(name))
 					continue
 				}
-				if e.value.kind != scalarNode {
-					r.errorf(e.value.pos, "%s is %s; a setting must have a single value", e.key, describeSettingValue(e.value))
+				if e.Value.Kind != scalarNode {
+					r.errorf(e.Value.Position, "%s is %s; a setting must have a single value", e.Key, describeSettingValue(e.Value))
 					continue
 				}
-				settings = append(settings, e.toSetting())
+				settings = append(settings, settingOf(e))
 			}
 			dst.set(n, settings)
 		},
 	}
 }
 
-// toSetting converts a map entry with a scalar value to a Setting.
-func (e *mapEntry) toSetting() scenario.Setting {
+// settingOf converts a map entry with a scalar value to a Setting.
+func settingOf(e mapEntry) scenario.Setting {
 	return scenario.Setting{
-		Name: e.key, Value: e.value.text,
-		Line: e.pos.line, Column: e.pos.column,
-		ValueLine: e.value.pos.line, ValueColumn: e.value.pos.column, ImportLocation: e.pos.importedFrom, DefaultSource: e.pos.defaultOfFramework,
+		Name: e.Key, Value: e.Value.Text,
+		Line: e.Line, Column: e.Column,
+		ValueLine: e.Value.Line, ValueColumn: e.Value.Column, ImportLocation: e.ImportedFrom, DefaultSource: e.DefaultOfFramework,
 	}
 }
 
-// unmodelledSettings returns the settings of a config: map that the models do not use directly. n may be
+// unmodelledSettingsOf returns the settings of a config: map that the models do not use directly. n may be
 // nil.
-func (n *node) unmodelledSettings() []scenario.Setting {
+func unmodelledSettingsOf(n *node) []scenario.Setting {
 	if n == nil {
 		return nil
 	}
-	return n.extraSettings
+	return annotationOf(n).extraSettings
 }
 
 func describeSettingValue(n *node) string {
-	if n.kind == emptyNode {
+	if n.Kind == emptyNode {
 		return "empty"
 	}
-	return n.describe()
+	return describeNode(n)
 }

@@ -22,21 +22,23 @@ func Tree(source []byte, o Options) (*yamltree.Node, []scenario.Problem) {
 		return nil, r.sortedProblems()
 	}
 	expandOverriddenCopies(root)
-	return root.export(), nil
+	return exportTree(root), nil
 }
 
-func (n *node) export() *yamltree.Node {
-	out := &yamltree.Node{Kind: n.kind, Text: n.text, Quoted: n.quoted}
-	for _, item := range n.items {
-		out.Items = append(out.Items, item.export())
+// exportTree returns a copy of n without positions or parser state. A key that an override added under
+// an alias replaces the value of the original key.
+func exportTree(n *node) *yamltree.Node {
+	out := &yamltree.Node{Kind: n.Kind, Text: n.Text, Quoted: n.Quoted}
+	for _, item := range n.Items {
+		out.Items = append(out.Items, exportTree(item))
 	}
-	for _, e := range n.entries {
-		alias := slices.IndexFunc(out.Entries, func(other yamltree.Entry) bool { return e.pos.overridePath != "" && areAliases(e.key, other.Key) })
+	for _, e := range n.Entries {
+		alias := slices.IndexFunc(out.Entries, func(other yamltree.Entry) bool { return e.OverridePath != "" && areAliases(e.Key, other.Key) })
 		if alias >= 0 {
-			out.Entries[alias].Value = e.value.export()
+			out.Entries[alias].Value = exportTree(e.Value)
 			continue
 		}
-		out.Entries = append(out.Entries, yamltree.Entry{Key: e.key, Value: e.value.export()})
+		out.Entries = append(out.Entries, yamltree.Entry{Key: e.Key, Value: exportTree(e.Value)})
 	}
 	return out
 }
@@ -49,39 +51,39 @@ func areAliases(a, b string) bool {
 // client refers to a repeated topic by its pattern, so expanding a topic expands all entries.
 func expandOverriddenCopies(root *node) {
 	topicPatterns, expandsAll := map[string]bool{}, false
-	for _, topic := range cmp.Or(root.peek("topics"), &node{}).items {
-		topicPatterns[topic.entryName()] = topic.peek("count") != nil
-		expandsAll = expandsAll || len(topic.overriddenCopies) > 0
+	for _, topic := range cmp.Or(root.Get("topics"), &node{}).Items {
+		topicPatterns[entryName(topic)] = topic.Get("count") != nil
+		expandsAll = expandsAll || len(annotationOf(topic).overriddenCopies) > 0
 	}
 	for _, key := range addableListKeys() {
-		list := cmp.Or(root.peek(key), &node{})
+		list := cmp.Or(root.Get(key), &node{})
 		var items []*node
-		for _, item := range list.items {
-			count, err := strconv.Atoi(cmp.Or(item.peek("count"), &node{}).text)
-			if err != nil || !expandsAll && len(item.overriddenCopies) == 0 {
+		for _, item := range list.Items {
+			count, err := strconv.Atoi(cmp.Or(item.Get("count"), &node{}).Text)
+			if err != nil || !expandsAll && len(annotationOf(item).overriddenCopies) == 0 {
 				items = append(items, item)
 				continue
 			}
 			for k := 1; k <= min(count, maxRepeatCount); k++ {
-				entry := cmp.Or(item.findOverriddenCopy(k), item).clone()
-				entry.deleteKeys("count")
-				entry.numberPatterns(k, func(text string) bool { return topicPatterns[text] || text == item.entryName() })
+				entry := cloneNode(cmp.Or(findOverriddenCopy(item, k), item))
+				entry.Delete("count")
+				numberPatterns(entry, k, func(text string) bool { return topicPatterns[text] || text == entryName(item) })
 				items = append(items, entry)
 			}
 		}
-		list.items = items
+		list.Items = items
 	}
 }
 
 // numberPatterns replaces the * with k in the name patterns below n.
-func (n *node) numberPatterns(k int, isPattern func(string) bool) {
-	if isPattern(n.text) {
-		n.text = nameOfCopy(n.text, k)
+func numberPatterns(n *node, k int, isPattern func(string) bool) {
+	if isPattern(n.Text) {
+		n.Text = nameOfCopy(n.Text, k)
 	}
-	for _, item := range n.items {
-		item.numberPatterns(k, isPattern)
+	for _, item := range n.Items {
+		numberPatterns(item, k, isPattern)
 	}
-	for _, e := range n.entries {
-		e.value.numberPatterns(k, isPattern)
+	for _, e := range n.Entries {
+		numberPatterns(e.Value, k, isPattern)
 	}
 }

@@ -19,24 +19,24 @@ import (
 // shows each of them.
 func (f *mapField) decodeValue(r *parser, label string, n *node) {
 	before := len(r.problems)
-	if f.decoder.decode(r, label, n); len(r.problems) == before || r.hasTooManyProblems() || n.pos.importedFrom != "" {
+	if f.decoder.decode(r, label, n); len(r.problems) == before || r.hasTooManyProblems() || n.ImportedFrom != "" {
 		return
 	}
 	s := f.decoder.schema()
 	s.Description = f.description
 	forms := s.forms()
-	sameKind := slices.DeleteFunc(slices.Clone(forms), func(form *jsonSchema) bool { return form.nodeKind() != n.kind })
+	sameKind := slices.DeleteFunc(slices.Clone(forms), func(form *jsonSchema) bool { return form.nodeKind() != n.Kind })
 	switch first := &r.problems[before]; {
 	case len(forms) == 1:
 		if len(sameKind) == 0 && (s.Type == "array" || len(s.essentialKeys) > 0) { // Other decoders have their own examples.
 			first.Message = appendSentence(first.Message, "For example: "+s.describeForms(label, n))
 		}
 	case len(sameKind) == 0 || len(sameKind) == 1 && len(sameKind[0].Enum) > 0:
-		r.replaceProblems(before, n.pos, "%s: %s is not a valid value; write %s", label, n.describe(), s.describeForms(label, n))
-	case n.kind == listNode && !slices.ContainsFunc(n.items, sameKind[0].Items.hasFormFor):
-		r.replaceProblems(before, n.pos, "%s: the list cannot contain %s; write %s", label, n.describeFirstItem(), s.describeForms(label, n))
-	case n.kind == scalarNode || n.kind == mapNode && !sameKind[0].hasAnyKeyOf(n):
-		first.Message = appendSentence(first.Message, "Valid forms: "+s.describeForms(label, &node{kind: emptyNode}))
+		r.replaceProblems(before, n.Position, "%s: %s is not a valid value; write %s", label, describeNode(n), s.describeForms(label, n))
+	case n.Kind == listNode && !slices.ContainsFunc(n.Items, sameKind[0].Items.hasFormFor):
+		r.replaceProblems(before, n.Position, "%s: the list cannot contain %s; write %s", label, describeFirstItem(n), s.describeForms(label, n))
+	case n.Kind == scalarNode || n.Kind == mapNode && !sameKind[0].hasAnyKeyOf(n):
+		first.Message = appendSentence(first.Message, "Valid forms: "+s.describeForms(label, &node{Kind: emptyNode}))
 	}
 }
 
@@ -62,11 +62,11 @@ func (r *parser) replaceProblems(first int, pos position, format string, args ..
 	r.errorf(pos, format, args...)
 }
 
-func (n *node) describeFirstItem() string {
-	if len(n.items) == 0 {
+func describeFirstItem(n *node) string {
+	if len(n.Items) == 0 {
 		return "nothing"
 	}
-	return n.items[0].describe()
+	return describeNode(n.Items[0])
 }
 
 // forms returns the alternatives that s allows. A schema with its own example is a single form.
@@ -93,11 +93,11 @@ func (s *jsonSchema) nodeKind() yamltree.Kind {
 }
 
 func (s *jsonSchema) hasFormFor(n *node) bool {
-	return slices.ContainsFunc(s.forms(), func(form *jsonSchema) bool { return form.nodeKind() == n.kind })
+	return slices.ContainsFunc(s.forms(), func(form *jsonSchema) bool { return form.nodeKind() == n.Kind })
 }
 
 func (s *jsonSchema) hasAnyKeyOf(n *node) bool {
-	return s.Properties == nil || slices.ContainsFunc(n.entries, func(e mapEntry) bool { return s.Properties[e.key] != nil })
+	return s.Properties == nil || slices.ContainsFunc(n.Entries, func(e mapEntry) bool { return s.Properties[e.Key] != nil })
 }
 
 // acceptsScalar reports whether text is valid according to the schema.
@@ -135,15 +135,15 @@ func (s *jsonSchema) formExamples(given *node) (all []string) {
 // convert rewrites a value of another form in the form s. It returns "" if that is not possible.
 func (s *jsonSchema) convert(given *node) string {
 	switch {
-	case s.Type == "integer" && given.kind == listNode && s.acceptsScalar(strconv.Itoa(len(given.items))):
-		return strconv.Itoa(len(given.items))
-	case len(given.entries) == 1 && given.entries[0].value.kind == scalarNode && s.Types == nil && s.acceptsScalar(given.entries[0].value.text):
-		return given.entries[0].value.text
-	case given.kind != scalarNode:
-	case s.Type == "array" && s.Items.acceptsScalar(given.text) && (s.Items.Types == nil || !quantity.IsNumber(given.text)):
-		return "[" + formatYAMLScalar(given.text, false) + "]"
-	case s.Type == "object" && len(s.essentialKeys) == 1 && s.Properties[s.essentialKeys[0]].acceptsScalar(given.text):
-		return "{" + s.essentialKeys[0] + ": " + formatYAMLScalar(given.text, false) + "}"
+	case s.Type == "integer" && given.Kind == listNode && s.acceptsScalar(strconv.Itoa(len(given.Items))):
+		return strconv.Itoa(len(given.Items))
+	case len(given.Entries) == 1 && given.Entries[0].Value.Kind == scalarNode && s.Types == nil && s.acceptsScalar(given.Entries[0].Value.Text):
+		return given.Entries[0].Value.Text
+	case given.Kind != scalarNode:
+	case s.Type == "array" && s.Items.acceptsScalar(given.Text) && (s.Items.Types == nil || !quantity.IsNumber(given.Text)):
+		return "[" + formatYAMLScalar(given.Text, false) + "]"
+	case s.Type == "object" && len(s.essentialKeys) == 1 && s.Properties[s.essentialKeys[0]].acceptsScalar(given.Text):
+		return "{" + s.essentialKeys[0] + ": " + formatYAMLScalar(given.Text, false) + "}"
 	}
 	return ""
 }

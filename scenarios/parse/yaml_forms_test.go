@@ -68,7 +68,7 @@ func TestErrorShowsEachFormOfAKey(t *testing.T) {
 				}
 				example := loadYAML(&parser{}, []byte(match[1]), position{})
 				kinds = append(kinds, slices.DeleteFunc(slices.Clone(forms), func(form *jsonSchema) bool {
-					return form.nodeKind() != example.kind || example.kind == scalarNode && !form.acceptsScalar(example.text)
+					return form.nodeKind() != example.Kind || example.Kind == scalarNode && !form.acceptsScalar(example.Text)
 				})...)
 			}
 			if slices.ContainsFunc(forms, func(form *jsonSchema) bool { return !slices.Contains(kinds, form) }) {

@@ -52,7 +52,7 @@ func (r *parser) applyOverrides(root *node) {
 // list entry that count: expands.
 func (r *parser) applyOverride(root *node, i int, canChangeSingleCopy bool) bool {
 	o := r.overrides[i]
-	pos := position{line: -i - 1, overridePath: o.Path}
+	pos := position{Line: -i - 1, OverridePath: o.Path}
 	replacement := r.parseOverrideValue(o, pos)
 	if replacement == nil {
 		return false
@@ -76,11 +76,11 @@ func (r *parser) parseOverrideValue(o scenario.Override, pos position) *node {
 	if len(r.problems) > before {
 		return nil
 	}
-	n := &node{kind: scalarNode, pos: pos, text: yamltree.NormalizeSpaces(o.Value)}
+	n := &node{Kind: scalarNode, Position: pos, Text: yamltree.NormalizeSpaces(o.Value)}
 	for _, quote := range []string{`"`, `'`} {
 		inner, ok := strings.CutPrefix(o.Value, quote)
 		if inner, ended := strings.CutSuffix(inner, quote); ok && ended {
-			n.text, n.quoted = inner, true
+			n.Text, n.Quoted = inner, true
 		}
 	}
 	return n
@@ -99,22 +99,22 @@ type overrideWalker struct {
 
 // setAtPath stores v at path, relative to n.
 func (w *overrideWalker) setAtPath(n *node, path string, v *node) {
-	switch n.kind {
+	switch n.Kind {
 	case mapNode:
 		w.setInMap(n, path, v)
 	case listNode:
 		w.setInList(n, path, v)
 	case emptyNode: // Turn an empty value into a map, so that the path can continue below it.
-		n.kind, n.pos = mapNode, w.pos
+		n.Kind, n.Position = mapNode, w.pos
 		w.setInMap(n, path, v)
 	case scalarNode:
 		if strings.HasSuffix(w.visitedPath, ".processing") { // Expand the shorthand processing: 12 ms.
 			duration := *n
-			*n = node{kind: mapNode, pos: n.pos, entries: []mapEntry{{"time", n.pos, &duration}}}
+			*n = node{Kind: mapNode, Position: n.Position, Entries: []mapEntry{{Key: "time", Position: n.Position, Value: &duration}}}
 			w.setInMap(n, path, v)
 			return
 		}
-		w.parser.errorf(w.pos, "%s is %s and has no nested keys; set %s itself", w.visitedPath, quantity.Quote(n.text), w.visitedPath)
+		w.parser.errorf(w.pos, "%s is %s and has no nested keys; set %s itself", w.visitedPath, quantity.Quote(n.Text), w.visitedPath)
 	}
 }
 
@@ -123,39 +123,39 @@ func (w *overrideWalker) setInMap(n *node, path string, v *node) {
 	if last := w.visitedPath[strings.LastIndexByte(w.visitedPath, '.')+1:]; last == "config" || last == "client_options" || last == "hardware" || last == "features" {
 		key, rest, deeper = path, "", false
 	}
-	for _, e := range n.entries { // Prefer the longest matching key, because keys such as cluster names may contain dots.
-		if len(e.key) > len(key) && strings.HasPrefix(path, e.key) {
-			if after, dotted := strings.CutPrefix(path[len(e.key):], "."); dotted || after == "" {
-				key, rest, deeper = e.key, after, dotted
+	for _, e := range n.Entries { // Prefer the longest matching key, because keys such as cluster names may contain dots.
+		if len(e.Key) > len(key) && strings.HasPrefix(path, e.Key) {
+			if after, dotted := strings.CutPrefix(path[len(e.Key):], "."); dotted || after == "" {
+				key, rest, deeper = e.Key, after, dotted
 			}
 		}
 	}
 	w.visitedPath = strings.TrimPrefix(w.visitedPath+"."+key, ".")
-	for i := range n.entries {
-		e := &n.entries[i]
+	for i := range n.Entries {
+		e := &n.Entries[i]
 		switch {
-		case e.key != key:
+		case e.Key != key:
 		case deeper:
-			w.setAtPath(e.value, rest, v)
+			w.setAtPath(e.Value, rest, v)
 			return
 		default:
-			e.pos, e.value = w.pos, v
+			e.Position, e.Value = w.pos, v
 			return
 		}
 	}
 	child := v
 	if deeper {
-		child = &node{kind: mapNode, pos: w.pos}
+		child = &node{Kind: mapNode, Position: w.pos}
 		w.setAtPath(child, rest, v)
 	}
-	n.entries = append(n.entries, mapEntry{key: key, pos: w.pos, value: child})
+	n.Entries = append(n.Entries, mapEntry{Key: key, Position: w.pos, Value: child})
 }
 
 // setInList stores v at path within the list n. The first part of the path selects an entry by its
 // name, which may contain dots, or by its index.
 func (w *overrideWalker) setInList(n *node, path string, v *node) {
 	f := matchListItem(n, path)
-	if rest, found := strings.CutPrefix(path, "*."); found && f.index < 0 && len(n.items) > 0 {
+	if rest, found := strings.CutPrefix(path, "*."); found && f.index < 0 && len(n.Items) > 0 {
 		w.setInAllEntries(n, rest, v)
 		return
 	}
@@ -167,25 +167,25 @@ func (w *overrideWalker) setInList(n *node, path string, v *node) {
 			return
 		}
 		if err != nil {
-			w.parser.errorf(w.pos, "%s has no entry %s; %s", w.visitedPath, quantity.Quote(number), listEntryHint(number, f.entryNames, len(n.items)))
+			w.parser.errorf(w.pos, "%s has no entry %s; %s", w.visitedPath, quantity.Quote(number), listEntryHint(number, f.entryNames, len(n.Items)))
 			return
 		}
-		if index < 0 || index >= len(n.items) {
-			w.parser.errorf(w.pos, "%s has no entry %d; %s", w.visitedPath, index, listEntryHint("", f.entryNames, len(n.items)))
+		if index < 0 || index >= len(n.Items) {
+			w.parser.errorf(w.pos, "%s has no entry %d; %s", w.visitedPath, index, listEntryHint("", f.entryNames, len(n.Items)))
 			return
 		}
 		f.index, f.nameLength = index, len(number)
 	}
-	item, name := n.items[f.index], path[:f.nameLength]
+	item, name := n.Items[f.index], path[:f.nameLength]
 	if f.copyNumber > 0 {
 		if w.isDeferred = !w.canChangeSingleCopy; w.isDeferred {
 			return
 		}
-		if count, err := strconv.Atoi(item.get("count").text); err != nil || f.copyNumber > count {
-			w.parser.errorf(w.pos, "%s has no entry %s, because its count is %s", w.visitedPath, name, item.get("count").text)
+		if count, err := strconv.Atoi(item.Use("count").Text); err != nil || f.copyNumber > count {
+			w.parser.errorf(w.pos, "%s has no entry %s, because its count is %s", w.visitedPath, name, item.Use("count").Text)
 			return
 		}
-		item = item.cloneCopyForOverride(f.copyNumber)
+		item = cloneCopyForOverride(item, f.copyNumber)
 	}
 	w.visitedPath += "." + name
 	switch {
@@ -194,20 +194,20 @@ func (w *overrideWalker) setInList(n *node, path string, v *node) {
 	case f.copyNumber > 0:
 		*item = *v
 	default:
-		n.items[f.index] = v
+		n.Items[f.index] = v
 	}
 }
 
 // setInAllEntries stores a copy of v at path in every entry of the list n, including the entries
 // that it imports from manifests.
 func (w *overrideWalker) setInAllEntries(n *node, path string, v *node) {
-	if slices.ContainsFunc(n.items, func(item *node) bool { return item.get("from") != nil && item.entryName() == "" }) {
+	if slices.ContainsFunc(n.Items, func(item *node) bool { return item.Use("from") != nil && entryName(item) == "" }) {
 		w.parser.importTopicsAndUsers(w.root)
 	}
 	list := w.visitedPath
-	for _, item := range n.items {
+	for _, item := range n.Items {
 		w.visitedPath = list + ".*"
-		w.setAtPath(item, path, v.clone())
+		w.setAtPath(item, path, cloneNode(v))
 	}
 }
 
@@ -220,8 +220,8 @@ type listItemMatch struct {
 
 func matchListItem(n *node, path string) listItemMatch {
 	f := listItemMatch{index: -1, nameLength: -1}
-	for i, item := range n.items {
-		name := item.entryName()
+	for i, item := range n.Items {
+		name := entryName(item)
 		if name == "" {
 			continue
 		}
@@ -229,7 +229,7 @@ func matchListItem(n *node, path string) listItemMatch {
 		if (path == name || strings.HasPrefix(path, name+".")) && len(name) > f.nameLength {
 			f.index, f.nameLength, f.copyNumber = i, len(name), 0
 		}
-		if number, length := matchCopyInOverridePath(path, name); number > 0 && length > f.nameLength && item.get("count") != nil {
+		if number, length := matchCopyInOverridePath(path, name); number > 0 && length > f.nameLength && item.Use("count") != nil {
 			f.index, f.nameLength, f.copyNumber = i, length, number
 		}
 	}
@@ -249,10 +249,10 @@ func listEntryHint(name string, names []string, length int) string {
 }
 
 // entryName returns the value of a list entry's name or group key, or "".
-func (n *node) entryName() string {
+func entryName(n *node) string {
 	for _, key := range []string{"name", "group"} {
-		if v := n.get(key); v != nil && v.kind == scalarNode {
-			return v.text
+		if v := n.Use(key); v != nil && v.Kind == scalarNode {
+			return v.Text
 		}
 	}
 	return ""

@@ -116,7 +116,7 @@ type problemKey struct {
 // isDuplicateProblem reports whether this message was already reported at pos for another copy of a
 // list entry that is repeated with count:. If not, it records the message.
 func (r *parser) isDuplicateProblem(pos position, format string, args []any) bool {
-	if !pos.isInRepeatedEntry {
+	if !pos.IsInRepeatedEntry {
 		return false
 	}
 	s := problemKey{pos, format}
@@ -155,16 +155,16 @@ func (r *parser) errorf(pos position, format string, args ...any) {
 		r.droppedProblemCount++
 		return
 	}
-	p := scenario.Problem{File: r.fileName, Line: pos.line, Column: pos.column, Message: fmt.Sprintf(format, args...)}
-	if pos.importedFrom != "" {
-		p.Message = pos.importedFrom + ": " + p.Message
+	p := scenario.Problem{File: r.fileName, Line: pos.Line, Column: pos.Column, Message: fmt.Sprintf(format, args...)}
+	if pos.ImportedFrom != "" {
+		p.Message = pos.ImportedFrom + ": " + p.Message
 	}
 	p.Message = r.redactSecrets(p.Message)
-	if pos.overridePath != "" {
-		if key, rest, found := strings.Cut(p.Message, ": "); found && strings.HasSuffix("."+pos.overridePath, "."+key) {
+	if pos.OverridePath != "" {
+		if key, rest, found := strings.Cut(p.Message, ": "); found && strings.HasSuffix("."+pos.OverridePath, "."+key) {
 			p.Message = rest // The path already ends with the key.
 		}
-		p = scenario.Problem{File: "--set " + pos.overridePath, Message: p.Message}
+		p = scenario.Problem{File: "--set " + pos.OverridePath, Message: p.Message}
 	}
 	if len(p.Message) > maxMessageBytes {
 		p.Message = strings.ToValidUTF8(p.Message[:maxMessageBytes], "") + "…"
@@ -175,12 +175,12 @@ func (r *parser) errorf(pos position, format string, args ...any) {
 // addProblems records the problems that a settings decoder found in the map n.
 func (r *parser) addProblems(n *node, problems []scenario.Problem) {
 	for _, p := range problems {
-		pos := position{line: p.Line, column: p.Column}
+		pos := position{Line: p.Line, Column: p.Column}
 		switch {
 		case p.Line == 0:
-			pos = n.pos
+			pos = n.Position
 		case p.Line < 0: // A negative line number -n refers to the n-th --set override.
-			pos.overridePath = r.overrides[-p.Line-1].Path
+			pos.OverridePath = r.overrides[-p.Line-1].Path
 		}
 		r.errorf(pos, "%s", p.Message)
 	}

@@ -48,9 +48,9 @@ func (s repeatableList[T]) decoder(dst *yamlValue[[]yamlValue[T]]) decoder {
 	f := listDecoder(dst, s.maxLen, s.elementDecoder)
 	read := f.decode
 	f.decode = func(r *parser, label string, n *node) {
-		for _, item := range n.items {
-			if item.get("count") != nil {
-				item.markRepeated()
+		for _, item := range n.Items {
+			if item.Use("count") != nil {
+				markRepeated(item)
 			}
 		}
 		read(r, label, n)
@@ -67,11 +67,11 @@ func (s repeatableList[T]) decoder(dst *yamlValue[[]yamlValue[T]]) decoder {
 				continue
 			}
 			if total += c.count.val; total > maxRepeatCount {
-				r.errorf(c.count.node.pos, "count: the counts in %s add up to %s; the maximum is %s", label, quantity.FormatInt(int64(total)), quantity.FormatInt(maxRepeatCount))
+				r.errorf(c.count.node.Position, "count: the counts in %s add up to %s; the maximum is %s", label, quantity.FormatInt(int64(total)), quantity.FormatInt(maxRepeatCount))
 				break
 			}
 			for k := range c.count.val {
-				all = append(all, s.expandCopy(r, fmt.Sprintf("%s[%d]", label, i), &dst.val[i], n.items[i], k+1))
+				all = append(all, s.expandCopy(r, fmt.Sprintf("%s[%d]", label, i), &dst.val[i], n.Items[i], k+1))
 			}
 		}
 		dst.val = all
@@ -83,14 +83,14 @@ func (s repeatableList[T]) decoder(dst *yamlValue[[]yamlValue[T]]) decoder {
 func (s repeatableList[T]) expandCopy(r *parser, label string, template *yamlValue[T], templateNode *node, k int) yamlValue[T] {
 	result := *template
 	shared, pattern := s.repeatInfoAndNameOf(&template.val)
-	overridden := templateNode.findOverriddenCopy(k)
+	overridden := findOverriddenCopy(templateNode, k)
 	if overridden != nil {
 		result = yamlValue[T]{}
 		s.elementDecoder(&result).decode(r, label, overridden)
 	}
 	a, name := s.repeatInfoAndNameOf(&result.val)
 	if overridden != nil && a.count.valid && a.count.val != shared.count.val {
-		r.errorf(a.count.node.pos, "count cannot be set for a single copy; use the name with the * in the path")
+		r.errorf(a.count.node.Position, "count cannot be set for a single copy; use the name with the * in the path")
 	}
 	a.copyNumber, a.copyCount, a.namePattern = k, shared.count.val, pattern.val
 	name.val = nameOfCopy(name.val, k)
@@ -110,9 +110,9 @@ func checkCountPattern(r *parser, c *repeatInfo, name *yamlValue[string]) {
 	}
 	switch hasWildcard := strings.Contains(name.val, numberWildcard); {
 	case c.count.valid && !hasWildcard:
-		r.errorf(name.node.pos, "%s needs a * because the entry has a count; write %s-*, which expands to %s-1 to %s-%d", name.val, name.val, name.val, name.val, c.count.val)
+		r.errorf(name.node.Position, "%s needs a * because the entry has a count; write %s-*, which expands to %s-1 to %s-%d", name.val, name.val, name.val, name.val, c.count.val)
 	case !c.count.isSet() && hasWildcard:
-		r.errorf(name.node.pos, "%s contains a *, but the entry has no count; add a count such as count: 30, or remove the *", name.val)
+		r.errorf(name.node.Position, "%s contains a *, but the entry has no count; add a count such as count: 30, or remove the *", name.val)
 	default:
 		return
 	}
@@ -157,8 +157,8 @@ type overriddenCopy struct {
 
 // findOverriddenCopy returns the YAML tree of the given copy of a repeated list entry, or nil if no
 // override has changed that copy.
-func (n *node) findOverriddenCopy(number int) *node {
-	for _, overridden := range n.overriddenCopies {
+func findOverriddenCopy(n *node, number int) *node {
+	for _, overridden := range annotationOf(n).overriddenCopies {
 		if overridden.copyNumber == number {
 			return overridden.entry
 		}
@@ -168,42 +168,42 @@ func (n *node) findOverriddenCopy(number int) *node {
 
 // cloneCopyForOverride returns a separate YAML tree for one copy of the repeated list entry n, so
 // that an override can change that copy alone. It clones n on first use.
-func (n *node) cloneCopyForOverride(number int) *node {
-	if overridden := n.findOverriddenCopy(number); overridden != nil {
+func cloneCopyForOverride(n *node, number int) *node {
+	if overridden := findOverriddenCopy(n, number); overridden != nil {
 		return overridden
 	}
-	overridden := n.clone()
-	n.overriddenCopies = append(n.overriddenCopies, overriddenCopy{number, overridden})
+	overridden := cloneNode(n)
+	setOverriddenCopies(n, append(annotationOf(n).overriddenCopies, overriddenCopy{number, overridden}))
 	return overridden
 }
 
-func (n *node) clone() *node {
+func cloneNode(n *node) *node {
 	out := *n
-	out.overriddenCopies = nil
-	out.items = make([]*node, len(n.items))
-	for i, item := range n.items {
-		out.items[i] = item.clone()
+	setOverriddenCopies(&out, nil)
+	out.Items = make([]*node, len(n.Items))
+	for i, item := range n.Items {
+		out.Items[i] = cloneNode(item)
 	}
-	out.entries = make([]mapEntry, len(n.entries))
-	for i, e := range n.entries {
-		out.entries[i] = mapEntry{key: e.key, pos: e.pos, value: e.value.clone()}
+	out.Entries = make([]mapEntry, len(n.Entries))
+	for i, e := range n.Entries {
+		out.Entries[i] = mapEntry{Key: e.Key, Position: e.Position, Value: cloneNode(e.Value)}
 	}
 	return &out
 }
 
 // markRepeated marks all positions within a list entry that has a count: key, so that a problem
 // common to all its copies is reported once.
-func (n *node) markRepeated() {
-	n.pos.isInRepeatedEntry = true
-	for _, item := range n.items {
-		item.markRepeated()
+func markRepeated(n *node) {
+	n.IsInRepeatedEntry = true
+	for _, item := range n.Items {
+		markRepeated(item)
 	}
-	for i := range n.entries {
-		n.entries[i].pos.isInRepeatedEntry = true
-		n.entries[i].value.markRepeated()
+	for i := range n.Entries {
+		n.Entries[i].IsInRepeatedEntry = true
+		markRepeated(n.Entries[i].Value)
 	}
-	for _, overridden := range n.overriddenCopies {
-		overridden.entry.markRepeated()
+	for _, overridden := range annotationOf(n).overriddenCopies {
+		markRepeated(overridden.entry)
 	}
 }
 

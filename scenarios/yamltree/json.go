@@ -27,7 +27,8 @@ func FindJSONError(text string) (p Problem, found bool) {
 		return p, false
 	}
 	before := text[:max(0, syntaxErr.Offset-1)]
-	p.Position = Position{1 + strings.Count(before, "\n"), 1 + utf8.RuneCountInString(before[strings.LastIndexByte(before, '\n')+1:])}
+	p.Line = 1 + strings.Count(before, "\n")
+	p.Column = 1 + utf8.RuneCountInString(before[strings.LastIndexByte(before, '\n')+1:])
 	p.Message = "the text is not a valid value; put text in double quotes"
 	for _, known := range []struct{ substring, message string }{ // encoding/json has no error codes.
 		{"unexpected end", "the file ends too early; add the missing } or ]"},

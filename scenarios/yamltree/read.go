@@ -1,6 +1,7 @@
-// Package yamltree parses the subset of YAML that scenarios use into a tree of values with source
-// positions. Its error messages describe how to correct the problem. It does not interpret any
-// scenario keys.
+// Package yamltree defines the tree of YAML values with source positions that all packages share.
+// Read parses the subset of YAML that scenarios use, and its error messages describe how to correct
+// the problem. configfile.ReadYAML builds the same tree from other programs' files. The package does
+// not interpret any keys.
 package yamltree
 
 import (
@@ -56,7 +57,7 @@ func CheckSourceText(source []byte) []Problem {
 		if within[i] {
 			line = NormalizeSpaces(line)
 		}
-		found.checkLineCharacters(line, Position{i + 1, 1})
+		found.checkLineCharacters(line, Position{Line: i + 1, Column: 1})
 		if found.hasTooMany() {
 			return found
 		}
@@ -137,13 +138,13 @@ func (l *treeLoader) load(source string) (root *Node) {
 	return &Node{Kind: Empty, Position: startOfFile()}
 }
 
-func startOfFile() Position { return Position{1, 1} }
+func startOfFile() Position { return Position{Line: 1, Column: 1} }
 
 func tokenPosition(tk *token.Token) Position {
 	if tk == nil || tk.Position == nil {
 		return startOfFile()
 	}
-	return Position{max(1, tk.Position.Line), max(1, tk.Position.Column)}
+	return Position{Line: max(1, tk.Position.Line), Column: max(1, tk.Position.Column)}
 }
 
 func (l *treeLoader) reportSyntaxError(err error, source string) {
@@ -388,7 +389,7 @@ func (l *treeLoader) convertNode(from ast.Node) *Node {
 		tk := from.GetToken()
 		n.Quoted = tk.Type == token.SingleQuoteType || tk.Type == token.DoubleQuoteType
 	case *ast.LiteralNode:
-		n.Kind, n.Quoted = Scalar, true
+		n.Kind, n.Quoted, n.IsBlock = Scalar, true, true
 		if from.Value != nil {
 			n.Text = from.Value.Value
 		}

@@ -1,6 +1,11 @@
 package yamltree
 
-import "fmt"
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+)
 
 // A Kind is the type of a YAML value.
 type Kind uint8
@@ -13,17 +18,31 @@ const (
 	Map
 )
 
-// A Position is a line and column in a file, both starting at 1.
-type Position struct{ Line, Column int }
+// A Position is where a value was written.
+type Position struct {
+	Line, Column int    // both start at 1; for the n-th --set override, Line is -n
+	File         string // "" in a scenario
 
-// A Node is a YAML value with its position. Text holds a scalar as written, without quotes.
+	// The scenario parser sets the other fields when it merges values from several sources.
+
+	OverridePath       string // path of the --set override that supplied the value; "" for a value in a file
+	ImportedFrom       string // "file:line" of a value from an imported file; Line and Column then locate the import
+	DefaultOfFramework string // framework, such as Spring Boot, that supplied the value as a default; "" if explicit
+	IsInRepeatedEntry  bool   // whether the value is in a list entry that count: expands to several copies
+}
+
+// A Node is a YAML value with its position. Its methods accept a nil Node, which is a missing value.
 type Node struct {
 	Kind Kind
 	Position
-	Text    string
-	Quoted  bool // whether the scalar is a quoted or block string, and so is never a number or boolean
+	Text    string // a scalar as written, without quotes
+	Quoted  bool   // whether the scalar is a quoted or block string, and so is never a number or boolean
+	IsBlock bool   // whether the scalar is a block (| or >), whose text starts on the next line
 	Items   []*Node
 	Entries []Entry
+
+	IsUsed     bool // whether Use has returned the value; only the used parts of an imported manifest are stored
+	Annotation any  // data that the owner of the tree attaches to the value
 }
 
 // An Entry is a key-value pair of a map.
@@ -33,8 +52,25 @@ type Entry struct {
 	Value *Node
 }
 
-// Get returns the value for key, or nil if there is none.
-func (n *Node) Get(key string) *Node {
+// Get returns the value at a path of nested keys, or nil if there is none.
+func (n *Node) Get(path ...string) *Node {
+	for _, key := range path {
+		n = n.child(key)
+	}
+	return n
+}
+
+// Use is like Get, but also marks each value on the path as used.
+func (n *Node) Use(path ...string) *Node {
+	for _, key := range path {
+		if n = n.child(key); n != nil {
+			n.IsUsed = true
+		}
+	}
+	return n
+}
+
+func (n *Node) child(key string) *Node {
 	if n == nil {
 		return nil
 	}
@@ -44,6 +80,101 @@ func (n *Node) Get(key string) *Node {
 		}
 	}
 	return nil
+}
+
+// MarkAllUsed marks n and all its descendants as used.
+func (n *Node) MarkAllUsed() {
+	if n != nil {
+		n.IsUsed = true
+	}
+	for _, value := range n.Values() {
+		value.MarkAllUsed()
+	}
+}
+
+// IsMap reports whether n is a map, which may be empty.
+func (n *Node) IsMap() bool { return n != nil && n.Kind == Map }
+
+// HasText reports whether n is a scalar with exactly the given text.
+func (n *Node) HasText(text string) bool { return n != nil && n.Kind == Scalar && n.Text == text }
+
+// TrimmedText returns the text of a scalar without surrounding space, or "".
+func (n *Node) TrimmedText() string {
+	if n == nil {
+		return ""
+	}
+	return strings.TrimSpace(n.Text)
+}
+
+// ItemsOrNil returns the items of a list, or nil for any other value.
+func (n *Node) ItemsOrNil() []*Node {
+	if n == nil {
+		return nil
+	}
+	return n.Items
+}
+
+// Keys returns the keys of a map in the order of the file.
+func (n *Node) Keys() (keys []string) {
+	if n == nil {
+		return nil
+	}
+	for _, e := range n.Entries {
+		keys = append(keys, e.Key)
+	}
+	return keys
+}
+
+// Values returns the items of a list or the values of a map.
+func (n *Node) Values() []*Node {
+	if n == nil || len(n.Entries) == 0 {
+		return n.ItemsOrNil()
+	}
+	values := make([]*Node, len(n.Entries))
+	for i, e := range n.Entries {
+		values[i] = e.Value
+	}
+	return values
+}
+
+// Delete removes keys from a map.
+func (n *Node) Delete(keys ...string) {
+	if n != nil {
+		n.Entries = slices.DeleteFunc(n.Entries, func(e Entry) bool { return slices.Contains(keys, e.Key) })
+	}
+}
+
+// MergedOver returns the map n with the entries of base that it lacks, as Helm merges values files.
+func (n *Node) MergedOver(base *Node) *Node {
+	if !n.IsMap() || !base.IsMap() {
+		return cmp.Or(n, base)
+	}
+	merged, keys := &Node{Kind: Map, Position: n.Position}, n.Keys()
+	for _, e := range n.Entries {
+		e.Value = e.Value.MergedOver(base.Get(e.Key))
+		merged.Entries = append(merged.Entries, e)
+	}
+	for _, e := range base.Entries {
+		if !slices.Contains(keys, e.Key) {
+			merged.Entries = append(merged.Entries, e)
+		}
+	}
+	return merged
+}
+
+// UpdatePositions calls update for the position of n, and of each key and value below it.
+func (n *Node) UpdatePositions(update func(*Position)) {
+	if n == nil {
+		return
+	}
+	update(&n.Position)
+	for _, item := range n.Items {
+		item.UpdatePositions(update)
+	}
+	for i := range n.Entries {
+		update(&n.Entries[i].Position)
+		n.Entries[i].Value.UpdatePositions(update)
+	}
 }
 
 // A Problem is an error at a position in the file. Its message includes the correction.
