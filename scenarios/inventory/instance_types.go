@@ -7,7 +7,7 @@ import (
 	"github.com/hashicorp/hcl/v2/hclsyntax"
 
 	"github.com/kafkasim/kafkasim/scenarios/configfile"
-	"github.com/kafkasim/kafkasim/scenarios/yamltree"
+	"github.com/kafkasim/kafkasim/scenarios/strimzi"
 )
 
 // definesBrokerInstances reports whether a Terraform block defines virtual machines or Kubernetes
@@ -41,30 +41,16 @@ func (r *reader) applyBrokerInstanceType() {
 
 // describeBrokerHardware sets the instance type and the volume throughput of a Strimzi cluster, if
 // all its broker pools agree on them.
-func (r *reader) describeBrokerHardware(c *Cluster, pools []*yamltree.Node) {
+func (r *reader) describeBrokerHardware(c *Cluster, pools []strimzi.NodePool) {
 	var types, throughputs []Property
 	for _, pool := range pools {
-		if hasRole(pool, "broker") {
-			types = append(types, requiredInstanceType(pool.Get("spec", "template", "pod")))
-			throughputs = append(throughputs, r.storageClassThroughput(pool.Get("spec", "storage", "class").TrimmedText()))
+		if pool.IsBroker {
+			allowed := strimzi.AllowedNodeLabelValues(pool.Spec.Get("template", "pod"), "node.kubernetes.io/instance-type")
+			types = append(types, commonValue(valuesOf(allowed)))
+			throughputs = append(throughputs, r.storageClassThroughput(pool.Spec.Get("storage", "class").TrimmedText()))
 		}
 	}
 	c.InstanceType, c.DiskThroughput = commonValue(types), commonValue(throughputs)
-}
-
-// requiredInstanceType returns the only instance type that a pod's node affinity allows.
-func requiredInstanceType(pod *yamltree.Node) Property {
-	var types []Property
-	for _, term := range pod.Get("affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution", "nodeSelectorTerms").Values() {
-		for _, e := range term.Get("matchExpressions").Values() {
-			if e.Get("key").TrimmedText() == "node.kubernetes.io/instance-type" && e.Get("operator").TrimmedText() == "In" {
-				for _, value := range e.Get("values").Values() {
-					types = append(types, configfile.ValueAt(value))
-				}
-			}
-		}
-	}
-	return commonValue(types)
 }
 
 // storageClassThroughput returns the throughput that a StorageClass provisions with the CSI driver

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/configfile"
+	"github.com/kafkasim/kafkasim/scenarios/strimzi"
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
@@ -207,7 +208,7 @@ func (r *reader) importKafkaTopic(n *yamltree.Node) {
 		return p
 	}
 	r.addTopic(Topic{
-		Name: cmp.Or(get("topicName", "name").Value, nameOf(n)), ClusterName: cmp.Or(strimziClusterOf(n), spec.Get("kafkaClusterRef", "name").TrimmedText()), Location: configfile.LocationOf(n),
+		Name: cmp.Or(get("topicName", "name").Value, nameOf(n)), ClusterName: cmp.Or(strimzi.ClusterOf(n), spec.Get("kafkaClusterRef", "name").TrimmedText()), Location: configfile.LocationOf(n),
 		Partitions: get("partitions", "partitionCount"), ReplicationFactor: get("replicas", "replicationFactor"),
 		Settings: slices.Concat(configfile.Flatten(spec.Get("config")), configfile.Flatten(spec.Get("configs"))),
 	})

@@ -5,12 +5,9 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/configfile"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/strimzi"
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
-
-func strimziClusterOf(resource *yamltree.Node) string {
-	return resource.Get("metadata", "labels", "strimzi.io/cluster").TrimmedText()
-}
 
 // importStrimziClusters imports each Kafka resource with its node pools. It leaves the placement of
 // pods to the scenario's from: key, which also derives the pod names that alert rules need.
@@ -21,19 +18,19 @@ func (r *reader) importStrimziClusters() {
 			clusters = append(clusters, strimziCluster(n))
 		}
 	}
-	pools := map[*Cluster][]*yamltree.Node{}
+	pools := map[*Cluster][]strimzi.NodePool{}
 	for _, n := range r.resources {
 		if kindOf(n) != "KafkaNodePool" {
 			continue
 		}
-		owners := nearestClusters(clusters, strimziClusterOf(n), n.File)
+		owners := nearestClusters(clusters, strimzi.ClusterOf(n), n.File)
 		if len(owners) == 0 {
-			owners = []*Cluster{{Name: strimziClusterOf(n), Format: Strimzi, Location: configfile.LocationOf(n)}}
+			owners = []*Cluster{{Name: strimzi.ClusterOf(n), Format: Strimzi, Location: configfile.LocationOf(n)}}
 			clusters = append(clusters, owners...)
 		}
 		for _, c := range owners {
-			if !slices.ContainsFunc(pools[c], func(other *yamltree.Node) bool { return nameOf(other) == nameOf(n) }) {
-				pools[c], c.Files = append(pools[c], n), append(c.Files, n.File)
+			if !slices.ContainsFunc(pools[c], func(p strimzi.NodePool) bool { return nameOf(p.Resource) == nameOf(n) }) {
+				pools[c], c.Files = append(pools[c], strimzi.ReadNodePool(n)), append(c.Files, n.File)
 			}
 		}
 	}
@@ -48,8 +45,12 @@ func (r *reader) importStrimziClusters() {
 func strimziCluster(n *yamltree.Node) *Cluster {
 	kafka := n.Get("spec", "kafka")
 	c := &Cluster{
-		Name: nameOf(n), Format: Strimzi, Location: configfile.LocationOf(n), Version: configfile.ValueAt(kafka, "version"), Settings: brokerSettings(configfile.Flatten(kafka.Get("config"))),
-		Brokers: configfile.ValueAt(kafka, "replicas"), Controllers: configfile.ValueAt(n, "spec", "zookeeper", "replicas"), DiskSize: strimziDiskSize(kafka),
+		Name: nameOf(n), Format: Strimzi, Location: configfile.LocationOf(n),
+		Version:     configfile.ValueAt(kafka, "version"),
+		Settings:    brokerSettings(configfile.Flatten(kafka.Get("config"))),
+		Brokers:     configfile.ValueAt(kafka, "replicas"),
+		Controllers: configfile.ValueAt(n, "spec", "zookeeper", "replicas"),
+		DiskSize:    strimziDiskSize(kafka),
 	}
 	if tiered := kafka.Get("tieredStorage"); tiered != nil {
 		c.Settings = configfile.Override(c.Settings, []Property{{Name: kafkaconfig.TieredClusterSetting, Value: "true", Location: configfile.LocationOf(tiered)}})
@@ -62,15 +63,19 @@ func strimziCluster(n *yamltree.Node) *Cluster {
 
 // strimziDiskSize returns the total size of the volumes of a node pool or Kafka resource.
 func strimziDiskSize(spec *yamltree.Node) Property {
-	sizes := []Property{configfile.ValueAt(spec, "storage", "size")}
-	for _, volume := range spec.Get("storage", "volumes").Values() {
-		sizes = append(sizes, configfile.ValueAt(volume, "size"))
+	return sumOfSizes(valuesOf(strimzi.VolumeSizes(spec.Get("storage")))...)
+}
+
+// valuesOf returns scalars as properties without names.
+func valuesOf(scalars []*yamltree.Node) (all []Property) {
+	for _, n := range scalars {
+		all = append(all, configfile.ValueAt(n))
 	}
-	return sumOfSizes(sizes...)
+	return all
 }
 
 // describeNodePools counts the brokers and controllers of a cluster's node pools.
-func (c *Cluster) describeNodePools(pools []*yamltree.Node) {
+func (c *Cluster) describeNodePools(pools []strimzi.NodePool) {
 	var brokers, controllers Property
 	isCombined := true
 	add := func(total *Property, replicas Property) {
@@ -80,22 +85,18 @@ func (c *Cluster) describeNodePools(pools []*yamltree.Node) {
 		}
 	}
 	for _, pool := range pools {
-		replicas := configfile.ValueAt(pool, "spec", "replicas")
-		if hasRole(pool, "broker") {
+		replicas := configfile.ValueAt(pool.Replicas)
+		if pool.IsBroker {
 			add(&brokers, replicas)
-			c.DiskSize = firstPresent(strimziDiskSize(pool.Get("spec")), c.DiskSize)
+			c.DiskSize = firstPresent(strimziDiskSize(pool.Spec), c.DiskSize)
 		}
-		if hasRole(pool, "controller") {
+		if pool.IsController {
 			add(&controllers, replicas)
-			isCombined = isCombined && hasRole(pool, "broker")
+			isCombined = isCombined && pool.IsBroker
 		}
 	}
 	c.Brokers = firstPresent(brokers, c.Brokers)
 	if controllers.Value != "" {
 		c.setControllers(controllers, isCombined)
 	}
-}
-
-func hasRole(pool *yamltree.Node, role string) bool {
-	return slices.ContainsFunc(pool.Get("spec", "roles").Values(), func(n *yamltree.Node) bool { return n.TrimmedText() == role })
 }

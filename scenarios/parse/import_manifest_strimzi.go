@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/strimzi"
 )
 
 // A cluster and its topics can be imported from Strimzi's Kafka, KafkaNodePool and KafkaTopic
@@ -38,7 +39,10 @@ func (r *parser) importStrimziCluster(cluster *node, name string) {
 		m.warnings = append(m.warnings, positionedMessage{found[0].Position, "the file contains node pools but no Kafka resource, so the newest Kafka version and its defaults are simulated"})
 	}
 	pools, otherClusters := selectNodePools(found, kafka)
-	r.checkReplicaCounts(append(pools, kafka.Use("spec", "kafka")))
+	for _, pool := range pools {
+		r.checkReplicaCount(pool.Replicas)
+	}
+	r.checkReplicaCount(kafka.Use("spec", "kafka", "replicas"))
 	m.translateNodePools(pools, kafka)
 	if r.strimziNamesByCluster == nil {
 		r.strimziNamesByCluster = map[string]*scenario.StrimziNames{}
@@ -65,13 +69,13 @@ func (r *parser) importStrimziCluster(cluster *node, name string) {
 
 // selectNodePools returns the node pools that belong to a Kafka resource, and the cluster names of
 // the remaining pools.
-func selectNodePools(manifests []*node, kafka *node) (pools []*node, others []string) {
+func selectNodePools(manifests []*node, kafka *node) (pools []strimzi.NodePool, others []string) {
 	for _, n := range manifests {
-		clusterName := strimziClusterLabel(n)
+		clusterName := strimzi.ClusterOf(n)
 		switch {
 		case !n.Use("kind").HasText("KafkaNodePool"):
 		case kafka == nil, clusterName == "", resourceName(kafka) == "", clusterName == resourceName(kafka):
-			pools = append(pools, n)
+			pools = append(pools, strimzi.ReadNodePool(n))
 		case !slices.Contains(others, clusterName):
 			others = append(others, clusterName)
 		}
@@ -79,19 +83,11 @@ func selectNodePools(manifests []*node, kafka *node) (pools []*node, others []st
 	return pools, others
 }
 
-// checkReplicaCounts reports each replicas field that is not an integer. It accepts whole manifests
-// and their spec maps.
-func (r *parser) checkReplicaCounts(manifests []*node) {
-	for _, n := range manifests {
-		if spec := n.Use("spec"); spec != nil {
-			n = spec
-		}
-		if replicas := n.Use("replicas"); replicas != nil {
-			if _, err := strconv.Atoi(replicas.Text); err != nil {
-				r.errorf(replicas.Position, "replicas: %s is not a whole number", describeNode(replicas))
-				r.importFailed = true
-			}
-		}
+// checkReplicaCount reports a replicas field that is not an integer. replicas may be nil.
+func (r *parser) checkReplicaCount(replicas *node) {
+	if _, err := strconv.Atoi(textOrEmpty(replicas)); replicas != nil && err != nil {
+		r.errorf(replicas.Position, "replicas: %s is not a whole number", describeNode(replicas))
+		r.importFailed = true
 	}
 }
 
@@ -180,14 +176,6 @@ func appendManifestsOfKind(n *node, found []*node, wanted func(string) bool) []*
 // resourceName returns the metadata.name of a manifest, or "".
 func resourceName(n *node) string {
 	if name := n.Use("metadata", "name"); name != nil {
-		return name.Text
-	}
-	return ""
-}
-
-// strimziClusterLabel returns the strimzi.io/cluster label of a manifest, or "".
-func strimziClusterLabel(n *node) string {
-	if name := n.Use("metadata", "labels", "strimzi.io/cluster"); name != nil {
 		return name.Text
 	}
 	return ""
@@ -301,45 +289,37 @@ func textOrEmpty(n *node) string {
 	return n.Text
 }
 
-// A strimziNodePool is a set of nodes with the same roles and placement.
-type strimziNodePool struct {
-	nodeCount              int
-	pos                    position
-	isBroker, isController bool
-	racks                  []string // zones to which the pool's nodes are assigned in turn; empty if the manifest names none
-	minZoneCount           *node    // minimum number of zones that the pool spreads over; nil if unspecified
+// A placedNodePool is a node pool with the zones of its nodes.
+type placedNodePool struct {
+	strimzi.NodePool
+	nodeCount    int
+	pos          position
+	racks        []string // zones to which the pool's nodes are assigned in turn; empty if the manifest names none
+	minZoneCount *node    // minimum number of zones that the pool spreads over; nil if unspecified
 }
 
-// parseNodePool reads one KafkaNodePool resource.
-func (m *manifestImport) parseNodePool(n, kafka *node) strimziNodePool {
-	p := strimziNodePool{pos: n.Position}
-	spec := n.Use("spec")
-	m.handleOptionalMap(spec, "spec.", addIgnoredKeys(map[string]keyHandler{
-		"replicas": func(n *node) {
-			p.pos = n.Position
-			p.nodeCount, _ = strconv.Atoi(n.Text) // An invalid replica count parses as 0 nodes.
-		},
-		"roles": func(roles *node) {
-			for _, role := range roles.Items {
-				role.IsUsed = true
-				p.isBroker, p.isController = p.isBroker || role.Text == "broker", p.isController || role.Text == "controller"
-			}
-		},
-		"storage": m.warnAboutEphemeralStorage,
-	}, "template"+ignoredHardwareKeys))
-	p.assignRacks(spec, kafka)
+// placeNodePool determines the zones of a node pool, and warns about its keys that are not modelled.
+func (m *manifestImport) placeNodePool(pool strimzi.NodePool, kafka *node) placedNodePool {
+	p := placedNodePool{NodePool: pool, pos: pool.Resource.Position}
+	if pool.Replicas != nil && pool.Replicas.Kind != emptyNode {
+		p.pos = pool.Replicas.Position
+		p.nodeCount, _ = strconv.Atoi(pool.Replicas.Text) // An invalid replica count parses as 0 nodes.
+	}
+	handlers := map[string]keyHandler{"storage": m.warnAboutEphemeralStorage}
+	m.handleOptionalMap(pool.Spec, "spec.", addIgnoredKeys(handlers, "replicas roles template"+ignoredHardwareKeys))
+	p.assignRacks(kafka)
 	return p
 }
 
 // assignRacks determines the zones of the pool's nodes. The pool's template takes precedence over
 // the template of the Kafka resource (KafkaPool.java).
-func (p *strimziNodePool) assignRacks(spec, kafka *node) {
+func (p *placedNodePool) assignRacks(kafka *node) {
 	rack := kafka.Use("spec", "kafka", "rack")
 	if rack == nil {
 		return
 	}
 	template := func(part string) *node {
-		if own := spec.Use("template", part); own != nil {
+		if own := p.Spec.Use("template", part); own != nil {
 			return own
 		}
 		return kafka.Use("spec", "kafka", "template", part)
@@ -352,43 +332,46 @@ func (p *strimziNodePool) assignRacks(spec, kafka *node) {
 		}
 	}
 	if label := rack.Use("topologyKey"); label != nil {
-		p.racks, p.minZoneCount = affinityZones(template("pod"), label.Text), minTopologyDomains(template("pod"), label.Text)
+		p.racks, p.minZoneCount = nil, minTopologyDomains(template("pod"), label.Text)
+		for _, zone := range strimzi.AllowedNodeLabelValues(template("pod"), label.Text) {
+			p.racks = append(p.racks, zone.Text)
+		}
 	}
 }
 
 // translateNodePools counts the brokers and controllers in the node pools, and assigns racks if a
 // pool is pinned to zones. A Kafka resource without node pools is treated as one pool of brokers.
-func (m *manifestImport) translateNodePools(manifests []*node, kafka *node) {
-	var pools []strimziNodePool
-	for _, n := range manifests {
-		pools = append(pools, m.parseNodePool(n, kafka))
+func (m *manifestImport) translateNodePools(declared []strimzi.NodePool, kafka *node) {
+	var pools []placedNodePool
+	for _, pool := range declared {
+		pools = append(pools, m.placeNodePool(pool, kafka))
 	}
 	if replicas := kafka.Use("spec", "kafka", "replicas"); len(pools) == 0 && replicas != nil {
-		implicit := strimziNodePool{pos: replicas.Position, isBroker: true}
+		implicit := placedNodePool{NodePool: strimzi.NodePool{IsBroker: true}, pos: replicas.Position}
 		implicit.nodeCount, _ = strconv.Atoi(replicas.Text)
-		implicit.assignRacks(nil, kafka)
+		implicit.assignRacks(kafka)
 		m.warnAboutEphemeralStorage(kafka.Use("spec", "kafka", "storage"))
 		pools = append(pools, implicit)
 	}
-	if m.scenarioNode.Use("racks") != nil || !slices.ContainsFunc(pools, func(p strimziNodePool) bool { return p.isBroker && len(p.racks) > 0 }) {
+	if m.scenarioNode.Use("racks") != nil || !slices.ContainsFunc(pools, func(p placedNodePool) bool { return p.IsBroker && len(p.racks) > 0 }) {
 		m.setRackCount(pools, kafka.Use("spec", "kafka", "rack"))
 	}
 	if len(pools) == 0 {
 		return
 	}
-	m.setNodesOfRole("brokers", pools, func(p strimziNodePool) bool { return p.isBroker })
+	m.setNodesOfRole("brokers", pools, func(p placedNodePool) bool { return p.IsBroker })
 	combinedCount := 0
 	for _, p := range pools {
-		if p.isBroker && p.isController {
+		if p.IsBroker && p.IsController {
 			combinedCount += p.nodeCount
 		}
 	}
-	switch dedicated := slices.ContainsFunc(pools, func(p strimziNodePool) bool { return p.isController && !p.isBroker }); {
+	switch dedicated := slices.ContainsFunc(pools, func(p placedNodePool) bool { return p.IsController && !p.IsBroker }); {
 	case dedicated:
 		if combinedCount > 0 {
 			m.warnings = append(m.warnings, positionedMessage{pools[0].pos, "only some controllers are also brokers; all of them are simulated as dedicated controllers"})
 		}
-		m.setNodesOfRole("controllers", pools, func(p strimziNodePool) bool { return p.isController })
+		m.setNodesOfRole("controllers", pools, func(p placedNodePool) bool { return p.IsController })
 	case combinedCount > 0:
 		m.setScalarKey("controllers", "0", pools[0].pos)
 		m.setScalarKey("voters", strconv.Itoa(combinedCount), pools[0].pos)
@@ -397,8 +380,8 @@ func (m *manifestImport) translateNodePools(manifests []*node, kafka *node) {
 
 // setRackCount sets the number of racks from a topology spread constraint, for clusters whose
 // broker pools are not pinned to zones.
-func (m *manifestImport) setRackCount(pools []strimziNodePool, rack *node) {
-	i := slices.IndexFunc(pools, func(p strimziNodePool) bool { return p.isBroker && p.minZoneCount != nil })
+func (m *manifestImport) setRackCount(pools []placedNodePool, rack *node) {
+	i := slices.IndexFunc(pools, func(p placedNodePool) bool { return p.IsBroker && p.minZoneCount != nil })
 	switch {
 	case m.scenarioNode.Use("zones") != nil: // This alias of racks overrides the manifest.
 	case i >= 0:
@@ -413,7 +396,7 @@ func (m *manifestImport) setRackCount(pools []strimziNodePool, rack *node) {
 
 // setNodesOfRole sets key to the number of nodes with a role, or to a list of the nodes if their
 // racks are known.
-func (m *manifestImport) setNodesOfRole(key string, pools []strimziNodePool, hasRole func(strimziNodePool) bool) {
+func (m *manifestImport) setNodesOfRole(key string, pools []placedNodePool, hasRole func(placedNodePool) bool) {
 	total, racks := 0, false
 	pos := pools[0].pos
 	for _, p := range slices.Backward(pools) {
@@ -438,24 +421,6 @@ func (m *manifestImport) setNodesOfRole(key string, pools []strimziNodePool, has
 		}
 	}
 	m.setKey(key, list)
-}
-
-// affinityZones returns the values that the required node affinity of a pod template allows for a
-// label.
-func affinityZones(n *node, label string) []string {
-	terms := n.Use("affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution", "nodeSelectorTerms")
-	var zones []string
-	for _, term := range terms.ItemsOrNil() {
-		for _, e := range term.Use("matchExpressions").ItemsOrNil() {
-			if key, values := e.Use("key"), e.Use("values"); key.HasText(label) && e.Use("operator").HasText("In") && values != nil {
-				values.MarkAllUsed()
-				for _, value := range values.Items {
-					zones = append(zones, value.Text)
-				}
-			}
-		}
-	}
-	return zones
 }
 
 // minTopologyDomains returns the minimum number of zones that a pod template spreads over, or nil

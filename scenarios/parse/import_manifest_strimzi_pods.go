@@ -7,11 +7,12 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/strimzi"
 )
 
 // readStrimziNames returns the cluster name, namespace and pod names defined by a Strimzi Kafka
 // resource and its node pools. kafka may be nil.
-func readStrimziNames(kafka *node, pools []*node) *scenario.StrimziNames {
+func readStrimziNames(kafka *node, pools []strimzi.NodePool) *scenario.StrimziNames {
 	names := &scenario.StrimziNames{Cluster: resourceName(kafka), Namespace: textOrEmpty(kafka.Use("metadata", "namespace"))}
 	if len(pools) == 0 {
 		spec := kafka.Use("spec", "kafka")
@@ -22,26 +23,22 @@ func readStrimziNames(kafka *node, pools []*node) *scenario.StrimziNames {
 	}
 	ids := assignNodeIDs(pools)
 	for i, pool := range pools {
-		names.Cluster = cmp.Or(names.Cluster, strimziClusterLabel(pool))
-		names.Namespace = cmp.Or(names.Namespace, textOrEmpty(pool.Use("metadata", "namespace")))
+		names.Cluster = cmp.Or(names.Cluster, strimzi.ClusterOf(pool.Resource))
+		names.Namespace = cmp.Or(names.Namespace, textOrEmpty(pool.Resource.Use("metadata", "namespace")))
 		role := &names.Controllers
-		if hasBrokerRole(pool) {
+		if pool.IsBroker {
 			role = &names.Brokers
 		}
 		for _, id := range ids[i] {
-			*role = append(*role, scenario.StrimziPod{Pool: cmp.Or(resourceName(pool), scenario.DefaultNodePool), NodeID: id, Volume: firstVolumeID(pool.Use("spec"))})
+			*role = append(*role, scenario.StrimziPod{Pool: cmp.Or(resourceName(pool.Resource), scenario.DefaultNodePool), NodeID: id, Volume: firstVolumeID(pool.Spec)})
 			names.NextNodeID = max(names.NextNodeID, id+1)
 		}
 	}
 	return names
 }
 
-func hasBrokerRole(pool *node) bool {
-	return slices.ContainsFunc(pool.Use("spec", "roles").ItemsOrNil(), func(n *node) bool { return n.Text == "broker" })
-}
-
 func replicaCount(spec *node) int {
-	n, _ := strconv.Atoi(textOrEmpty(spec.Use("replicas"))) // Ignore the error, because checkReplicaCounts reports it.
+	n, _ := strconv.Atoi(textOrEmpty(spec.Use("replicas"))) // Ignore the error, because checkReplicaCount reports it.
 	return min(max(n, 0), maxBrokers)
 }
 
@@ -55,30 +52,32 @@ func firstVolumeID(spec *node) string {
 // assignNodeIDs returns the node IDs of each pool, as Strimzi's NodeIdAssignor.java chooses them: a
 // pool keeps the IDs of its status, then takes those of its next-node-ids annotation, then the lowest
 // unused ones. Pools are taken in the order of their names, in which Kubernetes lists them.
-func assignNodeIDs(pools []*node) [][]int {
+func assignNodeIDs(pools []strimzi.NodePool) [][]int {
 	ids, used := make([][]int, len(pools)), map[int]bool{}
 	take := func(pool, id int) {
-		if !used[id] && len(ids[pool]) < replicaCount(pools[pool].Use("spec")) && len(used) < 2*maxBrokers {
+		if !used[id] && len(ids[pool]) < replicaCount(pools[pool].Spec) && len(used) < 2*maxBrokers {
 			ids[pool], used[id] = append(ids[pool], id), true
 		}
 	}
 	order := make([]int, len(pools))
 	for i, pool := range pools {
 		order[i] = i
-		for _, item := range pool.Use("status", "nodeIds").ItemsOrNil() {
+		for _, item := range pool.Resource.Use("status", "nodeIds").ItemsOrNil() {
 			item.IsUsed = true
 			if id, err := strconv.Atoi(item.Text); err == nil && id >= 0 {
 				take(i, id)
 			}
 		}
 	}
-	slices.SortStableFunc(order, func(a, b int) int { return strings.Compare(resourceName(pools[a]), resourceName(pools[b])) })
+	slices.SortStableFunc(order, func(a, b int) int {
+		return strings.Compare(resourceName(pools[a].Resource), resourceName(pools[b].Resource))
+	})
 	lowest := 0
 	for _, i := range order {
-		for _, id := range parseNodeIDs(textOrEmpty(pools[i].Use("metadata", "annotations", "strimzi.io/next-node-ids"))) {
+		for _, id := range parseNodeIDs(textOrEmpty(pools[i].Resource.Use("metadata", "annotations", "strimzi.io/next-node-ids"))) {
 			take(i, id)
 		}
-		for ; len(ids[i]) < replicaCount(pools[i].Use("spec")) && len(used) < 2*maxBrokers; lowest++ {
+		for ; len(ids[i]) < replicaCount(pools[i].Spec) && len(used) < 2*maxBrokers; lowest++ {
 			take(i, lowest)
 		}
 		slices.Sort(ids[i])

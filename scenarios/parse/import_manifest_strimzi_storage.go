@@ -4,15 +4,16 @@ import (
 	"strconv"
 
 	"github.com/kafkasim/kafkasim/scenarios/configfile"
+	"github.com/kafkasim/kafkasim/scenarios/strimzi"
 )
 
 // applyVolumeSize sets a cluster's disk size to the volumes of its smallest brokers, unless the
 // scenario sets it.
-func applyVolumeSize(cluster, kafka *node, pools []*node) {
+func applyVolumeSize(cluster, kafka *node, pools []strimzi.NodePool) {
 	specs := []*node{kafka.Use("spec", "kafka")}
 	for _, pool := range pools {
-		if hasBrokerRole(pool) {
-			specs = append(specs, pool.Use("spec"))
+		if pool.IsBroker {
+			specs = append(specs, pool.Spec)
 		}
 	}
 	smallest, pos := 0, cluster.Position
@@ -36,10 +37,10 @@ func applyVolumeSize(cluster, kafka *node, pools []*node) {
 }
 
 // volumeMebibytes returns the total size of a storage definition, which may be nil.
-func volumeMebibytes(storage *node) int {
-	total, _ := configfile.KubernetesMebibytes(textOrEmpty(storage.Use("size"))) // A missing size counts as 0.
-	for _, volume := range storage.Use("volumes").ItemsOrNil() {
-		total += volumeMebibytes(volume)
+func volumeMebibytes(storage *node) (total int) {
+	for _, size := range strimzi.VolumeSizes(storage) {
+		mebibytes, _ := configfile.KubernetesMebibytes(size.Text) // An invalid size counts as 0.
+		total += mebibytes
 	}
 	return total
 }

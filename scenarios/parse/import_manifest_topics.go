@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/scenarios/strimzi"
 )
 
 // importTopicsAndUsers replaces each topic or user entry that has a from: key with the resources in
@@ -82,7 +83,7 @@ func (r *parser) kafkaResourceOf(root, topic *node) *node {
 func (r *parser) filterByCluster(topics []*node, kafka, from *node, noun string) []*node {
 	var clusters []string
 	for _, topic := range topics {
-		if name := strimziClusterLabel(topic); name != "" && !slices.Contains(clusters, name) {
+		if name := strimzi.ClusterOf(topic); name != "" && !slices.Contains(clusters, name) {
 			clusters = append(clusters, name)
 		}
 	}
@@ -96,7 +97,7 @@ func (r *parser) filterByCluster(topics []*node, kafka, from *node, noun string)
 	}
 	namespace := textOrEmpty(kafka.Use("metadata", "namespace"))
 	inSameCluster := func(topic *node) bool {
-		return strimziClusterLabel(topic) == "" || strimziClusterLabel(topic) == resourceName(kafka)
+		return strimzi.ClusterOf(topic) == "" || strimzi.ClusterOf(topic) == resourceName(kafka)
 	}
 	belongs := func(topic *node) bool {
 		name := textOrEmpty(topic.Use("metadata", "namespace"))

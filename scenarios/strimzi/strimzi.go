@@ -1,0 +1,56 @@
+// Package strimzi reads the fields of Strimzi's resources (kafka.strimzi.io, v1beta2 and v1) that both
+// a scenario's from: key and the inventory need. It returns YAML nodes, so that callers can report
+// positions, and it marks what it reads as used, so that a scenario stores those parts of a manifest.
+package strimzi
+
+import "github.com/kafkasim/kafkasim/scenarios/yamltree"
+
+// ClusterOf returns the name of the cluster to which a node pool, topic or user belongs, or "".
+func ClusterOf(resource *yamltree.Node) string {
+	return resource.Use("metadata", "labels", "strimzi.io/cluster").TrimmedText()
+}
+
+// A NodePool is a KafkaNodePool resource. Spec and Replicas are nil if the manifest lacks them.
+type NodePool struct {
+	Resource, Spec, Replicas *yamltree.Node
+	IsBroker, IsController   bool
+}
+
+// ReadNodePool reads the size and the roles of a KafkaNodePool resource.
+func ReadNodePool(resource *yamltree.Node) NodePool {
+	spec := resource.Use("spec")
+	pool := NodePool{Resource: resource, Spec: spec, Replicas: spec.Use("replicas")}
+	for _, role := range spec.Use("roles").ItemsOrNil() {
+		role.MarkAllUsed()
+		pool.IsBroker = pool.IsBroker || role.HasText("broker")
+		pool.IsController = pool.IsController || role.HasText("controller")
+	}
+	return pool
+}
+
+// VolumeSizes returns the size of each volume of a storage definition, which has several if its
+// type is jbod.
+func VolumeSizes(storage *yamltree.Node) (sizes []*yamltree.Node) {
+	if size := storage.Use("size"); size != nil {
+		sizes = append(sizes, size)
+	}
+	for _, volume := range storage.Use("volumes").ItemsOrNil() {
+		sizes = append(sizes, VolumeSizes(volume)...)
+	}
+	return sizes
+}
+
+// AllowedNodeLabelValues returns the values that the required node affinity of a pod template allows
+// for a node label, such as the zone or the instance type.
+func AllowedNodeLabelValues(pod *yamltree.Node, label string) (allowed []*yamltree.Node) {
+	terms := pod.Use("affinity", "nodeAffinity", "requiredDuringSchedulingIgnoredDuringExecution", "nodeSelectorTerms")
+	for _, term := range terms.ItemsOrNil() {
+		for _, e := range term.Use("matchExpressions").ItemsOrNil() {
+			if values := e.Use("values"); e.Use("key").HasText(label) && e.Use("operator").HasText("In") {
+				values.MarkAllUsed()
+				allowed = append(allowed, values.ItemsOrNil()...)
+			}
+		}
+	}
+	return allowed
+}
