@@ -1,6 +1,6 @@
 // Package configfile reads the syntax of other programs' configuration files: .properties, .env, INI,
-// YAML and JSON, including files that are embedded in them. Every value keeps its file and line.
-// The package does not know what the values mean to Kafka.
+// YAML, JSON and Terraform, including files that are embedded in them. Every value keeps its file and
+// line. The package does not know what the values mean to Kafka.
 package configfile
 
 import (

@@ -2,7 +2,6 @@ package inventory
 
 import (
 	"cmp"
-	"errors"
 	"path"
 	"slices"
 	"strings"
@@ -12,8 +11,6 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/configfile"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
-
-var errInvalidHCL = errors.New("invalid Terraform syntax; check the file with `terraform validate`")
 
 // maxModuleDepth limits the nesting of local modules, which may call each other in a cycle.
 const maxModuleDepth = 3

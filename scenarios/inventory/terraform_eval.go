@@ -35,11 +35,10 @@ func (r *reader) newTerraformModule(directory string) *terraformModule {
 	m := &terraformModule{directory: directory, definitions: map[string]hclsyntax.Expression{}}
 	var assignments []*hclsyntax.Attribute
 	for _, f := range files {
-		parsed, problems := hclsyntax.ParseConfig([]byte(f.Text), f.Path, hcl.InitialPos)
-		body, ok := parsed.Body.(*hclsyntax.Body)
+		body, err := configfile.ReadTerraform(f.Path, f.Text)
 		switch name := path.Base(f.Path); {
-		case problems.HasErrors() || !ok:
-			r.noteUnreadable(f, errInvalidHCL)
+		case err != nil:
+			r.noteUnreadable(f, err)
 		case path.Ext(name) == ".tf":
 			m.blocks = append(m.blocks, body.Blocks...)
 		case name == "terraform.tfvars" || strings.HasSuffix(name, ".auto.tfvars") || isOnlyVariablesFile(files):

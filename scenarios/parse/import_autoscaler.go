@@ -176,7 +176,11 @@ func (r *parser) findAutoscalerManifest(name string, pos position, source []byte
 		return nil
 	}
 	if text := timeseries.DecodeText(source); isTerraform(text) {
-		root := parseTerraform(text)
+		root, err := convertTerraform(name, text)
+		if err != nil {
+			r.errorf(pos, "from: %s: %v", name, err)
+			return nil
+		}
 		setImportPositions(root, name, 0, pos)
 		r.importedFileByName(name).addParsedManifest(0, root)
 		roots = []*node{root}

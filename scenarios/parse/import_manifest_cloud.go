@@ -7,7 +7,7 @@ import (
 )
 
 // AWS scaling policies are often part of a template. CloudFormation templates use YAML tags that
-// must be removed before parsing. Terraform files are converted to CloudFormation's structure.
+// must be removed before parsing.
 
 // stripCloudFormationTags replaces tags such as !Ref and !Sub with spaces, which preserves column
 // numbers.
@@ -18,11 +18,6 @@ func stripCloudFormationTags(text string) string {
 	return regexp.MustCompile(`([\s\[,])![A-Z]\w+(\s)`).ReplaceAllStringFunc(text, func(tag string) string {
 		return tag[:1] + strings.Repeat(" ", len(tag)-2) + tag[len(tag)-1:]
 	})
-}
-
-// isTerraform reports whether text contains an autoscaling policy in Terraform syntax.
-func isTerraform(text string) bool {
-	return regexp.MustCompile(`(?m)^\s*resource\s+"aws_(app)?autoscaling_policy"`).MatchString(text)
 }
 
 // completeAWSPolicies copies the minimum capacity, the maximum capacity and the parameter defaults
@@ -111,76 +106,4 @@ func usesUnmodelledMetric(n *node) bool {
 	}
 	s, known := lookupMonitoringMetric(predefined.Use("PredefinedMetricType").Text)
 	return known && s.measuredQuantity == ""
-}
-
-// parseTerraform converts the blocks and literal values of a Terraform file into a tree with
-// CloudFormation's structure. Expressions are kept as text.
-func parseTerraform(text string) *node {
-	var (
-		blockStart  = regexp.MustCompile(`^"?(\w+)"?((?:\s+"[^"]*")*)\s*=?\s*\{$`)
-		inlineBlock = regexp.MustCompile(`^(\w+)\s*\{\s*(\w+)\s*=\s*(.*?)\s*\}$`)
-		assignment  = regexp.MustCompile(`^"?(\w+)"?\s*=\s*(.*?),?$`)
-	)
-	root := &node{Kind: mapNode, Position: position{Line: 1, Column: 1}}
-	stack := []*node{root}
-	for i, line := range strings.Split(text, "\n") {
-		plain := strings.TrimSpace(regexp.MustCompile(`\s(#|//).*$`).ReplaceAllString(" "+line, ""))
-		pos := position{Line: i + 1, Column: 1 + len(line) - len(strings.TrimLeft(line, " \t"))}
-		last := stack[len(stack)-1]
-		scalar := func(text string) *node { return &node{Kind: scalarNode, Position: pos, Text: strings.Trim(text, `"`)} }
-		if m := inlineBlock.FindStringSubmatch(plain); m != nil {
-			addMap(last, toPascalCase(m[1]), pos).Entries = []mapEntry{{Key: toPascalCase(m[2]), Position: pos, Value: scalar(m[3])}}
-		} else if m := blockStart.FindStringSubmatch(plain); m != nil {
-			if last == root {
-				stack = append(stack, addTerraformBlock(root, m[1], strings.Fields(strings.ReplaceAll(m[2], `"`, " ")), pos))
-				continue
-			}
-			stack = append(stack, addMap(last, toPascalCase(m[1]), pos))
-		} else if strings.HasPrefix(plain, "}") && len(stack) > 1 {
-			stack = stack[:len(stack)-1]
-		} else if m := assignment.FindStringSubmatch(plain); m != nil && !strings.ContainsAny(m[2][:min(1, len(m[2]))], "[{<") {
-			last.Entries = append(last.Entries, mapEntry{Key: toPascalCase(m[1]), Position: pos, Value: scalar(m[2])})
-		}
-	}
-	return root
-}
-
-// addTerraformBlock adds a Terraform resource or variable under CloudFormation's Resources or
-// Parameters, and returns its map.
-func addTerraformBlock(n *node, kind string, labels []string, pos position) *node {
-	name := strings.Join(labels, ".")
-	if kind == "variable" {
-		return addMap(getOrAddMap(n, "Parameters", pos), "var."+name, pos)
-	}
-	return addMap(addMap(getOrAddMap(n, "Resources", pos), name, pos), "Properties", pos)
-}
-
-// getOrAddMap returns the map under key, creating it if necessary.
-func getOrAddMap(n *node, key string, pos position) *node {
-	if existing := n.Use(key); existing != nil {
-		return existing
-	}
-	return addMap(n, key, pos)
-}
-
-// addMap adds an empty map under key and returns it. Repeated keys become a list of maps.
-func addMap(n *node, key string, pos position) *node {
-	child := &node{Kind: mapNode, Position: pos}
-	for i := range n.Entries {
-		if e := &n.Entries[i]; e.Key == key {
-			if e.Value.Kind != listNode {
-				e.Value = &node{Kind: listNode, Position: e.Position, Items: []*node{e.Value}}
-			}
-			e.Value.Items = append(e.Value.Items, child)
-			return child
-		}
-	}
-	n.Entries = append(n.Entries, mapEntry{Key: key, Position: pos, Value: child})
-	return child
-}
-
-// toPascalCase converts target_value to TargetValue.
-func toPascalCase(snake string) string {
-	name := toCamelCase(snake)
-	return strings.ToUpper(name[:1]) + name[1:]
 }

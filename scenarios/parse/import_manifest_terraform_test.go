@@ -1,0 +1,66 @@
+package parse
+
+import (
+	"reflect"
+	"strings"
+	"testing"
+)
+
+// terraformPolicy returns a file in which extra is on line 15, inside the policy's configuration.
+func terraformPolicy(extra string) []byte {
+	return []byte(`variable "target" {
+  default = 60
+}
+resource "aws_appautoscaling_target" "readers" {
+  min_capacity = 2
+  max_capacity = 4
+}
+resource "aws_appautoscaling_policy" "cpu" {
+  depends_on = [aws_appautoscaling_target.readers]
+  target_tracking_scaling_policy_configuration {
+    target_value = var.target // percent
+    predefined_metric_specification {
+      predefined_metric_type = "ECSServiceAverageCPUUtilization"
+    }
+    ` + extra + `
+  }
+}
+`)
+}
+
+func TestTerraformCommentsAreNotApplied(t *testing.T) {
+	t.Parallel()
+	const defaults = "{kind: target_tracking, metric: cpu, target: 60 %, min: 2, max: 4"
+	for extra, extraKeys := range map[string]string{
+		"scale_in_cooldown = 900":               ", scale_in_cooldown: 15 min",
+		"# scale_in_cooldown = 900":             "",
+		"/*\nscale_in_cooldown = 900\n*/":       "",
+		"/*\n}\n*/\nscale_in_cooldown = 900":    ", scale_in_cooldown: 15 min",
+		"scale_in_cooldown = 900 /* not 600 */": ", scale_in_cooldown: 15 min",
+	} {
+		spec, problems := parseWithAutoscalerFile("{from: main.tf}", terraformPolicy(extra))
+		if len(problems) > 0 {
+			t.Errorf("%q: %v", extra, problems)
+			continue
+		}
+		if got, want := spec.Groups[0].Autoscaler, mustParseAutoscaler(t, defaults+extraKeys+"}"); !reflect.DeepEqual(got, want) {
+			t.Errorf("%q: %+v, want %+v", extra, got, want)
+		}
+	}
+}
+
+func TestReportsErrorsInTerraformPolicies(t *testing.T) {
+	t.Parallel()
+	deeplyNested := "scale_in_cooldown = " + strings.Repeat("(", 2000) + "1" + strings.Repeat(")", 2000)
+	for source, want := range map[string]string{
+		string(terraformPolicy(`scale_in_cooldown = "soon"`)): `main.tf:15:5: scale_in_cooldown: "soon s" is not a duration`,
+		string(terraformPolicy("scale_in_cooldown = {")):      "main.tf: invalid Terraform syntax",
+		string(terraformPolicy(deeplyNested)):                 "main.tf: invalid Terraform syntax",
+		"/*\n" + string(terraformPolicy("")) + "*/\n":         "main.tf contains no KEDA ScaledObject",
+	} {
+		_, problems := parseWithAutoscalerFile("{from: main.tf}", []byte(source))
+		if len(problems) != 1 || !strings.Contains(problems[0].Error(), want) {
+			t.Errorf("got %v, want %q", problems, want)
+		}
+	}
+}
