@@ -1,0 +1,194 @@
+package audit
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/cockroachdb/datadriven"
+	"github.com/rogpeppe/go-internal/txtar"
+
+	"github.com/kafkasim/kafkasim/internal/effort"
+	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/draft"
+	"github.com/kafkasim/kafkasim/scenarios/failure"
+	"github.com/kafkasim/kafkasim/scenarios/inventory"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// TestScripts runs the files in testdata. These commands define the setup:
+//
+//	scenario [address=HOST:PORT] [assumed-traffic]   the input is a scenario
+//	files                                            the input is a txtar archive of a user's files
+//
+// These commands audit it. Their input holds --set values, one on each line:
+//
+//	audit [faults] [evidence]   prints the report without running the batch model; evidence adds the notes
+//	simulate                    prints what each finding's experiment shows in the batch model
+//	patch                       prints the diff of the fixes, and the findings that remain
+func TestScripts(t *testing.T) {
+	t.Parallel()
+	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
+		t.Helper()
+		t.Parallel()
+		var s script
+		datadriven.RunTest(t, path, s.run)
+	})
+}
+
+type script struct {
+	files []inventory.File
+	read  func(files []inventory.File, set []scenario.Override) (*Setup, []string, error)
+}
+
+func (s *script) run(t *testing.T, d *datadriven.TestData) string {
+	t.Helper()
+	switch d.Cmd {
+	case "scenario":
+		s.useScenario(t, d)
+		return ""
+	case "files":
+		s.useFiles(d)
+		return ""
+	}
+	var set []scenario.Override
+	for line := range strings.Lines(d.Input) {
+		set = append(set, must(parse.OverrideFlag(strings.TrimSpace(line)))(t))
+	}
+	read := func(files []inventory.File) (*Setup, []string, error) { return s.read(files, set) }
+	setup, _, err := read(s.files)
+	if err != nil {
+		d.Fatalf(t, "%v", err)
+	}
+	switch d.Cmd {
+	case "audit":
+		return formatReport(must(Run(t.Context(), setup, simulateNothing))(t), d)
+	case "simulate":
+		effort.SkipIfShort(t)
+		return simulateFindings(t, setup)
+	case "patch":
+		r := &Report{Findings: inspect(setup).findings}
+		diff, _ := must(Patch(r, s.files, read))(t).Diff()
+		for i := range r.Findings {
+			if f := &r.Findings[i]; !f.InPatch {
+				diff = fmt.Appendf(diff, "not in the patch: %s %s\n", f.Rule, f.Subjects)
+			}
+		}
+		return string(diff)
+	}
+	d.Fatalf(t, "unknown command %s", d.Cmd)
+	return ""
+}
+
+func must[T any](value T, err error) func(*testing.T) T {
+	return func(t *testing.T) T {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+		return value
+	}
+}
+
+func (s *Setup) parse(text []byte, set []scenario.Override) error {
+	spec, problems := parse.Scenario("audit", text, parse.Options{Overrides: set, ReadFile: s.ReadFile})
+	if s.Spec = spec; len(problems) > 0 {
+		return fmt.Errorf("invalid scenario: %s", parse.RenderProblems(text, problems))
+	}
+	return nil
+}
+
+func (s *script) useScenario(t *testing.T, d *datadriven.TestData) {
+	t.Helper()
+	text, base := []byte(d.Input), Setup{IsTrafficAssumed: d.HasArg("assumed-traffic")}
+	d.MaybeScanArgs(t, "address", &base.Address)
+	s.read = func(_ []inventory.File, set []scenario.Override) (*Setup, []string, error) {
+		setup := base
+		err := setup.parse(text, set)
+		return &setup, nil, err
+	}
+}
+
+func (s *script) useFiles(d *datadriven.TestData) {
+	s.files = nil
+	for _, f := range txtar.Parse([]byte(d.Input)).Files {
+		s.files = append(s.files, inventory.File{Path: f.Name, Text: string(f.Data)})
+	}
+	s.read = func(files []inventory.File, set []scenario.Override) (*Setup, []string, error) {
+		readFile := func(name string) ([]byte, error) {
+			return []byte(files[slices.IndexFunc(files, func(f inventory.File) bool { return f.Path == name })].Text), nil
+		}
+		found, err := draft.Generate(inventory.Read(files), draft.Options{
+			RecordsPerSecond: 20, Reference: func(path string) string { return path }, ReadFile: readFile,
+		})
+		if err != nil {
+			return nil, nil, err
+		}
+		setup := &Setup{
+			ReadFile: readFile, Notes: found.Notes,
+			ClusterLocation: found.Cluster.Location, ClientLocations: found.ClientLocations,
+		}
+		return setup, found.Cluster.Files, setup.parse(found.Text, set)
+	}
+}
+
+// simulateNothing returns a result without metrics. Run still parses every scenario that it derives.
+func simulateNothing(context.Context, string, *scenario.Spec) (*result.Set, error) {
+	return &result.Set{}, nil
+}
+
+func formatReport(r *Report, d *datadriven.TestData) string {
+	lines := []string{r.Verdict}
+	for i := range r.Findings {
+		f := &r.Findings[i]
+		fix := f.Fix
+		if f.experiment != nil { // Omit the effect, which comes from simulateNothing.
+			fix, _, _ = strings.Cut(fix, " With this fix")
+		}
+		lines = append(lines, fmt.Sprintf("%s %s: %s", f.Severity, f.Rule, f.Title))
+		if f.File != "" {
+			lines = append(lines, "  at: "+f.Location().String())
+		}
+		if d.HasArg("evidence") {
+			lines = append(lines, "  evidence: "+f.Evidence)
+		}
+		lines = append(lines, "  fix: "+fix)
+		for _, command := range f.Commands {
+			lines = append(lines, "  $ "+command)
+		}
+		if d.HasArg("faults") && f.experiment != nil {
+			lines = append(lines, "  faults: "+failure.List(f.experiment.incident.faults...))
+		}
+	}
+	for _, text := range r.Undecided {
+		lines = append(lines, "undecided: "+text)
+	}
+	if d.HasArg("evidence") {
+		for _, text := range r.Notes {
+			lines = append(lines, "note: "+text)
+		}
+	}
+	return strings.Join(lines, "\n")
+}
+
+func simulateFindings(t *testing.T, setup *Setup) string {
+	t.Helper()
+	simulate := func(ctx context.Context, _ string, spec *scenario.Spec) (*result.Set, error) {
+		return models.Simulate(ctx, spec, models.Options{Workers: 1, Version: "test"})
+	}
+	lab := laboratory{setup: setup, simulate: simulate, results: map[string]testResult{}}
+	var out strings.Builder
+	findings := inspect(setup).findings
+	for i := range findings {
+		f := &findings[i]
+		if err := lab.test(t.Context(), f); err != nil {
+			t.Fatal(err)
+		}
+		fmt.Fprintf(&out, "%s\n  %s\n  %s\n", f.Rule, f.Evidence, f.Fix)
+	}
+	return out.String()
+}

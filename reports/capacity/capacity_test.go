@@ -1,0 +1,172 @@
+package capacity
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"text/tabwriter"
+	"time"
+
+	"github.com/cockroachdb/datadriven"
+
+	"github.com/kafkasim/kafkasim/models/plan"
+	"github.com/kafkasim/kafkasim/reports/render"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/unit"
+)
+
+// TestScripts runs the files in testdata. The commands scenario and catalogue read their input as
+// such a file; `catalogue provider=NAME` selects a built-in one. The other commands print a report.
+// Their input holds --set values, one on each line:
+//
+//	cluster          the capacity of the scenario's cluster, and its bill if there is a catalogue
+//	add              whether that cluster can carry the scenario with the --set values
+//	plan [safety]    the cheapest cluster, without simulations
+//
+// The argument show=(TITLE, …) selects the sections to print, by the start of their titles.
+// survive=broker or survive=nothing replaces the zone outage that the cluster must tolerate.
+func TestScripts(t *testing.T) {
+	t.Parallel()
+	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
+		t.Helper()
+		t.Parallel()
+		var s script
+		datadriven.RunTest(t, path, s.run)
+	})
+}
+
+type script struct {
+	source    []byte
+	catalogue *plan.Catalogue
+}
+
+func (s *script) run(t *testing.T, d *datadriven.TestData) string {
+	t.Helper()
+	switch d.Cmd {
+	case "scenario":
+		s.source = []byte(d.Input)
+		return ""
+	case "catalogue":
+		s.catalogue = readCatalogue(t, d)
+		return ""
+	case "cluster":
+		c := s.cluster(t, d, d.Input)
+		if s.catalogue != nil {
+			c.Bill = NewBill(s.catalogue, c.Spec, c.PlanningRequest, c.BrokerCapacity.DiskSize)
+		}
+		return formatReport(c.Report(), d)
+	case "add":
+		after := s.cluster(t, d, d.Input)
+		r, _ := s.cluster(t, d, "").ReportOnAddedLoad("more.yaml", after.Spec, after.PlanningRequest)
+		return formatReport(r, d)
+	case "plan":
+		return formatReport(s.planner(t, d).Report(), d)
+	}
+	d.Fatalf(t, "unknown command %s", d.Cmd)
+	return ""
+}
+
+func readCatalogue(t *testing.T, d *datadriven.TestData) *plan.Catalogue {
+	t.Helper()
+	var provider string
+	if d.MaybeScanArgs(t, "provider", &provider) {
+		return plan.ProviderCatalogue(provider)
+	}
+	c, err := plan.ParseCatalogue([]byte(d.Input))
+	if err != nil {
+		d.Fatalf(t, "%v", err)
+	}
+	return c
+}
+
+func parseScenario(source []byte, overrides ...scenario.Override) (*scenario.Spec, error) {
+	spec, problems := parse.Scenario("test.yaml", source, parse.Options{Overrides: overrides})
+	if len(problems) > 0 {
+		return nil, errors.New(parse.RenderProblems(source, problems))
+	}
+	return spec, nil
+}
+
+// cluster returns the scenario's cluster with the overrides in set, under the defaults of `kafkasim plan`.
+func (s *script) cluster(t *testing.T, d *datadriven.TestData, set string) *Cluster {
+	t.Helper()
+	var overrides []scenario.Override
+	for line := range strings.Lines(set) {
+		o, err := parse.OverrideFlag(strings.TrimSpace(line))
+		if err != nil {
+			d.Fatalf(t, "%v", err)
+		}
+		overrides = append(overrides, o)
+	}
+	spec, err := parseScenario(s.source, overrides...)
+	if err != nil {
+		d.Fatalf(t, "%v", err)
+	}
+	survive := "zone"
+	d.MaybeScanArgs(t, "survive", &survive)
+	failures := map[string]plan.ClusterState{"nothing": plan.Healthy, "broker": plan.BrokerLost, "zone": plan.ZoneLost}
+	request := &plan.SizingRequest{LowLoadFactor: 1, HighLoadFactor: 1, MonthlyGrowth: 0.05, Demand: plan.Demand{
+		RecordSize: unit.KiB, Zones: 3, ToleratedFailure: failures[survive], ConsumerThroughput: 10e6,
+		ToleratedConsumerOutage: 10 * time.Minute, MaxCatchUpTime: 30 * time.Minute, MaxRereplicationTime: 48 * time.Hour,
+	}}
+	if err := request.Demand.SetLoadFromScenario(spec); err != nil {
+		d.Fatalf(t, "%v", err)
+	}
+	request.Demand.SetZoneCountFromCluster(&spec.Clusters[0])
+	hardware := spec.Clusters[0].Brokers[0].Hardware
+	broker := plan.CapacityOf(hardware)
+	broker.DiskSize = hardware.Disk
+	return &Cluster{Spec: spec, PlanningRequest: request, BrokerCapacity: &broker, ScenarioSource: s.source}
+}
+
+func (s *script) planner(t *testing.T, d *datadriven.TestData) *Planner {
+	t.Helper()
+	c := s.cluster(t, d, d.Input)
+	p := &Planner{
+		InstanceCatalogue: s.catalogue, Request: c.PlanningRequest, Recommendation: s.catalogue.Recommend(c.PlanningRequest),
+		Spec: c.Spec, ScenarioSource: s.source, ParseScenario: parseScenario, OutputPath: PlaceholderOutputPath,
+	}
+	if d.HasArg("safety") {
+		if err := p.PlanSafetyOptions(true); err != nil {
+			d.Fatalf(t, "%v", err)
+		}
+	}
+	return p
+}
+
+func formatReport(r *render.CapacityReport, d *datadriven.TestData) string {
+	var out strings.Builder
+	fmt.Fprintf(&out, "%s: %s\n", r.Verdict, r.Headline)
+	for _, text := range []string{r.Details, r.Cause, r.Fix} {
+		if text != "" {
+			fmt.Fprintln(&out, text)
+		}
+	}
+	for _, step := range r.Decisions {
+		fmt.Fprintf(&out, "%s: %s\n", step.Label, step.Text)
+	}
+	titles, _ := d.Arg("show")
+	for _, s := range r.Sections {
+		if !slices.ContainsFunc(titles.Vals, func(title string) bool { return strings.HasPrefix(s.Title, title) }) {
+			continue
+		}
+		fmt.Fprintf(&out, "== %s\n", s.Title)
+		for _, row := range s.Table {
+			fmt.Fprintln(&out, strings.TrimRight(strings.Join(row, "\t"), "\t"))
+		}
+		for _, step := range s.Steps {
+			fmt.Fprintf(&out, "%s: %s\n", step.Label, step.Text)
+		}
+		for _, note := range s.Notes {
+			fmt.Fprintln(&out, "-", note)
+		}
+	}
+	var aligned strings.Builder
+	w := tabwriter.NewWriter(&aligned, 0, 0, 2, ' ', 0)
+	_, _ = w.Write([]byte(out.String())) // Writing to a strings.Builder cannot fail.
+	_ = w.Flush()
+	return aligned.String()
+}
