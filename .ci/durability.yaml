@@ -526,9 +526,10 @@ scenarios:
   figures:
     records.generated: "630,720,000,000"
     records.lost.acked: "285.7"
-    records.lost.expired: "10,297"
+    records.lost.buffer: "0.2782"
+    records.lost.expired: "9,694"
     durability.acked: "99.999999955 %"
-    durability.end_to_end: "99.9999983 %"
+    durability.end_to_end: "99.9999984 %"
     produce.availability: "99.999974 %"
     produce.stall: "4.924 s"
     consumers.time: "0 member-s"
@@ -593,12 +594,12 @@ scenarios:
   - "topic events: records are retained for 7 days"
   figures:
     records.generated: "6,307,200,000,000"
-    records.lost.acked: "780,586"
-    records.lost.expired: "13,637"
-    durability.acked: "99.999988 %"
-    durability.end_to_end: "99.999987 %"
-    produce.availability: "99.99990 %"
-    produce.stall: "120.6 s"
+    records.lost.acked: "1,063,924"
+    records.lost.expired: "708.5"
+    durability.acked: "99.999983 %"
+    durability.end_to_end: "99.999983 %"
+    produce.availability: "99.999904 %"
+    produce.stall: "98.3 s"
     consumers.time: "3,027,456,000 member-s"
   text: |
     # Question: How durable is a cluster over a year?
@@ -934,9 +935,10 @@ scenarios:
   - "topic orders: records are retained for 7 days"
   figures:
     records.generated: "378,432,000,000"
-    records.lost.expired: "3,675"
+    records.lost.buffer: "100.3"
+    records.lost.expired: "3,470"
     durability.acked: "100 %"
-    durability.end_to_end: "99.99999903 %"
+    durability.end_to_end: "99.99999906 %"
     produce.availability: "99.999934 %"
     produce.stall: "10.29 s"
     consumers.time: "567,648,000 member-s"
@@ -1401,11 +1403,12 @@ scenarios:
   - "topic main:payments, topic standby:payments: records are retained for 7 days"
   figures:
     records.generated: "94,608,000,000"
-    records.lost.expired: "3,353"
+    records.lost.buffer: "462.4"
+    records.lost.expired: "1,691"
     durability.acked: "100 %"
-    durability.end_to_end: "99.9999965 %"
+    durability.end_to_end: "99.9999977 %"
     produce.availability: "99.99957 %"
-    produce.stall: "11.12 min"
+    produce.stall: "11.02 min"
     consumers.time: "756,864,000 member-s"
   text: |
     # Question: How durable is a cluster over a year?
@@ -1618,12 +1621,12 @@ scenarios:
   - "topic playback: records are retained for 7 days"
   figures:
     records.generated: "18,921,600,000,000"
-    records.lost.acked: "584,318"
+    records.lost.acked: "1,270,765"
     records.lost.expired: "40.2"
-    durability.acked: "99.9999969 %"
-    durability.end_to_end: "99.9999969 %"
+    durability.acked: "99.9999933 %"
+    durability.end_to_end: "99.9999933 %"
     produce.availability: "99.999916 %"
-    produce.stall: "31.77 s"
+    produce.stall: "31.75 s"
     consumers.time: "15,137,280,539 member-s"
   text: |
     # Question: How durable is a cluster over a year?
@@ -1704,8 +1707,8 @@ scenarios:
   - "topic playback: records are retained for 7 days"
   figures:
     records.generated: "18,921,600,000,000"
-    records.lost.buffer: "1,907"
-    records.lost.expired: "31,519"
+    records.lost.buffer: "1,974"
+    records.lost.expired: "31,517"
     durability.acked: "100 %"
     durability.end_to_end: "99.99999982 %"
     produce.availability: "99.99909 %"
@@ -1796,10 +1799,10 @@ scenarios:
   - "topic orders: records are retained for 7 days"
   figures:
     records.generated: "3,784,320,000,000"
-    records.lost.buffer: "10.11"
-    records.lost.expired: "146.9"
+    records.lost.buffer: "706.8"
+    records.lost.expired: "171.8"
     durability.acked: "100 %"
-    durability.end_to_end: "99.9999999959 %"
+    durability.end_to_end: "99.999999977 %"
     produce.availability: "99.9999986 %"
     produce.stall: "13.5 s"
     consumers.time: "5,676,480,000 member-s"
