@@ -1,0 +1,141 @@
+package inventory
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/cockroachdb/datadriven"
+	"github.com/rogpeppe/go-internal/txtar"
+
+	"github.com/kafkasim/kafkasim/scenarios/configfile"
+)
+
+// TestImporters runs the files in testdata, one for each importer. The only command is "read". Its
+// input is a set of files in txtar format, and its output is their inventory. Each value is followed
+// by its location, in which the file is left out if it is that of the heading.
+// Any file or container with properties is listed as an application, because the inventory leaves it
+// to its users to find the Kafka clients among them.
+func TestImporters(t *testing.T) {
+	t.Parallel()
+	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
+		t.Helper()
+		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
+			t.Helper()
+			if d.Cmd != "read" {
+				d.Fatalf(t, "unknown command %s", d.Cmd)
+			}
+			var files []File
+			for _, f := range txtar.Parse([]byte(d.Input)).Files {
+				files = append(files, File{Path: f.Name, Text: string(f.Data)})
+			}
+			var p printer
+			p.printInventory(Read(files))
+			return p.String()
+		})
+	})
+}
+
+type printer struct {
+	strings.Builder
+	file string // file of the latest heading
+}
+
+func (p *printer) printInventory(v *Inventory) {
+	names := v.ClusterNames()
+	for i, c := range v.Clusters {
+		p.printHeading(c.Location, "cluster %s (%s)", names[i], c.Format)
+		p.printCluster(c)
+		var topics []string
+		for _, t := range v.TopicsOf(c) {
+			topics = append(topics, t.Name)
+		}
+		if len(topics) > 0 {
+			fmt.Fprintf(&p.Builder, "  topics: %s\n", strings.Join(topics, ", "))
+		}
+	}
+	for _, t := range v.Topics {
+		p.printTopic("topic", t)
+	}
+	for _, a := range v.Applications {
+		p.printHeading(a.Location, "application %s", a.Name)
+		p.printValues("replicas", a.Replicas)
+		p.printValues("library", a.Library)
+		p.printSettings("", a.Properties)
+		for _, t := range a.Topics("") {
+			p.printTopic("its topic", t)
+		}
+	}
+	for _, a := range v.Autoscalers {
+		p.printHeading(a.Location, "autoscaler of group %s on topic %s", a.Group, a.Topic)
+	}
+	for _, name := range v.AlertFiles {
+		fmt.Fprintf(&p.Builder, "alert rules in %s\n", name)
+	}
+	for _, f := range v.TrafficFiles {
+		fmt.Fprintf(&p.Builder, "traffic in %s\n", f.Path)
+	}
+	for _, n := range v.Notes {
+		label := "note"
+		if n.AffectsDurability {
+			label = "durability note"
+		}
+		fmt.Fprintf(&p.Builder, "%s: %s\n", label, n)
+	}
+}
+
+func (p *printer) printCluster(c *Cluster) {
+	if len(c.Files) > 1 {
+		fmt.Fprintf(&p.Builder, "  files: %s\n", strings.Join(c.Files, ", "))
+	}
+	p.printValues("version", c.Version)
+	p.printValues("brokers", c.Brokers)
+	if c.MinBrokers > 0 {
+		fmt.Fprintf(&p.Builder, "  brokers: at least %d\n", c.MinBrokers)
+	}
+	p.printValues("controllers", c.Controllers)
+	p.printValues("voters", c.Voters)
+	p.printValues("racks", c.RackCount)
+	p.printValues("broker rack", c.BrokerRacks...)
+	p.printValues("rack awareness", c.RackAwareness)
+	p.printValues("instance type", c.InstanceType)
+	p.printValues("disk size", c.DiskSize)
+	p.printValues("disk throughput", c.DiskThroughput)
+	p.printSettings("", c.Settings)
+	p.printSettings("differs between brokers: ", c.Conflicts)
+}
+
+func (p *printer) printTopic(label string, t Topic) {
+	p.printHeading(t.Location, "%s %s", label, t.Name)
+	p.printValues("partitions", t.Partitions)
+	p.printValues("replication factor", t.ReplicationFactor)
+	p.printSettings("", t.Settings)
+}
+
+func (p *printer) printHeading(at configfile.Location, format string, args ...any) {
+	p.file = at.File
+	fmt.Fprintf(&p.Builder, "%s at %s\n", fmt.Sprintf(format, args...), at)
+}
+
+// printValues prints the values that are not missing.
+func (p *printer) printValues(label string, values ...Property) {
+	for _, value := range values {
+		if value.Value != "" {
+			fmt.Fprintf(&p.Builder, "  %s: %s %s\n", label, value.Value, p.locate(value))
+		}
+	}
+}
+
+func (p *printer) printSettings(prefix string, settings []Property) {
+	for _, s := range settings {
+		profile := ""
+		if s.Profile != "" {
+			profile = " in profile " + s.Profile
+		}
+		fmt.Fprintf(&p.Builder, "  %s%s=%s%s %s\n", prefix, s.Name, s.Value, profile, p.locate(s))
+	}
+}
+
+func (p *printer) locate(value Property) string {
+	return "(" + strings.TrimPrefix(value.Location.String(), p.file+":") + ")"
+}
