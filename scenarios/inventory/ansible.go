@@ -151,8 +151,10 @@ func (r *reader) importAnsibleTopics(list *yamltree.Node) {
 		if n.Get("name").TrimmedText() != "" && n.Get("partitions") != nil {
 			r.addTopic(Topic{
 				Name: n.Get("name").TrimmedText(), Location: configfile.LocationOf(n), Partitions: configfile.ValueAt(n, "partitions"),
-				ReplicationFactor: firstPresent(configfile.ValueAt(n, "replication_factor"), configfile.ValueAt(n, "replica_factor"), configfile.ValueAt(n, "replicas")),
-				Settings:          slices.Concat(configfile.Flatten(n.Get("config")), configfile.Flatten(n.Get("configs")), configfile.Flatten(n.Get("options"))),
+				ReplicationFactor: firstPresent(configfile.ValueAt(n, "replication_factor"),
+					configfile.ValueAt(n, "replica_factor"), configfile.ValueAt(n, "replicas")),
+				Settings: slices.Concat(configfile.Flatten(n.Get("config")),
+					configfile.Flatten(n.Get("configs")), configfile.Flatten(n.Get("options"))),
 			})
 		}
 	}

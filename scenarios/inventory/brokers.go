@@ -89,7 +89,8 @@ func overrideArguments(arguments ...*yamltree.Node) (found []Property) {
 			}
 			follows = word.TrimmedText() == "--override"
 			for _, parts := range pattern.FindAllStringSubmatch(text, -1) {
-				found = append(found, Property{Name: parts[1], Value: configfile.Interpolate(parts[2], nil), Location: configfile.LocationOf(word)})
+				value := configfile.Interpolate(parts[2], nil)
+				found = append(found, Property{Name: parts[1], Value: value, Location: configfile.LocationOf(word)})
 			}
 		}
 	}

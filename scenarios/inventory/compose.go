@@ -31,11 +31,19 @@ func (r *reader) importCompose(f File, n *yamltree.Node) bool {
 			continue
 		}
 		environment := r.composeEnvironment(f, services, service, variables)
-		image, replicas := configfile.ValueAt(service, "image"), firstPresent(configfile.ValueAt(service, "deploy", "replicas"), configfile.ValueAt(service, "scale"))
+		image := configfile.ValueAt(service, "image")
+		replicas := firstPresent(configfile.ValueAt(service, "deploy", "replicas"), configfile.ValueAt(service, "scale"))
 		image.Value = configfile.Interpolate(image.Value, variables)
-		broker := node{configfile.LocationOf(service), brokerSettings(slices.Concat(r.mountedServerProperties(f, service), environment, overrideArguments(service.Get("command"), service.Get("entrypoint"))))}
+		broker := node{
+			configfile.LocationOf(service),
+			brokerSettings(slices.Concat(r.mountedServerProperties(f, service), environment,
+				overrideArguments(service.Get("command"), service.Get("entrypoint")))),
+		}
 		if !isComposeBroker(service, image.Value, broker) {
-			r.addApplication(Application{Name: e.Key, Location: configfile.LocationOf(service), Properties: environment, Replicas: replicas})
+			r.addApplication(Application{
+				Name: e.Key, Location: configfile.LocationOf(service), Properties: environment,
+				Replicas: replicas,
+			})
 			continue
 		}
 		r.importCreateTopics(environment)
@@ -116,7 +124,8 @@ func addToQuorum(clusters []brokerSet, n node) []brokerSet {
 func (r *reader) composeEnvironment(f File, services, service *yamltree.Node, variables []Property) (all []Property) {
 	sources := []*yamltree.Node{service}
 	if extends := service.Get("extends"); extends.Get("file") != nil {
-		r.note(configfile.LocationOf(extends), true, "the service extends one in another file, which is not applied; pass the output of `docker compose config`")
+		r.note(configfile.LocationOf(extends), true,
+			"the service extends one in another file, which is not applied; pass the output of `docker compose config`")
 	} else if base := services.Get(cmp.Or(extends.TrimmedText(), extends.Get("service").TrimmedText())); base != nil {
 		sources = []*yamltree.Node{base, service}
 	}
@@ -124,7 +133,9 @@ func (r *reader) composeEnvironment(f File, services, service *yamltree.Node, va
 		for _, file := range append([]*yamltree.Node{source.Get("env_file")}, source.Get("env_file").Values()...) {
 			all = configfile.Override(all, r.readEnvFile(f, file, service))
 		}
-		all = configfile.Override(all, slices.Concat(configfile.FlattenAs(source.Get("environment"), "environment"), configfile.Flatten(source.Get("entrypoint")), configfile.Flatten(source.Get("command"))))
+		all = configfile.Override(all,
+			slices.Concat(configfile.FlattenAs(source.Get("environment"), "environment"),
+				configfile.Flatten(source.Get("entrypoint")), configfile.Flatten(source.Get("command"))))
 	}
 	for i := range all {
 		all[i].Value = configfile.Interpolate(all[i].Value, variables)

@@ -41,7 +41,8 @@ func (r *reader) importHelmValues(f File, n *yamltree.Node) bool {
 	}
 	role := c.describeHelmNodes(values)
 	c.Settings = r.helmSettings(values, role)
-	c.DiskSize = sumOfSizes(firstPresent(configfile.ValueAt(role, "persistence", "size"), configfile.ValueAt(values, "persistence", "size")))
+	c.DiskSize = sumOfSizes(firstPresent(configfile.ValueAt(role, "persistence", "size"),
+		configfile.ValueAt(values, "persistence", "size")))
 	c.RackAwareness = firstPresent(configfile.ValueAt(values, "brokerRackAssignment"), node{settings: c.Settings}.get("broker.rack"))
 	if values.Get("brokerRackAwareness", "enabled").TrimmedText() == "true" {
 		c.RackAwareness = configfile.ValueAt(values, "brokerRackAwareness", "enabled")
@@ -98,7 +99,8 @@ func (c *Cluster) describeHelmNodes(values *yamltree.Node) (role *yamltree.Node)
 		}
 		return nil
 	}
-	controllers, brokers := firstPresent(count("controller", "replicaCount"), countAt(3, configfile.LocationOf(values))), count("broker", "replicaCount")
+	controllers := firstPresent(count("controller", "replicaCount"), countAt(3, configfile.LocationOf(values)))
+	brokers := count("broker", "replicaCount")
 	controllerCount, _ := Count(controllers)
 	brokerCount, _ := Count(brokers)
 	switch {
@@ -136,7 +138,8 @@ func (r *reader) helmSettings(values, role *yamltree.Node) []Property {
 			}
 		}
 		if name := owner.Get("existingConfigmap"); name.TrimmedText() != "" {
-			r.note(configfile.LocationOf(name), true, "the broker settings are in the ConfigMap %s; pass it instead of the values", name.TrimmedText())
+			r.note(configfile.LocationOf(name), true,
+				"the broker settings are in the ConfigMap %s; pass it instead of the values", name.TrimmedText())
 		}
 	}
 	return brokerSettings(all)
@@ -152,9 +155,12 @@ func (r *reader) importProvisionedTopics(provisioning *yamltree.Node) {
 		}
 		one := countAt(1, configfile.LocationOf(topic)) // The chart's default for both values.
 		r.addTopic(Topic{
-			Name: topic.Get("name").TrimmedText(), Location: configfile.LocationOf(topic), Settings: configfile.Flatten(topic.Get("config")),
-			Partitions:        firstPresent(configfile.ValueAt(topic, "partitions"), configfile.ValueAt(provisioning, "numPartitions"), one),
-			ReplicationFactor: firstPresent(configfile.ValueAt(topic, "replicationFactor"), configfile.ValueAt(provisioning, "replicationFactor"), one),
+			Name: topic.Get("name").TrimmedText(), Location: configfile.LocationOf(topic),
+			Settings: configfile.Flatten(topic.Get("config")),
+			Partitions: firstPresent(configfile.ValueAt(topic, "partitions"),
+				configfile.ValueAt(provisioning, "numPartitions"), one),
+			ReplicationFactor: firstPresent(configfile.ValueAt(topic, "replicationFactor"),
+				configfile.ValueAt(provisioning, "replicationFactor"), one),
 		})
 	}
 }

@@ -34,9 +34,13 @@ func (r *reader) importKubernetes() {
 		case "KafkaTopic", "confluent/KafkaTopic":
 			r.importKafkaTopic(n)
 		case "KafkaCluster":
-			r.note(configfile.LocationOf(n), true, "Koperator's KafkaCluster resource is not supported; pass the output of `kafka-topics --describe`, or use --from-cluster")
+			r.note(configfile.LocationOf(n), true,
+				"Koperator's KafkaCluster resource is not supported; pass the output of `kafka-topics --describe`, or use --from-cluster")
 		case "KafkaConnect", "KafkaConnector", "KafkaMirrorMaker2", "KafkaBridge":
-			r.addApplication(Application{Name: nameOf(n), Location: configfile.LocationOf(n), Properties: configfile.Flatten(n), Replicas: configfile.ValueAt(n, "spec", "replicas")})
+			r.addApplication(Application{
+				Name: nameOf(n), Location: configfile.LocationOf(n),
+				Properties: configfile.Flatten(n), Replicas: configfile.ValueAt(n, "spec", "replicas"),
+			})
 		case "Deployment", "StatefulSet", "DeploymentConfig", "ReplicationController", "Rollout":
 			mounted = append(mounted, r.importWorkload(n)...)
 		case "ScaledObject":
@@ -77,11 +81,17 @@ func (r *reader) importWorkload(n *yamltree.Node) (configMaps []*yamltree.Node) 
 	replicas := firstPresent(configfile.ValueAt(n, "spec", "replicas"), countAt(1, configfile.LocationOf(n)))
 	all := files
 	for _, container := range pod.Get("containers").Values() {
-		own := slices.Concat(configfile.FlattenAs(container.Get("env"), "env"), r.referencedVariables(n, container), configfile.Flatten(container.Get("command")), configfile.Flatten(container.Get("args")))
-		broker := node{configfile.LocationOf(n), brokerSettings(slices.Concat(files, own, overrideArguments(container.Get("command"), container.Get("args"))))}
+		own := slices.Concat(configfile.FlattenAs(container.Get("env"), "env"), r.referencedVariables(n, container),
+			configfile.Flatten(container.Get("command")), configfile.Flatten(container.Get("args")))
+		broker := node{
+			configfile.LocationOf(n),
+			brokerSettings(slices.Concat(files, own, overrideArguments(container.Get("command"), container.Get("args")))),
+		}
 		image := configfile.ValueAt(container, "image")
 		isServer := broker.get("process.roles", "listeners", "advertised.listeners", "inter.broker.listener.name").Name != ""
-		if !strings.Contains(nameOf(n)+container.Get("name").TrimmedText(), "zoo") && (isServer || isBrokerImage(image.Value) && !runsClientTool(container) && (kindOf(n) == "StatefulSet" || len(broker.settings) > 0)) {
+		if !strings.Contains(nameOf(n)+container.Get("name").TrimmedText(), "zoo") &&
+			(isServer || isBrokerImage(image.Value) && !runsClientTool(container) &&
+				(kindOf(n) == "StatefulSet" || len(broker.settings) > 0)) {
 			r.importBrokerWorkload(n, broker, replicas, image)
 			return configMaps
 		}
@@ -172,8 +182,10 @@ func (r *reader) referencedVariables(workload, container *yamltree.Node) (found 
 	for _, variable := range container.Get("env").Values() {
 		if name := variable.Get("name").TrimmedText(); variable.Get("valueFrom") != nil {
 			reference := variable.Get("valueFrom", "configMapKeyRef")
-			value := r.nearestResource("ConfigMap", cmp.Or(reference.Get("name").TrimmedText(), "?"), workload.File).Get("data", reference.Get("key").TrimmedText())
-			found = append(found, firstPresent(configfile.PropertyOf(value, name), Property{Name: name, Value: "${valueFrom}", Location: configfile.LocationOf(variable)}))
+			configMap := r.nearestResource("ConfigMap", cmp.Or(reference.Get("name").TrimmedText(), "?"), workload.File)
+			value := configMap.Get("data", reference.Get("key").TrimmedText())
+			found = append(found, firstPresent(configfile.PropertyOf(value, name),
+				Property{Name: name, Value: "${valueFrom}", Location: configfile.LocationOf(variable)}))
 		}
 	}
 	return found
@@ -192,7 +204,8 @@ func (r *reader) nearestResource(kind, name, file string) (nearest *yamltree.Nod
 func (r *reader) importScaledObject(n *yamltree.Node) {
 	for _, trigger := range n.Get("spec", "triggers").Values() {
 		if group := trigger.Get("metadata", "consumerGroup").TrimmedText(); group != "" {
-			r.Autoscalers = append(r.Autoscalers, Autoscaler{group, trigger.Get("metadata", "topic").TrimmedText(), configfile.LocationOf(n)})
+			r.Autoscalers = append(r.Autoscalers,
+				Autoscaler{group, trigger.Get("metadata", "topic").TrimmedText(), configfile.LocationOf(n)})
 			return
 		}
 	}
@@ -208,8 +221,10 @@ func (r *reader) importKafkaTopic(n *yamltree.Node) {
 		return p
 	}
 	r.addTopic(Topic{
-		Name: cmp.Or(get("topicName", "name").Value, nameOf(n)), ClusterName: cmp.Or(strimzi.ClusterOf(n), spec.Get("kafkaClusterRef", "name").TrimmedText()), Location: configfile.LocationOf(n),
-		Partitions: get("partitions", "partitionCount"), ReplicationFactor: get("replicas", "replicationFactor"),
+		Name:        cmp.Or(get("topicName", "name").Value, nameOf(n)),
+		ClusterName: cmp.Or(strimzi.ClusterOf(n), spec.Get("kafkaClusterRef", "name").TrimmedText()),
+		Location:    configfile.LocationOf(n),
+		Partitions:  get("partitions", "partitionCount"), ReplicationFactor: get("replicas", "replicationFactor"),
 		Settings: slices.Concat(configfile.Flatten(spec.Get("config")), configfile.Flatten(spec.Get("configs"))),
 	})
 }
@@ -218,8 +233,10 @@ func (r *reader) importKafkaTopic(n *yamltree.Node) {
 func (r *reader) importConfluentCluster(n *yamltree.Node) {
 	spec := n.Get("spec")
 	c := &Cluster{
-		Name: nameOf(n), Format: "Confluent for Kubernetes", Location: configfile.LocationOf(n), Brokers: configfile.ValueAt(spec, "replicas"),
-		Version: versionOfImage(configfile.ValueAt(spec, "image", "application")), DiskSize: sumOfSizes(configfile.ValueAt(spec, "dataVolumeCapacity")),
+		Name: nameOf(n), Format: "Confluent for Kubernetes", Location: configfile.LocationOf(n),
+		Brokers:  configfile.ValueAt(spec, "replicas"),
+		Version:  versionOfImage(configfile.ValueAt(spec, "image", "application")),
+		DiskSize: sumOfSizes(configfile.ValueAt(spec, "dataVolumeCapacity")),
 	}
 	var overrides []Property
 	for _, line := range spec.Get("configOverrides", "server").Values() {
@@ -235,7 +252,8 @@ func (r *reader) importConfluentCluster(n *yamltree.Node) {
 		c.Controllers = configfile.ValueAt(quorum, "spec", "replicas")
 	}
 	if racks := spec.Get("rackAssignment"); racks != nil {
-		c.RackAwareness, c.RackCount = Property{Value: "true", Location: configfile.LocationOf(racks)}, configfile.ValueAt(racks, "availabilityZoneCount")
+		c.RackAwareness = Property{Value: "true", Location: configfile.LocationOf(racks)}
+		c.RackCount = configfile.ValueAt(racks, "availabilityZoneCount")
 	}
 	r.addCluster(c)
 }

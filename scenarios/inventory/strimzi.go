@@ -53,7 +53,8 @@ func strimziCluster(n *yamltree.Node) *Cluster {
 		DiskSize:    strimziDiskSize(kafka),
 	}
 	if tiered := kafka.Get("tieredStorage"); tiered != nil {
-		c.Settings = configfile.Override(c.Settings, []Property{{Name: kafkaconfig.TieredClusterSetting, Value: "true", Location: configfile.LocationOf(tiered)}})
+		c.Settings = configfile.Override(c.Settings,
+			[]Property{{Name: kafkaconfig.TieredClusterSetting, Value: "true", Location: configfile.LocationOf(tiered)}})
 	}
 	if rack := kafka.Get("rack"); rack != nil {
 		c.RackAwareness = Property{Value: "true", Location: configfile.LocationOf(rack)}
