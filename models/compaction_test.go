@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -133,7 +134,7 @@ func TestSlowGroupCanMissDeletes(t *testing.T) {
 	} {
 		for _, model := range c.models {
 			set := simulateCompacted(t, model, append(c.settings, "producers.p.rate=20/s", "consumers.g.processing=1 ms")...)
-			overrun, warns := set.MaxOrZero(result.MetricTombstoneOverrun), strings.Contains(strings.Join(set.Warnings, "\n"), "group g can miss deletes")
+			overrun, warns := set.MaxOrZero(result.MetricTombstoneOverrun), set.HasWarning(diag.TombstonesMissed)
 			if !(overrun >= c.least && overrun <= c.most) || warns != (c.most > 0) {
 				t.Errorf("%s with %q: the overrun is %g s, want %g to %g s; warnings: %q", model, c.settings, overrun, c.least, c.most, set.Warnings)
 			}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -26,7 +27,7 @@ func MarkHardwareGuess(set *result.Set, spec *scenario.Spec) {
 			for b, broker := range spec.Clusters[c].Brokers {
 				if broker.Omitted.Has(resource) && isBottleneck(set, spec, result.Overload{Cluster: c, Broker: b, Resource: resource}) {
 					set.HardwareGuess = plan.NewHardwareGuess(spec, c, resource)
-					set.Warnings = append([]string{set.HardwareGuess.Words}, set.Warnings...)
+					set.Warnings = slices.Insert(set.Warnings, 0, diag.HardwareGuess.Warning(set.HardwareGuess.Words))
 					return
 				}
 			}

@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
 // The brokers receive and send each byte five times in total, at 10 ms of CPU time per MB. 120 MB/s
@@ -89,7 +90,7 @@ func assertHardwareGuessIsStored(t *testing.T, set *result.Set) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if g := read.HardwareGuess; g == nil || g.Resource != "cpu" || read.Warnings[0] != g.Words ||
+	if g := read.HardwareGuess; g == nil || g.Resource != "cpu" || read.Warnings[0] != diag.HardwareGuess.Warning(g.Words) ||
 		read.Objectives[0].Withheld != set.Objectives[0].Withheld {
 		t.Errorf("read %+v, with the warnings %q", g, read.Warnings)
 	}

@@ -2,12 +2,12 @@ package models_test
 
 import (
 	"math"
-	"strings"
 	"testing"
 
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
 // twoTenantScenario has two tenants that each produce 400 KB/s to two brokers for two minutes. A
@@ -157,7 +157,7 @@ func TestFlowModelWarnsAboutRequestPercentageQuota(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if strings.Contains(strings.Join(set.Warnings, "\n"), "group g is throttled by request_percentage") != warns {
+		if set.HasWarning(diag.RequestQuotaIgnored) != warns {
 			t.Errorf("at %s %% the warnings are %q", percent, set.Warnings)
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/part"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -24,10 +23,7 @@ func SimulateRunRange(ctx context.Context, spec *scenario.Spec, options Options,
 	if err != nil {
 		return nil, err
 	}
-	recorder, err := part.NewRecorder(part.Run{
-		Header: prepared.resultHeader(spec, name, options), Warnings: result.ScenarioWarnings(spec),
-		Files: spec.Files, Replications: spec.Replications,
-	}, span)
+	recorder, err := part.NewRecorder(part.NewRun(prepared.resultHeader(spec, name, options), spec), span)
 	if err != nil {
 		return nil, err
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/objectives"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
 func TestUnderReplicationIsLowerBoundWhileReplicasRecover(t *testing.T) {
@@ -36,7 +37,7 @@ objectives: [max(under_replicated.time) < 1 h]
 		for _, model := range []string{"batch", "flow"} {
 			set := simulateWithModel(t, spec, model, &cache)
 			all, _ := set.Metric("under_replicated.time")
-			warned := strings.Contains(strings.Join(set.Warnings, "\n"), "only a lower bound")
+			warned := set.HasWarning(diag.ReplicasOutOfSync)
 			verdict := objectives.Evaluate(set, spec)[0]
 			if (all.Unfinished.Runs == 1) != c.recovering || warned != c.recovering || strings.Contains(verdict.Words, "still out of sync") != c.recovering {
 				t.Errorf("%s, %s: unfinished %+v, warnings %q, verdict %q", model, c.fault, all.Unfinished, set.Warnings, verdict.Words)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/scrape"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
 // runAndAnnotateScrapes simulates one run and returns its Prometheus scrapes, annotated with
@@ -25,7 +26,7 @@ func runAndAnnotateScrapes(ctx context.Context, r modelRunner, number int) (resu
 			run.HasDroppedRecords = run.HasDroppedRecords || o.Value > 0
 		}
 	}
-	run.HasOverloadedBroker = slices.ContainsFunc(out.Warnings, result.IsOverloadWarning) ||
+	run.HasOverloadedBroker = diag.Index(out.TypedWarnings, diag.BrokersOverloaded, diag.UnsimulatedOverload) >= 0 ||
 		slices.ContainsFunc(run.Nodes, func(n scrape.Node) bool { return hasBusyThreads(&n, run.ScrapeCount) })
 	return out, run, nil
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -101,7 +102,7 @@ func TestShippedScenarios(t *testing.T) {
 			conclusive := effort.ByTestMode(false, i%8 == 0, true)
 			set := runAndCheckExpectations(t, e, spec, &cache, conclusive)
 			wantWarnings := expectedWarnings(e.Name)
-			for _, w := range set.Warnings {
+			for _, w := range diag.Texts(set.Warnings) {
 				if mayEndBeforeBrokerRejoinsISR(spec) && strings.Contains(w, "under_replicated.time is only a lower bound") {
 					continue
 				}

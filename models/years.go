@@ -86,7 +86,7 @@ func simulateYearlyModelWithSamples(ctx context.Context, spec *scenario.Spec, op
 	}
 	builder := result.NewBuilder(newHeader(spec, "years", options, result.Grid{}))
 	builder.AddScenarioWarnings(spec)
-	builder.AddWarnings(diag.Texts(slices.Concat(compaction.OverloadWarnings(spec), tiered.OverloadWarnings(spec))))
+	builder.AddWarnings(slices.Concat(compaction.OverloadWarnings(spec), tiered.OverloadWarnings(spec)))
 	for i := range spec.Replications {
 		if err := builder.Add(study.SampleRunResult(i)); err != nil {
 			return nil, err
@@ -107,15 +107,19 @@ func simulateYearlyModelWithSamples(ctx context.Context, spec *scenario.Spec, op
 
 // unreportedYearlyMetricWarnings returns a warning for each feature of a scenario whose results the
 // yearly model does not report.
-func unreportedYearlyMetricWarnings(spec *scenario.Spec) (warnings []string) {
+func unreportedYearlyMetricWarnings(spec *scenario.Spec) (warnings []diag.Warning) {
 	isAboutRecovery := func(o scenario.Objective) bool {
 		return strings.HasPrefix(o.Metric, "rpo.") || strings.HasPrefix(o.Metric, "rto.")
 	}
 	if spec.HasStandby() && (len(spec.Links) > 0 || slices.ContainsFunc(spec.Objectives, isAboutRecovery)) {
-		warnings = append(warnings, "the yearly model counts lost records, but reports no RPO or RTO; to get those, simulate one outage of the primary cluster as a fault")
+		warnings = append(warnings, diag.RecoveryNotReported.Warning(
+			"the yearly model counts lost records, but reports no RPO or RTO; "+
+				"to get those, simulate one outage of the primary cluster as a fault"))
 	}
 	if spec.HasWindows() {
-		warnings = append(warnings, "the yearly model counts lost and duplicated records, but not wrong window results; to count those, simulate one incident as a fault")
+		warnings = append(warnings, diag.WindowsNotReported.Warning(
+			"the yearly model counts lost and duplicated records, but not wrong window results; "+
+				"to count those, simulate one incident as a fault"))
 	}
 	return warnings
 }

@@ -150,8 +150,8 @@ func (s *session) auditInputFromCluster(ctx context.Context, o *auditOptions, ov
 		return nil, err
 	}
 	spec := in.setup.Spec
-	for _, text := range spec.AmbiguityWarnings() {
-		in.setup.Notes = append(in.setup.Notes, inventory.Note{Text: text})
+	for _, w := range spec.Caveats() {
+		in.setup.Notes = append(in.setup.Notes, inventory.Note{Text: w.Text, Kind: w.Kind})
 	}
 	in.summary = strings.Join([]string{draft.DescribeCluster(spec), result.FormatCount(len(spec.Topics), "topic"), result.FormatCount(len(spec.Groups), "consumer group")}, ", ")
 	if history != nil && o.scenarioPath != "" {

@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"encoding/json"
-	"fmt"
 	"os"
 	"path/filepath"
 	"runtime"
@@ -19,6 +18,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/capacity"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -29,7 +29,7 @@ func simulatorOverloadedBelow(minBrokers int) models.Simulator {
 		set := emptyPartialResult(spec, spec.Replications)
 		set.Partial = false
 		if n := len(spec.Clusters[0].Brokers); n < minBrokers {
-			set.Warnings = []string{fmt.Sprintf("%d brokers are overloaded (bottleneck: disk)", n)}
+			set.Warnings = []diag.Warning{result.OverloadWarning(n, "disk", "")}
 		}
 		return set, nil
 	}

@@ -153,6 +153,9 @@ func TestStoredPartialResultMergesToSameResult(t *testing.T) {
 	if lag, found := set.SeriesByName("lag.records{group=readers}"); !found || len(lag.Mean) != 221 {
 		t.Error("the time line of the lag is not what it was")
 	}
+	if len(set.About.Faults) == 0 || set.About.Faults[0].Kind == 0 || !strings.Contains(got.stdout, `"warning_kinds"`) {
+		t.Errorf("the faults %+v or the warnings have no kinds", set.About.Faults)
+	}
 	if len(set.Warnings) != 1 || len(set.Guarantees) == 0 || !slices.Equal(set.Fingerprints, []uint64{0x58ef3898051cad5d, 0x6461e6bb7c12dad4}) {
 		t.Errorf("warnings %q, %d guarantees, fingerprints %x", set.Warnings, len(set.Guarantees), set.Fingerprints)
 	}

@@ -328,7 +328,7 @@ func TestVerifyReportsMeasurementsDisturbedByHostLoad(t *testing.T) {
 	p := fakeProgram()
 	p.measureOnRealKafka = func(ctx context.Context, spec *scenario.Spec, o realKafkaOptions) (*result.Set, error) {
 		set, err := fakeKafkaMeasurement(ctx, spec, o)
-		set.Warnings = append(set.Warnings, result.DisturbedMeasurementWarning(2, "the load generator was late")+" (in 1 of 3 replications)")
+		set.Warnings = append(set.Warnings, result.DisturbedMeasurementWarning(2, "the load generator was late"))
 		return set, err
 	}
 	got, _ := executeVerify(t, p, "--replications", "60", "--repetitions", "3")

@@ -14,12 +14,12 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 
 	"gonum.org/v1/gonum/mat"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -163,7 +163,10 @@ func (s *hardwareProfileSearch) fitHardwareProfile(ctx context.Context, p *Profi
 
 // newMeasurementInfo returns the provenance entry for a measurement.
 func newMeasurementInfo(m Measurement) MeasurementInfo {
-	r := MeasurementInfo{Scenario: m.Spec.Name, SpecSHA256: m.Spec.SHA256, Repetitions: m.Results.Replications, Warnings: m.Results.Warnings}
+	r := MeasurementInfo{
+		Scenario: m.Spec.Name, SpecSHA256: m.Spec.SHA256, Repetitions: m.Results.Replications,
+		Warnings: diag.Texts(m.Results.Warnings), typedWarnings: m.Results.Warnings,
+	}
 	var text bytes.Buffer
 	if err := m.Results.WriteJSON(&text); err == nil {
 		sum := sha256.Sum256(text.Bytes())
@@ -294,11 +297,11 @@ func (p *Profile) addMeasurementWarnings() {
 	}
 	for _, r := range p.Provenance.Measurements {
 		var disturbances []string
-		for _, w := range r.Warnings {
-			if _, what, found := strings.Cut(w, "disturbed: "); found {
-				disturbances = append(disturbances, what)
+		for _, w := range r.typedWarnings {
+			if w.Kind == diag.MeasurementDisturbed {
+				disturbances = append(disturbances, w.Detail+w.RunCountSuffix)
 			} else {
-				p.Warnings = append(p.Warnings, w)
+				p.Warnings = append(p.Warnings, w.Text)
 			}
 		}
 		if n := len(disturbances); n > 0 {

@@ -14,6 +14,7 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -359,8 +360,9 @@ func TestPoorFitProducesWarning(t *testing.T) {
 func TestFitWarnsAboutInterferenceDuringMeasurement(t *testing.T) {
 	t.Parallel()
 	m := simulateMeasurement(t, fakeSimulate, HealthyScenario(), groundTruthHardware(t))
-	m.Results.Warnings = []string{
-		"repetition 1 was disturbed: the clock jumped", "repetition 1 was disturbed: a generator was late", "the JVM compiles in one tier",
+	m.Results.Warnings = []diag.Warning{
+		result.DisturbedMeasurementWarning(1, "the clock jumped"), result.DisturbedMeasurementWarning(1, "a generator was late"),
+		diag.Unclassified.Warning("the JVM compiles in one tier"),
 	}
 	m.BackgroundCPUUtilization = 0.87
 	o := testOptions(t, fakeSimulate, 1)

@@ -43,15 +43,15 @@ type runAnalyzer struct {
 	seriesLayout             tally.TimeSeriesLayout
 	watermarkSamples         []watermarkSample // high watermarks reported by partition leaders, sorted by time
 	nextWatermarkSampleIndex int               // index of the first unprocessed watermark sample
-	disturbanceWarnings      []string          // warnings about outside interference, such as clock jumps
-	warnings                 []string          // warnings not caused by outside interference
+	disturbanceWarnings      []diag.Warning    // warnings about outside interference, such as clock jumps
+	warnings                 []diag.Warning    // warnings not caused by outside interference
 }
 
 // Analyze computes the result of one repetition on real Kafka from its observations. The result has
 // the same metrics and time series as the batch model produces for the Spec, with the same names
 // and in the same order. Metrics that cannot be measured, such as loss bounds, are marked as not
-// observed. External disturbances are reported as warnings that
-// result.ParseDisturbedMeasurementWarning recognizes.
+// observed. External disturbances are reported as warnings of the kind
+// diag.MeasurementDisturbed.
 //
 // Like a simulated run, the run ends at the first sample time after the load at which every record
 // has a final outcome, and no later than o.RunEndTime. That is slightly before the harness detects
@@ -93,11 +93,11 @@ func (a *runAnalyzer) analyze() (result.Replication, error) {
 		return result.Replication{}, err
 	}
 	counts := a.collectRunCounts()
-	a.warnings = append(a.warnings, diag.Texts(counts.UnfinishedActivityWarnings())...)
+	warnings := slices.Concat(a.disturbanceWarnings, a.warnings, counts.UnfinishedActivityWarnings())
 	a.detectDisturbances()
 	out := result.Replication{
 		Index: a.runObservations.RepetitionIndex, Observations: counts.MetricObservations(), Series: series,
-		Warnings: slices.Concat(a.disturbanceWarnings, a.warnings),
+		Warnings: diag.Texts(warnings), TypedWarnings: warnings,
 	}
 	return out, result.CheckRecordConservation(out)
 }

@@ -1,9 +1,8 @@
 package ledger
 
 import (
-	"fmt"
-
 	"github.com/kafkasim/kafkasim/harness/journal"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -106,7 +105,8 @@ func (g *groupLedger) isArchived(at Partition, offset int64) bool {
 func (a *runAnalyzer) warnAboutUnobservedArchiving(b *groupLedger) {
 	for i, at := range b.partitions {
 		if position := b.partitionStates[i].position; position < b.share.StartOffsets[at] {
-			a.warnings = append(a.warnings, fmt.Sprintf("the lag of group %s is too high: Kafka moved past offset %d of %s, which no consumer finished, at an unknown time",
+			a.warnings = append(a.warnings, diag.ShareLagOverstated.Warningf(
+				"the lag of group %s is too high: Kafka moved past offset %d of %s, which no consumer finished, at an unknown time",
 				a.spec.Groups[b.groupIndex].Name, position, a.partitionName(at)))
 			return
 		}

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 	"time"
 
@@ -15,6 +14,7 @@ import (
 	"github.com/kafkasim/kafkasim/harness/fault"
 	"github.com/kafkasim/kafkasim/harness/image"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -179,7 +179,7 @@ func (m *measurement) runWithRetries(ctx context.Context, i int) (result.Replica
 		if err != nil || m.retriesLeft == 0 {
 			return replication, err
 		}
-		at := slices.IndexFunc(replication.Warnings, func(w string) bool { _, _, found := result.ParseDisturbedMeasurementWarning(w); return found })
+		at := diag.Index(replication.TypedWarnings, diag.MeasurementDisturbed)
 		if at < 0 {
 			return replication, nil
 		}

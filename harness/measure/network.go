@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/harness/fault"
 	"github.com/kafkasim/kafkasim/harness/image"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -48,11 +49,12 @@ func canCountCrossZone(spec *scenario.Spec, found *image.Image) bool {
 
 // crossZoneWarnings returns a warning if the scenario has network.cross_zone, but the cluster does not
 // count it.
-func (r *repetition) crossZoneWarnings() []string {
+func (r *repetition) crossZoneWarnings() []diag.Warning {
 	if !r.spec.HasSeveralRacks() || r.testbed.cluster.IsCountingCrossZone() {
 		return nil
 	}
-	return []string{fmt.Sprintf("network.cross_zone was not measured; it needs Java or librdkafka clients and at most %d racks", maxCountedRacks)}
+	return []diag.Warning{diag.CrossZoneNotMeasured.Warningf(
+		"network.cross_zone was not measured; it needs Java or librdkafka clients and at most %d racks", maxCountedRacks)}
 }
 
 // observeCrossZoneTraffic records the traffic between racks from the end of the warm-up to the end of

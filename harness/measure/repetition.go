@@ -18,6 +18,7 @@ import (
 	"github.com/kafkasim/kafkasim/harness/load"
 	"github.com/kafkasim/kafkasim/harness/metadatalog"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/operator"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/bug"
@@ -68,7 +69,7 @@ type repetition struct {
 	progressTracker  *progressTracker
 	observations     ledger.RunObservations
 	tempDir          string
-	warnings         []string
+	warnings         []diag.Warning
 	hostMeasurements HostMeasurements
 	scalingDecisions []result.Decision
 	operatorLog      []operator.Entry
@@ -132,7 +133,7 @@ func (r *repetition) run(ctx context.Context, l *liveCluster) (replication resul
 	}
 	r.logProgress("accounting for every record")
 	replication, err = ledger.Analyze(&r.observations)
-	replication.Warnings = append(replication.Warnings, r.warnings...)
+	replication.AddWarnings(r.warnings...)
 	replication.Decisions, replication.Operator = r.scalingDecisions, r.operatorLog
 	if saveErr := r.saveRawData(); saveErr != nil {
 		err = errors.Join(err, saveErr)
@@ -177,11 +178,12 @@ const userlandProxyWarning = "the container engine's userland proxy accepts conn
 // prepare warms up the cluster, creates the topics and starts the clients.
 func (r *repetition) prepare(ctx context.Context) error {
 	if r.testbed.cluster.UsesPortProxy() {
-		r.warnings = append(r.warnings, userlandProxyWarning)
+		r.warnings = append(r.warnings, diag.UserlandProxy.Warning(userlandProxyWarning))
 	}
 	r.warnings = append(r.warnings, streamsWarnings(r.spec)...)
 	if r.spec.UsesTLS() {
-		r.warnings = append(r.warnings, "the measurement ran without TLS, so the brokers used less CPU time than the scenario implies")
+		r.warnings = append(r.warnings, diag.MeasuredWithoutTLS.Warning(
+			"the measurement ran without TLS, so the brokers used less CPU time than the scenario implies"))
 	}
 	r.warnings = append(r.warnings, r.crossZoneWarnings()...)
 	if err := r.testbed.waitForCoordinators(ctx); err != nil {
@@ -270,7 +272,8 @@ func (r *repetition) runLoad(ctx context.Context) error {
 	for _, f := range faults.InjectionOutcomes() {
 		r.observations.Faults = append(r.observations.Faults, ledger.AppliedFault{FaultIndex: f.FaultIndex, At: f.InjectedAt, HealedAt: f.HealedAt, BrokerIDs: f.AffectedBrokerIDs, StopRequestTimes: f.StopRequestedAt, SkipReason: f.SkipReason})
 		if f.SkipReason != "" {
-			r.warnings = append(r.warnings, fmt.Sprintf("fault %d (line %d) was skipped: %s", f.FaultIndex+1, r.spec.Faults[f.FaultIndex].Line, f.SkipReason))
+			r.warnings = append(r.warnings, diag.FaultSkipped.Warningf(
+				"fault %d (line %d) was skipped: %s", f.FaultIndex+1, r.spec.Faults[f.FaultIndex].Line, f.SkipReason))
 		}
 	}
 	r.observations.ClusterOperations, r.operatorLog = r.operationTimings(faults.AdminTasks()), faults.OperatorLog()
@@ -315,7 +318,8 @@ func (r *repetition) collectObservations(ctx context.Context, faults *fault.Exec
 		return err
 	}
 	if err := r.testbed.waitForFullISR(ctx, recoveryTimeout); err != nil {
-		r.warnings = append(r.warnings, "the logs were read before the cluster had fully recovered: "+err.Error())
+		r.warnings = append(r.warnings, diag.ClusterNotRecovered.Warning(
+			"the logs were read before the cluster had fully recovered: "+err.Error()))
 	}
 	fault.SleepUntil(ctx, time.Now().Add(offsetPropagationDelay))
 	logState, err := r.testbed.readFinalLogState(ctx, r.testbed.cluster.BootstrapServers())

@@ -13,6 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/harness/fault"
 	"github.com/kafkasim/kafkasim/harness/ledger"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -164,7 +165,8 @@ func (r *repetition) observeShareGroupsAtEnd(ctx context.Context) {
 	for _, g := range shareGroups(r.spec) {
 		described, err := r.testbed.describeShareGroup(ctx, g)
 		if err != nil {
-			r.warnings = append(r.warnings, fmt.Sprintf("the rebalances of group %s were not counted: %v", r.spec.Groups[g].Name, err))
+			r.warnings = append(r.warnings, diag.RebalancesNotCounted.Warningf(
+				"the rebalances of group %s were not counted: %v", r.spec.Groups[g].Name, err))
 			continue
 		}
 		r.observations.ShareGroups[g].LastEpoch = described.GroupEpoch

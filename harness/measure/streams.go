@@ -9,6 +9,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kerr"
 
 	"github.com/kafkasim/kafkasim/harness/load"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -59,10 +60,11 @@ func unsupportedStreamsReason(spec *scenario.Spec, g *scenario.Group) string {
 
 // streamsWarnings returns a warning for each group that rebalances differently as a Kafka Streams
 // application than in the simulation.
-func streamsWarnings(spec *scenario.Spec) (warnings []string) {
+func streamsWarnings(spec *scenario.Spec) (warnings []diag.Warning) {
 	for i := range spec.Groups {
 		if g := &spec.Groups[i]; g.Windows != nil && g.Protocol == scenario.Eager {
-			warnings = append(warnings, "group "+g.Name+" is simulated with eager rebalancing, but Kafka Streams rebalances cooperatively; add framework: streams")
+			warnings = append(warnings, diag.StreamsRebalanceDiffers.Warning(
+				"group "+g.Name+" is simulated with eager rebalancing, but Kafka Streams rebalances cooperatively; add framework: streams"))
 		}
 	}
 	return warnings

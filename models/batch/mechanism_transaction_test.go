@@ -2,11 +2,10 @@ package batch
 
 import (
 	"fmt"
-	"slices"
-	"strings"
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -193,7 +192,7 @@ func TestPollLongerThanTransactionTimeoutWarns(t *testing.T) {
 			"  - {name: g, config: {transaction.timeout.ms: 2000}}\n",
 		consumersYAML: "  - {group: g, topics: [events], members: 1, forward: copies, delivery: exactly_once, client: java, processing: {time: 50 ms}, config: {max.poll.records: 100}}\n",
 	}.newRunner(t).run(0)
-	if !slices.ContainsFunc(o.result.Warnings, func(w string) bool { return strings.Contains(w, "longer than transaction.timeout.ms") }) {
+	if diag.Index(o.result.TypedWarnings, diag.TransactionTimedOut) < 0 {
 		t.Errorf("no warning names the timeout: %q", o.result.Warnings)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/zones"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -25,27 +26,17 @@ type About struct {
 	Faults      []Fault       // scheduled faults, in scenario order
 	Random      []string      // one description per randomly timed fault, such as "broker crash: each broker, at random"
 	Doubts      []string      // warnings that the result may not apply to the user's cluster; reports show them first
+
+	RandomKinds []scenario.FaultKind // the kind of each fault in Random
 }
 
 // WarningsWithoutCaveats returns the Set's warnings except those in About.Doubts, which are caveats
 // that the result may not apply, and that of HardwareGuess. Reports show these separately, at the top.
-func (s *Set) WarningsWithoutCaveats() []string {
-	return slices.DeleteFunc(slices.Clone(s.Warnings), func(w string) bool {
-		return slices.Contains(s.About.Doubts, w) || s.HardwareGuess != nil && w == s.HardwareGuess.Words
+func (s *Set) WarningsWithoutCaveats() []diag.Warning {
+	return slices.DeleteFunc(slices.Clone(s.Warnings), func(w diag.Warning) bool {
+		return slices.Contains(s.About.Doubts, w.Text) || s.HardwareGuess != nil && w.Text == s.HardwareGuess.Words
 	})
 }
-
-// A Fault is a fault that the scenario injects at a fixed time. Reports use it to mark time series
-// charts.
-type Fault struct {
-	At    time.Duration
-	Until time.Duration // end of the fault; NoEndTime if the scenario specifies none
-	Words string        // fault kind and target, such as "broker crash: leader of events-0"
-}
-
-// NoEndTime is the value of Fault.Until for a fault that is permanent or whose end depends on the
-// run.
-const NoEndTime time.Duration = -1
 
 // NewAbout collects the facts about a scenario that a report shows.
 func NewAbout(spec *scenario.Spec) About {
@@ -65,14 +56,10 @@ func NewAbout(spec *scenario.Spec) About {
 	for i := range spec.Faults {
 		f := &spec.Faults[i]
 		if f.Process != nil {
-			a.Random = append(a.Random, spec.DescribeFault(f))
+			a.Random, a.RandomKinds = append(a.Random, spec.DescribeFault(f)), append(a.RandomKinds, f.Kind)
 			continue
 		}
-		until := NoEndTime
-		if f.Duration != scenario.Forever && f.Kind != scenario.RollingRestart {
-			until = f.At + f.Duration
-		}
-		a.Faults = append(a.Faults, Fault{At: f.At, Until: until, Words: spec.DescribeFault(f)})
+		a.Faults = append(a.Faults, *NewFault(spec, f))
 	}
 	return a
 }

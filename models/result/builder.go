@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/operator"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/stats"
@@ -30,7 +31,7 @@ type Builder struct {
 	operatorLog           []operator.Entry
 	reassignment          *ReassignmentDetails
 	alerts                alertAggregator
-	scenarioWarnings      []string // warnings about the scenario itself, independent of any run
+	scenarioWarnings      []diag.Warning // warnings about the scenario itself, independent of any run
 }
 
 // A metricAccumulator collects the values of one metric as runs are added to a Builder. Each slice
@@ -69,17 +70,17 @@ func NewBuilder(header Header) *Builder {
 func (b *Builder) AddScenarioWarnings(spec *scenario.Spec) { b.AddWarnings(ScenarioWarnings(spec)) }
 
 // AddWarnings adds warnings that concern the scenario itself rather than a particular run.
-func (b *Builder) AddWarnings(messages []string) {
-	b.scenarioWarnings = append(b.scenarioWarnings, messages...)
+func (b *Builder) AddWarnings(warnings []diag.Warning) {
+	b.scenarioWarnings = append(b.scenarioWarnings, warnings...)
 }
 
-// ScenarioWarnings returns the messages of a scenario's warnings.
-func ScenarioWarnings(spec *scenario.Spec) []string {
-	var messages []string
+// ScenarioWarnings returns a scenario's warnings without their positions.
+func ScenarioWarnings(spec *scenario.Spec) []diag.Warning {
+	var warnings []diag.Warning
 	for i := range spec.Warnings {
-		messages = append(messages, spec.Warnings[i].Message)
+		warnings = append(warnings, spec.Warnings[i].Warning())
 	}
-	return messages
+	return warnings
 }
 
 // Add adds the next run, whose index must be greater than that of the previous run. It returns an
@@ -109,7 +110,7 @@ func (b *Builder) Add(r Replication) error {
 		b.seriesAccumulators[i].add(r.Series[i].Values)
 	}
 	b.runFingerprints = append(b.runFingerprints, r.Fingerprint)
-	b.runWarnings.add(r.Warnings)
+	b.runWarnings.add(r.TypedWarnings)
 	for _, o := range r.Overloads {
 		if !slices.Contains(b.overloads, o) {
 			b.overloads = append(b.overloads, o)
@@ -331,7 +332,11 @@ func (b *Builder) Build() *Set { return b.BuildWith(ForEachSequential) }
 // forEach.
 func (b *Builder) BuildWith(forEach ForEachFunc) *Set {
 	s := &Set{Header: b.header, Replications: b.runCount, Warnings: slices.Concat(b.scenarioWarnings, b.runWarnings.formattedWarnings(b.runCount)), Decisions: b.scalingDecisions, Operator: b.operatorLog, Reassignment: b.reassignment}
-	s.About.Doubts = slices.Concat(s.About.Doubts, slices.DeleteFunc(slices.Clone(s.Warnings), func(w string) bool { return !IsUnsimulatedOverloadWarning(w) }))
+	for _, w := range s.Warnings {
+		if w.Kind == diag.UnsimulatedOverload {
+			s.About.Doubts = append(slices.Clip(s.About.Doubts), w.Text)
+		}
+	}
 	s.Metrics, s.Overloads = b.buildMetrics(forEach), slices.Clone(b.overloads)
 	s.Warnings = append(s.Warnings, s.tombstoneWarnings()...)
 	s.Ledger, s.Alerts = summarizeRecordCounts(s), b.alerts.aggregatedAlerts()

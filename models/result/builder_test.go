@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/sim/rng"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
@@ -158,7 +159,7 @@ func TestBuilderAggregatesSeriesAndWarnings(t *testing.T) {
 	if b.Mean[0] != 2.5 || b.Min[0] != 1 || b.Max[0] != 4 || b.Mean[1] != 2 || !math.IsNaN(b.Max[2]) {
 		t.Errorf("series %+v", b)
 	}
-	if want := []string{"same (in 2 of 2 runs)", "once (in 1 of 2 runs)"}; !slices.Equal(s.Warnings, want) {
+	if want := []string{"same (in 2 of 2 runs)", "once (in 1 of 2 runs)"}; !slices.Equal(diag.Texts(s.Warnings), want) {
 		t.Errorf("warnings %q, want %q", s.Warnings, want)
 	}
 }

@@ -14,6 +14,7 @@ type Cause struct {
 	Where    string        // description of the separately simulated incident that was diagnosed; "" if a whole run was
 	Title    string        // one-sentence summary of the loss or stall
 	Why      string        // the root cause in a few words, to be embedded in a line of output
+	Form     CauseForm     // what Why states besides the cause
 	Topics   []string      // topics that lost records because of this cause; empty if unknown
 	Machines []Machine
 	Steps    []TimelineEvent // events that led to the problem, in chronological order
@@ -26,9 +27,24 @@ type Cause struct {
 
 // An OtherCause is the root cause of a problem other than the one that a Cause explains in detail.
 type OtherCause struct {
-	Metric string `json:"metric"`
-	Why    string `json:"why"`
+	Metric string    `json:"metric"`
+	Why    string    `json:"why"`
+	Form   CauseForm `json:"-"`
 }
+
+// A CauseForm indicates whether the words of a root cause also state the problem that it caused.
+type CauseForm uint8
+
+// The values of CauseForm.
+const (
+	CauseOnly       CauseForm = iota // the words do not state the problem
+	GroupFellBehind                  // they start with the name of a group and state that it fell behind
+	NamesLag                         // they state in another way that a group fell behind
+	NamesStall                       // they state that writes stalled
+)
+
+// IsAboutLag reports whether the words state that a group fell behind.
+func (f CauseForm) IsAboutLag() bool { return f == GroupFellBehind || f == NamesLag }
 
 // A Machine is a broker or a dedicated controller, together with what happened to it in the
 // diagnosed run.
@@ -146,7 +162,10 @@ func (f *resultJSON) decodeCause(errs *decodeErrors) *Cause {
 	}
 	c := &Cause{
 		Metric: in.ExplainedMetric, Run: in.RunNumber, At: secondsToDuration(in.AtSeconds), Where: in.IncidentDescription, Title: in.Title, Why: in.ShortReason, Topics: in.Topics,
-		Machines: in.Machines, Rules: in.KafkaBehaviors, Cures: in.Fixes, Others: in.Others,
+		Machines: in.Machines, Rules: in.KafkaBehaviors, Cures: in.Fixes, Others: in.Others, Form: ParseCauseForm(in.ShortReason),
+	}
+	for i := range c.Others {
+		c.Others[i].Form = ParseCauseForm(c.Others[i].Why)
 	}
 	for _, s := range in.Timeline {
 		c.Steps = append(c.Steps, TimelineEvent{secondsToDuration(s.AtSeconds), s.Description})

@@ -1,5 +1,7 @@
 package result
 
+import "github.com/kafkasim/kafkasim/scenarios/diag"
+
 // IsCleanerBehind reports whether a broker's log cleaner was busy most of the time, and a large part
 // of the compacted data was still waiting for it at the end. Neither is enough alone: a low dirty
 // ratio keeps a healthy cleaner busy, and logs that were created together become due together.
@@ -17,7 +19,7 @@ func (s *Set) IsCleanerBehind() bool {
 const MetricTombstoneOverrun = "tombstones.overrun"
 
 // tombstoneWarnings warns about the groups that were too slow to receive every tombstone.
-func (s *Set) tombstoneWarnings() []string {
+func (s *Set) tombstoneWarnings() []diag.Warning {
 	var groups []string
 	all := s.LabelledMetrics(MetricTombstoneOverrun)
 	for i := range all {
@@ -28,6 +30,7 @@ func (s *Set) tombstoneWarnings() []string {
 	if len(groups) == 0 {
 		return nil
 	}
-	return []string{FormatNames("group", groups) + " can miss deletes on a compacted topic, because consumer lag or a state restore exceeded delete.retention.ms by up to " +
-		FormatQuantity(RoundSeconds(s.MaxOrZero(MetricTombstoneOverrun)), "s") + "; if producers write tombstones, raise the setting by more than that"}
+	return []diag.Warning{diag.TombstonesMissed.Warning(FormatNames("group", groups) + " can miss deletes on a compacted topic, " +
+		"because consumer lag or a state restore exceeded delete.retention.ms by up to " +
+		FormatQuantity(RoundSeconds(s.MaxOrZero(MetricTombstoneOverrun)), "s") + "; if producers write tombstones, raise the setting by more than that")}
 }

@@ -3,120 +3,148 @@ package result
 import (
 	"cmp"
 	"strings"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// Describe returns the fault as a clause. For example, it turns "broker pause: leader of events-0"
-// into "the leader of events-0 was paused".
+// A tense holds the verbs of a fault's description, with the spaces around them.
+type tense struct{ is, are, goesDown, goDown string }
+
+// Describe returns the fault as a clause in the past tense, such as "the leader of events-0 was paused".
 func (f *Fault) Describe() string {
-	kind, target, _ := strings.Cut(f.Words, ": ")
-	target, severity, _ := strings.Cut(target, " (")
-	subject, verb := target, " was "
-	switch first, _, _ := strings.Cut(target, " "); first {
-	case "leader", "follower", "active", "node":
-		subject = "the " + target
-	case "members":
-		subject, verb = "the "+target, " were "
-	case "random":
-		subject = "a random broker"
-	case "each":
-		subject, verb = "all brokers", " were "
-	case "clients":
-		subject, verb = "all "+target, " were "
+	return f.describe(tense{is: " was ", are: " were ", goesDown: " went down", goDown: " went down"})
+}
+
+// DescribeInPresent returns the fault as a clause such as "the leader of events-0 is paused". It
+// returns "" if the fault's description has no present tense.
+func (f *Fault) DescribeInPresent() string {
+	present := f.describe(tense{is: " is ", are: " are ", goesDown: " goes down", goDown: " go down"})
+	if present == f.Describe() {
+		return ""
 	}
-	if participle, ok := pastTenseVerbByFaultKind()[kind]; ok {
+	return present
+}
+
+func (f *Fault) describe(t tense) string {
+	subject, verb := f.subject(), t.is
+	if f.TargetForm == GroupMembers || f.TargetForm == AllBrokers || f.TargetForm == AllClients {
+		verb = t.are
+	}
+	if participle, ok := participleByFaultKind()[f.Kind]; ok {
 		return subject + verb + participle
 	}
-	switch kind {
-	case "machine loss":
-		return describeMachineLoss(subject)
-	case "disk loss":
-		return "the disks of " + subject + " were lost"
-	case "partition":
-		return describeNetworkPartition(target)
-	case "slow disk", "slow cpu", "network delay", "network loss":
-		return describeDegradation(kind, subject, strings.TrimSuffix(severity, ")"))
-	case "rolling restart":
-		return "a rolling restart of " + subject
-	case "object store outage":
-		return strings.TrimSuffix("the object store of "+target, " of ") + " went down"
-	case "consumer hang":
-		return subject + " hung"
-	case "slow downstream":
-		return "processing slowed down in " + subject
-	case "service wrong":
-		return subject + " returned wrong results"
-	case "service errors":
-		return subject + " returned errors"
+	switch f.Kind {
+	case scenario.MachineLoss:
+		if f.TargetForm == FailureDomain || f.TargetForm == AllBrokers {
+			return f.lostPart() + t.goDown
+		}
+		return f.lostPart() + t.goesDown
+	case scenario.DiskLoss:
+		return f.lostPart() + t.are + "lost"
+	case scenario.NetworkPartition:
+		if verb = t.is; f.IsTargetPlural {
+			verb = t.are
+		}
+		return joinLastWithAnd(f.Target) + verb + "cut off from " + joinLastWithAnd(f.Peers)
+	case scenario.SlowDisk:
+		return "the disk of " + subject + t.is + cmp.Or(f.Severity, "slow")
+	case scenario.SlowCPU:
+		return "the CPU of " + subject + t.is + cmp.Or(f.Severity, "slow")
+	case scenario.NetworkDelay, scenario.NetworkLoss:
+		return f.describeNetworkDegradation(t)
+	case scenario.ObjectStoreOutage:
+		return strings.TrimSuffix("the object store of "+f.Target, " of ") + t.goesDown
+	case scenario.AddPartitions:
+		return "partitions" + t.are + "added: " + f.Target
+	default:
+		return f.describeWithoutTense(subject)
 	}
-	return cmp.Or(describeAdminOperation(kind, subject, target), f.Words)
 }
 
-// describeMachineLoss describes the loss of the machines that run the subject.
-func describeMachineLoss(subject string) string {
+// subject returns the fault's target as the subject of a sentence.
+func (f *Fault) subject() string {
+	switch f.TargetForm {
+	case RoleHolder, GroupMembers:
+		return "the " + f.Target
+	case RandomBroker:
+		return "a random broker"
+	case AllBrokers:
+		return "all brokers"
+	case AllClients:
+		return "all " + f.Target
+	case NamedTarget, FailureDomain:
+	}
+	return f.Target
+}
+
+// lostPart returns what the fault takes down, such as "the disks of broker 1".
+func (f *Fault) lostPart() string {
 	switch {
-	case strings.HasPrefix(subject, "cluster "), strings.HasPrefix(subject, "rack "):
-		return "all brokers in " + subject + " went down"
-	case subject == "all brokers":
-		return "the machines of all brokers went down"
+	case f.Kind == scenario.DiskLoss:
+		return "the disks of " + f.subject()
+	case f.Kind != scenario.MachineLoss:
+		return f.subject()
+	case f.TargetForm == FailureDomain:
+		return "all brokers in " + f.Target
+	case f.TargetForm == AllBrokers:
+		return "the machines of all brokers"
 	}
-	return "the machine of " + subject + " went down"
+	return "the machine of " + f.subject()
 }
 
-// describeDegradation describes a slow disk, CPU or network. severity is empty in the results of older
-// releases.
-func describeDegradation(kind, subject, severity string) string {
-	switch kind {
-	case "slow disk":
-		return "the disk of " + subject + " was " + cmp.Or(severity, "slow")
-	case "slow cpu":
-		return "the CPU of " + subject + " was " + cmp.Or(severity, "slow")
-	case "network delay":
-		return strings.TrimSuffix("messages "+describeAffectedTraffic(subject)+" were delayed by "+severity, " by ")
+// describeNetworkDegradation describes a network delay or packet loss.
+func (f *Fault) describeNetworkDegradation(t tense) string {
+	traffic := "of " + f.subject()
+	if f.Peers != "" && f.TargetForm != RandomBroker && f.TargetForm != AllBrokers {
+		traffic = "between " + f.subject() + " and " + f.Peers
 	}
-	return strings.TrimPrefix(severity+" of the packets "+describeAffectedTraffic(subject)+" were lost", " of the ")
+	if f.Kind == scenario.NetworkDelay {
+		return strings.TrimSuffix("messages "+traffic+t.are+"delayed by "+f.Severity, " by ")
+	}
+	return strings.TrimPrefix(f.Severity+" of the packets "+traffic+t.are+"lost", " of the ")
 }
 
-// describeAdminOperation describes a fault that is an administrative operation, such as a reassignment.
-// It returns "" for other kinds of faults.
-func describeAdminOperation(kind, subject, target string) string {
-	switch kind {
-	case "config change":
-		return "settings changed: " + target
-	case "add partitions":
-		return "partitions were added: " + target
-	case "reassign":
-		return "a reassignment of " + joinLastWithAnd(target)
-	case "add brokers":
-		return "the addition of " + joinLastWithAnd(target)
-	case "group switch":
+// describeWithoutTense describes the faults whose description is a noun or has only a past tense.
+func (f *Fault) describeWithoutTense(subject string) string {
+	switch f.Kind {
+	case scenario.RollingRestart:
+		return "a rolling restart of " + subject
+	case scenario.ConsumerHang:
+		return subject + " hung"
+	case scenario.SlowDownstream:
+		return "processing slowed down in " + subject
+	case scenario.ServiceWrong:
+		return subject + " returned wrong results"
+	case scenario.ServiceErrors:
+		return subject + " returned errors"
+	case scenario.ConfigChange:
+		return "settings changed: " + f.Target
+	case scenario.Reassign:
+		return "a reassignment of " + joinLastWithAnd(f.Target)
+	case scenario.AddBrokers:
+		return "the addition of " + joinLastWithAnd(f.Target)
+	case scenario.GroupSwitchToMirror:
 		return subject + " moved to another cluster"
-	case "remove broker":
+	case scenario.RemoveBroker:
 		return "the removal of " + subject
-	case "evacuation":
-		return "the load moved from " + target
-	}
-	return ""
-}
-
-// pastTenseVerbByFaultKind returns the verb that describes each simple kind of fault in a sentence.
-// For example, "broker crash" maps to "killed", as in "broker 1 was killed".
-func pastTenseVerbByFaultKind() map[string]string {
-	return map[string]string{
-		"broker crash": "killed", "controller crash": "killed", "consumer crash": "killed", "producer crash": "killed", "service crash": "killed",
-		"broker pause": "paused", "consumer pause": "paused", "broker stop": "stopped", "consumer stop": "stopped",
-		"rack loss": "lost", "node loss": "lost", "service slow": "slow", "replace broker": "replaced",
+	case scenario.ClusterEvacuation:
+		return "the load moved from " + f.Target
+	default:
+		return f.Words
 	}
 }
 
-// describeNetworkPartition describes a network partition whose target has the form "broker 1 from
-// broker 2, broker 3".
-func describeNetworkPartition(target string) string {
-	one, others, _ := strings.Cut(target, " from ")
-	verb := " was "
-	if strings.Contains(one, ", ") || one == "clients" || strings.HasPrefix(one, "members of ") {
-		verb = " were "
+// participleByFaultKind returns the verb that describes each simple kind of fault, as in "broker 1
+// was killed".
+func participleByFaultKind() map[scenario.FaultKind]string {
+	return map[scenario.FaultKind]string{
+		scenario.BrokerCrash: "killed", scenario.ControllerCrash: "killed", scenario.ConsumerCrash: "killed",
+		scenario.ProducerCrash: "killed", scenario.ServiceCrash: "killed",
+		scenario.BrokerPause: "paused", scenario.ConsumerPause: "paused",
+		scenario.BrokerStop: "stopped", scenario.ConsumerStop: "stopped",
+		scenario.RackLoss: "lost", scenario.NodeLoss: "lost",
+		scenario.ServiceSlow: "slow", scenario.ReplaceBroker: "replaced",
 	}
-	return joinLastWithAnd(one) + verb + "cut off from " + joinLastWithAnd(others)
 }
 
 // joinLastWithAnd replaces the last comma in a comma-separated list with "and".
@@ -125,13 +153,4 @@ func joinLastWithAnd(list string) string {
 		return list[:i] + " and " + list[i+2:]
 	}
 	return list
-}
-
-// describeAffectedTraffic describes the traffic that a network fault affects, as in "of broker 1"
-// or "between broker 1 and clients".
-func describeAffectedTraffic(target string) string {
-	if one, other, hasTwoSides := strings.Cut(target, " from "); hasTwoSides {
-		return "between " + one + " and " + other
-	}
-	return "of " + target
 }

@@ -27,7 +27,9 @@ func TestFaultsAreDescribedAsSentences(t *testing.T) {
 		"machine loss: cluster east":                                  "all brokers in cluster east went down",
 		"evacuation: cluster east to cluster west":                    "the load moved from cluster east to cluster west",
 	} {
-		if got := (&result.Fault{Words: words}).Describe(); got != want {
+		about := result.About{Faults: []result.Fault{{Words: words}}}
+		about.RestoreFaultKinds()
+		if got := about.Faults[0].Describe(); got != want {
 			t.Errorf("%s: %q, want %q", words, got, want)
 		}
 	}

@@ -1,8 +1,9 @@
 package result
 
 import (
-	"strings"
 	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // OnlyFault returns a scenario's fault and the time at which it or the load ends. It returns nil
@@ -60,16 +61,14 @@ func (s *Set) DescribeOnlyOutage() (phrase string, seconds float64) {
 	if s.MeanOrZero("under_replicated.time")+s.MeanOrZero("leaderless.time") == 0 { // The fault may have been skipped, for example because its target did not exist.
 		return "", 0
 	}
-	kind, _, _ := strings.Cut(fault.Words, ": ")
-	prefix := map[string]string{
-		"broker crash": "a crash of ", "broker pause": "a pause of ", "broker stop": "a shutdown of ",
-		"machine loss": "losing ", "disk loss": "losing ", "rack loss": "losing ",
-	}[kind]
-	subject, _, found := strings.Cut(strings.NewReplacer(" were ", " was ", " went ", " was ").Replace(fault.Describe()), " was ")
-	if prefix == "" || !found {
+	prefix := map[scenario.FaultKind]string{
+		scenario.BrokerCrash: "a crash of ", scenario.BrokerPause: "a pause of ", scenario.BrokerStop: "a shutdown of ",
+		scenario.MachineLoss: "losing ", scenario.DiskLoss: "losing ", scenario.RackLoss: "losing ",
+	}[fault.Kind]
+	if prefix == "" {
 		return "", 0
 	}
-	return prefix + subject, (end - fault.At).Seconds()
+	return prefix + fault.lostPart(), (end - fault.At).Seconds()
 }
 
 // StalledTopics returns the topics whose longest stall is at least half of the longest overall.

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result/playback"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
 // Read parses a Set written by WriteJSON. Writing the result again produces identical bytes.
@@ -70,6 +71,7 @@ type (
 		Series               orderedJSONObject[seriesJSON]      `json:"series"`
 		RunFingerprints      []string                           `json:"fingerprints"`
 		Warnings             []string                           `json:"warnings"`
+		WarningKinds         []diag.Kind                        `json:"warning_kinds,omitzero"`
 		RootCause            *causeJSON                         `json:"cause,omitempty"`
 		Guarantees           []Guarantee                        `json:"guarantees,omitempty"`
 		ScalingDecisions     []scalingDecisionJSON              `json:"decisions,omitempty"`
@@ -164,11 +166,13 @@ func (f *resultJSON) decodeResult(errs *decodeErrors) *Set {
 		},
 		Replications:  f.Replications,
 		Partial:       f.IsIncomplete,
-		Warnings:      f.Warnings,
+		Warnings:      ParseStoredWarnings(f.Warnings, f.WarningKinds),
 		Incidents:     f.IncidentDescriptions,
 		Alerts:        f.Alerts,
 		HardwareGuess: f.HardwareGuess,
 		Omissions:     f.Omissions,
+
+		wasStoredWithoutKinds: f.WarningKinds == nil,
 	}
 	if f.Version == nil || f.Metrics == nil {
 		errs.addf("version or metrics is missing; is this a kafkasim result?")
@@ -180,6 +184,9 @@ func (f *resultJSON) decodeResult(errs *decodeErrors) *Set {
 	}
 	if f.Replications < 0 {
 		errs.addf("replications is %d", f.Replications)
+	}
+	if f.WarningKinds != nil && len(f.WarningKinds) != len(f.Warnings) {
+		errs.addf("warning_kinds has %d entries, but warnings has %d", len(f.WarningKinds), len(f.Warnings))
 	}
 	s.About = f.ScenarioInfo.decode(errs)
 	for _, name := range slices.Sorted(maps.Keys(f.Metrics)) {
@@ -273,7 +280,8 @@ func (o *objectiveJSON) decode(errs *decodeErrors) ObjectiveResult {
 	withheld, _ := parseVerdict(o.Withheld)
 	return ObjectiveResult{
 		Expression: o.Expression, Metric: o.Metric, Limit: limit, Verdict: v, Observed: float64(o.ObservedValue),
-		CI95: decodeInterval(o.CI95, location, errs), Unit: o.Unit, Words: o.Explanation, Needs: o.RunsNeeded, Caveat: o.Caveat,
+		CI95: decodeInterval(o.CI95, location, errs), Unit: o.Unit, Words: o.Explanation,
+		Basis: parseStoredBasis(o.Explanation), Needs: o.RunsNeeded, Caveat: o.Caveat,
 		Withheld: withheld,
 	}
 }

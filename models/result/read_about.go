@@ -25,6 +25,7 @@ func (f *scenarioInfoJSON) decode(errs *decodeErrors) About {
 		}
 		a.Faults = append(a.Faults, out)
 	}
+	a.RestoreFaultKinds()
 	return a
 }
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result/playback"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/operator"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -24,7 +25,7 @@ type Set struct {
 	Ledger        []RecordCountSummary
 	Series        []SeriesSummary // time series aggregated over all runs, sorted by name
 	Fingerprints  []uint64        // hash of each run's simulated events; empty for measured results
-	Warnings      []string
+	Warnings      []diag.Warning
 	Overloads     []Overload           // those of all runs, without duplicates; not stored in JSON
 	Omissions     []Omission           // what the model did not compute, in any run
 	HardwareGuess *HardwareGuess       // nil unless the scenario omits its hardware and the default is the bottleneck
@@ -36,6 +37,8 @@ type Set struct {
 	Alerts        []Alert              // outcome of each Prometheus alerting rule, in rule order; empty if there are no rules
 	Incidents     []string             // descriptions of the fault simulations that supplied outage durations to the flow model
 	Replay        *playback.Replay     // one run over time, for the player in the HTML report; nil if it was not recorded
+
+	wasStoredWithoutKinds bool // whether the Set was read from a file without warning_kinds
 }
 
 // A Header describes which scenario was run and how. All its fields are known before the first run
@@ -197,7 +200,19 @@ type ObjectiveResult struct {
 	// Withheld is the Pass or Fail that the figures gave before a guess or an approximation made the
 	// verdict Inconclusive. It is NoData otherwise.
 	Withheld Verdict
+	Basis    VerdictBasis // what Words cites as the reason for the verdict
 }
+
+// A VerdictBasis is the type of evidence that decided an objective.
+type VerdictBasis uint8
+
+// The values of VerdictBasis.
+const (
+	ByEstimate      VerdictBasis = iota // the observed value and its confidence interval
+	ByRuns                              // the number of runs that met or missed the limit
+	ByExceedingRuns                     // the number of runs that exceeded an upper limit
+	ByProof                             // the settings, whatever the runs show
+)
 
 // IsMissed reports whether the figures miss the objective, even if that verdict is withheld.
 func (o *ObjectiveResult) IsMissed() bool { return o.Verdict == Fail || o.Withheld == Fail }

@@ -3,13 +3,9 @@ package result
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
-
-// overloadMarker precedes the name of the resource in a warning about overloaded brokers.
-const overloadMarker = " overloaded (bottleneck: "
 
 // OverloadWarning returns the warning that the regular traffic of some brokers exceeds the capacity
 // of a resource. onset continues the sentence, as in ", first about 1 h into the run".
@@ -18,7 +14,7 @@ func OverloadWarning(brokers int, resource, onset string) diag.Warning {
 	if brokers == 1 {
 		subject = "1 broker is"
 	}
-	text := subject + overloadMarker + resource + ")" + onset
+	text := subject + " overloaded (bottleneck: " + resource + ")" + onset
 	return diag.Warning{Kind: diag.BrokersOverloaded, Text: text, Subject: resource, Detail: onset}
 }
 
@@ -26,53 +22,40 @@ func OverloadWarning(brokers int, resource, onset string) diag.Warning {
 func UnsimulatedOverloadWarning(brokers int, resource, onset string) diag.Warning {
 	w := OverloadWarning(brokers, resource, onset)
 	w.Kind = diag.UnsimulatedOverload
-	w.Text += UnsimulatedOverloadSuffix + ". Consumers are assumed to read their backlog evenly from all brokers"
+	w.Text += ": the cause is catch-up traffic or reads from disk, and its effect on producers is not simulated" +
+		". Consumers are assumed to read their backlog evenly from all brokers"
 	return w
 }
 
-// cutOverloadWarning returns the resource that an overload warning names, and the text after its
-// prefix. It also recognizes the wording in the stored results of earlier releases.
-func cutOverloadWarning(warning string) (resource, details string, ok bool) {
-	for _, form := range []struct{ before, after string }{
-		{overloadMarker, ")"},
-		{" get more than their ", " can do"},
-		{"1 broker gets more than its ", " can do"},
-	} {
-		if _, rest, found := strings.Cut(warning, form.before); found {
-			return strings.Cut(rest, form.after)
-		}
-	}
-	return "", "", false
-}
-
-// IsOverloadWarning reports whether a warning was built with OverloadWarning.
-func IsOverloadWarning(warning string) bool {
-	_, _, ok := cutOverloadWarning(warning)
-	return ok
-}
+// HasWarning reports whether the Set has a warning of one of the given kinds.
+func (s *Set) HasWarning(kinds ...diag.Kind) bool { return diag.Index(s.Warnings, kinds...) >= 0 }
 
 // HasOverloadedBrokers reports whether the Set has a warning about overloaded brokers.
-func (s *Set) HasOverloadedBrokers() bool { return slices.ContainsFunc(s.Warnings, IsOverloadWarning) }
-
-// UnsimulatedOverloadSuffix ends an overload warning if the results ignore the overload's effects.
-const UnsimulatedOverloadSuffix = ": the cause is catch-up traffic or reads from disk, and its effect on producers is not simulated"
-
-// IsUnsimulatedOverloadWarning reports whether a warning contains UnsimulatedOverloadSuffix.
-func IsUnsimulatedOverloadWarning(warning string) bool {
-	return strings.Contains(warning, UnsimulatedOverloadSuffix)
+func (s *Set) HasOverloadedBrokers() bool {
+	return s.HasWarning(diag.BrokersOverloaded, diag.UnsimulatedOverload)
 }
 
 // HasUnsimulatedOverload reports whether the results ignore the effects of an overload.
-func (s *Set) HasUnsimulatedOverload() bool {
-	return slices.ContainsFunc(s.Warnings, IsUnsimulatedOverloadWarning)
+func (s *Set) HasUnsimulatedOverload() bool { return s.HasWarning(diag.UnsimulatedOverload) }
+
+// HasModelCaveat reports whether one of About.Doubts is a limit of the model rather than of the input.
+func (s *Set) HasModelCaveat() bool {
+	return slices.ContainsFunc(s.Warnings, func(w diag.Warning) bool {
+		return w.Kind == diag.UnsimulatedOverload && slices.Contains(s.About.Doubts, w.Text)
+	})
 }
 
-// ParseOverloadWarning returns the resource that a warning about a simulated overload names, and the
-// text after its prefix without the count of runs. It returns false for any other warning.
-func ParseOverloadWarning(warning string) (resource, details string, ok bool) {
-	resource, details, ok = cutOverloadWarning(warning)
-	details, _, _ = strings.Cut(details, " (in ")
-	return resource, details, ok && !IsUnsimulatedOverloadWarning(warning)
+// warningKinds returns the value of warning_kinds in JSON. It returns nil for a result that was
+// stored without kinds, so that such a result is written back unchanged.
+func (s *Set) warningKinds() []diag.Kind {
+	if s.wasStoredWithoutKinds {
+		return nil
+	}
+	kinds := make([]diag.Kind, len(s.Warnings))
+	for i, w := range s.Warnings {
+		kinds[i] = w.Kind
+	}
+	return kinds
 }
 
 // maxWarnings limits the number of distinct warnings in a result. The limit is needed because a
@@ -81,22 +64,22 @@ const maxWarnings = 50
 
 // warningCollector collects the distinct warnings of all replications.
 type warningCollector struct {
-	texts         []string
-	runCounts     []int // runCounts[i] is the number of runs that reported the warning texts[i]
+	warnings      []diag.Warning
+	runCounts     []int // runCounts[i] is the number of runs that reported warnings[i]
 	overflowCount int   // number of warnings dropped because maxWarnings was reached
 }
 
 // add records the warnings of one replication.
-func (w *warningCollector) add(texts []string) {
-	for i, text := range texts {
-		if slices.Contains(texts[:i], text) {
+func (w *warningCollector) add(warnings []diag.Warning) {
+	for i, warning := range warnings {
+		if slices.Contains(warnings[:i], warning) {
 			continue
 		}
-		switch at := slices.Index(w.texts, text); {
+		switch at := slices.Index(w.warnings, warning); {
 		case at >= 0:
 			w.runCounts[at]++
-		case len(w.texts) < maxWarnings:
-			w.texts = append(w.texts, text)
+		case len(w.warnings) < maxWarnings:
+			w.warnings = append(w.warnings, warning)
 			w.runCounts = append(w.runCounts, 1)
 		default:
 			w.overflowCount++
@@ -106,16 +89,17 @@ func (w *warningCollector) add(texts []string) {
 
 // formattedWarnings returns the warnings in order of first appearance. n is the total number of
 // runs. If n > 1, each warning gets a suffix such as "(in 1 of 3 runs)".
-func (w *warningCollector) formattedWarnings(n int) []string {
-	var out []string
-	for i, text := range w.texts {
+func (w *warningCollector) formattedWarnings(n int) []diag.Warning {
+	var out []diag.Warning
+	for i, warning := range w.warnings {
 		if n > 1 {
-			text = fmt.Sprintf("%s (in %d of %d runs)", text, w.runCounts[i], n)
+			warning.RunCountSuffix = fmt.Sprintf(" (in %d of %d runs)", w.runCounts[i], n)
+			warning.Text += warning.RunCountSuffix
 		}
-		out = append(out, text)
+		out = append(out, warning)
 	}
 	if w.overflowCount > 0 {
-		out = append(out, fmt.Sprintf("and %d more warnings like these", w.overflowCount))
+		out = append(out, diag.MoreWarnings.Warningf("and %d more warnings like these", w.overflowCount))
 	}
 	return out
 }

@@ -3,6 +3,8 @@ package result
 import (
 	"fmt"
 	"strconv"
+
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
 // toJSON converts the results to the structure of a JSON result file.
@@ -10,7 +12,7 @@ func (s *Set) toJSON() *resultJSON {
 	f := &resultJSON{
 		Version: &s.Version, Origin: s.Origin, SimulationModel: s.Plane, Scenario: s.Scenario, SpecSHA256: s.SpecSHA256, ScenarioInfo: s.About.toJSON(),
 		Seed: s.Seed, Replications: s.Replications, IsIncomplete: s.Partial, Metrics: make(map[string]metricJSON, len(s.Metrics)),
-		Objectives: []objectiveJSON{}, RunFingerprints: []string{}, Warnings: nonNilCopy(s.Warnings),
+		Objectives: []objectiveJSON{}, RunFingerprints: []string{}, Warnings: nonNilCopy(diag.Texts(s.Warnings)), WarningKinds: s.warningKinds(),
 		RootCause: s.Cause.toJSON(), Guarantees: nonNilCopy(s.Guarantees), YearlyResult: s.Years.toJSON(), IncidentDescriptions: s.Incidents, Alerts: s.Alerts,
 		Approximations: s.Approximations, Replay: s.Replay, HardwareGuess: s.HardwareGuess, Omissions: s.Omissions,
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -83,7 +84,7 @@ func TestClusterRecoversFromEachStandardFault(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			for _, w := range set.Warnings {
+			for _, w := range diag.Texts(set.Warnings) {
 				t.Errorf("warning: %s", w)
 			}
 			offered, _ := set.Metric("records.generated")

@@ -1,8 +1,9 @@
 package years
 
 import (
-	"fmt"
 	"math"
+
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
 // A sampleWeightSummary measures how much an estimated total depends on a few of the simulated
@@ -43,16 +44,20 @@ func (s *Study) sampleWeightSummaryOf(q impactMeasure) sampleWeightSummary {
 
 // Warnings returns the reasons why confidence intervals may be too narrow: a few incidents dominate
 // the lost records, or a few simulated runs dominate the rate at which all replicas are lost.
-func (s *Study) Warnings() []string {
-	var all []string
+func (s *Study) Warnings() []diag.Warning {
+	var all []diag.Warning
 	acked := s.metrics.measureOfColumn(s.metrics.indexOf(metricLostAcked))
 	if w := s.sampleWeightSummaryOf(acked); w.effectiveSampleSize > 0 && w.effectiveSampleSize < minEffectiveSamples {
-		all = append(all, fmt.Sprintf("the interval for lost acknowledged records may be too narrow: of %d simulated incidents, only about %.0f determine the estimate, and one contributes %.0f %% of it; add the precision key to simulate more",
+		all = append(all, diag.FewIncidentSamples.Warningf(
+			"the interval for lost acknowledged records may be too narrow: "+
+				"of %d simulated incidents, only about %.0f determine the estimate, and one contributes %.0f %% of it; "+
+				"add the precision key to simulate more",
 			w.sampleCount, math.Ceil(w.effectiveSampleSize), 100*w.largestIncidentShare))
 	}
 	for i := range s.incidentClasses {
 		if k := &s.incidentClasses[i]; k.frequencyWarning != "" && k.expectedCountPerRun*s.impactPerIncident(k, acked).high > negligibleLossFraction*s.expectedPerRun(acked).mean {
-			all = append(all, "the frequency of losing all replicas in succession is uncertain: "+k.frequencyWarning)
+			all = append(all, diag.TotalLossUncertain.Warning(
+				"the frequency of losing all replicas in succession is uncertain: "+k.frequencyWarning))
 		}
 	}
 	return all

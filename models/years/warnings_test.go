@@ -3,6 +3,8 @@ package years
 import (
 	"strings"
 	"testing"
+
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
 // TestWarnsWhenFewIncidentsDominate checks that twelve incidents with equal impact cause no
@@ -21,11 +23,11 @@ func TestWarnsWhenFewIncidentsDominate(t *testing.T) {
 		t.Errorf("equal incidents are doubted: %q", warnings)
 	}
 	skewed := study(1100)
-	if warnings := strings.Join(skewed.Warnings(), "\n"); !strings.Contains(warnings, "of 12 simulated incidents, only about 2 determine") || !strings.Contains(warnings, "one contributes 91 %") {
+	if warnings := strings.Join(diag.Texts(skewed.Warnings()), "\n"); !strings.Contains(warnings, "of 12 simulated incidents, only about 2 determine") || !strings.Contains(warnings, "one contributes 91 %") {
 		t.Errorf("%q", warnings)
 	}
 	skewed.incidentClasses[0].simulatedIncidents[7].metricImpacts, skewed.incidentClasses[0].frequencyWarning = metricValues{10}, "of 100 simulated runs, only about 3 determine the estimate"
-	if warnings := skewed.Warnings(); len(warnings) != 1 || !strings.HasSuffix(warnings[0], skewed.incidentClasses[0].frequencyWarning) {
+	if warnings := skewed.Warnings(); len(warnings) != 1 || !strings.HasSuffix(warnings[0].Text, skewed.incidentClasses[0].frequencyWarning) {
 		t.Errorf("how often they come is not doubted: %q", warnings)
 	}
 }

@@ -79,7 +79,7 @@ func (r *Rerunner) storeCauseAndFixes(ctx context.Context, spec *scenario.Spec, 
 		}
 	}
 	if larger.HasCause() && !strings.Contains(explanation.RootCause, larger.RootCause) {
-		cause.Others = []result.OtherCause{{Metric: larger.Metric, Why: larger.RootCause}}
+		cause.Others = []result.OtherCause{{Metric: larger.Metric, Why: larger.RootCause, Form: larger.Form()}}
 	}
 	if err := r.addOtherCauses(ctx, spec, set); err != nil {
 		return err
@@ -115,7 +115,9 @@ func (r *Rerunner) addOtherCauses(ctx context.Context, spec *scenario.Spec, set 
 			return err
 		}
 		if explanation.HasCause() && !strings.Contains(named, explanation.RootCause) {
-			cause.Others = append(cause.Others, result.OtherCause{Metric: metric, Why: explanation.DescribeRootCause()})
+			cause.Others = append(cause.Others, result.OtherCause{
+				Metric: metric, Why: explanation.DescribeRootCause(), Form: explanation.Form(),
+			})
 			named += "\n" + explanation.RootCause
 		}
 	}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/configfile"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/inventory"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -107,7 +108,7 @@ func Run(ctx context.Context, setup *Setup, simulate Simulator) (*Report, error)
 		return nil, err
 	}
 	for _, n := range setup.Notes {
-		if !n.AffectsDurability && !isFullDiskWarning(n.Text) {
+		if !n.AffectsDurability && n.Kind != diag.DisksTooSmall {
 			r.Notes = append(r.Notes, n.String())
 		}
 	}

@@ -2,25 +2,21 @@ package audit
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/kafkasim/kafkasim/models/compaction"
 	"github.com/kafkasim/kafkasim/models/kafka/tiered"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
-	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
 // DiskSpaceRule is the rule for disks that fill up without any failure.
 const DiskSpaceRule = "disk-space"
 
-func isFullDiskWarning(text string) bool { return strings.Contains(text, parse.FullDiskWarningPrefix) }
-
 // checkDiskSpace finds logs that outgrow the disks too slowly for the simulated failures to show it.
 // Without any information on the traffic, it only adds notes.
 func (r *Report) checkDiskSpace(s *Setup) {
-	retention := slices.DeleteFunc(s.Spec.AmbiguityWarnings(), func(w string) bool { return !isFullDiskWarning(w) })
-	for _, text := range slices.Concat(retention, diag.Texts(tiered.OverloadWarnings(s.Spec)), diag.Texts(compaction.OverloadWarnings(s.Spec))) {
+	retention := slices.DeleteFunc(s.Spec.Caveats(), func(w diag.Warning) bool { return w.Kind != diag.DisksTooSmall })
+	for _, text := range diag.Texts(slices.Concat(retention, tiered.OverloadWarnings(s.Spec), compaction.OverloadWarnings(s.Spec))) {
 		if s.IsTrafficAssumed {
 			r.Notes = append(r.Notes, "at the assumed traffic, "+text)
 			continue

@@ -51,8 +51,8 @@ func Compare(a, b Input, o Options) (*Comparison, error) {
 	}
 	var rows []*rowWithSamples
 	for _, m := range chosen {
-		if reason := p.reasonToSkipMetric(m); reason != "" {
-			c.SkippedMetrics = append(c.SkippedMetrics, SkippedMetric{m.name, reason})
+		if reason, isObservedByOne := p.reasonToSkipMetric(m); reason != "" {
+			c.SkippedMetrics = append(c.SkippedMetrics, SkippedMetric{m.name, reason, isObservedByOne})
 			continue
 		}
 		for _, statistic := range m.statisticNames {
@@ -203,21 +203,21 @@ func (p *resultPair) metricNamesWithLabels(base string) []string {
 }
 
 // reasonToSkipMetric returns the reason why a metric cannot be compared, or "" if it can.
-func (p *resultPair) reasonToSkipMetric(m selectedMetric) string {
+func (p *resultPair) reasonToSkipMetric(m selectedMetric) (reason string, isObservedByOne bool) {
 	a, b := p.metricPresenceIn(p.a, m), p.metricPresenceIn(p.b, m)
 	switch {
 	case !a.exists:
-		return "only B has it"
+		return "only B has it", false
 	case !b.exists:
-		return "only A has it"
+		return "only A has it", false
 	case a.observedRunCount == 0 && b.observedRunCount == 0:
-		return "neither observed it"
+		return "neither observed it", false
 	case a.observedRunCount == 0:
-		return fmt.Sprintf("observed in no run of A and in %d of %d of B", b.observedRunCount, p.b.Replications)
+		return fmt.Sprintf("observed in no run of A and in %d of %d of B", b.observedRunCount, p.b.Replications), true
 	case b.observedRunCount == 0:
-		return fmt.Sprintf("observed in %d of %d runs of A and in none of B", a.observedRunCount, p.a.Replications)
+		return fmt.Sprintf("observed in %d of %d runs of A and in none of B", a.observedRunCount, p.a.Replications), true
 	}
-	return ""
+	return "", false
 }
 
 // metricPresence records whether a result contains a metric, and in how many replications the

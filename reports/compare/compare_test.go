@@ -13,6 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
 	"github.com/kafkasim/kafkasim/reports/compare"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -334,10 +335,10 @@ func TestComparisonWarnings(t *testing.T) {
 		{"twins by seed alone", func(_, b *result.Set) { b.Version = "0.0.9" }, "may account for some of the difference"},
 		{"partial", func(a, _ *result.Set) { a.Partial = true }, "A is incomplete"},
 		{"disturbed", func(_, b *result.Set) {
-			b.Warnings = []string{result.DisturbedMeasurementWarning(3, "the disk was full")}
+			b.Warnings = []diag.Warning{result.DisturbedMeasurementWarning(3, "the disk was full")}
 		}, "B: 1 of 20 runs were disturbed"},
 		{"disturbed in the same way", func(a, b *result.Set) {
-			b.Warnings = []string{result.DisturbedMeasurementWarning(3, "the disk was full")}
+			b.Warnings = []diag.Warning{result.DisturbedMeasurementWarning(3, "the disk was full")}
 			a.Warnings = append(b.Warnings, result.DisturbedMeasurementWarning(4, "the disk was full"))
 		}, "A: 2 of 20 runs were disturbed"},
 		{"never", func(_, b *result.Set) {

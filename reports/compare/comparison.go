@@ -26,6 +26,7 @@ type Comparison struct {
 	RegressionCheck       *RegressionCheckResult `json:"gate,omitempty"` // outcome of --fail-on-regression; nil if the check was not requested
 	Warnings              []string               `json:"warnings"`
 	ScenarioWarnings      []string               `json:"doubts,omitempty"` // warnings about the scenario of either result
+	HasModelCaveat        bool                   `json:"-"`                // whether one of ScenarioWarnings is a limit of the model
 
 	ChangedSettings []SettingChange `json:"-"`
 	RunsNeeded      int             `json:"-"` // runs per side from which a difference can be significant; 0 if there are enough
@@ -116,6 +117,8 @@ type GeometricMean struct {
 type SkippedMetric struct {
 	Metric string `json:"metric"`
 	Reason string `json:"reason"`
+
+	isObservedByOne bool // both results have the metric, but only one observed it
 }
 
 // A RegressionCheckResult is the outcome of the --fail-on-regression check.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -82,18 +83,19 @@ func (c *Comparison) addWarnings(p *resultPair, rows []*rowWithSamples) {
 		warnf("%s", c.TooFewRunsWarning())
 	}
 	for _, absent := range c.SkippedMetrics {
-		if _, labels := result.SplitMetricName(absent.Metric); !onlyOneProduces && labels == "" && strings.HasPrefix(absent.Reason, "observed in ") {
+		if _, labels := result.SplitMetricName(absent.Metric); !onlyOneProduces && labels == "" && absent.isObservedByOne {
 			warnf("%s was %s", absent.Metric, absent.Reason)
 		}
 	}
 	warnOfMissingObservations(p, rows, warnf)
-	isShared := func(w string) bool {
-		_, _, disturbed := result.ParseDisturbedMeasurementWarning(w) // List disturbed measurements separately for A and B, even if the warning text is equal.
-		return !disturbed && slices.Contains(a.Warnings, w) && slices.Contains(b.Warnings, w)
+	isShared := func(w diag.Warning) bool { // Disturbances are listed for each side, even if their texts are equal.
+		return w.Kind != diag.MeasurementDisturbed &&
+			slices.Contains(diag.Texts(a.Warnings), w.Text) && slices.Contains(diag.Texts(b.Warnings), w.Text)
 	}
-	relayResultWarnings(warnf, "A and B", slices.DeleteFunc(a.WarningsWithoutCaveats(), func(w string) bool { return !isShared(w) }), a.Replications)
+	relayResultWarnings(warnf, "A and B", slices.DeleteFunc(a.WarningsWithoutCaveats(), func(w diag.Warning) bool { return !isShared(w) }), a.Replications)
 	relayResultWarnings(warnf, "A", slices.DeleteFunc(a.WarningsWithoutCaveats(), isShared), a.Replications)
 	relayResultWarnings(warnf, "B", slices.DeleteFunc(b.WarningsWithoutCaveats(), isShared), b.Replications)
+	c.HasModelCaveat = a.HasModelCaveat() || b.HasModelCaveat()
 	c.ScenarioWarnings = slices.Clone(a.About.Doubts)
 	for _, warning := range b.About.Doubts {
 		if !slices.Contains(c.ScenarioWarnings, warning) {
@@ -176,16 +178,16 @@ func warnOfMissingObservations(p *resultPair, rows []*rowWithSamples, warnf func
 // relayResultWarnings passes the first five warnings of one compared result to warnf. It also
 // reports the number of further warnings, and how many measured runs were disturbed by an outside
 // cause.
-func relayResultWarnings(warnf func(string, ...any), side string, warnings []string, repetitions int) {
+func relayResultWarnings(warnf func(string, ...any), side string, warnings []diag.Warning, repetitions int) {
 	const maxShown = 5
 	disturbed, otherCount := 0, 0
 	for _, w := range warnings {
-		if _, _, ok := result.ParseDisturbedMeasurementWarning(w); ok {
+		if w.Kind == diag.MeasurementDisturbed {
 			disturbed++
 			continue
 		}
 		if otherCount++; otherCount <= maxShown {
-			warnf("%s: %s", side, strings.TrimSpace(w))
+			warnf("%s: %s", side, strings.TrimSpace(w.Text))
 		}
 	}
 	if otherCount > maxShown {

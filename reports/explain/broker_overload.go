@@ -5,7 +5,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
 // describeBrokerOverload names the broker resources that the flow model found overloaded, and when
@@ -14,12 +14,12 @@ func (rd *runDiagnoser) describeBrokerOverload() string {
 	var resources []string
 	start := ""
 	for _, w := range rd.results.Warnings {
-		resource, details, found := result.ParseOverloadWarning(w)
-		if resource = strings.Replace(resource, "cpu", "CPU", 1); !found || slices.Contains(resources, resource) {
+		resource := strings.Replace(w.Subject, "cpu", "CPU", 1)
+		if w.Kind != diag.BrokersOverloaded || slices.Contains(resources, resource) {
 			continue
 		}
 		if resources = append(resources, resource); len(resources) == 1 {
-			start = details
+			start = w.Detail
 		}
 	}
 	switch len(resources) {

@@ -23,6 +23,7 @@ func Cause(s *eventlog.Log, metric string) *result.Cause {
 // results.
 func (e *Explanation) Cause() *result.Cause {
 	c := &result.Cause{Metric: e.Metric, Run: e.Replication + 1, Title: e.Title, Why: e.DescribeRootCause(), Cures: ToResultFixes(e.Fixes)}
+	c.Form = e.Form()
 	if e.eventLog != nil {
 		c.Machines, c.Topics = summarizeMachines(e.eventLog), lostRecordTopics(e.eventLog, e.Metric)
 	}
@@ -54,6 +55,9 @@ func (e *Explanation) DescribeRootCause() string {
 	}
 	return e.RootCause + " (" + e.unnamedResource + ")"
 }
+
+// Form returns what the root cause states besides the cause itself.
+func (e *Explanation) Form() result.CauseForm { return result.ParseCauseForm(e.RootCause) }
 
 // findUnnamedResource returns the consumer group or topic that an explanation is about, as in
 // "group billing". It returns "" if the root cause already names one, or if there is only one. The

@@ -185,7 +185,7 @@ func (rd *runDiagnoser) unackedRateSeries() []float64 {
 
 // describeFault describes a fault, as in "broker 1 was killed".
 func describeFault(spec *scenario.Spec, f *scenario.Fault) string {
-	return (&result.Fault{Words: spec.DescribeFault(f)}).Describe()
+	return result.NewFault(spec, f).Describe()
 }
 
 // conjunctionFor returns the word that introduces the description of a fault. Operations are described

@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/zones"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -95,7 +96,9 @@ func (rd *runDiagnoser) estimateGroupLoad(g *scenario.Group) *consumerGroupLoad 
 // merely coincides with an overload did not cause the lag.
 func (p *lagPeak) findCause() *Explanation {
 	set, spec, g := p.results, p.runDiagnoser.spec, p.group
-	sawOversizedRecord := g.Forward != nil && slices.ContainsFunc(set.Warnings, func(w string) bool { return strings.HasPrefix(w, spec.RejectedRecordMessage(g)) })
+	sawOversizedRecord := g.Forward != nil && slices.ContainsFunc(set.Warnings, func(w diag.Warning) bool {
+		return w.Kind == diag.RecordRejected && w.Subject == g.Name
+	})
 	for _, try := range []func() *Explanation{
 		func() *Explanation {
 			return p.newLagExplanation("never written", describeForwardingStop(spec, g, sawOversizedRecord))

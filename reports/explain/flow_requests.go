@@ -35,7 +35,7 @@ func explainUnansweredRequestsInFlowModel(set *result.Set, spec *scenario.Spec) 
 	title = fmt.Sprintf("%s failed from about %s.", result.Capitalize(subject), formatTimeInRun(spec, since))
 	for i := range spec.Faults {
 		if f := &spec.Faults[i]; f.Process == nil && f.Kind != scenario.ServiceWrong && f.At <= set.Grid.At(first) && f.Duration >= since-set.Grid.Step-f.At {
-			return title, fmt.Sprintf("%s failed after %s at %s", subject, (&result.Fault{Words: spec.DescribeFault(f)}).Describe(), formatTimeInRun(spec, f.At))
+			return title, fmt.Sprintf("%s failed after %s at %s", subject, result.NewFault(spec, f).Describe(), formatTimeInRun(spec, f.At))
 		}
 	}
 	return title, fmt.Sprintf("%s failed from about %s, when the load was %s requests/s", subject, formatTimeInRun(spec, since), result.FormatNumber(result.RoundSignificant(total.Mean[first], 2)))

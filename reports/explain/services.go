@@ -78,7 +78,7 @@ func (ex *explainer) blameCalledServices(w *recordWait, g *scenario.Group) strin
 	for i := range ex.Spec.Faults {
 		if f := &ex.Spec.Faults[i]; affectsCalledService(calls, f, w.from, w.to) {
 			ex.addTimelineStep(f.At, "%s %s", ex.Spec.DescribeTarget(&f.Target), describeServiceFault(f))
-			ex.explanation.RootCause = fmt.Sprintf("%s waited for the services that it calls: %s at %s", g.Name, (&result.Fault{Words: ex.Spec.DescribeFault(f)}).Describe(), formatDuration(f.At))
+			ex.explanation.RootCause = fmt.Sprintf("%s waited for the services that it calls: %s at %s", g.Name, result.NewFault(ex.Spec, f).Describe(), formatDuration(f.At))
 			return "blocked service"
 		}
 	}
@@ -150,7 +150,7 @@ func (ex *explainer) addServiceFaultSteps(from, until time.Duration) string {
 			continue
 		}
 		ex.addTimelineStep(f.At, "%s %s", ex.Spec.DescribeTarget(&f.Target), describeServiceFault(f))
-		descriptions = append(descriptions, (&result.Fault{Words: ex.Spec.DescribeFault(f)}).Describe()+" from "+formatDuration(f.At)+" on")
+		descriptions = append(descriptions, result.NewFault(ex.Spec, f).Describe()+" from "+formatDuration(f.At)+" on")
 	}
 	return strings.Join(descriptions, ", ")
 }

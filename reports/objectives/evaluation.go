@@ -87,21 +87,24 @@ func (ev *objectiveEvaluator) evaluateCountInEveryRun(e result.Estimate, require
 	if exceptions == 0 {
 		return ev.outcomeIfHeldInEveryRun(e, minRunsWithoutViolation)
 	}
-	reason := "exceeded"
+	reason, basis := "exceeded", result.ByExceedingRuns
 	if values[worst] < required {
-		reason = "missed"
+		reason, basis = "missed", result.ByRuns
 	}
 	reason += fmt.Sprintf(" in %d of %s; run %d had %s", exceptions, result.FormatCount(e.RunCount, "run"), worst+1, ev.formatValue(values[worst]))
 	if ev.metric.Unit == "records" && strings.HasPrefix(ev.metric.Name, "records.lost") {
 		reason += " lost " + map[bool]string{true: "record", false: "records"}[values[worst] == 1]
 	}
-	return objectiveOutcome{verdict: result.Fail, estimate: e, reason: reason}
+	return objectiveOutcome{verdict: result.Fail, estimate: e, reason: reason, basis: basis}
 }
 
 // outcomeIfHeldInEveryRun returns the outcome for an objective that holds in every run. With fewer than
 // minRuns runs it is inconclusive, unless ignoreMinRunCount is set.
 func (ev *objectiveEvaluator) outcomeIfHeldInEveryRun(e result.Estimate, minRuns int) objectiveOutcome {
-	out := objectiveOutcome{verdict: result.Pass, estimate: e, reason: fmt.Sprintf("held in %d of %s", e.RunCount, result.FormatCount(e.RunCount, "run"))}
+	out := objectiveOutcome{
+		verdict: result.Pass, estimate: e, basis: result.ByRuns,
+		reason: fmt.Sprintf("held in %d of %s", e.RunCount, result.FormatCount(e.RunCount, "run")),
+	}
 	if unobserved := ev.results.Replications - e.RunCount; unobserved > 0 {
 		out.reason += fmt.Sprintf("; %s had no value", result.FormatCount(unobserved, "other"))
 	}
@@ -133,7 +136,8 @@ func (ev *objectiveEvaluator) evaluateMaxOrMin(e result.Estimate, isMax bool) ob
 	}
 	op, limit := ev.objective.Op, ev.objective.Value
 	if final, verdict := isDecidedByObservedMaxOrMin(e.Value, isMax, op, limit); final {
-		return objectiveOutcome{verdict: verdict, estimate: e, reason: ev.describeDecidingRuns(e, isMax, verdict)}
+		reason, basis := ev.describeDecidingRuns(e, isMax, verdict)
+		return objectiveOutcome{verdict: verdict, estimate: e, reason: reason, basis: basis}
 	}
 	switch {
 	case op == scenario.OpEqual || op == scenario.OpNotEqual:
@@ -162,12 +166,12 @@ func isDecidedByObservedMaxOrMin(observed float64, isMax bool, op scenario.Compa
 
 // describeDecidingRuns describes in how many runs the maximum or minimum was far enough past the
 // limit to decide the verdict, as in "exceeded in 1 of 7 runs".
-func (ev *objectiveEvaluator) describeDecidingRuns(e result.Estimate, isMax bool, verdict result.Verdict) string {
-	op, verb := ev.objective.Op, "reached"
+func (ev *objectiveEvaluator) describeDecidingRuns(e result.Estimate, isMax bool, verdict result.Verdict) (string, result.VerdictBasis) {
+	op, verb, basis := ev.objective.Op, "reached", result.ByEstimate
 	if verdict == result.Fail {
-		verb = "missed"
+		verb, basis = "missed", result.ByRuns
 		if isMax {
-			verb = "exceeded"
+			verb, basis = "exceeded", result.ByExceedingRuns
 		}
 	}
 	if op == scenario.OpEqual { // Replace == with an inequality, to count only the runs above the limit for max() or below it for min().
@@ -187,9 +191,9 @@ func (ev *objectiveEvaluator) describeDecidingRuns(e result.Estimate, isMax bool
 		}
 	}
 	if runs == 0 { // Omit the run count, which is unknown because a distribution's per-run minimums are not stored.
-		return verb + " in at least one run"
+		return verb + " in at least one run", basis
 	}
-	return fmt.Sprintf("%s in %d of %s", verb, runs, result.FormatCount(e.RunCount, "run"))
+	return fmt.Sprintf("%s in %d of %s", verb, runs, result.FormatCount(e.RunCount, "run")), basis
 }
 
 // evaluateQuantile evaluates an objective on the q-quantile.

@@ -18,6 +18,7 @@ func withholdGuessedPass(r *result.ObjectiveResult, guesses []scenario.Guess) {
 	for _, g := range guesses {
 		if r.Verdict == result.Pass && (isAboutLoss || g.Key() == "racks") {
 			r.Verdict, r.Withheld, r.Needs = result.Inconclusive, result.Pass, 0
+			r.Basis = result.ByEstimate
 			r.Words = fmt.Sprintf("met, but only with a guess for %s (%s). Supply the value with --set %s=VALUE", g.Key(), g.Reason, g.Path)
 		}
 	}
@@ -34,4 +35,5 @@ func withholdOnDefaultHardware(r *result.ObjectiveResult, guess *result.Hardware
 	}
 	state := map[result.Verdict]string{result.Pass: "met, but ", result.Fail: "missed, but "}[r.Withheld]
 	r.Verdict, r.Needs, r.Words = result.Inconclusive, 0, state+"the default hardware is the bottleneck"
+	r.Basis = result.ByEstimate
 }

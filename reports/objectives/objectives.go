@@ -150,6 +150,7 @@ type objectiveOutcome struct {
 	withheld   result.Verdict // see result.ObjectiveResult.Withheld
 	estimate   result.Estimate
 	reason     string
+	basis      result.VerdictBasis
 	runsNeeded int // number of runs needed to turn an inconclusive verdict into pass or fail; 0 if unknown or not needed
 }
 
@@ -164,6 +165,7 @@ func (out objectiveOutcome) toResult(o *scenario.Objective, unit string) result.
 		CI95:       out.estimate.CI95,
 		Unit:       unit,
 		Words:      out.reason,
+		Basis:      out.basis,
 		Needs:      out.runsNeeded,
 	}
 	if out.estimate.RunCount == 0 {

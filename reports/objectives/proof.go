@@ -25,7 +25,10 @@ func (ev *objectiveEvaluator) evaluateByProof() (objectiveOutcome, bool) {
 		}
 		value = share
 	}
-	out := objectiveOutcome{verdict: result.Fail, reason: "proven: no fault in this scenario can lose an acknowledged record"}
+	out := objectiveOutcome{
+		verdict: result.Fail, basis: result.ByProof,
+		reason: "proven: no fault in this scenario can lose an acknowledged record",
+	}
 	if satisfiesLimit(value, o.Op, o.Value) {
 		out.verdict = result.Pass
 	}

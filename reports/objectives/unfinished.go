@@ -2,10 +2,10 @@ package objectives
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -45,7 +45,7 @@ func (ev *objectiveEvaluator) adviceForUnfinishedRuns() string {
 	switch {
 	case ev.metric.Name != "reassign.time" && !strings.HasPrefix(ev.metric.Name, metricUnderReplicatedTime):
 		return "increase the duration"
-	case slices.ContainsFunc(ev.results.Warnings, func(w string) bool { return strings.Contains(w, "is below the traffic") }):
+	case ev.results.HasWarning(diag.ThrottleTooLow):
 		return "raise the throttle, which is below the traffic"
 	}
 	return "a longer run shows whether replication catches up"

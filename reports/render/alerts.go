@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // maxSummaryAlerts is the number of alerts that get their own line in a report's summary.
@@ -98,7 +99,7 @@ func describeTriggeringFault(about *result.About, detailed bool) string {
 	switch {
 	case len(about.Faults) != 1 || len(about.Random) > 0:
 		return "the first fault"
-	case detailed && !strings.Contains(about.Faults[0].Describe(), ":"):
+	case detailed && !about.HasScheduledFault(scenario.ConfigChange, scenario.AddPartitions): // These end in a list.
 		return about.Faults[0].Describe()
 	}
 	return "the fault"

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // summarizeZoneLossAssumption returns a summary line that states what happens to clients when an
@@ -15,21 +16,11 @@ func summarizeZoneLossAssumption(set *result.Set) []summaryLine {
 	if set.About.ZoneClients != "" {
 		return []summaryLine{{label: "Assumed", text: set.About.ZoneClients}}
 	}
-	faults := slices.Clone(set.About.Random)
-	for _, f := range set.About.Faults {
-		faults = append(faults, f.Words)
-	}
-	has := func(kinds ...string) bool {
-		return slices.ContainsFunc(faults, func(text string) bool {
-			kind, _, _ := strings.Cut(text, ": ")
-			return slices.Contains(kinds, kind)
-		})
-	}
-	if !has("rack loss") {
+	if !set.About.HasFault(scenario.RackLoss) {
 		return nil
 	}
 	text := "producers and consumers keep running when the zone is lost"
-	if has("consumer crash", "producer crash", "node loss") {
+	if set.About.HasFault(scenario.ConsumerCrash, scenario.ProducerCrash, scenario.NodeLoss) {
 		text += ", unless another fault stops them"
 	}
 	return []summaryLine{{label: "Assumed", text: text + "; if they run in the cluster's zones, add `zones: all` to them"}}
@@ -53,7 +44,7 @@ func summarizeLeaderImbalance(set *result.Set) []summaryLine {
 		}
 		leaders[k] = append(leaders[k], s)
 	}
-	addsBrokers := slices.ContainsFunc(set.About.Faults, func(f result.Fault) bool { return strings.HasPrefix(f.Words, "add brokers") })
+	addsBrokers := set.About.HasScheduledFault(scenario.AddBrokers)
 	for k, brokers := range leaders {
 		sum, least, most := 0.0, math.Inf(1), 0.0
 		for _, s := range brokers { // Take the extremes over all runs rather than the mean, because replica placement differs between runs.

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // resultWithMetrics returns a single-run result with the given metrics, which must be sorted by
@@ -86,11 +87,11 @@ func TestSummaryReportsTimeOfPeakLag(t *testing.T) {
 func TestSummaryNotesThatClientsAreAssumedToSurviveZoneLoss(t *testing.T) {
 	t.Parallel()
 	set := resultWithMetrics()
-	set.About.Faults = []result.Fault{{Words: "rack loss: rack a"}}
+	set.About.Faults = []result.Fault{{Words: "rack loss: rack a", Kind: scenario.RackLoss}}
 	if got := summaryText(summarizeZoneLossAssumption(set)); !strings.Contains(got, "producers and consumers keep running") {
 		t.Errorf("a zone loss: %q", got)
 	}
-	set.About.Faults = append(set.About.Faults, result.Fault{Words: "consumer crash: member 1 of g"})
+	set.About.Faults = append(set.About.Faults, result.Fault{Words: "consumer crash: member 1 of g", Kind: scenario.ConsumerCrash})
 	if got := summaryText(summarizeZoneLossAssumption(set)); !strings.Contains(got, "unless another fault stops them; if they run in the cluster's zones, add `zones: all`") {
 		t.Errorf("a zone loss in which a consumer dies too: %q", got)
 	}

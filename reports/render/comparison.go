@@ -57,7 +57,7 @@ func comparisonReport(c *compare.Comparison, resultSections ...section) *documen
 	if nameA == nameB {
 		d.title = c.A.Scenario + ": A vs. B"
 	}
-	d.setCaveats(c.ScenarioWarnings)
+	d.setCaveats(c.ScenarioWarnings, c.HasModelCaveat)
 	d.leadWithHardwareGuess(c.HardwareGuess)
 	differences := shownDifferences(c)
 	var inVerdict []string // warnings that the verdict already contains

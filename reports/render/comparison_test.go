@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
 	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/reports/render"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
 // resultsForAcksOneAndAcksAll returns two synthetic results of a scenario with a paused partition
@@ -97,7 +98,7 @@ func TestComparisonMatchesGoldenFiles(t *testing.T) {
 func TestShortComparisonHidesNegligibleDifferences(t *testing.T) {
 	t.Parallel()
 	a, _ := resultsForAcksOneAndAcksAll(t)
-	a.Warnings = []string{"a setting has no bearing"}
+	a.Warnings = []diag.Warning{{Text: "a setting has no bearing"}}
 	options := render.TerminalOptions{Width: 100, Footer: "--full shows all rows"}
 	same := renderComparison(t, mustCompare(t, a, a, compare.Options{}), options)
 	if !strings.Contains(same, "\nNo metric differs significantly by 2 % or more.\n") || !strings.Contains(same, "\n20 runs of each with the same random numbers") || strings.Contains(same, "truncated") {

@@ -42,15 +42,16 @@ func verdictFromText(text string, s style) verdict {
 }
 
 // setCaveats sets the document's caveats and announces them above the verdict. A single short caveat
-// is shown there in place of the announcement.
-func (d *document) setCaveats(caveats []string) {
+// is shown there in place of the announcement. hasModelCaveat is true if a caveat is a limit of the
+// model rather than of the input.
+func (d *document) setCaveats(caveats []string, hasModelCaveat bool) {
 	const maxNoticeBytes = 90
 	if len(caveats) == 1 && len(caveats[0]) <= maxNoticeBytes {
 		d.verdict.notice = "Warning: " + caveats[0]
 		return
 	}
 	d.caveats, d.verdict.notice = caveats, caveatNotice(len(caveats))
-	if slices.ContainsFunc(caveats, result.IsUnsimulatedOverloadWarning) { // This is a limit of the model, not of the input.
+	if hasModelCaveat {
 		d.verdict.notice = result.FormatCount(len(caveats), "warning") + " may change this result. See below."
 	}
 }

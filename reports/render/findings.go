@@ -11,6 +11,8 @@ import (
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/plot"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A finding is one notable outcome of a result, such as lost records or a write stall. A report's
@@ -85,7 +87,7 @@ func lossFindings(set *result.Set) (all []finding) {
 	}
 	if set.HasOverloadedBrokers() {
 		clause := "the load exceeds the brokers' capacity"
-		if !slices.ContainsFunc(set.Warnings, func(w string) bool { return result.IsOverloadWarning(w) && !result.IsUnsimulatedOverloadWarning(w) }) {
+		if !set.HasWarning(diag.BrokersOverloaded) {
 			clause = "catch-up traffic or reads from disk overload the brokers"
 		}
 		all = append(all, finding{clause: clause, style: styleError, chart: plot.WritesLeadChart})
@@ -134,7 +136,7 @@ func lacksOnlyELR(set *result.Set) bool {
 	}
 	lacksELR := func(g result.Guarantee) bool { return slices.Contains(g.Settings, "eligible_leader_replicas=false") }
 	faults := set.About.Faults
-	return len(faults) == 1 && strings.HasPrefix(faults[0].Words, "rack loss:") && len(set.About.Random) == 0 &&
+	return len(faults) == 1 && faults[0].Kind == scenario.RackLoss && len(set.About.Random) == 0 &&
 		slices.ContainsFunc(set.Guarantees, lacksELR) && !slices.ContainsFunc(set.Guarantees, isWeak)
 }
 

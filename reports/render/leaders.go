@@ -3,7 +3,6 @@ package render
 import (
 	"math"
 	"slices"
-	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
 )
@@ -75,7 +74,7 @@ func summarizeUncleanElections(set *result.Set) []summaryLine {
 	count := set.MeanOrZero("elections.unclean")
 	isKnown := slices.ContainsFunc(set.Guarantees, func(g result.Guarantee) bool { return g.Kind == kind })
 	isEnabled := slices.ContainsFunc(set.Guarantees, func(g result.Guarantee) bool { return g.Kind == kind && g.Level == 0 }) ||
-		slices.ContainsFunc(set.About.Faults, func(f result.Fault) bool { return strings.Contains(f.Words, "unclean") })
+		slices.ContainsFunc(set.About.Faults, func(f result.Fault) bool { return f.SetsUncleanElection })
 	if count == 0 || !isKnown || isEnabled {
 		return nil
 	}

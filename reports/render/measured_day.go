@@ -51,7 +51,7 @@ func measuredDayReport(d *realday.Comparison) *document {
 			})
 		}
 	}
-	doc.setCaveats(d.Warnings)
+	doc.setCaveats(d.Warnings, d.HasModelCaveat)
 	doc.sections = []section{
 		{id: "differences", title: "Differences", blocks: []block{measuredDayTable(d), section{blocks: []block{faintParagraph(strings.Join(measuredDayNotes(d), " "))}}}},
 		{id: "time", title: "Over time", blocks: []block{chartGrid{build: func() []*plot.Figure { return otherCharts(charts()) }}}},

@@ -3,10 +3,11 @@ package render
 import (
 	"fmt"
 	"math"
-	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // summarizeOperations returns summary lines on the duration of partition reassignments and rolling
@@ -33,13 +34,8 @@ func summarizeOperations(set *result.Set) (lines []summaryLine) {
 
 // replicaMoveNames returns the noun and the summary label for the operation that reassign.time measures.
 func replicaMoveNames(set *result.Set) (noun, label string) {
-	hasFault := func(kinds ...string) bool {
-		return slices.ContainsFunc(set.About.Faults, func(f result.Fault) bool {
-			kind, _, _ := strings.Cut(f.Words, ":")
-			return slices.Contains(kinds, kind)
-		})
-	}
-	if (hasFault("replace broker") || len(set.Operator) > 0) && !hasFault("reassign", "add brokers", "remove broker") {
+	isReplacement := set.About.HasScheduledFault(scenario.ReplaceBroker) || len(set.Operator) > 0
+	if isReplacement && !set.About.HasScheduledFault(scenario.Reassign, scenario.AddBrokers, scenario.RemoveBroker) {
 		return "broker replacement", "Replace"
 	}
 	return "reassignment", "Reassign"
@@ -64,7 +60,8 @@ func isOperationUnfinished(set *result.Set, metric string) bool {
 	if m, found := set.Metric(metric); found && m.Unfinished.Runs > 0 {
 		return true
 	}
-	return slices.ContainsFunc(set.Warnings, func(w string) bool { return strings.Contains(w, metric+" has no value") })
+	return metric == "reassign.time" && set.HasWarning(diag.ReassignmentUnfinished) ||
+		metric == "restart.time" && set.HasWarning(diag.RestartUnfinished)
 }
 
 // describeReassignment returns the progress of an unfinished reassignment and the limit of its speed,

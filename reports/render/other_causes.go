@@ -18,15 +18,15 @@ func summarizeMainCauses(set *result.Set) []summaryLine {
 	why := cmp.Or(c.Why, "unknown")
 	if i := slices.IndexFunc(c.Others, func(other result.OtherCause) bool { return isLeadingLoss(set, other) }); i >= 0 {
 		return []summaryLine{
-			{label: "Problem", text: describeProblemAndCause(set, c.Others[i].Metric, c.Others[i].Why)},
-			{text: describeProblemAndCause(set, c.Metric, why)},
+			{label: "Problem", text: describeProblemAndCause(set, c.Others[i])},
+			{text: describeProblemAndCause(set, result.OtherCause{Metric: c.Metric, Why: why, Form: c.Form})},
 		}
 	}
 	if why += causeTopicsSuffix(set); len(set.Objectives) > 0 && len(objectivesWithVerdict(set, result.Fail)) == 0 {
 		if c.Metric == "lag.time" && hasObjectiveOnLag(set) {
 			return []summaryLine{{label: "Problem", text: "some lag remains, within the objective. Cause: " + c.Why}}
 		}
-		return []summaryLine{{label: "Problem", text: describeProblemAndCause(set, c.Metric, why)}}
+		return []summaryLine{{label: "Problem", text: describeProblemAndCause(set, result.OtherCause{Metric: c.Metric, Why: why, Form: c.Form})}}
 	}
 	return []summaryLine{{label: "Why", text: why}}
 }
@@ -38,7 +38,7 @@ func summarizeOtherCauses(set *result.Set) (lines []summaryLine) {
 	}
 	for _, other := range set.Cause.Others {
 		if !isLeadingLoss(set, other) && !isAboutLessLaggingGroup(set, other) {
-			lines = append(lines, summaryLine{label: otherCauseLabel, text: describeProblemAndCause(set, other.Metric, other.Why)})
+			lines = append(lines, summaryLine{label: otherCauseLabel, text: describeProblemAndCause(set, other)})
 		}
 	}
 	return lines
@@ -48,7 +48,7 @@ func summarizeOtherCauses(set *result.Set) (lines []summaryLine) {
 // happens if the diagnosed run is not the one with the highest lag.
 func isAboutLessLaggingGroup(set *result.Set, other result.OtherCause) bool {
 	group, found := result.LabelValue(reportedLagLabel(set), "group")
-	return found && strings.Contains(other.Why, " fell behind") && !strings.Contains(other.Why, group+" ")
+	return found && other.Form.IsAboutLag() && !strings.Contains(other.Why, group+" ")
 }
 
 func hasObjectiveOnLag(set *result.Set) bool {
@@ -62,7 +62,8 @@ func isLeadingLoss(set *result.Set, other result.OtherCause) bool {
 
 // describeProblemAndCause names the problem that a metric shows, and then its cause. It returns only the
 // cause if that already names the problem, or if there is no description of the problem.
-func describeProblemAndCause(set *result.Set, metric, cause string) string {
+func describeProblemAndCause(set *result.Set, c result.OtherCause) string {
+	metric, cause := c.Metric, c.Why
 	problem := map[string]string{
 		"produce.stall":               "writes stall",
 		"records.duplicated.produced": "some records are written twice",
@@ -87,10 +88,10 @@ func describeProblemAndCause(set *result.Set, metric, cause string) string {
 	if problem == "" && slices.Contains(result.LostRecordMetricNames(), metric) {
 		problem = map[bool]string{true: "some incidents lose acknowledged records", false: "during some incidents, producers fail to send records"}[metric == "records.lost.acked"]
 	}
-	if name, _, found := strings.Cut(cause, " fell behind"); found && !strings.Contains(name, " ") {
+	if c.Form == result.GroupFellBehind {
 		return "consumer group " + cause
 	}
-	if problem == "" || strings.Contains(cause, " fell behind") || strings.HasPrefix(cause, "writes stalled") {
+	if problem == "" || c.Form != result.CauseOnly {
 		return cause
 	}
 	if set.Years != nil {

@@ -83,7 +83,7 @@ func (r *CapacityReport) document() *document {
 	if len(lead) > 0 {
 		d.lead = []block{lead}
 	}
-	d.setCaveats(r.Caveats)
+	d.setCaveats(r.Caveats, false)
 	d.leadWithHardwareGuess(r.HardwareGuess)
 	for i := range r.Sections {
 		d.sections = append(d.sections, r.Sections[i].section("part-"+strconv.Itoa(i+1)))

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/plot"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
 // WriteTerminal writes a result as text: the verdict, the cause and the fix, the objectives, the
@@ -41,7 +42,7 @@ func resultReport(set *result.Set) *document {
 		chart: func() *plot.Figure { return leadChart(set, findings) },
 		lead:  replaceText(useTerms, causeAndFixBlocks(set)...),
 	}
-	d.setCaveats(set.About.Doubts)
+	d.setCaveats(set.About.Doubts, set.HasModelCaveat())
 	d.leadWithHardwareGuess(set.HardwareGuess)
 	if set.Partial {
 		d.verdict.notice = strings.TrimSpace("Partial result: stopped after " + result.FormatCount(set.Replications, "run") + ". " + d.verdict.notice)
@@ -51,7 +52,7 @@ func resultReport(set *result.Set) *document {
 		replaySection(set),
 		{id: "details", title: "Details", blocks: replaceText(useTerms, buildSummary(set, detailLineBuilders(set)))},
 		yearlyModelSection(set),
-		warningSection(set.WarningsWithoutCaveats(), nil),
+		warningSection(diag.Texts(set.WarningsWithoutCaveats()), nil),
 		{id: "cause", title: "Root cause", visibility: inPagesOnly, blocks: replaceText(useTerms, rootCauseBlocks(set)...)},
 		lossSection(set),
 		alertSection(set),
@@ -122,7 +123,7 @@ func describeEvidence(o *result.ObjectiveResult) string {
 	if o.Unit == "nines" && math.IsNaN(o.CI95.High) && o.Observed == o.CI95.Low { // Without a loss, the value is only a lower bound.
 		return "no loss observed, so at least " + formatObserved(o) + " nines with 95 % confidence" + prefixIfAny("; ", o.Words)
 	}
-	isRareLoss := o.Unit == "records" && o.Observed < 1 && strings.HasPrefix(o.Words, "exceeded in") // A fraction of a record would only confuse.
+	isRareLoss := o.Unit == "records" && o.Observed < 1 && o.Basis == result.ByExceedingRuns // A fraction of a record would only confuse.
 	if isRareLoss {
 		return o.Words
 	}
@@ -133,8 +134,7 @@ func describeEvidence(o *result.ObjectiveResult) string {
 		parts = append(parts, "observed "+text)
 	}
 	// Omit the interval if a proof or the single runs decide the objective.
-	isIntervalUsed := !slices.ContainsFunc([]string{"held in", "exceeded in", "missed in", "proven:"}, func(prefix string) bool { return strings.HasPrefix(o.Words, prefix) })
-	if text := formatEvidenceInterval(o); text != "" && isIntervalUsed {
+	if text := formatEvidenceInterval(o); text != "" && o.Basis == result.ByEstimate {
 		parts = append(parts, "95 % interval "+text)
 	}
 	if o.Words != "" {

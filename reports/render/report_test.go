@@ -14,6 +14,8 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/reports/verify"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // detailedCrashResult returns leaderCrashResult with a scenario description, a root cause and time
@@ -25,7 +27,7 @@ func detailedCrashResult(t *testing.T) *result.Set {
 		Description: "A leader dies at peak & comes back.",
 		Text:        "# A leader dies.\nscenario: leader-crash-acks-1\nduration: 40 s # <not long>\n",
 		Overrides:   []string{"seed=7"}, Duration: 40 * time.Second, Warmup: 5 * time.Second,
-		Faults: []result.Fault{{At: 15 * time.Second, Until: 30 * time.Second, Words: "broker crash: leader of events-0"}},
+		Faults: []result.Fault{{At: 15 * time.Second, Until: 30 * time.Second, Words: "broker crash: leader of events-0", Kind: scenario.BrokerCrash, Target: "leader of events-0", TargetForm: result.RoleHolder}},
 	}
 	set.Cause = &result.Cause{
 		Metric: "records.lost.acked", Run: 2, Title: "Record 7 of producer playback was acknowledged, and then gone from the log.",
@@ -162,7 +164,7 @@ func TestReportEscapesScenarioText(t *testing.T) {
 	set := detailedCrashResult(t)
 	evil := `<img src=x onerror=alert(1)>"'|` + "`" + `</pre>**`
 	set.Scenario, set.About.Description, set.About.Text, set.About.Overrides = evil, evil, evil+"\n```\n</pre><script>", []string{evil}
-	set.Warnings, set.Plane, set.Version = []string{evil}, evil, evil
+	set.Warnings, set.Plane, set.Version = []diag.Warning{{Text: evil}}, evil, evil
 	set.Objectives[0].Expression, set.Objectives[0].Words = evil, evil
 	set.About.Faults[0].Words = evil
 	set.Series = append(set.Series, result.SeriesSummary{Name: "lag.time{group=" + evil + "}", Mean: make([]float64, 5), Min: make([]float64, 5), Max: make([]float64, 5)})

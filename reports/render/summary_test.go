@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -70,7 +71,7 @@ func TestInputWarningIsAnnouncedFirstAndShownOnce(t *testing.T) {
 	t.Parallel()
 	const inputWarning, otherWarning = "ack in producer.properties is no setting of Kafka", "one controller is no quorum"
 	b := result.NewBuilder(result.Header{Origin: result.Simulated, About: result.About{Duration: time.Minute, Doubts: []string{inputWarning}}})
-	b.AddWarnings([]string{inputWarning, otherWarning})
+	b.AddWarnings([]diag.Warning{{Text: inputWarning}, {Text: otherWarning}})
 	var observations []result.Observation
 	for _, name := range result.RecordCountMetricNames() {
 		observations = append(observations, result.Observation{Name: name, Observed: true})

@@ -73,7 +73,7 @@ func sweepReport(t *vary.Table) *document {
 	if len(lines) > 0 {
 		d.lead = []block{lines}
 	}
-	d.setCaveats(t.ScenarioWarnings)
+	d.setCaveats(t.ScenarioWarnings, t.HasModelCaveat)
 	d.leadWithHardwareGuess(t.HardwareGuess)
 	if n := t.SkippedOptionCount; n > 0 {
 		notice := fmt.Sprintf("Partial result: interrupted after %d of %d options. A better option may be missing. ", len(t.Rows), len(t.Rows)+n)

@@ -101,7 +101,7 @@ func tenantsReport(t *tenants.Table) *document {
 		}
 		d.keyFigures = append(d.keyFigures, f)
 	}
-	d.setCaveats(t.ScenarioWarnings)
+	d.setCaveats(t.ScenarioWarnings, false)
 	d.leadWithHardwareGuess(t.HardwareGuess)
 	d.sections = []section{
 		{id: "tenants", title: "Tenants", blocks: []block{tenantsTable(t), section{blocks: paragraphs(plainParagraph, t.Notes...)}}},

@@ -15,6 +15,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/render"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -142,7 +143,7 @@ func TestOutputLinesFitTerminalWidth(t *testing.T) {
 	t.Parallel()
 	long := leaderCrashResult(t)
 	long.Scenario = strings.Repeat("a-very-long-name", 20)
-	long.Warnings = append(long.Warnings, strings.Repeat("x", 500)+" "+strings.Repeat("word ", 100))
+	long.Warnings = append(long.Warnings, diag.Warning{Text: strings.Repeat("x", 500) + " " + strings.Repeat("word ", 100)})
 	long.Objectives[0].Expression = "max(lag.records{group=" + strings.Repeat("g", 249) + "}) < 1"
 	name := "lag.drain{group=" + strings.Repeat("g", 249) + "}"
 	long.Metrics = append(long.Metrics, result.Metric{
@@ -193,7 +194,7 @@ func TestTerminalReplacesControlCharacters(t *testing.T) {
 	t.Parallel()
 	set := healthyResult(t)
 	set.Scenario = "a\x1b[2Jb"
-	set.Warnings = []string{"bell\a and\r return"}
+	set.Warnings = []diag.Warning{{Text: "bell\a and\r return"}}
 	got := renderTerminal(t, set, render.TerminalOptions{})
 	if strings.ContainsAny(got, "\x1b\a\r") {
 		t.Errorf("control characters came through: %q", got)

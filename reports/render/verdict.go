@@ -238,11 +238,7 @@ func faultClause(set *result.Set, f *finding) string {
 	if c.Where == "" && (c.At != 0 || !namesFault) && (c.At < fault.At-time.Second || c.At > end) {
 		return ""
 	}
-	down := " goes down"
-	if strings.Contains(past, "all brokers") {
-		down = " go down"
-	}
-	if present := strings.NewReplacer(" was ", " is ", " were ", " are ", " went down", down).Replace(past); present != past {
+	if present := fault.DescribeInPresent(); present != "" {
 		return " when " + present
 	}
 	return ""

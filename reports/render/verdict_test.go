@@ -10,6 +10,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // zoneLossResult returns a result of one run that loses zone a for two minutes. values holds further
@@ -21,7 +22,7 @@ func zoneLossResult(values map[string]float64) *result.Set {
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		set.Metrics = append(set.Metrics, gaugeMetric(name, all[name]))
 	}
-	set.About = result.About{Text: "cluster: {zones: 3}", Duration: 5 * time.Minute, Faults: []result.Fault{{At: time.Minute, Until: 3 * time.Minute, Words: "rack loss: rack a"}}}
+	set.About = result.About{Text: "cluster: {zones: 3}", Duration: 5 * time.Minute, Faults: []result.Fault{{At: time.Minute, Until: 3 * time.Minute, Words: "rack loss: rack a", Kind: scenario.RackLoss, Target: "rack a", TargetForm: result.FailureDomain}}}
 	return set
 }
 
@@ -68,7 +69,8 @@ func TestSurvivedFaultIsNamed(t *testing.T) {
 		"consumer crash: member 1 of g":    "",
 	} {
 		set := zoneLossResult(map[string]float64{"produce.stall": 9})
-		set.About.Faults[0].Words = words
+		set.About.Faults[0].Words, set.About.Faults[0].Kind = words, 0
+		set.About.RestoreFaultKinds()
 		if got := set.SurvivedFault(); got != want {
 			t.Errorf("%s: got %q, want %q", words, got, want)
 		}
@@ -280,7 +282,7 @@ func TestFirstScreenStatesOriginAndApproximations(t *testing.T) {
 
 func TestHardwareGuessKeepsTheOnlyCaveat(t *testing.T) {
 	var d document
-	d.setCaveats([]string{"linger.ms is not modelled"})
+	d.setCaveats([]string{"linger.ms is not modelled"}, false)
 	d.leadWithHardwareGuess(&result.HardwareGuess{Words: "Set the hardware."})
 	if v := d.verdict; !strings.Contains(v.notice, "linger.ms") || v.details != "Set the hardware." {
 		t.Errorf("the verdict is %+v", v)

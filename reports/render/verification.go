@@ -128,7 +128,7 @@ func verificationFindings(s *verify.ScenarioResult) []block {
 		warnings = append(warnings, bullet{describeDisturbedMeasurement(d), styleWarning})
 	}
 	for _, w := range s.Warnings {
-		if !strings.Contains(w, " was disturbed: ") {
+		if !slices.Contains(s.DisturbanceWarnings, w) {
 			warnings = append(warnings, bullet{w, styleWarning})
 		}
 	}

@@ -46,15 +46,17 @@ func verificationReport(v *verify.Verification) *document {
 	var outcomes outcomeList
 	var scenarios []section
 	var caveats []string
+	hasModelCaveat := false
 	for i := range v.Scenarios {
 		s, id := &v.Scenarios[i], fmt.Sprintf("scenario-%d", i+1)
 		outcomes = append(outcomes, outcome{label: string(s.Verdict), style: verificationVerdictStyle(s.Verdict), name: s.Name, evidence: describeAccuracy(&s.Summary), sectionID: id})
 		scenarios = append(scenarios, section{id: id, title: s.Name + ": " + string(s.Verdict), isCollapsed: len(v.Scenarios) > 1 && s.Verdict == verify.Pass, blocks: verifiedScenarioBlocks(s)})
+		hasModelCaveat = hasModelCaveat || s.HasModelCaveat
 		for _, text := range s.InputAmbiguities {
 			caveats = append(caveats, s.Name+": "+text)
 		}
 	}
-	if d.setCaveats(caveats); v.Partial {
+	if d.setCaveats(caveats, hasModelCaveat); v.Partial {
 		d.verdict.notice = strings.TrimSpace(partialVerificationNotice + " " + d.verdict.notice)
 	}
 	d.lead = []block{accuracyGoalOutcomes(v)}

@@ -13,6 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/reports/verify"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -61,7 +62,7 @@ func exampleVerification(t *testing.T) *verify.Verification {
 		}
 		if i == 0 {
 			in.DisturbedRepetitions = []verify.DisturbedRepetition{{Repetition: 2, Reason: "the load generator was 412 ms late"}}
-			in.Measured.Warnings = []string{"latencies had not settled after a warm-up of 30 s (in 1 of 3 replications)"}
+			in.Measured.Warnings = []diag.Warning{{Text: "latencies had not settled after a warm-up of 30 s (in 1 of 3 replications)"}}
 		}
 		inputs = append(inputs, in)
 	}

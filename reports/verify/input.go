@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
 // A ScenarioInput holds the simulator's prediction and the measurement on real Kafka for one
@@ -34,8 +35,8 @@ type DisturbedRepetition struct {
 func NewInput(predicted []*result.Set, measured *result.Set) ScenarioInput {
 	in := ScenarioInput{Predicted: predicted, Measured: measured}
 	for _, w := range measured.Warnings {
-		if n, reason, found := result.ParseDisturbedMeasurementWarning(w); found {
-			in.DisturbedRepetitions = append(in.DisturbedRepetitions, DisturbedRepetition{Repetition: n, Reason: reason})
+		if w.Kind == diag.MeasurementDisturbed {
+			in.DisturbedRepetitions = append(in.DisturbedRepetitions, DisturbedRepetition{Repetition: w.Number, Reason: w.Detail})
 		}
 	}
 	return in

@@ -73,6 +73,7 @@ func (p *PlotData) About() result.About {
 		}
 		a.Faults = append(a.Faults, out)
 	}
+	a.RestoreFaultKinds()
 	return a
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
 	"github.com/kafkasim/kafkasim/reports/verify"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // TestPlotDataHoldsPredictionAndMeasurement builds plot data from two simulations with different
@@ -21,8 +22,8 @@ func TestPlotDataHoldsPredictionAndMeasurement(t *testing.T) {
 	header.About = result.About{
 		Description: "A leader dies.", Text: "scenario: x\n", Overrides: []string{"seed=7"}, Duration: 3 * time.Second, Warmup: time.Second,
 		Faults: []result.Fault{
-			{At: time.Second, Until: 2 * time.Second, Words: "broker crash: broker 1"},
-			{At: 2 * time.Second, Until: result.NoEndTime, Words: "disk loss: broker 2"},
+			{At: time.Second, Until: 2 * time.Second, Words: "broker crash: broker 1", Kind: scenario.BrokerCrash, Target: "broker 1"},
+			{At: 2 * time.Second, Until: result.NoEndTime, Words: "disk loss: broker 2", Kind: scenario.DiskLoss, Target: "broker 2"},
 		},
 	}
 	nan := math.NaN()

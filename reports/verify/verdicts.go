@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
@@ -155,15 +156,8 @@ func (s *comparedScenario) buildResult() ScenarioResult {
 				o.InputAmbiguities = append(o.InputAmbiguities, w)
 			}
 		}
-		for _, w := range set.WarningsWithoutCaveats() {
-			if len(predicted) > 1 && set != measured {
-				w = result.TrimRunCountSuffix(w) // Drop the warning's run count, because it covers only one of several hardware profiles.
-			}
-			w = string(set.Origin) + ": " + w
-			if !slices.Contains(o.Warnings, w) {
-				o.Warnings = append(o.Warnings, w)
-			}
-		}
+		o.HasModelCaveat = o.HasModelCaveat || set.HasModelCaveat()
+		o.addWarnings(set, len(predicted) > 1 && set != measured)
 	}
 	return o
 }
@@ -211,4 +205,34 @@ func evaluateAccuracyGoals(s *Summary) []AccuracyGoal {
 		{"median relative error of the medians at most", maxRelativeError, s.RelativeError, s.RelativeError <= maxRelativeError},
 		{"median width of the intervals over the measured spread at most", maxIntervalWidthToSpreadRatio, s.IntervalWidthToSpreadRatio, s.IntervalWidthToSpreadRatio <= maxIntervalWidthToSpreadRatio},
 	}
+}
+
+// addWarnings adds the warnings of a result. isOneOfSeveral drops their run counts, which would cover
+// only one of several hardware profiles.
+func (s *ScenarioResult) addWarnings(set *result.Set, isOneOfSeveral bool) {
+	for _, w := range set.WarningsWithoutCaveats() {
+		text := w.Text
+		if isOneOfSeveral {
+			text = w.TextWithoutRunCount()
+		}
+		if text = string(set.Origin) + ": " + text; slices.Contains(s.Warnings, text) {
+			continue
+		}
+		s.Warnings = append(s.Warnings, text)
+		if w.Kind == diag.MeasurementDisturbed {
+			s.DisturbanceWarnings = append(s.DisturbanceWarnings, text)
+		}
+	}
+}
+
+// restoreWarningKinds sets the fields that the JSON does not store, from the stored sentences.
+func (s *ScenarioResult) restoreWarningKinds() {
+	for _, text := range s.Warnings {
+		if result.StoredWarningKind(text) == diag.MeasurementDisturbed {
+			s.DisturbanceWarnings = append(s.DisturbanceWarnings, text)
+		}
+	}
+	s.HasModelCaveat = slices.ContainsFunc(s.InputAmbiguities, func(text string) bool {
+		return result.StoredWarningKind(text) == diag.UnsimulatedOverload
+	})
 }

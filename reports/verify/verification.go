@@ -133,6 +133,9 @@ type ScenarioResult struct {
 	Notes                []string              `json:"notes,omitempty"`    // notes on metrics that had a value far more often in simulation than on real Kafka, or the reverse
 	Warnings             []string              `json:"warnings,omitempty"` // warnings from the measurement and the prediction
 	PlotData             *PlotData             `json:"picture,omitempty"`  // data for the report's plots; nil in files written by older versions
+
+	DisturbanceWarnings []string `json:"-"` // the Warnings that DisturbedRepetitions also covers
+	HasModelCaveat      bool     `json:"-"` // whether one of InputAmbiguities is a limit of the model
 }
 
 // An UnobservedMetric is a metric that the prediction, the measurement or both did not observe.
@@ -236,6 +239,9 @@ func Read(r io.Reader) (*Verification, error) {
 	}
 	if v.Verdict == "" || v.TestParameters.Confidence == 0 {
 		return nil, errors.New("this is not a verification: verdict or method is missing")
+	}
+	for i := range v.Scenarios {
+		v.Scenarios[i].restoreWarningKinds()
 	}
 	return &v, nil
 }

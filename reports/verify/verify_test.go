@@ -11,6 +11,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -467,7 +468,7 @@ func TestInputAmbiguityWarningIsReportedOnce(t *testing.T) {
 		Measured:  newResultSetFromSamples(t, result.Measured, 1, 4, map[string][][]float64{"produce.stall": {{40, 50, 50, 60}}}),
 	}
 	for _, set := range []*result.Set{in.Measured, in.Predicted[0]} {
-		set.About.Doubts, set.Warnings = []string{ambiguity}, []string{ambiguity, "another"}
+		set.About.Doubts, set.Warnings = []string{ambiguity}, []diag.Warning{{Text: ambiguity}, {Text: "another"}}
 	}
 	v, err := Compare([]ScenarioInput{in})
 	if err != nil {

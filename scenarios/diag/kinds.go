@@ -42,17 +42,19 @@ const (
 
 // Kinds of warnings about the limits of a model.
 const (
-	SocketBuffersIgnored   Kind = "socket_buffers_ignored"
-	CatchUpContention      Kind = "catch_up_contention"
-	FaultDuringDegradation Kind = "fault_during_degradation"
-	StreamsPartitionsAdded Kind = "streams_partitions_added"
-	RequestQuotaIgnored    Kind = "request_quota_ignored"
-	QuotaDuringOutage      Kind = "quota_during_outage"
-	CombinationIgnored     Kind = "combination_ignored"
-	RecoveryNotReported    Kind = "recovery_not_reported"
-	WindowsNotReported     Kind = "windows_not_reported"
-	FewIncidentSamples     Kind = "few_incident_samples"
-	TotalLossUncertain     Kind = "total_loss_uncertain"
+	SocketBuffersIgnored     Kind = "socket_buffers_ignored"
+	CatchUpContention        Kind = "catch_up_contention"
+	FaultDuringDegradation   Kind = "fault_during_degradation"
+	StreamsPartitionsAdded   Kind = "streams_partitions_added"
+	RequestQuotaIgnored      Kind = "request_quota_ignored"
+	QuotaDuringOutage        Kind = "quota_during_outage"
+	CombinationIgnored       Kind = "combination_ignored"
+	RecoveryNotReported      Kind = "recovery_not_reported"
+	WindowsNotReported       Kind = "windows_not_reported"
+	FewIncidentSamples       Kind = "few_incident_samples"
+	ScheduledFaultsIgnored   Kind = "scheduled_faults_ignored"
+	SkippedRecordsNotCounted Kind = "skipped_records_not_counted"
+	TotalLossUncertain       Kind = "total_loss_uncertain"
 )
 
 // Kinds of warnings about a measurement on real Kafka.
@@ -65,4 +67,19 @@ const (
 	ClusterNotRecovered     Kind = "cluster_not_recovered"
 	RebalancesNotCounted    Kind = "rebalances_not_counted"
 	ShareLagOverstated      Kind = "share_lag_overstated"
+)
+
+// Kinds of warnings about a scenario that code outside the parser inspects. The parser names its other
+// kinds where it raises them.
+const (
+	ThrottleTooLow  Kind = "throttle_too_low"
+	DisksTooSmall   Kind = "disks_too_small"
+	RareRandomFault Kind = "rare_random_fault"
+	ZonesNotListed  Kind = "zones_not_listed"
+)
+
+// Kinds that stand in for others.
+const (
+	MoreWarnings Kind = "more_warnings" // counts the warnings that a result does not list
+	Unclassified Kind = "unclassified"  // stored by a release that had no kinds
 )

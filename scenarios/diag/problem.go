@@ -6,12 +6,18 @@ import "fmt"
 
 // A Problem is an error or a warning about a file, with its position.
 type Problem struct {
+	Kind         Kind // set only for warnings
 	File         string
 	Line, Column int      // position in the file, starting at 1
 	Message      string   // text that describes the problem and how to correct it
 	Planes       ModelSet // simulation models that do not support the feature that the problem names; set only in Spec.Unsupported
 	Doubt        bool     // true for a warning about ambiguous input; reports show such warnings first
+	// Workaround is the setting that turns off a feature that is rejected because it is not modelled.
+	Workaround Setting
 }
+
+// A Setting is a Kafka setting with its value in YAML syntax.
+type Setting struct{ Name, Value string }
 
 // Error formats the problem as one line: FILE:LINE:COL: MESSAGE.
 func (p Problem) Error() string {
@@ -24,6 +30,9 @@ func (p Problem) Error() string {
 		return fmt.Sprintf("%s:%d:%d: %s", p.File, p.Line, p.Column, p.Message)
 	}
 }
+
+// Warning returns the problem as a warning, without its position.
+func (p Problem) Warning() Warning { return p.Kind.Warning(p.Message) }
 
 // A ModelSet is a bit set of the simulation models that can run a scenario.
 type ModelSet uint8

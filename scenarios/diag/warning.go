@@ -1,6 +1,10 @@
 package diag
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
 
 // A Kind identifies a type of warning or problem independently of its wording. Results store it in
 // warning_kinds, so a released value must never change.
@@ -14,6 +18,9 @@ type Warning struct {
 	Subject string
 	Number  int
 	Detail  string // a part of Text that reports quote in their own sentences
+	// RunCountSuffix is the end of Text that counts the affected runs, such as " (in 1 of 3 runs)". It
+	// is set only in the aggregate of several runs.
+	RunCountSuffix string
 }
 
 // Warning returns a warning of kind k.
@@ -32,6 +39,14 @@ func (w Warning) About(subject string) Warning {
 
 // String returns the warning's text.
 func (w Warning) String() string { return w.Text }
+
+// TextWithoutRunCount returns Text without RunCountSuffix.
+func (w Warning) TextWithoutRunCount() string { return strings.TrimSuffix(w.Text, w.RunCountSuffix) }
+
+// Index returns the position of the first warning that has one of the given kinds, or -1.
+func Index(warnings []Warning, kinds ...Kind) int {
+	return slices.IndexFunc(warnings, func(w Warning) bool { return slices.Contains(kinds, w.Kind) })
+}
 
 // Texts returns the text of each warning.
 func Texts(warnings []Warning) []string {

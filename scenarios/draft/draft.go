@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/configfile"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/failure"
 	"github.com/kafkasim/kafkasim/scenarios/inventory"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
@@ -102,7 +103,7 @@ func Generate(found *inventory.Inventory, o Options) (*Draft, error) {
 		case len(problems) > 0 && !b.reject(problems):
 			return nil, fmt.Errorf("cannot create a scenario from these files: %s", problems[0].Message)
 		case len(problems) > 0:
-		case !b.needsRackGuess && slices.ContainsFunc(spec.Warnings, func(p scenario.Problem) bool { return strings.Contains(p.Message, "`racks: 3`") }):
+		case !b.needsRackGuess && slices.ContainsFunc(spec.Warnings, func(p scenario.Problem) bool { return p.Kind == diag.ZonesNotListed }):
 			b.needsRackGuess = true
 		default:
 			b.Spec = spec
@@ -149,9 +150,9 @@ func (b *builder) chooseCluster() error {
 // collectWarnings adds the scenario's warnings about its input to the notes. It omits the forecast
 // of a full disk if the traffic is only assumed.
 func (b *builder) collectWarnings() {
-	for _, text := range b.Spec.AmbiguityWarnings() {
-		if !b.traffic.isAssumed || !strings.Contains(text, parse.FullDiskWarningPrefix) {
-			b.note(configfile.Location{}, false, "%s", text)
+	for _, w := range b.Spec.Caveats() {
+		if !b.traffic.isAssumed || w.Kind != diag.DisksTooSmall {
+			b.Notes = inventory.AppendNote(b.Notes, inventory.Note{Text: w.Text, Kind: w.Kind})
 		}
 	}
 }
@@ -160,11 +161,11 @@ func (b *builder) collectWarnings() {
 func (b *builder) reject(problems []scenario.Problem) (changed bool) {
 	for _, p := range problems {
 		l := b.origins[p.Line]
-		suggestion := regexp.MustCompile(`; write (\S+: \S+) to simulate without it`).FindStringSubmatch(p.Message)
+		override := p.Workaround.Name + ": " + p.Workaround.Value
 		switch {
-		case l.id == manifestLineID && suggestion != nil && !slices.Contains(b.brokerOverrides, suggestion[1]):
-			b.brokerOverrides, changed = append(b.brokerOverrides, suggestion[1]), true
-			b.note(b.Cluster.Location, false, "%s is not modelled, so it is turned off", strings.Split(suggestion[1], ":")[0])
+		case l.id == manifestLineID && p.Workaround.Name != "" && !slices.Contains(b.brokerOverrides, override):
+			b.brokerOverrides, changed = append(b.brokerOverrides, override), true
+			b.note(b.Cluster.Location, false, "%s is not modelled, so it is turned off", p.Workaround.Name)
 		case l.id != "" && !b.rejected[l.id]:
 			b.rejected[l.id], changed = true, true
 			if l.id != manifestLineID {

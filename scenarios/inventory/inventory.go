@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/configfile"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
 // A File is an input file. Its path uses forward slashes.
@@ -87,7 +88,8 @@ type Autoscaler struct {
 type Note struct {
 	configfile.Location
 	Text              string
-	AffectsDurability bool // whether the unread part may determine if records can be lost
+	AffectsDurability bool      // whether the unread part may determine if records can be lost
+	Kind              diag.Kind // set if the note repeats a warning about the scenario
 }
 
 // String returns the note with its location.

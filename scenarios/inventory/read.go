@@ -183,7 +183,9 @@ func (r *reader) addTopic(t Topic) {
 }
 
 func (r *reader) note(at configfile.Location, affectsDurability bool, format string, args ...any) {
-	r.Notes = AppendNote(r.Notes, Note{at, fmt.Sprintf(format, args...), affectsDurability})
+	r.Notes = AppendNote(r.Notes, Note{
+		Location: at, Text: fmt.Sprintf(format, args...), AffectsDurability: affectsDurability,
+	})
 }
 
 // fileAt returns the properties of the file that is named relative to another file. ok is false if

@@ -1,10 +1,10 @@
 package kafkaconfig
 
 import (
-	"fmt"
 	"strconv"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -57,7 +57,10 @@ func brokerNetworkRules(c *BrokerConfig) []SettingRule {
 	return []SettingRule{
 		{"replica.selector.class", "", RackAwareReplicaSelector + " lets consumers fetch from a follower in their client.rack", Binding{Set: func(text string) error {
 			if text != "" && text != RackAwareReplicaSelector {
-				return fmt.Errorf(`only %s is modelled; write replica.selector.class: "" to simulate without it`, RackAwareReplicaSelector)
+				return &unmodelledValueError{
+					reason:     "only " + RackAwareReplicaSelector + " is modelled",
+					workaround: diag.Setting{Name: "replica.selector.class", Value: `""`},
+				}
 			}
 			c.RackAwareSelector = text != ""
 			return nil

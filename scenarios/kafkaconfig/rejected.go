@@ -1,6 +1,8 @@
 package kafkaconfig
 
 import (
+	"cmp"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -49,16 +51,47 @@ func (r RejectedSetting) affectsResults(value string) bool {
 	return !strings.EqualFold(value, r.Default)
 }
 
+// workaround returns the setting with its default value, which the models assume.
+func (r RejectedSetting) workaround() diag.Setting {
+	return diag.Setting{Name: r.Name, Value: cmp.Or(r.Default, `""`)}
+}
+
+// An unmodelledValueError rejects a value of a setting whose other values are modelled.
+type unmodelledValueError struct {
+	reason     string
+	workaround diag.Setting
+}
+
+func (e *unmodelledValueError) Error() string {
+	return fmt.Sprintf("%s; write %s: %s to simulate without it", e.reason, e.workaround.Name, e.workaround.Value)
+}
+
+// unusedSettingProblem returns the problem for a setting that has no rule.
+func unusedSettingProblem(scope SettingScope, s Setting, rules []SettingRule) diag.Problem {
+	p := ProblemAtName(s, "%s", ExplainUnusedSetting(scope, s.Name, rules))
+	for _, r := range scope.RejectedSettings() {
+		if r.Name == s.Name {
+			p.Workaround = r.workaround()
+		}
+	}
+	return p
+}
+
+// invalidValueProblem returns the problem for a value that a rule rejected with err.
+func invalidValueProblem(s Setting, err error) diag.Problem {
+	p := ProblemAtValue(s, "%s: %v", s.Name, err)
+	if unmodelled, ok := errors.AsType[*unmodelledValueError](err); ok {
+		p.Workaround = unmodelled.workaround
+	}
+	return p
+}
+
 // rejectionMessage returns the error message for a rejected setting, or "" if the setting is not a
 // rejected one.
 func (s SettingScope) rejectionMessage(name string) string {
 	for _, r := range s.RejectedSettings() {
 		if r.Name == name {
-			defaultValue := r.Default
-			if defaultValue == "" {
-				defaultValue = `""`
-			}
-			return fmt.Sprintf("%s is not modelled: %s; write %s: %s to simulate without it", name, r.EffectOfOtherValue, name, defaultValue)
+			return fmt.Sprintf("%s is not modelled: %s; write %s: %s to simulate without it", name, r.EffectOfOtherValue, name, r.workaround().Value)
 		}
 	}
 	return ""

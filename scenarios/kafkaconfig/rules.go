@@ -123,11 +123,11 @@ func applySettings(scope SettingScope, settings []Setting, rules []SettingRule) 
 		}
 		rule, ok := FindRule(rules, s.Name)
 		if !ok {
-			problems = append(problems, ProblemAtName(s, "%s", ExplainUnusedSetting(scope, s.Name, rules)))
+			problems = append(problems, unusedSettingProblem(scope, s, rules))
 			continue
 		}
 		if err := rule.Set(strings.TrimSpace(s.Value)); err != nil {
-			problems = append(problems, ProblemAtValue(s, "%s: %v", s.Name, err))
+			problems = append(problems, invalidValueProblem(s, err))
 		}
 	}
 	return problems

@@ -34,7 +34,17 @@ type manifestImport struct {
 type positionedMessage struct {
 	pos  position
 	text string
+	kind diag.Kind // "" for importCaveat or importNote
+	key  string    // an ignored key that can be listed with others in one message
 }
+
+// Kinds of warnings about imported files.
+const (
+	importCaveat        diag.Kind = "import_caveat" // the simulation may differ from the file
+	importNote          diag.Kind = "import_note"   // a less important remark on how the file was read
+	manifestKeyIgnored  diag.Kind = "manifest_key_ignored"
+	manifestKeysIgnored diag.Kind = "manifest_keys_ignored"
+)
 
 // setKey adds a scenario key with the value n.
 func (m *manifestImport) setKey(key string, n *node) {
@@ -45,9 +55,6 @@ func (m *manifestImport) setKey(key string, n *node) {
 func (m *manifestImport) setScalarKey(key, text string, pos position) {
 	m.setKey(key, &node{Kind: scalarNode, Position: pos, Text: text})
 }
-
-// notModelledSuffix ends the warning about a manifest key that is ignored.
-const notModelledSuffix = " is not modelled and is ignored"
 
 // A keyHandler translates the value of one manifest key. A nil keyHandler marks a key that does not
 // affect the results.
@@ -60,11 +67,13 @@ func (m *manifestImport) handleKeys(n *node, path string, handlers map[string]ke
 		handle, known := handlers[e.Key]
 		switch {
 		case !known:
-			text := path + e.Key + notModelledSuffix
+			w := positionedMessage{pos: e.Position, kind: manifestKeyIgnored, text: path + e.Key + " is not modelled and is ignored"}
 			if near := diag.Suggest(e.Key, slices.Sorted(maps.Keys(handlers))); near != "" {
-				text += "; did you mean " + near + "?"
+				w.text += "; did you mean " + near + "?"
+			} else {
+				w.key = path + e.Key
 			}
-			m.warnings = append(m.warnings, positionedMessage{e.Position, text})
+			m.warnings = append(m.warnings, w)
 		case handle != nil && e.Value.Kind != emptyNode:
 			e.Value.IsUsed = true
 			handle(e.Value)

@@ -96,7 +96,7 @@ func (r *parser) selectClient(scope kafkaconfig.SettingScope, owner *node, name 
 		return nil
 	default:
 		r.hasDetectedClient = true
-		r.minorWarnings = append(r.minorWarnings, positionedMessage{from.Position, "client: librdkafka is simulated for " + name + ", because " + d.evidence})
+		r.minorWarnings = append(r.minorWarnings, positionedMessage{pos: from.Position, text: "client: librdkafka is simulated for " + name + ", because " + d.evidence})
 	}
 	client := &node{Kind: scalarNode, Position: from.Position, Text: kafkaconfig.Librdkafka.Name()}
 	owner.Entries = append(owner.Entries, mapEntry{Key: "client", Position: from.Position, Value: client})

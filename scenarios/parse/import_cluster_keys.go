@@ -39,7 +39,7 @@ func (r *parser) deriveClusterKeys(cluster *node) {
 	case countCommaSeparatedItems(servers) >= 3:
 		setDefault(cluster, "controllers", strconv.Itoa(countCommaSeparatedItems(servers)), servers.Position)
 	case servers != nil: // Only warn, because one DNS name may stand for any number of controllers.
-		r.caveats = append(r.caveats, positionedMessage{servers.Position, "controller.quorum.bootstrap.servers does not give the number of controllers, so 1 is simulated; add the number next to config, such as `controllers: 3`"})
+		r.caveats = append(r.caveats, positionedMessage{pos: servers.Position, text: "controller.quorum.bootstrap.servers does not give the number of controllers, so 1 is simulated; add the number next to config, such as `controllers: 3`"})
 	}
 }
 
@@ -73,6 +73,6 @@ func (r *parser) convertZooKeeperToKRaft(cluster *node, pos position, servers in
 	setDefault(cluster, "kafka", "4.0", pos)
 	setDefault(cluster, "controllers", strconv.Itoa(min(max(1, servers), maxControllers)), pos)
 	setDefault(config, "broker.session.timeout.ms", session, pos)
-	r.caveats = append(r.caveats, positionedMessage{pos, fmt.Sprintf("this ZooKeeper cluster is simulated as a KRaft cluster with dedicated controllers, so a dead broker is detected after "+
+	r.caveats = append(r.caveats, positionedMessage{pos: pos, text: fmt.Sprintf("this ZooKeeper cluster is simulated as a KRaft cluster with dedicated controllers, so a dead broker is detected after "+
 		"broker.session.timeout.ms (%s ms) instead of zookeeper.session.timeout.ms", config.Use("broker.session.timeout.ms").Text)})
 }

@@ -32,7 +32,8 @@ func (s *resolver) importFailureTrace(f *rawFault, rule scenario.FaultSyntax, cl
 		s.errorf(f.traceFile.node.Position, "file: %s, %v", f.traceFile.val, err)
 	}
 	if assumedStart != "" {
-		s.warnCaveat(f.traceFile.node.Position, "%s contains clock times, so the run is assumed to start at %s; for a different start, use times since the start of the run, such as 3 h", f.traceFile.val, assumedStart)
+		s.warnCaveat("trace_start_assumed", f.traceFile.node.Position,
+			"%s contains clock times, so the run is assumed to start at %s; for a different start, use times since the start of the run, such as 3 h", f.traceFile.val, assumedStart)
 	}
 	return failures
 }

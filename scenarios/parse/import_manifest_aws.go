@@ -81,7 +81,7 @@ func (r *parser) translateAWSPolicy(m *manifestImport, n *node) {
 		case s.measuredQuantity == "cpu":
 			m.addMetric("cpu", value.Text+" %", "", name.Position, value.Position)
 			if statistic != nil && statistic.Text != "Average" {
-				m.warnings = append(m.warnings, positionedMessage{statistic.Position, "the statistic " + quantity.Quote(statistic.Text) + " is not modelled; the average over all consumers is used"})
+				m.warnings = append(m.warnings, positionedMessage{pos: statistic.Position, text: "the statistic " + quantity.Quote(statistic.Text) + " is not modelled; the average over all consumers is used"})
 			}
 		default:
 			r.addMonitoringMetric(m, s, name, value, aggregateAverage, 0)

@@ -28,7 +28,7 @@ func (r *parser) completeAWSPolicies(found, roots []*node) []*node {
 		return found
 	}
 	if modelled := slices.DeleteFunc(slices.Clone(found), usesUnmodelledMetric); len(modelled) == 1 && len(found) > 1 {
-		r.caveats = append(r.caveats, positionedMessage{found[0].Position, "another policy in the file is ignored because its metric is not modelled; Application Auto Scaling scales in only if all policies agree"})
+		r.caveats = append(r.caveats, positionedMessage{pos: found[0].Position, text: "another policy in the file is ignored because its metric is not modelled; Application Auto Scaling scales in only if all policies agree"})
 		found = modelled
 	}
 	parameters := make(map[string]*node)

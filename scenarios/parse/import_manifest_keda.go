@@ -28,7 +28,7 @@ func (r *parser) translateScaledObject(m *manifestImport, n *node) {
 			m.handleKeys(advanced, "spec.advanced.", map[string]keyHandler{
 				"restoreToOriginalReplicaCount": nil, // Ignored, because it applies only when the ScaledObject is deleted.
 				"scalingModifiers": func(n *node) {
-					r.caveats = append(r.caveats, positionedMessage{n.Position, "a formula that combines triggers is not modelled; each trigger is evaluated separately"})
+					r.caveats = append(r.caveats, positionedMessage{pos: n.Position, text: "a formula that combines triggers is not modelled; each trigger is evaluated separately"})
 				},
 				"horizontalPodAutoscalerConfig": func(config *node) {
 					m.handleKeys(config, "spec.advanced.horizontalPodAutoscalerConfig.", map[string]keyHandler{"name": nil, "behavior": m.copyToKeyHandler("behavior")})
@@ -63,7 +63,7 @@ func (r *parser) translateTriggers(m *manifestImport, all []*node, target *node)
 		case kind == nil:
 			r.errorf(t.Position, "a trigger has no type")
 		case isKafkaTrigger(t):
-			r.caveats = append(r.caveats, positionedMessage{t.Position, "a second kafka trigger is not modelled and is ignored; KEDA would use the trigger that requires the most replicas"})
+			r.caveats = append(r.caveats, positionedMessage{pos: t.Position, text: "a second kafka trigger is not modelled and is ignored; KEDA would use the trigger that requires the most replicas"})
 		case kind.Text == "cpu":
 			m.importPodResources(target)
 			if value := triggerMetadata(t, "value"); value != nil && t.Use("metricType") != nil && t.Use("metricType").Text == "AverageValue" {
@@ -107,12 +107,12 @@ func (r *parser) translateQueryTrigger(m *manifestImport, t *node, kind string) 
 		if kind == "cron" {
 			advice = "to simulate fixed times, use autoscaler: {kind: schedule}"
 		}
-		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{t.Position, "the trigger of type " + kind + " is not modelled; " + advice})
+		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{pos: t.Position, text: "the trigger of type " + kind + " is not modelled; " + advice})
 		return
 	}
 	query, threshold := triggerMetadata(t, keys.query), triggerMetadata(t, keys.threshold)
 	if query == nil || threshold == nil {
-		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{t.Position, "the trigger of type " + kind + " needs both a " + keys.query + " and a " + keys.threshold})
+		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{pos: t.Position, text: "the trigger of type " + kind + " needs both a " + keys.query + " and a " + keys.threshold})
 		return
 	}
 	name := *query
@@ -125,7 +125,7 @@ func (r *parser) translateQueryTrigger(m *manifestImport, t *node, kind string) 
 	}
 	if _, found := lookupMonitoringMetric(name.Text); !found && m.overriddenMetric != &name {
 		keda, _ := autoscale.FindKind("keda")
-		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{query.Position, "the metric in this query is not recognized; add what it measures next to from, such as `metric: total_lag` (one of " + strings.Join(keda.SupportedMetrics, ", ") + ")"})
+		m.skippedMetrics = append(m.skippedMetrics, positionedMessage{pos: query.Position, text: "the metric in this query is not recognized; add what it measures next to from, such as `metric: total_lag` (one of " + strings.Join(keda.SupportedMetrics, ", ") + ")"})
 		return
 	}
 	s, found := r.identifyMetric(m, &name)
@@ -194,7 +194,7 @@ func (r *parser) warnAboutKEDAAnnotations(annotations *node) {
 	}
 	for _, e := range annotations.Entries {
 		if name, keda := strings.CutPrefix(e.Key, "autoscaling.keda.sh/"); keda && e.Value.Text != "false" {
-			r.caveats = append(r.caveats, positionedMessage{e.Position, "the annotation " + name + " is not modelled, so the group is scaled as if it were not set"})
+			r.caveats = append(r.caveats, positionedMessage{pos: e.Position, text: "the annotation " + name + " is not modelled, so the group is scaled as if it were not set"})
 		}
 	}
 }

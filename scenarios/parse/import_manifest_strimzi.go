@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/strimzi"
 )
@@ -36,7 +37,7 @@ func (r *parser) importStrimziCluster(cluster *node, name string) {
 	case kafka != nil:
 		m.translateKafkaResource(kafka)
 	case cluster.Use("kafka") == nil && cluster.Use("config") == nil:
-		m.warnings = append(m.warnings, positionedMessage{found[0].Position, "the file contains node pools but no Kafka resource, so the newest Kafka version and its defaults are simulated"})
+		m.warnings = append(m.warnings, positionedMessage{pos: found[0].Position, text: "the file contains node pools but no Kafka resource, so the newest Kafka version and its defaults are simulated"})
 	}
 	pools, otherClusters := selectNodePools(found, kafka)
 	for _, pool := range pools {
@@ -137,7 +138,7 @@ func (r *parser) loadStrimziResources(from *node, kinds ...string) (found []*nod
 	}
 	for _, other := range others {
 		if i := slices.IndexFunc(kinds, func(kind string) bool { return strings.EqualFold("a "+kind, other) }); i >= 0 {
-			r.caveats = append(r.caveats, positionedMessage{from.Position, fmt.Sprintf("%s: %s is ignored because Kubernetes has no such kind; did you mean %s?", name, other, kinds[i])})
+			r.caveats = append(r.caveats, positionedMessage{pos: from.Position, text: fmt.Sprintf("%s: %s is ignored because Kubernetes has no such kind; did you mean %s?", name, other, kinds[i])})
 		}
 	}
 	r.importFailed = r.importFailed || len(found) == 0
@@ -263,7 +264,7 @@ func zooKeeperReplicas(n *node) *node {
 func (m *manifestImport) warnAboutEphemeralStorage(n *node) {
 	const lost = "ephemeral storage is lost when Strimzi restarts a broker, but simulated brokers keep their logs; use a disk_loss fault to simulate the loss"
 	if n != nil && isEphemeralStorage(n) && !slices.ContainsFunc(m.warnings, func(n positionedMessage) bool { return n.text == lost }) {
-		m.warnings = append(m.warnings, positionedMessage{n.Position, lost})
+		m.warnings = append(m.warnings, positionedMessage{pos: n.Position, text: lost})
 	}
 }
 
@@ -271,7 +272,7 @@ func (m *manifestImport) warnAboutEphemeralStorage(n *node) {
 func (m *manifestImport) warnAboutTLSListener(listeners *node) {
 	for _, listener := range listeners.ItemsOrNil() {
 		if tls := listener.Use("tls"); tls.HasText("true") {
-			m.warnings = append(m.warnings, positionedMessage{tls.Position, strimziTLSListenerWarning})
+			m.warnings = append(m.warnings, positionedMessage{pos: tls.Position, text: strimziTLSListenerWarning})
 			return
 		}
 	}
@@ -369,7 +370,7 @@ func (m *manifestImport) translateNodePools(declared []strimzi.NodePool, kafka *
 	switch dedicated := slices.ContainsFunc(pools, func(p placedNodePool) bool { return p.IsController && !p.IsBroker }); {
 	case dedicated:
 		if combinedCount > 0 {
-			m.warnings = append(m.warnings, positionedMessage{pools[0].pos, "only some controllers are also brokers; all of them are simulated as dedicated controllers"})
+			m.warnings = append(m.warnings, positionedMessage{pos: pools[0].pos, text: "only some controllers are also brokers; all of them are simulated as dedicated controllers"})
 		}
 		m.setNodesOfRole("controllers", pools, func(p placedNodePool) bool { return p.IsController })
 	case combinedCount > 0:
@@ -387,7 +388,8 @@ func (m *manifestImport) setRackCount(pools []placedNodePool, rack *node) {
 	case i >= 0:
 		m.setKey("racks", pools[i].minZoneCount)
 	case rack != nil && m.scenarioNode.Use("racks") == nil:
-		m.warnings = append(m.warnings, positionedMessage{rack.Position, "the manifest is rack-aware but does not list its zones; add their number next to from, such as `racks: 3`"})
+		m.warnings = append(m.warnings, positionedMessage{pos: rack.Position, kind: diag.ZonesNotListed,
+			text: "the manifest is rack-aware but does not list its zones; add their number next to from, such as `racks: 3`"})
 	}
 	for i := range pools {
 		pools[i].racks = nil
@@ -439,20 +441,19 @@ func minTopologyDomains(n *node, label string) *node {
 func (r *parser) reportUnmodelledKeys(m *manifestImport, from *node) {
 	var unknown []string
 	for _, n := range m.warnings {
-		name, isKey := strings.CutSuffix(n.text, notModelledSuffix)
-		if !isKey {
+		if n.key == "" {
 			r.caveats = append(r.caveats, n)
-		} else if !slices.Contains(unknown, name) {
-			unknown = append(unknown, name)
+		} else if !slices.Contains(unknown, n.key) {
+			unknown = append(unknown, n.key)
 		}
 	}
 	pos := from.Position
 	pos.ImportedFrom = append(slices.Clone(from.Items), from)[0].Text
 	const prefix = "not modelled and ignored: "
 	for _, name := range unknown {
-		i := slices.IndexFunc(r.caveats, func(n positionedMessage) bool { return n.pos == pos && strings.HasPrefix(n.text, prefix) })
+		i := slices.IndexFunc(r.caveats, func(n positionedMessage) bool { return n.pos == pos && n.kind == manifestKeysIgnored })
 		if i < 0 {
-			r.caveats = append(r.caveats, positionedMessage{pos, prefix + name})
+			r.caveats = append(r.caveats, positionedMessage{pos: pos, kind: manifestKeysIgnored, text: prefix + name})
 		} else if !strings.Contains(r.caveats[i].text+",", " "+name+",") {
 			r.caveats[i].text += ", " + name
 		}

@@ -54,7 +54,7 @@ func (r *parser) loadProperties(f *importedFile, scope kafkaconfig.SettingScope,
 	effective, skipped := configfile.SelectProfile(found, profile)
 	if names := kafkaProfileNames(skipped); len(names) > 0 && profile == "" {
 		pos.ImportedFrom = f.name
-		r.minorWarnings = append(r.minorWarnings, positionedMessage{pos, "these profiles are ignored: " + strings.Join(names, ", ") + "; to select one, add profile: NAME next to file"})
+		r.minorWarnings = append(r.minorWarnings, positionedMessage{pos: pos, text: "these profiles are ignored: " + strings.Join(names, ", ") + "; to select one, add profile: NAME next to file"})
 	}
 	if p, found := findAcksOfUnknownProfile(skipped); found && profile == "" && scope == kafkaconfig.ProducerScope {
 		r.addUnreadSetting("acks", p.Location.String()+" sets it in the profile "+p.Profile+", which may be the one in production")

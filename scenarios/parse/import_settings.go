@@ -208,7 +208,7 @@ func (r *parser) applyFrameworkDefaults(group *node) {
 
 // addCaveat records, once, a warning that the simulation may differ from what a file specifies.
 func (r *parser) addCaveat(pos position, format string, args ...any) {
-	n := positionedMessage{pos, fmt.Sprintf(format, args...)}
+	n := positionedMessage{pos: pos, text: fmt.Sprintf(format, args...)}
 	if !slices.ContainsFunc(r.caveats, func(existing positionedMessage) bool {
 		return existing.text == n.text && existing.pos.ImportedFrom == pos.ImportedFrom
 	}) {

@@ -59,7 +59,7 @@ func (s *settingsImporter) applyConcurrency(group *node, h settingMatch, stored 
 		s.applyMemberCount(group, h)
 	default:
 		s.applyMemberCount(group, h)
-		s.minorWarnings = append(s.minorWarnings, positionedMessage{s.positionOf(h.property), fmt.Sprintf(
+		s.minorWarnings = append(s.minorWarnings, positionedMessage{pos: s.positionOf(h.property), text: fmt.Sprintf(
 			"group %s is simulated with %s, which is one process according to this file; set members if you run several processes", name, quantity.FormatCount(perPod, "member"))})
 	}
 }

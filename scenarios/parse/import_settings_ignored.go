@@ -146,14 +146,14 @@ func (s *resolver) warnAboutSettings() {
 		switch count := repeats[n.text]; {
 		case count == 0 || s.isSettledTLSWarning(n.text):
 		case count > maxRepeats:
-			s.warnCaveat(n.pos, "%s (also in %d other places)", n.text, count-1)
+			s.warnCaveat(cmp.Or(n.kind, importCaveat), n.pos, "%s (also in %d other places)", n.text, count-1)
 			delete(repeats, n.text)
 		default:
-			s.warnCaveat(n.pos, "%s", n.text)
+			s.warnCaveat(cmp.Or(n.kind, importCaveat), n.pos, "%s", n.text)
 		}
 	}
 	for _, n := range s.minorWarnings {
-		s.warn(n.pos, "%s", n.text)
+		s.warn(cmp.Or(n.kind, importNote), n.pos, "%s", n.text)
 	}
 	s.warnAboutCompaction()
 	s.warnAboutChangelogs()
@@ -203,7 +203,7 @@ func (s *resolver) warnAboutSettingsWithSameReason(group []*ignoredSetting) {
 		} else if len(chunk) > 1 {
 			predicate = "are not modelled"
 		}
-		s.warnCaveat(pos, "%s", fmt.Sprintf("%s %s. %s", subject, predicate, part[0].Reason))
+		s.warnCaveat("setting_ignored", pos, "%s", fmt.Sprintf("%s %s. %s", subject, predicate, part[0].Reason))
 	}
 }
 
@@ -295,9 +295,10 @@ func (s *resolver) warnAboutHarmlessSettings() {
 	switch len(harmless) {
 	case 0:
 	case 1:
-		s.warn(position{}, "1 setting does not affect the results: %s", harmless[0])
+		s.warn("setting_harmless", position{}, "1 setting does not affect the results: %s", harmless[0])
 	default:
-		s.warn(position{}, "%d settings do not affect the results: %s", len(harmless), strings.Join(names, ", "))
+		s.warn("setting_harmless", position{},
+			"%d settings do not affect the results: %s", len(harmless), strings.Join(names, ", "))
 	}
 }
 

@@ -65,7 +65,7 @@ func (r *parser) reportUnusedLibrdkafkaSetting(scope kafkaconfig.SettingScope, c
 	switch c, known := scope.ClassifyUnusedLibrdkafkaSetting(e.Key, e.Value.Text); {
 	case known:
 		if e.Key == "max.poll.records" && scope == kafkaconfig.ConsumerScope { // Users of the Java client expect an effect.
-			r.minorWarnings = append(r.minorWarnings, positionedMessage{e.Position, "max.poll.records has no effect, because librdkafka applies it only to " +
+			r.minorWarnings = append(r.minorWarnings, positionedMessage{pos: e.Position, text: "max.poll.records has no effect, because librdkafka applies it only to " +
 				"share consumers; if the application takes several records per call, write processing: {batch: 500}"})
 		}
 		r.recordIgnoredSetting(scope, config, e, c)

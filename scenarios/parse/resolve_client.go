@@ -80,7 +80,8 @@ func (s *resolver) resolveProducerConfig(p *scenario.Producer, v *yamlValue[rawP
 	s.resolveQuota(&p.Config.Quota, "producer "+p.Name, &f.user)
 	if p.Config.Transactional {
 		if p.Client == scenario.Librdkafka {
-			s.warnCaveat(v.node.Position, "the transactions of %s follow the Java client's rules. librdkafka needs one more round trip per transaction, so its latency is a little higher", p.Name)
+			s.warnCaveat("java_transactions_assumed", v.node.Position,
+				"the transactions of %s follow the Java client's rules. librdkafka needs one more round trip per transaction, so its latency is a little higher", p.Name)
 		}
 		p.CommitEvery = f.transactions.val.commitInterval.orDefault(scenario.DefaultTransactionCommitInterval)
 	}

@@ -35,7 +35,8 @@ func (s *resolver) resolveClientRack(g *scenario.Group, f *rawConsumerGroup) {
 	}
 	if correction != "" {
 		g.Config.Rack = ""
-		s.warnCaveat(pos, "client.rack=%s matches no rack of the cluster, so group %s fetches from leaders. %s", written, g.Name, correction)
+		s.warnCaveat("client_rack_unknown", pos,
+			"client.rack=%s matches no rack of the cluster, so group %s fetches from leaders. %s", written, g.Name, correction)
 		return
 	}
 	if len(g.Zones) == 0 && !isRemote {
@@ -50,17 +51,21 @@ func (s *resolver) resolveClientRack(g *scenario.Group, f *rawConsumerGroup) {
 func (s *resolver) warnAboutClientRack(g *scenario.Group, pos position, rackCount int) {
 	switch {
 	case g.IsShareGroup():
-		s.warn(pos, "group %s sets client.rack, but a share group always fetches from leaders", g.Name)
+		s.warn("client_rack_unused", pos,
+			"group %s sets client.rack, but a share group always fetches from leaders", g.Name)
 		return
 	case !s.spec.FetchesFromFollowers(g):
-		s.warn(pos, "group %s sets client.rack, but fetches from leaders; add replica.selector.class: %s to the cluster's config", g.Name, kafkaconfig.RackAwareReplicaSelector)
+		s.warn("client_rack_unused", pos,
+			"group %s sets client.rack, but fetches from leaders; add replica.selector.class: %s to the cluster's config", g.Name, kafkaconfig.RackAwareReplicaSelector)
 	case g.Location == nil && slices.ContainsFunc(g.Zones, func(zone string) bool { return g.ReportedRack(zone) != zone }):
-		s.warn(pos, "all consumers of group %s fetch from rack %s, although some run in other zones; write client.rack: own", g.Name, g.Config.Rack)
+		s.warn("client_rack_shared", pos,
+			"all consumers of group %s fetch from rack %s, although some run in other zones; write client.rack: own", g.Name, g.Config.Rack)
 	}
 	// Assignors consider racks only if some partition has no replica in some rack (KIP-881).
 	i := slices.IndexFunc(g.Topics, func(t int) bool { return s.spec.Topics[t].ReplicationFactor < rackCount })
 	if i >= 0 && g.Config.Rack == kafkaconfig.OwnRack {
-		s.warnCaveat(pos, "rack-aware partition assignment is not modelled. Topic %s has fewer replicas than there are racks, so the traffic of group %s between zones may be overestimated",
+		s.warnCaveat("rack_assignment_ignored", pos,
+			"rack-aware partition assignment is not modelled. Topic %s has fewer replicas than there are racks, so the traffic of group %s between zones may be overestimated",
 			s.spec.Topics[g.Topics[i]].Name, g.Name)
 	}
 }

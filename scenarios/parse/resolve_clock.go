@@ -117,6 +117,7 @@ func (s *resolver) warnAboutScheduleOffset(at *yamlValue[time.Duration]) {
 	if err != nil || start.TimeOfDay < time.Minute || isClockTime(at.node) {
 		return
 	}
-	s.warnCaveat(at.node.Position, "the steps of the schedule count from the start of the run at %s; for a time of day, write at: %q",
+	s.warnCaveat("schedule_offset", at.node.Position,
+		"the steps of the schedule count from the start of the run at %s; for a time of day, write at: %q",
 		start.FormatTimeOfDay(), timeseries.ClockTime{TimeOfDay: at.val}.FormatTimeOfDay())
 }

@@ -58,7 +58,8 @@ func (s *resolver) resolveGroupSize(g *scenario.Group, v *yamlValue[rawConsumerG
 	}
 	g.Members = pods * g.ConsumersPerPod()
 	if g.MembersAreConsumers && f.memberCount.valid && g.Members != f.memberCount.val {
-		s.warn(f.memberCount.node.Position, "members counts consumers and each pod runs %d, so the group starts with %s; if members counts pods, add concurrency: %d next to it",
+		s.warn("group_size_rounded", f.memberCount.node.Position,
+			"members counts consumers and each pod runs %d, so the group starts with %s; if members counts pods, add concurrency: %d next to it",
 			g.Concurrency, g.FormatPodCount(pods), g.Concurrency)
 	}
 }
@@ -96,7 +97,8 @@ func (s *resolver) resolveConcurrency(g *scenario.Group, f *rawConsumerGroup) {
 	case pods*f.membersPerPod.val <= maxClients:
 		g.Concurrency, g.MembersAreConsumers = f.membersPerPod.val, imported
 	case imported:
-		s.warnCaveat(pos, tooMany+", so each pod is simulated with 1 consumer; lower the autoscaler's max", size, quantity.FormatInt(maxClients))
+		s.warnCaveat("concurrency_ignored", pos,
+			tooMany+", so each pod is simulated with 1 consumer; lower the autoscaler's max", size, quantity.FormatInt(maxClients))
 	default:
 		s.errorf(pos, "concurrency: "+tooMany+"; lower it, or the number of pods", size, quantity.FormatInt(maxClients))
 	}

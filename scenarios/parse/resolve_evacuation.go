@@ -49,7 +49,8 @@ func (s *resolver) resolveEvacuation(out *scenario.Fault, f *rawFault) {
 	case !x.movesTraffic:
 		s.errorf(f.evacuationTarget.node.Position, "to: no producer of cluster %s can move to %s, which has neither a topic with the same name nor a standby topic; add the topics there", from, to)
 	case len(x.topicsWithoutDestination) > 0:
-		s.warn(f.evacuationTarget.node.Position, "traffic to %s stays in cluster %s, because %s has neither a topic with the same name nor the producers' standby topic; add the topics there",
+		s.warn("evacuation_incomplete", f.evacuationTarget.node.Position,
+			"traffic to %s stays in cluster %s, because %s has neither a topic with the same name nor the producers' standby topic; add the topics there",
 			strings.Join(x.topicsWithoutDestination, ", "), from, to)
 	}
 }

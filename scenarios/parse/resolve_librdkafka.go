@@ -34,7 +34,8 @@ func (s *resolver) resolveOffsetStore(g *scenario.Group, delivery *yamlValue[sce
 		s.errorf(delivery.node.Position, "%s: true can skip records when a consumer crashes, which conflicts with delivery: at_least_once; remove one of them", name)
 		return
 	}
-	s.warnCaveat(delivery.node.Position, "delivery: at_least_once is not librdkafka's default. The simulation assumes that group %s sets %s=false and stores each offset after processing", g.Name, name)
+	s.warnCaveat("offset_store_assumed", delivery.node.Position,
+		"delivery: at_least_once is not librdkafka's default. The simulation assumes that group %s sets %s=false and stores each offset after processing", g.Name, name)
 	g.Config.Librdkafka.AutoOffsetStore = false
 	g.Settings = append(slices.Clip(g.Settings), scenario.Setting{Name: name, Value: "false", Line: delivery.node.Line})
 }
@@ -43,8 +44,9 @@ func (s *resolver) resolveOffsetStore(g *scenario.Group, delivery *yamlValue[sce
 func (s *resolver) warnAboutQueuingRequests() {
 	for i := range s.file.producers.val {
 		if p := &s.spec.Producers[i]; s.spec.HasQueuingRequests(p) {
-			s.warnCaveat(s.file.producers.val[i].node.Position, "the requests of producer %s may queue for seconds, because librdkafka sends one per partition. "+
-				"Only --plane batch simulates this latency; a longer linger.ms avoids it", p.Name)
+			s.warnCaveat("requests_may_queue", s.file.producers.val[i].node.Position,
+				"the requests of producer %s may queue for seconds, because librdkafka sends one per partition. "+
+					"Only --plane batch simulates this latency; a longer linger.ms avoids it", p.Name)
 			return
 		}
 	}

@@ -91,8 +91,9 @@ func (s *resolver) warnAboutInitialLogs(cluster int, f *yamlValue[rawCluster]) {
 	}
 	for i, rate := range s.spec.PartitionWriteRatesByTopic(0) {
 		if t := &s.spec.Topics[i]; t.Cluster == cluster && t.Config.RetentionTime > at && float64(t.Config.RetentionBytes) > rate*at.Seconds() {
-			s.warnCaveat(f.node.Position, "the logs start empty, so for %s, brokers copy only the records of this run and finish too soon; add logs: full to the "+
-				"cluster to start with the retained data, or logs: empty if the cluster is new", cause)
+			s.warnCaveat("logs_start_empty", f.node.Position,
+				"the logs start empty, so for %s, brokers copy only the records of this run and finish too soon; add logs: full to the "+
+					"cluster to start with the retained data, or logs: empty if the cluster is new", cause)
 			return
 		}
 	}
@@ -103,13 +104,15 @@ func (s *resolver) warnAboutFullLogs(cluster int, pos position, sizeMatters bool
 		if !sizeMatters || s.spec.Topics[i].Cluster != cluster || s.spec.InitialLogAge(i) != scenario.UnlimitedLogAge {
 			continue
 		}
-		s.warnCaveat(pos, "topic %s has unlimited retention, so logs: full assumes that it holds %s of records; set retention.ms to the age of its oldest record",
+		s.warnCaveat("log_size_assumed", pos,
+			"topic %s has unlimited retention, so logs: full assumes that it holds %s of records; set retention.ms to the age of its oldest record",
 			s.spec.Topics[i].Name, quantity.FormatDuration(scenario.UnlimitedLogAge))
 		break
 	}
 	s.warnIfLogsExceedLocalDisk(cluster, pos)
 	if slices.ContainsFunc(s.spec.Faults, func(f scenario.Fault) bool { return f.Switch != nil && f.Switch.Offsets == scenario.EarliestOffsets }) {
-		s.warnCaveat(pos, "in the batch model, a group_switch with offsets: earliest rereads only the records of this run, although the logs start full; use --plane flow to include the older ones")
+		s.warnCaveat("reread_shortened", pos,
+			"in the batch model, a group_switch with offsets: earliest rereads only the records of this run, although the logs start full; use --plane flow to include the older ones")
 	}
 }
 
@@ -121,7 +124,8 @@ func (s *resolver) warnIfLogsExceedLocalDisk(cluster int, pos position) {
 	used := slices.Max(usage)
 	b := &s.spec.Clusters[cluster].Brokers[slices.Index(usage, used)]
 	if size := b.Hardware.LocalDiskSize(); b.Hardware.Disk == 0 && size > 0 && used > float64(size) {
-		s.warnCaveat(pos, "the full logs need %.1f TB on broker %d, but its instance type has only %.1f TB, and the simulation assumes that they fit; "+
-			"lower retention.ms or retention.bytes, add brokers, or set hardware.disk to the real size", used/1e12, b.ID, float64(size)/1e12)
+		s.warnCaveat("logs_exceed_disk", pos,
+			"the full logs need %.1f TB on broker %d, but its instance type has only %.1f TB, and the simulation assumes that they fit; "+
+				"lower retention.ms or retention.bytes, add brokers, or set hardware.disk to the real size", used/1e12, b.ID, float64(size)/1e12)
 	}
 }

@@ -141,14 +141,17 @@ func (s *resolver) warnAboutShareGroup(g *scenario.Group, pos position) {
 	partitions, _ := s.partitionCounts(g)
 	fullPoll := min(int(g.Config.MaxPollRecords), partitions*g.Config.Share.MaxRecordLocks) // The in-flight windows also limit a poll.
 	if fits := lock.Seconds() * float64(g.Processing.Threads) / g.Processing.TotalTimePerRecord().Seconds(); fits <= float64(fullPoll) {
-		s.warnCaveat(pos, "group %s may never recover from a backlog, even a random one, because a full poll outlasts its locks (%s) and is then delivered again; lower max.poll.records or raise share.record.lock.duration.ms",
+		s.warnCaveat("share_locks_expire", pos,
+			"group %s may never recover from a backlog, even a random one, because a full poll outlasts its locks (%s) and is then delivered again; lower max.poll.records or raise share.record.lock.duration.ms",
 			g.Name, quantity.FormatDuration(lock))
 	}
 	a := g.Autoscaler
 	if a != nil && isCappedByPartitions(a) && a.Max > partitions {
-		s.warn(pos, "the autoscaler of %s stops at %s, although a share group can use more; set allow_idle_consumers: true", g.Name, g.FormatPodCount(partitions))
+		s.warn("share_autoscaler_capped", pos,
+			"the autoscaler of %s stops at %s, although a share group can use more; set allow_idle_consumers: true", g.Name, g.FormatPodCount(partitions))
 	}
 	if len(s.spec.Alerts) > 0 || a != nil && a.Kind == "keda" {
-		s.warnCaveat(pos, "autoscalers and exporters are assumed to see the lag of share group %s; check that yours do, because a share group has no committed offsets", g.Name)
+		s.warnCaveat("share_lag_assumed", pos,
+			"autoscalers and exporters are assumed to see the lag of share group %s; check that yours do, because a share group has no committed offsets", g.Name)
 	}
 }

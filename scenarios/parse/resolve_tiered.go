@@ -69,22 +69,25 @@ func (s *resolver) warnAboutTieredStorage(cluster int, f *yamlValue[rawCluster])
 		if t := &s.spec.Topics[i]; t.Cluster == cluster {
 			isUsed = isUsed || s.spec.IsEverTiered(i)
 			if t.IsTieredWithoutLocalRetention() {
-				s.warn(s.file.topics.val[i].node.Position, "tiered storage saves no disk space for this topic, because its local retention equals its total retention; set local.retention.ms")
+				s.warn("tiering_saves_nothing", s.file.topics.val[i].node.Position,
+					"tiered storage saves no disk space for this topic, because its local retention equals its total retention; set local.retention.ms")
 			}
 		}
 	}
 	if c := &s.spec.Clusters[cluster]; isUsed {
 		if c.Config.Tiered.FetchFromLastTieredOffset && c.Version < scenario.V43 {
-			s.warnCaveat(f.node.Position, "follower.fetch.last.tiered.offset.enable has no effect before Kafka 4.3")
+			s.warnCaveat("setting_needs_newer_kafka", f.node.Position,
+				"follower.fetch.last.tiered.offset.enable has no effect before Kafka 4.3")
 		}
 		return
 	}
 	if f.val.objectStore.isSet() {
-		s.warn(f.val.objectStore.node.Position, "object_store has no effect, because "+enable)
+		s.warn("object_store_unused", f.val.objectStore.node.Position, "object_store has no effect, because "+enable)
 	}
 	for i := range s.spec.Faults {
 		if x := &s.spec.Faults[i]; x.Kind == scenario.ObjectStoreOutage && x.Target.Cluster == cluster {
-			s.warnCaveat(s.file.faults.val[i].node.Position, "this object_store_outage has no effect, because "+enable)
+			s.warnCaveat("fault_without_effect", s.file.faults.val[i].node.Position,
+				"this object_store_outage has no effect, because "+enable)
 		}
 	}
 }

@@ -37,10 +37,10 @@ func (s *resolver) resolveRateTrace(c *rawRateCurve, n *node) (points []scenario
 			return nil, ""
 		}
 		for _, note := range t.notes {
-			s.warn(c.traceFile.node.Position, "%s: %s", c.traceFile.val, note)
+			s.warn("trace_note", c.traceFile.node.Position, "%s: %s", c.traceFile.val, note)
 		}
 		for _, caveat := range append(t.caveats, t.caveatsIfTraceEndsEarly(s.spec.Duration)...) {
-			s.warnCaveat(c.traceFile.node.Position, "%s: %s", c.traceFile.val, caveat)
+			s.warnCaveat("trace_caveat", c.traceFile.node.Position, "%s: %s", c.traceFile.val, caveat)
 		}
 		c.isTraceInBytes = t.isSourceInBytes
 		return t.points, t.startTime

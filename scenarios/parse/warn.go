@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -63,21 +64,25 @@ func (s *resolver) collectWarnings() {
 	slices.SortStableFunc(s.spec.Warnings, compareByPosition)
 }
 
-// warn records a warning. The message should state what happens and how to fix it.
-func (s *resolver) warn(pos position, format string, args ...any) {
+// warn records a warning. The message should state what happens and how to fix it. Results store
+// the kind, so it must not change when the message does.
+func (s *resolver) warn(kind diag.Kind, pos position, format string, args ...any) {
 	if s.isDuplicateProblem(pos, format, args) {
 		return
 	}
 	r := parser{fileName: s.parser.fileName, importedFileNames: s.importedFileNames}
 	r.errorf(pos, format, args...)
-	s.spec.Warnings = append(s.spec.Warnings, r.problems...)
+	for _, p := range r.problems {
+		p.Kind = kind
+		s.spec.Warnings = append(s.spec.Warnings, p)
+	}
 }
 
 // warnCaveat records a caveat: a warning, printed before the results, that the simulation may
 // differ from what the files specify.
-func (s *resolver) warnCaveat(pos position, format string, args ...any) {
+func (s *resolver) warnCaveat(kind diag.Kind, pos position, format string, args ...any) {
 	before := len(s.spec.Warnings)
-	s.warn(pos, format, args...)
+	s.warn(kind, pos, format, args...)
 	for i := range s.spec.Warnings[before:] {
 		s.spec.Warnings[before+i].Doubt = true
 	}
@@ -103,7 +108,8 @@ func (s *resolver) warnAboutQuorumPlacement(c *scenario.Cluster, f *yamlValue[ra
 			if voters > 1 {
 				gone = fmt.Sprintf("%d of %d controllers go down", lost, voters)
 			}
-			s.warn(pos, "if rack %s is lost, %s with it, and no leaders can be elected until it returns; %s", rack, gone, suggestQuorumFix(c, racks))
+			s.warn("quorum_in_one_rack", pos,
+				"if rack %s is lost, %s with it, and no leaders can be elected until it returns; %s", rack, gone, suggestQuorumFix(c, racks))
 			return
 		}
 	}

@@ -1,6 +1,7 @@
 package parse
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"time"
@@ -13,7 +14,7 @@ import (
 // warnAboutAutoscaler warns about autoscaler settings that probably do not behave as intended.
 func (s *resolver) warnAboutAutoscaler(g *scenario.Group, f *rawAutoscaler) {
 	for _, n := range f.importWarnings {
-		s.warn(n.pos, "%s", n.text)
+		s.warn(cmp.Or(n.kind, importCaveat), n.pos, "%s", n.text)
 	}
 	if g.Autoscaler == nil || !f.kind.valid {
 		return
@@ -23,10 +24,12 @@ func (s *resolver) warnAboutAutoscaler(g *scenario.Group, f *rawAutoscaler) {
 		if len(g.Topics) > 1 { // Use the more prominent warning, because the group reads other topics too.
 			report = s.warnCaveat
 		}
-		report(f.manifestPath.node.Position, "the file scales on the lag of topic %s only, but the simulation uses the lag of all of the group's topics", topic)
+		report("autoscaler_topics_differ", f.manifestPath.node.Position,
+			"the file scales on the lag of topic %s only, but the simulation uses the lag of all of the group's topics", topic)
 	}
 	if name := "scale_to_zero_on_invalid_offset"; g.Members == 0 && g.Autoscaler.Flags[name] {
-		s.warn(f.keyPosition(name), "%s: the group never starts, because it has no consumers and no committed offsets, which counts as no lag; set members: 1 in the group, or remove this key", name)
+		s.warn("autoscaler_never_starts", f.keyPosition(name),
+			"%s: the group never starts, because it has no consumers and no committed offsets, which counts as no lag; set members: 1 in the group, or remove this key", name)
 	}
 	s.warnAboutPartitionLimit(g, f)
 	s.warnAboutSteadyStateLagAboveThreshold(g, f)
@@ -46,8 +49,9 @@ func (s *resolver) warnAboutOscillatingAutoscaler(a *autoscale.Config, f *rawAut
 	if description == "" || !multiplied {
 		return
 	}
-	s.warn(f.keyPosition("target"), "the autoscaler will oscillate: %s is not divided by the number of consumers, so consumers keep being added while it is above "+
-		"the target and are removed once it clears; scale on a per-consumer metric, such as lag, records_per_second or cpu", description)
+	s.warn("autoscaler_oscillates", f.keyPosition("target"),
+		"the autoscaler will oscillate: %s is not divided by the number of consumers, so consumers keep being added while it is above "+
+			"the target and are removed once it clears; scale on a per-consumer metric, such as lag, records_per_second or cpu", description)
 }
 
 // warnAboutPartitionLimit warns if the autoscaler can add members that get no partition, or if it
@@ -63,7 +67,8 @@ func (s *resolver) warnAboutPartitionLimit(g *scenario.Group, f *rawAutoscaler) 
 		maxMembers = min(maxMembers, all)
 	}
 	if useful := g.PodCountForConsumers(usable); maxMembers > useful && !g.IsShareGroup() {
-		s.warn(f.keyPosition("max"), "the maximum of %s is more than the group's %s can keep busy, so %s would be idle; set max: %d",
+		s.warn("autoscaler_max_too_high", f.keyPosition("max"),
+			"the maximum of %s is more than the group's %s can keep busy, so %s would be idle; set max: %d",
 			g.FormatPodCount(maxMembers), quantity.FormatCount(usable, "partition"), g.FormatPodCount(maxMembers-useful), useful)
 	}
 	if !isCappedByPartitions(a) || a.Behavior == nil {
@@ -73,7 +78,8 @@ func (s *resolver) warnAboutPartitionLimit(g *scenario.Group, f *rawAutoscaler) 
 	// HPA sees a ratio of at most partitions/n.
 	tolerance := a.Behavior.Up.Tolerance
 	if stallSize := int(math.Ceil(float64(all) / (1 + tolerance))); stallSize < min(g.PodCountForConsumers(all), a.Max) {
-		s.warn(f.keyPosition("behavior"), "the group may stop growing at %s for %s, however large the lag: with a behavior block, a tolerance of %s %% blocks the last steps; set tolerance: %.2g under scaleUp, or remove the block",
+		s.warn("autoscaler_may_stick", f.keyPosition("behavior"),
+			"the group may stop growing at %s for %s, however large the lag: with a behavior block, a tolerance of %s %% blocks the last steps; set tolerance: %.2g under scaleUp, or remove the block",
 			g.FormatPodCount(stallSize), quantity.FormatCount(all, "partition"), quantity.FormatNumber(tolerance*100), math.Floor(100/float64(all))/100)
 	}
 }
@@ -117,7 +123,8 @@ func (s *resolver) warnAboutSteadyStateLagAboveThreshold(g *scenario.Group, f *r
 		return
 	}
 	const load = 0.7 // Recommended utilization of one consumer, as a fraction of its capacity.
-	s.warn(f.keyPosition(name), "%s is too low, so the group scales to its maximum even when it keeps up: it commits every %s, so %s processed records still count as lag; for a consumer that processes %s/s, use %s or more",
+	s.warn("autoscaler_target_too_low", f.keyPosition(name),
+		"%s is too low, so the group scales to its maximum even when it keeps up: it commits every %s, so %s processed records still count as lag; for a consumer that processes %s/s, use %s or more",
 		name, quantity.FormatDuration(commitInterval), quantity.FormatInt(int64(uncommitted)), quantity.FormatInt(int64(capacity)), quantity.FormatInt(int64(math.Ceil(load*capacity*commitInterval.Seconds()/2))))
 }
 
@@ -201,10 +208,12 @@ func (s *resolver) warnAboutMetricSaturation(g *scenario.Group, f *rawAutoscaler
 	switch {
 	case target == 0:
 	case capacity <= trigger:
-		s.warn(f.keyPosition(name), "%s is too high, so the group never scales up: a fully loaded consumer reports at most %s; use %s, or scale on lag", name, format(capacity), format(recommendedLoad*capacity))
+		s.warn("autoscaler_target_too_high", f.keyPosition(name),
+			"%s is too high, so the group never scales up: a fully loaded consumer reports at most %s; use %s, or scale on lag", name, format(capacity), format(recommendedLoad*capacity))
 	case a.Kind != "threshold" && capacity/target < minGrowthFactor:
-		s.warn(f.keyPosition(name), "%s is so high that the group scales up slowly: a fully loaded consumer reports at most %s, however large the lag, so each "+
-			"step adds at most %.0f %% more consumers; use %s or less, or scale on lag",
+		s.warn("autoscaler_target_too_high", f.keyPosition(name),
+			"%s is so high that the group scales up slowly: a fully loaded consumer reports at most %s, however large the lag, so each "+
+				"step adds at most %.0f %% more consumers; use %s or less, or scale on lag",
 			name, format(capacity), (capacity/target-1)*100, format(recommendedLoad*capacity))
 	}
 }

@@ -18,7 +18,7 @@ func (s *resolver) warnAboutSocketBuffers() {
 	if worst == nil || len(s.spec.AutotuningOverrides(worst)) == 0 {
 		return
 	}
-	s.warnCaveat(s.rawClusterAt(worst.Cluster).node.Position,
+	s.warnCaveat("socket_buffers_too_small", s.rawClusterAt(worst.Cluster).node.Position,
 		"a connection of %s needs %.0f MB/s, but its socket buffers carry about %.0f MB/s, depending on rtt_cross_rack and tcp_window_ratio. "+
 			"To remove this limit, set %s",
 		worst.Owner(), worst.BytesPerSecond/1e6, worst.Limit()/1e6, s.spec.DescribeAutotuning(worst))

@@ -18,9 +18,11 @@ func (s *resolver) warnAboutConsumer(g *scenario.Group, f *yamlValue[rawConsumer
 	s.warnAboutShareGroup(g, f.node.Position)
 	switch c := &g.Config; {
 	case c.ResetNone:
-		s.warn(f.node.Position, "group %s cannot consume: it starts without committed offsets, and auto.offset.reset is none; use earliest or latest", g.Name)
+		s.warn("group_cannot_start", f.node.Position,
+			"group %s cannot consume: it starts without committed offsets, and auto.offset.reset is none; use earliest or latest", g.Name)
 	case g.Client == scenario.Java && c.FetchMinBytes > 1 && c.FetchMaxWait >= c.RequestTimeout: // Check only the Java client, because franz-go's timeout always exceeds fetch.max.wait.ms.
-		s.warn(f.node.Position, "group %s consumes nothing unless fetch.min.bytes arrive within request.timeout.ms (%s), because its fetches time out; set fetch.max.wait.ms (%s) below that timeout",
+		s.warn("fetch_times_out", f.node.Position,
+			"group %s consumes nothing unless fetch.min.bytes arrive within request.timeout.ms (%s), because its fetches time out; set fetch.max.wait.ms (%s) below that timeout",
 			g.Name, quantity.FormatDuration(c.RequestTimeout), quantity.FormatDuration(c.FetchMaxWait))
 	default:
 		return
@@ -45,14 +47,17 @@ func (s *resolver) warnAboutRetryBackoff(g *scenario.Group, pos position) {
 	const fix = "raise max.poll.interval.ms, shorten retries.after, or use on_failure: retry_topic"
 	switch {
 	case f.Backoff == scenario.SleepBetweenPolls && longest >= limit:
-		s.warnCaveat(pos, "a consumer of group %s leaves the group when it retries a record: Spring sleeps for %s without polling, and max.poll.interval.ms is %s; %s",
+		s.warnCaveat("backoff_exceeds_poll_interval", pos,
+			"a consumer of group %s leaves the group when it retries a record: Spring sleeps for %s without polling, and max.poll.interval.ms is %s; %s",
 			g.Name, quantity.FormatDuration(longest), quantity.FormatDuration(limit), fix)
 	case f.Backoff != scenario.SleepBetweenPolls && (calls || f.BackoffBlocksConsumer()) && total >= limit:
-		s.warnCaveat(pos, "a consumer of group %s leaves the group when it retries a record: its backoffs add up to %s without a poll, and max.poll.interval.ms is %s; %s",
+		s.warnCaveat("backoff_exceeds_poll_interval", pos,
+			"a consumer of group %s leaves the group when it retries a record: its backoffs add up to %s without a poll, and max.poll.interval.ms is %s; %s",
 			g.Name, quantity.FormatDuration(total), quantity.FormatDuration(limit), fix)
 	case longest >= limit:
-		s.warnCaveat(pos, "group %s is assumed to pause the partition and keep polling during its retry backoff of %s; "+
-			"a consumer that sleeps instead leaves the group after max.poll.interval.ms (%s), which framework: spring simulates",
+		s.warnCaveat("backoff_pause_assumed", pos,
+			"group %s is assumed to pause the partition and keep polling during its retry backoff of %s; "+
+				"a consumer that sleeps instead leaves the group after max.poll.interval.ms (%s), which framework: spring simulates",
 			g.Name, quantity.FormatDuration(longest), quantity.FormatDuration(limit))
 	}
 }
@@ -71,7 +76,8 @@ func (s *resolver) warnAboutSlowRollingRestart(f *scenario.Fault, pos position) 
 	g := &s.spec.Groups[f.Target.Group]
 	remaining := s.spec.Duration - f.At
 	if perPod := f.Duration + g.Startup + f.Pause; float64(g.InitialPodCount())*perPod.Seconds() > remaining.Seconds() {
-		s.warn(pos, "the rolling restart does not finish: %s restart one at a time and take %s each, but only %s of the scenario remain; start it earlier, or shorten pause or startup",
+		s.warn("restart_too_slow", pos,
+			"the rolling restart does not finish: %s restart one at a time and take %s each, but only %s of the scenario remain; start it earlier, or shorten pause or startup",
 			g.FormatPodCount(g.InitialPodCount()), quantity.FormatDuration(perPod.Round(time.Millisecond)), quantity.FormatDuration(remaining))
 	}
 }
@@ -79,8 +85,9 @@ func (s *resolver) warnAboutSlowRollingRestart(f *scenario.Fault, pos position) 
 // warnAboutFetchWait warns about a group that cannot keep up because of its fetch settings.
 func (s *resolver) warnAboutFetchWait(g *scenario.Group, pos position) {
 	if s.spec.EstimateFetchWait(g, g.Members).LimitsThroughput {
-		s.warnCaveat(pos, "group %s cannot keep up: a fetch never reaches fetch.min.bytes, so it waits for %s (fetch.max.wait.ms), and a partition receives more than "+
-			"max.partition.fetch.bytes in that time; only the batch model shows the growing lag; lower fetch.min.bytes or raise max.partition.fetch.bytes",
+		s.warnCaveat("fetch_wait_too_long", pos,
+			"group %s cannot keep up: a fetch never reaches fetch.min.bytes, so it waits for %s (fetch.max.wait.ms), and a partition receives more than "+
+				"max.partition.fetch.bytes in that time; only the batch model shows the growing lag; lower fetch.min.bytes or raise max.partition.fetch.bytes",
 			g.Name, quantity.FormatDuration(g.Config.FetchMaxWait))
 	}
 }
@@ -92,7 +99,8 @@ func (s *resolver) warnAboutForwarding(g *scenario.Group, f *yamlValue[rawConsum
 		s.warnAboutTransactionTimeout("group "+g.Name, g.Writer, f.node)
 	}
 	if record, settings := s.spec.UnforwardableRecordSize(g); record > 0 {
-		s.warn(f.node.Position, "group %s stops at its first record, because it cannot write %s to topic %s; set %s to %d or more",
+		s.warn("forwarded_record_too_large", f.node.Position,
+			"group %s stops at its first record, because it cannot write %s to topic %s; set %s to %d or more",
 			g.Name, quantity.FormatBytes(record), s.spec.Topics[*g.Forward].Name, strings.Join(settings, " and "), record+scenario.BatchOverheadBytes)
 	}
 }
@@ -110,7 +118,8 @@ func (s *resolver) warnAboutOffsetsTopic(cluster int, f *yamlValue[rawCluster]) 
 			pos = n.Position
 		}
 	}
-	s.warn(pos, "no consumer group can start: __consumer_offsets needs %s, but the cluster has %d; set offsets.topic.replication.factor: %d in the cluster's config",
+	s.warn("offsets_topic_unavailable", pos,
+		"no consumer group can start: __consumer_offsets needs %s, but the cluster has %d; set offsets.topic.replication.factor: %d in the cluster's config",
 		quantity.FormatCount(c.Config.OffsetsReplicationFactor, "broker"), len(c.InitialBrokers()), len(c.InitialBrokers()))
 }
 
@@ -126,8 +135,9 @@ func (s *resolver) warnAboutExpiredOffsets(f *scenario.Fault, pos position) {
 	if f.Duration <= retention || g.IsShareGroup() || g.Members > 1 && !targetsAllMembers(f.Target) {
 		return
 	}
-	s.warn(pos, "group %s has no consumers for %s, so Kafka would delete its committed offsets after %s (offsets.retention.minutes) and apply "+
-		"auto.offset.reset; the simulation resumes from the committed offsets instead",
+	s.warn("offsets_expire", pos,
+		"group %s has no consumers for %s, so Kafka would delete its committed offsets after %s (offsets.retention.minutes) and apply "+
+			"auto.offset.reset; the simulation resumes from the committed offsets instead",
 		g.Name, quantity.FormatDuration(f.Duration), quantity.FormatDuration(retention))
 }
 
@@ -139,11 +149,13 @@ func (s *resolver) warnAboutStandby(p *scenario.Producer, f *rawProducer, consum
 	}
 	pos := f.standbyTarget.node.Position
 	if p.Standby.After > p.Config.DeliveryTimeout {
-		s.warn(pos, "producer %s expires records after %s but fails over to its standby only after %s, so records are lost in between; lower standby.after",
+		s.warn("standby_too_late", pos,
+			"producer %s expires records after %s but fails over to its standby only after %s, so records are lost in between; lower standby.after",
 			p.Name, quantity.FormatDuration(p.Config.DeliveryTimeout), quantity.FormatDuration(p.Standby.After))
 	}
 	if consumed[p.Topic] && !consumed[p.Standby.Topic] {
-		s.warn(pos, "no group consumes %s in cluster %s, so records that fail over to it are never processed; add a group for that topic",
+		s.warn("standby_not_consumed", pos,
+			"no group consumes %s in cluster %s, so records that fail over to it are never processed; add a group for that topic",
 			s.spec.Topics[p.Standby.Topic].Name, s.spec.Clusters[s.spec.Topics[p.Standby.Topic].Cluster].Name)
 	}
 }
@@ -158,8 +170,10 @@ func (s *resolver) warnAboutStreamsSettings(g *scenario.Group, pos position) {
 	switch {
 	case i < 0 || g.UsesWarmupReplicas():
 	case g.State == nil:
-		s.warn(pos, "%s applies to stateful tasks, and group %s is simulated without state; add the size of its stores, as in state: {size: 20 GB}", g.Settings[i].Name, g.Name)
+		s.warn("streams_setting_unused", pos,
+			"%s applies to stateful tasks, and group %s is simulated without state; add the size of its stores, as in state: {size: 20 GB}", g.Settings[i].Name, g.Name)
 	default:
-		s.warnCaveat(pos, "%s has no effect with protocol: consumer, where tasks move before their state is restored; use protocol: cooperative", g.Settings[i].Name)
+		s.warnCaveat("streams_setting_unused", pos,
+			"%s has no effect with protocol: consumer, where tasks move before their state is restored; use protocol: cooperative", g.Settings[i].Name)
 	}
 }

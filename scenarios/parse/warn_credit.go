@@ -33,7 +33,8 @@ func (s *resolver) warnAboutBurstCredit(cluster int, pos position) {
 				continue
 			}
 			minutes := r.credit.Minutes() * float64(r.burst-r.sustained) / (r.requiredRate - float64(r.sustained))
-			s.warn(pos, "the load depends on burst credits: it needs %.0f MB/s of each broker's %s, whose baseline is %.0f MB/s, so the credits run out after about %.0f min; add brokers, or use larger instances",
+			s.warn("burst_credits_run_out", pos,
+				"the load depends on burst credits: it needs %.0f MB/s of each broker's %s, whose baseline is %.0f MB/s, so the credits run out after about %.0f min; add brokers, or use larger instances",
 				r.requiredRate/1e6, r.name, float64(r.sustained)/1e6, math.Round(minutes))
 			return
 		}

@@ -40,8 +40,9 @@ func (s *resolver) warnAboutSharedDisk(f *scenario.Fault, pos position) {
 		}
 	}
 	if sharers > 1 {
-		s.warnCaveat(pos, "the slow disk affects %d brokers, because they share one disk on this hardware (%s); if each has its own disk, set "+
-			"disk_shared: false, as in hardware: {profile: container, disk_shared: false}",
+		s.warnCaveat("shared_disk", pos,
+			"the slow disk affects %d brokers, because they share one disk on this hardware (%s); if each has its own disk, set "+
+				"disk_shared: false, as in hardware: {profile: container, disk_shared: false}",
 			sharers, s.spec.Clusters[f.Target.Cluster].Brokers[0].Hardware.Name)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -18,7 +19,8 @@ func (s *resolver) warnAboutServiceNetworkFault(f *scenario.Fault, pos position)
 	for side := range f.Between {
 		i := slices.IndexFunc(f.Between[side], func(t scenario.Target) bool { return t.Kind == scenario.TargetService })
 		if i >= 0 && slices.ContainsFunc(f.Between[1-side], isClient) {
-			s.warnCaveat(pos, "this %s does not affect calls to or from %s, because network faults apply only to connections to Kafka; use service_slow or service_errors for calls",
+			s.warnCaveat("fault_spares_services", pos,
+				"this %s does not affect calls to or from %s, because network faults apply only to connections to Kafka; use service_slow or service_errors for calls",
 				f.Kind, s.spec.DescribeTarget(&f.Between[side][i]))
 			return
 		}
@@ -36,15 +38,17 @@ func (s *resolver) warnAboutClientsInCutZone(f *scenario.Fault, pos position) {
 				slices.ContainsFunc(s.spec.Groups, func(g scenario.Group) bool { return slices.Contains(g.Zones, t.Rack) }))
 	}
 	if f.Kind == scenario.NetworkPartition && slices.ContainsFunc(targets, hasClients) && !slices.ContainsFunc(targets, isClient) {
-		s.warn(pos, "this partition cuts off only brokers and controllers, and the clients in its zones still reach both sides; "+
-			"add clients to a side, as in `member 1 of GROUP`, or use zone_loss")
+		s.warn("fault_spares_clients", pos,
+			"this partition cuts off only brokers and controllers, and the clients in its zones still reach both sides; "+
+				"add clients to a side, as in `member 1 of GROUP`, or use zone_loss")
 	}
 }
 
 // warnAboutConfigChangeDuration warns that the duration of a config_change is ignored.
 func (s *resolver) warnAboutConfigChangeDuration(f *scenario.Fault, pos position) {
 	if f.Kind == scenario.ConfigChange && f.Duration != scenario.Forever {
-		s.warnCaveat(pos, "the duration of this config_change is ignored, and the settings stay until the end; add a second config_change that restores them")
+		s.warnCaveat("fault_duration_ignored", pos,
+			"the duration of this config_change is ignored, and the settings stay until the end; add a second config_change that restores them")
 	}
 }
 
@@ -106,9 +110,11 @@ func (s *resolver) warnAboutRareFaults() {
 		pos := s.file.faults.val[i].node.Position
 		switch {
 		case len(f.Process.Failures) > 0 && len(tracedFailuresBefore(f.Process, s.spec.Duration)) == 0:
-			s.warn(pos, "no failure in the trace occurs within the scenario's duration of %s", quantity.FormatDuration(s.spec.Duration))
+			s.warn("fault_never_occurs", pos,
+				"no failure in the trace occurs within the scenario's duration of %s", quantity.FormatDuration(s.spec.Duration))
 		case f.Process.Law != scenario.TraceFileFaults && len(s.spec.IndependentFailureTargets(f)) == 0:
-			s.warn(pos, "this fault never occurs, because the scenario has no %s that a %s can affect", f.Process.Each, f.Kind)
+			s.warn("fault_never_occurs", pos,
+				"this fault never occurs, because the scenario has no %s that a %s can affect", f.Process.Each, f.Kind)
 		}
 		if f.Process.Law == scenario.TraceFileFaults {
 			expected += expectedFaultCount(s.spec, f)
@@ -124,7 +130,9 @@ func (s *resolver) warnAboutRareFaults() {
 	if n := math.Round(share * float64(s.spec.Replications)); n > 0 {
 		runs = fmt.Sprintf("about %.0f", n)
 	}
-	s.warn(s.file.faults.val[first].node.Position, "%s of %s will see a random fault, because one occurs every %s on average; to see its effect, give it a start time with at; "+scenario.YearsFlagHint,
+	s.warn(diag.RareRandomFault, s.file.faults.val[first].node.Position,
+		"%s of %s will see a random fault, because one occurs every %s on average; to see its effect, give it a start time with at; "+
+			"use --years to estimate its long-term impact",
 		runs, quantity.FormatCount(s.spec.Replications, "run"), formatRoughDuration(float64(s.spec.Duration)/expected))
 }
 

@@ -15,7 +15,8 @@ func (s *resolver) warnAboutVacuousObjectives() {
 	}
 	for i := range s.spec.Producers {
 		if p := &s.spec.Producers[i]; isZeroRate(&p.Rate) && !s.publishesForGroup(i) {
-			s.warn(s.file.producers.val[i].node.Position, "producer %s writes nothing, because its rate is 0; set a higher rate", p.Name)
+			s.warn("producer_idle", s.file.producers.val[i].node.Position,
+				"producer %s writes nothing, because its rate is 0; set a higher rate", p.Name)
 		}
 	}
 	written := s.spec.TopicsReceivingRecords(func(int) bool { return true })
@@ -33,7 +34,8 @@ func (s *resolver) warnAboutFaultInWarmup(fault int) {
 	if f.Process != nil || f.At >= warmup || (f.At == 0 || f.Kind.Traits().IsOngoing) && (f.Duration == scenario.Forever || f.At+f.Duration > warmup) {
 		return
 	}
-	s.warn(s.file.faults.val[fault].node.Position, "fault %d (%s) starts at %s, during the warm-up of %s, which is excluded from latency, lag and stall figures; start it later, or shorten warmup",
+	s.warn("fault_in_warmup", s.file.faults.val[fault].node.Position,
+		"fault %d (%s) starts at %s, during the warm-up of %s, which is excluded from latency, lag and stall figures; start it later, or shorten warmup",
 		fault+1, s.spec.DescribeFault(f), quantity.FormatDuration(f.At), quantity.FormatDuration(warmup))
 }
 
@@ -49,7 +51,8 @@ func (s *resolver) warnAboutTopicsWithoutProducers(group int, written []bool) {
 			names = append(names, s.spec.Topics[t].Name)
 		}
 	}
-	s.warn(s.file.consumers.val[group].node.Position, "group %s consumes %s, but no producer writes to it; add a producer",
+	s.warn("topic_not_written", s.file.consumers.val[group].node.Position,
+		"group %s consumes %s, but no producer writes to it; add a producer",
 		s.spec.Groups[group].Name, strings.Join(names, ", "))
 }
 
@@ -72,7 +75,8 @@ func (s *resolver) warnAboutAcksZeroObjective() {
 		}
 		for _, p := range acksZero {
 			if metricCountsProducer(s.spec, strings.TrimSuffix(labels, "}"), p) {
-				s.warn(s.file.objectives.val[i].node.Position, "%s does not count the losses of producer %s, which uses acks=0; add an objective for records.lost.unconfirmed",
+				s.warn("objective_misses_losses", s.file.objectives.val[i].node.Position,
+					"%s does not count the losses of producer %s, which uses acks=0; add an objective for records.lost.unconfirmed",
 					name, p.Name)
 				return
 			}

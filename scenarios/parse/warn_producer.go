@@ -17,7 +17,8 @@ func (s *resolver) warnAboutProducer(p *scenario.Producer, f *yamlValue[rawProdu
 	for _, t := range p.TopicIndexes() {
 		topic := &s.spec.Topics[t]
 		if limit := topic.Config.MaxMessageBytes; size > int64(limit) {
-			s.warn(f.node.Position, "the brokers reject records of %s, because topic %s accepts batches of at most %s; set its max.message.bytes, or the cluster's message.max.bytes, to %d or more",
+			s.warn("record_too_large", f.node.Position,
+				"the brokers reject records of %s, because topic %s accepts batches of at most %s; set its max.message.bytes, or the cluster's message.max.bytes, to %d or more",
 				quantity.FormatBytes(p.RecordSize.Mean), topic.Name, quantity.FormatBytes(limit), size)
 			s.excludeYearlyModel(f.node, "records that exceed the max.message.bytes of topic "+topic.Name)
 		}
@@ -26,15 +27,17 @@ func (s *resolver) warnAboutProducer(p *scenario.Producer, f *yamlValue[rawProdu
 	s.warnAboutSingleInstance(p, f.node.Position)
 	if p.Config.Transactional {
 		if !f.val.transactions.val.commitInterval.isSet() {
-			s.warn(f.node.Position, "producer %s is assumed to commit a transaction every 100 ms; longer transactions delay read_committed consumers more and "+
-				"lose more records in a crash; set the interval, such as transactions: {every: 1 s}",
+			s.warn("transaction_interval_assumed", f.node.Position,
+				"producer %s is assumed to commit a transaction every 100 ms; longer transactions delay read_committed consumers more and "+
+					"lose more records in a crash; set the interval, such as transactions: {every: 1 s}",
 				p.Name)
 		}
 		// KafkaApis.getCoordinator creates __transaction_state like __consumer_offsets, and
 		// initTransactions blocks until it exists.
 		if c := &s.spec.Clusters[s.spec.Topics[p.TopicIndexes()[0]].Cluster]; c.Config.TransactionsReplicated > len(c.Brokers) {
-			s.warn(f.node.Position, "producer %s could not write to a real cluster: __transaction_state needs %s, but the cluster has %d; set "+
-				"transaction.state.log.replication.factor: %d in the cluster's config, which the simulation assumes",
+			s.warn("transaction_topic_unavailable", f.node.Position,
+				"producer %s could not write to a real cluster: __transaction_state needs %s, but the cluster has %d; set "+
+					"transaction.state.log.replication.factor: %d in the cluster's config, which the simulation assumes",
 				p.Name, quantity.FormatCount(c.Config.TransactionsReplicated, "broker"), len(c.Brokers), len(c.Brokers))
 		}
 	}
@@ -47,7 +50,8 @@ func (s *resolver) warnAboutSingleInstance(p *scenario.Producer, pos position) {
 	if i < 0 || s.spec.Producers[i].Name != p.Name || !slices.ContainsFunc(s.spec.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.RackLoss }) {
 		return
 	}
-	s.warnCaveat(pos, "producer %s lists %d zones but has one instance, which runs in zone %s; add instances: %d to every producer that runs in all of them",
+	s.warnCaveat("single_instance_in_zones", pos,
+		"producer %s lists %d zones but has one instance, which runs in zone %s; add instances: %d to every producer that runs in all of them",
 		p.Name, len(p.Zones), p.Zones[0], len(p.Zones))
 }
 
@@ -67,7 +71,8 @@ func (s *resolver) warnAboutRateUnit(p *scenario.Producer, f *rawProducer) {
 	}
 	if offered := float64(p.Rate.Peak) * float64(p.RecordSize.Mean) * p.Config.CompressionRatio; offered > bandwidth {
 		i := strings.IndexAny(n.Text, "MG")
-		s.warn(n.Position, "%s is a number of records, which amounts to %.3g GB/s and exceeds the brokers' total network bandwidth of %.3g GB/s; if you mean bytes, write %s %cB/s",
+		s.warn("rate_unit_suspect", n.Position,
+			"%s is a number of records, which amounts to %.3g GB/s and exceeds the brokers' total network bandwidth of %.3g GB/s; if you mean bytes, write %s %cB/s",
 			n.Text, offered/1e9, bandwidth/1e9, strings.TrimSpace(n.Text[:i]), n.Text[i])
 	}
 }
@@ -92,7 +97,8 @@ func (s *resolver) warnAboutTraceStartTimes() {
 			first, name = m, file.val
 		}
 		if offset := m.TimeOfDaySince(first); m.HasZone == first.HasZone && offset >= tolerance && offset <= scenario.Day-tolerance {
-			s.warnCaveat(file.node.Position, "%s starts at %s and %s at %s, but both are aligned with the start of the run; export both from the same time of day", name, first.FormatTimeOfDay(), file.val, m.FormatTimeOfDay())
+			s.warnCaveat("trace_starts_differ", file.node.Position,
+				"%s starts at %s and %s at %s, but both are aligned with the start of the run; export both from the same time of day", name, first.FormatTimeOfDay(), file.val, m.FormatTimeOfDay())
 		}
 	}
 }
@@ -108,6 +114,7 @@ func (s *resolver) warnAboutTransactionTimeout(subject string, p *scenario.Produ
 	if p.AbortedRecordFraction(&s.spec.Clusters[s.spec.Topics[p.TopicIndexes()[0]].Cluster].Config) == 1 {
 		which = "all of its transactions"
 	}
-	s.warn(n.Position, "%s commits every %s, but transaction.timeout.ms is %s, so the brokers abort %s and read_committed consumers never get those records; commit more often with transactions.every, or raise transaction.timeout.ms",
+	s.warn("transaction_too_long", n.Position,
+		"%s commits every %s, but transaction.timeout.ms is %s, so the brokers abort %s and read_committed consumers never get those records; commit more often with transactions.every, or raise transaction.timeout.ms",
 		subject, quantity.FormatDuration(p.CommitEvery), quantity.FormatDuration(timeout), which)
 }

@@ -14,7 +14,8 @@ func (s *resolver) warnAboutUnusedQuotas() {
 		if q := &p.Config.Quota; strings.HasPrefix(q.Of, "user ") {
 			used = true
 		} else if q.Fetch > 0 {
-			s.warnCaveat(s.file.producers.val[i].node.Position, "consumer_byte_rate has no effect on producer %s; move it to the config of a consumer group", p.Name)
+			s.warnCaveat("quota_unused", s.file.producers.val[i].node.Position,
+				"consumer_byte_rate has no effect on producer %s; move it to the config of a consumer group", p.Name)
 		}
 	}
 	for i := range s.spec.Groups {
@@ -22,10 +23,12 @@ func (s *resolver) warnAboutUnusedQuotas() {
 		if q := &g.Config.Quota; strings.HasPrefix(q.Of, "user ") {
 			used = true
 		} else if q.Produce > 0 && g.Writer == nil && g.Processing.Failing == nil {
-			s.warnCaveat(s.file.consumers.val[i].node.Position, "producer_byte_rate has no effect on group %s, which writes nothing; move it to the config of a producer", g.Name)
+			s.warnCaveat("quota_unused", s.file.consumers.val[i].node.Position,
+				"producer_byte_rate has no effect on group %s, which writes nothing; move it to the config of a producer", g.Name)
 		}
 	}
 	if limited := slices.IndexFunc(s.userNames, func(name string) bool { q := s.userQuotas[name]; return q.LimitsProducers() || q.LimitsConsumers() }); !used && limited >= 0 {
-		s.warnCaveat(s.file.users.node.Position, "these quotas have no effect, because no producer or group refers to a user that has one; add user: %s to the clients of that user", s.userNames[limited])
+		s.warnCaveat("quota_unused", s.file.users.node.Position,
+			"these quotas have no effect, because no producer or group refers to a user that has one; add user: %s to the clients of that user", s.userNames[limited])
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/moves"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -124,7 +125,8 @@ func (s *resolver) warnIfThrottleTooLow(t *throttledTraffic, pos *position, thro
 		needs, reason = sends, "a leader sends %s of new records for the moving partitions, and traffic to in-sync replicas counts against the throttle too"
 	}
 	if throttle <= needs {
-		s.warnCaveat(*pos, "the throttle of %s is below the traffic, so the reassignment never finishes: %s; raise it to about %s",
+		s.warnCaveat(diag.ThrottleTooLow, *pos,
+			"the throttle of %s is below the traffic, so the reassignment never finishes: %s; raise it to about %s",
 			formatRoughByteRate(throttle), fmt.Sprintf(reason, formatRoughByteRate(needs)), formatRoughByteRate(2*needs))
 	}
 }
@@ -137,9 +139,6 @@ func formatRoughByteRate(v float64) string {
 	scale := math.Pow(10, math.Floor(math.Log10(v))-2)
 	return fmt.Sprintf("%.10g MB/s", math.Round(v/scale)*scale/1e6)
 }
-
-// FullDiskWarningPrefix starts the warning about retention that exceeds the disks.
-const FullDiskWarningPrefix = "the disks are too small for the retained data"
 
 // warnAboutFullDisks warns about the first disk that is too small for the retained data, even if it
 // fills after the scenario ends. It checks the initial placement and the placement after each
@@ -160,8 +159,9 @@ func (s *resolver) warnAboutFullDisks(cluster int, pos position) {
 			if s.spec.Clusters[cluster].FullLogs && max(from, full) < time.Millisecond {
 				when = "from the start"
 			}
-			s.warnCaveat(pos, FullDiskWarningPrefix+": broker %d (%s) is full %s%s. A broker with a full disk stops. "+
-				"Lower retention.ms or retention.bytes, or add disk space or brokers", b.ID, quantity.FormatBytes(b.Hardware.Disk), when, moved)
+			s.warnCaveat(diag.DisksTooSmall, pos,
+				"the disks are too small for the retained data: broker %d (%s) is full %s%s. A broker with a full disk stops. "+
+					"Lower retention.ms or retention.bytes, or add disk space or brokers", b.ID, quantity.FormatBytes(b.Hardware.Disk), when, moved)
 			return
 		}
 		if i < 0 || s.spec.Faults[i].Kind == scenario.ReplaceBroker {

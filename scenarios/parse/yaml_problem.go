@@ -182,7 +182,10 @@ func (r *parser) addProblems(n *node, problems []scenario.Problem) {
 		case p.Line < 0: // A negative line number -n refers to the n-th --set override.
 			pos.OverridePath = r.overrides[-p.Line-1].Path
 		}
-		r.errorf(pos, "%s", p.Message)
+		before := len(r.problems)
+		if r.errorf(pos, "%s", p.Message); len(r.problems) > before {
+			r.problems[before].Workaround = p.Workaround
+		}
 	}
 }
 

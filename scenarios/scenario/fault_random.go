@@ -210,7 +210,3 @@ func (s *Spec) FailuresPerYear(f *Fault) float64 {
 	}
 	return float64(len(s.IndependentFailureTargets(f))) * float64(Year) / (p.MeanUptimeNanos() + downtime)
 }
-
-// YearsFlagHint ends a warning by suggesting the --years flag. Warnings with this suffix do not
-// apply when the yearly model is already in use.
-const YearsFlagHint = "use --years to estimate its long-term impact"

@@ -11,24 +11,39 @@ import (
 // "broker crash: leader of events-0". A degradation adds its severity: "network delay: broker 1 (20 ms)".
 func (s *Spec) DescribeFault(f *Fault) string {
 	kind := strings.ReplaceAll(f.Kind.String(), "_", " ")
-	if target := s.describeFaultTarget(f); target != "" {
-		return kind + ": " + target + describeSeverity(f)
+	target, peers, severity := s.DescribeFaultParts(f)
+	if target == "" {
+		return kind
 	}
-	return kind
+	if peers != "" {
+		target += " from " + peers
+	}
+	if severity != "" {
+		target += " (" + severity + ")"
+	}
+	return kind + ": " + target
 }
 
-// describeSeverity returns the delay, loss or factor of a degradation in parentheses after a space,
-// or "" for other faults.
+// DescribeFaultParts returns what a fault affects, the second side of a network fault, and the delay,
+// loss or factor of a degradation. Each is "" if the fault has none.
+func (s *Spec) DescribeFaultParts(f *Fault) (target, peers, severity string) {
+	if f.Process == nil && len(f.Between[0]) > 0 {
+		return s.describeTargets(f.Between[0]), s.describeTargets(f.Between[1]), describeSeverity(f)
+	}
+	return s.describeFaultTarget(f), "", describeSeverity(f)
+}
+
+// describeSeverity returns the delay, loss or factor of a degradation, or "" for other faults.
 func describeSeverity(f *Fault) string {
 	switch {
 	case f.Kind == NetworkDelay && f.Jitter > 0:
-		return " (" + quantity.FormatDuration(f.Delay) + " ± " + quantity.FormatDuration(f.Jitter) + ")"
+		return quantity.FormatDuration(f.Delay) + " ± " + quantity.FormatDuration(f.Jitter)
 	case f.Kind == NetworkDelay:
-		return " (" + quantity.FormatDuration(f.Delay) + ")"
+		return quantity.FormatDuration(f.Delay)
 	case f.Kind == NetworkLoss:
-		return fmt.Sprintf(" (%.6g %%)", 100*f.Loss)
+		return fmt.Sprintf("%.6g %%", 100*f.Loss)
 	case f.Kind == SlowDisk || f.Kind == SlowCPU:
-		return fmt.Sprintf(" (%.6g times slower)", f.Factor)
+		return fmt.Sprintf("%.6g times slower", f.Factor)
 	}
 	return ""
 }
@@ -42,8 +57,6 @@ func (s *Spec) describeFaultTarget(f *Fault) string {
 		return "each " + f.Process.Each + ", at random"
 	case f.Kind == ObjectStoreOutage:
 		return s.Clusters[f.Target.Cluster].Name
-	case len(f.Between[0]) > 0:
-		return s.describeTargets(f.Between[0]) + " from " + s.describeTargets(f.Between[1])
 	case f.Kind == ConfigChange && f.Topic >= 0 && f.Topic < len(s.Topics):
 		var changes []string
 		for _, c := range f.Change {

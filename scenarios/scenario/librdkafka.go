@@ -3,6 +3,8 @@ package scenario
 import (
 	"slices"
 	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
 // BatchCallTimeout is how long a simulated librdkafka application waits for a call such as
@@ -41,7 +43,7 @@ func (s *Spec) HasQueuingRequests(p *Producer) bool {
 func (s *Spec) missingCrashWarnings() []Problem {
 	for i := range s.Groups {
 		if g := &s.Groups[i]; g.StoresOffsetsBeforeProcessing() && !slices.ContainsFunc(s.Faults, func(f Fault) bool { return f.Kind == ConsumerCrash && f.Target.Group == i }) {
-			return []Problem{{Doubt: true, Message: "skipped records are not counted for group " + g.Name +
+			return []Problem{{Kind: diag.SkippedRecordsNotCounted, Doubt: true, Message: "skipped records are not counted for group " + g.Name +
 				", because its consumers never crash in this simulation. With librdkafka's automatic offset store, each crash can skip records; add a random consumer_crash fault"}}
 		}
 	}

@@ -11,9 +11,9 @@ package scenario
 import (
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	stored "github.com/kafkasim/kafkasim/scenarios/scenario/internal/scenarios"
@@ -131,11 +131,14 @@ func (s *Spec) StartClockTime() string {
 
 // AmbiguityWarnings returns the warnings about ambiguous input, where the simulation may have
 // interpreted a file differently from what its author meant. Reports show these warnings first.
-func (s *Spec) AmbiguityWarnings() []string {
-	var all []string
-	for i := range s.Warnings {
-		if s.Warnings[i].Doubt {
-			all = append(all, s.Warnings[i].Message)
+func (s *Spec) AmbiguityWarnings() []string { return diag.Texts(s.Caveats()) }
+
+// Caveats returns the AmbiguityWarnings with their kinds.
+func (s *Spec) Caveats() []diag.Warning {
+	var all []diag.Warning
+	for _, p := range s.Warnings {
+		if p.Doubt {
+			all = append(all, p.Warning())
 		}
 	}
 	return all
@@ -153,9 +156,13 @@ func (s *Spec) ExtendedToYears(n int) *Spec {
 	yearly.Duration = time.Duration(n) * 8760 * time.Hour
 	yearly.Replications = max(s.Replications, minYearlyModelRuns)
 	yearly.Faults = slices.DeleteFunc(slices.Clone(s.Faults), func(f Fault) bool { return f.Process == nil })
-	yearly.Warnings = slices.DeleteFunc(slices.Clone(s.Warnings), func(p Problem) bool { return strings.HasSuffix(p.Message, YearsFlagHint) })
+	yearly.Warnings = slices.DeleteFunc(slices.Clone(s.Warnings), func(p Problem) bool { return p.Kind == diag.RareRandomFault })
 	if dropped := len(s.Faults) - len(yearly.Faults); dropped > 0 {
-		yearly.Warnings = append(yearly.Warnings, Problem{Message: quantity.FormatCount(dropped, "fault") + " with a fixed start time ignored, because a simulation over years uses only random faults"})
+		yearly.Warnings = append(yearly.Warnings, Problem{
+			Kind: diag.ScheduledFaultsIgnored,
+			Message: quantity.FormatCount(dropped, "fault") +
+				" with a fixed start time ignored, because a simulation over years uses only random faults",
+		})
 	}
 	yearly.Warnings = append(yearly.Warnings, yearly.missingCrashWarnings()...)
 	yearly.SHA256 = yearly.ComputeHash()

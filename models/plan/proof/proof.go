@@ -10,6 +10,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
 // A PlanVerification holds the simulation results of a planned cluster.
@@ -99,8 +100,8 @@ func isCloserToObjective(smaller, larger *result.Set) bool {
 // DescribeFailure returns why the results are unacceptable for a plan, or "" if they are
 // acceptable.
 func DescribeFailure(set *result.Set) string {
-	if i := slices.IndexFunc(set.Warnings, result.IsOverloadWarning); i >= 0 {
-		return set.Warnings[i]
+	if i := diag.Index(set.Warnings, diag.BrokersOverloaded, diag.UnsimulatedOverload); i >= 0 {
+		return set.Warnings[i].Text
 	}
 	if o := firstFailedObjective(set); o != nil {
 		return fmt.Sprintf("%s failed with %s", o.Expression, result.FormatQuantity(o.Observed, o.Unit))

@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/plan/proof"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
 // TestBrokersAreAddedOnlyIfTheyFixTheFailure checks that the plan stays at its original size in
@@ -35,7 +36,7 @@ func TestBrokersAreAddedOnlyIfTheyFixTheFailure(t *testing.T) {
 			}
 			set := &result.Set{Objectives: []result.ObjectiveResult{o}}
 			if c.warning != "" {
-				set.Warnings = []string{c.warning}
+				set.Warnings = []diag.Warning{diag.BrokersOverloaded.Warning(c.warning)}
 			}
 			return set, nil
 		}

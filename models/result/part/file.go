@@ -184,6 +184,7 @@ func (p *PartialResult) openDecoder() (*gob.Decoder, error) {
 	if err := decoder.Decode(&p.SharedRunInfo); err != nil {
 		return nil, errCorruptPartFile
 	}
+	p.SharedRunInfo.Header.About.RestoreFaultKinds()
 	return decoder, nil
 }
 
@@ -204,6 +205,9 @@ func (p *PartialResult) decodeRuns(add func(result.Replication) error) ([]result
 			return nil, errCorruptPartFile
 		}
 		setMetricNames(&r, names)
+		if r.TypedWarnings == nil {
+			r.TypedWarnings = result.ParseStoredWarnings(r.Warnings, nil)
+		}
 		if err := add(r); err != nil {
 			return nil, err
 		}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -18,8 +19,18 @@ const FormatVersion = 1
 type Run struct {
 	Header       result.Header
 	Warnings     []string        // warnings about the scenario itself
+	WarningKinds []diag.Kind     // the kind of each warning; missing in the parts of earlier releases
 	Files        []scenario.File // configuration files that the scenario imports
 	Replications int             // total number of runs on all machines
+}
+
+// NewRun returns the data that all parts of a scenario's simulation share.
+func NewRun(header result.Header, spec *scenario.Spec) Run {
+	r := Run{Header: header, Files: spec.Files, Replications: spec.Replications}
+	for _, w := range result.ScenarioWarnings(spec) {
+		r.Warnings, r.WarningKinds = append(r.Warnings, w.Text), append(r.WarningKinds, w.Kind)
+	}
+	return r
 }
 
 // A RunRange is an inclusive range of run numbers, which start at 1.
@@ -34,8 +45,9 @@ func (s RunRange) String() string { return fmt.Sprintf("%d..%d", s.First, s.Last
 // Merge combines the partial results of all machines into one result. The parts must have been
 // sorted by SortAndValidate. forEach distributes the work and does not affect the result.
 func Merge(parts []*PartialResult, forEach result.ForEachFunc) (*result.Set, error) {
-	builder := result.NewBuilder(parts[0].SharedRunInfo.Header)
-	builder.AddWarnings(parts[0].SharedRunInfo.Warnings)
+	shared := &parts[0].SharedRunInfo
+	builder := result.NewBuilder(shared.Header)
+	builder.AddWarnings(result.ParseStoredWarnings(shared.Warnings, shared.WarningKinds))
 	var incidents []result.Incident
 	for _, p := range parts {
 		partIncidents, err := p.decodeRuns(builder.Add)

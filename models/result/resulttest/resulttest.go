@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -59,7 +60,7 @@ func (r *RunBuilder) WithSeries(name string, values ...float64) *RunBuilder {
 	return r
 }
 
-// WithWarning adds a warning.
+// WithWarning adds a warning of a kind that no code inspects.
 func (r *RunBuilder) WithWarning(text string) *RunBuilder {
 	r.warnings = append(r.warnings, text)
 	return r
@@ -68,7 +69,10 @@ func (r *RunBuilder) WithWarning(text string) *RunBuilder {
 // Build builds the replication with the given index.
 func (r *RunBuilder) Build(index int) result.Replication {
 	out := result.Replication{
-		Index: index, Fingerprint: 0xfeed0000 + uint64(index), Series: r.series, Warnings: r.warnings,
+		Index: index, Fingerprint: 0xfeed0000 + uint64(index), Series: r.series,
+	}
+	for _, text := range r.warnings {
+		out.AddWarnings(diag.Unclassified.Warning(text))
 	}
 	generated := r.recordCountByName["records.delivered"] + r.recordCountByName["records.in_flight_at_end"]
 	for _, name := range result.LostRecordMetricNames() {

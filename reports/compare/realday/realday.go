@@ -30,6 +30,8 @@ type Comparison struct {
 	Series                   []SeriesComparison
 	Warnings                 []string // warnings about ambiguous or omitted measurements, shown before the results
 	Notes                    []string // explanations of how the measurement files were interpreted
+
+	HasModelCaveat bool `json:"-"` // whether one of Warnings is a limit of the model
 }
 
 // A SeriesComparison holds the simulated and measured values of one quantity at the run's sample times.
@@ -77,7 +79,7 @@ func ValidateStartTime(startTime string) error {
 func Compare(set *result.Set, measured []Measurements, startTime string) (*Comparison, error) {
 	d := &Comparison{
 		Scenario: set.Scenario, Origin: set.Origin, Replications: set.Replications, OverlapEnd: set.About.Duration,
-		Faults: set.About.Faults, Warnings: slices.Clone(set.About.Doubts),
+		Faults: set.About.Faults, Warnings: slices.Clone(set.About.Doubts), HasModelCaveat: set.HasModelCaveat(),
 	}
 	if d.OverlapEnd == 0 {
 		d.OverlapEnd = set.Grid.Start + time.Duration(set.Grid.Count)*set.Grid.Step

@@ -11,6 +11,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -94,7 +95,7 @@ func NewTable(all []scenario.Tenant, runs []ClusterRun, notes []string) *Table {
 			prefix = "dedicated cluster of " + all[run.TenantIndex].Name
 		}
 		t.HardwareGuess = cmp.Or(t.HardwareGuess, run.Set.HardwareGuess)
-		for _, w := range run.Set.Warnings {
+		for _, w := range diag.Texts(run.Set.Warnings) {
 			t.Warnings = append(t.Warnings, prefix+": "+w)
 			if slices.Contains(run.Spec.AmbiguityWarnings(), w) && !slices.Contains(t.ScenarioWarnings, w) {
 				t.ScenarioWarnings = append(t.ScenarioWarnings, w)

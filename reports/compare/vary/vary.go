@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -41,6 +42,7 @@ type Table struct {
 	Notes                []string              `json:"notes"`       // remarks for the user, such as which settings were derived from a varied value
 	Warnings             []string              `json:"warnings"`
 	ScenarioWarnings     []string              `json:"doubts,omitempty"`  // warnings about the scenario itself, which are shown before the results
+	HasModelCaveat       bool                  `json:"-"`                 // whether one of ScenarioWarnings is a limit of the model
 	SkippedOptionCount   int                   `json:"skipped,omitempty"` // options that were not simulated because of an interrupt
 
 	Runs     []VariantRun `json:"-"`
@@ -162,7 +164,8 @@ func (t *Table) collectWarnings() {
 	for i := range t.Runs {
 		t.HardwareGuess = cmp.Or(t.HardwareGuess, t.Runs[i].Set.HardwareGuess)
 		scenarioWarnings = append(scenarioWarnings, t.Runs[i].Set.About.Doubts...)
-		for _, w := range slices.Concat(noSpareReplicaWarnings(t.Runs[i].Spec), t.singleReplicaWarnings(t.Runs[i].Spec), t.Runs[i].Set.Warnings) {
+		t.HasModelCaveat = t.HasModelCaveat || t.Runs[i].Set.HasModelCaveat()
+		for _, w := range slices.Concat(noSpareReplicaWarnings(t.Runs[i].Spec), t.singleReplicaWarnings(t.Runs[i].Spec), diag.Texts(t.Runs[i].Set.Warnings)) {
 			if rowsByWarning[w] == nil {
 				order = append(order, w)
 			}

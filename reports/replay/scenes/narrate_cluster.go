@@ -29,7 +29,7 @@ func (n *narrator) addFaults() {
 		if isVisible || f.Process != nil {
 			continue
 		}
-		text := (&result.Fault{Words: words}).Describe()
+		text := result.NewFault(n.Spec, f).Describe()
 		if f.Move != nil && !traits.StopsTarget || f.Kind == scenario.RollingRestart { // These are described as nouns.
 			text += " began"
 		}
