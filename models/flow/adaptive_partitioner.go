@@ -3,6 +3,8 @@ package flow
 import (
 	"math"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -13,9 +15,9 @@ import (
 
 // setSettledQueues determines how many records each lane queues by the end of a step, before the
 // partitioner diverts further ones. records is the number that enter the buffer in the step.
-func (s *backlogStream) setSettledQueues(step timeSpan, records float64) {
+func (s *backlogStream) setSettledQueues(step timespan.Span, records float64) {
 	healthy := s.healthyInflow(records)
-	slowest, slowWidth, since := healthy, 0.0, step.from
+	slowest, slowWidth, since := healthy, 0.0, step.From
 	for i := range s.lanes {
 		if l := &s.lanes[i]; l.capacityPerWidth() < healthy {
 			slowest, slowWidth = min(slowest, l.capacityPerWidth()), slowWidth+l.width
@@ -24,7 +26,7 @@ func (s *backlogStream) setSettledQueues(step timeSpan, records float64) {
 			}
 		}
 	}
-	inflowSoFar := healthy * step.to.Sub(since).Seconds() / step.to.Sub(step.from).Seconds()
+	inflowSoFar := healthy * step.To.Sub(since).Seconds() / step.To.Sub(step.From).Seconds()
 	for i := range s.lanes {
 		l := &s.lanes[i]
 		if s.weighsByRecords() {
@@ -37,12 +39,12 @@ func (s *backlogStream) setSettledQueues(step timeSpan, records float64) {
 
 func (s *backlogStream) weighsByRecords() bool { return s.producer.Client == scenario.FranzGo }
 
-func (l *writeLane) capacityPerWidth() float64 { return max(l.capacity, recordCountEpsilon) / l.width }
+func (l *writeLane) capacityPerWidth() float64 { return max(l.capacity, backlog.Epsilon) / l.width }
 
 // healthyInflow returns the records per unit of width that the lanes without a queue get, once all
 // other lanes get only what they accept.
 func (s *backlogStream) healthyInflow(records float64) float64 {
-	healthy := max(records, recordCountEpsilon)
+	healthy := max(records, backlog.Epsilon)
 	for range s.lanes { // Each round finds further lanes that cannot take the diverted records.
 		left, width := records, 1.0
 		for i := range s.lanes {

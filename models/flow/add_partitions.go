@@ -128,9 +128,9 @@ func (sm *simulation) discoveryTimes(s *recordStream, addedAt sim.Time) []sim.Ti
 	}
 	if s.forwardingGroupIndex == noIndex {
 		for _, c := range sm.crashesOf(s.producerIndex) { // A restarted instance fetches its metadata at once.
-			if c.to >= addedAt {
+			if c.To >= addedAt {
 				for _, i := range c.instances {
-					times[i] = min(times[i], c.to)
+					times[i] = min(times[i], c.To)
 				}
 			}
 		}

@@ -3,6 +3,7 @@ package flow
 import (
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -96,7 +97,7 @@ func (p *precomputedScenario) estimateFaultDuration(f *scenario.Fault) time.Dura
 		steps, overhead = len(brokers), (2*controllerHeartbeatWait + brokers[0].Hardware.CleanLoad.P99).Seconds()
 	}
 	seconds := float64(steps) * (f.Duration.Seconds() + f.Pause.Seconds() + overhead)
-	return scaleDuration(time.Second, min(seconds, quantity.MaxDuration.Seconds()))
+	return timespan.Scale(time.Second, min(seconds, quantity.MaxDuration.Seconds()))
 }
 
 func isRollingRestart(f *scenario.Fault) bool { return f.Kind == scenario.RollingRestart }

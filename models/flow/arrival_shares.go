@@ -4,6 +4,8 @@ import (
 	"math"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -17,14 +19,14 @@ type unevenArrivals struct {
 
 // A steering describes where a stream's records go while its partitioner avoids stalled partitions.
 type steering struct {
-	timeSpan
+	timespan.Span
 	stalled map[int][]rateMultiple // by partition number
 	gains   []rateMultiple         // of all other partitions; sorted and disjoint
 }
 
 // A rateMultiple is a period in which a partition receives a multiple of its usual share of records.
 type rateMultiple struct {
-	timeSpan
+	timespan.Span
 	multiple float64
 }
 
@@ -37,16 +39,16 @@ func (x *steering) addGains(partitionCount int) {
 	var changes []change
 	for p := range partitionCount {
 		for _, m := range x.stalled[p] {
-			changes = append(changes, change{m.from, 1, m.multiple}, change{m.to, -1, -m.multiple})
+			changes = append(changes, change{m.From, 1, m.multiple}, change{m.To, -1, -m.multiple})
 		}
 	}
 	slices.SortStableFunc(changes, func(a, b change) int { return int(a.at - b.at) })
-	x.timeSpan = timeSpan{changes[0].at, changes[len(changes)-1].at}
+	x.Span = timespan.Span{From: changes[0].at, To: changes[len(changes)-1].at}
 	healthy, records := float64(partitionCount), float64(partitionCount)
 	for i, c := range changes[:len(changes)-1] {
 		healthy, records = healthy-c.stalled, records-c.records
-		period := timeSpan{c.at, changes[i+1].at}
-		if healthy >= 1 && period.from < period.to && records > healthy+recordCountEpsilon {
+		period := timespan.Span{From: c.at, To: changes[i+1].at}
+		if healthy >= 1 && period.From < period.To && records > healthy+backlog.Epsilon {
 			x.gains = append(x.gains, rateMultiple{period, records / healthy})
 		}
 	}
@@ -54,12 +56,12 @@ func (x *steering) addGains(partitionCount int) {
 
 // extraRecords returns how many more records than usual a partition receives in a period, divided by
 // its usual share. The result is negative if the partition is avoided.
-func (x *steering) extraRecords(s *recordStream, partition int, period timeSpan) (records float64) {
-	extra := func(m rateMultiple, period timeSpan) float64 {
-		if !m.overlaps(period) {
+func (x *steering) extraRecords(s *recordStream, partition int, period timespan.Span) (records float64) {
+	extra := func(m rateMultiple, period timespan.Span) float64 {
+		if !m.Overlaps(period) {
 			return 0
 		}
-		return float64((m.multiple - 1) * s.recordsBetween(max(m.from, period.from), min(m.to, period.to)))
+		return float64((m.multiple - 1) * s.recordsBetween(max(m.From, period.From), min(m.To, period.To)))
 	}
 	for _, gain := range x.gains {
 		records += extra(gain, period)
@@ -67,7 +69,7 @@ func (x *steering) extraRecords(s *recordStream, partition int, period timeSpan)
 	for _, m := range x.stalled[partition] {
 		records += extra(m, period)
 		for _, gain := range x.gains {
-			records -= extra(gain, timeSpan{max(m.from, period.from), min(m.to, period.to)})
+			records -= extra(gain, timespan.Span{From: max(m.From, period.From), To: min(m.To, period.To)})
 		}
 	}
 	return records
@@ -76,20 +78,20 @@ func (x *steering) extraRecords(s *recordStream, partition int, period timeSpan)
 // avoidedRecords returns by how many records the stream's total since a partition was blocked must be
 // reduced, so that the partition's current share of the rest is what it has received.
 func (s consumedStream) avoidedRecords(x *groupPartition, now sim.Time) float64 {
-	blocked, extra := timeSpan{x.blockedSince, now}, 0.0
+	blocked, extra := timespan.Span{From: x.blockedSince, To: now}, 0.0
 	for i := range s.steerings {
-		if s.steerings[i].overlaps(blocked) {
+		if s.steerings[i].Overlaps(blocked) {
 			extra += s.steerings[i].extraRecords(s.recordStream, x.partitionNumber, blocked)
 		}
 	}
 	if extra == 0 && (s.currentFractions == nil || s.partitioning != nil) {
 		return 0
 	}
-	total, scale := s.recordsBetween(blocked.from, blocked.to), 1.0
+	total, scale := s.recordsBetween(blocked.From, blocked.To), 1.0
 	if current := s.recordFractionOfPartition(x.partitionNumber); s.partitioning == nil && current > 0 {
 		scale = s.recordStream.recordFractionOfPartition(x.partitionNumber) / current
 	}
-	if total+extra <= total*recordCountEpsilon { // A rounding error would count with its full age in lag.time.
+	if total+extra <= total*backlog.Epsilon { // A rounding error would count with its full age in lag.time.
 		return total
 	}
 	return total - float64((total+extra)*scale)
@@ -111,8 +113,8 @@ func (g *consumerGroup) scheduleGains() {
 				}
 			}
 			for i, gain := range x.gains {
-				if change(gain.from, gain.multiple); i+1 == len(x.gains) || x.gains[i+1].from > gain.to {
-					change(gain.to, 1)
+				if change(gain.From, gain.multiple); i+1 == len(x.gains) || x.gains[i+1].From > gain.To {
+					change(gain.To, 1)
 				}
 			}
 		}
@@ -138,7 +140,7 @@ func (g *consumerGroup) withhold(p int32, change float64) {
 	if a.withheldShares == nil {
 		a.withheldShares = make([]float64, len(g.partitions))
 	}
-	if a.withheldShares[p] += change; a.withheldShares[p] < recordCountEpsilon {
+	if a.withheldShares[p] += change; a.withheldShares[p] < backlog.Epsilon {
 		a.withheldShares[p] = 0
 	}
 	g.updateArrivalShare(p)
@@ -165,7 +167,7 @@ func (g *consumerGroup) updateArrivalShare(p int32) {
 			share *= a.gainByStream[k]
 		}
 		if a.withheldShares != nil {
-			share *= max(recordCountEpsilon, 1-a.withheldShares[p])
+			share *= max(backlog.Epsilon, 1-a.withheldShares[p])
 		}
 		s.currentFractions[x.partitionNumber] = share
 	}

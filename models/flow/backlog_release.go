@@ -7,6 +7,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -42,8 +44,8 @@ type recordRelease struct {
 
 // A flush holds the records that some producer instances have not yet sent to a partition of a group.
 type flush struct {
-	records  recordRange
-	span     timeSpan // when the records reach the log
+	records  backlog.Range
+	span     timespan.Span // when the records reach the log
 	hasBegun bool
 	delays   []time.Duration // those of the flushSchedule that begin together; nil once the flush has begun
 	// withheldShare is the share of the partition's new records that join the flush until it begins.
@@ -68,16 +70,16 @@ func (sm *simulation) drawFlushSchedule(partition int32, at sim.Time, o *impact.
 	first := min(0, o.Backlog.FlushPeriod().From) // The outcome's stall is that of the partition that resumes last.
 	f := flushSchedule{stallEnd: end.Add(first)}
 	for _, s := range o.Backlog.FlushStarts {
-		f.delays = append(f.delays, s.From-first+scaleDuration(s.To-s.From, sm.flushRandom.Float64()))
+		f.delays = append(f.delays, s.From-first+timespan.Scale(s.To-s.From, sm.flushRandom.Float64()))
 	}
 	slices.Sort(f.delays)
-	leader, stall := sm.cluster.leaderAt(partition, at), timeSpan{at.Add(o.ProduceStall.From), f.stallEnd}
+	leader, stall := sm.cluster.leaderAt(partition, at), timespan.Span{From: at.Add(o.ProduceStall.From), To: f.stallEnd}
 	f.shiftForLeader(leader)
-	f.longestWait = stall.to.Sub(stall.from) + f.delays[len(f.delays)-1]
+	f.longestWait = stall.To.Sub(stall.From) + f.delays[len(f.delays)-1]
 	if i := slices.IndexFunc(sm.networkPartitions, func(p *networkPartition) bool {
-		return p.anyClientSides() != 0 && stall.from < p.to && p.to <= end
+		return p.anyClientSides() != 0 && stall.From < p.To && p.To <= end
 	}); i >= 0 {
-		sm.delayReconnects(&f, leader, stall, sm.networkPartitions[i].to, streams)
+		sm.delayReconnects(&f, leader, stall, sm.networkPartitions[i].To, streams)
 	}
 	f.secondsPerRecord = sm.flushSecondsPerRecord(o, streams)
 	return f
@@ -115,7 +117,7 @@ const synRetransmitInterval = time.Second
 func (f *flushSchedule) shiftForLeader(leader kafka.BrokerID) {
 	sampled, fraction := slices.Clone(f.delays), phaseOfLeader(leader)
 	for i := 1; i < len(sampled)-1; i++ {
-		f.delays[i] += scaleDuration(min(sampled[i+1]-sampled[i], sampled[i]-sampled[i-1]), fraction-0.5)
+		f.delays[i] += timespan.Scale(min(sampled[i+1]-sampled[i], sampled[i]-sampled[i-1]), fraction-0.5)
 	}
 }
 
@@ -129,20 +131,20 @@ func phaseOfLeader(leader kafka.BrokerID) float64 {
 // that has healed. The timers of a connection start with its first request in the stall. The sample's producers
 // send that request at once, but a slow producer sends it after an exponential wait. The intervals between
 // retransmissions double (RFC 6298), so a connection that starts late enough gets through one attempt earlier.
-func (sm *simulation) delayReconnects(f *flushSchedule, leader kafka.BrokerID, stall timeSpan, healsAt sim.Time, streams []int) {
+func (sm *simulation) delayReconnects(f *flushSchedule, leader kafka.BrokerID, stall timespan.Span, healsAt sim.Time, streams []int) {
 	if len(streams) == 0 {
 		return
 	}
 	s := &sm.streams[streams[0]]
-	if healsAt.Sub(stall.from) > s.config.RequestTimeout+synRetransmitInterval { // The producer is opening a new connection.
+	if healsAt.Sub(stall.From) > s.config.RequestTimeout+synRetransmitInterval { // The producer is opening a new connection.
 		for i := range f.delays {
-			f.delays[i] += scaleDuration(synRetransmitInterval, phaseOfLeader(leader))
+			f.delays[i] += timespan.Scale(synRetransmitInterval, phaseOfLeader(leader))
 		}
 		return
 	}
 	loadEnd, _ := sm.loadAndRunEnd()
-	limit := min(healsAt.Sub(stall.from)-stall.to.Sub(stall.from)/2, loadEnd.Sub(stall.from)-f.longestWait-synRetransmitInterval)
-	gap := sm.meanRequestGap(leader, stall.from, streams)
+	limit := min(healsAt.Sub(stall.From)-stall.To.Sub(stall.From)/2, loadEnd.Sub(stall.From)-f.longestWait-synRetransmitInterval)
+	gap := sm.meanRequestGap(leader, stall.From, streams)
 	random := rng.New(sm.seed, fmt.Sprintf("producer/%d/broker/%d", s.producerIndex, leader), "first requests")
 	for i := 0; i < len(f.delays) && limit > 0; i++ {
 		f.delays[i] += random.ExpDuration(gap) % limit
@@ -164,7 +166,7 @@ func (sm *simulation) meanRequestGap(leader kafka.BrokerID, at sim.Time, streams
 		}
 		requestRate, instances = requestRate+float64(share*s.rateAt(at)), instances+float64(max(1, p.Instances))
 	}
-	return scaleDuration(time.Second, min(instances/max(requestRate, recordCountEpsilon), time.Hour.Seconds()))
+	return timespan.Scale(time.Second, min(instances/max(requestRate, backlog.Epsilon), time.Hour.Seconds()))
 }
 
 // scheduleReleases schedules the arrival of the records that waited in the write stalls of a group's topics.
@@ -187,10 +189,10 @@ func (sm *simulation) scheduleReleases(group int, g *consumerGroup) {
 	for _, r := range sm.recordReleases {
 		s := &sm.streams[r.streamIndex]
 		p := g.partitionIndexOf(s.topicIndex, r.partitionNumber)
-		from := r.to.Add(-min(s.config.DeliveryTimeout, r.to.Sub(r.from)))
-		if count := r.recordFraction * s.recordsBetween(from, r.to); p >= 0 && count >= 1 {
-			g.scheduleAction(r.to, func() {
-				g.addFlushes(recordRange{count: count, from: from, to: r.to, partition: p}, &r.schedule, s.config.DeliveryTimeout, false)
+		from := r.To.Add(-min(s.config.DeliveryTimeout, r.To.Sub(r.From)))
+		if count := r.recordFraction * s.recordsBetween(from, r.To); p >= 0 && count >= 1 {
+			g.scheduleAction(r.To, func() {
+				g.addFlushes(backlog.Range{Count: count, From: from, To: r.To, Partition: p}, &r.schedule, s.config.DeliveryTimeout, false)
 				g.scheduleFlushes()
 			})
 		}
@@ -211,7 +213,7 @@ func (sm *simulation) releasePartition(g *consumerGroup, r *partitionRelease) {
 		return
 	}
 	count := g.arrivedWhileBlocked(r.partition, g.now)
-	if count <= recordCountEpsilon { // The producers have avoided the partition, so its first records are new.
+	if count <= backlog.Epsilon { // The producers have avoided the partition, so its first records are new.
 		x.blockedSince = max(x.blockedSince, g.now)
 	}
 	if x.recordsVisibleAt <= g.now || x.recordsVisibleAt > r.stallEnd.Add(r.delays[0]+stallEndTolerance) {
@@ -224,14 +226,14 @@ func (sm *simulation) releasePartition(g *consumerGroup, r *partitionRelease) {
 	for _, i := range sm.streamIndexesByTopic[g.spec.Topics[x.topicIndex]] {
 		timeout = max(timeout, sm.streams[i].config.DeliveryTimeout)
 	}
-	g.addFlushes(recordRange{count: count, from: x.blockedSince, to: g.now, partition: r.partition}, &r.flushSchedule, timeout, true)
+	g.addFlushes(backlog.Range{Count: count, From: x.blockedSince, To: g.now, Partition: r.partition}, &r.flushSchedule, timeout, true)
 	x.blockedSince = g.now
 }
 
 // addFlushes divides a backlog among the parts of a schedule. If withholds is set, the late parts also
 // hold back their new records.
-func (g *consumerGroup) addFlushes(backlog recordRange, f *flushSchedule, deliveryTimeout time.Duration, withholds bool) {
-	duration := scaleDuration(time.Second, backlog.count*f.secondsPerRecord)
+func (g *consumerGroup) addFlushes(backlog backlog.Range, f *flushSchedule, deliveryTimeout time.Duration, withholds bool) {
+	duration := timespan.Scale(time.Second, backlog.Count*f.secondsPerRecord)
 	maxAge := min(deliveryTimeout, cmp.Or(f.longestWait, deliveryTimeout))
 	for rest := f.delays; len(rest) > 0; {
 		n := 1 // Merge the parts that begin in the same step.
@@ -239,12 +241,12 @@ func (g *consumerGroup) addFlushes(backlog recordRange, f *flushSchedule, delive
 			n++
 		}
 		start, share := f.stallEnd.Add(rest[0]), float64(n)/float64(len(f.delays))
-		x := flush{records: backlog, span: timeSpan{start, start.Add(duration)}, delays: rest[:n]}
-		x.records.count *= share
-		x.records.from = min(backlog.to, max(backlog.from, start.Add(-maxAge)))
+		x := flush{records: backlog, span: timespan.Span{From: start, To: start.Add(duration)}, delays: rest[:n]}
+		x.records.Count *= share
+		x.records.From = min(backlog.To, max(backlog.From, start.Add(-maxAge)))
 		if withholds && len(rest) < len(f.delays) {
 			x.withheldShare, x.withheldSince = share, g.now
-			g.withhold(backlog.partition, share)
+			g.withhold(backlog.Partition, share)
 		}
 		g.connectivity.arrivals.flushes, rest = append(g.connectivity.arrivals.flushes, x), rest[n:]
 	}
@@ -257,7 +259,7 @@ func (g *consumerGroup) awaitsFlushes() bool { return len(g.connectivity.arrival
 func (g *consumerGroup) scheduleFlushes() {
 	next := sim.Never
 	for i := range g.connectivity.arrivals.flushes {
-		next = min(next, max(g.connectivity.arrivals.flushes[i].span.from, g.now))
+		next = min(next, max(g.connectivity.arrivals.flushes[i].span.From, g.now))
 	}
 	if next == sim.Never {
 		return
@@ -273,7 +275,7 @@ func (g *consumerGroup) scheduleFlushes() {
 // latestFlushStart returns when the last of the flushes before a given time began, or 0 if none has.
 func latestFlushStart(flushes []flush, before sim.Time) (latest sim.Time) {
 	for i := range flushes {
-		if start := flushes[i].span.from; start < before {
+		if start := flushes[i].span.From; start < before {
 			latest = max(latest, start)
 		}
 	}
@@ -283,41 +285,41 @@ func latestFlushStart(flushes []flush, before sim.Time) (latest sim.Time) {
 // deliverFlushes passes the records that have reached the log by now to their consumers.
 func (g *consumerGroup) deliverFlushes() {
 	a, hasDelivered, flushTime := &g.connectivity.arrivals, false, time.Duration(0)
-	var starts []sim.Time    // when each instance begins to send to each partition
-	var spread []recordRange // records that arrive one batch at a time, or well before the step's last flush
+	var starts []sim.Time      // when each instance begins to send to each partition
+	var spread []backlog.Range // records that arrive one batch at a time, or well before the step's last flush
 	latest := latestFlushStart(a.flushes, g.now)
 	for i := range a.flushes {
 		f := &a.flushes[i]
-		if f.span.from >= g.now {
+		if f.span.From >= g.now {
 			continue
 		}
 		g.addWithheldRecords(f)
-		remainingTime := f.span.to.Sub(f.span.from)
+		remainingTime := f.span.To.Sub(f.span.From)
 		for _, d := range f.delays {
-			starts = append(starts, f.span.from.Add(d-f.delays[0]))
+			starts = append(starts, f.span.From.Add(d-f.delays[0]))
 		}
 		f.delays = nil
 		sent, isSpread := f.records, remainingTime > shortestGroupStep || f.hasBegun
-		if f.records.count = 0; f.span.to > g.now {
-			f.records.count = sent.count
-			sent, f.records = f.records.split(sent.count * float64(g.now-f.span.from) / float64(f.span.to-f.span.from))
-			f.span.from, f.hasBegun = g.now, true
+		if f.records.Count = 0; f.span.To > g.now {
+			f.records.Count = sent.Count
+			sent, f.records = f.records.Split(sent.Count * float64(g.now-f.span.From) / float64(f.span.To-f.span.From))
+			f.span.From, f.hasBegun = g.now, true
 		}
-		if !isSpread && g.canProcessWithin(&sent, latest.Sub(f.span.from)) {
+		if !isSpread && g.canProcessWithin(&sent, latest.Sub(f.span.From)) {
 			spread = append(spread, sent)
 			continue
 		}
 		// A consumer that keeps up with a flush lags by the records that arrive during one fetch.
-		waiting := max(1, sent.count*float64(2*g.oneWayNetworkDelay)/float64(shortestGroupStep))
-		if isSpread && sent.count > waiting && !g.usesBatchCalls() {
-			first, rest := sent.split(waiting)
+		waiting := max(1, sent.Count*float64(2*g.oneWayNetworkDelay)/float64(shortestGroupStep))
+		if isSpread && sent.Count > waiting && !g.usesBatchCalls() {
+			first, rest := sent.Split(waiting)
 			sent, spread = first, append(spread, rest)
 		}
 		if g.deliver(sent) {
 			hasDelivered, flushTime = true, max(flushTime, remainingTime)
 		}
 	}
-	a.flushes = slices.DeleteFunc(a.flushes, func(f flush) bool { return f.records.count <= 0 })
+	a.flushes = slices.DeleteFunc(a.flushes, func(f flush) bool { return f.records.Count <= 0 })
 	if hasDelivered {
 		g.hasJustUnblockedPartition = true
 		g.metrics.recordLagAfterUnblock(g, flushTime)
@@ -331,10 +333,10 @@ func (g *consumerGroup) deliverFlushes() {
 
 // canProcessWithin reports whether the owner of a readable partition can fetch and process its records in the
 // given time. A batch call waits for further records instead.
-func (g *consumerGroup) canProcessWithin(records *recordRange, d time.Duration) bool {
-	x := &g.partitions[records.partition]
+func (g *consumerGroup) canProcessWithin(records *backlog.Range, d time.Duration) bool {
+	x := &g.partitions[records.Partition]
 	return x.blockedSince == sim.Never && !g.usesBatchCalls() &&
-		records.count < (d-2*g.oneWayNetworkDelay).Seconds()*g.maxThroughput(&g.members[x.ownerIndex])
+		records.Count < (d-2*g.oneWayNetworkDelay).Seconds()*g.maxThroughput(&g.members[x.ownerIndex])
 }
 
 // addWithheldRecords adds to a flush that begins now the records that its instances have held back since the
@@ -343,32 +345,32 @@ func (g *consumerGroup) addWithheldRecords(f *flush) {
 	if f.withheldShare == 0 {
 		return
 	}
-	if x := &g.partitions[f.records.partition]; x.blockedSince == sim.Never {
+	if x := &g.partitions[f.records.Partition]; x.blockedSince == sim.Never {
 		from := min(max(f.withheldSince, x.consumableAt), g.now)
 		for k := range g.streams {
 			if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex && s.partitioning == nil {
-				f.records.count += float64(f.withheldShare * s.recordStream.recordFractionOfPartition(x.partitionNumber) * s.recordsBetween(from, g.now))
+				f.records.Count += float64(f.withheldShare * s.recordStream.recordFractionOfPartition(x.partitionNumber) * s.recordsBetween(from, g.now))
 			}
 		}
-		f.records.to = g.now
+		f.records.To = g.now
 	}
-	g.withhold(f.records.partition, -f.withheldShare)
+	g.withhold(f.records.Partition, -f.withheldShare)
 	f.withheldShare = 0
 }
 
 // deliver adds records to the backlog of their partition, and reports whether a member can fetch them now.
-func (g *consumerGroup) deliver(records recordRange) bool {
-	x := &g.partitions[records.partition]
+func (g *consumerGroup) deliver(records backlog.Range) bool {
+	x := &g.partitions[records.Partition]
 	if g.share != nil {
-		g.blockPartition(&readOutage{partition: records.partition})
+		g.blockPartition(&readOutage{partition: records.Partition})
 	}
 	if x.blockedSince != sim.Never {
 		x.backlog = append(x.backlog, records)
-		return g.share != nil && g.share.isServed(records.partition)
+		return g.share != nil && g.share.isServed(records.Partition)
 	}
 	g.markLagging(x.ownerIndex)
 	m := &g.members[x.ownerIndex]
-	m.brokerBacklog.add(records)
+	m.brokerBacklog.Add(records)
 	g.awaitFullBatch(m)
 	m.isDrainingWriteStall, g.identicalMemberSetsStale = true, true
 	return true

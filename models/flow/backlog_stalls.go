@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -14,7 +15,7 @@ import (
 // A backlogStall is a period in which consumers read from the disks of a cluster, so that each broker's
 // appends stall once per scenario.WriteStallPeriod.
 type backlogStall struct {
-	timeSpan
+	timespan.Span
 	length time.Duration
 }
 
@@ -26,16 +27,16 @@ func (sm *simulation) backlogStalls(cluster int) (stalls []backlogStall) {
 	for _, g := range sm.groups {
 		for _, l := range g.coldReads.diskReadLoads {
 			if warm := sim.Time(sm.spec.Warmup); g.spec.Cluster == cluster {
-				reads, boundaries = append(reads, l), append(boundaries, max(warm, l.from), max(warm, l.to))
+				reads, boundaries = append(reads, l), append(boundaries, max(warm, l.From), max(warm, l.To))
 			}
 		}
 	}
 	slices.Sort(boundaries)
 	boundaries = slices.Compact(boundaries)
 	for i := 1; i < len(boundaries); i++ {
-		x := backlogStall{timeSpan: timeSpan{boundaries[i-1], boundaries[i]}}
+		x := backlogStall{Span: timespan.Span{From: boundaries[i-1], To: boundaries[i]}}
 		for k := range reads {
-			if reads[k].from < x.to && x.from < reads[k].to {
+			if reads[k].From < x.To && x.From < reads[k].To {
 				x.length = max(x.length, host.BacklogStall(sm.spec.Clusters[cluster].Brokers[0].Hardware, reads[k].uniformTraffic.diskRead))
 			}
 		}
@@ -68,7 +69,7 @@ func (sm *simulation) stallProducers(cluster int, stalls []backlogStall) {
 		}
 		w.latency = sm.withStalls(&w.latency, stalls, brokers, w.offeredRecords)
 		for _, x := range stalls {
-			if x.from < w.rateCurve.End() {
+			if x.From < w.rateCurve.End() {
 				sm.raiseProduceStalls(p, x.length)
 			}
 		}
@@ -102,7 +103,7 @@ func (sm *simulation) withStalls(latency *stats.Sketch, stalls []backlogStall, b
 	weight := unaffected / max(1, recordsBetween(sim.Time(sm.spec.Warmup), end))
 	for _, x := range stalls {
 		probability := 1 - math.Pow(1-x.length.Seconds()/scenario.WriteStallPeriod.Seconds(), float64(brokers))
-		affected := min(unaffected, weight*probability*recordsBetween(min(x.from, end), min(x.to, end)))
+		affected := min(unaffected, weight*probability*recordsBetween(min(x.From, end), min(x.To, end)))
 		var delayed stats.Sketch
 		for i := range waits {
 			mergeWithOffset(&delayed, latency, (float64(i)+0.5)/waits*float64(x.length))

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/sim"
@@ -417,8 +418,8 @@ func (d *bandwidthDemand) grantFetchRateIncrement() {
 
 // applyCatchUpTraffic adds the catch-up traffic of one step to the regular load of the brokers and
 // updates their burst credits and dirty pages.
-func (cs *catchUpSimulator) applyCatchUpTraffic(step timeSpan) {
-	seconds := step.to.Sub(step.from).Seconds()
+func (cs *catchUpSimulator) applyCatchUpTraffic(step timespan.Span) {
+	seconds := step.To.Sub(step.From).Seconds()
 	read, unused := make([]float64, len(cs.bandwidthByBroker)), make([]float64, len(cs.bandwidthByBroker))
 	for i := range cs.bandwidthDemands {
 		c := &cs.bandwidthDemands[i]
@@ -448,10 +449,10 @@ func (cs *catchUpSimulator) applyCatchUpTraffic(step timeSpan) {
 		c.chargeTraffic(&all, cs.cluster.brokers[b-1].Hardware, seconds)
 		c.unreportedCatchUpBytes.diskRead += read[b] * seconds
 	}
-	if cs.unreportedTrafficPeriod.to == 0 {
-		cs.unreportedTrafficPeriod.from = step.from
+	if cs.unreportedTrafficPeriod.To == 0 {
+		cs.unreportedTrafficPeriod.From = step.From
 	}
-	cs.unreportedTrafficPeriod.to = step.to
+	cs.unreportedTrafficPeriod.To = step.To
 }
 
 // addToFetchStats adds a replica to the fetch statistics of its leader and its follower, and marks its
@@ -471,14 +472,14 @@ func (cs *catchUpSimulator) addToFetchStats(c *bandwidthDemand, counts ...*catch
 
 // recordCatchUpTraffic records the catch-up traffic since the previous call as extra broker load.
 func (cs *catchUpSimulator) recordCatchUpTraffic() {
-	s := extraBrokerLoad{timeSpan: cs.unreportedTrafficPeriod, usesSpareCapacity: true}
+	s := extraBrokerLoad{Span: cs.unreportedTrafficPeriod, usesSpareCapacity: true}
 	for _, b := range cs.brokers {
 		if c := &cs.bandwidthByBroker[b]; c.unreportedCatchUpBytes != (traffic{}) {
-			s.brokers, s.trafficByBroker = append(s.brokers, b), append(s.trafficByBroker, *c.unreportedCatchUpBytes.scaled(1 / s.to.Sub(s.from).Seconds()))
+			s.brokers, s.trafficByBroker = append(s.brokers, b), append(s.trafficByBroker, *c.unreportedCatchUpBytes.scaled(1 / s.To.Sub(s.From).Seconds()))
 			c.unreportedCatchUpBytes = traffic{}
 		}
 	}
-	if cs.unreportedTrafficPeriod = (timeSpan{}); len(s.brokers) > 0 {
+	if cs.unreportedTrafficPeriod = (timespan.Span{}); len(s.brokers) > 0 {
 		s.spreadOverWholeSeconds()
 		cs.extraLoads = append(cs.extraLoads, s)
 	}

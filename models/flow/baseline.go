@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -164,7 +165,7 @@ func (sm *simulation) addBaselineConsumerMetrics(group int, g *consumerGroup) er
 // member that keeps up has some records in flight. The flow model does not track those records, so
 // their number comes from the batch model.
 func (gm *groupMetrics) addInFlightLag(baselines []weightedBaseline) {
-	time, lag, committed := recordCountEpsilon, 0.0, 0.0
+	time, lag, committed := backlog.Epsilon, 0.0, 0.0
 	mean := func(s *stats.Sketch) float64 { return s.Sum() / max(1, float64(s.Count())) }
 	for _, b := range baselines {
 		time += b.durationNanos

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -17,7 +18,7 @@ func (sm *simulation) scheduleBlockedCommits(g *consumerGroup) {
 	periods, replicas := sm.coordinatorPeriods(g.spec), sm.offsetsReplicasOf(g.spec)
 	for i := range sm.brokerFaults {
 		b := &sm.brokerFaults[i]
-		coordinator := periods[slices.IndexFunc(periods, func(p coordinatorPeriod) bool { return b.at <= p.to })].broker
+		coordinator := periods[slices.IndexFunc(periods, func(p coordinatorPeriod) bool { return b.at <= p.To })].broker
 		wait := time.Duration(0)
 		switch {
 		case b.partition != nil || b.kind == scenario.BrokerStop:
@@ -54,7 +55,7 @@ func (g *consumerGroup) blockNextCommits(until sim.Time) {
 	for i := range g.members {
 		m := &g.members[i]
 		records, wait := g.arrivalsBetween(m, g.now, until), until.Sub(g.now)
-		first := g.now.Add(scaleDuration(wait, 1/max(1, records)) + g.spec.Processing.Time)
+		first := g.now.Add(timespan.Scale(wait, 1/max(1, records)) + g.spec.Processing.Time)
 		if m.pollRecordCount > 0 {
 			first = max(g.now, m.pollEnd)
 		}

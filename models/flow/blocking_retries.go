@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -101,7 +103,7 @@ func (g *consumerGroup) beginRetries(q *retryQueue, at sim.Time, s *retrySchedul
 	f := &g.failing
 	q.retryEnd = g.timeline.runEnd.Add(time.Second)
 	if seconds := s.duration.Seconds() * f.blocking.failuresPerEvent; seconds <= g.timeline.runEnd.Sub(at).Seconds() {
-		q.retryEnd = at.Add(scaleDuration(s.duration, f.blocking.failuresPerEvent))
+		q.retryEnd = at.Add(timespan.Scale(s.duration, f.blocking.failuresPerEvent))
 		f.counts.addOutcome(s.outcome, f.blocking.failuresPerEvent)
 	}
 }
@@ -132,7 +134,7 @@ func (g *consumerGroup) limitToNextFailure(end sim.Time) sim.Time {
 	seconds := end.Sub(g.now).Seconds()
 	for i := range b.queues {
 		if rate := g.recordsOfQueue(i, b.peakRateByStream); rate*seconds > b.queues[i].recordsUntilFailure {
-			if seconds = b.queues[i].recordsUntilFailure / max(rate, recordCountEpsilon); seconds < max(shortestGroupStep, b.minStepLength).Seconds() {
+			if seconds = b.queues[i].recordsUntilFailure / max(rate, backlog.Epsilon); seconds < max(shortestGroupStep, b.minStepLength).Seconds() {
 				return g.now
 			}
 			end = g.now.Add(time.Duration(seconds * float64(time.Second)))
@@ -202,8 +204,8 @@ func (g *consumerGroup) holdPartitionsThatWillFail(seconds float64) {
 			continue
 		}
 		if m.isLagging {
-			x.backlog = m.fetchBuffer.removePartition(int32(p), share, x.backlog)
-			x.backlog = m.brokerBacklog.removePartition(int32(p), share, x.backlog)
+			x.backlog = m.fetchBuffer.RemovePartition(int32(p), share, x.backlog)
+			x.backlog = m.brokerBacklog.RemovePartition(int32(p), share, x.backlog)
 		}
 		g.adjustMemberShares(int32(p), x.ownerIndex, -1)
 		x.blockedSince, q.isHeld = g.now, true
@@ -245,7 +247,7 @@ func (g *consumerGroup) advanceHeldPartitions(next sim.Time) {
 	for i := range n {
 		if p := g.blockedPartitions[(first+i)%n]; g.canProcessHeldPartition(p) {
 			undelayed += g.processHeldPartition(p, next)
-			b.oldestRecordAge = max(b.oldestRecordAge, next.Sub(oldestTimestamp(g.partitions[p].backlog, next)))
+			b.oldestRecordAge = max(b.oldestRecordAge, next.Sub(backlog.OldestTimestamp(g.partitions[p].backlog, next)))
 		}
 	}
 	if next > g.metrics.warmupEnd {
@@ -274,7 +276,7 @@ func (g *consumerGroup) computeMemberBudgets(seconds float64) {
 	clear(b.budgets)
 	for _, p := range g.blockedPartitions {
 		if owner := g.partitions[p].ownerIndex; b.queues[p].isHeld && owner != noOwner {
-			b.budgets[owner].heldRecords += g.recordsOfQueue(int(p), g.arrivalsByStream) + recordCountEpsilon
+			b.budgets[owner].heldRecords += g.recordsOfQueue(int(p), g.arrivalsByStream) + backlog.Epsilon
 		}
 	}
 	for i := range b.budgets {
@@ -284,7 +286,7 @@ func (g *consumerGroup) computeMemberBudgets(seconds float64) {
 		}
 		other, throughput := g.recordsArrivingFor(m), g.maxThroughput(m)
 		share := x.heldRecords / (x.heldRecords + other)
-		if m.unprocessedRecords() <= recordCountEpsilon {
+		if m.unprocessedRecords() <= backlog.Epsilon {
 			share = max(share, 1-other/(throughput*seconds))
 		}
 		x.seconds, x.startSeconds, x.speed = share*seconds, share*seconds, share*throughput
@@ -298,26 +300,25 @@ func (g *consumerGroup) processHeldPartition(p int32, next sim.Time) (undelayed 
 	q, budget, throughput := &f.blocking.queues[p], &f.blocking.budgets[x.ownerIndex], g.maxThroughput(&g.members[x.ownerIndex])
 	g.metrics.endRebalancePause(x, g.now)
 	if x.blockedSince < next {
-		waiting := recordQueue{ranges: x.backlog}
-		waiting.add(recordRange{count: g.arrivedWhileBlocked(p, next), from: min(next, max(x.blockedSince, x.earliestAppendTime)), to: next, partition: p})
-		x.backlog, x.blockedSince, x.baselineInFlightRecords = waiting.ranges, next, 0
+		x.backlog = backlog.Extend(x.backlog, backlog.Range{Count: g.arrivedWhileBlocked(p, next), From: min(next, max(x.blockedSince, x.earliestAppendTime)), To: next, Partition: p})
+		x.blockedSince, x.baselineInFlightRecords = next, 0
 	}
-	if oldestTimestamp(x.backlog, next) > q.failingRecordTime { // Retention has deleted the failing record.
+	if backlog.OldestTimestamp(x.backlog, next) > q.failingRecordTime { // Retention has deleted the failing record.
 		q.retryEnd = 0
 	}
 	done := 0
 	for at := max(g.now, q.retryEnd); done < len(x.backlog) && at < next; {
 		l := &x.backlog[done]
 		switch {
-		case l.count <= recordCountEpsilon:
+		case l.Count <= backlog.Epsilon:
 			done++
-		case q.recordsUntilFailure <= recordCountEpsilon && !l.redelivered:
-			g.beginRetries(q, max(at, l.from), &f.schedule)
-			at, q.failingRecordTime, q.recordsUntilFailure = q.retryEnd, l.from, f.drawFailureGap()
+		case q.recordsUntilFailure <= backlog.Epsilon && !l.Redelivered:
+			g.beginRetries(q, max(at, l.From), &f.schedule)
+			at, q.failingRecordTime, q.recordsUntilFailure = q.retryEnd, l.From, f.drawFailureGap()
 			f.counts.retried += f.blocking.failuresPerEvent
 		default:
 			limit := min(next.Sub(at).Seconds()*budget.speed, budget.seconds*throughput)
-			if limit <= recordCountEpsilon {
+			if limit <= backlog.Epsilon {
 				at = next
 				continue
 			}
@@ -328,7 +329,7 @@ func (g *consumerGroup) processHeldPartition(p int32, next sim.Time) (undelayed 
 			}
 		}
 	}
-	x.backlog = slices.DeleteFunc(x.backlog, func(l recordRange) bool { return l.count <= recordCountEpsilon })
+	x.backlog = slices.DeleteFunc(x.backlog, func(l backlog.Range) bool { return l.Count <= backlog.Epsilon })
 	return undelayed
 }
 
@@ -337,24 +338,24 @@ const negligibleWait = time.Millisecond
 
 // processHeldRange processes up to limit records from the front of l at the given records per
 // second. It stops at a failing record, and when it has caught up with the arrivals.
-func (g *consumerGroup) processHeldRange(l *recordRange, q *retryQueue, at sim.Time, limit, speed float64) (end sim.Time, records float64, hadToWait bool) {
-	records, wait := min(l.count, limit), at.Sub(l.from)
-	if gain := l.to.Sub(l.from).Seconds()/l.count - 1/speed; wait > negligibleWait && gain > 0 {
+func (g *consumerGroup) processHeldRange(l *backlog.Range, q *retryQueue, at sim.Time, limit, speed float64) (end sim.Time, records float64, hadToWait bool) {
+	records, wait := min(l.Count, limit), at.Sub(l.From)
+	if gain := l.To.Sub(l.From).Seconds()/l.Count - 1/speed; wait > negligibleWait && gain > 0 {
 		records = min(records, max(1, wait.Seconds()/gain))
 	}
-	if !l.redelivered {
+	if !l.Redelivered {
 		records = min(records, q.recordsUntilFailure)
 		q.recordsUntilFailure -= records
 	}
-	first, rest := l.split(records)
-	*l, end = rest, max(first.to, at.Add(time.Duration(records/speed*float64(time.Second))))
-	hadToWait = first.redelivered || max(wait, end.Sub(first.to)) > negligibleWait
-	switch topic := g.partitions[first.partition].topicIndex; {
-	case first.redelivered:
+	first, rest := l.Split(records)
+	*l, end = rest, max(first.To, at.Add(time.Duration(records/speed*float64(time.Second))))
+	hadToWait = first.Redelivered || max(wait, end.Sub(first.To)) > negligibleWait
+	switch topic := g.partitions[first.Partition].topicIndex; {
+	case first.Redelivered:
 		g.metrics.duplicatesByTopic[topic] += records
 		g.noteReplay(&first, records, 0)
-	case hadToWait && first.from >= g.metrics.warmupEnd:
-		addUniformDistribution(&g.metrics.deliveryLatencyByTopic[topic], wait, end.Sub(first.to), records)
+	case hadToWait && first.From >= g.metrics.warmupEnd:
+		addUniformDistribution(&g.metrics.deliveryLatencyByTopic[topic], wait, end.Sub(first.To), records)
 	}
 	return end, records, hadToWait
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -55,7 +56,7 @@ func (sm *simulation) newBrokerResources() brokerResources {
 
 // spareCores returns the number of cores that are left for requests on a machine.
 func spareCores(h *scenario.Hardware, brokersWithSameHardware int) float64 {
-	return max(recordCountEpsilon, float64(h.Cores)-h.BackgroundCPUCores(brokersWithSameHardware))
+	return max(backlog.Epsilon, float64(h.Cores)-h.BackgroundCPUCores(brokersWithSameHardware))
 }
 
 // resourceDemand returns how much of each resource a broker needs per record of a stream, given the

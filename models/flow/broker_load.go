@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
@@ -43,10 +44,10 @@ func (sm *simulation) steadyIntervals() []steadyInterval {
 		boundaries = append(boundaries, min(sm.brokerFaults[i].at, loadEnd), min(sm.brokerFaults[i].logRecoveryEnd(), loadEnd))
 	}
 	for i := range sm.extraLoads {
-		boundaries = append(boundaries, min(sm.extraLoads[i].from, loadEnd), min(sm.extraLoads[i].to, loadEnd))
+		boundaries = append(boundaries, min(sm.extraLoads[i].From, loadEnd), min(sm.extraLoads[i].To, loadEnd))
 	}
 	for i := range sm.degradedPeriods {
-		boundaries = append(boundaries, min(sm.degradedPeriods[i].from, loadEnd), min(sm.degradedPeriods[i].to, loadEnd))
+		boundaries = append(boundaries, min(sm.degradedPeriods[i].From, loadEnd), min(sm.degradedPeriods[i].To, loadEnd))
 	}
 	history := &sm.cluster.interimLeaders
 	leaderChanges := slices.Concat(history.rewind(), sm.cluster.topics.changeTimes(), sm.partitionBoundaries())
@@ -253,7 +254,7 @@ func (t *traffic) setTotal(iv *steadyInterval, broker int, bytes []float64) {
 // An extraBrokerLoad is temporary traffic that some brokers carry on top of the regular load. It
 // comes from replicas that catch up, or from consumers that read from disk.
 type extraBrokerLoad struct {
-	timeSpan
+	timespan.Span
 	brokers           []kafka.BrokerID
 	uniformTraffic    traffic
 	trafficByBroker   []traffic // if set, replaces uniformTraffic with one entry per broker; negative if replicas fall behind
@@ -264,12 +265,12 @@ type extraBrokerLoad struct {
 // it touches. Broker traffic is reported per second, so a transfer of a few milliseconds must not
 // count as a full second at its rate.
 func (l *extraBrokerLoad) spreadOverWholeSeconds() {
-	duration := l.to.Sub(l.from)
+	duration := l.To.Sub(l.From)
 	if duration <= 0 || duration >= time.Second {
 		return
 	}
-	l.timeSpan = timeSpan{sim.Time(l.from.Sub(0).Truncate(time.Second)), sim.Time((l.to.Sub(0) + time.Second - 1).Truncate(time.Second))}
-	share := duration.Seconds() / l.to.Sub(l.from).Seconds()
+	l.Span = timespan.Span{From: sim.Time(l.From.Sub(0).Truncate(time.Second)), To: sim.Time((l.To.Sub(0) + time.Second - 1).Truncate(time.Second))}
+	share := duration.Seconds() / l.To.Sub(l.From).Seconds()
 	for i := range l.trafficByBroker {
 		l.trafficByBroker[i] = *l.trafficByBroker[i].scaled(share)
 	}
@@ -288,7 +289,7 @@ func (l *extraBrokerLoad) trafficOf(i int) *traffic {
 func (sm *simulation) extraTrafficAt(at sim.Time) (all []traffic, usesSpareCapacity bool) {
 	for i := range sm.extraLoads {
 		s := &sm.extraLoads[i]
-		if at < s.from || at >= s.to {
+		if at < s.From || at >= s.To {
 			continue
 		}
 		if all == nil {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
@@ -84,9 +85,9 @@ func (p *precomputedScenario) hottestPartitionLoad(cluster int) (hottest float64
 
 // busyConnectionFault returns a network delay of zero. With it, a cluster's throughput is sampled like
 // that of any degraded cluster.
-func busyConnectionFault(span timeSpan) degradingFault {
+func busyConnectionFault(span timespan.Span) degradingFault {
 	clients := degradedNodes{others: []scenario.Target{{Kind: scenario.TargetClients}}}
-	return degradingFault{timeSpan: span, scenarioFault: &scenario.Fault{Kind: scenario.NetworkDelay}, sides: [2]degradedNodes{clients}, isBusyConnection: true}
+	return degradingFault{Span: span, scenarioFault: &scenario.Fault{Kind: scenario.NetworkDelay}, sides: [2]degradedNodes{clients}, isBusyConnection: true}
 }
 
 // busyConnectionFaults returns a busyConnectionFault for each period in which a cluster's connections
@@ -97,8 +98,8 @@ func (sm *simulation) busyConnectionFaults(cluster int) ([]degradingFault, error
 		return nil, nil
 	}
 	_, last := sm.loadAndRunEnd()
-	wholeRun := []degradingFault{busyConnectionFault(timeSpan{0, last})}
-	x := sm.newDegradedPeriod(cluster, wholeRun[0].timeSpan, wholeRun, nil)
+	wholeRun := []degradingFault{busyConnectionFault(timespan.Span{From: 0, To: last})}
+	x := sm.newDegradedPeriod(cluster, wholeRun[0].Span, wholeRun, nil)
 	peak, _, _ := sm.requestsAtPeakAndMean(&x)
 	if len(peak.Writers) == 0 || !b.areSlow && !sm.shouldSampleConnections(b, &peak) {
 		return nil, nil
@@ -136,21 +137,21 @@ func (sm *simulation) shouldSampleConnections(b busyConnections, peak *impact.De
 // of their peak load. Followers fall behind only then.
 func (sm *simulation) faultsAboveLoad(x *degradedPeriod, fraction float64) (faults []degradingFault) {
 	const maxSteps = 2000
-	load := func(span timeSpan) (bytes float64) {
+	load := func(span timespan.Span) (bytes float64) {
 		span = sm.loadSpanOf(span)
 		for _, i := range x.streamIndexesByWriter {
-			bytes += float64(sm.streams[i].peakRate(span.from, span.to) * float64(sm.streams[i].meanRecordBytes))
+			bytes += float64(sm.streams[i].peakRate(span.From, span.To) * float64(sm.streams[i].meanRecordBytes))
 		}
 		return bytes
 	}
-	var spans []timeSpan
-	limit, step := fraction*load(x.timeSpan), max(time.Second, x.to.Sub(0)/maxSteps)
-	for at := sim.Time(0); at < x.to; at = at.Add(step) {
-		if span := (timeSpan{at, min(x.to, at.Add(step))}); load(span) > limit {
+	var spans []timespan.Span
+	limit, step := fraction*load(x.Span), max(time.Second, x.To.Sub(0)/maxSteps)
+	for at := sim.Time(0); at < x.To; at = at.Add(step) {
+		if span := (timespan.Span{From: at, To: min(x.To, at.Add(step))}); load(span) > limit {
 			spans = append(spans, span)
 		}
 	}
-	for _, span := range unionSpans(spans) {
+	for _, span := range timespan.Union(spans) {
 		faults = append(faults, busyConnectionFault(span))
 	}
 	return faults

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/moves"
@@ -75,7 +76,7 @@ type catchUpSimulator struct {
 	bandwidthByBroker       []brokerBandwidth                  // catch-up bandwidth of each broker, indexed by global broker ID
 	regularLoad             clusterLoad
 	bandwidthDemands        []bandwidthDemand // bandwidth requests of the lagging replicas in the current step
-	unreportedTrafficPeriod timeSpan          // period whose catch-up traffic has not yet been added to the brokers' load
+	unreportedTrafficPeriod timespan.Span     // period whose catch-up traffic has not yet been added to the brokers' load
 }
 
 // simulateCatchUp simulates reassignments and the catch-up of returning brokers until they finish
@@ -185,7 +186,7 @@ func (cs *catchUpSimulator) run() {
 		}
 		// Record the average catch-up traffic when no job runs or the averaging period is over. The
 		// period grows with the age of the youngest job.
-		if !slices.ContainsFunc(cs.jobs, hasStarted) || cs.unreportedTrafficPeriod.to.Sub(cs.unreportedTrafficPeriod.from) > max(catchUpSampleInterval, cs.now.Sub(youngest)/4) {
+		if !slices.ContainsFunc(cs.jobs, hasStarted) || cs.unreportedTrafficPeriod.To.Sub(cs.unreportedTrafficPeriod.From) > max(catchUpSampleInterval, cs.now.Sub(youngest)/4) {
 			cs.recordCatchUpTraffic()
 		}
 	}
@@ -336,11 +337,11 @@ func (cs *catchUpSimulator) forEachActiveMove(visit func(j *catchUpJob, t *parti
 
 // runStep advances by one step at the rates computed by allocateBandwidth.
 func (cs *catchUpSimulator) runStep(step time.Duration) {
-	during := timeSpan{cs.now, cs.now.Add(step)}
+	during := timespan.Span{From: cs.now, To: cs.now.Add(step)}
 	cs.applyCatchUpTraffic(during)
 	cs.recordContention(during)
 	cs.recordCopyLimits(step)
-	cs.now = during.to
+	cs.now = during.To
 	cs.forEachActiveMove(func(j *catchUpJob, t *partitionMove) {
 		if t.completedAt != sim.Never {
 			return

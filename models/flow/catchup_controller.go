@@ -57,8 +57,8 @@ func (cs *catchUpSimulator) delayRegistration(b *brokerFault) {
 	ready := cs.cluster.fetchResumeTime(b)
 	at := cs.quorum.nextActiveTime(ready)
 	for _, p := range cs.networkPartitions { // They are sorted by start.
-		if p.clusterIndex == cs.clusterIndex && p.contains(at) && cs.isCutOffFromController(p, b.brokers[0], cs.quorum.periodAt(at).voter) {
-			at = cs.quorum.nextActiveTime(p.to)
+		if p.clusterIndex == cs.clusterIndex && p.Contains(at) && cs.isCutOffFromController(p, b.brokers[0], cs.quorum.periodAt(at).voter) {
+			at = cs.quorum.nextActiveTime(p.To)
 		}
 	}
 	b.registrationWait = max(0, min(at, runEnd).Sub(ready))
@@ -84,9 +84,9 @@ func (cs *catchUpSimulator) nextConnectivityChange() sim.Time {
 	if cs.quorum == nil {
 		return sim.Never
 	}
-	next := cs.quorum.periodAt(cs.now).to
+	next := cs.quorum.periodAt(cs.now).To
 	for _, p := range cs.networkPartitions {
-		for _, at := range []sim.Time{p.from, cs.isrShrinkTime(p), p.to} {
+		for _, at := range []sim.Time{p.From, cs.isrShrinkTime(p), p.To} {
 			if at > cs.now {
 				next = min(next, at)
 			}
@@ -97,20 +97,20 @@ func (cs *catchUpSimulator) nextConnectivityChange() sim.Time {
 
 // isLinkCut reports whether a network partition separates two brokers now.
 func (cs *catchUpSimulator) isLinkCut(a, b kafka.BrokerID) bool {
-	return slices.ContainsFunc(cs.networkPartitions, func(p *networkPartition) bool { return p.contains(cs.now) && p.separates(a, b) })
+	return slices.ContainsFunc(cs.networkPartitions, func(p *networkPartition) bool { return p.Contains(cs.now) && p.separates(a, b) })
 }
 
 // isrShrinkTime returns when leaders remove the followers that a network partition cuts off from the
 // ISR (replica.lag.time.max.ms).
 func (cs *catchUpSimulator) isrShrinkTime(p *networkPartition) sim.Time {
-	return p.from.Add(cs.spec.Clusters[p.clusterIndex].Config.ReplicaLagTimeMax)
+	return p.From.Add(cs.spec.Clusters[p.clusterIndex].Config.ReplicaLagTimeMax)
 }
 
 // hasLeftISRWhileCutOff reports whether a broker is out of a partition's ISR because it cannot reach
 // the leader.
 func (cs *catchUpSimulator) hasLeftISRWhileCutOff(partition int32, b kafka.BrokerID) bool {
 	return slices.ContainsFunc(cs.networkPartitions, func(p *networkPartition) bool {
-		if cs.now < cs.isrShrinkTime(p) || cs.now >= p.to {
+		if cs.now < cs.isrShrinkTime(p) || cs.now >= p.To {
 			return false
 		}
 		leader := cs.cluster.firstLiveReplica(partition, cs.brokerFaults, cs.now)

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -13,7 +14,7 @@ import (
 // A clusterOutage is a period that starts when no broker of a cluster accepts connections and ends
 // when its partitions have leaders again.
 type clusterOutage struct {
-	timeSpan
+	timespan.Span
 	clusterIndex int
 }
 
@@ -29,11 +30,11 @@ func (sm *simulation) recordClusterOutage(x *incident, outcomes []impact.Outcome
 		if !x.allRefuseConnections(sm.cluster.brokersOf(cluster), b.at) {
 			continue
 		}
-		if n := len(sm.clusterOutages); n > 0 && sm.clusterOutages[n-1].clusterIndex == cluster && sm.clusterOutages[n-1].to >= b.at { // Extend the previous outage if it overlaps, as when another topic has recorded it.
-			sm.clusterOutages[n-1].to = max(sm.clusterOutages[n-1].to, b.at.Add(longest))
+		if n := len(sm.clusterOutages); n > 0 && sm.clusterOutages[n-1].clusterIndex == cluster && sm.clusterOutages[n-1].To >= b.at { // Extend the previous outage if it overlaps, as when another topic has recorded it.
+			sm.clusterOutages[n-1].To = max(sm.clusterOutages[n-1].To, b.at.Add(longest))
 			continue
 		}
-		sm.clusterOutages = append(sm.clusterOutages, clusterOutage{timeSpan{b.at, b.at.Add(longest)}, cluster})
+		sm.clusterOutages = append(sm.clusterOutages, clusterOutage{timespan.Span{From: b.at, To: b.at.Add(longest)}, cluster})
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -60,7 +61,7 @@ func (sm *simulation) applyCacheEviction() error {
 		rerun.coldReads.minLagForDiskReads = time.Duration(float64(rerun.coldReads.minLagForDiskReads) * min(1, float64(h.DiskWrite/h.DiskRead)))
 		runGroups(rerun)
 		for _, s := range rerun.coldReads.diskReadLoads {
-			if !slices.ContainsFunc(reads[i], func(own extraBrokerLoad) bool { return own.from < s.to && s.from < own.to }) {
+			if !slices.ContainsFunc(reads[i], func(own extraBrokerLoad) bool { return own.From < s.To && s.From < own.To }) {
 				sm.extraLoads = append(sm.extraLoads, s)
 			}
 		}
@@ -73,8 +74,8 @@ func (sm *simulation) applyCacheEviction() error {
 func (g *consumerGroup) competingDiskReads(reads [][]extraBrokerLoad, group int) (others []extraBrokerLoad) {
 	for k := range reads {
 		for _, s := range reads[k] {
-			overlaps := func(o extraBrokerLoad) bool { return o.from < s.to && s.from < o.to }
-			if slices.Contains(s.brokers, g.coldReads.broker) && !slices.ContainsFunc(reads[group], overlaps) && !slices.ContainsFunc(others, overlaps) && g.metrics.hadLagDuring(s.timeSpan) {
+			overlaps := func(o extraBrokerLoad) bool { return o.From < s.To && s.From < o.To }
+			if slices.Contains(s.brokers, g.coldReads.broker) && !slices.ContainsFunc(reads[group], overlaps) && !slices.ContainsFunc(others, overlaps) && g.metrics.hadLagDuring(s.Span) {
 				others = append(others, s)
 			}
 		}
@@ -83,8 +84,8 @@ func (g *consumerGroup) competingDiskReads(reads [][]extraBrokerLoad, group int)
 }
 
 // hadLagDuring reports whether the group had any lag during the given period or just after it.
-func (gm *groupMetrics) hadLagDuring(x timeSpan) bool {
-	from, to := int(x.from.Sub(0)/gm.timeSeriesInterval), int(x.to.Sub(0)/gm.timeSeriesInterval)+2
+func (gm *groupMetrics) hadLagDuring(x timespan.Span) bool {
+	from, to := int(x.From.Sub(0)/gm.timeSeriesInterval), int(x.To.Sub(0)/gm.timeSeriesInterval)+2
 	return slices.ContainsFunc(gm.lagSeries[min(from, len(gm.lagSeries)):min(to, len(gm.lagSeries))], func(p lagPoint) bool { return p.oldestRecordAge > 0 })
 }
 
@@ -124,7 +125,7 @@ func (cr *coldReadModel) beginStep(g *consumerGroup, next sim.Time) {
 	fits := cr.burstCredit.spareCapacity(&regular, cr.load.hardware, seconds).diskRead
 	regular.diskRead = min(wanted, capacity) / brokers
 	cr.burstCredit.chargeTraffic(&regular, cr.load.hardware, seconds)
-	cr.recordDiskReads(timeSpan{g.now, next}, regular.diskRead, regular.diskRead <= fits)
+	cr.recordDiskReads(timespan.Span{From: g.now, To: next}, regular.diskRead, regular.diskRead <= fits)
 }
 
 // readsFromDisk reports whether most of a member's next records are on disk, and neither in the page cache
@@ -135,21 +136,21 @@ func (cr *coldReadModel) readsFromDisk(g *consumerGroup, m *consumer) bool {
 
 // recordDiskReads adds the read rate per disk to the current extra load, or starts a new one. fits
 // reports whether the reads fit into the disk capacity that writes leave free.
-func (cr *coldReadModel) recordDiskReads(x timeSpan, read float64, fits bool) {
+func (cr *coldReadModel) recordDiskReads(x timespan.Span, read float64, fits bool) {
 	if !cr.isReadingFromDisk {
-		cr.diskReadLoads, cr.isReadingFromDisk = append(cr.diskReadLoads, extraBrokerLoad{timeSpan: timeSpan{x.from, x.from}, brokers: cr.load.brokers, usesSpareCapacity: true}), true
+		cr.diskReadLoads, cr.isReadingFromDisk = append(cr.diskReadLoads, extraBrokerLoad{Span: timespan.Span{From: x.From, To: x.From}, brokers: cr.load.brokers, usesSpareCapacity: true}), true
 	}
 	s := &cr.diskReadLoads[len(cr.diskReadLoads)-1]
 	s.usesSpareCapacity = s.usesSpareCapacity && fits
-	before, more := s.to.Sub(s.from).Seconds(), x.to.Sub(x.from).Seconds()
+	before, more := s.To.Sub(s.From).Seconds(), x.To.Sub(x.From).Seconds()
 	s.uniformTraffic.diskRead = (s.uniformTraffic.diskRead*before + read*more) / (before + more)
-	s.to = x.to
+	s.To = x.To
 }
 
 // nextFetchTimestamp returns the creation time of the next record that the member has to fetch.
 func (m *consumer) nextFetchTimestamp(now sim.Time) sim.Time {
-	if m.brokerBacklog.headIndex < len(m.brokerBacklog.ranges) {
-		return m.brokerBacklog.ranges[m.brokerBacklog.headIndex].from
+	if ranges := m.brokerBacklog.Ranges(); len(ranges) > 0 {
+		return ranges[0].From
 	}
 	return now
 }

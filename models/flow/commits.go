@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -96,8 +97,8 @@ func (g *consumerGroup) partitionBacklog(p int32, now sim.Time) (records float64
 }
 
 // appendCommittedLag appends the number of visible, uncommitted records at the given time, for each
-// partition or for each topic. backlog is the group's total number of unprocessed records.
-func (g *consumerGroup) appendCommittedLag(lags []float64, at sim.Time, backlog float64) []float64 {
+// partition or for each topic. waiting is the group's total number of unprocessed records.
+func (g *consumerGroup) appendCommittedLag(lags []float64, at sim.Time, waiting float64) []float64 {
 	if g.metrics.tracksLagByPartition {
 		return g.appendCommittedLagByPartition(lags, at)
 	}
@@ -107,13 +108,13 @@ func (g *consumerGroup) appendCommittedLag(lags []float64, at sim.Time, backlog 
 		lag[g.streams[k].groupTopicIndex] += g.commitTracker.uncommittedRecords(g, k, at)
 	}
 	if len(lag) == 1 {
-		lag[0] += backlog
+		lag[0] += waiting
 		return lags
 	}
 	for _, i := range g.laggingMembers {
 		m := &g.members[i]
 		for topic := range lag {
-			lag[topic] += m.unprocessedRecords() * g.topicFraction(&recordRange{from: g.now, to: at, partition: allPartitions}, m, topic)
+			lag[topic] += m.unprocessedRecords() * g.topicFraction(&backlog.Range{From: g.now, To: at, Partition: backlog.AllPartitions}, m, topic)
 		}
 	}
 	for _, p := range g.blockedPartitions {

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/compaction"
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -63,7 +65,7 @@ func (sm *simulation) newCleanerSetup() *cleanerSetup {
 }
 
 func (c *cleanerSetup) stepStart(k int) sim.Time {
-	return sim.Time(scaleDuration(c.spec.Duration, float64(k)/float64(c.steps)))
+	return sim.Time(timespan.Scale(c.spec.Duration, float64(k)/float64(c.steps)))
 }
 
 // fractionAt returns the fraction of the stream that goes to a partition at the given time.
@@ -78,7 +80,7 @@ func (s *recordStream) fractionAt(partition int, at sim.Time) float64 {
 func (c *cleanerSetup) recordShare(topic, number int) (share float64) {
 	for _, i := range c.streamIndexesByTopic[topic] {
 		s := &c.streams[i]
-		share += cmp.Or(s.fractionAt(number, 0), s.fractionAt(number, sim.Time(c.spec.Duration))) * c.result.recordsByStream[i].Total() / max(recordCountEpsilon, c.recordsByTopic[topic].Total())
+		share += cmp.Or(s.fractionAt(number, 0), s.fractionAt(number, sim.Time(c.spec.Duration))) * c.result.recordsByStream[i].Total() / max(backlog.Epsilon, c.recordsByTopic[topic].Total())
 	}
 	return share
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/compaction"
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -37,14 +38,14 @@ func (sm *simulation) attachCompactedLogs(g *consumerGroup) {
 
 // compactedParts returns the parts of a range whose first records have been compacted. For a range
 // of all partitions of member m, the first partition of each topic represents the others.
-func (r *compactedReader) compactedParts(l *recordRange, m *consumer) []rangePart {
+func (r *compactedReader) compactedParts(l *backlog.Range, m *consumer) []rangePart {
 	g := r.group
 	r.parts = r.parts[:0]
-	if l.from < 0 || l.to <= l.from || l.count <= 0 { // A range from before the run contains only surviving records.
+	if l.From < 0 || l.To <= l.From || l.Count <= 0 { // A range from before the run contains only surviving records.
 		return nil
 	}
 	for k, topic := range g.spec.Topics {
-		if !r.simulation.isCleaned(topic) || l.partition != allPartitions && g.partitions[l.partition].topicIndex != k {
+		if !r.simulation.isCleaned(topic) || l.Partition != backlog.AllPartitions && g.partitions[l.Partition].topicIndex != k {
 			continue
 		}
 		if part := r.partOfTopic(l, m, k); part.keyDensity > 0 {
@@ -56,15 +57,15 @@ func (r *compactedReader) compactedParts(l *recordRange, m *consumer) []rangePar
 }
 
 // partOfTopic returns the zero value unless the range starts with compacted records of the topic.
-func (r *compactedReader) partOfTopic(l *recordRange, m *consumer, topic int) (part rangePart) {
+func (r *compactedReader) partOfTopic(l *backlog.Range, m *consumer, topic int) (part rangePart) {
 	g, keys, records := r.group, 0.0, 0.0
 	candidates := g.partitions
-	if l.partition != allPartitions {
-		candidates = candidates[l.partition:][:1]
+	if l.Partition != backlog.AllPartitions {
+		candidates = candidates[l.Partition:][:1]
 	}
 	for p := range candidates {
 		x := &candidates[p]
-		if x.topicIndex != topic || l.partition == allPartitions && (x.ownerIndex == noOwner || &g.members[x.ownerIndex] != m) {
+		if x.topicIndex != topic || l.Partition == backlog.AllPartitions && (x.ownerIndex == noOwner || &g.members[x.ownerIndex] != m) {
 			continue
 		}
 		log := r.simulation.cleanedLog(g.spec.Topics[topic], x.partitionNumber)
@@ -74,7 +75,7 @@ func (r *compactedReader) partOfTopic(l *recordRange, m *consumer, topic int) (p
 		if part.log == nil {
 			part = rangePart{topic: topic, log: log, checkpoint: log.Checkpoint(g.now.Seconds())}
 		}
-		if part.checkpoint <= l.from.Add(time.Microsecond).Seconds() {
+		if part.checkpoint <= l.From.Add(time.Microsecond).Seconds() {
 			return rangePart{}
 		}
 		keys, records = keys+log.KeyShare, records+log.Bytes.Total()/log.Keys.RecordBytes/log.TopicRecords.Total()
@@ -84,15 +85,15 @@ func (r *compactedReader) partOfTopic(l *recordRange, m *consumer, topic int) (p
 }
 
 // superseded returns how many of the first offsets of a range hold a removed record of the part's topic.
-func (p *rangePart) superseded(l *recordRange, offsets float64) float64 {
-	from, seconds := l.from.Seconds(), l.to.Sub(l.from).Seconds()
-	to := min(p.checkpoint, from+seconds*offsets/l.count)
-	return float64(l.count * (to - from) / seconds * p.fraction * max(0, 1-float64(p.keyDensity*p.log.Survival(from, to, p.checkpoint))))
+func (p *rangePart) superseded(l *backlog.Range, offsets float64) float64 {
+	from, seconds := l.From.Seconds(), l.To.Sub(l.From).Seconds()
+	to := min(p.checkpoint, from+seconds*offsets/l.Count)
+	return float64(l.Count * (to - from) / seconds * p.fraction * max(0, 1-float64(p.keyDensity*p.log.Survival(from, to, p.checkpoint))))
 }
 
 // offsetsHolding returns how many offsets at the start of a range hold the given number of surviving
 // records, to within 1 %. The result is at most limit.
-func offsetsHolding(l *recordRange, parts []rangePart, records, limit float64) float64 {
+func offsetsHolding(l *backlog.Range, parts []rangePart, records, limit float64) float64 {
 	const tolerance, maxSteps = 0.01, 40
 	excess := func(offsets float64) float64 {
 		n := offsets - records
@@ -118,42 +119,42 @@ func offsetsHolding(l *recordRange, parts []rangePart, records, limit float64) f
 	return high
 }
 
-// read is like recordRange.split, but first holds up to count records that compaction has left. The
+// read is like Range.split, but first holds up to count records that compaction has left. The
 // records between them are counted as superseded.
-func (r *compactedReader) read(l recordRange, m *consumer, count float64) (first, rest recordRange) {
+func (r *compactedReader) read(l backlog.Range, m *consumer, count float64) (first, rest backlog.Range) {
 	parts := r.compactedParts(&l, m)
 	if len(parts) == 0 {
-		return l.split(min(count, l.count))
+		return l.Split(min(count, l.Count))
 	}
-	offsets := offsetsHolding(&l, parts, count, l.count)
-	first, rest = l.split(offsets)
+	offsets := offsetsHolding(&l, parts, count, l.Count)
+	first, rest = l.Split(offsets)
 	for i := range parts {
-		first.count -= r.countSuperseded(&l, m, &parts[i], offsets)
+		first.Count -= r.countSuperseded(&l, m, &parts[i], offsets)
 	}
-	if first.count = min(count, max(0, first.count)); first.count > recordCountEpsilon && first.count < offsets/2 {
+	if first.Count = min(count, max(0, first.Count)); first.Count > backlog.Epsilon && first.Count < offsets/2 {
 		// Most survivors are near the end. Shorten the range so that its middle is their median.
-		median, _ := l.split(offsetsHolding(&l, parts, first.count/2, offsets))
-		first.from = max(first.from, median.to-(first.to-median.to))
+		median, _ := l.Split(offsetsHolding(&l, parts, first.Count/2, offsets))
+		first.From = max(first.From, median.To-(first.To-median.To))
 	}
 	return first, rest
 }
 
-func (r *compactedReader) countSuperseded(l *recordRange, m *consumer, p *rangePart, offsets float64) float64 {
+func (r *compactedReader) countSuperseded(l *backlog.Range, m *consumer, p *rangePart, offsets float64) float64 {
 	n, gone := p.superseded(l, offsets), *l
-	gone.count = n * r.group.metrics.identicalMemberCount
+	gone.Count = n * r.group.metrics.identicalMemberCount
 	r.group.attributeRecordsToStreams(&gone, m, p.topic, func(e *unprocessedRecords, amount float64) { e.superseded += amount })
 	return n
 }
 
 // removeSuperseded counts the superseded records of a topic, or of anyTopic, in a range that the group
 // will never read, and returns their number.
-func (r *compactedReader) removeSuperseded(l *recordRange, m *consumer, topic int) (n float64) {
+func (r *compactedReader) removeSuperseded(l *backlog.Range, m *consumer, topic int) (n float64) {
 	if r == nil {
 		return 0
 	}
 	for _, p := range r.compactedParts(l, m) {
 		if topic == anyTopic || p.topic == topic {
-			n += r.countSuperseded(l, m, &p, l.count)
+			n += r.countSuperseded(l, m, &p, l.Count)
 		}
 	}
 	return n
@@ -167,9 +168,9 @@ func (r *compactedReader) finish() {
 	g := r.group
 	before := slices.Clone(g.unprocessedCountsByStream)
 	for _, i := range g.laggingMembers {
-		q := &g.members[i].brokerBacklog
-		for k := q.headIndex; k < len(q.ranges); k++ {
-			r.removeSuperseded(&q.ranges[k], &g.members[i], anyTopic)
+		ranges := g.members[i].brokerBacklog.Ranges()
+		for k := range ranges {
+			r.removeSuperseded(&ranges[k], &g.members[i], anyTopic)
 		}
 	}
 	for _, p := range g.blockedPartitions {
@@ -178,7 +179,7 @@ func (r *compactedReader) finish() {
 			r.removeSuperseded(&x.backlog[k], nil, anyTopic)
 		}
 		if x.recordsVisibleAt <= g.now {
-			r.removeSuperseded(&recordRange{count: g.arrivedWhileBlocked(p, g.now), from: x.blockedSince, to: min(g.now, g.timeline.loadEnd), partition: p}, nil, anyTopic)
+			r.removeSuperseded(&backlog.Range{Count: g.arrivedWhileBlocked(p, g.now), From: x.blockedSince, To: min(g.now, g.timeline.loadEnd), Partition: p}, nil, anyTopic)
 		}
 	}
 	for k := range before {

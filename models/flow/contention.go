@@ -4,6 +4,8 @@ import (
 	"math"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
@@ -35,7 +37,7 @@ type catchUpContention struct {
 
 // recordContention records the share of each topic's records that competed with catch-up traffic in
 // a step.
-func (cs *catchUpSimulator) recordContention(step timeSpan) {
+func (cs *catchUpSimulator) recordContention(step timespan.Span) {
 	var busiest catchUpFetchStats
 	sum := 0.0
 	for _, b := range cs.brokers {
@@ -47,7 +49,7 @@ func (cs *catchUpSimulator) recordContention(step timeSpan) {
 			busiest = n
 		}
 	}
-	if step.from = max(step.from, sim.Time(cs.spec.Warmup)); busiest.bytesPerSecond == 0 || step.to <= step.from {
+	if step.From = max(step.From, sim.Time(cs.spec.Warmup)); busiest.bytesPerSecond == 0 || step.To <= step.From {
 		return
 	}
 	if cs.contentionByTopic == nil {
@@ -94,19 +96,19 @@ func (cs *catchUpSimulator) writeRatesSharingCatchUpFetchers() []float64 {
 
 // addContention records that the given fraction of a topic's records competed with catch-up traffic
 // during one step.
-func (cs *catchUpSimulator) addContention(topic int, c *catchUpContention, step timeSpan, share float64, traffic catchUpFetchStats) {
+func (cs *catchUpSimulator) addContention(topic int, c *catchUpContention, step timespan.Span, share float64, traffic catchUpFetchStats) {
 	if share <= 0 {
 		return
 	}
 	if c.recordsByStream == nil {
-		c.start, c.recordsByStream = step.from, make([]float64, len(cs.streamIndexesByTopic[topic]))
+		c.start, c.recordsByStream = step.From, make([]float64, len(cs.streamIndexesByTopic[topic]))
 	}
 	records := 0.0
 	for k, i := range cs.streamIndexesByTopic[topic] {
-		n := share * cs.regularLoad.ratesByStream[i] * step.to.Sub(step.from).Seconds()
+		n := share * cs.regularLoad.ratesByStream[i] * step.To.Sub(step.From).Seconds()
 		c.recordsByStream[k], records = c.recordsByStream[k]+n, records+n
 	}
-	c.durationNanos, c.affectedRecords, c.weightedByteRate = c.durationNanos+float64(step.to-step.from), c.affectedRecords+records, c.weightedByteRate+records*traffic.bytesPerSecond
+	c.durationNanos, c.affectedRecords, c.weightedByteRate = c.durationNanos+float64(step.To-step.From), c.affectedRecords+records, c.weightedByteRate+records*traffic.bytesPerSecond
 	c.weightedPeerCount, c.weightedFetcherCount = c.weightedPeerCount+records*float64(traffic.peerBrokerCount), c.weightedFetcherCount+records*float64(traffic.fetcherCount)
 	if c.weightedReplicaCount += records * float64(traffic.replicaCount); traffic.throttled {
 		c.throttledRecords += records
@@ -213,7 +215,7 @@ func (sm *simulation) addContendedConsumerMetrics(group int, g *consumerGroup, b
 		if err != nil {
 			return nil, 0, err
 		}
-		total, groupIndex := recordCountEpsilon, sm.groupIndexInTopic(group, topic)
+		total, groupIndex := backlog.Epsilon, sm.groupIndexInTopic(group, topic)
 		for _, i := range sm.streamIndexesByTopic[topic] {
 			total += sm.streams[i].recordsBetween(sim.Time(sm.spec.Warmup), ends)
 		}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/controller"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
@@ -20,14 +21,14 @@ const firstControllerID = 101
 
 // A voterOutage is a period in which the process of a controller is down or paused.
 type voterOutage struct {
-	timeSpan
+	timespan.Span
 	clusterIndex, voter int
 	kind                scenario.FaultKind // ControllerCrash, MachineLoss, BrokerPause or BrokerStop
 }
 
 // A quorumPeriod is a period in which a cluster's active controller does not change.
 type quorumPeriod struct {
-	timeSpan
+	timespan.Span
 	voter       int  // the active controller, or the last active one if isActive is false
 	isActive    bool // false during an election and while the quorum is lost
 	hasMajority bool
@@ -39,25 +40,25 @@ type quorumHistory []quorumPeriod
 
 // periodAt returns the period that contains the given time.
 func (h quorumHistory) periodAt(at sim.Time) *quorumPeriod {
-	return &h[slices.IndexFunc(h, func(p quorumPeriod) bool { return at < p.to || p.to == sim.Never })]
+	return &h[slices.IndexFunc(h, func(p quorumPeriod) bool { return at < p.To || p.To == sim.Never })]
 }
 
 // nextActiveTime returns the first time, from the given one on, at which a controller is active. It
 // returns Never if there is none. An empty history always has an active controller.
 func (h quorumHistory) nextActiveTime(at sim.Time) sim.Time {
 	for _, p := range h {
-		if !p.isActive && p.from <= at && at < p.to {
-			at = p.to
+		if !p.isActive && p.From <= at && at < p.To {
+			at = p.To
 		}
 	}
 	return at
 }
 
 // activePeriodsOf returns the periods in which a voter is the active controller.
-func (h quorumHistory) activePeriodsOf(voter int) (periods []timeSpan) {
+func (h quorumHistory) activePeriodsOf(voter int) (periods []timespan.Span) {
 	for _, p := range h {
 		if p.isActive && p.voter == voter {
-			periods = append(periods, p.timeSpan)
+			periods = append(periods, p.Span)
 		}
 	}
 	return periods
@@ -65,7 +66,7 @@ func (h quorumHistory) activePeriodsOf(voter int) (periods []timeSpan) {
 
 // start ends the last period at the given time and begins a new one.
 func (h *quorumHistory) start(at sim.Time, p quorumPeriod) {
-	(*h)[len(*h)-1].to, p.timeSpan = at, timeSpan{at, sim.Never}
+	(*h)[len(*h)-1].To, p.Span = at, timespan.Span{From: at, To: sim.Never}
 	*h = append(*h, p)
 }
 
@@ -139,11 +140,11 @@ func (sm *simulation) appendControllerFault(all []brokerFault, f *scenario.Fault
 func (sm *simulation) stopController(f *scenario.Fault, voter int) bool {
 	at := sim.Time(f.At)
 	if slices.ContainsFunc(sm.controllerOutages, func(x voterOutage) bool {
-		return x.clusterIndex == f.Target.Cluster && x.voter == voter && x.contains(at)
+		return x.clusterIndex == f.Target.Cluster && x.voter == voter && x.Contains(at)
 	}) {
 		return false
 	}
-	sm.controllerOutages = append(sm.controllerOutages, voterOutage{timeSpan{at, at.Add(f.Duration)}, f.Target.Cluster, voter, voterFaultKind(f.Kind)})
+	sm.controllerOutages = append(sm.controllerOutages, voterOutage{timespan.Span{From: at, To: at.Add(f.Duration)}, f.Target.Cluster, voter, voterFaultKind(f.Kind)})
 	return true
 }
 
@@ -167,7 +168,7 @@ func (sm *simulation) voterOutages(clusterIndex int, all []brokerFault) []voterO
 		// A fault has no brokers left once an operator has replaced them.
 		if b := &all[i]; b.partition == nil && len(b.brokers) > 0 && sm.cluster.clusterOf(b.brokers[0]) == clusterIndex {
 			for _, id := range sm.cluster.colocatedControllers(sm.spec, b) {
-				outages = append(outages, voterOutage{timeSpan{b.at, b.restartAt()}, clusterIndex, id - firstControllerID, voterFaultKind(b.kind)})
+				outages = append(outages, voterOutage{timespan.Span{From: b.at, To: b.restartAt()}, clusterIndex, id - firstControllerID, voterFaultKind(b.kind)})
 			}
 		}
 	}
@@ -181,12 +182,12 @@ func (sm *simulation) simulateQuorum(clusterIndex int, all []brokerFault) quorum
 	var times []sim.Time
 	for i := range outages {
 		if x := &outages[i]; x.kind != scenario.BrokerPause { // A controller votes halfway through its startup (votingStartupFraction in models/batch).
-			x.to = x.to.Add(c.Brokers[0].Hardware.CleanLoad.Median / 2)
+			x.To = x.To.Add(c.Brokers[0].Hardware.CleanLoad.Median / 2)
 		}
-		times = append(times, outages[i].from, outages[i].to)
+		times = append(times, outages[i].From, outages[i].To)
 	}
 	for _, p := range sm.networkPartitions {
-		times = append(times, p.from, p.to)
+		times = append(times, p.From, p.To)
 	}
 	slices.Sort(times)
 	q := newQuorumSimulation(c, sm.seed, clusterIndex)
@@ -196,7 +197,7 @@ func (sm *simulation) simulateQuorum(clusterIndex int, all []brokerFault) quorum
 		}
 		q.completeElectionBy(at)
 		for v := range c.VoterCount() {
-			if i := slices.IndexFunc(outages, func(x voterOutage) bool { return x.voter == v && x.contains(at) }); i >= 0 {
+			if i := slices.IndexFunc(outages, func(x voterOutage) bool { return x.voter == v && x.Contains(at) }); i >= 0 {
 				q.apply(at, q.quorum.OnVoterDown(at, kafka.BrokerID(v), outages[i].cause(), q.draws()))
 			} else if sm.isVoterIsolated(clusterIndex, v, at) {
 				q.apply(at, q.quorum.OnVoterDown(at, kafka.BrokerID(v), controller.VoterUnreachable, q.draws()))
@@ -226,7 +227,7 @@ func (sm *simulation) isVoterIsolated(clusterIndex, voter int, at sim.Time) bool
 	voters, reachable := sm.spec.Clusters[clusterIndex].VoterCount(), 0
 	for other := range voters {
 		if other == voter || !slices.ContainsFunc(sm.networkPartitions, func(p *networkPartition) bool {
-			return p.clusterIndex == clusterIndex && p.contains(at) && p.voterSides[voter].isCutOffFrom(p.voterSides[other])
+			return p.clusterIndex == clusterIndex && p.Contains(at) && p.voterSides[voter].isCutOffFrom(p.voterSides[other])
 		}) {
 			reachable++
 		}
@@ -251,7 +252,7 @@ func newQuorumSimulation(c *scenario.Cluster, seed uint64, clusterIndex int) *qu
 	config.FetchTimeout, config.ElectionTimeout = c.Config.QuorumFetchTimeout, c.Config.QuorumElectionTimeout
 	return &quorumSimulation{
 		quorum: controller.NewQuorum(config, voters), electionEndsAt: sim.Never, random: rng.New(seed, fmt.Sprint("cluster/", clusterIndex+1), "quorum"),
-		history: quorumHistory{{timeSpan{-1, sim.Never}, first, true, true}},
+		history: quorumHistory{{timespan.Span{From: -1, To: sim.Never}, first, true, true}},
 	}
 }
 
@@ -305,8 +306,8 @@ func (sm *simulation) simulateQuorums() {
 func (sm *simulation) losesRackWithoutLiveBrokers() bool {
 	_, last := sm.loadAndRunEnd()
 	return slices.ContainsFunc(sm.controllerOutages, func(o voterOutage) bool {
-		return o.from < last && !slices.ContainsFunc(sm.brokerFaults, func(b brokerFault) bool {
-			return b.at == o.from && slices.Contains(b.failedControllerIDs, firstControllerID+o.voter)
+		return o.From < last && !slices.ContainsFunc(sm.brokerFaults, func(b brokerFault) bool {
+			return b.at == o.From && slices.Contains(b.failedControllerIDs, firstControllerID+o.voter)
 		})
 	})
 }
@@ -336,7 +337,7 @@ func (sm *simulation) quorumOf(clusterIndex int) quorumHistory {
 func (sm *simulation) quorumLossWarnings() (warnings []diag.Warning) {
 	_, last := sm.loadAndRunEnd()
 	for c, h := range sm.quorumByCluster {
-		if slices.ContainsFunc(h, func(p quorumPeriod) bool { return !p.hasMajority && min(p.to, last).Sub(p.from) > time.Second }) {
+		if slices.ContainsFunc(h, func(p quorumPeriod) bool { return !p.hasMajority && min(p.To, last).Sub(p.From) > time.Second }) {
 			name := ""
 			if len(sm.spec.Clusters) > 1 {
 				name = " of cluster " + sm.spec.Clusters[c].Name

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -52,14 +53,14 @@ func (sm *simulation) sessionEnd(g *scenario.Group, lastContact sim.Time, timeou
 
 // A coordinatorPeriod is a period in which a group's coordinator does not change.
 type coordinatorPeriod struct {
-	timeSpan
+	timespan.Span
 	broker kafka.BrokerID
 }
 
 // coordinatorAt returns a group's coordinator at the given time.
 func (sm *simulation) coordinatorAt(g *scenario.Group, at sim.Time) kafka.BrokerID {
 	periods := sm.coordinatorPeriods(g)
-	return periods[slices.IndexFunc(periods, func(p coordinatorPeriod) bool { return at < p.to })].broker
+	return periods[slices.IndexFunc(periods, func(p coordinatorPeriod) bool { return at < p.To })].broker
 }
 
 // offsetsReplicasOf returns the replicas of a group's partition of __consumer_offsets.
@@ -74,10 +75,10 @@ func (sm *simulation) offsetsReplicasOf(g *scenario.Group) []kafka.BrokerID {
 func (sm *simulation) coordinatorPeriods(g *scenario.Group) []coordinatorPeriod {
 	c := &sm.spec.Clusters[g.Cluster].Config
 	replicas := sm.offsetsReplicasOf(g)
-	periods, restoredAt := []coordinatorPeriod{{timeSpan{0, sim.Never}, replicas[0]}}, sim.Never
+	periods, restoredAt := []coordinatorPeriod{{timespan.Span{From: 0, To: sim.Never}, replicas[0]}}, sim.Never
 	elect := func(at sim.Time, broker kafka.BrokerID) {
-		periods[len(periods)-1].to = at
-		periods, restoredAt = append(periods, coordinatorPeriod{timeSpan{at, sim.Never}, broker}), sim.Never
+		periods[len(periods)-1].To = at
+		periods, restoredAt = append(periods, coordinatorPeriod{timespan.Span{From: at, To: sim.Never}, broker}), sim.Never
 	}
 	for i := range sm.brokerFaults {
 		b := &sm.brokerFaults[i]

@@ -4,7 +4,9 @@ import (
 	"math"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/rebalance"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -27,10 +29,10 @@ func (g *consumerGroup) updateCoordinatorConnection(member int32) {
 
 // awaitCommit stops a member that commits after each poll until its first commit in an outage times out.
 // Its later commits fail at once while it looks for the coordinator (commitPositions in models/batch).
-func (g *consumerGroup) awaitCommit(member int32, outage timeSpan) {
+func (g *consumerGroup) awaitCommit(member int32, outage timespan.Span) {
 	if g.spec.Commit == scenario.CommitAfterEachPoll && g.share == nil && g.membership.Members[member].Up {
 		g.markLagging(member)
-		g.members[member].commitReturnsAt = min(outage.from.Add(g.spec.Config.RequestTimeout), outage.to)
+		g.members[member].commitReturnsAt = min(outage.From.Add(g.spec.Config.RequestTimeout), outage.To)
 		g.identicalMemberSetsStale = true
 	}
 }
@@ -48,34 +50,34 @@ func (g *consumerGroup) redeliverAfterCoordinatorOutage(v *rebalance.OwnershipCh
 	}
 	x, m := &g.partitions[v.Partition], &g.members[v.Member]
 	m.lostPartitionsAt = v.At
-	uncommitted := timeSpan{max(0, m.lastCommitTime(g, outage.from)), processedUntil}
-	if !g.connectivity.canFetchDuring(v.Member, v.Partition, timeSpan{outage.from, min(outage.to, v.At)}) {
-		uncommitted.to = min(uncommitted.to, outage.from)
+	uncommitted := timespan.Span{From: max(0, m.lastCommitTime(g, outage.From)), To: processedUntil}
+	if !g.connectivity.canFetchDuring(v.Member, v.Partition, timespan.Span{From: outage.From, To: min(outage.To, v.At)}) {
+		uncommitted.To = min(uncommitted.To, outage.From)
 	}
 	arrived := g.partitionArrivals(x, uncommitted)
 	records := arrived
 	for _, l := range x.backlog { // These records are unprocessed, or already marked for redelivery.
-		if l.from < uncommitted.to && l.to > uncommitted.from {
-			records -= l.count
+		if l.From < uncommitted.To && l.To > uncommitted.From {
+			records -= l.Count
 		}
 	}
-	if records > recordCountEpsilon {
-		end := uncommitted.from.Add(scaleDuration(uncommitted.to.Sub(uncommitted.from), records/arrived))
+	if records > backlog.Epsilon {
+		end := uncommitted.From.Add(timespan.Scale(uncommitted.To.Sub(uncommitted.From), records/arrived))
 		x.backlog = slices.Insert(x.backlog, 0,
-			recordRange{count: records, from: uncommitted.from, to: end, partition: v.Partition, redelivered: true})
+			backlog.Range{Count: records, From: uncommitted.From, To: end, Partition: v.Partition, Redelivered: true})
 	}
 }
 
 // canFetchDuring reports whether a member can reach the leader of a partition in the middle of a period.
-func (c *groupConnectivity) canFetchDuring(member, p int32, period timeSpan) bool {
-	return c.canFetch(member, p, period.from+(period.to-period.from)/2)
+func (c *groupConnectivity) canFetchDuring(member, p int32, period timespan.Span) bool {
+	return c.canFetch(member, p, period.From+(period.To-period.From)/2)
 }
 
 // processReassignedPartitions counts the duplicates of a Java member that reconnects after other members
 // have taken over its partitions. The first broker that it reaches serves its fetches at once. The member
 // finds the coordinator retry.backoff.ms later, and handles its removal after the poll that is then in
 // progress (AbstractCoordinator.ensureCoordinatorReady).
-func (g *consumerGroup) processReassignedPartitions(member int32, outage timeSpan) {
+func (g *consumerGroup) processReassignedPartitions(member int32, outage timespan.Span) {
 	m, c := &g.members[member], &g.membership.Members[member]
 	if !g.rules.FetchesOnlyInPoll || g.share != nil || !c.Up || c.Paused || g.isHung(member) {
 		return
@@ -89,12 +91,12 @@ func (g *consumerGroup) processReassignedPartitions(member int32, outage timeSpa
 	for _, p := range lost {
 		x := &g.partitions[p]
 		if g.connectivity.canFetchDuring(member, p, outage) { // The member has consumed it along with the new owner.
-			reassigned := timeSpan{max(outage.from, m.lostPartitionsAt), g.now}
-			g.countStaleRecords(x, reassigned.from, g.partitionArrivals(x, reassigned))
+			reassigned := timespan.Span{From: max(outage.From, m.lostPartitionsAt), To: g.now}
+			g.countStaleRecords(x, reassigned.From, g.partitionArrivals(x, reassigned))
 			continue
 		}
 		records := min(g.partitionArrivals(x, outage)*onFirstBroker, limit) / float64(len(lost))
-		g.countStaleRecords(x, outage.from, records)
+		g.countStaleRecords(x, outage.From, records)
 	}
 }
 
@@ -110,10 +112,10 @@ func (g *consumerGroup) countStaleRecords(x *groupPartition, createdAt sim.Time,
 }
 
 // partitionArrivals returns the number of records that arrive in a partition during a period.
-func (g *consumerGroup) partitionArrivals(x *groupPartition, period timeSpan) (records float64) {
-	for k := 0; k < len(g.streams) && period.from < period.to; k++ {
+func (g *consumerGroup) partitionArrivals(x *groupPartition, period timespan.Span) (records float64) {
+	for k := 0; k < len(g.streams) && period.From < period.To; k++ {
 		if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex {
-			records += s.recordFractionOfPartition(x.partitionNumber) * s.recordsBetween(period.from, period.to)
+			records += s.recordFractionOfPartition(x.partitionNumber) * s.recordsBetween(period.From, period.To)
 		}
 	}
 	return records

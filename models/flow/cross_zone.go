@@ -3,6 +3,7 @@ package flow
 import (
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -181,19 +182,19 @@ func (sm *simulation) crossZoneTraffic(intervals []steadyInterval) tally.CrossZo
 	sum := tally.CrossZoneTraffic{Seconds: (sm.spec.Duration - sm.spec.Warmup).Seconds()}
 	for i := range intervals {
 		w := &intervals[i]
-		span := sm.measuredPartOf(timeSpan{w.from, w.to})
-		if span.to <= span.from {
+		span := sm.measuredPartOf(timespan.Span{From: w.from, To: w.to})
+		if span.To <= span.From {
 			continue
 		}
 		for k, copies := range w.crossZoneCopiesByStream {
-			bytes := sm.streams[k].recordsBetween(span.from, span.to) * float64(sm.streams[k].meanRecordBytes)
+			bytes := sm.streams[k].recordsBetween(span.From, span.To) * float64(sm.streams[k].meanRecordBytes)
 			sum.Producers += float64(bytes * copies.Producers)
 			sum.Replication += float64(bytes * copies.Replication)
 			sum.Consumers += float64(bytes * copies.Consumers)
 		}
 		for b, extra := range w.extraTrafficByBroker {
 			if extra.networkIn != 0 && len(sm.racks.names[sm.cluster.clusterOf(kafka.BrokerID(b+1))]) > 1 {
-				sum.Replication += float64((extra.networkIn - sm.remoteReadRate(kafka.BrokerID(b+1), w.from)) * span.to.Sub(span.from).Seconds())
+				sum.Replication += float64((extra.networkIn - sm.remoteReadRate(kafka.BrokerID(b+1), w.from)) * span.To.Sub(span.From).Seconds())
 			}
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -20,7 +21,7 @@ func isDegradation(f *scenario.Fault) bool {
 
 // A degradedPeriod is a period in which a cluster is degraded in one way.
 type degradedPeriod struct {
-	timeSpan
+	timespan.Span
 	request               impact.Degradation // at the mean load, once the period has been sampled
 	streamIndexesByWriter []int
 	streamSharesByWriter  []float64             // fraction of its record stream that each writer sends
@@ -71,7 +72,7 @@ func (sm *simulation) sampleDegradedPeriods(clusterIndex int, faults []degrading
 	boundaries := sm.degradationBoundaries(faults, disks)
 	shrinkAt := sim.Never // when the followers that are falling behind leave the ISR
 	for i := 1; i < len(boundaries); i++ {
-		x := sm.newDegradedPeriod(clusterIndex, timeSpan{boundaries[i-1], boundaries[i]}, faults, disks)
+		x := sm.newDegradedPeriod(clusterIndex, timespan.Span{From: boundaries[i-1], To: boundaries[i]}, faults, disks)
 		if len(x.request.Faults) == 0 || len(x.request.Writers) == 0 {
 			shrinkAt = sim.Never
 			continue
@@ -88,13 +89,13 @@ func (sm *simulation) sampleDegradedPeriods(clusterIndex int, faults []degrading
 		} else if limit := sm.spec.Clusters[clusterIndex].Config.ReplicaLagTimeMax; shrinkAt == sim.Never {
 			// Leaders check their followers every half of replica.lag.time.max.ms
 			// (ReplicaManager.startup), each with its own phase. This is the mean.
-			shrinkAt = x.from.Add(limit + limit/4)
+			shrinkAt = x.From.Add(limit + limit/4)
 		}
 		after := x
-		if x.to = min(x.to, shrinkAt); x.from < x.to {
+		if x.To = min(x.To, shrinkAt); x.From < x.To {
 			periods = append(periods, x)
 		}
-		if after.from = max(after.from, shrinkAt); after.from < after.to {
+		if after.From = max(after.From, shrinkAt); after.From < after.To {
 			after.request.AfterISRShrink = true
 			if err := sm.sampleDegradedPeriod(&after, draw); err != nil {
 				return nil, err
@@ -109,50 +110,50 @@ func (sm *simulation) sampleDegradedPeriods(clusterIndex int, faults []degrading
 func (sm *simulation) degradationBoundaries(faults []degradingFault, disks []throttledDiskPeriod) (times []sim.Time) {
 	for i := range faults {
 		f := &faults[i]
-		times = append(times, f.from, f.to)
+		times = append(times, f.From, f.To)
 		for k := range sm.brokerFaults {
-			if b := &sm.brokerFaults[k]; b.at < f.to && f.from < b.restartAt() && slices.ContainsFunc(b.brokers, f.namesBroker) {
-				times = append(times, max(f.from, b.at), min(f.to, b.restartAt()))
+			if b := &sm.brokerFaults[k]; b.at < f.To && f.From < b.restartAt() && slices.ContainsFunc(b.brokers, f.namesBroker) {
+				times = append(times, max(f.From, b.at), min(f.To, b.restartAt()))
 			}
 		}
 	}
 	for _, d := range disks {
-		times = append(times, d.from, d.to)
+		times = append(times, d.From, d.To)
 	}
 	slices.Sort(times)
 	return slices.Compact(times)
 }
 
 // newDegradedPeriod describes a cluster and its active faults during a period.
-func (sm *simulation) newDegradedPeriod(clusterIndex int, span timeSpan, faults []degradingFault, disks []throttledDiskPeriod) degradedPeriod {
-	x := degradedPeriod{timeSpan: span, request: impact.Degradation{ClusterIndex: clusterIndex, Duration: span.to.Sub(span.from)}}
-	active := slices.DeleteFunc(slices.Clone(faults), func(f degradingFault) bool { return span.from < f.from || f.to <= span.from })
+func (sm *simulation) newDegradedPeriod(clusterIndex int, span timespan.Span, faults []degradingFault, disks []throttledDiskPeriod) degradedPeriod {
+	x := degradedPeriod{Span: span, request: impact.Degradation{ClusterIndex: clusterIndex, Duration: span.To.Sub(span.From)}}
+	active := slices.DeleteFunc(slices.Clone(faults), func(f degradingFault) bool { return span.From < f.From || f.To <= span.From })
 	if len(active) == 0 {
 		return x
 	}
 	offset := sm.cluster.brokerIDOffsets[clusterIndex]
 	for _, d := range disks {
-		if d.from <= span.from && span.from < d.to {
+		if d.From <= span.From && span.From < d.To {
 			x.request.ThrottledBrokerIDs = append(x.request.ThrottledBrokerIDs, int(d.broker)-offset)
 			x.request.IsDiskCreditUsedUp = x.request.IsDiskCreditUsedUp || d.isCreditUsedUp
 			x.request.ThrottleRatio = min(cmp.Or(x.request.ThrottleRatio, math.Inf(1)), d.throttleRatio())
 		}
 	}
-	sm.cluster.setPlacementToTime(span.from)
+	sm.cluster.setPlacementToTime(span.From)
 	load := sm.loadSpanOf(span)
 	for t := range sm.spec.Topics {
 		writers := len(x.request.Writers)
 		for _, i := range sm.streamIndexesByTopic[t] {
-			if sm.spec.Topics[t].Cluster == clusterIndex && sm.streams[i].peakRate(load.from, load.to) > 0 {
+			if sm.spec.Topics[t].Cluster == clusterIndex && sm.streams[i].peakRate(load.From, load.To) > 0 {
 				sm.addWriters(&x, i, active)
 			}
 		}
 		if len(x.request.Writers) > writers {
-			x.request.Topics = append(x.request.Topics, impact.DegradedTopic{TopicIndex: t, Config: sm.specAt(span.from).Topics[t].Config, Replicas: sm.localPlacementOf(t)})
+			x.request.Topics = append(x.request.Topics, impact.DegradedTopic{TopicIndex: t, Config: sm.specAt(span.From).Topics[t].Config, Replicas: sm.localPlacementOf(t)})
 		}
 	}
 	for i := range active {
-		if f, ok := sm.faultForSampler(&active[i], span.from); ok {
+		if f, ok := sm.faultForSampler(&active[i], span.From); ok {
 			x.request.Faults = append(x.request.Faults, f)
 			x.request.HasBusyConnections = x.request.HasBusyConnections || active[i].isBusyConnection
 		}
@@ -162,9 +163,9 @@ func (sm *simulation) newDegradedPeriod(clusterIndex int, span timeSpan, faults 
 
 // loadSpanOf returns the part of a period in which producers generate records. For a period after
 // the end of the load, it is the load's last second, because producers may still hold a backlog.
-func (sm *simulation) loadSpanOf(x timeSpan) timeSpan {
+func (sm *simulation) loadSpanOf(x timespan.Span) timespan.Span {
 	loadEnd, _ := sm.loadAndRunEnd()
-	return timeSpan{min(x.from, max(0, loadEnd.Add(-time.Second))), min(x.to, loadEnd)}
+	return timespan.Span{From: min(x.From, max(0, loadEnd.Add(-time.Second))), To: min(x.To, loadEnd)}
 }
 
 // localPlacementOf returns the replicas of a topic's partitions, with the broker IDs that they have
@@ -195,13 +196,13 @@ func (sm *simulation) sampleDegradedPeriod(x *degradedPeriod, draw int) (err err
 
 // requestsAtPeakAndMean returns a period's request with the peak and the mean rates of its writers.
 func (sm *simulation) requestsAtPeakAndMean(x *degradedPeriod) (peak, mean impact.Degradation, isMeanMuchLower bool) {
-	load := sm.loadSpanOf(x.timeSpan)
+	load := sm.loadSpanOf(x.Span)
 	peak, mean = x.request, x.request
 	peak.Writers, mean.Writers = slices.Clone(peak.Writers), slices.Clone(mean.Writers)
 	peakSum, meanSum := 0.0, 0.0
 	for w, i := range x.streamIndexesByWriter {
 		s := &sm.streams[i]
-		highest, peakRate, meanRate := s.peakRate(0, s.rateCurve.End()), s.peakRate(load.from, load.to), s.recordsBetween(load.from, load.to)/load.to.Sub(load.from).Seconds()
+		highest, peakRate, meanRate := s.peakRate(0, s.rateCurve.End()), s.peakRate(load.From, load.To), s.recordsBetween(load.From, load.To)/load.To.Sub(load.From).Seconds()
 		peak.Writers[w].Rate.Peak = unit.Rate(x.streamSharesByWriter[w] * roundRateUp(peakRate, highest))
 		mean.Writers[w].Rate.Peak = unit.Rate(x.streamSharesByWriter[w] * roundRateUp(meanRate, highest))
 		peakSum, meanSum = peakSum+peakRate, meanSum+meanRate
@@ -227,21 +228,21 @@ func (sm *simulation) applyDegradedWrites(x *degradedPeriod) {
 		offset := offsetByStream[i]
 		for _, l := range x.atPeakLoad.Writers[w].Limits {
 			fraction := l.RecordFraction * x.streamSharesByWriter[w]
-			limit := writeLimit{timeSpan: x.timeSpan, streamIndex: i, recordFraction: fraction, maxRecordsPerSecond: l.RecordsPerSecond, fractionOffset: offset, slowsFetches: slowsFetches}
+			limit := writeLimit{Span: x.Span, streamIndex: i, recordFraction: fraction, maxRecordsPerSecond: l.RecordsPerSecond, fractionOffset: offset, slowsFetches: slowsFetches}
 			limit.hasSampledAckGap = l.RecordsPerSecond > 0 // Without any acknowledgement, the gap outlasts the sample.
 			if x.saturation != nil && x.saturation.IsComplete {
 				limit.hasSampledAckGap, limit.hasSampledStalls = true, true
 			}
 			sm.writeLimits = append(sm.writeLimits, limit)
-			limit.timeSpan, limit.maxRecordsPerSecond, limit.slowsFetches = timeSpan{x.to, x.to.Add(recoveryLimitDuration)}, l.RecoveryRecordsPerSecond, false
-			if limit.maxRecordsPerSecond > fraction*sm.streams[i].peakRate(limit.from, limit.to) { // A lower rate is noise, or an overload that simulateOverload covers.
+			limit.Span, limit.maxRecordsPerSecond, limit.slowsFetches = timespan.Span{From: x.To, To: x.To.Add(recoveryLimitDuration)}, l.RecoveryRecordsPerSecond, false
+			if limit.maxRecordsPerSecond > fraction*sm.streams[i].peakRate(limit.From, limit.To) { // A lower rate is noise, or an overload that simulateOverload covers.
 				sm.writeLimits = append(sm.writeLimits, limit)
 			}
 			offset += fraction
 		}
 		offsetByStream[i] += x.streamSharesByWriter[w]
 	}
-	if measured := sm.measuredPartOf(x.timeSpan); measured.from < measured.to && (x.saturation == nil || !x.saturation.IsComplete) {
+	if measured := sm.measuredPartOf(x.Span); measured.From < measured.To && (x.saturation == nil || !x.saturation.IsComplete) {
 		for k, topic := range x.request.Topics {
 			t := &sm.topicResults[topic.TopicIndex]
 			t.LongestProduceStall = max(t.LongestProduceStall, x.atPeakLoad.Topics[k].LongestWriteStall)
@@ -257,7 +258,7 @@ func affectsFetches(f scenario.Fault) bool {
 
 // measuredPartOf returns the part of a period between the warm-up and the end of the load. It is
 // empty or reversed if there is none.
-func (sm *simulation) measuredPartOf(x timeSpan) timeSpan {
+func (sm *simulation) measuredPartOf(x timespan.Span) timespan.Span {
 	loadEnd, _ := sm.loadAndRunEnd()
-	return timeSpan{max(x.from, sim.Time(sm.spec.Warmup)), min(x.to, loadEnd)}
+	return timespan.Span{From: max(x.From, sim.Time(sm.spec.Warmup)), To: min(x.To, loadEnd)}
 }

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -16,7 +18,7 @@ import (
 // A throttledDiskPeriod is a period in which a broker's page cache can no longer absorb a slow
 // disk, so that the disk limits the broker's writes.
 type throttledDiskPeriod struct {
-	timeSpan
+	timespan.Span
 	broker         kafka.BrokerID
 	isCreditUsedUp bool // the disk writes at its base speed, although it can burst
 	// acceptedBytes exceeds writtenBytes, because Linux tightens the limit gradually.
@@ -58,11 +60,11 @@ func (sm *simulation) throttledDiskPeriods(clusterIndex int, faults []degradingF
 		own := slices.DeleteFunc(slices.Clone(faults), func(f degradingFault) bool {
 			return f.scenarioFault.Kind != scenario.SlowDisk || !slices.ContainsFunc(sharers, f.namesBroker)
 		})
-		spans := make([]timeSpan, len(own))
+		spans := make([]timespan.Span, len(own))
 		for i := range own {
-			spans[i] = own[i].timeSpan
+			spans[i] = own[i].Span
 		}
-		for _, span := range unionSpans(spans) {
+		for _, span := range timespan.Union(spans) {
 			periods = append(periods, sm.simulateSlowDisk(b, sharers, own, span, unthrottled)...)
 		}
 	}
@@ -72,22 +74,22 @@ func (sm *simulation) throttledDiskPeriods(clusterIndex int, faults []degradingF
 // simulateSlowDisk feeds a broker's load to the batch model's disk, and returns when the page cache
 // cannot take all of it. sharers are the brokers that write to the disk. unthrottled holds the
 // periods in which other faults may reduce that load.
-func (sm *simulation) simulateSlowDisk(broker kafka.BrokerID, sharers []kafka.BrokerID, faults []degradingFault, span timeSpan, unthrottled []degradedPeriod) (periods []throttledDiskPeriod) {
+func (sm *simulation) simulateSlowDisk(broker kafka.BrokerID, sharers []kafka.BrokerID, faults []degradingFault, span timespan.Span, unthrottled []degradedPeriod) (periods []throttledDiskPeriod) {
 	machine := *sm.cluster.brokers[broker-1].Hardware
 	machine.PageCache *= unit.Bytes(len(sharers))
 	disk, full := host.NewDisk(&machine, 1, 0), host.ThrottledDirtyBytes(&machine)
-	sm.cluster.setPlacementToTime(span.from)
+	sm.cluster.setPlacementToTime(span.From)
 	bytesPerRecord, period, appended := sm.hostedBytesPerRecord(sharers), noIndex, 1.0
-	for now := max(0, span.from.Add(-diskWarmup)); now < span.to; {
+	for now := max(0, span.From.Add(-diskWarmup)); now < span.To; {
 		next := nextDiskStep(now, span)
-		if i := slices.IndexFunc(unthrottled, func(x degradedPeriod) bool { return x.from <= now && now < x.to }); i != period {
+		if i := slices.IndexFunc(unthrottled, func(x degradedPeriod) bool { return x.From <= now && now < x.To }); i != period {
 			if period, appended = i, 1; i >= 0 {
 				appended = sm.appendedFraction(&unthrottled[i], sharers)
 			}
 		}
-		load, wanted := sm.loadSpanOf(timeSpan{now, next}), 0.0
+		load, wanted := sm.loadSpanOf(timespan.Span{From: now, To: next}), 0.0
 		for i, bytes := range bytesPerRecord {
-			wanted += appended * bytes * sm.streams[i].recordsBetween(load.from, load.to) * float64(next-now) / float64(load.to-load.from)
+			wanted += appended * bytes * sm.streams[i].recordsBetween(load.From, load.To) * float64(next-now) / float64(load.To-load.From)
 		}
 		factor := slowdownFactorAt(faults, scenario.SlowDisk, now)
 		disk.SetSlowdown(now, factor)
@@ -96,11 +98,11 @@ func (sm *simulation) simulateSlowDisk(broker kafka.BrokerID, sharers []kafka.Br
 		trial.Append(now, 0, unit.Bytes(wanted))
 		allowed := float64(max(1, disk.ThrottleRatio(dirty)) * max(1, float64(trial.BytesWritten(next, 0)-written)))
 		excess := max(wanted-allowed, float64(trial.DirtyBytes(next, 0))-max(full, dirty))
-		if excess > 0 && now >= span.from {
+		if excess > 0 && now >= span.From {
 			disk.Append(now, 0, unit.Bytes(max(0, wanted-excess)))
 			flushed := float64(disk.BytesWritten(next, 0) - written)
 			isCreditUsedUp := machine.DiskBurst > machine.DiskWrite && flushed/next.Sub(now).Seconds()*factor < float64(machine.DiskWrite+machine.DiskBurst)/2
-			periods = appendThrottledStep(periods, throttledDiskPeriod{timeSpan{now, next}, broker, isCreditUsedUp, wanted - excess, flushed})
+			periods = appendThrottledStep(periods, throttledDiskPeriod{timespan.Span{From: now, To: next}, broker, isCreditUsedUp, wanted - excess, flushed})
 		} else {
 			disk = trial
 		}
@@ -111,9 +113,9 @@ func (sm *simulation) simulateSlowDisk(broker kafka.BrokerID, sharers []kafka.Br
 
 // appendThrottledStep appends a step, or merges it into the last period if it continues that period.
 func appendThrottledStep(periods []throttledDiskPeriod, x throttledDiskPeriod) []throttledDiskPeriod {
-	if n := len(periods); n > 0 && periods[n-1].to == x.from && periods[n-1].isCreditUsedUp == x.isCreditUsedUp {
+	if n := len(periods); n > 0 && periods[n-1].To == x.From && periods[n-1].isCreditUsedUp == x.isCreditUsedUp {
 		last := &periods[n-1]
-		last.to, last.acceptedBytes, last.writtenBytes = x.to, last.acceptedBytes+x.acceptedBytes, last.writtenBytes+x.writtenBytes
+		last.To, last.acceptedBytes, last.writtenBytes = x.To, last.acceptedBytes+x.acceptedBytes, last.writtenBytes+x.writtenBytes
 		return periods
 	}
 	return append(periods, x)
@@ -121,18 +123,18 @@ func appendThrottledStep(periods []throttledDiskPeriod, x throttledDiskPeriod) [
 
 // nextDiskStep returns the end of the step that starts now, before or during a slow disk's period.
 // The steps are short at first, because a small page cache fills within seconds.
-func nextDiskStep(now sim.Time, slow timeSpan) sim.Time {
-	if now < slow.from {
-		return min(slow.from, now.Add(time.Second))
+func nextDiskStep(now sim.Time, slow timespan.Span) sim.Time {
+	if now < slow.From {
+		return min(slow.From, now.Add(time.Second))
 	}
-	return min(slow.to, now.Add(max(minDiskStep, min(now.Sub(slow.from)/20, slow.to.Sub(slow.from)/maxDiskSteps))))
+	return min(slow.To, now.Add(max(minDiskStep, min(now.Sub(slow.From)/20, slow.To.Sub(slow.From)/maxDiskSteps))))
 }
 
 // appendedFraction returns the fraction of the offered bytes that the given brokers append to their
 // logs during a period.
 func (sm *simulation) appendedFraction(x *degradedPeriod, brokers []kafka.BrokerID) float64 {
-	bytes := sm.bytesByPartition(func(s *recordStream) float64 { return s.peakRate(x.from, x.to) })
-	offered, missing := recordCountEpsilon, 0.0
+	bytes := sm.bytesByPartition(func(s *recordStream) float64 { return s.peakRate(x.From, x.To) })
+	offered, missing := backlog.Epsilon, 0.0
 	for k, topic := range x.request.Topics {
 		for n, r := range x.atPeakLoad.Topics[k].Partitions {
 			p := sm.cluster.firstPartitionByTopic[topic.TopicIndex] + n
@@ -166,7 +168,7 @@ func (sm *simulation) hostedBytesPerRecord(brokers []kafka.BrokerID) []float64 {
 func slowdownFactorAt(faults []degradingFault, kind scenario.FaultKind, at sim.Time) float64 {
 	factor := 1.0
 	for i := range faults {
-		if f := &faults[i]; f.scenarioFault.Kind == kind && f.from <= at && at < f.to {
+		if f := &faults[i]; f.scenarioFault.Kind == kind && f.From <= at && at < f.To {
 			factor = f.scenarioFault.Factor
 		}
 	}

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/stats"
@@ -15,11 +17,11 @@ import (
 func (sm *simulation) addDegradedProduceLatency(producer int) (records float64) {
 	for k := range sm.degradedPeriods {
 		x := &sm.degradedPeriods[k]
-		span := sm.measuredPartOf(x.timeSpan)
+		span := sm.measuredPartOf(x.Span)
 		for w, i := range x.streamIndexesByWriter {
-			if s := &sm.streams[i]; s.isWrittenBy(producer) && span.from < span.to {
+			if s := &sm.streams[i]; s.isWrittenBy(producer) && span.From < span.To {
 				writes := &x.atMeanLoad.Writers[w]
-				n := s.recordsBetween(span.from, span.to) * x.streamSharesByWriter[w] * writes.RecordFraction
+				n := s.recordsBetween(span.From, span.To) * x.streamSharesByWriter[w] * writes.RecordFraction
 				sm.producers[producer].latency.MergeScaled(&writes.Latency, 1, n)
 				records += n
 			}
@@ -36,11 +38,11 @@ func (sm *simulation) addDegradedConsumerMetrics(group int, g *consumerGroup, ba
 		return 0, nil
 	}
 	delivery, lag := mergeBaselines(baselines)
-	whole := sm.measuredPartOf(timeSpan{0, sim.Never})
+	whole := sm.measuredPartOf(timespan.Span{From: 0, To: sim.Never})
 	for k := range sm.degradedPeriods {
 		x := &sm.degradedPeriods[k]
-		span, reads := sm.measuredPartOf(x.timeSpan), x.atMeanLoad.Groups[group]
-		if reads == nil || span.to <= span.from {
+		span, reads := sm.measuredPartOf(x.Span), x.atMeanLoad.Groups[group]
+		if reads == nil || span.To <= span.From {
 			continue
 		}
 		var healthyLag, slowest *stats.Sketch
@@ -55,14 +57,14 @@ func (sm *simulation) addDegradedConsumerMetrics(group int, g *consumerGroup, ba
 				return 0, err
 			}
 			groupIndex, degraded := sm.groupIndexInTopic(group, topic), &reads.DeliveryByTopic[t]
-			share := min(1-records[at], degraded.RecordFraction*sm.topicRecordsDuring(topic, span)/max(recordCountEpsilon, sm.topicRecordsDuring(topic, whole)))
+			share := min(1-records[at], degraded.RecordFraction*sm.topicRecordsDuring(topic, span)/max(backlog.Epsilon, sm.topicRecordsDuring(topic, whole)))
 			mergeWithQuantileDelay(&g.metrics.deliveryLatencyByTopic[at], delivery, &degraded.Latency, healthy.DeliveryLatencyByGroup[groupIndex], share*float64(delivery.Count())/float64(len(records)))
 			records[at], healthyLag = records[at]+share, healthy.LagTimeByGroup[groupIndex]
 			if degraded.Latency.Count() > 0 && (slowest == nil || degraded.Latency.Max() > slowest.Max()) {
 				slowest = &degraded.Latency
 			}
 		}
-		if share := min(1-contendedTime-time, float64(span.to-span.from)/float64(whole.to-whole.from)); slowest != nil {
+		if share := min(1-contendedTime-time, float64(span.To-span.From)/float64(whole.To-whole.From)); slowest != nil {
 			// If some records queue up, the sampled lag is unusable. The age of the others stands in.
 			mergeWithQuantileDelay(&g.metrics.lagTime, lag, cmp.Or(reads.LagTime, slowest), healthyLag, share*float64(lag.Count()))
 			g.metrics.addDegradedLagRecords(baselines, reads, share)
@@ -97,9 +99,9 @@ func (x *degradedPeriod) partitionRateOf(topic int) (rate unit.Rate) {
 }
 
 // topicRecordsDuring returns the number of records that a topic receives during a period.
-func (sm *simulation) topicRecordsDuring(topic int, x timeSpan) (records float64) {
+func (sm *simulation) topicRecordsDuring(topic int, x timespan.Span) (records float64) {
 	for _, i := range sm.streamIndexesByTopic[topic] {
-		records += sm.streams[i].recordsBetween(x.from, x.to)
+		records += sm.streams[i].recordsBetween(x.From, x.To)
 	}
 	return records
 }

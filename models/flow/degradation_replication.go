@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
@@ -23,7 +24,7 @@ type replicationLag struct {
 	// commitDelay is the age of the oldest record above the high watermark. Consumers cannot read
 	// those records until the follower catches up or leaves the ISR.
 	commitDelay                  time.Duration
-	underReplicated, underMinISR timeSpan
+	underReplicated, underMinISR timespan.Span
 }
 
 // applyReplicationLag adds the under-replication and the delivery delays that slow followers cause
@@ -36,7 +37,7 @@ func (sm *simulation) applyReplicationLag(periods []degradedPeriod) {
 			lags = make([]replicationLag, len(sm.cluster.replicasByPartition))
 		}
 		sm.growReplicationLag(x, lags)
-		if i+1 == len(periods) || periods[i+1].from > x.to || !periods[i+1].atPeakLoad.HasLaggingFollower() {
+		if i+1 == len(periods) || periods[i+1].From > x.To || !periods[i+1].atPeakLoad.HasLaggingFollower() {
 			sm.catchUpAfter(x, lags)
 			lags = nil
 		}
@@ -44,23 +45,23 @@ func (sm *simulation) applyReplicationLag(periods []degradedPeriod) {
 }
 
 func (sm *simulation) growReplicationLag(x *degradedPeriod, lags []replicationLag) {
-	written := sm.bytesByPartition(func(s *recordStream) float64 { return s.recordsBetween(x.from, x.to) })
-	load := sm.loadSpanOf(x.timeSpan)
+	written := sm.bytesByPartition(func(s *recordStream) float64 { return s.recordsBetween(x.From, x.To) })
+	load := sm.loadSpanOf(x.Span)
 	for k, topic := range x.request.Topics {
 		for n, r := range x.atPeakLoad.Topics[k].Partitions {
 			p := int32(sm.cluster.firstPartitionByTopic[topic.TopicIndex] + n)
 			l := &lags[p]
 			if r.CommitDeficit == 0 {
-				sm.releaseUncommittedRecords(p, l, x.from)
+				sm.releaseUncommittedRecords(p, l, x.From)
 			}
-			l.commitDelay += scaleDuration(x.to.Sub(x.from), r.CommitDeficit)
+			l.commitDelay += timespan.Scale(x.To.Sub(x.From), r.CommitDeficit)
 			if r.FollowerDeficit > 0 {
 				l.follower, l.missingBytes = sm.slowestFollower(x, topic.Replicas[n]), l.missingBytes+float64(r.FollowerDeficit*written[p])
 				sm.growFollowerDelay(x, p, l, r.FollowerDeficit)
 			}
 			if x.request.AfterISRShrink || r.FollowerDeficit == 0 { // Before the ISR shrinks, only random timeouts count.
-				l.underReplicated.extend(load.to, scaleDuration(max(0, load.to.Sub(x.from)), r.UnderReplicatedFraction))
-				l.underMinISR.extend(load.to, scaleDuration(max(0, load.to.Sub(x.from)), r.UnderMinISRFraction))
+				l.underReplicated.Extend(load.To, timespan.Scale(max(0, load.To.Sub(x.From)), r.UnderReplicatedFraction))
+				l.underMinISR.Extend(load.To, timespan.Scale(max(0, load.To.Sub(x.From)), r.UnderMinISRFraction))
 			}
 		}
 	}
@@ -70,16 +71,9 @@ func (sm *simulation) growReplicationLag(x *degradedPeriod, lags []replicationLa
 func (sm *simulation) growFollowerDelay(x *degradedPeriod, p int32, l *replicationLag, deficit float64) {
 	if x.request.AfterISRShrink && !l.hasLeftISR {
 		l.hasLeftISR = true
-		sm.addLaggingFollowerStalls(x.timeSpan, p, l, deficit)
+		sm.addLaggingFollowerStalls(x.Span, p, l, deficit)
 	}
-	l.followerDelay += scaleDuration(x.to.Sub(x.from), deficit)
-}
-
-// extend lengthens the span by d, and moves it so that it ends at end.
-func (x *timeSpan) extend(end sim.Time, d time.Duration) {
-	if d > 0 {
-		*x = timeSpan{end.Add(-d - x.to.Sub(x.from)), end}
-	}
+	l.followerDelay += timespan.Scale(x.To.Sub(x.From), deficit)
 }
 
 // slowestFollower returns the first follower that a fault names, or else the first follower.
@@ -109,28 +103,28 @@ func (sm *simulation) catchUpAfter(x *degradedPeriod, lags []replicationLag) {
 	catchUpTimes := sm.followerCatchUpTimes(x, lags)
 	for p := range lags {
 		l := &lags[p]
-		inSyncAt := x.to.Add(catchUpTimes[l.follower])
+		inSyncAt := x.To.Add(catchUpTimes[l.follower])
 		topic, _ := sm.cluster.topicOf(int32(p))
-		committedAt := x.to
-		if l.commitDelay > 0 && l.underMinISR.from < l.underMinISR.to { // The high watermark waits until the follower has caught up.
+		committedAt := x.To
+		if l.commitDelay > 0 && l.underMinISR.From < l.underMinISR.To { // The high watermark waits until the follower has caught up.
 			committedAt = min(inSyncAt, last) + 1
-			l.commitDelay += committedAt.Sub(x.to)
+			l.commitDelay += committedAt.Sub(x.To)
 		}
 		sm.releaseUncommittedRecords(int32(p), l, committedAt)
-		if l.underReplicated.to <= l.underReplicated.from {
+		if l.underReplicated.To <= l.underReplicated.From {
 			continue
 		}
-		catchUp := max(0, min(inSyncAt, loadEnd).Sub(x.to))
-		o := impact.Outcome{UnderReplicatedTime: l.underReplicated.to.Sub(l.underReplicated.from) + catchUp, ISRShrinks: 1}
-		if l.underMinISR.from < l.underMinISR.to {
-			o.UnderMinISRTime = l.underMinISR.to.Sub(l.underMinISR.from) + catchUp
+		catchUp := max(0, min(inSyncAt, loadEnd).Sub(x.To))
+		o := impact.Outcome{UnderReplicatedTime: l.underReplicated.To.Sub(l.underReplicated.From) + catchUp, ISRShrinks: 1}
+		if l.underMinISR.From < l.underMinISR.To {
+			o.UnderMinISRTime = l.underMinISR.To.Sub(l.underMinISR.From) + catchUp
 		}
 		if inSyncAt < loadEnd {
 			o.ISRExpands = 1
 		}
-		sm.recordUnderReplication(int32(p), l.underReplicated.from, &o)
+		sm.recordUnderReplication(int32(p), l.underReplicated.From, &o)
 		t := &sm.topicResults[topic]
-		t.HasRecoveringReplica = t.HasRecoveringReplica || x.to < loadEnd && inSyncAt > loadEnd
+		t.HasRecoveringReplica = t.HasRecoveringReplica || x.To < loadEnd && inSyncAt > loadEnd
 	}
 }
 
@@ -164,7 +158,7 @@ func (sm *simulation) followerCatchUpTimes(x *degradedPeriod, lags []replication
 		}
 		load, broker := 0.0, sm.cluster.brokers[b-1]
 		for i, bytes := range sm.hostedBytesPerRecord([]kafka.BrokerID{b}) {
-			load += bytes * sm.streams[i].rateAt(x.to)
+			load += bytes * sm.streams[i].rateAt(x.To)
 		}
 		credit, headroom := newBurstCredit(broker.Hardware), host.DirtyHeadroomBytes(broker.Hardware, load)
 		spare := credit.spareCapacity(&traffic{networkIn: load, networkOut: load, diskWrite: load}, broker.Hardware, missing[b]/float64(broker.Hardware.DiskWrite))

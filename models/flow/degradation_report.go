@@ -22,7 +22,7 @@ func (sm *simulation) slowdownOf(broker kafka.BrokerID, at sim.Time) (s machineS
 	target := scenario.Target{Kind: scenario.TargetBroker, Node: int(broker) - sm.cluster.brokerIDOffsets[clusterIndex]}
 	for i := range sm.degradedPeriods {
 		x := &sm.degradedPeriods[i]
-		for k := 0; x.request.ClusterIndex == clusterIndex && x.from <= at && at < x.to && k < len(x.request.Faults); k++ {
+		for k := 0; x.request.ClusterIndex == clusterIndex && x.From <= at && at < x.To && k < len(x.request.Faults); k++ {
 			switch f := &x.request.Faults[k]; {
 			case !slices.Contains(f.Between[0], target):
 			case f.Kind == scenario.SlowCPU:
@@ -65,7 +65,7 @@ func (sm *simulation) warnOfBrokerFaultsDuring(periods []degradedPeriod) {
 			continue
 		}
 		if !slices.Contains(sm.warnings, warning) && slices.ContainsFunc(sm.brokerFaults, func(b brokerFault) bool {
-			return b.at < x.to && x.from < b.restartAt() && len(b.brokers) > 0 && sm.cluster.clusterOf(b.brokers[0]) == x.request.ClusterIndex
+			return b.at < x.To && x.From < b.restartAt() && len(b.brokers) > 0 && sm.cluster.clusterOf(b.brokers[0]) == x.request.ClusterIndex
 		}) {
 			sm.warnings = append(sm.warnings, warning)
 		}

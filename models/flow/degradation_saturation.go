@@ -15,8 +15,8 @@ const minSaturatedStall = time.Second
 // come from timeouts and ISR changes, which take longer than the sample of the throughput.
 func (sm *simulation) sampleSaturation(x *degradedPeriod, draw int) (err error) {
 	peak, _, isMeanMuchLower := sm.requestsAtPeakAndMean(x)
-	measured := sm.measuredPartOf(x.timeSpan)
-	if isMeanMuchLower || measured.to <= measured.from ||
+	measured := sm.measuredPartOf(x.Span)
+	if isMeanMuchLower || measured.To <= measured.From ||
 		!slices.ContainsFunc(x.atPeakLoad.Writers, func(w impact.DegradedWrites) bool { return len(w.Limits) > 0 }) ||
 		!slices.ContainsFunc(x.atPeakLoad.Topics, func(t impact.DegradedReplication) bool { return t.LongestWriteStall >= minSaturatedStall }) {
 		return nil

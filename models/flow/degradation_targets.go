@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -14,7 +15,7 @@ import (
 // A degradingFault is a degradation with its targets resolved within one cluster. The second side
 // is empty unless the fault has the key between.
 type degradingFault struct {
-	timeSpan
+	timespan.Span
 	scenarioFault    *scenario.Fault
 	sides            [2]degradedNodes
 	isBusyConnection bool // see busyConnectionFault
@@ -40,17 +41,17 @@ func (sm *simulation) resolveDegradations() [][]degradingFault {
 	_, last := sm.loadAndRunEnd()
 	for i := range sm.spec.Faults {
 		f := &sm.spec.Faults[i]
-		span := timeSpan{sim.Time(f.At), min(last, sim.Time(f.At).Add(f.Duration))}
-		if !isDegradation(f) || span.to <= span.from {
+		span := timespan.Span{From: sim.Time(f.At), To: min(last, sim.Time(f.At).Add(f.Duration))}
+		if !isDegradation(f) || span.To <= span.From {
 			continue
 		}
-		sm.cluster.setPlacementToTime(span.from)
+		sm.cluster.setPlacementToTime(span.From)
 		targets, isSkipped := f.Between, true
 		if len(targets[0]) == 0 {
 			targets[0] = []scenario.Target{f.Target}
 		}
 		for c := range all {
-			x := degradingFault{timeSpan: span, scenarioFault: f}
+			x := degradingFault{Span: span, scenarioFault: f}
 			sm.resolveDegradedSides(&x, targets, c, &random)
 			if !x.sides[0].isEmpty() && x.sides[1].isEmpty() == (len(targets[1]) == 0) {
 				all[c], isSkipped = append(all[c], x), false
@@ -61,7 +62,7 @@ func (sm *simulation) resolveDegradations() [][]degradingFault {
 		}
 	}
 	for c := range all {
-		slices.SortStableFunc(all[c], func(a, b degradingFault) int { return cmp.Compare(a.from, b.from) })
+		slices.SortStableFunc(all[c], func(a, b degradingFault) int { return cmp.Compare(a.From, b.From) })
 	}
 	return all
 }

@@ -4,6 +4,8 @@ import (
 	"math"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -22,15 +24,15 @@ type deliveryProgress struct {
 // An expiryPeriod is a period in which some of the produced records never reach the log, because
 // they expire in the producer.
 type expiryPeriod struct {
-	timeSpan
+	timespan.Span
 	expiredFractionByStream []float64 // fraction of the records that expire, for each producer and topic
 }
 
 // recordExpired notes that the records sent to a partition during the given period expire in the
 // producer and never reach the log.
-func (g *consumerGroup) recordExpired(x *groupPartition, during timeSpan) {
+func (g *consumerGroup) recordExpired(x *groupPartition, during timespan.Span) {
 	p := &g.metrics.deliveryProgress
-	i := slices.IndexFunc(p.expiryPeriods, func(e expiryPeriod) bool { return e.timeSpan == during })
+	i := slices.IndexFunc(p.expiryPeriods, func(e expiryPeriod) bool { return e.Span == during })
 	if i < 0 {
 		i, p.expiryPeriods = len(p.expiryPeriods), append(p.expiryPeriods, expiryPeriod{during, make([]float64, len(g.streams))})
 	}
@@ -81,8 +83,8 @@ func (g *consumerGroup) processedByTopic(now sim.Time) []float64 {
 		s := &g.streams[k]
 		done[k] = s.recordsBetween(0, now) - g.unprocessedCountsByStream[k].skipped - g.unprocessedCountsByStream[k].deleted
 		for _, e := range g.metrics.deliveryProgress.expiryPeriods {
-			if e.from < now && e.expiredFractionByStream[k] > 0 {
-				done[k] -= e.expiredFractionByStream[k] * s.recordsBetween(e.from, min(e.to, now))
+			if e.From < now && e.expiredFractionByStream[k] > 0 {
+				done[k] -= e.expiredFractionByStream[k] * s.recordsBetween(e.From, min(e.To, now))
 			}
 		}
 	}
@@ -105,23 +107,23 @@ func (g *consumerGroup) subtractBacklog(processed []float64, now sim.Time) {
 	}
 	recent, weights := make([]float64, len(processed)), make([]float64, len(processed))
 	for k := range g.streams {
-		recent[k] = g.streams[k].recordsBetween(max(0, g.now.Add(-g.oldestRecordAge())), now) + recordCountEpsilon
+		recent[k] = g.streams[k].recordsBetween(max(0, g.now.Add(-g.oldestRecordAge())), now) + backlog.Epsilon
 	}
-	subtract := func(backlog float64, share func(k int) float64) {
+	subtract := func(unprocessed float64, share func(k int) float64) {
 		sum := 0.0
 		for k := range weights {
 			weights[k] = share(k) * recent[k]
 			sum += weights[k]
 		}
 		for k := 0; k < len(processed) && sum > 0; k++ {
-			processed[k] -= backlog * weights[k] / sum
+			processed[k] -= unprocessed * weights[k] / sum
 		}
 	}
 	for _, i := range g.laggingMembers {
 		m := &g.members[i]
-		backlog := countUnprocessed(m.brokerBacklog.ranges[m.brokerBacklog.headIndex:]) + countUnprocessed(m.fetchBuffer.ranges[m.fetchBuffer.headIndex:]) +
+		unprocessed := countUnprocessed(m.brokerBacklog.Ranges()) + countUnprocessed(m.fetchBuffer.Ranges()) +
 			countUnprocessed(m.currentPollRecords)*(1-m.pollFractionDone(now, g.membership.Members[i].Paused))
-		subtract(backlog, func(k int) float64 { return m.recordFractionByStream[k] + recordCountEpsilon })
+		subtract(unprocessed, func(k int) float64 { return m.recordFractionByStream[k] + backlog.Epsilon })
 	}
 	for _, p := range g.blockedPartitions {
 		x := &g.partitions[p]
@@ -135,10 +137,10 @@ func (g *consumerGroup) subtractBacklog(processed []float64, now sim.Time) {
 }
 
 // countUnprocessed counts the records in the ranges, excluding redeliveries.
-func countUnprocessed(ranges []recordRange) (n float64) {
+func countUnprocessed(ranges []backlog.Range) (n float64) {
 	for i := range ranges {
-		if !ranges[i].redelivered {
-			n += ranges[i].count
+		if !ranges[i].Redelivered {
+			n += ranges[i].Count
 		}
 	}
 	return n

@@ -27,7 +27,7 @@ func (sm *simulation) recordLeadersBefore(p *networkPartition) {
 	if d := &p.deposed; d.leaderBefore == nil {
 		d.isDeposed = make([]bool, len(sm.cluster.replicasByPartition))
 		for i := range int32(len(d.isDeposed)) {
-			d.leaderBefore = append(d.leaderBefore, sm.cluster.leaderAt(i, p.from))
+			d.leaderBefore = append(d.leaderBefore, sm.cluster.leaderAt(i, p.From))
 		}
 	}
 }
@@ -53,7 +53,7 @@ func (sm *simulation) scheduleMetadataRefresh(p *networkPartition, group int, g 
 		return
 	}
 	age := after.Sub(sm.lastMetadataRefreshBefore(p, g))
-	if at := after.Add(interval - age%interval); at < p.to {
+	if at := after.Add(interval - age%interval); at < p.To {
 		g.scheduleEvent(memberEvent{at: at, action: func() {
 			if !sm.refreshMetadata(p, group, g) {
 				sm.scheduleMetadataRefresh(p, group, g, at)
@@ -72,9 +72,9 @@ func (sm *simulation) lastMetadataRefreshBefore(p *networkPartition, g *consumer
 		b := &sm.brokerFaults[i]
 		at := b.at
 		if b.partition != nil {
-			at = b.partition.to
+			at = b.partition.To
 		}
-		if at <= p.from && sm.cluster.clusterOf(b.brokers[0]) == p.clusterIndex {
+		if at <= p.From && sm.cluster.clusterOf(b.brokers[0]) == p.clusterIndex {
 			last = max(last, at)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -159,7 +160,7 @@ func (sm *simulation) simulateDiskUsage() (diskFull []brokerFault) {
 				continue
 			}
 			if used >= size {
-				crash.at, crash.brokers = min(crash.at, diskFullTime(timeSpan{from, to}, before[i], used, size)), append(crash.brokers, b)
+				crash.at, crash.brokers = min(crash.at, diskFullTime(timespan.Span{From: from, To: to}, before[i], used, size)), append(crash.brokers, b)
 				sm.recordFullDisk(b, logs, size/used)
 			} else {
 				sm.clusterOperations.RecordDiskUsage(to.Sub(0), used/size)
@@ -227,9 +228,9 @@ func (sm *simulation) isWritable(p int32, diskFull []brokerFault, at sim.Time) b
 }
 
 // diskFullTime returns when a disk fills up whose usage grows from before to after bytes in a step.
-func diskFullTime(step timeSpan, before, after, size float64) sim.Time {
+func diskFullTime(step timespan.Span, before, after, size float64) sim.Time {
 	if before >= size { // Logs that start full may not fit in the first place.
-		return step.from
+		return step.From
 	}
-	return step.from.Add(scaleDuration(step.to.Sub(step.from), (size-before)/(after-before)))
+	return step.From.Add(timespan.Scale(step.To.Sub(step.From), (size-before)/(after-before)))
 }

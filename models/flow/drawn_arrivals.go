@@ -6,6 +6,8 @@ import (
 	"sort"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -30,8 +32,8 @@ type drawnArrivals struct {
 	settlingTime   time.Duration // how long before and after a fault arrivals are drawn
 	shortestStep   time.Duration // outside a rebalance
 	remainingSteps int
-	rangesByMember [][]recordRange // arrivals of the current step, in time order
-	threadTimes    []time.Duration // scratch buffer of drawPollTime
+	rangesByMember [][]backlog.Range // arrivals of the current step, in time order
+	threadTimes    []time.Duration   // scratch buffer of drawPollTime
 	random         rng.Stream
 }
 
@@ -114,7 +116,7 @@ func (g *consumerGroup) prepareDrawnArrivals(spec *scenario.Spec, loadEnd sim.Ti
 	if !d.isPerRecord && !slices.ContainsFunc(sources, func(s arrivalSource) bool { return s.hasLongRuns }) {
 		return
 	}
-	d.sources, d.rangesByMember = sources, make([][]recordRange, len(g.members))
+	d.sources, d.rangesByMember = sources, make([][]backlog.Range, len(g.members))
 	d.settlingTime = max(minSettlingTime, settlingJobCount*min(job, time.Hour), longestWait)
 	d.shortestStep = min(max(job/stepsPerJob, longestWait/stepsPerJob/2, shortestDrawnStepTime), longestGroupStep)
 	d.remainingSteps = maxDrawnMemberSteps / max(1, len(g.members))
@@ -156,7 +158,7 @@ func (g *consumerGroup) estimatePeakWait(sources []arrivalSource, loadEnd sim.Ti
 		runLength += sources[k].runLength * g.streams[k].typicalRate / rate
 	}
 	meanWait, runs := runLength*job*load/(2*(1-load)), rate*loadEnd.Sub(0).Seconds()/runLength
-	return scaleDuration(time.Second, min(meanWait*math.Log(max(1, runs)), time.Hour.Seconds()))
+	return timespan.Scale(time.Second, min(meanWait*math.Log(max(1, runs)), time.Hour.Seconds()))
 }
 
 func (g *consumerGroup) newArrivalSource(s *consumedStream) arrivalSource {
@@ -188,7 +190,7 @@ func (g *consumerGroup) newArrivalSource(s *consumedStream) arrivalSource {
 		wait = job * min(load/(2*(1-load)), math.Sqrt(source.runLength))
 	}
 	if wait > 0 {
-		source.waitAfterRun = scaleDuration(time.Second, min(wait, time.Hour.Seconds()))
+		source.waitAfterRun = timespan.Scale(time.Second, min(wait, time.Hour.Seconds()))
 	}
 	return source
 }
@@ -247,7 +249,7 @@ func (g *consumerGroup) drawArrivals(next sim.Time) {
 		}
 	}
 	for k := range d.sources {
-		switch step := (timeSpan{g.now, next}); {
+		switch step := (timespan.Span{From: g.now, To: next}); {
 		case d.isPerRecord:
 			g.drawRecords(&d.sources[k], k, step, g.arrivalsByStream[k], g.deliverDrawn)
 		case d.sources[k].hasLongRuns:
@@ -257,7 +259,7 @@ func (g *consumerGroup) drawArrivals(next sim.Time) {
 		}
 	}
 	for _, ranges := range d.rangesByMember {
-		slices.SortStableFunc(ranges, func(a, b recordRange) int { return int(a.from - b.from) })
+		slices.SortStableFunc(ranges, func(a, b backlog.Range) int { return int(a.From - b.From) })
 	}
 	for _, p := range g.blockedPartitions {
 		if x := &g.partitions[p]; g.collectsDrawnArrivals(x) {
@@ -267,15 +269,15 @@ func (g *consumerGroup) drawArrivals(next sim.Time) {
 }
 
 // drawRecords draws the single records of stream k, given their expected number in the step.
-func (g *consumerGroup) drawRecords(s *arrivalSource, k int, step timeSpan, expected float64, deliver func(recordRange)) {
+func (g *consumerGroup) drawRecords(s *arrivalSource, k int, step timespan.Span, expected float64, deliver func(backlog.Range)) {
 	d := &g.drawn
 	for s.recordsUntilNext < expected {
-		at := step.from.Add(scaleDuration(step.to.Sub(step.from), s.recordsUntilNext/expected))
+		at := step.From.Add(timespan.Scale(step.To.Sub(step.From), s.recordsUntilNext/expected))
 		run := g.currentRun(s, k, d.random.IntN(len(s.instances)))
 		if run.remainingRecords--; run.remainingRecords > 0 && run.remainingRecords < 1 { // Keep the mean length of a run.
 			run.remainingRecords = math.Floor(run.remainingRecords + d.random.Float64())
 		}
-		deliver(recordRange{count: 1, from: at, to: at, partition: run.partition})
+		deliver(backlog.Range{Count: 1, From: at, To: at, Partition: run.partition})
 		if s.isEvenlySpaced {
 			s.recordsUntilNext++
 		} else {
@@ -286,30 +288,30 @@ func (g *consumerGroup) drawRecords(s *arrivalSource, k int, step timeSpan, expe
 }
 
 // drawRuns divides the records of stream k among the partitions that its instances write to.
-func (g *consumerGroup) drawRuns(k int, step timeSpan) {
+func (g *consumerGroup) drawRuns(k int, step timespan.Span) {
 	instances := len(g.drawn.sources[k].instances)
 	for i := range instances {
-		rest := recordRange{count: g.arrivalsByStream[k] / float64(instances), from: step.from, to: step.to}
-		for rest.count > recordCountEpsilon {
+		rest := backlog.Range{Count: g.arrivalsByStream[k] / float64(instances), From: step.From, To: step.To}
+		for rest.Count > backlog.Epsilon {
 			run := g.currentRun(&g.drawn.sources[k], k, i)
-			var first recordRange
-			first, rest = rest.split(min(rest.count, run.remainingRecords))
-			first.partition, run.remainingRecords = run.partition, run.remainingRecords-first.count
+			var first backlog.Range
+			first, rest = rest.Split(min(rest.Count, run.remainingRecords))
+			first.Partition, run.remainingRecords = run.partition, run.remainingRecords-first.Count
 			g.deliverDrawn(first)
 		}
 	}
 }
 
 // spreadEvenly delivers the records of stream k as an even flow, beside the runs of other streams.
-func (g *consumerGroup) spreadEvenly(k int, step timeSpan) {
+func (g *consumerGroup) spreadEvenly(k int, step timespan.Span) {
 	s, records := &g.streams[k], g.arrivalsByStream[k]
 	for _, i := range g.laggingMembers {
-		l := recordRange{count: records * g.members[i].recordFractionByStream[k], from: step.from, to: step.to, partition: allPartitions}
+		l := backlog.Range{Count: records * g.members[i].recordFractionByStream[k], From: step.From, To: step.To, Partition: backlog.AllPartitions}
 		g.drawn.rangesByMember[i] = append(g.drawn.rangesByMember[i], l)
 	}
 	for _, p := range g.blockedPartitions {
 		if x := &g.partitions[p]; x.topicIndex == s.groupTopicIndex {
-			g.deliverDrawn(recordRange{count: records * s.recordFractionOfPartition(x.partitionNumber), from: step.from, to: step.to, partition: p})
+			g.deliverDrawn(backlog.Range{Count: records * s.recordFractionOfPartition(x.partitionNumber), From: step.From, To: step.To, Partition: p})
 		}
 	}
 }
@@ -317,7 +319,7 @@ func (g *consumerGroup) spreadEvenly(k int, step timeSpan) {
 // currentRun returns the run of a producer instance, and starts a new one if the last has ended.
 func (g *consumerGroup) currentRun(s *arrivalSource, k, instance int) *stickyRun {
 	stream, run := &g.streams[k], &s.instances[instance]
-	if run.remainingRecords > recordCountEpsilon {
+	if run.remainingRecords > backlog.Epsilon {
 		return run
 	}
 	draw, number := g.drawn.random.Float64(), 0
@@ -332,14 +334,12 @@ func (g *consumerGroup) currentRun(s *arrivalSource, k, instance int) *stickyRun
 
 // deliverDrawn passes drawn records to the owner or the backlog of their partition. It drops them if
 // an even flow of records arrives there instead.
-func (g *consumerGroup) deliverDrawn(l recordRange) {
-	switch x := &g.partitions[l.partition]; {
+func (g *consumerGroup) deliverDrawn(l backlog.Range) {
+	switch x := &g.partitions[l.Partition]; {
 	case x.blockedSince == sim.Never:
 		g.drawn.rangesByMember[x.ownerIndex] = append(g.drawn.rangesByMember[x.ownerIndex], l)
 	case g.collectsDrawnArrivals(x):
-		waiting := recordQueue{ranges: x.backlog}
-		waiting.add(l)
-		x.backlog = waiting.ranges
+		x.backlog = backlog.Extend(x.backlog, l)
 	}
 }
 
@@ -352,7 +352,7 @@ func (g *consumerGroup) collectsDrawnArrivals(x *groupPartition) bool {
 // receivesDrawnArrivals reports whether a member gets the drawn records of this step.
 func (g *consumerGroup) receivesDrawnArrivals(m *consumer) bool {
 	return g.drawn.isActive &&
-		len(m.brokerBacklog.ranges)-m.brokerBacklog.headIndex+len(m.fetchBuffer.ranges)-m.fetchBuffer.headIndex < maxDrawnRanges
+		len(m.brokerBacklog.Ranges())+len(m.fetchBuffer.Ranges()) < maxDrawnRanges
 }
 
 // roundToDrawnRecords rounds an expected number of records to a whole number with the same mean, if
@@ -368,23 +368,23 @@ func (g *consumerGroup) roundToDrawnRecords(records float64) float64 {
 func (g *consumerGroup) advanceMemberWithDrawnArrivals(i int32, next sim.Time) {
 	m, c, arrivals := &g.members[i], &g.membership.Members[i], g.drawn.rangesByMember[i]
 	receive := func(until sim.Time) {
-		n := sort.Search(len(arrivals), func(k int) bool { return arrivals[k].from > until })
+		n := sort.Search(len(arrivals), func(k int) bool { return arrivals[k].From > until })
 		for _, l := range arrivals[:n] {
-			m.brokerBacklog.add(l)
+			m.brokerBacklog.Add(l)
 		}
 		arrivals = arrivals[n:]
 	}
 	defer receive(next)
 	for at := g.now; c.Up && !c.Paused && at < next; {
 		if receive(at); m.pollRecordCount == 0 {
-			if at >= m.nextCommitAt && at >= m.busy.to && g.membership.CanCommit(i) {
+			if at >= m.nextCommitAt && at >= m.busy.To && g.membership.CanCommit(i) {
 				g.commit(m, at)
 			}
 			if !g.tryPoll(i, at, next) {
 				if len(arrivals) == 0 {
 					return
 				}
-				at = arrivals[0].from
+				at = arrivals[0].From
 				continue
 			}
 		}
@@ -400,13 +400,13 @@ func (g *consumerGroup) drawPollTime(m *consumer, at sim.Time, records float64) 
 	d, c := &g.drawn, &g.processingCost
 	d.threadTimes = append(d.threadTimes[:0], make([]time.Duration, int(min(c.threadCount, math.Ceil(records))))...)
 	worker, events := consumer{slowdownFactor: m.slowdownFactor}, g.pendingEvents
-	for ; records > recordCountEpsilon; records-- {
+	for ; records > backlog.Epsilon; records-- {
 		free := &d.threadTimes[slices.Index(d.threadTimes, slices.Min(d.threadTimes))]
 		for ; len(events) > 0 && events[0].at <= at.Add(*free); events = events[1:] {
 			g.applySpeedChange(&events[0], m, &worker)
 		}
 		work := float64(workload.DrawProcessingTime(&d.random, &g.spec.Processing).Seconds()*worker.slowdownFactor) + c.clientOverheadSecondsPerRecord
-		*free += scaleDuration(time.Second, min(work*c.attemptsPerRecord*min(1, records), scenario.Year.Seconds()/10))
+		*free += timespan.Scale(time.Second, min(work*c.attemptsPerRecord*min(1, records), scenario.Year.Seconds()/10))
 	}
 	return slices.Max(d.threadTimes)
 }
@@ -414,7 +414,7 @@ func (g *consumerGroup) drawPollTime(m *consumer, at sim.Time, records float64) 
 // pollTime returns how long a member needs for the records of a poll that it begins at the given time.
 func (g *consumerGroup) pollTime(m *consumer, at sim.Time, records float64) time.Duration {
 	isLimitedByFetches := m.diskSecondsPerRecord > 0 || m.throttleSecondsPerRecord > 0
-	if g.drawn.isPerRecord && records > recordCountEpsilon && records <= maxDrawnPollRecords && !isLimitedByFetches {
+	if g.drawn.isPerRecord && records > backlog.Epsilon && records <= maxDrawnPollRecords && !isLimitedByFetches {
 		return g.drawPollTime(m, at, records)
 	}
 	return g.processingTime(m, at, records)

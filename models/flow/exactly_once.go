@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -20,8 +22,8 @@ const roundTripsPerTransactionCommit = 6
 // transactionCommitLatency returns the time per full poll that an exactly-once consumer spends on
 // commits. It commits after the first poll that ends after its commit interval.
 func transactionCommitLatency(group *scenario.Group, pollSeconds float64, oneWayDelay time.Duration) time.Duration {
-	pollsPerCommit := max(1, math.Ceil(group.Writer.CommitEvery.Seconds()/max(pollSeconds, recordCountEpsilon)))
-	return scaleDuration(2*roundTripsPerTransactionCommit*oneWayDelay, 1/pollsPerCommit)
+	pollsPerCommit := max(1, math.Ceil(group.Writer.CommitEvery.Seconds()/max(pollSeconds, backlog.Epsilon)))
+	return timespan.Scale(2*roundTripsPerTransactionCommit*oneWayDelay, 1/pollsPerCommit)
 }
 
 // stallExactlyOnceGroups stalls the exactly-once consumers whose commits wait for a partition that
@@ -106,7 +108,7 @@ func (sm *simulation) forwardsKeys(group int) bool {
 // paused or waits for a broker. Consumers with read_committed cannot read past its first record
 // in any partition.
 type openTransaction struct {
-	timeSpan
+	timespan.Span
 	topicIndex       int
 	partitionNumbers []int
 }
@@ -122,7 +124,7 @@ func (g *consumerGroup) leaveTransactionOpen(member int32, resumesAt sim.Time) {
 	}
 	began := max(0, m.lastCommitTime(g, g.now))
 	check := g.random.UniformDuration(0, sm.spec.Clusters[g.spec.Cluster].Config.TransactionCheckInterval)
-	t := openTransaction{timeSpan: timeSpan{began, min(resumesAt, began.Add(w.Config.TransactionTimeout+check))}, topicIndex: *g.spec.Forward}
+	t := openTransaction{Span: timespan.Span{From: began, To: min(resumesAt, began.Add(w.Config.TransactionTimeout+check))}, topicIndex: *g.spec.Forward}
 	m.transactionStalledUntil = resumesAt
 	if t.partitionNumbers = g.drawTransactionPartitions(member, g.now.Sub(began)); len(t.partitionNumbers) > 0 {
 		sm.openTransactions = append(sm.openTransactions, t)
@@ -191,7 +193,7 @@ func (sm *simulation) blockOnOpenTransactions(group int) {
 			}
 			for _, n := range t.partitionNumbers {
 				sm.readOutagesByGroup[group] = append(sm.readOutagesByGroup[group], readOutage{
-					from: t.from, partition: int32(first + n), memberResumeTimes: []consumerResumeTime{{at: t.to}},
+					from: t.From, partition: int32(first + n), memberResumeTimes: []consumerResumeTime{{at: t.To}},
 					recordsUnreadAtStart: 1, // The transaction's first record ages even if no other record arrives.
 				})
 			}

@@ -6,6 +6,8 @@ import (
 	"sort"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/models/services/timelapse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -113,7 +115,7 @@ func (g *consumerGroup) countFailedCalls() {
 	capacity := float64(g.spec.ActiveMembers(g.metrics.runningMemberCount, len(g.partitions))) * length.Seconds() * g.maxThroughput(&consumer{slowdownFactor: 1})
 	records := min(available, capacity) / callFailureSamples
 	for i := range callFailureSamples {
-		at := from.Add(scaleDuration(length, (float64(i)+0.5)/callFailureSamples))
+		at := from.Add(timespan.Scale(length, (float64(i)+0.5)/callFailureSamples))
 		r := expectedCallRetries(f.policy, func(elapsed time.Duration) float64 {
 			next := sort.Search(len(periods), func(k int) bool { return periods[k].From > at.Add(elapsed) })
 			return periods[max(0, next-1)].FailedFraction
@@ -131,7 +133,7 @@ func (g *consumerGroup) countFailedCalls() {
 // calls are retried through the retry topic. length is how long the services behave as they do now.
 func (g *consumerGroup) countCallsInRetryTopic(records float64, r callRetries, length time.Duration) {
 	f := &g.failing
-	longest := max(length, scaleDuration(slices.Max(f.policy.Pauses), float64(len(f.policy.Pauses))))
+	longest := max(length, timespan.Scale(slices.Max(f.policy.Pauses), float64(len(f.policy.Pauses))))
 	delay := time.Duration(min(r.backoffSeconds/r.retried, longest.Seconds()) * float64(time.Second))
 	delivered := records * (r.retried - r.abandoned)
 	g.countReorderedRecords(delivered, delay) // Abandoned records stay in order, because the records behind them also fail every attempt.
@@ -238,7 +240,7 @@ func (g *consumerGroup) addFailureResults(topics []tally.TopicConsumption) {
 	if f.policy == nil {
 		return
 	}
-	all := max(g.recordsBetween(0, g.now), recordCountEpsilon)
+	all := max(g.recordsBetween(0, g.now), backlog.Epsilon)
 	for t := range topics {
 		share, out := 0.0, &topics[t]
 		for k := range g.streams {

@@ -3,6 +3,7 @@ package flow
 import (
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -12,7 +13,7 @@ import (
 // arrive. A consumer has one fetch in flight per broker, so a slow broker or a long round trip
 // limits its throughput.
 type fetchLimit struct {
-	timeSpan
+	timespan.Span
 	reads           *impact.DegradedReads
 	replicasByTopic [][][]int         // by the group's topic index and partition, leader first; nil for a topic without records
 	brokers         []scenario.Broker // those of the cluster if the limit was sampled with follower fetching, or nil
@@ -24,7 +25,7 @@ func (sm *simulation) fetchLimitsOf(group int) (limits []fetchLimit) {
 	for i := range sm.degradedPeriods {
 		x := &sm.degradedPeriods[i]
 		if reads := x.atPeakLoad.Groups[group]; reads != nil && reads.HasFetchLimit() {
-			l := fetchLimit{x.timeSpan, reads, make([][][]int, len(topics)), nil}
+			l := fetchLimit{x.Span, reads, make([][][]int, len(topics)), nil}
 			if sm.spec.FetchesFromFollowers(&sm.spec.Groups[group]) && !x.request.AfterISRShrink {
 				l.brokers = sm.spec.Clusters[x.request.ClusterIndex].Brokers
 			}
@@ -82,7 +83,7 @@ func (g *consumerGroup) limitedFetchesByMember(l *fetchLimit) []limitedFetches {
 // before end. g.arrivalsByStream must hold the peak rates up to that time.
 func (g *consumerGroup) exceedsFetchLimitBefore(end sim.Time) bool {
 	return slices.ContainsFunc(g.fetchLimits, func(l fetchLimit) bool {
-		return l.from < end && g.now < l.to && slices.ContainsFunc(g.limitedFetchesByMember(&l), func(f limitedFetches) bool { return f.arrivals > f.maxRecordsPerSecond })
+		return l.From < end && g.now < l.To && slices.ContainsFunc(g.limitedFetchesByMember(&l), func(f limitedFetches) bool { return f.arrivals > f.maxRecordsPerSecond })
 	})
 }
 
@@ -90,10 +91,10 @@ func (g *consumerGroup) exceedsFetchLimitBefore(end sim.Time) bool {
 // receives all records of its other partitions, so its backlog grows only by what the limited ones
 // cannot deliver.
 func (g *consumerGroup) applyFetchLimits(next sim.Time) {
-	for len(g.fetchLimits) > 0 && g.fetchLimits[0].to <= g.now {
+	for len(g.fetchLimits) > 0 && g.fetchLimits[0].To <= g.now {
 		g.fetchLimits = g.fetchLimits[1:]
 	}
-	if len(g.fetchLimits) == 0 || g.now < g.fetchLimits[0].from {
+	if len(g.fetchLimits) == 0 || g.now < g.fetchLimits[0].From {
 		return
 	}
 	seconds := next.Sub(g.now).Seconds()

@@ -4,7 +4,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/rebalance"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
 	"github.com/kafkasim/kafkasim/models/zones"
@@ -37,13 +39,13 @@ type consumerGroup struct {
 	stepCount                 int                // number of steps simulated so far
 	rebalanceProgressAt       sim.Time           // when the current rebalance began or last moved a partition; Never outside a rebalance
 	now                       sim.Time
-	arrivalsByStream          []float64 // records that arrive in the current step, for each producer and topic
-	readableFractionByStream  []float64 // for each producer and topic, the fraction of records in partitions that are being consumed
-	maxMemberShareByStream    []float64 // for each producer and topic, an upper bound on the fraction that one lag-free member gets
-	blockedArrivalsPeriod     timeSpan  // period for which blockedArrivalsByStream is cached
-	blockedArrivalsByStream   []float64 // cache: records of each stream that arrived during blockedArrivalsPeriod
-	isMaxMemberShareStale     bool      // maxMemberShareByStream may be too high, because a member's share has decreased
-	keepsUpUntil              sim.Time  // all members keep up until this time unless something changes
+	arrivalsByStream          []float64     // records that arrive in the current step, for each producer and topic
+	readableFractionByStream  []float64     // for each producer and topic, the fraction of records in partitions that are being consumed
+	maxMemberShareByStream    []float64     // for each producer and topic, an upper bound on the fraction that one lag-free member gets
+	blockedArrivalsPeriod     timespan.Span // period for which blockedArrivalsByStream is cached
+	blockedArrivalsByStream   []float64     // cache: records of each stream that arrived during blockedArrivalsPeriod
+	isMaxMemberShareStale     bool          // maxMemberShareByStream may be too high, because a member's share has decreased
+	keepsUpUntil              sim.Time      // all members keep up until this time unless something changes
 	processingCost            processingCost
 	meanRecordBytes           float64 // mean size of the records that the group receives
 	oneWayNetworkDelay        time.Duration
@@ -63,7 +65,7 @@ type consumerGroup struct {
 	forwardBacklog            forwardBacklog   // records not yet written to the destination topic; used only if the group forwards records
 	merger                    *partitionMerger // nil unless the group merges partitions for a group with windows
 	connectivity              groupConnectivity
-	periodsWithoutFetches     []timeSpan // periods in which no broker of the group's cluster can serve its backlog
+	periodsWithoutFetches     []timespan.Span // periods in which no broker of the group's cluster can serve its backlog
 	coldReads                 coldReadModel
 	remoteReads               remoteReadModel
 	nodes                     groupNodes
@@ -99,32 +101,32 @@ type groupPartition struct {
 	neverVisibleRecords         float64  // written records that consumers cannot see before the run ends
 	earliestAppendTime          sim.Time // earliest time at which the waiting records reached the log, even if produced before
 	replicaWait                 replicaWait
-	consumableAt                sim.Time      // earliest time at which the owner can consume the partition
-	unownedSince                sim.Time      // when the partition lost its owner; Never if it has an owner
-	backlog                     []recordRange // unprocessed records left by the previous owner
-	laggingReplay               laggingReplay // event times of the backlog's redelivered records, if the previous owner lagged
-	aboveHighWatermark          recordRange   // records of crashed producers that become visible when the outage ends
-	baselineInFlightRecords     float64       // records of the backlog that would be in flight anyway and so do not count as lag
-	resetsToLatest              bool          // retention deleted the next record to read, so the consumer skips to the log end
-	skipsUntil                  sim.Time      // the next owner skips the backlog up to this time; 0 if it skips nothing
-	fetchesToSkip               int           // number of the owner's next fetches that will omit this partition
+	consumableAt                sim.Time        // earliest time at which the owner can consume the partition
+	unownedSince                sim.Time        // when the partition lost its owner; Never if it has an owner
+	backlog                     []backlog.Range // unprocessed records left by the previous owner
+	laggingReplay               laggingReplay   // event times of the backlog's redelivered records, if the previous owner lagged
+	aboveHighWatermark          backlog.Range   // records of crashed producers that become visible when the outage ends
+	baselineInFlightRecords     float64         // records of the backlog that would be in flight anyway and so do not count as lag
+	resetsToLatest              bool            // retention deleted the next record to read, so the consumer skips to the log end
+	skipsUntil                  sim.Time        // the next owner skips the backlog up to this time; 0 if it skips nothing
+	fetchesToSkip               int             // number of the owner's next fetches that will omit this partition
 }
 
 const noOwner int32 = -1
 
 // A consumer holds the application state of one group member.
 type consumer struct {
-	recordFractionByStream   []float64     // for each producer and topic, the fraction of records in the member's readable partitions
-	brokerBacklog            recordQueue   // records waiting on the brokers
-	fetchBuffer              recordQueue   // records fetched into the client's buffer
-	currentPollRecords       []recordRange // records of the current poll
-	pollRecordCount          float64       // number of records in the current poll
-	pollStart                sim.Time      // when processing of the current poll began
+	recordFractionByStream   []float64       // for each producer and topic, the fraction of records in the member's readable partitions
+	brokerBacklog            backlog.Queue   // records waiting on the brokers
+	fetchBuffer              backlog.Queue   // records fetched into the client's buffer
+	currentPollRecords       []backlog.Range // records of the current poll
+	pollRecordCount          float64         // number of records in the current poll
+	pollStart                sim.Time        // when processing of the current poll began
 	pollEnd                  sim.Time
-	revokedRecordCount       float64     // records of the current poll whose partitions the member has lost
-	busy                     timeSpan    // period in which the application does not call poll; empty unless the group protocol notices it
-	uncommittedPolls         recordQueue // the latest of the uncommitted records, if they were processed in long polls
-	hasFailedCommit          bool        // the commit that was due after the last poll was not possible
+	revokedRecordCount       float64       // records of the current poll whose partitions the member has lost
+	busy                     timespan.Span // period in which the application does not call poll; empty unless the group protocol notices it
+	uncommittedPolls         backlog.Queue // the latest of the uncommitted records, if they were processed in long polls
+	hasFailedCommit          bool          // the commit that was due after the last poll was not possible
 	isLagging                bool
 	isDrainingWriteStall     bool // the member lags because producers flush their buffers after a write stall
 	isNewlySlowed            bool // a slowdown that leads to evictions has begun since the member's last poll
@@ -301,7 +303,7 @@ const (
 	// lagAgeToStepRatio is the age of the oldest waiting record divided by the length of a
 	// simulation step. Steps this short keep the relative error of the lag below
 	// 1/lagAgeToStepRatio.
-	lagAgeToStepRatio = 40
+	lagAgeToStepRatio = backlog.AgeResolution
 	// maxGroupSteps limits the number of steps for a group that always lags slightly. In a one-year run
 	// it gives steps of 3 s.
 	maxGroupSteps = 10_000_000
@@ -371,7 +373,7 @@ func (g *consumerGroup) stepLengthDuringOutage() time.Duration {
 	}
 	for _, p := range g.blockedPartitions {
 		x := &g.partitions[p]
-		if oldestTimestamp(x.backlog, sim.Never) != sim.Never {
+		if backlog.OldestTimestamp(x.backlog, sim.Never) != sim.Never {
 			return shortestGroupStep
 		}
 		until = min(until, x.recordsVisibleAt)
@@ -398,14 +400,14 @@ func (g *consumerGroup) oldestRecordAgeUpTo(limit time.Duration) time.Duration {
 			break
 		}
 		m := &g.members[i]
-		first = min(first, m.brokerBacklog.oldestTimestamp(g.now), m.fetchBuffer.oldestTimestamp(g.now), oldestTimestamp(m.currentPollRecords, g.now))
+		first = min(first, m.brokerBacklog.OldestTimestamp(g.now), m.fetchBuffer.OldestTimestamp(g.now), backlog.OldestTimestamp(m.currentPollRecords, g.now))
 	}
 	for _, p := range g.blockedPartitions {
 		if g.now.Sub(first) >= limit {
 			break
 		}
 		x := &g.partitions[p]
-		first = min(first, oldestTimestamp(x.backlog, g.now))
+		first = min(first, backlog.OldestTimestamp(x.backlog, g.now))
 		if x.recordsVisibleAt <= g.now && !g.share.hasJustResumed(p) {
 			first = min(first, max(x.blockedSince, x.earliestAppendTime))
 		}
@@ -545,17 +547,17 @@ func (g *consumerGroup) runStep(next sim.Time, slice time.Duration) {
 	g.unblockPartitions()
 	g.laggingMembers = slices.DeleteFunc(g.laggingMembers, func(i int32) bool {
 		m := &g.members[i]
-		hasRecords := m.queuedRecords() > recordCountEpsilon || m.pollRecordCount > 0
+		hasRecords := m.queuedRecords() > backlog.Epsilon || m.pollRecordCount > 0
 		m.isDrainingWriteStall = m.isDrainingWriteStall && hasRecords
 		if g.drawn.isActive && g.membership.Members[i].Up || hasRecords ||
-			m.busy.to != 0 || g.membership.Members[i].Paused || g.isHung(i) || m.commitReturnsAt > g.now {
+			m.busy.To != 0 || g.membership.Members[i].Paused || g.isHung(i) || m.commitReturnsAt > g.now {
 			return false
 		}
 		m.isLagging, g.identicalMemberSetsStale = false, true
 		for k, w := range m.recordFractionByStream {
 			g.maxMemberShareByStream[k] = max(g.maxMemberShareByStream[k], w)
 		}
-		m.uncommittedPolls.clear()
+		m.uncommittedPolls.Clear()
 		m.hasFailedCommit = false
 		return true
 	})

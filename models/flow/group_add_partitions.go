@@ -4,6 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
@@ -57,7 +59,7 @@ func (sm *simulation) scheduleAddedPartitions(g *consumerGroup) {
 	}
 	g.membership.SetPartitionCounts(g.growth.createdCounts)
 	if t := g.stateTracker; t != nil { // The state is that of the initial partitions.
-		t.restoreTime = scaleDuration(t.restoreTime, float64(len(g.partitions))/float64(g.createdPartitionCount()))
+		t.restoreTime = timespan.Scale(t.restoreTime, float64(len(g.partitions))/float64(g.createdPartitionCount()))
 		if t.taskStores != nil {
 			t.taskStores.fullRestoreTime = t.restoreTime
 			sm.warnings = append(sm.warnings, diag.StreamsPartitionsAdded.Warning(
@@ -144,8 +146,8 @@ func (g *consumerGroup) repartition(stream int, fractions []float64) {
 // moveArrivalsToBacklog adds the records that have arrived in a blocked partition to its backlog.
 func (g *consumerGroup) moveArrivalsToBacklog(p int32) {
 	x := &g.partitions[p]
-	if n := g.arrivedWhileBlocked(p, g.now); n > recordCountEpsilon {
-		x.backlog = append(x.backlog, recordRange{count: n, from: max(x.blockedSince, x.earliestAppendTime), to: g.now, partition: p})
+	if n := g.arrivedWhileBlocked(p, g.now); n > backlog.Epsilon {
+		x.backlog = append(x.backlog, backlog.Range{Count: n, From: max(x.blockedSince, x.earliestAppendTime), To: g.now, Partition: p})
 	}
 	x.blockedSince = max(x.blockedSince, g.now)
 }

@@ -5,6 +5,7 @@ import (
 	"sort"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -85,7 +86,7 @@ func (g *consumerGroup) scheduleFault(f *scenario.Fault, member int32, at sim.Ti
 		endsAt = endsAt.Add(g.spec.Startup)
 	}
 	if ends == memberSlowdownEnds && !g.drawn.isPerRecord { // A record that begins during the fault stays slow until it is done.
-		endsAt = max(endsAt, at.Add(scaleDuration(time.Second, min(g.spec.Processing.Time.Seconds()*f.Factor, quantity.MaxDuration.Seconds()))))
+		endsAt = max(endsAt, at.Add(timespan.Scale(time.Second, min(g.spec.Processing.Time.Seconds()*f.Factor, quantity.MaxDuration.Seconds()))))
 	}
 	if !reassignsTasks {
 		g.scheduleEvent(memberEvent{at: endsAt, member: member, kind: ends, slowdownFactor: f.Factor})
@@ -206,13 +207,13 @@ func (g *consumerGroup) crashMember(member int32) {
 	g.membership.CrashMember(member, g.now.Sub(m.lastCommitTime(g, g.now)))
 	g.applyOwnershipChanges()
 	m.currentPollRecords, m.pollRecordCount, g.identicalMemberSetsStale = m.currentPollRecords[:0], 0, true
-	m.busy, m.revokedRecordCount = timeSpan{}, 0
+	m.busy, m.revokedRecordCount = timespan.Span{}, 0
 }
 
 // remainingPollTime returns how long the member needs to finish its current poll.
 func (m *consumer) remainingPollTime(now sim.Time) time.Duration {
 	if m.pollRecordCount == 0 {
-		return max(0, m.busy.to.Sub(now))
+		return max(0, m.busy.To.Sub(now))
 	}
 	return max(0, m.pollEnd.Sub(now))
 }

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -129,7 +131,7 @@ func (gm *groupMetrics) recordLagFreePeriod(g *consumerGroup, until sim.Time) {
 			records += g.streams[k].recordsBetween(at, next)
 		}
 		level := gm.lagFreeLoadHistogram.add(records/next.Sub(at).Seconds(), next.Sub(at), records)
-		g.drawRandomQueue(timeSpan{at, next}, level)
+		g.drawRandomQueue(timespan.Span{From: at, To: next}, level)
 		at = next
 	}
 	gm.callActivity.record(g, 0, true)
@@ -153,12 +155,12 @@ func (gm *groupMetrics) recordStep(g *consumerGroup, next sim.Time, laggingArriv
 		usual += g.readableFractionByStream[k] * n
 		all += n
 	}
-	if usual <= recordCountEpsilon { // A rounding error must not cause a baseline to be sampled.
+	if usual <= backlog.Epsilon { // A rounding error must not cause a baseline to be sampled.
 		usual = 0
 	}
 	d := next.Sub(g.now)
 	gm.lagFreeLoadHistogram.add(all/d.Seconds(), 0, usual)
-	part := min(1, usual/max(all, recordCountEpsilon))
+	part := min(1, usual/max(all, backlog.Epsilon))
 	addUniformDistribution(&gm.backlogSizesByLagFreeFraction[int(part*float64(len(gm.backlogSizesByLagFreeFraction)-1)+0.5)], time.Duration(before.lagRecords+0.5), time.Duration(lag+0.5), float64(d))
 	addUniformDistribution(&gm.lagTime, before.oldestRecordAge, age, float64(d))
 }
@@ -168,8 +170,8 @@ func (gm *groupMetrics) recordStep(g *consumerGroup, next sim.Time, laggingArriv
 // the transfer of the fetches. flushTime is how long the producers take to write the backlog. Records are
 // written and processed oldest first, so the slower side determines the age that is left.
 func (gm *groupMetrics) recordLagAfterUnblock(g *consumerGroup, flushTime time.Duration) {
-	measuredAt := g.now.Add(scaleDuration(shortestGroupStep, gm.random.Float64()))
-	backlog, remaining, ageShare := 0.0, 0.0, 0.0
+	measuredAt := g.now.Add(timespan.Scale(shortestGroupStep, gm.random.Float64()))
+	total, remaining, ageShare := 0.0, 0.0, 0.0
 	if unsent := flushTime - measuredAt.Sub(g.now); unsent > 0 {
 		ageShare = float64(unsent) / float64(flushTime)
 	}
@@ -179,7 +181,7 @@ func (gm *groupMetrics) recordLagAfterUnblock(g *consumerGroup, flushTime time.D
 	add := func(records, recordsPerSecond float64, readyAt sim.Time) {
 		work := max(0, measuredAt.Sub(max(g.now.Add(2*g.oneWayNetworkDelay), readyAt)))
 		done := work.Seconds() / (1/recordsPerSecond + fetchSecondsPerRecord)
-		if backlog += records; records-done > recordCountEpsilon { // A record lags until its whole poll is processed.
+		if total += records; records-done > backlog.Epsilon { // A record lags until its whole poll is processed.
 			remaining, ageShare = remaining+records-done, max(ageShare, 1-(done-math.Mod(done, pollRecords))/records)
 		}
 	}
@@ -195,9 +197,9 @@ func (gm *groupMetrics) recordLagAfterUnblock(g *consumerGroup, flushTime time.D
 	if ageShare == 0 {
 		return
 	}
-	age := scaleDuration(g.oldestRecordAge(), ageShare)
+	age := timespan.Scale(g.oldestRecordAge(), ageShare)
 	_, lag := g.totalLag(g.now) // Include the partitions whose owners have not found their leaders yet.
-	lag -= backlog - remaining
+	lag -= total - remaining
 	gm.previousStepLag.lagRecords, gm.previousStepLag.oldestRecordAge = max(gm.previousStepLag.lagRecords, lag), max(gm.previousStepLag.oldestRecordAge, age)
 	gm.lagPeak.Observe(time.Duration(g.now), int64(lag+0.5), g.now <= gm.warmupEnd)
 }
@@ -210,7 +212,7 @@ func (gm *groupMetrics) recordAgeOfFurtherFlushes(g *consumerGroup, starts []sim
 	for i := 1; i < len(starts); i++ {
 		lagging += min(starts[i].Sub(starts[i-1]), 2*g.oneWayNetworkDelay+g.commitLatency())
 	}
-	if lagging > 0 && scaleDuration(shortestGroupStep, gm.random.Float64()) < lagging {
+	if lagging > 0 && timespan.Scale(shortestGroupStep, gm.random.Float64()) < lagging {
 		gm.previousStepLag.oldestRecordAge = max(gm.previousStepLag.oldestRecordAge, g.oldestRecordAge())
 	}
 }
@@ -232,21 +234,21 @@ func (gm *groupMetrics) recordPoll(g *consumerGroup, m *consumer, at sim.Time) {
 	took := m.pollEnd.Sub(at)
 	for k := range m.currentPollRecords {
 		l := &m.currentPollRecords[k]
-		if l.redelivered {
-			g.divideAmongTopics(l, m, l.count*gm.identicalMemberCount, gm.addDuplicates)
-			g.noteReplay(l, l.count*gm.identicalMemberCount, g.merger.streamTime(g, l.partition, at))
+		if l.Redelivered {
+			g.divideAmongTopics(l, m, l.Count*gm.identicalMemberCount, gm.addDuplicates)
+			g.noteReplay(l, l.Count*gm.identicalMemberCount, g.merger.streamTime(g, l.Partition, at))
 			continue
 		}
-		end := at.Add(time.Duration(float64(took) * l.count / m.pollRecordCount))
-		if g.drawn.isPerRecord && l.count == 1 { // A whole record is delivered when its processing ends.
+		end := at.Add(time.Duration(float64(took) * l.Count / m.pollRecordCount))
+		if g.drawn.isPerRecord && l.Count == 1 { // A whole record is delivered when its processing ends.
 			at = end
 		}
 		switch {
-		case l.from >= gm.warmupEnd:
-			gm.addDeliveryLatency(g, l, m, at.Sub(l.from), end.Sub(l.to), l.count*gm.identicalMemberCount)
-		case l.to > gm.warmupEnd: // Measure only the records that were created after the warm-up.
-			share := float64(l.to-gm.warmupEnd) / float64(l.to-l.from)
-			gm.addDeliveryLatency(g, l, m, end.Sub(gm.warmupEnd)-scaleDuration(end.Sub(at), share), end.Sub(l.to), share*l.count*gm.identicalMemberCount)
+		case l.From >= gm.warmupEnd:
+			gm.addDeliveryLatency(g, l, m, at.Sub(l.From), end.Sub(l.To), l.Count*gm.identicalMemberCount)
+		case l.To > gm.warmupEnd: // Measure only the records that were created after the warm-up.
+			share := float64(l.To-gm.warmupEnd) / float64(l.To-l.From)
+			gm.addDeliveryLatency(g, l, m, end.Sub(gm.warmupEnd)-timespan.Scale(end.Sub(at), share), end.Sub(l.To), share*l.Count*gm.identicalMemberCount)
 		}
 		at = end
 	}
@@ -257,7 +259,7 @@ func (gm *groupMetrics) addDuplicates(topic int, records float64) {
 }
 
 // addDeliveryLatency adds records of a range whose latencies are spread evenly between two values.
-func (gm *groupMetrics) addDeliveryLatency(g *consumerGroup, l *recordRange, m *consumer, first, last time.Duration, records float64) {
+func (gm *groupMetrics) addDeliveryLatency(g *consumerGroup, l *backlog.Range, m *consumer, first, last time.Duration, records float64) {
 	sum := 0.0
 	g.divideAmongTopics(l, m, records, func(topic int, part float64) {
 		if part < records { // Round the running total, so that parts of less than one record still add up.
@@ -265,4 +267,21 @@ func (gm *groupMetrics) addDeliveryLatency(g *consumerGroup, l *recordRange, m *
 		}
 		addUniformDistribution(&gm.deliveryLatencyByTopic[topic], first, last, part)
 	})
+}
+
+// addUniformDistribution adds values that are uniformly distributed between from and to to a sketch, with a
+// total weight of records.
+func addUniformDistribution(s *stats.Sketch, from, to time.Duration, records float64) {
+	points := 8.0
+	if near := from / 64; from == to || to-from < near && from-to < near { // Use a single value if the interval is narrower than the sketch's resolution.
+		points = 1
+	}
+	for i := 0.0; i < points; i++ {
+		at := from + time.Duration((i+0.5)/points*float64(to-from))
+		// Round the running total so that the weights add up to records.
+		n := uint64(records*(i+1)/points+0.5) - uint64(records*i/points+0.5)
+		if n > 0 {
+			s.Add(int64(max(at, 0)), n)
+		}
+	}
 }

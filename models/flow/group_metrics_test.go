@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -14,7 +15,7 @@ func TestConsecutiveFlushesMeetTheLagMeasurement(t *testing.T) {
 	for gap, want := range map[time.Duration]time.Duration{0: 0, time.Millisecond: time.Minute} { // order: the cases are independent
 		g := simulateGroup(parseSpec(t, oneHourScenario))
 		g.oneWayNetworkDelay = time.Millisecond
-		g.deliver(recordRange{count: 1, from: g.now.Add(-time.Minute), to: g.now})
+		g.deliver(backlog.Range{Count: 1, From: g.now.Add(-time.Minute), To: g.now})
 		var starts []sim.Time
 		for i := range 51 {
 			starts = append(starts, g.now.Add(time.Duration(i)*gap))

@@ -6,12 +6,13 @@ import (
 	"slices"
 	"sort"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
 // A groupRateLimit caps the records per second that a group consumes during a period.
 type groupRateLimit struct {
-	timeSpan
+	timespan.Span
 	maxRecordsPerSecond float64
 }
 
@@ -25,7 +26,7 @@ const minGroupRate = 1
 // minRate returns the lowest limit between two times, or +Inf if there is none.
 func (list groupRateLimits) minRate(from, to sim.Time) float64 {
 	least := math.Inf(1)
-	for i := sort.Search(len(list), func(i int) bool { return list[i].to > from }); i < len(list) && list[i].from < to; i++ {
+	for i := sort.Search(len(list), func(i int) bool { return list[i].To > from }); i < len(list) && list[i].From < to; i++ {
 		least = min(least, list[i].maxRecordsPerSecond)
 	}
 	return least
@@ -49,7 +50,7 @@ func (sm *simulation) combineStreamLimits(limits []writeLimit, streams []int) (l
 		b.streams = append(b.streams, backlogStream{index: i})
 	}
 	b.futureLimits = slices.DeleteFunc(slices.Clone(limits), func(l writeLimit) bool { return !slices.Contains(streams, l.streamIndex) })
-	slices.SortStableFunc(b.futureLimits, func(x, y writeLimit) int { return cmp.Compare(x.from, y.from) })
+	slices.SortStableFunc(b.futureLimits, func(x, y writeLimit) int { return cmp.Compare(x.From, y.From) })
 	for b.now != sim.Never {
 		next, total, isLimited := b.updateLimits(nil, false), 0.0, false
 		for k := range b.streams {
@@ -64,7 +65,7 @@ func (sm *simulation) combineStreamLimits(limits []writeLimit, streams []int) (l
 			}
 		}
 		if isLimited {
-			list = append(list, groupRateLimit{timeSpan{b.now, next}, max(minGroupRate, total)})
+			list = append(list, groupRateLimit{timespan.Span{From: b.now, To: next}, max(minGroupRate, total)})
 		}
 		b.now = next
 	}

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/mirror"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -140,15 +142,15 @@ func (s *groupSwitch) rewindBeforeRun(p int32) {
 	if seconds <= 0 {
 		return
 	}
-	tracker.deletedBefore = -sim.Time(scaleDuration(time.Second, seconds))
-	old := recordRange{from: tracker.deletedBefore, partition: p, redelivered: true}
+	tracker.deletedBefore = -sim.Time(timespan.Scale(time.Second, seconds))
+	old := backlog.Range{From: tracker.deletedBefore, Partition: p, Redelivered: true}
 	for k := range g.streams {
 		if in := &g.streams[k]; in.groupTopicIndex == x.topicIndex {
 			meanRate := in.recordsBetween(0, sim.Time(sm.spec.Duration)) / sm.spec.Duration.Seconds()
-			old.count += float64(in.recordFractionOfPartition(x.partitionNumber) * meanRate * seconds)
+			old.Count += float64(in.recordFractionOfPartition(x.partitionNumber) * meanRate * seconds)
 		}
 	}
-	g.metrics.rewoundByTopic[x.topicIndex] += old.count
+	g.metrics.rewoundByTopic[x.topicIndex] += old.Count
 	x.backlog = slices.Insert(x.backlog, 0, old)
 }
 
@@ -179,11 +181,11 @@ func (g *consumerGroup) applySeek(x *groupPartition) {
 	if x.skipsUntil == 0 {
 		return
 	}
-	x.backlog = slices.DeleteFunc(x.backlog, func(l recordRange) bool {
-		if l.to <= x.skipsUntil {
+	x.backlog = slices.DeleteFunc(x.backlog, func(l backlog.Range) bool {
+		if l.To <= x.skipsUntil {
 			g.dropRecords(&l, nil, x.topicIndex, countAsSkipped)
 		}
-		return l.to <= x.skipsUntil
+		return l.To <= x.skipsUntil
 	})
 	x.skipsUntil, x.baselineInFlightRecords = 0, 0
 }
@@ -194,14 +196,14 @@ func (g *consumerGroup) rewind(p int32, offset float64) {
 	x := &g.partitions[p]
 	x.skipsUntil, x.resetsToLatest = 0, false
 	position := g.logEndOffset(int(p), g.now) - g.blockedBacklog(p, g.now)
-	if position-offset <= recordCountEpsilon {
+	if position-offset <= backlog.Epsilon {
 		return
 	}
 	g.metrics.rewoundByTopic[x.topicIndex] += position - offset
 	timeOf := func(offset float64) sim.Time {
 		return firstTimeAbove(0, g.now, offset, func(at sim.Time) float64 { return g.logEndOffset(int(p), at) })
 	}
-	x.backlog = slices.Insert(x.backlog, 0, recordRange{count: position - offset, from: timeOf(offset), to: timeOf(max(offset, position-1)), partition: p, redelivered: true})
+	x.backlog = slices.Insert(x.backlog, 0, backlog.Range{Count: position - offset, From: timeOf(offset), To: timeOf(max(offset, position-1)), Partition: p, Redelivered: true})
 }
 
 // resetsToLatest reports whether a group's consumers skip to the end of a partition for which they

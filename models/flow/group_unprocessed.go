@@ -1,5 +1,7 @@
 package flow
 
+import "github.com/kafkasim/kafkasim/models/flow/backlog"
+
 // unprocessedRecords counts the records of a record stream that a group has not processed: those
 // still pending, those skipped, and those that retention or compaction removed before the group
 // read them.
@@ -41,21 +43,21 @@ func countAsDeleted(e *unprocessedRecords, amount float64) { e.deleted += amount
 func (g *consumerGroup) countRemainingBacklog() {
 	for _, i := range g.laggingMembers {
 		m := &g.members[i]
-		for _, ranges := range [][]recordRange{m.currentPollRecords, m.fetchBuffer.ranges[m.fetchBuffer.headIndex:], m.brokerBacklog.ranges[m.brokerBacklog.headIndex:]} {
+		for _, ranges := range [][]backlog.Range{m.currentPollRecords, m.fetchBuffer.Ranges(), m.brokerBacklog.Ranges()} {
 			g.countPendingRanges(ranges, m)
 		}
 	}
 	for _, p := range g.blockedPartitions {
 		x := &g.partitions[p]
 		g.countPendingRanges(x.backlog, nil)
-		g.attributeRecordsToStreams(&recordRange{count: x.neverVisibleRecords, to: g.now, partition: p}, nil, anyTopic, countAsPending)
-		g.attributeRecordsToStreams(&recordRange{count: g.arrivedWhileBlocked(p, g.now), from: x.blockedSince, to: g.now, partition: p}, nil, anyTopic, countAsPending)
+		g.attributeRecordsToStreams(&backlog.Range{Count: x.neverVisibleRecords, To: g.now, Partition: p}, nil, anyTopic, countAsPending)
+		g.attributeRecordsToStreams(&backlog.Range{Count: g.arrivedWhileBlocked(p, g.now), From: x.blockedSince, To: g.now, Partition: p}, nil, anyTopic, countAsPending)
 	}
 }
 
 // countPendingRanges counts the ranges of a backlog as pending. A forwarding group calls it in most
 // steps, so the case of a single record stream has its own loop.
-func (g *consumerGroup) countPendingRanges(ranges []recordRange, m *consumer) {
+func (g *consumerGroup) countPendingRanges(ranges []backlog.Range, m *consumer) {
 	if len(g.streams) != 1 {
 		for k := range ranges {
 			g.attributeRecordsToStreams(&ranges[k], m, anyTopic, countAsPending)
@@ -64,8 +66,8 @@ func (g *consumerGroup) countPendingRanges(ranges []recordRange, m *consumer) {
 	}
 	pending := g.unprocessedCountsByStream[0].pending
 	for k := range ranges {
-		if l := &ranges[k]; !l.redelivered && l.count > 0 {
-			pending += l.count
+		if l := &ranges[k]; !l.Redelivered && l.Count > 0 {
+			pending += l.Count
 		}
 	}
 	g.unprocessedCountsByStream[0].pending = pending
@@ -75,15 +77,15 @@ const anyTopic = -1
 
 // attributeRecordsToStreams divides the records of a backlog range among the record streams of a
 // topic (or of all topics, for anyTopic) and counts them with add. If the range covers
-// allPartitions, m is the member that owns them. Redelivered records are ignored because they have
+// AllPartitions, m is the member that owns them. Redelivered records are ignored because they have
 // already been processed.
-func (g *consumerGroup) attributeRecordsToStreams(l *recordRange, m *consumer, topic int, add func(e *unprocessedRecords, amount float64)) {
-	if l.redelivered || l.count <= 0 {
+func (g *consumerGroup) attributeRecordsToStreams(l *backlog.Range, m *consumer, topic int, add func(e *unprocessedRecords, amount float64)) {
+	if l.Redelivered || l.Count <= 0 {
 		return
 	}
 	// Weighing the streams integrates their rate curves, which is slow for a backlog of many ranges.
 	if len(g.streams) == 1 && topic == anyTopic {
-		add(&g.unprocessedCountsByStream[0], l.count)
+		add(&g.unprocessedCountsByStream[0], l.Count)
 		return
 	}
 	total := g.topicWeightInRange(l, m, topic)
@@ -92,17 +94,17 @@ func (g *consumerGroup) attributeRecordsToStreams(l *recordRange, m *consumer, t
 	}
 	for k := range g.streams {
 		if topic == anyTopic || g.streams[k].groupTopicIndex == topic {
-			add(&g.unprocessedCountsByStream[k], l.count*g.streamWeightInRange(l, m, k)/total)
+			add(&g.unprocessedCountsByStream[k], l.Count*g.streamWeightInRange(l, m, k)/total)
 		}
 	}
 }
 
 // divideAmongTopics divides some of a range's records among the group's topics, and counts them with
-// add. If the range covers allPartitions, m is the member that owns them.
-func (g *consumerGroup) divideAmongTopics(l *recordRange, m *consumer, records float64, add func(topic int, records float64)) {
+// add. If the range covers AllPartitions, m is the member that owns them.
+func (g *consumerGroup) divideAmongTopics(l *backlog.Range, m *consumer, records float64, add func(topic int, records float64)) {
 	switch {
-	case l.partition != allPartitions:
-		add(g.partitions[l.partition].topicIndex, records)
+	case l.Partition != backlog.AllPartitions:
+		add(g.partitions[l.Partition].topicIndex, records)
 	case len(g.spec.Topics) == 1:
 		add(0, records)
 	default:
@@ -114,9 +116,9 @@ func (g *consumerGroup) divideAmongTopics(l *recordRange, m *consumer, records f
 }
 
 // topicFraction returns the fraction of a range's records that belong to a topic.
-func (g *consumerGroup) topicFraction(l *recordRange, m *consumer, topic int) float64 {
-	if l.partition != allPartitions {
-		if g.partitions[l.partition].topicIndex == topic {
+func (g *consumerGroup) topicFraction(l *backlog.Range, m *consumer, topic int) float64 {
+	if l.Partition != backlog.AllPartitions {
+		if g.partitions[l.Partition].topicIndex == topic {
 			return 1
 		}
 		return 0
@@ -124,7 +126,7 @@ func (g *consumerGroup) topicFraction(l *recordRange, m *consumer, topic int) fl
 	return g.topicWeightInRange(l, m, topic) / g.topicWeightInRange(l, m, anyTopic)
 }
 
-func (g *consumerGroup) topicWeightInRange(l *recordRange, m *consumer, topic int) float64 {
+func (g *consumerGroup) topicWeightInRange(l *backlog.Range, m *consumer, topic int) float64 {
 	sum := 0.0
 	for k := range g.streams {
 		if topic == anyTopic || g.streams[k].groupTopicIndex == topic {
@@ -136,14 +138,14 @@ func (g *consumerGroup) topicWeightInRange(l *recordRange, m *consumer, topic in
 
 // streamWeightInRange returns a value proportional to the number of records that record stream k
 // contributed to a range.
-func (g *consumerGroup) streamWeightInRange(l *recordRange, m *consumer, k int) float64 {
+func (g *consumerGroup) streamWeightInRange(l *backlog.Range, m *consumer, k int) float64 {
 	s := &g.streams[k]
-	rate := s.recordsBetween(l.from, l.to) + recordCountEpsilon
+	rate := s.recordsBetween(l.From, l.To) + backlog.Epsilon
 	switch {
-	case l.partition == allPartitions:
-		return (m.recordFractionByStream[k] + recordCountEpsilon) * rate // Add epsilon, because the member may have no readable partition at the moment.
-	case s.groupTopicIndex == g.partitions[l.partition].topicIndex:
-		return s.recordFractionOfPartition(g.partitions[l.partition].partitionNumber) * rate
+	case l.Partition == backlog.AllPartitions:
+		return (m.recordFractionByStream[k] + backlog.Epsilon) * rate // Add epsilon, because the member may have no readable partition at the moment.
+	case s.groupTopicIndex == g.partitions[l.Partition].topicIndex:
+		return s.recordFractionOfPartition(g.partitions[l.Partition].partitionNumber) * rate
 	}
 	return 0
 }

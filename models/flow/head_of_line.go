@@ -3,6 +3,7 @@ package flow
 import (
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -29,7 +30,7 @@ func (sm *simulation) applyHeadOfLineBlocking(at sim.Time, classes []affectedPar
 			if outcomes[i].UnderMinISRTime > 0 { // Cap the wait at the request timeout, as the leader rejects new writes below min ISR at once.
 				wait.To = min(wait.To, wait.From+sm.maxRequestTimeout(topic))
 			}
-			if classes[i].placement[0] != 0 || outcomes[i].UnderMinISRTime > 0 && !sm.hasRequestInPurgatory(p, timeSpan{at, at.Add(wait.To)}) {
+			if classes[i].placement[0] != 0 || outcomes[i].UnderMinISRTime > 0 && !sm.hasRequestInPurgatory(p, timespan.Span{From: at, To: at.Add(wait.To)}) {
 				continue
 			}
 			_, number := sm.cluster.topicOf(p)
@@ -57,8 +58,8 @@ func (sm *simulation) stallUnaffectedPartitions(topic int, at sim.Time, leaders 
 				for _, number := range leader.partitions {
 					share += s.recordFractionOfPartition(number)
 				}
-				wait.From += sm.meanUnblockedTime(s, share, timeSpan{at.Add(wait.From), at.Add(wait.To)})
-				sm.recordStall(streamStall{timeSpan{at.Add(wait.From), at.Add(wait.To)}, at.Add(wait.To), i, s.recordFractionOfPartition(n), waitsInBuffer, true, n})
+				wait.From += sm.meanUnblockedTime(s, share, timespan.Span{From: at.Add(wait.From), To: at.Add(wait.To)})
+				sm.recordStall(streamStall{timespan.Span{From: at.Add(wait.From), To: at.Add(wait.To)}, at.Add(wait.To), i, s.recordFractionOfPartition(n), waitsInBuffer, true, n})
 				sm.addReadOutages(p, at, &impact.Outcome{ProduceStall: wait, Backlog: leader.backlog, ConsumerGroupOutcomes: sm.readStallsForAllGroups(topic, wait)}, 0, 0)
 			}
 		}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -65,8 +66,8 @@ func (g *consumerGroup) distinctLaggingMembers() []int32 {
 // areIdentical reports whether two members will behave identically, allowing for rounding errors.
 func (g *consumerGroup) areIdentical(a, b int32) bool {
 	x, y := &g.members[a], &g.members[b]
-	same := func(v, w float64) bool { return math.Abs(v-w) <= recordCountEpsilon*max(v, recordCountEpsilon) }
-	if !same(x.brokerBacklog.recordCount, y.brokerBacklog.recordCount) || !same(x.fetchBuffer.recordCount, y.fetchBuffer.recordCount) || !same(x.pollRecordCount, y.pollRecordCount) || x.pollRecordCount > 0 && x.pollEnd != y.pollEnd {
+	same := func(v, w float64) bool { return math.Abs(v-w) <= backlog.Epsilon*max(v, backlog.Epsilon) }
+	if !same(x.brokerBacklog.Count(), y.brokerBacklog.Count()) || !same(x.fetchBuffer.Count(), y.fetchBuffer.Count()) || !same(x.pollRecordCount, y.pollRecordCount) || x.pollRecordCount > 0 && x.pollEnd != y.pollEnd {
 		return false
 	}
 	c, d := &g.membership.Members[a], &g.membership.Members[b]
@@ -85,12 +86,12 @@ func (g *consumerGroup) dependsOnOwnClient(i int32) bool {
 // identical members to member i. Member i keeps its own commit schedule.
 func (g *consumerGroup) copyProgress(i int32, t *identicalMembers) {
 	m, x := &g.members[i], &g.members[t.representativeIndex]
-	m.brokerBacklog.copyFrom(&x.brokerBacklog)
-	m.fetchBuffer.copyFrom(&x.fetchBuffer)
+	m.brokerBacklog.CopyFrom(&x.brokerBacklog)
+	m.fetchBuffer.CopyFrom(&x.fetchBuffer)
 	m.currentPollRecords = append(m.currentPollRecords[:0], x.currentPollRecords...)
 	m.pollRecordCount, m.pollStart, m.pollEnd = x.pollRecordCount, x.pollStart, x.pollEnd
 	m.busy, m.revokedRecordCount, m.hasFailedCommit = x.busy, x.revokedRecordCount, x.hasFailedCommit
-	m.uncommittedPolls.copyFrom(&x.uncommittedPolls)
+	m.uncommittedPolls.CopyFrom(&x.uncommittedPolls)
 	m.uncommittedRecords += t.recordsProcessedPerMember
 	ended := x.pollEnd // end of the last completed poll
 	if x.pollRecordCount > 0 {

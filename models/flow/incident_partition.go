@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -21,7 +22,7 @@ type incidentContext struct {
 	// window is the period to simulate. It starts early enough for an election to be over, or a
 	// quorum to be lost, before the first broker is affected. Earlier faults are moved to its start,
 	// because a cluster without an active controller does not change.
-	window      timeSpan
+	window      timespan.Span
 	runEnd      sim.Time
 	voterCount  int
 	activeVoter int // the active controller at the start of the window; it is the reduced cluster's first
@@ -120,29 +121,29 @@ func (sm *simulation) addContext(x *incident) {
 	c := &incidentContext{runEnd: runEnd, voterCount: cluster.VoterCount()}
 	// An election takes one fetch timeout, and up to two election timeouts if the vote splits. Brokers
 	// then need up to a session to find the new controller.
-	c.window.from = max(0, start.Add(-cluster.Config.QuorumFetchTimeout-2*cluster.Config.QuorumElectionTimeout-cluster.Config.SessionTimeout))
+	c.window.From = max(0, start.Add(-cluster.Config.QuorumFetchTimeout-2*cluster.Config.QuorumElectionTimeout-cluster.Config.SessionTimeout))
 	for i := range x.brokerFaults {
 		b := &x.brokerFaults[i]
 		b.failedControllerIDs = nil
 		last := max(b.at, b.canRejoinAt)
 		if b.partition != nil {
-			c.partitions, last = append(c.partitions, b.partition), max(last, b.partition.to)
+			c.partitions, last = append(c.partitions, b.partition), max(last, b.partition.To)
 		}
-		c.window.to = max(c.window.to, history.nextActiveTime(last.Add(cluster.Config.SessionTimeout+minRejoinTime)))
+		c.window.To = max(c.window.To, history.nextActiveTime(last.Add(cluster.Config.SessionTimeout+minRejoinTime)))
 	}
-	if len(c.partitions) == 0 && !slices.ContainsFunc(history, func(q quorumPeriod) bool { return !q.isActive && q.overlaps(c.window) }) {
+	if len(c.partitions) == 0 && !slices.ContainsFunc(history, func(q quorumPeriod) bool { return !q.isActive && q.Overlaps(c.window) }) {
 		return
 	}
 	for _, p := range sm.networkPartitions {
-		if p.clusterIndex == clusterIndex && p.overlaps(c.window) && unionOfSides(p.voterSides) == bothSides && !slices.Contains(c.partitions, p) {
+		if p.clusterIndex == clusterIndex && p.Overlaps(c.window) && unionOfSides(p.voterSides) == bothSides && !slices.Contains(c.partitions, p) {
 			c.partitions = append(c.partitions, p)
 		}
 	}
 	c.outages = slices.DeleteFunc(sm.voterOutages(clusterIndex, sm.brokerFaults), func(o voterOutage) bool {
-		losesQuorum := slices.ContainsFunc(history, func(q quorumPeriod) bool { return !q.hasMajority && q.overlaps(o.timeSpan) })
-		return !o.overlaps(c.window) || o.kind == scenario.BrokerStop && !losesQuorum // A controller that shuts down hands over at once.
+		losesQuorum := slices.ContainsFunc(history, func(q quorumPeriod) bool { return !q.hasMajority && q.Overlaps(o.Span) })
+		return !o.Overlaps(c.window) || o.kind == scenario.BrokerStop && !losesQuorum // A controller that shuts down hands over at once.
 	})
-	c.activeVoter = history.periodAt(c.window.from - 1).voter
+	c.activeVoter = history.periodAt(c.window.From - 1).voter
 	c.producerSides, c.memberSides = make([]sideSet, len(c.partitions)), make([]sideSet, len(c.partitions))
 	x.context = c
 }
@@ -180,7 +181,7 @@ func (x *incident) withContextFaults(faults []scenario.Fault, represented []kafk
 	}
 	faults = slices.DeleteFunc(faults, func(f scenario.Fault) bool { return f.Kind == scenario.NetworkPartition })
 	for i, p := range c.partitions {
-		if f := c.faultDuring(p.timeSpan, scenario.NetworkPartition, start); c.setSides(&f, i, represented) {
+		if f := c.faultDuring(p.Span, scenario.NetworkPartition, start); c.setSides(&f, i, represented) {
 			faults = append(faults, f)
 		}
 	}
@@ -188,7 +189,7 @@ func (x *incident) withContextFaults(faults []scenario.Fault, represented []kafk
 		return nil
 	}
 	for _, o := range c.outages {
-		f, voter := c.faultDuring(o.timeSpan, o.kind, start), c.voterTarget(o.voter)
+		f, voter := c.faultDuring(o.Span, o.kind, start), c.voterTarget(o.voter)
 		switch o.kind { //nolint:exhaustive // voterFaultKind returns no other kinds
 		case scenario.BrokerPause: // The reduced cluster's controllers are dedicated and cannot be paused, so cut this one off.
 			f.Kind, f.Between[0] = scenario.NetworkPartition, []scenario.Target{voter}
@@ -208,11 +209,11 @@ func (x *incident) withContextFaults(faults []scenario.Fault, represented []kafk
 // faultDuring returns a fault for the part of a period that lies in the simulated window, with times
 // relative to start. A fault that outlasts the run ends just after it, because the batch model
 // measures a stall only when it ends.
-func (c *incidentContext) faultDuring(period timeSpan, kind scenario.FaultKind, start sim.Time) scenario.Fault {
-	from := max(period.from, c.window.from)
+func (c *incidentContext) faultDuring(period timespan.Span, kind scenario.FaultKind, start sim.Time) scenario.Fault {
+	from := max(period.From, c.window.From)
 	f := scenario.Fault{Kind: kind, At: from.Sub(start), Duration: scenario.Forever, Topic: noIndex}
-	if period.to <= c.window.to {
-		f.Duration = min(period.to, max(from, c.runEnd).Add(time.Second)).Sub(from)
+	if period.To <= c.window.To {
+		f.Duration = min(period.To, max(from, c.runEnd).Add(time.Second)).Sub(from)
 	}
 	return f
 }

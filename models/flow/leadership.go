@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/sim"
@@ -14,7 +15,7 @@ import (
 // An interimLeaderPeriod is a period in which a partition is led by a broker other than its preferred
 // leader.
 type interimLeaderPeriod struct {
-	timeSpan
+	timespan.Span
 	partition                 int32
 	leader                    kafka.BrokerID
 	endsWithPreferredElection bool // true if the preferred leader takes over at the end, false if another election does
@@ -33,8 +34,8 @@ func (h *leaderHistory) add(x *interimLeaderPeriod, partitions int) {
 	if h.latestPeriodByPartition == nil {
 		h.latestPeriodByPartition = make([]int32, partitions)
 	}
-	if i := h.latestPeriodByPartition[x.partition]; i > 0 && h.periods[i-1].to > x.from {
-		h.periods[i-1].to, h.periods[i-1].endsWithPreferredElection = x.from, false
+	if i := h.latestPeriodByPartition[x.partition]; i > 0 && h.periods[i-1].To > x.From {
+		h.periods[i-1].To, h.periods[i-1].endsWithPreferredElection = x.From, false
 	}
 	h.periods = append(h.periods, *x)
 	h.latestPeriodByPartition[x.partition] = int32(len(h.periods))
@@ -45,10 +46,10 @@ func (h *leaderHistory) add(x *interimLeaderPeriod, partitions int) {
 func (h *leaderHistory) rewind() (elections []sim.Time) {
 	clear(h.latestPeriodByPartition)
 	h.nextPeriodIndex = 0
-	slices.SortStableFunc(h.periods, func(a, b interimLeaderPeriod) int { return cmp.Compare(a.from, b.from) })
+	slices.SortStableFunc(h.periods, func(a, b interimLeaderPeriod) int { return cmp.Compare(a.From, b.From) })
 	for i := range h.periods {
-		if x := &h.periods[i]; x.endsWithPreferredElection && !slices.Contains(elections, x.to) {
-			elections = append(elections, x.to)
+		if x := &h.periods[i]; x.endsWithPreferredElection && !slices.Contains(elections, x.To) {
+			elections = append(elections, x.To)
 		}
 	}
 	return elections
@@ -56,7 +57,7 @@ func (h *leaderHistory) rewind() (elections []sim.Time) {
 
 // advanceTo activates all periods that have started by the given time.
 func (h *leaderHistory) advanceTo(at sim.Time) {
-	for ; h.nextPeriodIndex < len(h.periods) && h.periods[h.nextPeriodIndex].from <= at; h.nextPeriodIndex++ {
+	for ; h.nextPeriodIndex < len(h.periods) && h.periods[h.nextPeriodIndex].From <= at; h.nextPeriodIndex++ {
 		h.latestPeriodByPartition[h.periods[h.nextPeriodIndex].partition] = int32(h.nextPeriodIndex + 1)
 	}
 }
@@ -65,7 +66,7 @@ func (h *leaderHistory) advanceTo(at sim.Time) {
 // else its preferred leader.
 func (c *cluster) leaderAt(p int32, at sim.Time) kafka.BrokerID {
 	if c.interimLeaders.latestPeriodByPartition != nil {
-		if i := c.interimLeaders.latestPeriodByPartition[p]; i > 0 && at < c.interimLeaders.periods[i-1].to && slices.Contains(c.replicasByPartition[p], c.interimLeaders.periods[i-1].leader) {
+		if i := c.interimLeaders.latestPeriodByPartition[p]; i > 0 && at < c.interimLeaders.periods[i-1].To && slices.Contains(c.replicasByPartition[p], c.interimLeaders.periods[i-1].leader) {
 			return c.interimLeaders.periods[i-1].leader
 		}
 	}
@@ -114,7 +115,7 @@ func (sm *simulation) electLeader(p int32, b *brokerFault, states []brokerState,
 		}
 		until = restoredAt[first]
 	}
-	sm.cluster.interimLeaders.add(&interimLeaderPeriod{timeSpan{b.at, until}, p, replicas[next], next > 0}, len(sm.cluster.replicasByPartition))
+	sm.cluster.interimLeaders.add(&interimLeaderPeriod{timespan.Span{From: b.at, To: until}, p, replicas[next], next > 0}, len(sm.cluster.replicasByPartition))
 }
 
 // preferredElectionTime returns when a failed broker regains leadership of its partitions. This
@@ -146,7 +147,7 @@ func (sm *simulation) preferredElectionTime(broker kafka.BrokerID, at sim.Time) 
 func (sm *simulation) countPreferredElections() {
 	ends, _ := sm.loadAndRunEnd()
 	for i := range sm.cluster.interimLeaders.periods {
-		if r := &sm.cluster.interimLeaders.periods[i]; r.endsWithPreferredElection && r.to < ends {
+		if r := &sm.cluster.interimLeaders.periods[i]; r.endsWithPreferredElection && r.To < ends {
 			topic, _ := sm.cluster.topicOf(r.partition)
 			sm.topicResults[topic].CleanElections++
 		}

@@ -6,7 +6,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/rebalance"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -54,11 +56,11 @@ func (g *consumerGroup) skipCallInProgress(m *consumer, v *rebalance.OwnershipCh
 	}
 	m.crashedAt = v.At
 	uncommitted := g.drawUncommittedRecords(m, m.lastCommitTime(g, v.At), v.At)
-	if m.queuedRecords() <= recordCountEpsilon {
+	if m.queuedRecords() <= backlog.Epsilon {
 		m.uncommittedRecords = max(0, uncommitted)
 	}
 	if uncommitted < 0 {
-		g.dropRecords(&recordRange{count: math.Ceil(-uncommitted), from: v.At, to: v.At, partition: v.Partition}, m, anyTopic, countAsSkipped)
+		g.dropRecords(&backlog.Range{Count: math.Ceil(-uncommitted), From: v.At, To: v.At, Partition: v.Partition}, m, anyTopic, countAsSkipped)
 	}
 }
 
@@ -72,11 +74,11 @@ const callHistoryBursts = 400
 // the member's recent arrivals as Poisson bursts.
 func (g *consumerGroup) drawUncommittedRecords(m *consumer, commit, until sim.Time) (uncommitted float64) {
 	rate := g.arrivalsBetween(m, commit.Add(-time.Second), until) / until.Sub(max(0, commit.Add(-time.Second))).Seconds()
-	if !(rate > recordCountEpsilon) {
+	if !(rate > backlog.Epsilon) {
 		return 0
 	}
 	burst := math.Round(max(g.burstRecords(m, until), rate*scenario.BatchCallTimeout.Seconds()/10)) // Finer arrivals would not change a call.
-	q := callQueue{burst: burst, limit: g.maxPollRecords(), gap: scaleDuration(time.Second, min(burst/rate, time.Hour.Seconds()))}
+	q := callQueue{burst: burst, limit: g.maxPollRecords(), gap: timespan.Scale(time.Second, min(burst/rate, time.Hour.Seconds()))}
 	end, perRecord := max(0, commit.Add(-callHistoryBursts*q.gap)), g.secondsPerRecord(m)
 	for q.nextBurstAt = end.Add(g.random.ExpDuration(q.gap)); end <= until; {
 		start, boundary := q.waitForCall(end, &g.random), commit
@@ -91,7 +93,7 @@ func (g *consumerGroup) drawUncommittedRecords(m *consumer, commit, until sim.Ti
 		if start >= commit {
 			uncommitted += records
 		}
-		q.records, end = q.records-records, start.Add(scaleDuration(time.Second, records*perRecord))
+		q.records, end = q.records-records, start.Add(timespan.Scale(time.Second, records*perRecord))
 	}
 	return uncommitted - end.Sub(until).Seconds()/perRecord
 }
@@ -122,10 +124,10 @@ func (q *callQueue) waitForCall(at sim.Time, random *rng.Stream) sim.Time {
 // keys, a producer instance writes to one partition at a time. Only the part of that run that arrives
 // faster than the member processes it forms a burst.
 func (g *consumerGroup) burstRecords(m *consumer, at sim.Time) float64 {
-	sum, total := 0.0, recordCountEpsilon
+	sum, total := 0.0, backlog.Epsilon
 	for k := range g.streams {
 		s := &g.streams[k]
-		p, rate := &g.producerSpecs[s.producerIndex], max(s.rateAt(at), recordCountEpsilon)
+		p, rate := &g.producerSpecs[s.producerIndex], max(s.rateAt(at), backlog.Epsilon)
 		instanceRate := rate / float64(max(1, p.Instances))
 		burst := 1 + instanceRate*s.config.Linger.Seconds()/float64(s.partitionCount)
 		if p.Keys.Count == 0 {

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/zones"
@@ -28,7 +30,7 @@ func (sm *simulation) limitRemoteProducers() {
 			bytes, _ := sm.spec.ProducerConnectionThroughput(p, p.Location, cluster, l.partitions*len(p.TopicIndexes()))
 			for _, x := range sm.periodsAtLocation(p) {
 				sm.writeLimits = append(sm.writeLimits, writeLimit{
-					timeSpan: x, streamIndex: i, recordFraction: l.recordFraction, fractionOffset: offset,
+					Span: x, streamIndex: i, recordFraction: l.recordFraction, fractionOffset: offset,
 					maxRecordsPerSecond: s.fractionOfProducerRate * float64(p.Instances) * bytes / float64(s.meanRecordBytes),
 				})
 			}
@@ -39,23 +41,23 @@ func (sm *simulation) limitRemoteProducers() {
 
 // periodsAtLocation returns the parts of the run in which instances in another region have not taken
 // over a producer's traffic.
-func (sm *simulation) periodsAtLocation(p *scenario.Producer) []timeSpan {
-	var away []timeSpan
+func (sm *simulation) periodsAtLocation(p *scenario.Producer) []timespan.Span {
+	var away []timespan.Span
 	for i := range sm.spec.Faults {
 		f := &sm.spec.Faults[i]
-		if x := (timeSpan{sim.Time(zones.TakeoverTime(sm.spec, f, p)), sim.Time(f.At).Add(f.Duration)}); x.from < x.to {
+		if x := (timespan.Span{From: sim.Time(zones.TakeoverTime(sm.spec, f, p)), To: sim.Time(f.At).Add(f.Duration)}); x.From < x.To {
 			away = append(away, x)
 		}
 	}
 	_, last := sm.loadAndRunEnd()
-	return subtractSpans([]timeSpan{{0, last + 1}}, unionSpans(away))
+	return timespan.Subtract([]timespan.Span{{From: 0, To: last + 1}}, timespan.Union(away))
 }
 
 // writeDelaysOf divides the records of a stream by the round-trip time to their topic.
 func (sm *simulation) writeDelaysOf(s *recordStream) []linkDelay {
 	total, remote := s.recordsBetween(0, s.rateCurve.End()), 0.0
 	for _, x := range sm.periodsAtLocation(&sm.spec.Producers[s.producerIndex]) {
-		remote += s.recordsBetween(min(x.from, s.rateCurve.End()), min(x.to, s.rateCurve.End()))
+		remote += s.recordsBetween(min(x.From, s.rateCurve.End()), min(x.To, s.rateCurve.End()))
 	}
 	return []linkDelay{{sm.writeRoundTripTime(s), remote}, {0, max(0, total-remote)}}
 }
@@ -86,7 +88,7 @@ func (sm *simulation) linkLimitsOf(group int, g *consumerGroup) groupRateLimits 
 	var records, readBytes, rawBytes float64
 	for k := range g.streams {
 		s := &g.streams[k]
-		n := s.recordsBetween(0, s.rateCurve.End()) + recordCountEpsilon
+		n := s.recordsBetween(0, s.rateCurve.End()) + backlog.Epsilon
 		records, readBytes, rawBytes = records+n, readBytes+float64(n*float64(s.meanRecordBytes)), rawBytes+float64(n*float64(sm.spec.Producers[s.producerIndex].RecordSize.Mean))
 	}
 	members, rate := spec.ActiveMembers(spec.MaxMembers(), sm.groupPartitionCount(group)), math.Inf(1)
@@ -103,14 +105,14 @@ func (sm *simulation) linkLimitsOf(group int, g *consumerGroup) groupRateLimits 
 	var limits groupRateLimits
 	from := sim.Time(0)
 	for _, x := range g.periodsWithoutFetches {
-		limits, from = append(limits, groupRateLimit{timeSpan{from, x.from}, max(minGroupRate, rate)}, groupRateLimit{x, cutOffRate(spec)}), x.to
-		for _, at := range []sim.Time{x.from, x.to} {
+		limits, from = append(limits, groupRateLimit{timespan.Span{From: from, To: x.From}, max(minGroupRate, rate)}, groupRateLimit{x, cutOffRate(spec)}), x.To
+		for _, at := range []sim.Time{x.From, x.To} {
 			if at < sim.Time(sm.spec.Duration) {
 				g.scheduleAction(at, func() {}) // End a step here, because the lowest limit applies to a whole step.
 			}
 		}
 	}
-	return append(limits, groupRateLimit{timeSpan{from, sim.Never}, max(minGroupRate, rate)})
+	return append(limits, groupRateLimit{timespan.Span{From: from, To: sim.Never}, max(minGroupRate, rate)})
 }
 
 // canConsumersBeCutOff reports whether a topic is consumed by a group that uses a link, or by one that
@@ -130,14 +132,14 @@ func cutOffRate(g *scenario.Group) float64 { return minGroupRate * float64(g.Max
 
 // isCutOffFromSource reports whether the group cannot fetch now.
 func (g *consumerGroup) isCutOffFromSource() bool {
-	return slices.ContainsFunc(g.periodsWithoutFetches, func(x timeSpan) bool { return x.contains(g.now) })
+	return slices.ContainsFunc(g.periodsWithoutFetches, func(x timespan.Span) bool { return x.Contains(g.now) })
 }
 
 // canPoll reports whether a member can get records. While its group cannot fetch, it still processes
 // its fetch buffer, unless the group uses a link: the link's rate limit applies at the poll, so the
 // buffered records have yet to cross it.
 func (g *consumerGroup) canPoll(m *consumer) bool {
-	return !g.isCutOffFromSource() || g.quota.linkLimits == nil && m.fetchBuffer.recordCount > recordCountEpsilon
+	return !g.isCutOffFromSource() || g.quota.linkLimits == nil && m.fetchBuffer.Count() > backlog.Epsilon
 }
 
 // linkCreditRecords returns how much unused throughput a group keeps from one step to the next: one
@@ -152,15 +154,15 @@ func (g *consumerGroup) linkCreditRecords() float64 {
 // periodsWithoutFetches returns the periods in which a group's backlog waits for the cluster that it
 // reads. For a group that uses a link, these are all outages of that cluster. A group without a link
 // stops only if the cluster never returns.
-func (sm *simulation) periodsWithoutFetches(group int) []timeSpan {
+func (sm *simulation) periodsWithoutFetches(group int) []timespan.Span {
 	switch g := &sm.spec.Groups[group]; {
 	case sm.spec.CrossesLink(g):
 		return sm.periodsWithoutSource(group)
 	case sm.spec.IsMirror(g):
-		return slices.DeleteFunc(sm.periodsWithoutSource(group), func(x timeSpan) bool { return x.to != sim.Never })
+		return slices.DeleteFunc(sm.periodsWithoutSource(group), func(x timespan.Span) bool { return x.To != sim.Never })
 	}
 	if at := sm.permanentOutageStart(sm.spec.Groups[group].Cluster); at != sim.Never {
-		return []timeSpan{{at, sim.Never}}
+		return []timespan.Span{{From: at, To: sim.Never}}
 	}
 	return nil
 }
@@ -181,21 +183,21 @@ func (sm *simulation) permanentOutageStart(cluster int) (start sim.Time) {
 
 // periodsWithoutSource returns the periods in which a group reaches no broker of the cluster that it
 // reads, so that it cannot fetch its backlog either.
-func (sm *simulation) periodsWithoutSource(group int) (periods []timeSpan) {
+func (sm *simulation) periodsWithoutSource(group int) (periods []timespan.Span) {
 	cluster := sm.spec.Groups[group].Cluster
 	brokers := sm.cluster.brokersOf(cluster)
 	for i := range sm.brokerFaults {
 		if b := &sm.brokerFaults[i]; b.partition == nil && slices.Equal(b.brokers, brokers) {
-			periods = append(periods, timeSpan{b.at, b.at.Add(b.downtime)})
+			periods = append(periods, timespan.Span{From: b.at, To: b.at.Add(b.downtime)})
 		}
 	}
 	for _, p := range sm.networkPartitions {
 		sides, _ := p.sidesOfStream(&recordStream{forwardingGroupIndex: group})
 		if p.clusterIndex == cluster && !slices.ContainsFunc(brokers, func(b kafka.BrokerID) bool { return !sides.isCutOffFrom(p.brokerSides[b]) }) {
-			periods = append(periods, p.timeSpan)
+			periods = append(periods, p.Span)
 		}
 	}
-	return unionSpans(periods)
+	return timespan.Union(periods)
 }
 
 // A linkDelay is the time that links add to a number of records.
@@ -312,10 +314,10 @@ func (sm *simulation) forwardingBufferDelay(group int) *stats.Sketch {
 		for _, x := range stalls {
 			until := min(x.stallsNewRecordsUntil, loadEnd)
 			if len(full) > 0 {
-				until = min(until, full[0].from)
+				until = min(until, full[0].From)
 			}
-			if end := min(x.to, last); until > x.from {
-				addFineUniformDistribution(delay, end.Sub(until), end.Sub(x.from), x.recordFraction*w.offeredRecords(x.from, until))
+			if end := min(x.To, last); until > x.From {
+				addFineUniformDistribution(delay, end.Sub(until), end.Sub(x.From), x.recordFraction*w.offeredRecords(x.From, until))
 			}
 		}
 	}
@@ -370,7 +372,7 @@ func addFineUniformDistribution(s *stats.Sketch, from, to time.Duration, records
 	const parts = 32
 	for i := 0.0; i < parts && records > 0; i++ {
 		n := math.Round(records*(i+1)/parts) - math.Round(records*i/parts)
-		addUniformDistribution(s, from+scaleDuration(to-from, i/parts), from+scaleDuration(to-from, (i+1)/parts), n)
+		addUniformDistribution(s, from+timespan.Scale(to-from, i/parts), from+timespan.Scale(to-from, (i+1)/parts), n)
 	}
 }
 

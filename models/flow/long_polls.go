@@ -3,6 +3,7 @@ package flow
 import (
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -22,17 +23,17 @@ func (g *consumerGroup) noteTimeBetweenPolls(m *consumer) {
 		return // The consumer keeps polling while it retries.
 	}
 	unthrottled := consumer{slowdownFactor: m.slowdownFactor}
-	period := timeSpan{m.pollStart, m.pollEnd}
+	period := timespan.Span{From: m.pollStart, To: m.pollEnd}
 	if own, all := g.secondsPerRecord(&unthrottled), g.secondsPerRecord(m); own < all && m.pollStart >= m.hangsUntil {
 		// A quota or the broker's disk delays the fetch, so the member waits inside poll at first.
-		period.from = period.to.Add(-scaleDuration(period.to.Sub(period.from), own/all))
+		period.From = period.To.Add(-timespan.Scale(period.To.Sub(period.From), own/all))
 	}
 	g.setBusy(m, period)
 }
 
 // setBusy sets the period in which a member does not call poll, unless its client does not notice it.
-func (g *consumerGroup) setBusy(m *consumer, period timeSpan) {
-	if m.busy = (timeSpan{}); !g.rules.RunsInBackground && period.to.Sub(period.from) >= minLongPoll {
+func (g *consumerGroup) setBusy(m *consumer, period timespan.Span) {
+	if m.busy = (timespan.Span{}); !g.rules.RunsInBackground && period.To.Sub(period.From) >= minLongPoll {
 		m.busy = period
 	}
 }
@@ -40,8 +41,8 @@ func (g *consumerGroup) setBusy(m *consumer, period timeSpan) {
 // missedPollTime returns when a member exceeds max.poll.interval.ms in its busy period, or 0 if it
 // polls in time.
 func (g *consumerGroup) missedPollTime(m *consumer) sim.Time {
-	if limit := g.spec.Config.MaxPollInterval; m.busy.to.Sub(m.busy.from) >= limit {
-		return m.busy.from.Add(limit)
+	if limit := g.spec.Config.MaxPollInterval; m.busy.To.Sub(m.busy.From) >= limit {
+		return m.busy.From.Add(limit)
 	}
 	return 0
 }
@@ -50,18 +51,18 @@ func (g *consumerGroup) missedPollTime(m *consumer) sim.Time {
 // have been simulated.
 func (g *consumerGroup) runMembershipUntil(next sim.Time) {
 	for _, i := range g.laggingMembers {
-		if m := &g.members[i]; m.busy.to > next && m.busy.from < next {
+		if m := &g.members[i]; m.busy.To > next && m.busy.From < next {
 			g.membership.StartProcessing(i, g.missedPollTime(m))
 		}
 	}
 	g.membership.RunUntil(next)
 	for _, i := range g.laggingMembers {
-		if m := &g.members[i]; (m.busy.to <= next || m.busy.from >= next) && !g.membership.Members[i].Paused {
+		if m := &g.members[i]; (m.busy.To <= next || m.busy.From >= next) && !g.membership.Members[i].Paused {
 			if g.membership.AwaitsPoll(i) {
 				g.rebalanceProgressAt = next
 			}
-			if g.membership.Poll(i); m.busy.to <= next {
-				m.busy = timeSpan{}
+			if g.membership.Poll(i); m.busy.To <= next {
+				m.busy = timespan.Span{}
 			}
 		}
 	}
@@ -72,8 +73,8 @@ func (g *consumerGroup) runMembershipUntil(next sim.Time) {
 func (g *consumerGroup) timeToAwaitedPoll() time.Duration {
 	wait := scenario.Forever
 	for _, i := range g.laggingMembers {
-		if m := &g.members[i]; m.busy.to != 0 && g.membership.AwaitsPoll(i) {
-			at := m.busy.to
+		if m := &g.members[i]; m.busy.To != 0 && g.membership.AwaitsPoll(i) {
+			at := m.busy.To
 			if missed := g.missedPollTime(m); missed > g.now {
 				at = missed
 			}

@@ -76,7 +76,7 @@ func (l *meanBrokerLoad) bytesWritten(from, to sim.Time) float64 {
 func (l *meanBrokerLoad) bytesReadFromDisk(from, to sim.Time) (bytes float64) {
 	for i := range l.diskReads {
 		s := &l.diskReads[i]
-		bytes += s.uniformTraffic.diskRead * max(0, min(to, s.to).Sub(max(from, s.from)).Seconds())
+		bytes += s.uniformTraffic.diskRead * max(0, min(to, s.To).Sub(max(from, s.From)).Seconds())
 	}
 	return bytes
 }

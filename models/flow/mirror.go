@@ -31,7 +31,7 @@ func (sm *simulation) blockGroupOnFullProducerBuffers(group int) {
 	for _, stalls := range w.overlappingStalls() {
 		for _, full := range w.fullBuffers(stalls, loadEnds) {
 			for p := range sm.groupPartitionCount(group) {
-				sm.readOutagesByGroup[group] = append(sm.readOutagesByGroup[group], readOutage{from: full.from, partition: int32(p), memberResumeTimes: []consumerResumeTime{{at: full.to}}})
+				sm.readOutagesByGroup[group] = append(sm.readOutagesByGroup[group], readOutage{from: full.From, partition: int32(p), memberResumeTimes: []consumerResumeTime{{at: full.To}}})
 			}
 		}
 	}
@@ -49,9 +49,9 @@ func (sm *simulation) forwardingProducer(group int) *producerState {
 		}
 	}
 	for _, x := range sm.forwardingStallsByGroup[group] {
-		if all := w.offeredRecords(x.from, x.stallsNewRecordsUntil); all > 0 {
-			part := sm.streams[sm.streams[x.streamIndex].sourceStreamIndex].recordsBetween(x.from, x.stallsNewRecordsUntil) / all
-			w.addStall(writeStall{x.timeSpan, x.stallsNewRecordsUntil, part * x.recordFraction, x.kind, topicMix{}, stalledBatches{}})
+		if all := w.offeredRecords(x.From, x.stallsNewRecordsUntil); all > 0 {
+			part := sm.streams[sm.streams[x.streamIndex].sourceStreamIndex].recordsBetween(x.From, x.stallsNewRecordsUntil) / all
+			w.addStall(writeStall{x.Span, x.stallsNewRecordsUntil, part * x.recordFraction, x.kind, topicMix{}, stalledBatches{}})
 		}
 	}
 	return &w

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -28,7 +29,7 @@ func (s sideSet) isCutOffFrom(other sideSet) bool {
 // A networkPartition is a fault that blocks the links between two sets of nodes, as it affects one
 // cluster.
 type networkPartition struct {
-	timeSpan
+	timespan.Span
 	clusterIndex  int
 	scenarioFault *scenario.Fault
 	brokerSides   []sideSet   // indexed by broker ID
@@ -75,7 +76,7 @@ func (sm *simulation) appendNetworkPartition(all []brokerFault, f *scenario.Faul
 
 // faultOf returns the partition as a fault of the given brokers.
 func (p *networkPartition) faultOf(brokers []kafka.BrokerID) brokerFault {
-	return brokerFault{at: p.from, kind: scenario.NetworkPartition, downtime: p.scenarioFault.Duration, brokers: brokers, scenarioFault: p.scenarioFault, partition: p}
+	return brokerFault{at: p.From, kind: scenario.NetworkPartition, downtime: p.scenarioFault.Duration, brokers: brokers, scenarioFault: p.scenarioFault, partition: p}
 }
 
 // resolvePartition returns the sides of a fault's nodes in one cluster, or the reason why a target
@@ -83,7 +84,7 @@ func (p *networkPartition) faultOf(brokers []kafka.BrokerID) brokerFault {
 func (sm *simulation) resolvePartition(f *scenario.Fault, clusterIndex int, all []brokerFault, random *rng.Stream) (*networkPartition, string) {
 	at := sim.Time(f.At)
 	p := &networkPartition{
-		timeSpan: timeSpan{at, at.Add(f.Duration)}, clusterIndex: clusterIndex, scenarioFault: f,
+		Span: timespan.Span{From: at, To: at.Add(f.Duration)}, clusterIndex: clusterIndex, scenarioFault: f,
 		brokerSides: make([]sideSet, len(sm.cluster.brokers)+1), voterSides: make([]sideSet, sm.spec.Clusters[clusterIndex].VoterCount()),
 		producerSides: make([]sideSet, len(sm.spec.Producers)), producerShare: make([]float64, len(sm.spec.Producers)), memberSides: make([][]sideSet, len(sm.spec.Groups)),
 	}
@@ -198,7 +199,7 @@ func (p *networkPartition) addServiceProducer(spec *scenario.Spec, t *scenario.T
 // why there are none, if that is the case.
 func (sm *simulation) addServers(p *networkPartition, t *scenario.Target, side sideSet, all []brokerFault, random *rng.Stream) string {
 	if t.Kind == scenario.TargetController || t.Kind == scenario.TargetActiveController {
-		v := sm.targetVoter(t, all, p.from)
+		v := sm.targetVoter(t, all, p.From)
 		if v == noIndex {
 			return "no controller is active"
 		}
@@ -210,12 +211,12 @@ func (sm *simulation) addServers(p *networkPartition, t *scenario.Target, side s
 	}
 	activeID, activeTarget := 0, scenario.Target{Kind: scenario.TargetActiveController, Cluster: p.clusterIndex}
 	if t.Kind == scenario.TargetRack && p.scenarioFault.NamesActiveController() {
-		activeID = firstControllerID + sm.targetVoter(&activeTarget, all, p.from)
+		activeID = firstControllerID + sm.targetVoter(&activeTarget, all, p.From)
 	}
 	for _, id := range p.scenarioFault.AffectedControllerIDs(&sm.spec.Clusters[p.clusterIndex], t, activeID) {
 		p.voterSides[id-firstControllerID] |= side
 	}
-	brokers := sm.cluster.targetBrokers(t, all, p.from, random)
+	brokers := sm.cluster.targetBrokers(t, all, p.From, random)
 	if len(brokers) == 0 && t.Kind != scenario.TargetRack {
 		return targetIsDown
 	}
@@ -257,7 +258,7 @@ func (sm *simulation) isCutOffFromController(p *networkPartition, b kafka.Broker
 // can take over, and all keep serving with their last metadata.
 func (sm *simulation) findFencedBrokers(p *networkPartition, all []brokerFault) (fenced []kafka.BrokerID, at sim.Time) {
 	history, cluster := sm.simulateQuorum(p.clusterIndex, all), &sm.spec.Clusters[p.clusterIndex]
-	if at = history.nextActiveTime(p.from.Add(cluster.Config.SessionTimeout)); at >= p.to {
+	if at = history.nextActiveTime(p.From.Add(cluster.Config.SessionTimeout)); at >= p.To {
 		return nil, at
 	}
 	active := history.periodAt(at).voter
@@ -275,7 +276,7 @@ func (sm *simulation) affectedBrokers(p *networkPartition) []kafka.BrokerID {
 	brokers, clients := sm.cluster.brokersOf(p.clusterIndex), p.anyClientSides()
 	isHealthy := func(s sideSet) bool {
 		return s != bothSides && !s.isCutOffFrom(clients) && !slices.ContainsFunc(sm.quorumOf(p.clusterIndex), func(q quorumPeriod) bool {
-			return q.isActive && q.overlaps(p.timeSpan) && s.isCutOffFrom(p.voterSides[q.voter])
+			return q.isActive && q.Overlaps(p.Span) && s.isCutOffFrom(p.voterSides[q.voter])
 		})
 	}
 	var ranks [bothSides + 1]int // number of brokers on each set of sides; healthy sets rank above all others
@@ -297,7 +298,7 @@ func (sm *simulation) affectedBrokers(p *networkPartition) []kafka.BrokerID {
 // the first replica that is not down.
 func (sm *simulation) reachableReplicas(replicas []kafka.BrokerID, states []brokerState, at sim.Time) []kafka.BrokerID {
 	for _, p := range sm.networkPartitions {
-		if i := slices.IndexFunc(replicas, func(b kafka.BrokerID) bool { return states[b] != brokerDown }); i >= 0 && p.contains(at) {
+		if i := slices.IndexFunc(replicas, func(b kafka.BrokerID) bool { return states[b] != brokerDown }); i >= 0 && p.Contains(at) {
 			leader := replicas[i]
 			replicas = slices.DeleteFunc(slices.Clone(replicas), func(b kafka.BrokerID) bool { return p.separates(b, leader) })
 		}
@@ -313,7 +314,7 @@ func (p *networkPartition) separates(a, b kafka.BrokerID) bool {
 // partitionBoundaries returns the times at which network partitions start and heal.
 func (sm *simulation) partitionBoundaries() (times []sim.Time) {
 	for _, p := range sm.networkPartitions {
-		times = append(times, p.from, p.to)
+		times = append(times, p.From, p.To)
 	}
 	return times
 }
@@ -321,8 +322,8 @@ func (sm *simulation) partitionBoundaries() (times []sim.Time) {
 // partitionCatchUpJobs returns a catch-up job for each network partition of a cluster that heals.
 func (sm *simulation) partitionCatchUpJobs(clusterIndex int) (jobs []catchUpJob) {
 	for _, p := range sm.networkPartitions {
-		if p.clusterIndex == clusterIndex && p.to != sim.Never && len(p.catchUp.brokers) > 0 {
-			jobs = append(jobs, catchUpJob{dueAt: p.to, brokerFault: &p.catchUp})
+		if p.clusterIndex == clusterIndex && p.To != sim.Never && len(p.catchUp.brokers) > 0 {
+			jobs = append(jobs, catchUpJob{dueAt: p.To, brokerFault: &p.catchUp})
 		}
 	}
 	return jobs

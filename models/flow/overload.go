@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -42,7 +44,7 @@ const maxOverloadWork = 20_000_000
 
 // findOverloadIntervals returns the intervals in which the leaders do not change, or nil if no
 // broker can be overloaded in this run.
-func (sm *simulation) findOverloadIntervals() (intervals []timeSpan) {
+func (sm *simulation) findOverloadIntervals() (intervals []timespan.Span) {
 	busy := 0.0
 	for c := range sm.spec.Clusters {
 		busy = max(busy, sm.peakLoadInBrokers(sm.streams, c))
@@ -56,17 +58,17 @@ func (sm *simulation) findOverloadIntervals() (intervals []timeSpan) {
 		for i++; i < len(steady) && &steady[i].leaderCountsByBroker[0] == &w.leaderCountsByBroker[0]; i++ { // Join intervals that differ only in their extra loads.
 			w.to = steady[i].to
 		}
-		intervals, mayBeExceeded = append(intervals, timeSpan{w.from, w.to}), mayBeExceeded || resources.mayBeExceeded(sm.streams, &w)
+		intervals, mayBeExceeded = append(intervals, timespan.Span{From: w.from, To: w.to}), mayBeExceeded || resources.mayBeExceeded(sm.streams, &w)
 	}
 	if !mayBeExceeded {
 		return nil
 	}
-	_, intervals[len(intervals)-1].to = sm.loadAndRunEnd()
+	_, intervals[len(intervals)-1].To = sm.loadAndRunEnd()
 	return intervals
 }
 
 // simulateOverload advances the backlogs of all producer clients under the brokers' capacity.
-func (sm *simulation) simulateOverload(intervals []timeSpan, backlogs []*producerBacklog) {
+func (sm *simulation) simulateOverload(intervals []timespan.Span, backlogs []*producerBacklog) {
 	o := &overloadSimulator{sm: sm, resources: sm.newBrokerResources(), backlogs: backlogs, writers: make([]overloadWriter, len(sm.streams))}
 	var rateChanges []sim.Time
 	for _, b := range backlogs {
@@ -84,17 +86,17 @@ func (sm *simulation) simulateOverload(intervals []timeSpan, backlogs []*produce
 	slices.Sort(rateChanges)
 	sm.cluster.interimLeaders.rewind()
 	for _, x := range intervals {
-		sm.cluster.interimLeaders.advanceTo(x.from)
-		sm.cluster.setPlacementToTime(x.from)
-		o.buildLeaderLanes(x.from)
-		o.resources.reserveForCleaners(sm.cleanerTrafficByBroker(sm.brokerStatesAt(x.from)))
+		sm.cluster.interimLeaders.advanceTo(x.From)
+		sm.cluster.setPlacementToTime(x.From)
+		o.buildLeaderLanes(x.From)
+		o.resources.reserveForCleaners(sm.cleanerTrafficByBroker(sm.brokerStatesAt(x.From)))
 		length := o.periodLength()
-		for at := x.from; at < x.to && (at < sim.Time(sm.spec.Duration) || o.hasBacklog()); {
-			next := min(x.to, at.Add(length))
+		for at := x.From; at < x.To && (at < sim.Time(sm.spec.Duration) || o.hasBacklog()); {
+			next := min(x.To, at.Add(length))
 			if i, _ := slices.BinarySearch(rateChanges, at.Add(length/periodSubdivisions)); i < len(rateChanges) {
 				next = min(next, rateChanges[i])
 			}
-			o.runPeriod(timeSpan{at, next})
+			o.runPeriod(timespan.Span{From: at, To: next})
 			at = next
 		}
 	}
@@ -129,8 +131,8 @@ func (o *overloadSimulator) hasBacklog() bool {
 }
 
 // runPeriod divides the capacity for one period and advances the backlogs through it.
-func (o *overloadSimulator) runPeriod(x timeSpan) {
-	seconds := x.to.Sub(x.from).Seconds()
+func (o *overloadSimulator) runPeriod(x timespan.Span) {
+	seconds := x.To.Sub(x.From).Seconds()
 	o.resources.beginPeriod(seconds)
 	for i := range o.writers {
 		o.setDemand(i, x)
@@ -138,7 +140,7 @@ func (o *overloadSimulator) runPeriod(x timeSpan) {
 	isContended := o.hasBacklog()
 	for i := range o.resources.all {
 		if r := &o.resources.all[i]; r.used > r.capacity*(1+saturationTolerance) {
-			r.overloadedAt, isContended = min(r.overloadedAt, x.from), true
+			r.overloadedAt, isContended = min(r.overloadedAt, x.From), true
 		}
 	}
 	limits := make([][]writeLimit, len(o.backlogs))
@@ -153,7 +155,7 @@ func (o *overloadSimulator) runPeriod(x timeSpan) {
 		}
 	}
 	for client, b := range o.backlogs {
-		b.advanceTo(x.to, limits[client])
+		b.advanceTo(x.To, limits[client])
 	}
 	o.chargeAcceptedRecords(seconds)
 	o.limitReads(x)
@@ -162,16 +164,16 @@ func (o *overloadSimulator) runPeriod(x timeSpan) {
 
 // setDemand computes how many records per second the writer of stream i offers and wants to write
 // in a period, and adds the offered load to the resources.
-func (o *overloadSimulator) setDemand(i int, x timeSpan) {
-	w, s, seconds := &o.writers[i], &o.sm.streams[i], x.to.Sub(x.from).Seconds()
+func (o *overloadSimulator) setDemand(i int, x timespan.Span) {
+	w, s, seconds := &o.writers[i], &o.sm.streams[i], x.To.Sub(x.From).Seconds()
 	unassigned, allowed := w.heldRecords, math.Inf(1) // unassigned counts the held records that are not queued in a lane
 	if w.queue == nil {
 		source := &o.sm.streams[s.sourceStreamIndex]
-		w.surplus = o.writers[s.sourceStreamIndex].surplus * s.fractionOfProducerRate / max(source.fractionOfProducerRate, recordCountEpsilon)
-		w.offered = max(0, s.recordsBetween(x.from, x.to)/seconds+w.surplus)
+		w.surplus = o.writers[s.sourceStreamIndex].surplus * s.fractionOfProducerRate / max(source.fractionOfProducerRate, backlog.Epsilon)
+		w.offered = max(0, s.recordsBetween(x.From, x.To)/seconds+w.surplus)
 	} else {
 		b := o.backlogs[s.producerClientIndex]
-		w.offered, unassigned = w.queue.offered.recordsBetween(x.from, x.to)/seconds, b.blockedRecords*w.queue.share
+		w.offered, unassigned = w.queue.offered.recordsBetween(x.From, x.To)/seconds, b.blockedRecords*w.queue.share
 		w.hasFullBuffer, allowed = b.isFull, b.quota.maxRate(x)*s.fractionOfProducerRate
 	}
 	w.demand, w.isLimited = w.ledFraction*min(allowed, w.offered+w.heldRecords/seconds), false
@@ -205,10 +207,10 @@ func (l *leaderLane) maxRate() float64 {
 // appendWriteLimits appends the limits of stream i for a period. A producer that gets all that it
 // wants from a saturated broker has no rate limit, but its requests wait for one round of the
 // others.
-func (o *overloadSimulator) appendWriteLimits(limits []writeLimit, i int, x timeSpan) []writeLimit {
+func (o *overloadSimulator) appendWriteLimits(limits []writeLimit, i int, x timespan.Span) []writeLimit {
 	w := &o.writers[i]
 	for _, l := range w.lanes {
-		limit := writeLimit{timeSpan: x, streamIndex: i, fractionOffset: l.start, recordFraction: l.width, maxRecordsPerSecond: math.Inf(1), slowsFetches: l.outboundLink.isSaturated()}
+		limit := writeLimit{Span: x, streamIndex: i, fractionOffset: l.start, recordFraction: l.width, maxRecordsPerSecond: math.Inf(1), slowsFetches: l.outboundLink.isSaturated()}
 		if w.isLimited || w.heldRecords > 0 {
 			limit.maxRecordsPerSecond = l.maxRate()
 		} else if limit.brokerDelay = min(o.longestDelay, l.roundDuration()); limit.brokerDelay == 0 {
@@ -231,16 +233,16 @@ func (l *leaderLane) roundDuration() (longest time.Duration) {
 }
 
 // limitForwarding limits the group that forwards stream i to the pace of its slowest lane.
-func (o *overloadSimulator) limitForwarding(i int, x timeSpan) {
+func (o *overloadSimulator) limitForwarding(i int, x timespan.Span) {
 	w := &o.writers[i]
 	if !w.isLimited && w.heldRecords == 0 {
 		return
 	}
-	rate, seconds := math.Inf(1), x.to.Sub(x.from).Seconds()
+	rate, seconds := math.Inf(1), x.To.Sub(x.From).Seconds()
 	for _, l := range w.lanes {
 		rate = min(rate, l.maxRate()/l.width)
 	}
-	o.sm.writeLimits = append(o.sm.writeLimits, writeLimit{timeSpan: x, streamIndex: i, recordFraction: 1, maxRecordsPerSecond: rate})
+	o.sm.writeLimits = append(o.sm.writeLimits, writeLimit{Span: x, streamIndex: i, recordFraction: 1, maxRecordsPerSecond: rate})
 	accepted := min(rate, w.offered+w.heldRecords/seconds)
 	w.heldRecords, w.surplus, w.hasFullBuffer = max(0, w.heldRecords+float64((w.offered-rate)*seconds)), w.surplus+accepted-w.offered, rate < w.offered+w.heldRecords/seconds
 	for _, l := range w.lanes {
@@ -260,7 +262,7 @@ func (o *overloadSimulator) chargeAcceptedRecords(seconds float64) {
 		if s := w.queue; s != nil {
 			accepted := s.acceptedSinceCharge / seconds
 			w.heldRecords, w.surplus, s.acceptedSinceCharge = s.queuedRecords()+float64(o.backlogs[o.sm.streams[i].producerClientIndex].blockedRecords*s.share), accepted-w.offered, 0
-			scale = min(1, accepted*w.ledFraction/max(w.allocatedRate(), recordCountEpsilon))
+			scale = min(1, accepted*w.ledFraction/max(w.allocatedRate(), backlog.Epsilon))
 			for k := range s.lanes {
 				if s.lanes[k].queued > 0 {
 					o.longestDelay = max(o.longestDelay, s.lanes[k].delay)
@@ -277,7 +279,7 @@ func (o *overloadSimulator) chargeAcceptedRecords(seconds float64) {
 // limitReads limits the consumers of the streams whose leaders accept more than they can send, which
 // happens only if some producers do not wait for replication. All readers of a link slow down by the
 // same factor, and a group is limited by its slowest leader.
-func (o *overloadSimulator) limitReads(x timeSpan) {
+func (o *overloadSimulator) limitReads(x timespan.Span) {
 	for i := range o.writers {
 		w, factor, isLimited := &o.writers[i], math.Inf(1), false
 		for _, l := range w.lanes {
@@ -289,7 +291,7 @@ func (o *overloadSimulator) limitReads(x timeSpan) {
 			w.readRate = factor * rate / w.ledFraction
 		}
 		if isLimited && w.readRate > 0 {
-			o.sm.readLimits = append(o.sm.readLimits, writeLimit{timeSpan: x, streamIndex: i, recordFraction: 1, maxRecordsPerSecond: w.readRate})
+			o.sm.readLimits = append(o.sm.readLimits, writeLimit{Span: x, streamIndex: i, recordFraction: 1, maxRecordsPerSecond: w.readRate})
 		}
 	}
 }

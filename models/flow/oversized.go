@@ -5,6 +5,8 @@ import (
 	"slices"
 	"sort"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -15,7 +17,7 @@ import (
 
 // An oversizedPeriod is a period in which a fraction of a record stream is rejected as too large.
 type oversizedPeriod struct {
-	timeSpan
+	timespan.Span
 	fraction         float64
 	reportedFraction float64 // fraction of the stream whose rejection the application sees
 }
@@ -50,7 +52,7 @@ func (sm *simulation) rejectOversizedRecords() {
 				if p.Config.Acks != scenario.AcksNone {
 					reported = total
 				}
-				s.oversizedPeriods = append(s.oversizedPeriods, oversizedPeriod{timeSpan{from, next.from}, total, reported})
+				s.oversizedPeriods = append(s.oversizedPeriods, oversizedPeriod{timespan.Span{From: from, To: next.from}, total, reported})
 			}
 			from = next.from
 		}
@@ -61,7 +63,7 @@ func (sm *simulation) rejectOversizedRecords() {
 // and how many of those the application sees fail.
 func (s *recordStream) oversizedRecords(from, to sim.Time) (total, reported float64) {
 	for _, x := range s.oversizedPeriods {
-		if a, b := max(from, x.from), min(to, x.to); a < b {
+		if a, b := max(from, x.From), min(to, x.To); a < b {
 			n := s.sentRecords(a, b)
 			total, reported = total+float64(x.fraction*n), reported+float64(x.reportedFraction*n)
 		}
@@ -72,7 +74,7 @@ func (s *recordStream) oversizedRecords(from, to sim.Time) (total, reported floa
 // oversizedFractionAt returns the fraction of the record stream that is too large at the given time.
 func (s *recordStream) oversizedFractionAt(at sim.Time) float64 {
 	for _, x := range s.oversizedPeriods {
-		if x.contains(at) {
+		if x.Contains(at) {
 			return x.fraction
 		}
 	}
@@ -101,7 +103,7 @@ func (sm *simulation) countOversizedRecords() {
 		r, random := &w.recordCounts, rng.New(sm.seed, "producer/"+w.spec.Name, "oversized records")
 		// Records that a stall or a backlog has lost or still holds are already counted.
 		open := float64(roundToInt(w.generatedRecords(0, w.rateCurve.End())) - r.LostToFullBuffer - r.LostExpired - r.InFlightAtEnd)
-		fraction := w.rejectedRecords(w.rateCurve.End()) / max(recordCountEpsilon, sm.recordsSentBy(i))
+		fraction := w.rejectedRecords(w.rateCurve.End()) / max(backlog.Epsilon, sm.recordsSentBy(i))
 		r.LostExpired += int64(max(0, min(open, math.Floor(float64(fraction*open)+random.Float64())))) // Round at random, so that rare records count in some runs.
 	}
 }

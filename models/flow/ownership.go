@@ -4,7 +4,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/rebalance"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -49,18 +51,18 @@ func (g *consumerGroup) revokePartition(v *rebalance.OwnershipChange) {
 		g.passOnFailingRecord(v.Partition, v.Member)
 		g.skipCallInProgress(m, v)
 		done, since := g.processedSinceCommit(m, v)
-		m.uncommittedPolls.keepLast(done)
-		earlier := max(0, done-m.uncommittedPolls.recordCount)
-		if redelivered := earlier * share; redelivered > recordCountEpsilon {
-			x.backlog = append(x.backlog, recordRange{count: redelivered, from: max(0, since), to: v.At, partition: v.Partition, redelivered: true})
+		m.uncommittedPolls.KeepLast(done)
+		earlier := max(0, done-m.uncommittedPolls.Count())
+		if redelivered := earlier * share; redelivered > backlog.Epsilon {
+			x.backlog = append(x.backlog, backlog.Range{Count: redelivered, From: max(0, since), To: v.At, Partition: v.Partition, Redelivered: true})
 		}
-		x.backlog = m.uncommittedPolls.removePartition(v.Partition, share, x.backlog)
-		m.uncommittedRecords = earlier*(1-share) + m.uncommittedPolls.recordCount
+		x.backlog = m.uncommittedPolls.RemovePartition(v.Partition, share, x.backlog)
+		m.uncommittedRecords = earlier*(1-share) + m.uncommittedPolls.Count()
 		x.backlog = g.returnInFlightRecords(v, m, share, x.backlog)
-		x.backlog = m.fetchBuffer.removePartition(v.Partition, share, x.backlog)
-		x.backlog = m.brokerBacklog.removePartition(v.Partition, share, x.backlog)
+		x.backlog = m.fetchBuffer.RemovePartition(v.Partition, share, x.backlog)
+		x.backlog = m.brokerBacklog.RemovePartition(v.Partition, share, x.backlog)
 		if x.laggingReplay = (laggingReplay{}); m.isLagging {
-			g.noteLaggingReplay(x, timeSpan{max(0, since), v.At}, done*share)
+			g.noteLaggingReplay(x, timespan.Span{From: max(0, since), To: v.At}, done*share)
 		}
 		g.adjustMemberShares(v.Partition, v.Member, -1)
 		x.blockedSince = g.now
@@ -75,7 +77,7 @@ func (g *consumerGroup) revokePartition(v *rebalance.OwnershipChange) {
 // only between polls, so it has no such records (ConsumerCoordinator.onJoinPrepare, called from poll). A
 // franz-go member, or one that was paused, continues to process them. A crashed member never
 // processes the rest of its poll.
-func (g *consumerGroup) returnInFlightRecords(v *rebalance.OwnershipChange, m *consumer, share float64, backlog []recordRange) []recordRange {
+func (g *consumerGroup) returnInFlightRecords(v *rebalance.OwnershipChange, m *consumer, share float64, returned []backlog.Range) []backlog.Range {
 	alive := g.membership.Members[v.Member].Up
 	done := 1.0
 	if !alive && m.pollEnd > m.pollStart {
@@ -90,30 +92,30 @@ func (g *consumerGroup) returnInFlightRecords(v *rebalance.OwnershipChange, m *c
 	for i := range m.currentPollRecords {
 		l := &m.currentPollRecords[i]
 		part := *l
-		switch l.partition {
-		case allPartitions:
-			part.count *= share
+		switch l.Partition {
+		case backlog.AllPartitions:
+			part.Count *= share
 		case v.Partition:
 		default:
 			continue
 		}
-		l.count -= part.count
-		m.revokedRecordCount += part.count
-		part.partition = v.Partition
+		l.Count -= part.Count
+		m.revokedRecordCount += part.Count
+		part.Partition = v.Partition
 		if skipped := part; stored > done {
-			skipped.count *= stored - done
+			skipped.Count *= stored - done
 			g.dropRecords(&skipped, m, anyTopic, countAsSkipped)
 		}
 		if redelivered := part; done > stored {
-			redelivered.count *= done - stored
-			redelivered.redelivered = true
-			backlog = append(backlog, redelivered)
+			redelivered.Count *= done - stored
+			redelivered.Redelivered = true
+			returned = append(returned, redelivered)
 		}
-		if part.count *= 1 - max(done, stored); part.count > 0 {
-			backlog = append(backlog, part)
+		if part.Count *= 1 - max(done, stored); part.Count > 0 {
+			returned = append(returned, part)
 		}
 	}
-	return backlog
+	return returned
 }
 
 // partitionFractionOfMember returns the fraction of a member's records that come from partition p.
@@ -122,7 +124,7 @@ func (g *consumerGroup) partitionFractionOfMember(p int32, m *consumer) float64 
 	part, total := 0.0, 0.0
 	for k := range g.streams {
 		s := &g.streams[k]
-		rate := max(s.rateAt(g.now), recordCountEpsilon) // a nonzero rate avoids dividing zero by zero after the load has ended
+		rate := max(s.rateAt(g.now), backlog.Epsilon) // a nonzero rate avoids dividing zero by zero after the load has ended
 		total += m.recordFractionByStream[k] * rate
 		if s.groupTopicIndex == x.topicIndex {
 			part += s.recordFractionOfPartition(x.partitionNumber) * rate
@@ -211,15 +213,15 @@ func (g *consumerGroup) blockPartition(t *readOutage) {
 		g.blockedPartitions = append(g.blockedPartitions, t.partition)
 	}
 	if t.recordsUnreadAtStart > 0 {
-		x.backlog = append(x.backlog, recordRange{count: t.recordsUnreadAtStart, from: g.now, to: g.now, partition: t.partition})
+		x.backlog = append(x.backlog, backlog.Range{Count: t.recordsUnreadAtStart, From: g.now, To: g.now, Partition: t.partition})
 		x.baselineInFlightRecords += t.recordsUnreadAtStart
 	}
 	if t.appendedRecords > 0 {
-		x.aboveHighWatermark = recordRange{count: t.appendedRecords, from: g.now, to: g.now, partition: t.partition}
+		x.aboveHighWatermark = backlog.Range{Count: t.appendedRecords, From: g.now, To: g.now, Partition: t.partition}
 	}
 	if t.producerExpiryCutoff > x.blockedSince {
 		g.keepArrivals(t, wasHidden)
-		g.recordExpired(x, timeSpan{max(x.blockedSince, g.now), max(t.producerExpiryCutoff, g.now)})
+		g.recordExpired(x, timespan.Span{From: max(x.blockedSince, g.now), To: max(t.producerExpiryCutoff, g.now)})
 		x.blockedSince = max(t.producerExpiryCutoff, min(x.recordsVisibleAt, g.nextAdmissionTime(x, t.producerExpiryCutoff)))
 	}
 }
@@ -234,11 +236,11 @@ func (g *consumerGroup) nextAdmissionTime(x *groupPartition, from sim.Time) sim.
 		if s.groupTopicIndex != x.topicIndex {
 			continue
 		}
-		i, timeout := slices.IndexFunc(s.dropPeriods, func(full timeSpan) bool { return full.contains(from) }), s.config.DeliveryTimeout
+		i, timeout := slices.IndexFunc(s.dropPeriods, func(full timespan.Span) bool { return full.Contains(from) }), s.config.DeliveryTimeout
 		if i < 0 || timeout <= 0 {
 			return from
 		}
-		first = min(first, s.dropPeriods[i].to, from.Add(timeout-from.Sub(g.now)%timeout))
+		first = min(first, s.dropPeriods[i].To, from.Add(timeout-from.Sub(g.now)%timeout))
 	}
 	return first
 }
@@ -291,21 +293,21 @@ func (g *consumerGroup) unblockPartitions() {
 		g.identicalMemberSetsStale = true
 		m := &g.members[x.ownerIndex]
 		for _, l := range x.backlog {
-			m.brokerBacklog.add(l)
+			m.brokerBacklog.Add(l)
 		}
 		arrived := g.roundToDrawnRecords(g.arrivedWhileBlocked(p, g.now))
-		if g.fetchesAtOnce(m) || len(x.backlog) == 0 && arrived <= recordCountEpsilon {
+		if g.fetchesAtOnce(m) || len(x.backlog) == 0 && arrived <= backlog.Epsilon {
 			g.metrics.endRebalancePause(x, g.now)
 		}
-		m.brokerBacklog.add(x.aboveHighWatermark)
-		x.backlog, x.baselineInFlightRecords, x.aboveHighWatermark = x.backlog[:0], 0, recordRange{}
-		m.brokerBacklog.add(recordRange{count: arrived, from: max(x.blockedSince, x.earliestAppendTime), to: g.now, partition: p})
+		m.brokerBacklog.Add(x.aboveHighWatermark)
+		x.backlog, x.baselineInFlightRecords, x.aboveHighWatermark = x.backlog[:0], 0, backlog.Range{}
+		m.brokerBacklog.Add(backlog.Range{Count: arrived, From: max(x.blockedSince, x.earliestAppendTime), To: g.now, Partition: p})
 		g.awaitFullBatch(m)
 		x.blockedSince, x.fetchesToSkip = sim.Never, g.random.IntN(maxSkippedFetches+1)
 		switch delay := g.now.Sub(x.recordsVisibleAt); {
 		case delay <= 2*shortestGroupStep: // The owner's fetch was waiting when writes resumed.
 			m.isDrainingWriteStall, x.fetchesToSkip = true, 0
-			flushTime = max(flushTime, scaleDuration(time.Second, arrived*x.flushSecondsPerRecord))
+			flushTime = max(flushTime, timespan.Scale(time.Second, arrived*x.flushSecondsPerRecord))
 		case delay <= maxSkippedFetches*g.spec.Config.FetchMaxWait+2*shortestGroupStep:
 			// A sampled consumer waits out its pending fetches, so the delay already includes them.
 			x.fetchesToSkip = max(0, x.fetchesToSkip-int(delay/max(shortestGroupStep, g.spec.Config.FetchMaxWait))-1)
@@ -319,7 +321,7 @@ func (g *consumerGroup) unblockPartitions() {
 // application to take its buffered records or to poll again (maybeFetch in models/batch).
 func (g *consumerGroup) fetchesAtOnce(m *consumer) bool {
 	return g.rules.Prefetches ||
-		m.fetchBuffer.recordCount <= recordCountEpsilon && (m.pollRecordCount == 0 || !g.rules.FetchesOnlyInPoll)
+		m.fetchBuffer.Count() <= backlog.Epsilon && (m.pollRecordCount == 0 || !g.rules.FetchesOnlyInPoll)
 }
 
 // applyOffsetReset skips the whole backlog of a partition whose offset is reset to the end of the log.
@@ -331,7 +333,7 @@ func (g *consumerGroup) applyOffsetReset(p int32) {
 	for k := range x.backlog {
 		g.dropRecords(&x.backlog[k], nil, x.topicIndex, countAsSkipped)
 	}
-	g.dropRecords(&recordRange{count: g.arrivedWhileBlocked(p, g.now), from: x.blockedSince, to: g.now, partition: p}, nil, x.topicIndex, countAsSkipped)
+	g.dropRecords(&backlog.Range{Count: g.arrivedWhileBlocked(p, g.now), From: x.blockedSince, To: g.now, Partition: p}, nil, x.topicIndex, countAsSkipped)
 	x.resetsToLatest, x.backlog, x.blockedSince = false, x.backlog[:0], g.now
 }
 
@@ -347,8 +349,8 @@ func (g *consumerGroup) arrivedWhileBlocked(p int32, now sim.Time) float64 {
 	if now <= x.blockedSince { // Nothing has arrived, because the records sent so far expire in their producers.
 		return 0
 	}
-	if x.blockedSince != g.blockedArrivalsPeriod.from || now != g.blockedArrivalsPeriod.to { // Cache the arrivals, because many partitions are blocked for the same period.
-		g.blockedArrivalsPeriod = timeSpan{x.blockedSince, now}
+	if x.blockedSince != g.blockedArrivalsPeriod.From || now != g.blockedArrivalsPeriod.To { // Cache the arrivals, because many partitions are blocked for the same period.
+		g.blockedArrivalsPeriod = timespan.Span{From: x.blockedSince, To: now}
 		for k := range g.streams {
 			g.blockedArrivalsByStream[k] = g.streams[k].recordsBetween(x.blockedSince, now)
 		}
@@ -366,7 +368,7 @@ func (g *consumerGroup) arrivedWhileBlocked(p int32, now sim.Time) float64 {
 func (g *consumerGroup) blockedBacklog(p int32, now sim.Time) float64 {
 	sum := g.arrivedWhileBlocked(p, now)
 	for _, l := range g.partitions[p].backlog {
-		sum += l.count
+		sum += l.Count
 	}
 	return sum
 }

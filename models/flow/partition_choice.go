@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -43,7 +44,7 @@ func (sm *simulation) drawTimeToFirstRecord(s *recordStream, partition int, at s
 	if perChoice > perRecord && !random.Bernoulli(math.Pow(1-share, instances)) { // An instance has already chosen the partition.
 		mean = min(mean, perRecord)
 	}
-	return scaleDuration(time.Second, min(mean*random.Exp(), maxTimeToFirstRecord.Seconds()))
+	return timespan.Scale(time.Second, min(mean*random.Exp(), maxTimeToFirstRecord.Seconds()))
 }
 
 // A stallRecovery describes when the instances of a producer get past a sampled stall.
@@ -66,32 +67,32 @@ const (
 // none is acknowledged (closeAckGap in models/batch). If instances rarely choose the partition, the wait
 // differs from the sampled stall in three ways. It begins with the first record. It is interrupted whenever
 // all waiting records have expired. It ends only when an instance that has recovered writes to the partition.
-func (sm *simulation) drawLongestWait(s *recordStream, partition int, stall timeSpan, r stallRecovery) (longest time.Duration) {
-	first := sm.drawTimeToFirstRecord(s, partition, stall.from)
+func (sm *simulation) drawLongestWait(s *recordStream, partition int, stall timespan.Span, r stallRecovery) (longest time.Duration) {
+	first := sm.drawTimeToFirstRecord(s, partition, stall.From)
 	if first == 0 {
-		return stall.to.Sub(stall.from)
+		return stall.To.Sub(stall.From)
 	}
-	start, resume := stall.from.Add(first), stall.to.Add(min(first, r.slack, s.config.MetadataMaxAge))
+	start, resume := stall.From.Add(first), stall.To.Add(min(first, r.slack, s.config.MetadataMaxAge))
 	// A machine that returns does not answer the requests that it has missed, so they still have to time out.
 	if limit := s.config.RequestTimeout + s.config.RequestOverhead; start < r.lostUntil && first < s.config.MetadataMaxAge &&
-		stall.to.Sub(stall.from) > limit-metadataRefreshDelay {
+		stall.To.Sub(stall.From) > limit-metadataRefreshDelay {
 		resume = max(resume, start.Add(limit))
 	}
 	if start >= resume {
 		return 0
 	}
 	p, timeout := &sm.spec.Producers[s.producerIndex], s.config.DeliveryTimeout
-	perChoice, perRecord := sm.secondsPerChoice(s, stall.from)
+	perChoice, perRecord := sm.secondsPerChoice(s, stall.From)
 	// A batch that cannot be sent and never fills takes all records of its instance until it expires.
 	var batchExpiries []sim.Time
-	if !r.keepsLeader && p.Instances <= maxInstancesWithGaps && sm.recordGapInBatch(s, partition, stall.from)*(recordsPerFullBatch(p)-1) > timeout.Seconds() {
+	if !r.keepsLeader && p.Instances <= maxInstancesWithGaps && sm.recordGapInBatch(s, partition, stall.From)*(recordsPerFullBatch(p)-1) > timeout.Seconds() {
 		batchExpiries = make([]sim.Time, p.Instances)
 	}
 	if perRecord > timeout.Seconds() { // The records of one choice do not keep the wait going.
 		perChoice = perRecord
 	}
-	mean := scaleDuration(time.Second, min(perChoice/(float64(p.Instances)*s.recordFractionOfPartition(partition)), maxTimeToFirstRecord.Seconds()))
-	random := rng.New(sm.seed, fmt.Sprint("stream/", s.producerIndex, "/", s.topicIndex, "-", partition, "/", int64(stall.from)), "later records")
+	mean := timespan.Scale(time.Second, min(perChoice/(float64(p.Instances)*s.recordFractionOfPartition(partition)), maxTimeToFirstRecord.Seconds()))
+	random := rng.New(sm.seed, fmt.Sprint("stream/", s.producerIndex, "/", s.topicIndex, "-", partition, "/", int64(stall.From)), "later records")
 	end, expiry := sim.Never, sim.Never
 	for at := start; at < end; at = at.Add(random.ExpDuration(mean)) {
 		if at > expiry {
@@ -110,11 +111,11 @@ func (sm *simulation) drawLongestWait(s *recordStream, partition int, stall time
 		case timeout/choicesWithoutGaps > mean:
 			at = max(at, resume.Add(-choicesWithoutGaps*mean))
 		default:
-			expiry = at.Add(scaleDuration(time.Second, perChoice-perRecord)).Add(timeout)
+			expiry = at.Add(timespan.Scale(time.Second, perChoice-perRecord)).Add(timeout)
 		}
 	}
 	_, last := sm.loadAndRunEnd()
-	return max(longest, min(end, expiry, max(last, stall.to)).Sub(start))
+	return max(longest, min(end, expiry, max(last, stall.To)).Sub(start))
 }
 
 // timeoutSlack returns how much later a stall can begin without becoming shorter. A producer that waits for
@@ -189,11 +190,11 @@ const maxTimeToFirstRecord = 365 * 24 * time.Hour
 // meanUnblockedTime returns for how much of a period an instance's connection to a leader is not yet
 // blocked. It blocks once the instance has chosen one of the stalled partitions of that leader, which
 // receive the given share of the records. After k choices, the probability that it has not is (1 − share)^k.
-func (sm *simulation) meanUnblockedTime(s *recordStream, share float64, period timeSpan) time.Duration {
-	perChoice, _ := sm.secondsPerChoice(s, period.from)
+func (sm *simulation) meanUnblockedTime(s *recordStream, share float64, period timespan.Span) time.Duration {
+	perChoice, _ := sm.secondsPerChoice(s, period.From)
 	if share <= 0 || share >= 1 || perChoice == 0 {
 		return 0
 	}
 	mean := perChoice / -math.Log1p(-share)
-	return scaleDuration(time.Second, -mean*math.Expm1(-period.to.Sub(period.from).Seconds()/mean)).Truncate(shortestGroupStep)
+	return timespan.Scale(time.Second, -mean*math.Expm1(-period.To.Sub(period.From).Seconds()/mean)).Truncate(shortestGroupStep)
 }

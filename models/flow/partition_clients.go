@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -146,15 +147,15 @@ func (sm *simulation) applyCutOffOutcomes(x *incident, t *topicSample, stream in
 			share := cutShare * s.recordFractionOfPartition(number)
 			fraction += share
 			for _, stall := range o.ProduceStalls() {
-				gap := timeSpan{at.Add(stall.From), at.Add(stall.To)}
-				if gap.to <= gap.from {
+				gap := timespan.Span{From: at.Add(stall.From), To: at.Add(stall.To)}
+				if gap.To <= gap.From {
 					continue
 				}
-				if s.forwardingGroupIndex == noIndex && gap.to < c.runEnd && (t.outcomes == nil || t.outcomes[i].ProduceStall.To < stall.To/2) {
+				if s.forwardingGroupIndex == noIndex && gap.To < c.runEnd && (t.outcomes == nil || t.outcomes[i].ProduceStall.To < stall.To/2) {
 					schedule := sm.drawFlushSchedule(p, at, o.OutcomeOfStall(stall), []int{stream})
 					t.releases = append(t.releases, recordRelease{stallIndex: len(sm.writeStalls), schedule: schedule})
 				}
-				sm.recordStall(streamStall{timeSpan: gap, stallsNewRecordsUntil: gap.to, streamIndex: stream, recordFraction: share, partitionNumber: number})
+				sm.recordStall(streamStall{Span: gap, stallsNewRecordsUntil: gap.To, streamIndex: stream, recordFraction: share, partitionNumber: number})
 			}
 		}
 		if rate := float64(t.request.RatePerPartition); rate > 0 && t.outcomes != nil && s.config.Acks == scenario.AcksLeader {
@@ -168,19 +169,19 @@ func (sm *simulation) applyCutOffOutcomes(x *incident, t *topicSample, stream in
 // A memberCut describes the members of a group that network partitions separate from the same
 // brokers, for one topic.
 type memberCut struct {
-	isAffected  []bool       // indexed by member
-	fetchStalls [][]timeSpan // for each of the group's partitions, the sampled stalls of several consumers; nil if it stays reachable
+	isAffected  []bool            // indexed by member
+	fetchStalls [][]timespan.Span // for each of the group's partitions, the sampled stalls of several consumers; nil if it stays reachable
 	draw        int
 	unconsumed  impact.PendingRecordsDistribution // records that a partition holds for a member when it is cut off
 }
 
 // stallOf returns the period in which a member cannot fetch a partition. It is empty if the member
 // is not affected.
-func (c *memberCut) stallOf(member, p int32) timeSpan {
+func (c *memberCut) stallOf(member, p int32) timespan.Span {
 	if stalls := c.fetchStalls[p]; c.isAffected[member] && len(stalls) > 0 {
 		return stalls[(int(member)+c.draw)%len(stalls)]
 	}
-	return timeSpan{}
+	return timespan.Span{}
 }
 
 // sidesOfMember returns the sides that a member of a group is on.
@@ -228,7 +229,7 @@ func (sm *simulation) cutOffMembers(x *incident, t *topicSample, group, position
 
 // fetchStallsByPartition returns the sampled fetch stalls for each partition of a group. A gap no
 // longer than twice the wait of an empty fetch is no stall.
-func (sm *simulation) fetchStallsByPartition(at sim.Time, g *scenario.Group, t *topicSample, outcomes []impact.Outcome, position int) [][]timeSpan {
+func (sm *simulation) fetchStallsByPartition(at sim.Time, g *scenario.Group, t *topicSample, outcomes []impact.Outcome, position int) [][]timespan.Span {
 	first, count := 0, 0
 	for _, topic := range g.Topics {
 		if topic == t.request.TopicIndex {
@@ -236,12 +237,12 @@ func (sm *simulation) fetchStallsByPartition(at sim.Time, g *scenario.Group, t *
 		}
 		count += sm.spec.Topics[topic].Partitions
 	}
-	byPartition := make([][]timeSpan, count)
+	byPartition := make([][]timespan.Span, count)
 	for i := range outcomes {
-		var stalls []timeSpan
+		var stalls []timespan.Span
 		for _, s := range outcomes[i].ConsumerGroupOutcomes[position].FetchStalls {
 			if s.To-s.From > max(2*g.Config.FetchMaxWait, time.Second) {
-				stalls = append(stalls, timeSpan{at.Add(s.From), at.Add(s.To)})
+				stalls = append(stalls, timespan.Span{From: at.Add(s.From), To: at.Add(s.To)})
 			}
 		}
 		for _, p := range t.classes[i].partitions {
@@ -255,7 +256,7 @@ func (sm *simulation) fetchStallsByPartition(at sim.Time, g *scenario.Group, t *
 // groupConnectivity holds the effects of network partitions on the members of a group.
 type groupConnectivity struct {
 	cuts               []memberCut
-	withoutCoordinator [][]timeSpan // for each member, the periods in which it cannot reach the coordinator; nil if all can
+	withoutCoordinator [][]timespan.Span // for each member, the periods in which it cannot reach the coordinator; nil if all can
 	arrivals           unevenArrivals
 	brokerCount        int
 }
@@ -271,7 +272,7 @@ func (sm *simulation) scheduleConnectivityChanges(group int, g *consumerGroup) {
 	g.scheduleGains()
 	for i := range g.connectivity.cuts {
 		for _, s := range slices.Concat(g.connectivity.cuts[i].fetchStalls...) {
-			times = append(times, s.from, s.to)
+			times = append(times, s.From, s.To)
 		}
 	}
 	for _, p := range sm.networkPartitions {
@@ -298,14 +299,14 @@ func (sm *simulation) cutOffFromCoordinator(p *networkPartition, group int, g *c
 	c.brokerCount = len(sm.spec.Clusters[g.spec.Cluster].Brokers)
 	for _, coordinator := range sm.coordinatorPeriods(g.spec) {
 		for m := range g.members {
-			if !coordinator.overlaps(p.timeSpan) || !p.sidesOfMember(group, m).isCutOffFrom(p.brokerSides[coordinator.broker]) {
+			if !coordinator.Overlaps(p.Span) || !p.sidesOfMember(group, m).isCutOffFrom(p.brokerSides[coordinator.broker]) {
 				continue
 			}
 			if c.withoutCoordinator == nil {
-				c.withoutCoordinator = make([][]timeSpan, len(g.members))
+				c.withoutCoordinator = make([][]timespan.Span, len(g.members))
 			}
-			period := timeSpan{max(p.from, coordinator.from), min(c.reconnectTime(int32(m), p.to), coordinator.to)}
-			c.withoutCoordinator[m], times = unionSpans(append(c.withoutCoordinator[m], period)), append(times, period.from, period.to)
+			period := timespan.Span{From: max(p.From, coordinator.From), To: min(c.reconnectTime(int32(m), p.To), coordinator.To)}
+			c.withoutCoordinator[m], times = timespan.Union(append(c.withoutCoordinator[m], period)), append(times, period.From, period.To)
 		}
 	}
 	return times
@@ -317,8 +318,8 @@ func (c *groupConnectivity) reconnectTime(member int32, healsAt sim.Time) sim.Ti
 	at := sim.Never
 	for i := range c.cuts {
 		for p := range c.cuts[i].fetchStalls {
-			if s := c.cuts[i].stallOf(member, int32(p)); s.from < healsAt && healsAt <= s.to {
-				at = min(at, s.to)
+			if s := c.cuts[i].stallOf(member, int32(p)); s.From < healsAt && healsAt <= s.To {
+				at = min(at, s.To)
 			}
 		}
 	}
@@ -331,7 +332,7 @@ func (c *groupConnectivity) reconnectTime(member int32, healsAt sim.Time) sim.Ti
 // canFetch reports whether a member can reach the leader of a partition at the given time.
 func (c *groupConnectivity) canFetch(member, p int32, at sim.Time) bool {
 	for i := range c.cuts {
-		if c.cuts[i].stallOf(member, p).contains(at) {
+		if c.cuts[i].stallOf(member, p).Contains(at) {
 			return false
 		}
 	}
@@ -340,15 +341,15 @@ func (c *groupConnectivity) canFetch(member, p int32, at sim.Time) bool {
 
 // coordinatorOutageAt returns the period without a coordinator that a member is in at the given
 // time, or false if there is none.
-func (c *groupConnectivity) coordinatorOutageAt(member int32, at sim.Time) (timeSpan, bool) {
+func (c *groupConnectivity) coordinatorOutageAt(member int32, at sim.Time) (timespan.Span, bool) {
 	if c.withoutCoordinator != nil {
 		for _, s := range c.withoutCoordinator[member] {
-			if s.contains(at) {
+			if s.Contains(at) {
 				return s, true
 			}
 		}
 	}
-	return timeSpan{}, false
+	return timespan.Span{}, false
 }
 
 // updateConnectivity blocks the partitions whose owners cannot reach their
@@ -373,7 +374,7 @@ func (g *consumerGroup) updateConnectivity() {
 func (g *consumerGroup) drawUnconsumedRecords(p int32) float64 {
 	for i := range g.connectivity.cuts {
 		c := &g.connectivity.cuts[i]
-		if s := c.stallOf(g.partitions[p].ownerIndex, p); s.from == g.now && s.to > s.from && g.partitions[p].blockedSince >= g.now.Add(-time.Second) {
+		if s := c.stallOf(g.partitions[p].ownerIndex, p); s.From == g.now && s.To > s.From && g.partitions[p].blockedSince >= g.now.Add(-time.Second) {
 			return float64(c.unconsumed.DrawRecordCount(g.random.Float64()))
 		}
 	}
@@ -388,7 +389,7 @@ func (g *consumerGroup) deferStartUntilReconnect(f *memberEvent) bool {
 		return false
 	}
 	later := *f
-	later.at = s.to
+	later.at = s.To
 	g.scheduleEvent(later)
 	return true
 }

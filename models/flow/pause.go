@@ -4,6 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -35,10 +37,10 @@ func (g *consumerGroup) resumeMember(member int32) {
 	m := &g.members[member]
 	pausedFor := g.now.Sub(m.pause.since)
 	m.pollStart, m.pollEnd, g.identicalMemberSetsStale = m.pollStart.Add(pausedFor), m.pollEnd.Add(pausedFor), true
-	if m.busy.to != 0 {
-		m.busy.to = m.busy.to.Add(pausedFor)
+	if m.busy.To != 0 {
+		m.busy.To = m.busy.To.Add(pausedFor)
 	}
-	var waiting []recordRange
+	var waiting []backlog.Range
 	for p := range g.partitions {
 		x := &g.partitions[p]
 		if x.ownerIndex != member || x.blockedSince != sim.Never {
@@ -47,22 +49,22 @@ func (g *consumerGroup) resumeMember(member int32) {
 		x.fetchesToSkip = 0
 		g.metrics.endRebalancePause(x, g.now)
 		share := g.partitionFractionOfMember(int32(p), m)
-		for _, l := range m.brokerBacklog.ranges[m.brokerBacklog.headIndex:] {
-			if l.partition == allPartitions {
-				l.partition, l.count = int32(p), l.count*share
+		for _, l := range m.brokerBacklog.Ranges() {
+			if l.Partition == backlog.AllPartitions {
+				l.Partition, l.Count = int32(p), l.Count*share
 				waiting = append(waiting, l)
 			}
 		}
 	}
 	if len(waiting) > 0 {
-		waiting = append(waiting, slices.DeleteFunc(m.brokerBacklog.ranges[m.brokerBacklog.headIndex:], func(l recordRange) bool { return l.partition == allPartitions })...)
-		m.brokerBacklog.setRanges(waiting)
+		waiting = append(waiting, slices.DeleteFunc(m.brokerBacklog.Ranges(), func(l backlog.Range) bool { return l.Partition == backlog.AllPartitions })...)
+		m.brokerBacklog.SetRanges(waiting)
 	}
 	work := g.processStaleFetch(member)
 	if work > 0 {
-		g.setBusy(m, timeSpan{g.now, g.now.Add(work)})
+		g.setBusy(m, timespan.Span{From: g.now, To: g.now.Add(work)})
 	}
-	if m.busy.to > g.now {
+	if m.busy.To > g.now {
 		g.membership.StartProcessing(member, g.missedPollTime(m))
 	}
 	g.membership.ResumeMember(member, max(work, m.remainingPollTime(g.now)))
@@ -79,14 +81,14 @@ func (g *consumerGroup) hangMember(member int32, until sim.Time) {
 	g.markLagging(member)
 	from := max(g.now, m.hangsUntil)
 	m.hangsUntil, g.identicalMemberSetsStale = until, true
-	recordEnd := from.Add(scaleDuration(time.Second, g.secondsPerRecord(m)*g.processingCost.threadCount))
+	recordEnd := from.Add(timespan.Scale(time.Second, g.secondsPerRecord(m)*g.processingCost.threadCount))
 	switch {
 	case g.share != nil:
-		g.setBusy(m, timeSpan{g.now, until})
+		g.setBusy(m, timespan.Span{From: g.now, To: until})
 		g.membership.StartProcessing(member, g.missedPollTime(m))
 	case m.pollRecordCount > 1 && m.pollEnd > from && (from > g.now || m.pollEnd > recordEnd): // The rest of the poll waits.
 		m.pollEnd = m.pollEnd.Add(until.Sub(from))
-		g.setBusy(m, timeSpan{m.pollStart, m.pollEnd})
+		g.setBusy(m, timespan.Span{From: m.pollStart, To: m.pollEnd})
 	}
 }
 
@@ -110,7 +112,7 @@ func (g *consumerGroup) processStaleFetch(member int32) time.Duration {
 		return 0
 	}
 	x := &g.partitions[owned[0]]
-	records := min(g.partitionArrivals(x, timeSpan{m.pause.since, g.now}), g.recordsPerStalePoll(1))
+	records := min(g.partitionArrivals(x, timespan.Span{From: m.pause.since, To: g.now}), g.recordsPerStalePoll(1))
 	g.countStaleRecords(x, m.pause.since, records)
 	return time.Duration(records * g.secondsPerRecord(m) * float64(time.Second))
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -54,12 +55,12 @@ func (g *consumerGroup) keepArrivals(t *readOutage, wasHidden bool) {
 	x := &g.partitions[t.partition]
 	isShort := g.now.Sub(x.blockedSince) <= max(2*g.spec.Config.FetchMaxWait, time.Second)
 	switch n := g.arrivedWhileBlocked(t.partition, g.now); {
-	case n <= recordCountEpsilon:
+	case n <= backlog.Epsilon:
 	case t.producerExpiryCutoff > g.timeline.runEnd && (wasHidden || isShort):
 		x.neverVisibleRecords += n
 	case isShort:
 	case n >= 1: // A fraction of a record would count with its full age in lag.time.
-		x.backlog = append(x.backlog, recordRange{count: n, from: x.blockedSince, to: g.now, partition: t.partition})
+		x.backlog = append(x.backlog, backlog.Range{Count: n, From: x.blockedSince, To: g.now, Partition: t.partition})
 	}
 }
 

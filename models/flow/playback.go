@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -111,7 +112,7 @@ func (s *sceneRecorder) sortedTimes(times []sim.Time) []sim.Time {
 
 // A statePeriod is a period in which a track has a value other than 0.
 type statePeriod struct {
-	timeSpan
+	timespan.Span
 	state int64
 }
 
@@ -119,11 +120,11 @@ type statePeriod struct {
 func (s *sceneRecorder) trackOf(periods []statePeriod) (t playback.Track) {
 	var times []sim.Time
 	for _, p := range periods {
-		times = append(times, p.from, p.to)
+		times = append(times, p.From, p.To)
 	}
 	for _, at := range s.sortedTimes(times) {
 		state := int64(0)
-		if i := slices.IndexFunc(periods, func(p statePeriod) bool { return p.from <= at && at < p.to }); i >= 0 {
+		if i := slices.IndexFunc(periods, func(p statePeriod) bool { return p.From <= at && at < p.To }); i >= 0 {
 			state = periods[i].state
 		}
 		t.Set(playback.MillisOf(at), state)
@@ -138,7 +139,7 @@ func (s *sceneRecorder) recordNode(n int) {
 	var outages, starts, fenced []statePeriod
 	for _, x := range s.controllerOutages {
 		if node.IsControllerOnly && x.clusterIndex == cluster && firstControllerID+x.voter == node.ID {
-			outages = append(outages, statePeriod{x.timeSpan, playback.Down})
+			outages = append(outages, statePeriod{x.Span, playback.Down})
 		}
 	}
 	for i := range s.brokerFaults {
@@ -146,8 +147,8 @@ func (s *sceneRecorder) recordNode(n int) {
 		if !slices.Contains(b.brokers, kafka.BrokerID(n+1)) {
 			continue
 		}
-		outage, fencing := statePeriod{timeSpan{b.at, b.restartAt()}, playback.Down}, s.fencedPeriod(b)
-		fencing.from = s.sampledFencingTime(b, n, fencing.from)
+		outage, fencing := statePeriod{timespan.Span{From: b.at, To: b.restartAt()}, playback.Down}, s.fencedPeriod(b)
+		fencing.From = s.sampledFencingTime(b, n, fencing.From)
 		if b.isDiskFull {
 			s.scene.AddFullDisk(playback.MillisOf(b.at))
 		}
@@ -157,7 +158,7 @@ func (s *sceneRecorder) recordNode(n int) {
 		case b.kind == scenario.BrokerPause:
 			outage.state = playback.Paused
 		default:
-			starts = append(starts, statePeriod{timeSpan{b.restartAt(), fencing.to}, playback.Starting})
+			starts = append(starts, statePeriod{timespan.Span{From: b.restartAt(), To: fencing.To}, playback.Starting})
 		}
 		if outages = append(outages, outage); b.partition == nil || slices.Contains(b.partition.fencedBrokers, kafka.BrokerID(n+1)) {
 			fenced = append(fenced, statePeriod{fencing, 1})
@@ -187,7 +188,7 @@ func (s *sceneRecorder) slowPeriods(cluster, brokerID int) (periods []statePerio
 	}
 	for i := range s.degradedPeriods {
 		if x := &s.degradedPeriods[i]; x.request.ClusterIndex == cluster && slices.ContainsFunc(x.request.Faults, isTarget) {
-			periods = append(periods, statePeriod{x.timeSpan, playback.Slow})
+			periods = append(periods, statePeriod{x.Span, playback.Slow})
 		}
 	}
 	return periods

@@ -3,6 +3,7 @@ package flow
 import (
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/models/result/playback"
@@ -88,15 +89,15 @@ func (s *sceneRecorder) regularTimes() (times []sim.Time) {
 func (s *sceneRecorder) producerSampleTimes(ps *producerState) []sim.Time {
 	times := s.regularTimes()
 	for _, x := range ps.writeStalls {
-		expiry := x.from.Add(ps.spec.Config.DeliveryTimeout)
-		times = append(times, x.from.Add(playback.MinStall), min(x.to, expiry.Add(playback.MinStall)), x.to.Add(-playback.Millis(1).Duration()), x.to)
+		expiry := x.From.Add(ps.spec.Config.DeliveryTimeout)
+		times = append(times, x.From.Add(playback.MinStall), min(x.To, expiry.Add(playback.MinStall)), x.To.Add(-playback.Millis(1).Duration()), x.To)
 	}
 	for _, x := range ps.dropPeriods {
-		times = append(times, x.from.Add(playback.MinStall), x.to)
+		times = append(times, x.From.Add(playback.MinStall), x.To)
 	}
 	if ps.crashEffects != nil {
 		for _, x := range ps.crashEffects.crashes {
-			times = append(times, x.from, x.to)
+			times = append(times, x.From, x.To)
 		}
 	}
 	return s.sortedTimes(times)
@@ -116,8 +117,8 @@ func (s *sceneRecorder) recordProducer(out *playback.Producer, ps *producerState
 		}
 		stalled, expired := ps.stalledRecords(before, now)
 		dropped := 0.0
-		for _, x := range intersectSpans([]timeSpan{{before, now}}, unionSpans(slices.Clone(ps.dropPeriods))) {
-			dropped += ps.offeredRecords(x.from, x.to)
+		for _, x := range timespan.Intersect([]timespan.Span{{From: before, To: now}}, timespan.Union(slices.Clone(ps.dropPeriods))) {
+			dropped += ps.offeredRecords(x.From, x.To)
 		}
 		losses[eventlog.LostToFullBuffer].Add(at, dropped+overflow)
 		losses[eventlog.LostExpired].Add(at, expired+overflow+ps.rejectedRecords(now)-ps.rejectedRecords(before))
@@ -136,7 +137,7 @@ func (s *sceneRecorder) recordProducerCrashes(out *playback.Producer, ps *produc
 	for _, now := range s.producerSampleTimes(ps) {
 		down := 0
 		for _, x := range e.crashes {
-			if x.from <= now && now < x.to {
+			if x.From <= now && now < x.To {
 				down += len(x.instances)
 			}
 		}
@@ -162,14 +163,14 @@ func (ps *producerState) unacceptedRecords(now sim.Time) (records float64) {
 // before, if the buffer had no limit.
 func (ps *producerState) stalledRecords(before, now sim.Time) (waiting, failed float64) {
 	for _, x := range ps.writeStalls {
-		if now < x.from || before >= x.to {
+		if now < x.From || before >= x.To {
 			continue
 		}
 		timeout := [...]sim.Time{waitsInBuffer: sim.Time(ps.spec.Config.DeliveryTimeout), waitsForCommit: sim.Never, failsInTransaction: 0}[x.kind]
 		joinedBy := func(at sim.Time) float64 {
-			return float64(x.recordFraction * ps.offeredRecords(x.from, max(x.from, min(at, x.stallsNewRecordsUntil))))
+			return float64(x.recordFraction * ps.offeredRecords(x.From, max(x.From, min(at, x.stallsNewRecordsUntil))))
 		}
-		if failed += joinedBy(min(now, x.to)-timeout) - joinedBy(before-timeout); now < x.to {
+		if failed += joinedBy(min(now, x.To)-timeout) - joinedBy(before-timeout); now < x.To {
 			waiting += joinedBy(now) - joinedBy(now-timeout)
 		}
 	}

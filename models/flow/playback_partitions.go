@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/playback"
 	"github.com/kafkasim/kafkasim/sim"
@@ -31,7 +32,7 @@ func (s *sceneRecorder) recordPartitions() {
 			o := &h.incidentOutcomes[i]
 			unclean.Add(playback.MillisOf(o.electionTime()), math.Round(o.UncleanElections))
 			for _, x := range o.ProduceStalls() {
-				stalls = append(stalls, statePeriod{timeSpan{o.at.Add(x.From).Add(playback.MinStall), o.at.Add(x.To)}, 1})
+				stalls = append(stalls, statePeriod{timespan.Span{From: o.at.Add(x.From).Add(playback.MinStall), To: o.at.Add(x.To)}, 1})
 			}
 		}
 		p.Stalled, p.UncleanElections = s.trackOf(stalls), unclean.Accumulate()

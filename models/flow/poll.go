@@ -4,6 +4,8 @@ import (
 	"math"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -21,7 +23,7 @@ func (g *consumerGroup) advanceMember(i int32, next sim.Time, slice time.Duratio
 	rate, arrivedUntil := g.recordsArrivingFor(m)/float64(next.Sub(g.now)), g.now
 	addArrivals := func(until sim.Time) {
 		amount := rate * float64(until.Sub(arrivedUntil))
-		m.brokerBacklog.add(recordRange{count: amount, from: arrivedUntil, to: until, partition: allPartitions})
+		m.brokerBacklog.Add(backlog.Range{Count: amount, From: arrivedUntil, To: until, Partition: backlog.AllPartitions})
 		arrived, arrivedUntil = arrived+amount, until
 	}
 	if !c.Up || c.Paused || m.pollRecordCount > 0 && m.pollEnd > next {
@@ -30,7 +32,7 @@ func (g *consumerGroup) advanceMember(i int32, next sim.Time, slice time.Duratio
 	}
 	for at := g.now; at < next; {
 		if at >= arrivedUntil {
-			if at == arrivedUntil && at > g.now && m.pollRecordCount == 0 && m.queuedRecords() <= recordCountEpsilon {
+			if at == arrivedUntil && at > g.now && m.pollRecordCount == 0 && m.queuedRecords() <= backlog.Epsilon {
 				return arrived
 			}
 			addArrivals(min(next, at.Add(slice-at.Sub(g.now)%slice)))
@@ -58,7 +60,7 @@ func (g *consumerGroup) tryPoll(i int32, at, next sim.Time) bool {
 		// Flushes are delivered when a step ends. A call that is open for most of the step receives them.
 		return false
 	}
-	return !g.membership.Members[i].Leaving && at >= max(m.busy.to, m.commitReturnsAt) && g.canPoll(m) && g.startPoll(i, at, g.pollsToCombine(i, next.Sub(at)))
+	return !g.membership.Members[i].Leaving && at >= max(m.busy.To, m.commitReturnsAt) && g.canPoll(m) && g.startPoll(i, at, g.pollsToCombine(i, next.Sub(at)))
 }
 
 // endPoll ends a member's poll, and reports whether the next one may start in the same step. It may not
@@ -69,7 +71,7 @@ func (g *consumerGroup) endPoll(i int32) bool {
 	if m := &g.members[i]; g.usesBatchCalls() && g.awaitsFlushes() {
 		m.batchCallEndsAt = m.pollEnd.Add(scenario.BatchCallTimeout)
 	}
-	return g.members[i].busy.to == 0 || !g.membership.AwaitsPoll(i)
+	return g.members[i].busy.To == 0 || !g.membership.AwaitsPoll(i)
 }
 
 // minPollsToCombine is the number of consecutive polls from which the flow model always simulates
@@ -98,12 +100,12 @@ func (g *consumerGroup) pollsToCombine(member int32, left time.Duration) float64
 // hasUniformBacklog reports whether the member's backlog is spread over all of its partitions, with
 // no separate backlog for any one partition.
 func (m *consumer) hasUniformBacklog() bool {
-	return coversAllPartitions(m.currentPollRecords) && coversAllPartitions(m.fetchBuffer.ranges[m.fetchBuffer.headIndex:]) && coversAllPartitions(m.brokerBacklog.ranges[m.brokerBacklog.headIndex:])
+	return backlog.CoversAllPartitions(m.currentPollRecords) && backlog.CoversAllPartitions(m.fetchBuffer.Ranges()) && backlog.CoversAllPartitions(m.brokerBacklog.Ranges())
 }
 
 // queuedRecords returns the number of records that wait for the member, excluding its current poll.
 func (m *consumer) queuedRecords() float64 {
-	return m.brokerBacklog.recordCount + m.fetchBuffer.recordCount
+	return m.brokerBacklog.Count() + m.fetchBuffer.Count()
 }
 
 // unprocessedRecords returns the number of records that wait for the member, including its current
@@ -118,21 +120,21 @@ func (m *consumer) unprocessedRecords() float64 {
 func (g *consumerGroup) startPoll(member int32, at sim.Time, polls float64) bool {
 	m, limit := &g.members[member], g.limitPollToNextFailure(member, g.limitPollToFetchRate(member, polls*g.maxPollRecords()))
 	polls = math.Ceil(limit / g.maxPollRecords())
-	wasEmpty := m.fetchBuffer.recordCount <= recordCountEpsilon
-	if wasEmpty && m.brokerBacklog.recordCount <= recordCountEpsilon {
+	wasEmpty := m.fetchBuffer.Count() <= backlog.Epsilon
+	if wasEmpty && m.brokerBacklog.Count() <= backlog.Epsilon {
 		return false
 	}
 	startsWithFirstResponse := wasEmpty && !g.usesBatchCalls()
 	if startsWithFirstResponse {
 		// The buffer is empty, so fetch only the first partition's records. The member is waiting
 		// and processes the first response at once.
-		others := m.brokerBacklog.keepFirstPartition()
-		if p := m.brokerBacklog.ranges[0].partition; p != allPartitions {
+		others := m.brokerBacklog.KeepFirstPartition()
+		if p := m.brokerBacklog.Ranges()[0].Partition; p != backlog.AllPartitions {
 			g.partitions[p].fetchesToSkip = 0
 		}
 		g.refillBuffer(m, at, 0)
 		for _, l := range others {
-			m.brokerBacklog.append(l)
+			m.brokerBacklog.Append(l)
 		}
 	}
 	if m.isNewlySlowed || m.isDrainingWriteStall && startsWithFirstResponse {
@@ -140,20 +142,20 @@ func (g *consumerGroup) startPoll(member int32, at sim.Time, polls float64) bool
 		// of the backlog. Full polls would keep the members in phase and overstate the peak of the lag.
 		// After a slowdown, equal first polls would likewise make all members leave and rejoin together.
 		polls, m.isNewlySlowed = 1, false
-		limit = min(limit, max(1, g.random.Float64()*min(g.maxPollRecords(), m.fetchBuffer.recordCount)))
+		limit = min(limit, max(1, g.random.Float64()*min(g.maxPollRecords(), m.fetchBuffer.Count())))
 	}
-	if (polls > 1 || g.rules.Prefetches && !startsWithFirstResponse) && m.fetchBuffer.recordCount < limit { // librdkafka fetches while the application works.
-		g.refillBuffer(m, at, limit-m.fetchBuffer.recordCount)
+	if (polls > 1 || g.rules.Prefetches && !startsWithFirstResponse) && m.fetchBuffer.Count() < limit { // librdkafka fetches while the application works.
+		g.refillBuffer(m, at, limit-m.fetchBuffer.Count())
 	}
-	m.currentPollRecords = m.fetchBuffer.take(g.limitPollToFailedRecord(m, limit), m.currentPollRecords[:0])
+	m.currentPollRecords = m.fetchBuffer.Take(g.limitPollToFailedRecord(m, limit), m.currentPollRecords[:0])
 	for k := range m.currentPollRecords {
-		m.pollRecordCount += m.currentPollRecords[k].count
+		m.pollRecordCount += m.currentPollRecords[k].Count
 	}
-	if m.fetchBuffer.recordCount <= recordCountEpsilon {
+	if m.fetchBuffer.Count() <= backlog.Epsilon {
 		g.refillBuffer(m, at, 0)
 	}
 	begin := max(at, m.hangsUntil, m.batchCallEndsAt)
-	m.pollStart, m.revokedRecordCount, m.busy = at, 0, timeSpan{}
+	m.pollStart, m.revokedRecordCount, m.busy = at, 0, timespan.Span{}
 	m.pollEnd = begin.Add(g.pollTime(m, begin, m.pollRecordCount) + time.Duration(polls)*g.commitLatency())
 	if polls == 1 {
 		g.noteTimeBetweenPolls(m)
@@ -179,7 +181,7 @@ func (g *consumerGroup) awaitFullBatch(m *consumer) {
 	case m.queuedRecords() >= g.maxPollRecords():
 		m.batchCallEndsAt = 0
 	case m.batchCallEndsAt <= g.now:
-		m.batchCallEndsAt = g.now.Add(scaleDuration(scenario.BatchCallTimeout, g.random.Float64()))
+		m.batchCallEndsAt = g.now.Add(timespan.Scale(scenario.BatchCallTimeout, g.random.Float64()))
 	}
 }
 
@@ -211,16 +213,16 @@ func (g *consumerGroup) refillBuffer(m *consumer, at sim.Time, records float64) 
 		partitions += m.recordFractionByStream[k] * float64(g.createdPartitionCountOf(&g.streams[k]))
 	}
 	partitions = max(1, partitions)
-	var read func(recordRange, float64) (first, rest recordRange)
+	var read func(backlog.Range, float64) (first, rest backlog.Range)
 	if g.compacted != nil {
-		read = func(l recordRange, count float64) (first, rest recordRange) { return g.compacted.read(l, m, count) }
+		read = func(l backlog.Range, count float64) (first, rest backlog.Range) { return g.compacted.read(l, m, count) }
 	}
-	m.brokerBacklog.fetchInto(max(1, float64(g.spec.Config.PartitionFetchMax)/g.meanRecordBytes, records/partitions), partitions, &m.fetchBuffer, g.includeInFetch, read)
-	for _, l := range m.fetchBuffer.ranges[m.fetchBuffer.headIndex:] {
-		if l.partition == allPartitions {
+	m.brokerBacklog.FetchInto(max(1, float64(g.spec.Config.PartitionFetchMax)/g.meanRecordBytes, records/partitions), partitions, &m.fetchBuffer, g.includeInFetch, read)
+	for _, l := range m.fetchBuffer.Ranges() {
+		if l.Partition == backlog.AllPartitions {
 			continue
 		}
-		g.metrics.endRebalancePause(&g.partitions[l.partition], at)
+		g.metrics.endRebalancePause(&g.partitions[l.Partition], at)
 	}
 }
 
@@ -237,7 +239,7 @@ func (g *consumerGroup) finishPoll(member int32) {
 	if canCommit && commitBy >= m.nextCommitAt {
 		due := g.commit(m, commitBy)
 		if g.commitsInBackground() {
-			m.uncommittedRecords = max(0, m.pollRecordCount-m.revokedRecordCount) * (1 - g.storedRecordsAt(m, due)/max(m.pollRecordCount, recordCountEpsilon))
+			m.uncommittedRecords = max(0, m.pollRecordCount-m.revokedRecordCount) * (1 - g.storedRecordsAt(m, due)/max(m.pollRecordCount, backlog.Epsilon))
 		} else if m.pollRecordCount > g.maxPollRecords() { // Several polls were simulated as one, so count the records processed after the commit.
 			m.uncommittedRecords = m.pollEnd.Sub(due).Seconds() / g.secondsPerRecord(m)
 		}
@@ -252,7 +254,7 @@ func (g *consumerGroup) commit(m *consumer, until sim.Time) (due sim.Time) {
 	interval := g.commitInterval()
 	due = m.nextCommitAt.Add(until.Sub(m.nextCommitAt).Truncate(interval))
 	m.uncommittedRecords, m.nextCommitAt = 0, due.Add(interval)
-	m.uncommittedPolls.clear()
+	m.uncommittedPolls.Clear()
 	return due
 }
 
@@ -264,8 +266,8 @@ func (g *consumerGroup) rememberUncommittedPoll(m *consumer) {
 		return
 	}
 	for _, l := range m.currentPollRecords {
-		l.redelivered = true
-		m.uncommittedPolls.add(l)
+		l.Redelivered = true
+		m.uncommittedPolls.Add(l)
 	}
-	m.uncommittedPolls.keepLast(m.uncommittedRecords)
+	m.uncommittedPolls.KeepLast(m.uncommittedRecords)
 }

@@ -3,6 +3,7 @@ package flow
 import (
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/services/timelapse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -99,7 +100,7 @@ func (g *consumerGroup) processingTime(m *consumer, at sim.Time, records float64
 		f := &g.pendingEvents[i]
 		before, done := g.secondsPerRecord(&worker), max(0, f.at.Sub(at))
 		if g.applySpeedChange(f, m, &worker) {
-			took = done + scaleDuration(took-done, g.secondsPerRecord(&worker)/before)
+			took = done + timespan.Scale(took-done, g.secondsPerRecord(&worker)/before)
 		}
 	}
 	return took

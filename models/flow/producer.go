@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/models/workload"
@@ -29,13 +30,13 @@ type producerState struct {
 	recordCounts     tally.RecordCounts
 	outcomesByTopic  []clientOutcomes // indexed like spec.TopicIndexes; nil until a topic has an outcome
 	latency          stats.Sketch
-	delayedRecords   float64    // number of delayed records that the latency sketch already includes
-	dropPeriods      []timeSpan // periods in which the producer drops new records
+	delayedRecords   float64         // number of delayed records that the latency sketch already includes
+	dropPeriods      []timespan.Span // periods in which the producer drops new records
 }
 
 // A writeStall is a period in which a share of a producer's records is not acknowledged.
 type writeStall struct {
-	timeSpan
+	timespan.Span
 	stallsNewRecordsUntil sim.Time // time until which newly produced records join the stall
 	recordFraction        float64  // fraction of the producer's records that stall
 	kind                  stallKind
@@ -66,7 +67,7 @@ func (ps *producerState) offeredRecords(from, to sim.Time) float64 {
 
 // addStall records a stall. Stalls of different partitions with identical times are merged.
 func (ps *producerState) addStall(x writeStall) {
-	if x.to <= x.from || x.recordFraction <= 0 {
+	if x.To <= x.From || x.recordFraction <= 0 {
 		return
 	}
 	for i := range ps.writeStalls {
@@ -80,7 +81,7 @@ func (ps *producerState) addStall(x writeStall) {
 
 // hasSameTimesAs reports whether two stalls delay their records in the same way.
 func (x writeStall) hasSameTimesAs(other *writeStall) bool {
-	return x.timeSpan == other.timeSpan && x.stallsNewRecordsUntil == other.stallsNewRecordsUntil && x.kind == other.kind
+	return x.Span == other.Span && x.stallsNewRecordsUntil == other.stallsNewRecordsUntil && x.kind == other.kind
 }
 
 // overlappingStalls groups the stalls that overlap in time and therefore fill the same buffer.
@@ -90,7 +91,7 @@ func (ps *producerState) overlappingStalls() (groups [][]writeStall) {
 		at := left[0]
 		group, rest := []writeStall{at}, left[:0]
 		for _, x := range left[1:] {
-			if x.from < at.to && at.from < x.to {
+			if x.From < at.To && at.From < x.To {
 				group = append(group, x)
 			} else {
 				rest = append(rest, x)
@@ -109,15 +110,15 @@ func (ps *producerState) computeStalledRecordOutcomes(warmupEnd, loadEnd, last s
 		drops, lost, left := dropPeriodsOf(ps.fullBuffers(stalls, loadEnd)), 0.0, 0.0
 		ps.dropPeriods = append(ps.dropPeriods, drops...)
 		for _, x := range stalls {
-			endless := x.to > last
+			endless := x.To > last
 			if x = x.clampTo(loadEnd); endless {
-				x.to = last
+				x.To = last
 			}
-			n, expired := x.recordFraction*ps.offeredRecords(x.from, x.stallsNewRecordsUntil), ps.expiredRecords(&x, drops)
+			n, expired := x.recordFraction*ps.offeredRecords(x.From, x.stallsNewRecordsUntil), ps.expiredRecords(&x, drops)
 			lost += expired
 			ps.attributeToTopics(&x, clientOutcomes{expired: expired})
-			measuredFrom := max(x.from, min(warmupEnd, x.stallsNewRecordsUntil))
-			unmeasured := float64(x.recordFraction * ps.offeredRecords(x.from, measuredFrom))
+			measuredFrom := max(x.From, min(warmupEnd, x.stallsNewRecordsUntil))
+			unmeasured := float64(x.recordFraction * ps.offeredRecords(x.From, measuredFrom))
 			ps.delayedRecords += n - unmeasured
 			if endless {
 				pending := max(0, n-ps.droppedDuring(&x)-expired)
@@ -125,14 +126,14 @@ func (ps *producerState) computeStalledRecordOutcomes(warmupEnd, loadEnd, last s
 				ps.attributeToTopics(&x, clientOutcomes{pending: pending})
 				continue
 			}
-			if ps.crashEffects.hasCrashAt(x.to) { // The records are never acknowledged, so they have no latency.
+			if ps.crashEffects.hasCrashAt(x.To) { // The records are never acknowledged, so they have no latency.
 				continue
 			}
-			longest := x.to.Sub(measuredFrom)
+			longest := x.To.Sub(measuredFrom)
 			if x.kind == waitsInBuffer { // Older records have expired.
 				longest = min(longest, ps.spec.Config.DeliveryTimeout)
 			}
-			ps.addStallLatency(&x, min(longest, x.to.Sub(x.stallsNewRecordsUntil)), longest, n, expired, unmeasured)
+			ps.addStallLatency(&x, min(longest, x.To.Sub(x.stallsNewRecordsUntil)), longest, n, expired, unmeasured)
 		}
 		ps.recordCounts.LostExpired, ps.recordCounts.InFlightAtEnd = ps.recordCounts.LostExpired+roundToInt(lost), ps.recordCounts.InFlightAtEnd+roundToInt(left)
 	}
@@ -140,15 +141,15 @@ func (ps *producerState) computeStalledRecordOutcomes(warmupEnd, loadEnd, last s
 
 // droppedDuring returns how many of a stall's records are dropped because the buffer is full.
 func (ps *producerState) droppedDuring(x *writeStall) (records float64) {
-	for _, full := range intersectSpans([]timeSpan{{x.from, x.stallsNewRecordsUntil}}, unionSpans(ps.dropPeriods)) {
-		records += float64(x.recordFraction * ps.offeredRecords(full.from, full.to))
+	for _, full := range timespan.Intersect([]timespan.Span{{From: x.From, To: x.stallsNewRecordsUntil}}, timespan.Union(ps.dropPeriods)) {
+		records += float64(x.recordFraction * ps.offeredRecords(full.From, full.To))
 	}
 	return records
 }
 
 // clampTo returns the part of the stall before end.
 func (x writeStall) clampTo(end sim.Time) writeStall {
-	x.from, x.to, x.stallsNewRecordsUntil = min(x.from, end), min(x.to, end), min(x.stallsNewRecordsUntil, end)
+	x.From, x.To, x.stallsNewRecordsUntil = min(x.From, end), min(x.To, end), min(x.stallsNewRecordsUntil, end)
 	return x
 }
 

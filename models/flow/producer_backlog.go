@@ -6,6 +6,8 @@ import (
 	"sort"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -75,7 +77,7 @@ func (p *precomputedScenario) newProducerBacklog(w *producerState) *producerBack
 		b.crashes, b.futureCrashes = w.crashEffects.crashes, w.crashEffects.crashes
 	}
 	for _, c := range b.crashes {
-		b.rateChanges = append(b.rateChanges, c.from, min(c.to, b.loadEnd))
+		b.rateChanges = append(b.rateChanges, c.From, min(c.To, b.loadEnd))
 	}
 	slices.Sort(b.rateChanges)
 	return b
@@ -91,7 +93,7 @@ func (b *producerBacklog) addStream(index int, s *recordStream) {
 	x.offered.setAcceptedRate(b.outcome.offeredRate, nil)
 	b.streams = append(b.streams, x)
 	for _, active := range s.activePeriods {
-		b.rateChanges = append(b.rateChanges, active.from, active.to)
+		b.rateChanges = append(b.rateChanges, active.From, active.To)
 	}
 	slices.Sort(b.rateChanges)
 }
@@ -112,14 +114,14 @@ func (b *producerBacklog) advanceTo(end sim.Time, extra []writeLimit) {
 		b.dropCrashedRecords()
 		b.bufferCapacity = b.recordsPerBuffer * runningInstances(b.spec, b.crashes, b.now)
 		before := b.heldRecords()
-		if before > 0 || b.exceedsLimit(timeSpan{b.now, until}) {
+		if before > 0 || b.exceedsLimit(timespan.Span{From: b.now, To: until}) {
 			until = min(until, b.now.Add(b.stepLength))
 		}
-		step := timeSpan{b.now, until}
+		step := timespan.Span{From: b.now, To: until}
 		b.runStep(step)
 		longest := min(b.longestStep, 4*b.stepLength)
 		if change := math.Abs(b.heldRecords() - before); change > 0 {
-			longest = time.Duration(min(float64(longest), float64(step.to.Sub(step.from))*maxBacklogChangePerStep*before/change))
+			longest = time.Duration(min(float64(longest), float64(step.To.Sub(step.From))*maxBacklogChangePerStep*before/change))
 		}
 		b.stepLength = max(b.shortestStep, longest)
 	}
@@ -142,11 +144,11 @@ func (s *backlogStream) queuedRecords() (n float64) {
 }
 
 // exceedsLimit reports whether the offered rate exceeds a write limit or the quota during a period.
-func (b *producerBacklog) exceedsLimit(x timeSpan) bool {
+func (b *producerBacklog) exceedsLimit(x timespan.Span) bool {
 	total := 0.0
 	for k := range b.streams {
 		s := &b.streams[k]
-		peak := s.offered.peakRate(x.from, x.to)
+		peak := s.offered.peakRate(x.From, x.To)
 		if total += peak; slices.ContainsFunc(s.lanes, func(l writeLane) bool { return peak*l.width > l.maxRate }) {
 			return true
 		}
@@ -163,11 +165,11 @@ func (b *producerBacklog) offeredRecords(from, to sim.Time) (n float64) {
 }
 
 // runStep simulates one step, in which the limits are constant.
-func (b *producerBacklog) runStep(step timeSpan) {
-	seconds, offered, heldBefore := step.to.Sub(step.from).Seconds(), 0.0, b.heldRecords()
+func (b *producerBacklog) runStep(step timespan.Span) {
+	seconds, offered, heldBefore := step.To.Sub(step.From).Seconds(), 0.0, b.heldRecords()
 	for k := range b.streams {
 		s := &b.streams[k]
-		s.offeredInStep = s.offered.recordsBetween(step.from, step.to)
+		s.offeredInStep = s.offered.recordsBetween(step.From, step.To)
 		offered += s.offeredInStep
 	}
 	allowed := b.quota.beginStep(step)
@@ -188,14 +190,14 @@ func (b *producerBacklog) runStep(step timeSpan) {
 	for k := range b.streams {
 		accepted += b.acceptRecords(&b.streams[k], step, created)
 	}
-	if isAtQuota := b.quota.endStep(step, accepted); heldBefore > 0 || b.heldRecords() > 0 || accepted < offered-recordCountEpsilon {
-		b.outcome.backlogTime += step.to.Sub(step.from)
+	if isAtQuota := b.quota.endStep(step, accepted); heldBefore > 0 || b.heldRecords() > 0 || accepted < offered-backlog.Epsilon {
+		b.outcome.backlogTime += step.To.Sub(step.From)
 		if isAtQuota {
-			b.outcome.throttledTime += step.to.Sub(step.from)
+			b.outcome.throttledTime += step.To.Sub(step.From)
 		}
 	}
 	b.recordAcceptedRates(step, accepted-offered)
-	b.now = step.to
+	b.now = step.To
 }
 
 // bisectionSteps is the number of halvings with which a producerBacklog solves for a record count.
@@ -203,11 +205,11 @@ const bisectionSteps = 30
 
 // admitRecords moves as many blocked and new records into the buffer as fit, and drops those that
 // have waited for max.block.ms. It returns when the application sent the admitted records.
-func (b *producerBacklog) admitRecords(step timeSpan, offered float64) (created timeSpan) {
+func (b *producerBacklog) admitRecords(step timespan.Span, offered float64) (created timespan.Span) {
 	waiting := b.blockedRecords + offered
-	created = timeSpan{b.blockedSince, min(step.to, b.loadEnd)}
+	created = timespan.Span{From: b.blockedSince, To: min(step.To, b.loadEnd)}
 	if b.isFull = !b.tryAdmit(step, waiting); !b.isFull {
-		b.blockedRecords, b.blockedSince = 0, step.to
+		b.blockedRecords, b.blockedSince = 0, step.To
 		return created
 	}
 	admitted, tooMany := 0.0, waiting
@@ -219,22 +221,22 @@ func (b *producerBacklog) admitRecords(step timeSpan, offered float64) (created 
 		}
 	}
 	b.tryAdmit(step, admitted)
-	oldest := step.to.Add(-min(b.spec.Config.MaxBlock, step.to.Sub(b.blockedSince)))
-	if b.blockedRecords = b.offeredRecords(oldest, step.to); b.blockedRecords < waiting-admitted {
+	oldest := step.To.Add(-min(b.spec.Config.MaxBlock, step.To.Sub(b.blockedSince)))
+	if b.blockedRecords = b.offeredRecords(oldest, step.To); b.blockedRecords < waiting-admitted {
 		b.outcome.droppedRecords += waiting - admitted - b.blockedRecords
 	} else {
 		b.blockedRecords = waiting - admitted
-		oldest = oldest.Add(time.Millisecond * time.Duration(sort.Search(int(step.to.Sub(oldest)/time.Millisecond), func(i int) bool {
-			return b.offeredRecords(oldest.Add(time.Duration(i)*time.Millisecond), step.to) <= b.blockedRecords
+		oldest = oldest.Add(time.Millisecond * time.Duration(sort.Search(int(step.To.Sub(oldest)/time.Millisecond), func(i int) bool {
+			return b.offeredRecords(oldest.Add(time.Duration(i)*time.Millisecond), step.To) <= b.blockedRecords
 		})))
 	}
-	b.blockedSince, created.to = oldest, min(created.to, oldest)
+	b.blockedSince, created.To = oldest, min(created.To, oldest)
 	return created
 }
 
 // tryAdmit sets the inflow of all lanes for the given number of records, and reports whether the
 // buffer can hold what is left of them at the end of the step.
-func (b *producerBacklog) tryAdmit(step timeSpan, records float64) bool {
+func (b *producerBacklog) tryAdmit(step timespan.Span, records float64) bool {
 	buffered := 0.0
 	for k := range b.streams {
 		s := &b.streams[k]
@@ -244,14 +246,14 @@ func (b *producerBacklog) tryAdmit(step timeSpan, records float64) bool {
 			buffered += remaining
 		}
 	}
-	return buffered <= b.bufferCapacity+recordCountEpsilon
+	return buffered <= b.bufferCapacity+backlog.Epsilon
 }
 
 // acceptRecords completes a step for the lanes of one stream, and returns how many records the
 // brokers accept.
-func (b *producerBacklog) acceptRecords(s *backlogStream, step, created timeSpan) float64 {
+func (b *producerBacklog) acceptRecords(s *backlogStream, step, created timespan.Span) float64 {
 	s.acceptedInStep = 0
-	sample, isMeasured := delaySample{timeSpan: step}, step.from >= b.warmupEnd
+	sample, isMeasured := delaySample{Span: step}, step.From >= b.warmupEnd
 	for i := range s.lanes {
 		l := &s.lanes[i]
 		before := l.delay
@@ -278,20 +280,20 @@ func (b *producerBacklog) acceptRecords(s *backlogStream, step, created timeSpan
 }
 
 // advanceLane completes a step for one lane, and returns how many records the brokers accept.
-func (b *producerBacklog) advanceLane(s *backlogStream, l *writeLane, step, created timeSpan) float64 {
+func (b *producerBacklog) advanceLane(s *backlogStream, l *writeLane, step, created timespan.Span) float64 {
 	c := &b.spec.Config
 	accepted, expired := l.advance(step, created, c.DeliveryTimeout)
 	b.outcome.expiredRecords += expired
 	s.outcomes.expired += expired
 	if b.spec.Client == scenario.Java && c.Acks != scenario.AcksNone && s.expiresInFlight(l, step, expired) {
-		l.expiringFor, b.outcome.phantomRecords = l.expiringFor+step.to.Sub(step.from), b.outcome.phantomRecords+accepted
+		l.expiringFor, b.outcome.phantomRecords = l.expiringFor+step.To.Sub(step.From), b.outcome.phantomRecords+accepted
 		s.outcomes.phantom += accepted
 	} else {
 		l.expiringFor = 0
 	}
-	if l.delay = step.to.Sub(b.blockedSince); l.queued > 0 {
-		inBuffer := min(c.DeliveryTimeout, step.to.Sub(l.buffered.oldest()))
-		l.delay = inBuffer + min(c.MaxBlock, step.to.Sub(l.created.oldest())-inBuffer) // Apply the limits, because cohorts only approximate the times.
+	if l.delay = step.To.Sub(b.blockedSince); l.queued > 0 {
+		inBuffer := min(c.DeliveryTimeout, step.To.Sub(l.buffered.oldest()))
+		l.delay = inBuffer + min(c.MaxBlock, step.To.Sub(l.created.oldest())-inBuffer) // Apply the limits, because cohorts only approximate the times.
 	}
 	l.delay = max(l.delay, l.brokerDelay)
 	return accepted
@@ -300,8 +302,8 @@ func (b *producerBacklog) advanceLane(s *backlogStream, l *writeLane, step, crea
 // recordAcceptedRates extends the accepted rates by one step. surplus is the number of accepted
 // records minus that of offered ones. Records that go elsewhere count at the offered rate, because
 // a record stream's curve covers the whole producer.
-func (b *producerBacklog) recordAcceptedRates(step timeSpan, surplus float64) {
-	generated := b.outcome.offeredRate.Integral(step.to) - b.outcome.offeredRate.Integral(step.from)
+func (b *producerBacklog) recordAcceptedRates(step timespan.Span, surplus float64) {
+	generated := b.outcome.offeredRate.Integral(step.To) - b.outcome.offeredRate.Integral(step.From)
 	b.acceptedRate.add(step, generated+surplus)
 	for k := range b.streams {
 		s := &b.streams[k]

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -14,10 +15,10 @@ import (
 // A fullBuffer is a period from when stalled records fill a producer's buffers until one of their stalls
 // ends. While there is no space, records for healthy partitions cannot be sent either.
 type fullBuffer struct {
-	timeSpan
+	timespan.Span
 	// drops are the periods in which the producer drops new records, in time order; there may be none. Between
 	// them, expired records make room for new ones.
-	drops []timeSpan
+	drops []timespan.Span
 }
 
 // stalledBatches describes how a Java producer batches the records of a stall. Both values are means over
@@ -31,7 +32,7 @@ type stalledBatches struct {
 
 func (sm *simulation) stalledBatchesOf(x *streamStall) stalledBatches {
 	s := &sm.streams[x.streamIndex]
-	b := stalledBatches{recordGap: sm.recordGapInBatch(s, x.partitionNumber, x.from)}
+	b := stalledBatches{recordGap: sm.recordGapInBatch(s, x.partitionNumber, x.From)}
 	if b.recordGap > 0 && x.keepsLeader {
 		brokers := len(sm.spec.Clusters[sm.spec.Topics[s.topicIndex].Cluster].Brokers)
 		b.blockedConnections = min(float64(brokers), float64(s.partitionCount)/s.fractionOfProducerRate)
@@ -61,21 +62,21 @@ func (ps *producerState) spaceOf(x *writeStall, records float64) float64 {
 // Each stall that ends frees its space, so the remaining stalls may fill the buffers again.
 func (ps *producerState) fullBuffers(stalls []writeStall, loadEnd sim.Time) (all []fullBuffer) {
 	left := slices.DeleteFunc(slices.Clone(stalls), func(x writeStall) bool { return x.kind != waitsInBuffer })
-	slices.SortStableFunc(left, func(a, b writeStall) int { return cmp.Compare(a.to, b.to) })
+	slices.SortStableFunc(left, func(a, b writeStall) int { return cmp.Compare(a.To, b.To) })
 	capacity := ps.bufferCount(earliestStallStart(stalls)) * ps.bufferCapacityRecords()
 	offered := 0.0
 	for _, x := range left {
-		offered += ps.spaceOf(&x, x.recordFraction*ps.offeredRecords(x.from, x.stallsNewRecordsUntil))
+		offered += ps.spaceOf(&x, x.recordFraction*ps.offeredRecords(x.From, x.stallsNewRecordsUntil))
 	}
 	if offered <= capacity {
 		return nil
 	}
-	var drops []timeSpan
+	var drops []timespan.Span
 	for i := range left {
-		if i > 0 && left[i].to == left[i-1].to {
+		if i > 0 && left[i].To == left[i-1].To {
 			continue
 		}
-		end, lastArrival := left[i].to, sim.Time(0)
+		end, lastArrival := left[i].To, sim.Time(0)
 		for _, x := range left[i:] {
 			lastArrival = max(lastArrival, min(x.stallsNewRecordsUntil, end, loadEnd))
 		}
@@ -83,9 +84,9 @@ func (ps *producerState) fullBuffers(stalls []writeStall, loadEnd sim.Time) (all
 		if len(periods) == 0 {
 			continue
 		}
-		b := fullBuffer{timeSpan{periods[0].from, end}, ps.dropsDuring(periods, lastArrival, end)}
+		b := fullBuffer{timespan.Span{From: periods[0].From, To: end}, ps.dropsDuring(periods, lastArrival, end)}
 		if len(all) > 0 {
-			b.from = max(b.from, all[len(all)-1].to)
+			b.From = max(b.From, all[len(all)-1].To)
 		}
 		all, drops = append(all, b), append(drops, b.drops...)
 	}
@@ -99,15 +100,17 @@ const maxBufferCycles = 64
 // periodsWithoutSpace returns the periods before lastArrival in which the records of some stalls fill the
 // buffers. It leaves out the records that were dropped earlier. Records expire at the pace at which they
 // arrived, so the buffers fill anew in each cycle of delivery.timeout.ms.
-func (ps *producerState) periodsWithoutSpace(stalls []writeStall, dropped []timeSpan, lastArrival sim.Time, capacity float64) []timeSpan {
+func (ps *producerState) periodsWithoutSpace(stalls []writeStall, dropped []timespan.Span, lastArrival sim.Time, capacity float64) []timespan.Span {
 	start, timeout := earliestStallStart(stalls), ps.spec.Config.DeliveryTimeout
 	refused := slices.Clone(dropped)
 	// fillsAt returns when the records that have not expired at the given time filled the buffers.
 	fillsAt := func(end sim.Time) (at sim.Time, isFull bool) {
 		oldest := max(start, end.Add(-timeout))
-		held := func(at sim.Time) float64 { return ps.occupiedSpace(stalls, refused, timeSpan{oldest, at}) }
+		held := func(at sim.Time) float64 {
+			return ps.occupiedSpace(stalls, refused, timespan.Span{From: oldest, To: at})
+		}
 		if at = oldest; len(refused) > 0 {
-			at = max(at, refused[len(refused)-1].to)
+			at = max(at, refused[len(refused)-1].To)
 		}
 		if at >= end || held(end) <= capacity {
 			return end, false
@@ -125,36 +128,36 @@ func (ps *producerState) periodsWithoutSpace(stalls []writeStall, dropped []time
 		from := start.Add(time.Duration(k) * timeout)
 		if at, isFull := fillsAt(from.Add(timeout)); isFull {
 			admits, length := time.Duration(merged)*at.Sub(from), time.Duration(merged)*timeout
-			refused = append(refused, timeSpan{from.Add(admits), from.Add(length)})
+			refused = append(refused, timespan.Span{From: from.Add(admits), To: from.Add(length)})
 		}
 	}
 	if at, isFull := fillsAt(lastArrival); isFull {
-		refused = append(refused, timeSpan{at, lastArrival})
+		refused = append(refused, timespan.Span{From: at, To: lastArrival})
 	}
 	return refused[len(dropped):]
 }
 
 // dropsDuring returns when the records were offered that are dropped in some periods without space. A record
 // waits up to max.block.ms for space, and holds up the records behind it. The stall ends at the given time.
-func (ps *producerState) dropsDuring(periods []timeSpan, lastArrival, end sim.Time) (drops []timeSpan) {
+func (ps *producerState) dropsDuring(periods []timespan.Span, lastArrival, end sim.Time) (drops []timespan.Span) {
 	maxBlock, waited := ps.spec.Config.MaxBlock, time.Duration(0)
 	if maxBlock == scenario.Forever {
 		return nil
 	}
 	for _, x := range periods {
-		if x.to == lastArrival {
-			x.to = end
+		if x.To == lastArrival {
+			x.To = end
 		}
-		if d := (timeSpan{x.from.Add(-waited), min(lastArrival, x.to.Add(-maxBlock))}); d.to > d.from {
+		if d := (timespan.Span{From: x.From.Add(-waited), To: min(lastArrival, x.To.Add(-maxBlock))}); d.To > d.From {
 			drops = append(drops, d)
 		}
-		waited = min(maxBlock, waited+x.to.Sub(x.from))
+		waited = min(maxBlock, waited+x.To.Sub(x.From))
 	}
 	return drops
 }
 
 // dropPeriodsOf returns the periods in which full buffers drop records.
-func dropPeriodsOf(all []fullBuffer) (periods []timeSpan) {
+func dropPeriodsOf(all []fullBuffer) (periods []timespan.Span) {
 	for i := range all {
 		periods = append(periods, all[i].drops...)
 	}
@@ -163,16 +166,16 @@ func dropPeriodsOf(all []fullBuffer) (periods []timeSpan) {
 
 // occupiedSpace returns the buffer space, in records, of the stalled records that arrive in a period and are not
 // refused. It may exceed the capacity.
-func (ps *producerState) occupiedSpace(stalls []writeStall, refused []timeSpan, period timeSpan) (space float64) {
-	admitted := subtractSpans([]timeSpan{period}, refused)
+func (ps *producerState) occupiedSpace(stalls []writeStall, refused []timespan.Span, period timespan.Span) (space float64) {
+	admitted := timespan.Subtract([]timespan.Span{period}, refused)
 	for i := range stalls {
 		x, records := &stalls[i], 0.0
 		for _, a := range admitted {
-			if from, to := max(a.from, x.from), min(a.to, x.stallsNewRecordsUntil); from < to {
+			if from, to := max(a.From, x.From), min(a.To, x.stallsNewRecordsUntil); from < to {
 				records += float64(x.recordFraction * ps.offeredRecords(from, to))
 			}
 		}
-		if x.from >= period.from { // Otherwise the first requests have expired.
+		if x.From >= period.From { // Otherwise the first requests have expired.
 			records = ps.spaceOf(x, records)
 		}
 		space += records

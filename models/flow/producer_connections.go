@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
@@ -100,7 +101,7 @@ func (sm *simulation) applyMaxThroughput(p *scenario.Producer) {
 	for i := range sm.streams {
 		if s := &sm.streams[i]; s.forwardingGroupIndex == noIndex && &sm.spec.Producers[s.producerIndex] == p {
 			limit := s.fractionOfProducerRate * maxProducerThroughput(sm.spec, p) / float64(s.meanRecordBytes)
-			sm.writeLimits = append(sm.writeLimits, writeLimit{timeSpan: timeSpan{0, last + 1}, streamIndex: i, recordFraction: 1, maxRecordsPerSecond: limit})
+			sm.writeLimits = append(sm.writeLimits, writeLimit{Span: timespan.Span{From: 0, To: last + 1}, streamIndex: i, recordFraction: 1, maxRecordsPerSecond: limit})
 		}
 	}
 }

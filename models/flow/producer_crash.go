@@ -6,6 +6,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -16,7 +18,7 @@ import (
 // A producerCrash is a period in which some instances of a producer are down. It ends at Never if
 // they do not restart.
 type producerCrash struct {
-	timeSpan
+	timespan.Span
 	instances       []int   // indexes of the instances that crash
 	runningFraction float64 // their fraction of the instances that were running
 	stopsService    bool    // the service that owns the instances crashes too, so it offers them no records
@@ -66,7 +68,7 @@ func (sm *simulation) resolveProducerCrashes() {
 		}
 	}
 	for _, crashes := range sm.crashesByProducer {
-		slices.SortStableFunc(crashes, func(a, b producerCrash) int { return cmp.Compare(a.from, b.from) })
+		slices.SortStableFunc(crashes, func(a, b producerCrash) int { return cmp.Compare(a.From, b.From) })
 	}
 }
 
@@ -75,13 +77,13 @@ func (sm *simulation) resolveProducerCrashes() {
 func (sm *simulation) crashTargetedProducers(i int, restartTimes [][]sim.Time) {
 	f := &sm.spec.Faults[i]
 	producer := crashedProducerOf(sm.spec, f)
-	c, running := producerCrash{timeSpan: timeSpan{sim.Time(f.At), sim.Time(f.At).Add(f.Duration)}, stopsService: f.Kind == scenario.ServiceCrash}, 0
+	c, running := producerCrash{Span: timespan.Span{From: sim.Time(f.At), To: sim.Time(f.At).Add(f.Duration)}, stopsService: f.Kind == scenario.ServiceCrash}, 0
 	for n, restartAt := range restartTimes[producer] {
-		if restartAt > c.from {
+		if restartAt > c.From {
 			continue
 		}
 		if running++; f.Target.Node == 0 || f.Target.Node == n+1 {
-			c.instances, restartTimes[producer][n] = append(c.instances, n), c.to
+			c.instances, restartTimes[producer][n] = append(c.instances, n), c.To
 		}
 	}
 	if len(c.instances) > 0 {
@@ -116,7 +118,7 @@ func (sm *simulation) crashesOf(producer int) []producerCrash {
 func runningInstances(spec *scenario.Producer, crashes []producerCrash, at sim.Time) float64 {
 	n := spec.Instances
 	for _, c := range crashes {
-		if c.contains(at) {
+		if c.Contains(at) {
 			n -= len(c.instances)
 		}
 	}
@@ -173,7 +175,7 @@ func downtimeFactors(crashes []producerCrash, instances int, end sim.Time) (fact
 		if c.isWithZone {
 			rerouted = len(c.instances)
 		}
-		changes = append(changes, change{min(c.from, end), len(c.instances), rerouted}, change{min(c.to, end), -len(c.instances), -rerouted})
+		changes = append(changes, change{min(c.From, end), len(c.instances), rerouted}, change{min(c.To, end), -len(c.instances), -rerouted})
 	}
 	slices.SortStableFunc(changes, func(a, b change) int { return cmp.Compare(a.at, b.at) })
 	down, rerouted := 0, 0
@@ -198,14 +200,14 @@ func (sm *simulation) recordsInMemoryFactors(producer int, crashes []producerCra
 	random := rng.New(sm.seed, "producer/"+spec.Name, "crashes")
 	for i := range crashes {
 		c := &crashes[i]
-		age := sm.meanUnsentTime(producer, c.from)
+		age := sm.meanUnsentTime(producer, c.From)
 		if spec.Config.Transactional && c.runningFraction > 0 {
 			if open := sm.abortOpenTransactions(producer, c, &random); slices.ContainsFunc(spec.TopicIndexes(), sm.losesAbortedRecords) {
 				age = max(age, open)
 			}
 		}
-		if age = min(age, c.from.Sub(0)); age > 0 {
-			factors = append(factors, scenario.Burst{At: c.from.Sub(0) - age, Hold: age, Factor: 1 - c.runningFraction})
+		if age = min(age, c.From.Sub(0)); age > 0 {
+			factors = append(factors, scenario.Burst{At: c.From.Sub(0) - age, Hold: age, Factor: 1 - c.runningFraction})
 		}
 	}
 	return factors
@@ -236,23 +238,23 @@ func (sm *simulation) meanUnsentTime(producer int, at sim.Time) time.Duration {
 func (sm *simulation) abortOpenTransactions(producer int, c *producerCrash, random *rng.Stream) (meanAge time.Duration) {
 	spec := &sm.spec.Producers[producer]
 	check := sm.spec.Clusters[sm.spec.Topics[spec.Topic].Cluster].Config.TransactionCheckInterval
-	open := make([]timeSpan, len(c.instances))
+	open := make([]timespan.Span, len(c.instances))
 	for n := range open {
-		age := random.UniformDuration(0, min(spec.CommitEvery, spec.Config.TransactionTimeout, c.from.Sub(0)))
-		open[n].from, meanAge = c.from.Add(-age), meanAge+age/time.Duration(len(open))
-		open[n].to = min(c.to, open[n].from.Add(spec.Config.TransactionTimeout).Add(random.UniformDuration(0, check)))
+		age := random.UniformDuration(0, min(spec.CommitEvery, spec.Config.TransactionTimeout, c.From.Sub(0)))
+		open[n].From, meanAge = c.From.Add(-age), meanAge+age/time.Duration(len(open))
+		open[n].To = min(c.To, open[n].From.Add(spec.Config.TransactionTimeout).Add(random.UniformDuration(0, check)))
 	}
-	sm.cluster.setTopicsToTime(c.from)
+	sm.cluster.setTopicsToTime(c.From)
 	for i := range sm.streams {
 		s := &sm.streams[i]
 		if s.producerIndex != producer || s.forwardingGroupIndex != noIndex {
 			continue
 		}
 		for partition := range s.partitionCount {
-			held := timeSpan{from: sim.Never}
+			held := timespan.Span{From: sim.Never}
 			for _, x := range open {
-				if random.Float64() < s.chanceOfWriting(spec, partition, s.rateAt(c.from-1)*c.from.Sub(x.from).Seconds()/float64(spec.Instances)) {
-					held = timeSpan{min(held.from, x.from), max(held.to, x.to)}
+				if random.Float64() < s.chanceOfWriting(spec, partition, s.rateAt(c.From-1)*c.From.Sub(x.From).Seconds()/float64(spec.Instances)) {
+					held = timespan.Span{From: min(held.From, x.From), To: max(held.To, x.To)}
 				}
 			}
 			sm.holdBackCommittedReads(s.topicIndex, partition, held)
@@ -275,10 +277,10 @@ func (s *recordStream) chanceOfWriting(spec *scenario.Producer, partition int, r
 }
 
 // holdBackCommittedReads blocks a partition for its read_committed groups during a period.
-func (sm *simulation) holdBackCommittedReads(topic, partition int, held timeSpan) {
+func (sm *simulation) holdBackCommittedReads(topic, partition int, held timespan.Span) {
 	for g, index := range sm.groupsConsuming(topic, partition) {
-		if held.from < held.to && sm.spec.Groups[g].Config.ReadCommitted {
-			sm.readOutagesByGroup[g] = append(sm.readOutagesByGroup[g], readOutage{from: held.from, partition: index, memberResumeTimes: []consumerResumeTime{{at: held.to}}})
+		if held.From < held.To && sm.spec.Groups[g].Config.ReadCommitted {
+			sm.readOutagesByGroup[g] = append(sm.readOutagesByGroup[g], readOutage{from: held.From, partition: index, memberResumeTimes: []consumerResumeTime{{at: held.To}}})
 		}
 	}
 }
@@ -286,14 +288,14 @@ func (sm *simulation) holdBackCommittedReads(topic, partition int, held timeSpan
 // longestWaitBetweenCrashes returns the longest part of a stall in which a record stream's producer
 // does not lose all of its waiting records in a crash.
 // The warm-up does not count.
-func (sm *simulation) longestWaitBetweenCrashes(s *recordStream, stall timeSpan) (longest time.Duration) {
-	stall.from = sm.measuredPartOf(stall).from
+func (sm *simulation) longestWaitBetweenCrashes(s *recordStream, stall timespan.Span) (longest time.Duration) {
+	stall.From = sm.measuredPartOf(stall).From
 	for _, c := range sm.crashesOf(s.producerIndex) {
-		if s.forwardingGroupIndex == noIndex && c.runningFraction == 1 && c.from < stall.to && c.to > stall.from {
-			longest, stall.from = max(longest, c.from.Sub(stall.from)), min(c.to, stall.to)
+		if s.forwardingGroupIndex == noIndex && c.runningFraction == 1 && c.From < stall.To && c.To > stall.From {
+			longest, stall.From = max(longest, c.From.Sub(stall.From)), min(c.To, stall.To)
 		}
 	}
-	return max(longest, stall.to.Sub(stall.from))
+	return max(longest, stall.To.Sub(stall.From))
 }
 
 // splitStallsAtCrashes ends a producer's stalls for the records that crashed instances hold, and
@@ -303,21 +305,21 @@ func (ps *producerState) splitStallsAtCrashes() (ended []writeStall) {
 		return nil
 	}
 	for _, c := range ps.crashEffects.crashes {
-		resumesAt := c.from
+		resumesAt := c.From
 		if len(c.instances) == ps.spec.Instances {
-			resumesAt = c.to
+			resumesAt = c.To
 		}
 		for i := range len(ps.writeStalls) {
 			x := ps.writeStalls[i]
-			if c.from <= x.from || c.from >= x.to {
+			if c.From <= x.From || c.From >= x.To {
 				continue
 			}
 			part := x.recordFraction * c.runningFraction
-			lost := writeStall{timeSpan{x.from, c.from}, min(x.stallsNewRecordsUntil, c.from), part, x.kind, x.topics.clone(), x.batches}
+			lost := writeStall{timespan.Span{From: x.From, To: c.From}, min(x.stallsNewRecordsUntil, c.From), part, x.kind, x.topics.clone(), x.batches}
 			ended, ps.writeStalls[i].recordFraction = append(ended, lost), x.recordFraction-part
 			ps.writeStalls = append(ps.writeStalls, lost)
 			if resumesAt < x.stallsNewRecordsUntil {
-				ps.addStall(writeStall{timeSpan{resumesAt, x.to}, x.stallsNewRecordsUntil, part, x.kind, x.topics.clone(), x.batches})
+				ps.addStall(writeStall{timespan.Span{From: resumesAt, To: x.To}, x.stallsNewRecordsUntil, part, x.kind, x.topics.clone(), x.batches})
 			}
 		}
 		ps.writeStalls = slices.DeleteFunc(ps.writeStalls, func(x writeStall) bool { return x.recordFraction <= 0 })
@@ -327,19 +329,19 @@ func (ps *producerState) splitStallsAtCrashes() (ended []writeStall) {
 
 // hasCrashAt reports whether instances crash at the given time.
 func (e *crashEffects) hasCrashAt(at sim.Time) bool {
-	return e != nil && slices.ContainsFunc(e.crashes, func(c producerCrash) bool { return c.from == at })
+	return e != nil && slices.ContainsFunc(e.crashes, func(c producerCrash) bool { return c.From == at })
 }
 
 // countStalledCrashLosses counts the records that were neither dropped nor expired when crashes
 // ended the given stalls.
 func (ps *producerState) countStalledCrashLosses(ended []writeStall) {
-	drops := unionSpans(ps.dropPeriods)
+	drops := timespan.Union(ps.dropPeriods)
 	for _, x := range ended {
 		records := -ps.expiredRecords(&x, drops)
-		for _, admitted := range subtractSpans([]timeSpan{{x.from, x.stallsNewRecordsUntil}}, drops) {
-			records += float64(x.recordFraction * ps.offeredRecords(admitted.from, admitted.to))
+		for _, admitted := range timespan.Subtract([]timespan.Span{{From: x.From, To: x.stallsNewRecordsUntil}}, drops) {
+			records += float64(x.recordFraction * ps.offeredRecords(admitted.From, admitted.To))
 		}
-		ps.crashEffects.stalledLosses = append(ps.crashEffects.stalledLosses, stalledLoss{x.to, max(0, records)})
+		ps.crashEffects.stalledLosses = append(ps.crashEffects.stalledLosses, stalledLoss{x.To, max(0, records)})
 		ps.attributeToTopics(&x, clientOutcomes{crashed: max(0, records)})
 	}
 }
@@ -372,7 +374,7 @@ func (ps *producerState) recordsLostToCrashes() float64 {
 
 // dropCrashedRecords removes the records that instances hold in the backlog when they crash.
 func (b *producerBacklog) dropCrashedRecords() {
-	for ; len(b.futureCrashes) > 0 && b.futureCrashes[0].from <= b.now; b.futureCrashes = b.futureCrashes[1:] {
+	for ; len(b.futureCrashes) > 0 && b.futureCrashes[0].From <= b.now; b.futureCrashes = b.futureCrashes[1:] {
 		part := b.futureCrashes[0].runningFraction
 		b.outcome.crashedRecords += float64(part * b.heldRecords())
 		b.blockedRecords *= 1 - part
@@ -403,7 +405,7 @@ func (sm *simulation) omitCrashedRecordsFromOutages(group int, g *consumerGroup)
 			if s.forwardingGroupIndex != noIndex || x.waitsForFollower && s.config.Acks != scenario.AcksAll { // Without acks=all, the records are already in the log.
 				continue
 			}
-			records := sm.recordsCrashedDuring(s, timeSpan{start, x.recordsVisibleAt})
+			records := sm.recordsCrashedDuring(s, timespan.Span{From: start, To: x.recordsVisibleAt})
 			if lost += records; x.waitsForFollower {
 				x.appendedRecords += min(float64(appendedRequestsPerConnection*sm.spec.Producers[s.producerIndex].Instances), records*s.recordFractionOfPartition(p.partitionNumber))
 			}
@@ -421,21 +423,21 @@ func (sm *simulation) omitCrashedRecordsFromOutages(group int, g *consumerGroup)
 
 // recordsCrashedDuring returns how many records of a stream are lost in crashes if all of them wait
 // in their producer for the given period.
-func (sm *simulation) recordsCrashedDuring(s *recordStream, stall timeSpan) float64 {
-	lostUntil := stall.from
+func (sm *simulation) recordsCrashedDuring(s *recordStream, stall timespan.Span) float64 {
+	lostUntil := stall.From
 	for _, c := range sm.crashesOf(s.producerIndex) {
-		if stall.from < c.from && c.from < stall.to {
-			lostUntil = lostUntil.Add(scaleDuration(c.from.Sub(lostUntil), c.runningFraction))
+		if stall.From < c.From && c.From < stall.To {
+			lostUntil = lostUntil.Add(timespan.Scale(c.From.Sub(lostUntil), c.runningFraction))
 		}
 	}
-	return s.recordsBetween(stall.from, lostUntil)
+	return s.recordsBetween(stall.From, lostUntil)
 }
 
 // firstTimeAbove returns, to a millisecond, the first time between low and high at which a
 // growing count exceeds the target, or high if it never does.
 func firstTimeAbove(low, high sim.Time, target float64, count func(at sim.Time) float64) sim.Time {
 	for high.Sub(low) > time.Millisecond {
-		if middle := low + (high-low)/2; count(middle) > target+recordCountEpsilon {
+		if middle := low + (high-low)/2; count(middle) > target+backlog.Epsilon {
 			high = middle
 		} else {
 			low = middle

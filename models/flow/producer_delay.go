@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -34,7 +35,7 @@ type producerDelay struct {
 
 // A delaySample holds the longest wait of a record that was accepted during a period.
 type delaySample struct {
-	timeSpan
+	timespan.Span
 	longest        time.Duration
 	hasSlowFetches bool // fetches are slow too, so some delayed record is always on its way to a consumer
 }
@@ -69,12 +70,12 @@ type stepCurve struct {
 
 // add appends a step with the given number of records. It extends the previous step if their rates
 // differ only by rounding errors.
-func (c *stepCurve) add(step timeSpan, records float64) {
-	rate := max(0, records) / step.to.Sub(step.from).Seconds()
+func (c *stepCurve) add(step timespan.Span, records float64) {
+	rate := max(0, records) / step.To.Sub(step.From).Seconds()
 	if n := len(c.points); n == 0 || math.Abs(float64(c.points[n-1].Rate)-rate) > 1e-9*rate {
-		c.points = append(c.points, scenario.RatePoint{At: time.Duration(step.from), Rate: unit.Rate(rate)})
+		c.points = append(c.points, scenario.RatePoint{At: time.Duration(step.From), Rate: unit.Rate(rate)})
 	}
-	c.end = step.to
+	c.end = step.To
 }
 
 func (c *stepCurve) curve() *workload.Curve {
@@ -162,7 +163,7 @@ func (gm *groupMetrics) addDelayToLagTime(d *producerDelay, processingSeconds fl
 	var ages stats.Sketch
 	var fast, slow time.Duration
 	for _, x := range d.samples {
-		if length := x.to.Sub(x.from); x.hasSlowFetches {
+		if length := x.To.Sub(x.From); x.hasSlowFetches {
 			slow += length
 			ages.Add(int64(x.longest), uint64(length))
 		} else {
@@ -184,7 +185,7 @@ const minRetainedLagWeight = 1e-3
 func (gm *groupMetrics) raiseLagSeries(samples []delaySample) {
 	interval := sim.Time(gm.timeSeriesInterval)
 	for _, x := range samples {
-		for k := int(x.from/interval) + 1; k < len(gm.lagSeries) && sim.Time(k-1)*interval < x.to; k++ {
+		for k := int(x.From/interval) + 1; k < len(gm.lagSeries) && sim.Time(k-1)*interval < x.To; k++ {
 			gm.lagSeries[k].oldestRecordAge = max(gm.lagSeries[k].oldestRecordAge, x.longest)
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -13,21 +14,21 @@ import (
 
 // expiredRecords returns how many records expire during a stall. Records offered in the given drop
 // periods, which are sorted, never enter the buffer.
-func (ps *producerState) expiredRecords(x *writeStall, drops []timeSpan) float64 {
+func (ps *producerState) expiredRecords(x *writeStall, drops []timespan.Span) float64 {
 	if x.kind == failsInTransaction {
-		return float64(x.recordFraction*ps.offeredRecords(x.from, x.stallsNewRecordsUntil)) - ps.droppedDuring(x)
+		return float64(x.recordFraction*ps.offeredRecords(x.From, x.stallsNewRecordsUntil)) - ps.droppedDuring(x)
 	}
 	limit := ps.spec.Config.DeliveryTimeout
-	if x.kind == waitsForCommit || limit == scenario.Forever || x.to.Sub(x.from) <= limit {
+	if x.kind == waitsForCommit || limit == scenario.Forever || x.To.Sub(x.From) <= limit {
 		return 0
 	}
-	records, cutoff := 0.0, expiryCutoff(ps.spec, x.timeSpan, x.batches.recordGap)
-	for _, admitted := range subtractSpans([]timeSpan{{x.from, min(x.stallsNewRecordsUntil, cutoff)}}, drops) {
-		if len(drops) > 0 && admitted.from > drops[0].from { // These records wait for space before their timeout starts.
-			admitted.to = min(admitted.to, cutoff.Add(-ps.spec.Config.MaxBlock))
+	records, cutoff := 0.0, expiryCutoff(ps.spec, x.Span, x.batches.recordGap)
+	for _, admitted := range timespan.Subtract([]timespan.Span{{From: x.From, To: min(x.stallsNewRecordsUntil, cutoff)}}, drops) {
+		if len(drops) > 0 && admitted.From > drops[0].From { // These records wait for space before their timeout starts.
+			admitted.To = min(admitted.To, cutoff.Add(-ps.spec.Config.MaxBlock))
 		}
-		if admitted.to > admitted.from {
-			records += ps.offeredRecords(admitted.from, admitted.to)
+		if admitted.To > admitted.From {
+			records += ps.offeredRecords(admitted.From, admitted.To)
 		}
 	}
 	return x.recordFraction * records
@@ -56,18 +57,18 @@ func (sm *simulation) recordGapInBatch(s *recordStream, partition int, at sim.Ti
 // record of a stall is sent alone. Each later batch stays open until it is full or expires, so the
 // time for which the current batch stays open is a sawtooth. Random arrivals blur its phase by a variance
 // of gap² per record, which damps it towards its mean like a wrapped normal distribution.
-func expiryCutoff(p *scenario.Producer, stall timeSpan, gap float64) sim.Time {
-	cutoff := stall.to.Add(-p.Config.DeliveryTimeout)
-	if cutoff <= stall.from || gap == 0 {
+func expiryCutoff(p *scenario.Producer, stall timespan.Span, gap float64) sim.Time {
+	cutoff := stall.To.Add(-p.Config.DeliveryTimeout)
+	if cutoff <= stall.From || gap == 0 {
 		return cutoff
 	}
-	elapsed := cutoff.Sub(stall.from).Seconds()
+	elapsed := cutoff.Sub(stall.From).Seconds()
 	open := min(gap*(recordsPerFullBatch(p)-1), p.Config.DeliveryTimeout.Seconds())
 	period := open + gap
 	sawtooth, mean := max(0, open-math.Mod(max(0, elapsed-2*gap), period)), open*open/(2*period)
 	damping := math.Exp(-2 * math.Pi * math.Pi * elapsed * gap / (period * period))
 	hasTwoRecords := 1 - float64(math.Exp(-elapsed/gap)*(1+elapsed/gap))
-	return cutoff.Add(scaleDuration(time.Second, hasTwoRecords*(mean+float64(damping*(sawtooth-mean)))))
+	return cutoff.Add(timespan.Scale(time.Second, hasTwoRecords*(mean+float64(damping*(sawtooth-mean)))))
 }
 
 // countExpiredAppends counts the records that reach the log of stalled partitions, but expire before they are
@@ -75,16 +76,16 @@ func expiryCutoff(p *scenario.Producer, stall timeSpan, gap float64) sim.Time {
 // stall begins, or as duplicated by a late request. The former are counted once per leader, because each
 // connection has one request in the purgatory and each sampled partition has a leader of its own.
 func (sm *simulation) countExpiredAppends(at sim.Time, class *affectedPartitionSet, o *impact.Outcome) {
-	stall := timeSpan{at.Add(o.ProduceStall.From), at.Add(o.ProduceStall.To)}
+	stall := timespan.Span{From: at.Add(o.ProduceStall.From), To: at.Add(o.ProduceStall.To)}
 	var leaders []kafka.BrokerID
 	for _, p := range class.partitions {
-		if topic, number := sm.cluster.topicOf(p); sm.recordExpiryCutoff(topic, number, stall) <= stall.from {
+		if topic, number := sm.cluster.topicOf(p); sm.recordExpiryCutoff(topic, number, stall) <= stall.From {
 			continue
 		}
 		records := o.DuplicatedRecords
 		if leader := sm.cluster.leaderAt(p, at); !slices.Contains(leaders, leader) {
 			leaders, records = append(leaders, leader), max(records, o.Backlog.EarlyRecords)
 		}
-		sm.distributeLosses(p, class.ackedRecordsSafeByStream, at, stall.to, recordLosses{expiredButWritten: records})
+		sm.distributeLosses(p, class.ackedRecordsSafeByStream, at, stall.To, recordLosses{expiredButWritten: records})
 	}
 }

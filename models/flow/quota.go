@@ -6,6 +6,7 @@ import (
 	"sort"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -82,7 +83,7 @@ func (p *precomputedScenario) addQuotas() {
 // saturated.
 type sharedQuota struct {
 	usages           []quotaUsage
-	saturatedPeriods []timeSpan // periods in which the clients together exceed the quota; nil if it has only one client
+	saturatedPeriods []timespan.Span // periods in which the clients together exceed the quota; nil if it has only one client
 }
 
 func (p *precomputedScenario) indexUsagesByQuota(usages [][]quotaUsage) map[quotaKey]sharedQuota {
@@ -100,10 +101,10 @@ func (p *precomputedScenario) indexUsagesByQuota(usages [][]quotaUsage) map[quot
 
 // quotaSecondsUsed returns how many seconds' worth of a quota the given clients use during a
 // period.
-func (p *precomputedScenario) quotaSecondsUsed(usages []quotaUsage, x timeSpan) (seconds float64) {
+func (p *precomputedScenario) quotaSecondsUsed(usages []quotaUsage, x timespan.Span) (seconds float64) {
 	for _, c := range usages {
 		for _, i := range c.streamIndexes {
-			seconds += p.streams[i].recordsBetween(x.from, x.to) / c.maxRecordsPerSecond
+			seconds += p.streams[i].recordsBetween(x.From, x.To) / c.maxRecordsPerSecond
 		}
 	}
 	return seconds
@@ -111,14 +112,14 @@ func (p *precomputedScenario) quotaSecondsUsed(usages []quotaUsage, x timeSpan) 
 
 // saturatedPeriods returns the periods in which a shared quota is saturated. A period starts when
 // the clients together exceed the quota, and ends when their backlog is cleared.
-func (p *precomputedScenario) saturatedPeriods(usages []quotaUsage) []timeSpan {
+func (p *precomputedScenario) saturatedPeriods(usages []quotaUsage) []timespan.Span {
 	_, last := p.loadAndRunEnd()
-	all, backlogSeconds, step := []timeSpan{}, 0.0, max(time.Second, p.spec.Duration/(24*60*6))
+	all, backlogSeconds, step := []timespan.Span{}, 0.0, max(time.Second, p.spec.Duration/(24*60*6))
 	for at := sim.Time(0); at < last; at = at.Add(step) {
-		x, before := timeSpan{at, at.Add(step)}, backlogSeconds
+		x, before := timespan.Span{From: at, To: at.Add(step)}, backlogSeconds
 		switch backlogSeconds = max(0, backlogSeconds+p.quotaSecondsUsed(usages, x)-step.Seconds()); {
 		case before > 0:
-			all[len(all)-1].to = x.to
+			all[len(all)-1].To = x.To
 		case backlogSeconds > 0:
 			all = append(all, x)
 		}
@@ -130,7 +131,7 @@ func (p *precomputedScenario) saturatedPeriods(usages []quotaUsage) []timeSpan {
 // the quota is saturated. The other clients are assumed to transfer all their records of that
 // period, although with a delay.
 type unusedQuotaPeriod struct {
-	timeSpan
+	timespan.Span
 	unusedFraction float64
 }
 
@@ -142,7 +143,7 @@ func (p *precomputedScenario) newQuotaAllowance(own []quotaUsage, shared map[quo
 		competitors := slices.DeleteFunc(slices.Clone(x.usages), func(other quotaUsage) bool { return &other.streamIndexes[0] == &c.streamIndexes[0] })
 		left := make([]unusedQuotaPeriod, len(x.saturatedPeriods))
 		for k, period := range x.saturatedPeriods {
-			left[k] = unusedQuotaPeriod{period, 1 - p.quotaSecondsUsed(competitors, period)/period.to.Sub(period.from).Seconds()}
+			left[k] = unusedQuotaPeriod{period, 1 - p.quotaSecondsUsed(competitors, period)/period.To.Sub(period.From).Seconds()}
 		}
 		a.competingUsages, a.saturatedPeriodsByQuota = append(a.competingUsages, competitors), append(a.saturatedPeriodsByQuota, left)
 	}
@@ -250,8 +251,8 @@ func (a *quotaAllowance) minAllowedRate(streams []recordStream, from, to sim.Tim
 			}
 		}
 		saturated := a.saturatedPeriodsByQuota[k]
-		if at := sort.Search(len(saturated), func(i int) bool { return saturated[i].to > from }); at < len(saturated) && saturated[at].from < to {
-			if x := saturated[at]; x.from <= from && to <= x.to {
+		if at := sort.Search(len(saturated), func(i int) bool { return saturated[i].To > from }); at < len(saturated) && saturated[at].From < to {
+			if x := saturated[at]; x.From <= from && to <= x.To {
 				left = x.unusedFraction
 			} else {
 				left = min(left, x.unusedFraction)

@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -58,32 +59,32 @@ func (sm *simulation) reroutedClientsWithQuotas() (clients []int) {
 }
 
 // maxRate returns the records per second that the quota allows throughout a period.
-func (q *producerQuota) maxRate(x timeSpan) float64 {
+func (q *producerQuota) maxRate(x timespan.Span) float64 {
 	if q.allowance == nil {
 		return math.Inf(1)
 	}
-	return q.allowance.minAllowedRate(q.streams, x.from, x.to)
+	return q.allowance.minAllowedRate(q.streams, x.From, x.To)
 }
 
 // beginStep returns how many records the quota allows in a step.
-func (q *producerQuota) beginStep(step timeSpan) float64 {
-	if q.rate = q.maxRate(step); q.allowance != nil && step.from == 0 {
+func (q *producerQuota) beginStep(step timespan.Span) float64 {
+	if q.rate = q.maxRate(step); q.allowance != nil && step.From == 0 {
 		q.creditRecords = q.allowance.burstWindow.Seconds() * q.rate
 	}
-	return q.rate*step.to.Sub(step.from).Seconds() + q.creditRecords
+	return q.rate*step.To.Sub(step.From).Seconds() + q.creditRecords
 }
 
 // endStep updates the burst credit after a step, and reports whether the producer has reached its
 // quota.
-func (q *producerQuota) endStep(step timeSpan, accepted float64) bool {
+func (q *producerQuota) endStep(step timespan.Span, accepted float64) bool {
 	if q.allowance == nil {
 		return false
 	}
-	unused := q.rate - accepted/step.to.Sub(step.from).Seconds()
+	unused := q.rate - accepted/step.To.Sub(step.From).Seconds()
 	if unused > 1e-6*q.rate { // Ignore rounding errors.
 		q.creditRecords = q.allowance.burstWindow.Seconds() * unused
 		return false
 	}
-	q.creditRecords = max(0, q.creditRecords+unused*step.to.Sub(step.from).Seconds())
+	q.creditRecords = max(0, q.creditRecords+unused*step.To.Sub(step.From).Seconds())
 	return true
 }

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/stats"
@@ -23,8 +25,8 @@ type randomQueue struct {
 	now                sim.Time
 	waitingByPartition [][]sim.Time // creation times of the records that are not fetched yet
 	members            []queueMember
-	recordCount        int           // records that wait or are being processed
-	arrivals           []recordRange // scratch buffer of drawRandomQueue
+	recordCount        int             // records that wait or are being processed
+	arrivals           []backlog.Range // scratch buffer of drawRandomQueue
 }
 
 // A drawnLag holds the lag at one load level, weighted by time, and the latency of each record.
@@ -69,7 +71,7 @@ func (g *consumerGroup) prepareRandomQueue(sources []arrivalSource, peakWait tim
 }
 
 // drawRandomQueue simulates a lag-free period at the given load level.
-func (g *consumerGroup) drawRandomQueue(period timeSpan, level int) {
+func (g *consumerGroup) drawRandomQueue(period timespan.Span, level int) {
 	q := &g.queue
 	if q.sources == nil {
 		return
@@ -78,26 +80,26 @@ func (g *consumerGroup) drawRandomQueue(period timeSpan, level int) {
 		q.levels = append(q.levels, drawnLag{})
 	}
 	lag := &q.levels[level]
-	left, expected := float64(q.maxLevelRecords-lag.recordCount), g.recordsBetween(period.from, period.to)
+	left, expected := float64(q.maxLevelRecords-lag.recordCount), g.recordsBetween(period.From, period.To)
 	if left <= 0 {
 		return
 	}
 	if expected > left {
-		period.to = period.from.Add(scaleDuration(period.to.Sub(period.from), left/expected))
+		period.To = period.From.Add(timespan.Scale(period.To.Sub(period.From), left/expected))
 	}
-	g.resumeRandomQueue(period.from)
+	g.resumeRandomQueue(period.From)
 	q.arrivals = q.arrivals[:0]
 	for k := range q.sources {
-		records := g.streams[k].recordsBetween(period.from, period.to)
-		g.drawRecords(&q.sources[k], k, period, records, func(l recordRange) { q.arrivals = append(q.arrivals, l) })
+		records := g.streams[k].recordsBetween(period.From, period.To)
+		g.drawRecords(&q.sources[k], k, period, records, func(l backlog.Range) { q.arrivals = append(q.arrivals, l) })
 	}
-	slices.SortStableFunc(q.arrivals, func(a, b recordRange) int { return int(a.from - b.from) })
+	slices.SortStableFunc(q.arrivals, func(a, b backlog.Range) int { return int(a.From - b.From) })
 	for _, l := range q.arrivals {
-		g.advanceRandomQueue(l.from, lag)
-		q.waitingByPartition[l.partition] = append(q.waitingByPartition[l.partition], l.from)
+		g.advanceRandomQueue(l.From, lag)
+		q.waitingByPartition[l.Partition] = append(q.waitingByPartition[l.Partition], l.From)
 		q.recordCount++
 	}
-	g.advanceRandomQueue(period.to, lag)
+	g.advanceRandomQueue(period.To, lag)
 	lag.recordCount += len(q.arrivals)
 }
 
@@ -164,7 +166,7 @@ func (g *consumerGroup) pollRandomQueue(member int, lag *drawnLag) {
 		m.pollEnd = q.now.Add(g.drawPollTime(&g.members[member], q.now, float64(m.polledCount)))
 		rounds := func(records int) float64 { return math.Ceil(float64(records) / g.processingCost.threadCount) }
 		for k, createdAt := range m.fetched[:m.polledCount] { // Latency ends with the record, not with its poll.
-			processedAt := q.now.Add(scaleDuration(m.pollEnd.Sub(q.now), rounds(k+1)/rounds(m.polledCount)))
+			processedAt := q.now.Add(timespan.Scale(m.pollEnd.Sub(q.now), rounds(k+1)/rounds(m.polledCount)))
 			lag.deliveryLatency.Add(int64(processedAt.Sub(createdAt)), 1)
 		}
 	}

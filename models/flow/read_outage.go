@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -66,7 +67,7 @@ func (sm *simulation) addReadOutagesOfGroup(r groupReading, at sim.Time, o *impa
 		}
 		x.partition, x.firstMemberResumeIndex, x.isForwarded = r.index, draw, sm.hasOnlyForwardedRecords(topic)
 		if x.recordsVisibleAt > at.Add(stall.From) { // Otherwise the write stall belongs to a later fault.
-			x.producerExpiryCutoff = max(x.producerExpiryCutoff, sm.recordExpiryCutoff(topic, number, timeSpan{at.Add(stall.From), at.Add(stall.To)}))
+			x.producerExpiryCutoff = max(x.producerExpiryCutoff, sm.recordExpiryCutoff(topic, number, timespan.Span{From: at.Add(stall.From), To: at.Add(stall.To)}))
 		}
 		if x.producerExpiryCutoff > x.from {
 			x.appendedRecords = 0
@@ -127,17 +128,17 @@ func (sm *simulation) hasOnlyForwardedRecords(topic int) bool {
 // their producers. It returns the end of the stall if the run ends first.
 // Records of a forwarding group never expire, because the group retries them. Nor do those that wait
 // for a commit.
-func (sm *simulation) recordExpiryCutoff(topic, partition int, stall timeSpan) sim.Time {
-	cutoff := stall.to
+func (sm *simulation) recordExpiryCutoff(topic, partition int, stall timespan.Span) sim.Time {
+	cutoff := stall.To
 	if _, last := sm.loadAndRunEnd(); cutoff > last {
 		return cutoff
 	}
 	for _, i := range sm.streamIndexesByTopic[topic] {
 		s := &sm.streams[i]
 		if s.forwardingGroupIndex != noIndex || sm.isHeldDuringCommits(s) {
-			return stall.to.Add(-scenario.Forever)
+			return stall.To.Add(-scenario.Forever)
 		}
-		cutoff = min(cutoff, expiryCutoff(&sm.spec.Producers[s.producerIndex], stall, sm.recordGapInBatch(s, partition, stall.from)))
+		cutoff = min(cutoff, expiryCutoff(&sm.spec.Producers[s.producerIndex], stall, sm.recordGapInBatch(s, partition, stall.From)))
 	}
 	return cutoff
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -15,7 +16,7 @@ import (
 // A replicaStall is a period in which a partition's owner receives no records if it fetches from a
 // failed or lagging replica. It applies only to groups that fetch from followers (KIP-392).
 type replicaStall struct {
-	timeSpan
+	timespan.Span
 	partition   int32            // index into the group's partitions
 	replicas    []kafka.BrokerID // leader first
 	source      kafka.BrokerID   // the failed or lagging replica
@@ -72,7 +73,7 @@ func (sm *simulation) addSampledReplicaStalls(p int32, at sim.Time, stall replic
 		if delays := outcomes[0].DelaysByReplica; position < len(delays) {
 			stall.partition, stall.memberClassCount = index, len(delays[position])
 			for k, delay := range delays[position] {
-				stall.timeSpan, stall.memberClass = timeSpan{at.Add(delay.From), at.Add(delay.To)}, k
+				stall.Span, stall.memberClass = timespan.Span{From: at.Add(delay.From), To: at.Add(delay.To)}, k
 				sm.addReplicaStall(g, stall)
 			}
 		}
@@ -83,7 +84,7 @@ func (sm *simulation) addSampledReplicaStalls(p int32, at sim.Time, stall replic
 // addLaggingFollowerStalls records the lag of the consumers that stay with a slow follower after it has
 // left the ISR at the start of a period. The follower falls further behind by the fraction deficit of the
 // time. The lag that builds up until a lease expires is simulated as a stall of the same length.
-func (sm *simulation) addLaggingFollowerStalls(period timeSpan, p int32, l *replicationLag, deficit float64) {
+func (sm *simulation) addLaggingFollowerStalls(period timespan.Span, p int32, l *replicationLag, deficit float64) {
 	for g, index := range sm.groupsConsuming(sm.cluster.topicOf(p)) {
 		spec := &sm.spec.Groups[g]
 		if !sm.spec.FetchesFromFollowers(spec) {
@@ -94,8 +95,8 @@ func (sm *simulation) addLaggingFollowerStalls(period timeSpan, p int32, l *repl
 			leavesISRAt: sim.Never, memberClassCount: leasePhaseCount,
 		}
 		for stall.memberClass = range min(leasePhaseCount, spec.MaxMembers()) {
-			end := min(period.to, sm.nextLeaseExpiry(spec, stall.memberClass, period.from))
-			stall.timeSpan = timeSpan{end.Add(-l.followerDelay - scaleDuration(end.Sub(period.from), deficit)), end}
+			end := min(period.To, sm.nextLeaseExpiry(spec, stall.memberClass, period.From))
+			stall.Span = timespan.Span{From: end.Add(-l.followerDelay - timespan.Scale(end.Sub(period.From), deficit)), To: end}
 			sm.addReplicaStall(g, stall)
 		}
 	}
@@ -105,7 +106,7 @@ func (sm *simulation) addReplicaStall(group int, stall replicaStall) {
 	if sm.replicaStallsByGroup == nil {
 		sm.replicaStallsByGroup = map[int][]replicaStall{}
 	}
-	if stall.from < stall.to && stall.from < sim.Time(sm.spec.Duration) {
+	if stall.From < stall.To && stall.From < sim.Time(sm.spec.Duration) {
 		sm.replicaStallsByGroup[group] = append(sm.replicaStallsByGroup[group], stall)
 	}
 }
@@ -113,11 +114,11 @@ func (sm *simulation) addReplicaStall(group int, stall replicaStall) {
 // scheduleReplicaStalls schedules one action for each time at which stalls of a group begin.
 func (sm *simulation) scheduleReplicaStalls(group int, g *consumerGroup) {
 	stalls := sm.replicaStallsByGroup[group]
-	slices.SortStableFunc(stalls, func(a, b replicaStall) int { return cmp.Compare(a.from, b.from) })
+	slices.SortStableFunc(stalls, func(a, b replicaStall) int { return cmp.Compare(a.From, b.From) })
 	for first := range stalls {
-		if at := stalls[first].from; first == 0 || stalls[first-1].from < at {
+		if at := stalls[first].From; first == 0 || stalls[first-1].From < at {
 			g.scheduleAction(at, func() {
-				for i := first; i < len(stalls) && stalls[i].from == at; i++ {
+				for i := first; i < len(stalls) && stalls[i].From == at; i++ {
 					sm.applyReplicaStall(g, &stalls[i])
 				}
 			})
@@ -131,9 +132,9 @@ func (sm *simulation) applyReplicaStall(g *consumerGroup, s *replicaStall) {
 	if x.ownerIndex == noOwner || int(x.ownerIndex)%s.memberClassCount != s.memberClass {
 		return
 	}
-	source, until := sm.readReplicaIndex(g, int(x.ownerIndex), s.replicas), s.to
+	source, until := sm.readReplicaIndex(g, int(x.ownerIndex), s.replicas), s.To
 	if source > 0 && s.leavesISRAt < until {
-		until = min(until, sm.nextLeaseExpiry(g.spec, int(x.ownerIndex), max(s.from, s.leavesISRAt)))
+		until = min(until, sm.nextLeaseExpiry(g.spec, int(x.ownerIndex), max(s.From, s.leavesISRAt)))
 	}
 	if s.replicas[source] == s.source && until > x.consumableAt {
 		x.endReplicaWait()

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -13,7 +14,7 @@ import (
 // A primaryOutage is a period in which the primary cluster acknowledges none of the records of a
 // record stream that can move to a standby. It determines the RPO and the RTO.
 type primaryOutage struct {
-	timeSpan
+	timespan.Span
 	primaryStream int
 	standbyStream int      // noIndex if the producer does not fail over
 	switchedAt    sim.Time // when the producer fails over, or else when the primary cluster recovers
@@ -31,7 +32,7 @@ func (sm *simulation) findPrimaryOutages() (outages []primaryOutage) {
 		if s := &sm.streams[i]; s.sourceStreamIndex == i && s.isRerouted {
 			for _, x := range sm.producers[s.producerIndex].periodsWithoutAcks(loadEnd) {
 				outages = append(outages, primaryOutage{
-					timeSpan: x, primaryStream: i, standbyStream: noIndex, switchedAt: x.to,
+					Span: x, primaryStream: i, standbyStream: noIndex, switchedAt: x.To,
 					unreadByGroup: make([]float64, len(sm.groups)), readableAtByGroup: slices.Repeat([]sim.Time{sim.Never}, len(sm.groups)),
 				})
 			}
@@ -50,12 +51,12 @@ func (sm *simulation) findSwitchTimes(outages []primaryOutage) []primaryOutage {
 			if k == o.primaryStream || s.sourceStreamIndex != o.primaryStream || s.forwardingGroupIndex != noIndex {
 				continue
 			}
-			if active := intersectSpans([]timeSpan{o.timeSpan}, s.activePeriods); len(active) > 0 && active[0].from < o.switchedAt {
-				o.standbyStream, o.switchedAt = k, active[0].from
+			if active := timespan.Intersect([]timespan.Span{o.Span}, s.activePeriods); len(active) > 0 && active[0].From < o.switchedAt {
+				o.standbyStream, o.switchedAt = k, active[0].From
 			}
 		}
 	}
-	return slices.DeleteFunc(outages, func(o primaryOutage) bool { return o.from > 0 && !sm.streams[o.primaryStream].isActiveAt(o.from-1) })
+	return slices.DeleteFunc(outages, func(o primaryOutage) bool { return o.From > 0 && !sm.streams[o.primaryStream].isActiveAt(o.From-1) })
 }
 
 // mirrorsToStandby returns the groups that forward the primary topic to the standby's cluster, either
@@ -86,7 +87,7 @@ func (sm *simulation) recoveringGroups(o *primaryOutage) (groups []int, from sim
 			return groups, sm.writesResumeAt(o)
 		}
 	}
-	return sm.groupsOfStream(o.primaryStream), o.to
+	return sm.groupsOfStream(o.primaryStream), o.To
 }
 
 // writesResumeAt returns when new records are acknowledged again. The standby may be down as well.
@@ -95,13 +96,13 @@ func (sm *simulation) writesResumeAt(o *primaryOutage) sim.Time {
 	standby.spec, standby.rateCurve = &sm.spec.Producers[sm.streams[o.primaryStream].producerIndex], sm.streams[o.primaryStream].rateCurve
 	for _, x := range sm.writeStalls {
 		if x.streamIndex == o.standbyStream {
-			standby.addStall(writeStall{x.timeSpan, x.stallsNewRecordsUntil, x.recordFraction, x.kind, topicMix{}, stalledBatches{}})
+			standby.addStall(writeStall{x.Span, x.stallsNewRecordsUntil, x.recordFraction, x.kind, topicMix{}, stalledBatches{}})
 		}
 	}
 	loadEnd, _ := sm.loadAndRunEnd()
 	for _, x := range standby.periodsWithoutAcks(loadEnd) {
-		if x.contains(o.switchedAt) {
-			return x.to
+		if x.Contains(o.switchedAt) {
+			return x.To
 		}
 	}
 	return o.switchedAt
@@ -112,9 +113,9 @@ func (sm *simulation) observeRecovery(group int, g *consumerGroup) {
 	loadEnd, _ := sm.loadAndRunEnd()
 	for i := range sm.primaryOutages {
 		o := &sm.primaryOutages[i]
-		if o.from < loadEnd && slices.Contains(sm.mirrorsToStandby(o), group) {
+		if o.From < loadEnd && slices.Contains(sm.mirrorsToStandby(o), group) {
 			k := slices.IndexFunc(g.streams, func(s consumedStream) bool { return s.recordStream == &sm.streams[o.primaryStream] })
-			g.scheduleAction(o.from, func() {
+			g.scheduleAction(o.From, func() {
 				gone := g.unprocessedCountsByStream[k]
 				o.unreadByGroup[group] = g.unprocessedByStream()[k] - gone.skipped - gone.deleted - gone.superseded
 			})
@@ -140,10 +141,10 @@ func (sm *simulation) recoveries() (all []tally.Recovery) {
 	loadEnd, _ := sm.loadAndRunEnd()
 	for i := range sm.primaryOutages {
 		o := &sm.primaryOutages[i]
-		if o.from >= loadEnd {
+		if o.From >= loadEnd {
 			continue
 		}
-		r := tally.Recovery{FailedAt: o.from.Sub(0), ProducersResumeAt: sm.writesResumeAt(o).Sub(0), HasFailedOver: o.standbyStream != noIndex && o.switchedAt < loadEnd}
+		r := tally.Recovery{FailedAt: o.From.Sub(0), ProducersResumeAt: sm.writesResumeAt(o).Sub(0), HasFailedOver: o.standbyStream != noIndex && o.switchedAt < loadEnd}
 		groups, _ := sm.recoveringGroups(o)
 		for _, g := range groups {
 			r.HasConsumers, r.ConsumersResumeAt = true, max(r.ConsumersResumeAt, o.readableAtByGroup[g].Sub(0))
@@ -161,21 +162,21 @@ func (sm *simulation) recoveries() (all []tally.Recovery) {
 func (sm *simulation) fillRecoveryPoint(o *primaryOutage, r *tally.Recovery) {
 	s := &sm.streams[o.primaryStream]
 	if r.HasMirror, r.MissingAckedRecords = len(sm.mirrorsToStandby(o)) > 0, o.mirrorLag; !r.HasMirror {
-		r.MissingAckedRecords = s.recordsBetween(sm.startOfUnmirroredHistory(o), o.from)
+		r.MissingAckedRecords = s.recordsBetween(sm.startOfUnmirroredHistory(o), o.From)
 	}
-	oldest := firstTimeAbove(0, o.from, s.recordsBetween(0, o.from)-r.MissingAckedRecords, func(at sim.Time) float64 { return s.recordsBetween(0, at) })
-	r.MissingRecords = r.MissingAckedRecords + float64(s.fractionOfProducerRate*sm.producers[s.producerIndex].generatedRecords(o.from, o.switchedAt))
-	r.MissingPeriod = o.switchedAt.Sub(min(oldest, o.from))
+	oldest := firstTimeAbove(0, o.From, s.recordsBetween(0, o.From)-r.MissingAckedRecords, func(at sim.Time) float64 { return s.recordsBetween(0, at) })
+	r.MissingRecords = r.MissingAckedRecords + float64(s.fractionOfProducerRate*sm.producers[s.producerIndex].generatedRecords(o.From, o.switchedAt))
+	r.MissingPeriod = o.switchedAt.Sub(min(oldest, o.From))
 }
 
 // startOfUnmirroredHistory returns the time of the oldest record that a standby without a mirror lacks.
 // It leaves out the records that retention has deleted, and those that count for an earlier failover.
 func (sm *simulation) startOfUnmirroredHistory(o *primaryOutage) sim.Time {
 	retention := sm.spec.Topics[sm.streams[o.primaryStream].topicIndex].Config.RetentionTime
-	start := o.from.Add(-min(retention, o.from.Sub(0)))
+	start := o.From.Add(-min(retention, o.From.Sub(0)))
 	for i := range sm.primaryOutages {
-		if earlier := &sm.primaryOutages[i]; earlier.primaryStream == o.primaryStream && earlier.standbyStream != noIndex && earlier.from < o.from {
-			start = min(max(start, earlier.switchedAt), o.from)
+		if earlier := &sm.primaryOutages[i]; earlier.primaryStream == o.primaryStream && earlier.standbyStream != noIndex && earlier.From < o.From {
+			start = min(max(start, earlier.switchedAt), o.From)
 		}
 	}
 	return start
@@ -191,7 +192,7 @@ func (sm *simulation) computeMirrorLags() error {
 			if err != nil {
 				return err
 			}
-			o.mirrorLag = max(o.mirrorLag, o.unreadByGroup[i]+sm.streams[o.primaryStream].recordsBetween(max(0, o.from.Add(-behind)), o.from))
+			o.mirrorLag = max(o.mirrorLag, o.unreadByGroup[i]+sm.streams[o.primaryStream].recordsBetween(max(0, o.From.Add(-behind)), o.From))
 		}
 	}
 	return nil
@@ -219,7 +220,7 @@ func (sm *simulation) countUnreadLosses(counts *tally.Counts) {
 	destroyedByStream := sm.destroyedBacklogs(true)
 	for i := range sm.primaryOutages {
 		o := &sm.primaryOutages[i]
-		if o.from >= loadEnd || !slices.ContainsFunc(sm.mirrorsToStandby(o), func(g int) bool { return sm.spec.CrossesLink(&sm.spec.Groups[g]) || o.unreadByGroup[g] >= 1 }) {
+		if o.From >= loadEnd || !slices.ContainsFunc(sm.mirrorsToStandby(o), func(g int) bool { return sm.spec.CrossesLink(&sm.spec.Groups[g]) || o.unreadByGroup[g] >= 1 }) {
 			continue
 		}
 		s := &sm.streams[o.primaryStream]
@@ -229,8 +230,8 @@ func (sm *simulation) countUnreadLosses(counts *tally.Counts) {
 	}
 	for i := range sm.primaryOutages {
 		o := &sm.primaryOutages[i]
-		if s := &sm.streams[o.primaryStream]; o.from < loadEnd && sm.destroysOnlyCopy(o) {
-			destroyedByStream[s] = s.recordsBetween(sm.startOfUnmirroredHistory(o), o.from)
+		if s := &sm.streams[o.primaryStream]; o.From < loadEnd && sm.destroysOnlyCopy(o) {
+			destroyedByStream[s] = s.recordsBetween(sm.startOfUnmirroredHistory(o), o.From)
 		}
 	}
 	unreadByStream := sm.destroyedBacklogs(false)
@@ -286,7 +287,7 @@ func (sm *simulation) destroyedBacklogs(ofMirrors bool) map[*recordStream]float6
 		if n == 0 || sm.spec.IsMirror(g.spec) != ofMirrors || !sm.isClusterDestroyed(g.spec.Cluster, last) {
 			continue
 		}
-		at := g.periodsWithoutFetches[n-1].from
+		at := g.periodsWithoutFetches[n-1].From
 		for k := range g.streams {
 			s := g.streams[k].recordStream
 			lost[s] = max(lost[s], g.unprocessedCountsByStream[k].pending+s.recordsBetween(max(0, at.Add(-sm.groupLinkDelay(g.spec))), at))

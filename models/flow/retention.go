@@ -4,6 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -34,7 +36,7 @@ func (g *consumerGroup) newRetentionTrackers(spec *scenario.Spec, seed uint64) [
 			l.priorRate = spec.PartitionWriteRatesByTopic(0)[t]
 			if l.priorRate > 0 { // The run starts at a random point of the active segment. The group has read all older ones.
 				segmentSeconds := 2 * spec.Topics[t].MeanActiveSegmentBytes(l.priorRate, age) / l.priorRate
-				l.deletedBefore = -sim.Time(scaleDuration(time.Second, segmentSeconds*random.Float64()))
+				l.deletedBefore = -sim.Time(timespan.Scale(time.Second, segmentSeconds*random.Float64()))
 			}
 		}
 		logs = append(logs, l)
@@ -148,20 +150,20 @@ func (g *consumerGroup) deleteUnreadRecordsBefore(topic int, start sim.Time) {
 	for _, i := range g.laggingMembers {
 		m := &g.members[i]
 		q := &m.brokerBacklog
-		kept := q.ranges[:0]
-		before := q.recordCount
-		for _, l := range q.ranges[q.headIndex:] {
-			if l = g.trimDeletedRecords(topic, start, l, m); l.count > 0 {
+		kept := q.Ranges()[:0]
+		before := q.Count()
+		for _, l := range q.Ranges() {
+			if l = g.trimDeletedRecords(topic, start, l, m); l.Count > 0 {
 				kept = append(kept, l)
 			}
 		}
-		q.setRanges(kept)
-		if resetToLatest && q.recordCount < before {
-			for k := range q.ranges {
-				g.dropRecords(&q.ranges[k], m, topic, countAsSkipped)
-				q.ranges[k].count *= 1 - g.topicFraction(&q.ranges[k], m, topic)
+		q.SetRanges(kept)
+		if resetToLatest && q.Count() < before {
+			for k := range kept {
+				g.dropRecords(&kept[k], m, topic, countAsSkipped)
+				kept[k].Count *= 1 - g.topicFraction(&kept[k], m, topic)
 			}
-			q.setRanges(q.ranges)
+			q.SetRanges(kept)
 		}
 	}
 	for _, p := range g.blockedPartitions {
@@ -176,13 +178,13 @@ func (g *consumerGroup) deleteUnreadRecordsBefore(topic int, start sim.Time) {
 func (g *consumerGroup) deleteFromBlockedPartition(p int32, topic int, start sim.Time, resetToLatest bool) {
 	x := &g.partitions[p]
 	for k := range x.backlog {
-		x.resetsToLatest = x.resetsToLatest || resetToLatest && x.backlog[k].from < start
+		x.resetsToLatest = x.resetsToLatest || resetToLatest && x.backlog[k].From < start
 		x.backlog[k] = g.trimDeletedRecords(topic, start, x.backlog[k], nil)
 	}
 	if x.blockedSince < start {
 		x.resetsToLatest = x.resetsToLatest || resetToLatest
-		gone := recordRange{count: g.arrivedWhileBlocked(p, start), from: x.blockedSince, to: start, partition: p}
-		gone.count -= g.compacted.removeSuperseded(&gone, nil, topic)
+		gone := backlog.Range{Count: g.arrivedWhileBlocked(p, start), From: x.blockedSince, To: start, Partition: p}
+		gone.Count -= g.compacted.removeSuperseded(&gone, nil, topic)
 		g.dropRecords(&gone, nil, topic, countAsDeleted)
 		x.blockedSince = start
 	}
@@ -190,23 +192,23 @@ func (g *consumerGroup) deleteFromBlockedPartition(p int32, topic int, start sim
 
 // trimDeletedRecords counts a topic's records that were created before start as deleted, and returns the
 // rest of the range.
-func (g *consumerGroup) trimDeletedRecords(topic int, start sim.Time, l recordRange, m *consumer) recordRange {
-	if l.from >= start || l.count <= 0 {
+func (g *consumerGroup) trimDeletedRecords(topic int, start sim.Time, l backlog.Range, m *consumer) backlog.Range {
+	if l.From >= start || l.Count <= 0 {
 		return l
 	}
-	old, rest := l, recordRange{}
-	if l.to > start {
-		old, rest = l.split(l.count * float64(start.Sub(l.from)) / float64(l.to.Sub(l.from)))
+	old, rest := l, backlog.Range{}
+	if l.To > start {
+		old, rest = l.Split(l.Count * float64(start.Sub(l.From)) / float64(l.To.Sub(l.From)))
 	}
 	part := g.topicFraction(&l, m, topic)
 	if part == 0 {
 		return l
 	}
 	superseded := g.compacted.removeSuperseded(&old, m, topic)
-	old.count = float64(old.count*part) - superseded
+	old.Count = float64(old.Count*part) - superseded
 	g.dropRecords(&old, m, topic, countAsDeleted)
 	if part < 1 { // The range also holds records of other topics, so only reduce its count.
-		l.count -= old.count + superseded
+		l.Count -= old.Count + superseded
 		return l
 	}
 	return rest

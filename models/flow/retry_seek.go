@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -39,15 +40,15 @@ func (g *consumerGroup) seekToFailedRecord(member int32) {
 	if q == nil || !q.sleep.seeksBack || len(m.currentPollRecords) == 0 {
 		return
 	}
-	if p := g.assignFailedRecord(member, allPartitions); p != allPartitions {
+	if p := g.assignFailedRecord(member, backlog.AllPartitions); p != backlog.AllPartitions {
 		b.failedRecords[p] = q.sleep.record
 	}
-	waiting := g.inFetchOrder(member, slices.Concat(m.currentPollRecords, m.fetchBuffer.ranges[m.fetchBuffer.headIndex:], m.brokerBacklog.ranges[m.brokerBacklog.headIndex:]))
+	waiting := g.inFetchOrder(member, slices.Concat(m.currentPollRecords, m.fetchBuffer.Ranges(), m.brokerBacklog.Ranges()))
 	m.currentPollRecords, m.pollRecordCount = m.currentPollRecords[:0], 0
-	m.fetchBuffer.setRanges(m.fetchBuffer.ranges[:0])
-	m.brokerBacklog.setRanges(m.brokerBacklog.ranges[:0])
+	m.fetchBuffer.Clear()
+	m.brokerBacklog.Clear()
 	for _, l := range waiting {
-		m.brokerBacklog.add(l)
+		m.brokerBacklog.Add(l)
 	}
 }
 
@@ -55,39 +56,39 @@ func (g *consumerGroup) seekToFailedRecord(member int32) {
 // receives it after a seek. The brokers respond in a random order. A partition that had caught up
 // comes later than those with a backlog of their own, because its pending fetch has returned with
 // the first new record, and the next fetch waits until that record is polled.
-func (g *consumerGroup) inFetchOrder(member int32, backlog []recordRange) (ordered []recordRange) {
+func (g *consumerGroup) inFetchOrder(member int32, waiting []backlog.Range) (ordered []backlog.Range) {
 	ranks := map[int32]float64{}
-	rank := func(ranges []recordRange, offset float64) {
+	rank := func(ranges []backlog.Range, offset float64) {
 		for _, l := range ranges {
-			if _, found := ranks[l.partition]; !found {
-				ranks[l.partition] = offset + g.failing.random.Float64()
+			if _, found := ranks[l.Partition]; !found {
+				ranks[l.Partition] = offset + g.failing.random.Float64()
 			}
 		}
 	}
-	for _, l := range backlog {
+	for _, l := range waiting {
 		ordered = g.appendByPartition(ordered, member, l)
 	}
-	rank(backlog, 0)
+	rank(waiting, 0)
 	rank(ordered, 1)
-	slices.SortStableFunc(ordered, func(x, y recordRange) int { return cmp.Compare(ranks[x.partition], ranks[y.partition]) })
+	slices.SortStableFunc(ordered, func(x, y backlog.Range) int { return cmp.Compare(ranks[x.Partition], ranks[y.Partition]) })
 	return ordered
 }
 
 // appendByPartition appends a range of a member's backlog to out. It divides a range that covers all
 // partitions among those that the member can read.
-func (g *consumerGroup) appendByPartition(out []recordRange, member int32, l recordRange) []recordRange {
-	if l.partition != allPartitions {
+func (g *consumerGroup) appendByPartition(out []backlog.Range, member int32, l backlog.Range) []backlog.Range {
+	if l.Partition != backlog.AllPartitions {
 		return append(out, l)
 	}
-	total := l.count
+	total := l.Count
 	for p := range g.partitions {
 		if x := &g.partitions[p]; x.ownerIndex == member && x.blockedSince == sim.Never {
 			part := l
-			part.partition, part.count = int32(p), min(l.count, total*g.partitionFractionOfMember(int32(p), &g.members[member]))
-			out, l.count = append(out, part), l.count-part.count
+			part.Partition, part.Count = int32(p), min(l.Count, total*g.partitionFractionOfMember(int32(p), &g.members[member]))
+			out, l.Count = append(out, part), l.Count-part.Count
 		}
 	}
-	if l.count > recordCountEpsilon { // The member has no readable partition.
+	if l.Count > backlog.Epsilon { // The member has no readable partition.
 		out = append(out, l)
 	}
 	return out

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -41,7 +43,7 @@ func (g *consumerGroup) markMembersThatWillSleep() {
 		m, q := &g.members[i], &g.failing.blocking.queues[i]
 		if missedPollAt := q.sleep.missedPollAt; missedPollAt <= g.now {
 			if q.sleep.missedPollAt = sim.Never; m.pollRecordCount > 0 {
-				g.setBusy(m, timeSpan{missedPollAt, q.sleep.nextPollAt})
+				g.setBusy(m, timespan.Span{From: missedPollAt, To: q.sleep.nextPollAt})
 			}
 		}
 		if m.isLagging {
@@ -60,7 +62,7 @@ func (g *consumerGroup) measureSleepingMembers(next sim.Time) {
 	b := &g.failing.blocking
 	b.oldestRecordAge = 0
 	for _, i := range g.laggingMembers {
-		b.oldestRecordAge = max(b.oldestRecordAge, next.Sub(oldestTimestamp(g.members[i].currentPollRecords, next)))
+		b.oldestRecordAge = max(b.oldestRecordAge, next.Sub(backlog.OldestTimestamp(g.members[i].currentPollRecords, next)))
 	}
 }
 
@@ -69,7 +71,7 @@ func (g *consumerGroup) limitPollToNextFailure(member int32, limit float64) floa
 	switch q := g.sleepQueueOf(member); {
 	case q == nil:
 		return limit
-	case q.recordsUntilFailure <= recordCountEpsilon:
+	case q.recordsUntilFailure <= backlog.Epsilon:
 		return 1
 	default:
 		return min(limit, q.recordsUntilFailure)
@@ -83,16 +85,16 @@ func (g *consumerGroup) limitPollToFailedRecord(m *consumer, limit float64) floa
 		return limit
 	}
 	before := 0.0
-	for _, l := range m.fetchBuffer.ranges[m.fetchBuffer.headIndex:] {
+	for _, l := range m.fetchBuffer.Ranges() {
 		switch {
 		case before >= limit:
 			return limit
 		case !g.startsWithFailedRecord(l):
-			before += l.count
-		case before > recordCountEpsilon:
+			before += l.Count
+		case before > backlog.Epsilon:
 			return before
 		default:
-			return before + min(1, l.count)
+			return before + min(1, l.Count)
 		}
 	}
 	return limit
@@ -100,9 +102,9 @@ func (g *consumerGroup) limitPollToFailedRecord(m *consumer, limit float64) floa
 
 // startsWithFailedRecord reports whether a range belongs to a partition whose next record has failed
 // before.
-func (g *consumerGroup) startsWithFailedRecord(l recordRange) bool {
-	_, found := g.failing.blocking.failedRecords[l.partition]
-	return found && l.count > recordCountEpsilon && !l.redelivered
+func (g *consumerGroup) startsWithFailedRecord(l backlog.Range) bool {
+	_, found := g.failing.blocking.failedRecords[l.Partition]
+	return found && l.Count > backlog.Epsilon && !l.Redelivered
 }
 
 // addRetriesToPoll extends the poll that a member has just begun if its record fails. It reports
@@ -119,10 +121,10 @@ func (g *consumerGroup) addRetriesToPoll(member int32) bool {
 	q.sleep.seeksBack = false
 	switch k := slices.IndexFunc(m.currentPollRecords, g.startsWithFailedRecord); {
 	case k >= 0:
-		p := m.currentPollRecords[k].partition
+		p := m.currentPollRecords[k].Partition
 		g.beginSleep(member, f.blocking.failedRecords[p])
 		delete(f.blocking.failedRecords, p)
-	case q.recordsUntilFailure <= recordCountEpsilon:
+	case q.recordsUntilFailure <= backlog.Epsilon:
 		f.counts.retried += f.blocking.failuresPerEvent
 		q.recordsUntilFailure = f.drawFailureGap() - m.pollRecordCount
 		g.beginSleep(member, failedRecord{firstFailureAt: sim.Never})
@@ -136,7 +138,7 @@ func (g *consumerGroup) addRetriesToPoll(member int32) bool {
 // that follow. Each member counts only its own attempts.
 func (g *consumerGroup) beginSleep(member int32, r failedRecord) {
 	f, m, q := &g.failing, &g.members[member], g.sleepQueueOf(member)
-	at := max(m.pollEnd, oldestTimestamp(m.currentPollRecords, sim.Never-1)) // The record may arrive later in the time slice.
+	at := max(m.pollEnd, backlog.OldestTimestamp(m.currentPollRecords, sim.Never-1)) // The record may arrive later in the time slice.
 	if at > g.timeline.runEnd {
 		at = m.pollEnd
 	}
@@ -184,12 +186,12 @@ func (f *failingRecords) scheduleAfterAttempt(attempts int, elapsed time.Duratio
 // the poll is spread over all of the member's partitions.
 func (g *consumerGroup) assignFailedRecord(member, fallback int32) int32 {
 	records := g.members[member].currentPollRecords
-	p := records[len(records)-1].partition
-	if p == allPartitions {
+	p := records[len(records)-1].Partition
+	if p == backlog.AllPartitions {
 		p = g.drawPartitionOf(member, fallback)
 	}
 	for k := range records {
-		records[k].partition = p
+		records[k].Partition = p
 	}
 	return p
 }

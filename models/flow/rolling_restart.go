@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -38,16 +39,16 @@ func (sm *simulation) appendRollingRestart(all []brokerFault, f *scenario.Fault,
 // falls below min.insync.replicas during a period. That is certain if a follower fails. A follower that
 // shuts down cleanly fetches until it leaves the ISR, so a request waits only if it arrives within the
 // last replication round trip. Arrivals are taken to be a Poisson process.
-func (sm *simulation) hasRequestInPurgatory(p int32, during timeSpan) bool {
+func (sm *simulation) hasRequestInPurgatory(p int32, during timespan.Span) bool {
 	if slices.ContainsFunc(sm.brokerFaults, func(b brokerFault) bool {
-		return b.kind != scenario.BrokerStop && b.at <= during.to && during.from < b.inSyncAt()
+		return b.kind != scenario.BrokerStop && b.at <= during.To && during.From < b.inSyncAt()
 	}) {
 		return true
 	}
 	topic, number := sm.cluster.topicOf(p)
 	roundTrip := 2 * sm.networkDelayByCluster[sm.spec.Topics[topic].Cluster]
-	arrivals := float64(sm.meanPartitionRate(topic, during.from)) * roundTrip.Seconds()
-	random := rng.New(sm.seed, fmt.Sprint("partition/", sm.spec.Topics[topic].Name, "-", number, "/", int64(during.from)), "requests in purgatory")
+	arrivals := float64(sm.meanPartitionRate(topic, during.From)) * roundTrip.Seconds()
+	random := rng.New(sm.seed, fmt.Sprint("partition/", sm.spec.Topics[topic].Name, "-", number, "/", int64(during.From)), "requests in purgatory")
 	return random.Float64() >= math.Exp(-arrivals)
 }
 

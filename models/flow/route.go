@@ -3,6 +3,7 @@ package flow
 import (
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -10,7 +11,7 @@ import (
 // A routePeriod is a period in which a producer's records for one topic go to a particular
 // destination topic.
 type routePeriod struct {
-	timeSpan
+	timespan.Span
 	destinationTopicIndex int
 }
 
@@ -29,10 +30,10 @@ func routePeriodsOf(spec *scenario.Spec, producer, topic int) []routePeriod {
 	for i := 1; i < len(boundaries); i++ {
 		to := destinationTopic(spec, &spec.Producers[producer], topic, boundaries[i-1])
 		if n := len(periods); n > 0 && periods[n-1].destinationTopicIndex == to {
-			periods[n-1].to = boundaries[i]
+			periods[n-1].To = boundaries[i]
 			continue
 		}
-		periods = append(periods, routePeriod{timeSpan{boundaries[i-1], boundaries[i]}, to})
+		periods = append(periods, routePeriod{timespan.Span{From: boundaries[i-1], To: boundaries[i]}, to})
 	}
 	return periods
 }
@@ -78,7 +79,7 @@ func (p *precomputedScenario) addProducerStreams(producer, topic int, part float
 		if s.isRerouted = config.Standby != nil || len(periods) > 1 || t != topic; s.isRerouted {
 			for _, l := range periods {
 				if l.destinationTopicIndex == t {
-					s.activePeriods = append(s.activePeriods, l.timeSpan)
+					s.activePeriods = append(s.activePeriods, l.Span)
 				}
 			}
 		}
@@ -118,8 +119,8 @@ func (sm *simulation) failOverToStandbys() {
 		for k := range sm.streams {
 			if s := &sm.streams[k]; s.producerIndex == i && s.forwardingGroupIndex == noIndex && s.sourceStreamIndex != k && s.topicIndex == standby.Topic {
 				primary := &sm.streams[s.sourceStreamIndex]
-				moved := intersectSpans(primary.activePeriods, standbyPeriods)
-				s.activePeriods, primary.activePeriods = unionSpans(slices.Concat(s.activePeriods, moved)), subtractSpans(primary.activePeriods, moved)
+				moved := timespan.Intersect(primary.activePeriods, standbyPeriods)
+				s.activePeriods, primary.activePeriods = timespan.Union(slices.Concat(s.activePeriods, moved)), timespan.Subtract(primary.activePeriods, moved)
 			}
 		}
 	}
@@ -128,7 +129,7 @@ func (sm *simulation) failOverToStandbys() {
 // A streamStall is a period in which a fraction of one producer's records for one topic is not
 // acknowledged.
 type streamStall struct {
-	timeSpan
+	timespan.Span
 	stallsNewRecordsUntil sim.Time // time until which newly produced records join the stall
 	streamIndex           int
 	recordFraction        float64
@@ -174,11 +175,11 @@ func (sm *simulation) assignStallsToProducers() {
 		w := &sm.producers[s.producerClientIndex]
 		batches := sm.stalledBatchesOf(&x)
 		if !s.isRerouted {
-			w.addStall(writeStall{x.timeSpan, x.stallsNewRecordsUntil, s.fractionOfProducerRate * x.recordFraction, x.kind, sm.topicMixOf(s), batches})
+			w.addStall(writeStall{x.Span, x.stallsNewRecordsUntil, s.fractionOfProducerRate * x.recordFraction, x.kind, sm.topicMixOf(s), batches})
 			continue
 		}
-		for _, y := range intersectSpans([]timeSpan{{x.from, x.stallsNewRecordsUntil}}, s.activePeriods) { // Stall only the records sent while the producer was routed to this topic.
-			w.addStall(writeStall{timeSpan{y.from, x.to}, y.to, s.fractionOfProducerRate * x.recordFraction, x.kind, sm.topicMixOf(s), batches})
+		for _, y := range timespan.Intersect([]timespan.Span{{From: x.From, To: x.stallsNewRecordsUntil}}, s.activePeriods) { // Stall only the records sent while the producer was routed to this topic.
+			w.addStall(writeStall{timespan.Span{From: y.From, To: x.To}, y.To, s.fractionOfProducerRate * x.recordFraction, x.kind, sm.topicMixOf(s), batches})
 		}
 	}
 }
@@ -190,11 +191,11 @@ func (sm *simulation) droppedRecords(client int) int64 {
 		n, moved := 0.0, false
 		for i := range sm.streams {
 			if s := &sm.streams[i]; s.producerClientIndex == client {
-				n, moved = n+s.fractionOfProducerRate*s.offeredRecords(h.from, h.to), moved || s.isRerouted
+				n, moved = n+s.fractionOfProducerRate*s.offeredRecords(h.From, h.To), moved || s.isRerouted
 			}
 		}
 		if !moved {
-			n = w.offeredRecords(h.from, h.to)
+			n = w.offeredRecords(h.From, h.To)
 		}
 		sum += roundToInt(n)
 	}

@@ -163,7 +163,7 @@ func (gm *groupMetrics) initialize(p *precomputedScenario, group int) {
 func (sm *simulation) scheduleClusterOutages(g *consumerGroup) {
 	for _, x := range sm.clusterOutages {
 		if x.clusterIndex == g.spec.Cluster {
-			g.scheduleEvent(memberEvent{at: x.from, kind: clusterGoesDown, outageEnd: x.to})
+			g.scheduleEvent(memberEvent{at: x.From, kind: clusterGoesDown, outageEnd: x.To})
 		}
 	}
 }

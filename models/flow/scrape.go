@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
@@ -117,16 +118,16 @@ func (sm *simulation) interimLeadersByPartition() [][]interimLeaderPeriod {
 }
 
 // fencedPeriod returns the period in which the brokers of a fault are fenced.
-func (sm *simulation) fencedPeriod(b *brokerFault) timeSpan {
-	x := timeSpan{b.at, b.logRecoveryEnd()}
+func (sm *simulation) fencedPeriod(b *brokerFault) timespan.Span {
+	x := timespan.Span{From: b.at, To: b.logRecoveryEnd()}
 	if b.kind != scenario.BrokerStop {
 		cluster := sm.cluster.clusterOf(b.brokers[0])
-		x.from = sm.nextQuorumTime(cluster, b.at.Add(sm.spec.Clusters[cluster].Config.SessionTimeout))
+		x.From = sm.nextQuorumTime(cluster, b.at.Add(sm.spec.Clusters[cluster].Config.SessionTimeout))
 	}
-	if !b.keepsRunning() && x.to != sim.Never {
-		x.to = x.to.Add(sm.cluster.brokers[b.brokers[0]-1].Hardware.CleanLoad.Median)
+	if !b.keepsRunning() && x.To != sim.Never {
+		x.To = x.To.Add(sm.cluster.brokers[b.brokers[0]-1].Hardware.CleanLoad.Median)
 	}
-	x.to = sm.quorumOf(sm.cluster.clusterOf(b.brokers[0])).nextActiveTime(x.to)
+	x.To = sm.quorumOf(sm.cluster.clusterOf(b.brokers[0])).nextActiveTime(x.To)
 	return x
 }
 
@@ -154,13 +155,13 @@ func (sm *simulation) nextQuorumTime(cluster int, at sim.Time) sim.Time {
 
 // twoValuedSeries returns a time series with two values. It has the first value (inside) during the
 // given periods, and the second (outside) at all other times.
-func (s *scraper) twoValuedSeries(spans []timeSpan, inside, outside float64) scrape.TimeSeries {
+func (s *scraper) twoValuedSeries(spans []timespan.Span, inside, outside float64) scrape.TimeSeries {
 	var changes []sim.Time
 	for _, x := range spans {
-		changes = append(changes, x.from, x.to)
+		changes = append(changes, x.From, x.To)
 	}
 	return s.stepSeries(changes, func(at sim.Time) float64 {
-		if slices.ContainsFunc(spans, func(x timeSpan) bool { return x.from <= at && at < x.to }) {
+		if slices.ContainsFunc(spans, func(x timespan.Span) bool { return x.From <= at && at < x.To }) {
 			return inside
 		}
 		return outside
@@ -170,7 +171,7 @@ func (s *scraper) twoValuedSeries(spans []timeSpan, inside, outside float64) scr
 // addBrokersAndControllers records the state of all brokers and controllers.
 func (s *scraper) addBrokersAndControllers(d *simulation) {
 	for b, broker := range d.cluster.brokers {
-		var down, fenced, starts []timeSpan
+		var down, fenced, starts []timespan.Span
 		var restarts []sim.Time
 		var stalls []scrape.UnresponsivePeriod
 		for i := range d.brokerFaults {
@@ -183,12 +184,12 @@ func (s *scraper) addBrokersAndControllers(d *simulation) {
 				fenced = append(fenced, out)
 				continue
 			}
-			down, fenced, starts = append(down, timeSpan{x.at, x.restartAt()}), append(fenced, out), append(starts, timeSpan{x.restartAt(), out.to})
+			down, fenced, starts = append(down, timespan.Span{From: x.at, To: x.restartAt()}), append(fenced, out), append(starts, timespan.Span{From: x.restartAt(), To: out.To})
 			if x.kind != scenario.BrokerPause {
 				restarts = append(restarts, x.restartAt())
 			}
 			if x.kind == scenario.BrokerPause || x.kind == scenario.MachineLoss || x.kind == scenario.RackLoss {
-				stalls = append(stalls, scrape.UnresponsivePeriod{From: time.Duration(x.at), To: time.Duration(x.restartAt()), FencedAt: time.Duration(out.from)})
+				stalls = append(stalls, scrape.UnresponsivePeriod{From: time.Duration(x.at), To: time.Duration(x.restartAt()), FencedAt: time.Duration(out.From)})
 			}
 		}
 		stalls = d.appendClientIsolation(stalls, kafka.BrokerID(b+1), fenced)
@@ -207,14 +208,14 @@ func (s *scraper) addBrokersAndControllers(d *simulation) {
 
 // appendClientIsolation appends the periods in which a network partition separates a broker from all
 // clients. fenced holds the periods in which the broker is fenced.
-func (sm *simulation) appendClientIsolation(stalls []scrape.UnresponsivePeriod, b kafka.BrokerID, fenced []timeSpan) []scrape.UnresponsivePeriod {
+func (sm *simulation) appendClientIsolation(stalls []scrape.UnresponsivePeriod, b kafka.BrokerID, fenced []timespan.Span) []scrape.UnresponsivePeriod {
 	for _, p := range sm.networkPartitions {
 		if p.clusterIndex != sm.cluster.clusterOf(b) || !p.brokerSides[b].isCutOffFrom(p.clientSides) {
 			continue
 		}
-		x := scrape.UnresponsivePeriod{From: time.Duration(p.from), To: time.Duration(p.to), FencedAt: scenario.Forever}
-		if i := slices.IndexFunc(fenced, p.overlaps); i >= 0 {
-			x.FencedAt = time.Duration(max(p.from, fenced[i].from))
+		x := scrape.UnresponsivePeriod{From: time.Duration(p.From), To: time.Duration(p.To), FencedAt: scenario.Forever}
+		if i := slices.IndexFunc(fenced, p.Overlaps); i >= 0 {
+			x.FencedAt = time.Duration(max(p.From, fenced[i].From))
 		}
 		stalls = append(stalls, x)
 	}
@@ -258,10 +259,10 @@ func (s *scraper) addVoters(d *simulation, cluster int) (nodes []int) {
 		}
 	}
 	for voter := range c.Controllers {
-		var down []timeSpan
+		var down []timespan.Span
 		for _, x := range d.controllerOutages {
 			if x.clusterIndex == cluster && x.voter == voter {
-				down = append(down, x.timeSpan)
+				down = append(down, x.Span)
 			}
 		}
 		nodes, s.scrapedMetrics.Nodes = append(nodes, len(s.scrapedMetrics.Nodes)), append(s.scrapedMetrics.Nodes, scrape.Node{ClusterIndex: cluster, ID: firstControllerID + voter, UpSeries: s.twoValuedSeries(down, 0, 1)})

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/scrape"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -128,7 +129,7 @@ func (h *partitionHistory) leaderOrISRChangeTimes() (all []sim.Time) {
 		}
 	}
 	for _, r := range h.interimLeaders {
-		all = append(all, r.from, r.to)
+		all = append(all, r.From, r.To)
 	}
 	for i := range h.reassignments {
 		all = append(all, h.reassignments[i].startedAt, h.reassignments[i].completedAt)
@@ -159,7 +160,7 @@ func (h *partitionHistory) leaderAt(at sim.Time) float64 {
 	replicas := h.replicasAt(at)
 	leader := replicas[0]
 	for _, r := range h.interimLeaders {
-		if r.from <= at && at < r.to && slices.Contains(replicas, r.leader) {
+		if r.From <= at && at < r.To && slices.Contains(replicas, r.leader) {
 			leader = r.leader
 		}
 	}
@@ -198,20 +199,20 @@ func (h *partitionHistory) isrSizeAt(at sim.Time) float64 {
 // uncommitted lists the periods in which the high watermark does not advance, and unappended those
 // in which the leader does not append the producer's records. They differ below
 // min.insync.replicas, where the leader still appends records that are not sent with acks=all.
-func (h *partitionHistory) stallPeriods(topic int) (uncommitted, unappended func(*recordStream) []timeSpan) {
+func (h *partitionHistory) stallPeriods(topic int) (uncommitted, unappended func(*recordStream) []timespan.Span) {
 	hasAcksAll := slices.ContainsFunc(h.streamIndexesByTopic[topic], func(i int) bool { return h.streams[i].config.Acks == scenario.AcksAll })
-	var highWatermark, acksAll, others []timeSpan
+	var highWatermark, acksAll, others []timespan.Span
 	for i := range h.incidentOutcomes {
 		b := &h.incidentOutcomes[i]
-		writes := timeSpan{b.at.Add(b.ProduceStall.From), b.at.Add(b.ProduceStall.To)} // period of the longest write stall of any producer
-		belowMinISR := timeSpan{b.at.Add(b.ISRShrinkDelay), b.at.Add(b.ISRShrinkDelay).Add(b.UnderMinISRTime)}
+		writes := timespan.Span{From: b.at.Add(b.ProduceStall.From), To: b.at.Add(b.ProduceStall.To)} // period of the longest write stall of any producer
+		belowMinISR := timespan.Span{From: b.at.Add(b.ISRShrinkDelay), To: b.at.Add(b.ISRShrinkDelay).Add(b.UnderMinISRTime)}
 		highWatermark, acksAll = append(highWatermark, writes, belowMinISR), append(acksAll, writes, belowMinISR)
 		if hasAcksAll {
-			writes.to = min(writes.to, b.at.Add(max(b.FailoverTime, b.LeaderlessTime)))
+			writes.To = min(writes.To, b.at.Add(max(b.FailoverTime, b.LeaderlessTime)))
 		}
 		others = append(others, writes)
 	}
-	return func(*recordStream) []timeSpan { return highWatermark }, func(s *recordStream) []timeSpan {
+	return func(*recordStream) []timespan.Span { return highWatermark }, func(s *recordStream) []timespan.Span {
 		if s.config.Acks == scenario.AcksAll {
 			return acksAll
 		}
@@ -222,13 +223,13 @@ func (h *partitionHistory) stallPeriods(topic int) (uncommitted, unappended func
 // recordCountSeries returns the time series of the cumulative number of records that producers have
 // sent to a partition. A producer's count stays constant during a write stall and catches up when
 // the stall ends.
-func (s *scraper) recordCountSeries(d *simulation, p int32, stalls func(*recordStream) []timeSpan) scrape.TimeSeries {
+func (s *scraper) recordCountSeries(d *simulation, p int32, stalls func(*recordStream) []timespan.Span) scrape.TimeSeries {
 	topic, number := d.cluster.topicOf(p)
 	streams := d.streamIndexesByTopic[topic]
-	shares, stalled := make([]float64, len(streams)), make([][]timeSpan, len(streams))
+	shares, stalled := make([]float64, len(streams)), make([][]timespan.Span, len(streams))
 	for i, stream := range streams {
 		shares[i] = d.streams[stream].recordFractionOfPartition(number)
-		stalled[i] = slices.SortedFunc(slices.Values(stalls(&d.streams[stream])), func(a, b timeSpan) int { return cmp.Compare(b.from, a.from) })
+		stalled[i] = slices.SortedFunc(slices.Values(stalls(&d.streams[stream])), func(a, b timespan.Span) int { return cmp.Compare(b.From, a.From) })
 	}
 	if len(streams) == 1 && len(stalled[0]) == 0 && d.streams[streams[0]].partitioning == nil { // Use a fast path for one producer without stalls, as the series is read millions of times.
 		share, arrived := shares[0], s.cumulativeRecordsByStream[streams[0]]
@@ -240,8 +241,8 @@ func (s *scraper) recordCountSeries(d *simulation, p int32, stalls func(*recordS
 		for i, stream := range streams {
 			until := s.scrapeTime(k)
 			for _, x := range stalled[i] { // Move until back to the start of any stall that contains it, latest stall first.
-				if x.from < until && until < x.to {
-					until = x.from
+				if x.From < until && until < x.To {
+					until = x.From
 				}
 			}
 			if until == s.scrapeTime(k) && d.streams[stream].partitioning == nil {
@@ -275,10 +276,10 @@ func (s *scraper) newGroupScraper(d *simulation, group int, g *consumerGroup) *g
 		scraper: s, groupIndex: group, output: &s.scrapedMetrics.Groups[group], nextScrapeIndex: 1, committedOffsets: make([][]float64, len(g.partitions)),
 		secondsSinceCommitByMember: make([]float64, len(g.members)), arrivedRecordsByStream: make([]float64, len(g.streams)), ratesByStream: make([]float64, len(g.streams)),
 	}
-	var outages []timeSpan
+	var outages []timespan.Span
 	for _, outage := range d.clusterOutages {
 		if outage.clusterIndex == g.spec.Cluster {
-			outages = append(outages, timeSpan{outage.from, outage.to})
+			outages = append(outages, timespan.Span{From: outage.From, To: outage.To})
 		}
 	}
 	x.output.CoordinatorUpSeries = s.twoValuedSeries(outages, 0, scrape.BoolToFloat(d.spec.Clusters[g.spec.Cluster].CanCreateOffsetsTopic()))

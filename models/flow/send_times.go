@@ -1,10 +1,14 @@
 package flow
 
-import "github.com/kafkasim/kafkasim/sim"
+import (
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/sim"
+)
 
 // A recordCohort is a number of records that an application sent at an even rate.
 type recordCohort struct {
-	timeSpan
+	timespan.Span
 	records float64
 }
 
@@ -20,7 +24,7 @@ type sendTimes struct {
 const maxCohortRateRatio = 1.25
 
 // oldest returns when the oldest queued record was sent.
-func (s *sendTimes) oldest() sim.Time { return s.cohorts[0].from }
+func (s *sendTimes) oldest() sim.Time { return s.cohorts[0].From }
 
 // fractionSince returns the fraction of the records that were sent at or after the given time.
 func (s *sendTimes) fractionSince(at sim.Time) float64 {
@@ -29,17 +33,9 @@ func (s *sendTimes) fractionSince(at sim.Time) float64 {
 	}
 	since, total := 0.0, 0.0
 	for _, c := range s.cohorts[:s.count] {
-		since, total = since+float64(c.records*c.fractionSince(at)), total+c.records
+		since, total = since+float64(c.records*c.FractionSince(at)), total+c.records
 	}
-	return since / max(total, recordCountEpsilon)
-}
-
-// fractionSince returns the fraction of the span that is at or after the given time.
-func (x timeSpan) fractionSince(at sim.Time) float64 {
-	if at <= x.from {
-		return 1
-	}
-	return float64(max(0, x.to-at)) / float64(max(1, x.to-x.from))
+	return since / max(total, backlog.Epsilon)
 }
 
 // advance rescales the cohorts to the given number of queued records, appends new ones, and removes
@@ -60,7 +56,7 @@ func (s *sendTimes) advance(queued float64, added recordCohort, removed float64)
 		s.count = copy(s.cohorts[:], s.cohorts[1:s.count])
 	}
 	if c := &s.cohorts[0]; c.records > 0 {
-		c.from = c.from.Add(scaleDuration(c.to.Sub(c.from), min(1, removed/c.records)))
+		c.From = c.From.Add(timespan.Scale(c.To.Sub(c.From), min(1, removed/c.records)))
 		c.records = max(0, c.records-removed)
 	}
 }
@@ -70,9 +66,9 @@ func (s *sendTimes) add(added recordCohort) {
 	if s.count > 0 {
 		last := &s.cohorts[s.count-1]
 		// Compare the rates by cross-multiplying, because a span may be empty.
-		old, current := last.records*float64(added.to-added.from), added.records*float64(last.to-last.from)
+		old, current := last.records*float64(added.To-added.From), added.records*float64(last.To-last.From)
 		if s.count == len(s.cohorts) || max(old, current) <= maxCohortRateRatio*min(old, current) {
-			last.to, last.records = added.to, last.records+added.records
+			last.To, last.records = added.To, last.records+added.records
 			return
 		}
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/sim"
@@ -110,18 +111,18 @@ func (ps *producerState) unacknowledgedRecords(now sim.Time) float64 {
 		sum += c.backlog.offeredRate.Integral(now) - c.rateCurve.Integral(now)
 	}
 	for _, h := range ps.dropPeriods {
-		if h.from < now {
-			sum += ps.offeredRecords(h.from, min(h.to, now))
+		if h.From < now {
+			sum += ps.offeredRecords(h.From, min(h.To, now))
 		}
 	}
-	drops := unionSpans(ps.dropPeriods)
+	drops := timespan.Union(ps.dropPeriods)
 	for _, x := range ps.writeStalls {
-		if now >= x.to {
+		if now >= x.To {
 			sum += ps.expiredRecords(&x, drops)
 			continue
 		}
-		for _, admitted := range subtractSpans([]timeSpan{{x.from, min(now, x.stallsNewRecordsUntil)}}, drops) {
-			sum += float64(x.recordFraction * ps.offeredRecords(admitted.from, admitted.to))
+		for _, admitted := range timespan.Subtract([]timespan.Span{{From: x.From, To: min(now, x.stallsNewRecordsUntil)}}, drops) {
+			sum += float64(x.recordFraction * ps.offeredRecords(admitted.From, admitted.To))
 		}
 	}
 	return sum
@@ -143,7 +144,7 @@ func (sm *simulation) addExtraLoadToSeries(series []result.Series) {
 		s := &sm.extraLoads[i]
 		for k := range series[0].Values {
 			now := sim.Time(sm.timeGrid.Start).Add(time.Duration(k) * sm.timeGrid.Step)
-			share := min(now, s.to).Sub(max(now.Add(-sm.timeGrid.Step), s.from)).Seconds() / sm.timeGrid.Step.Seconds()
+			share := min(now, s.To).Sub(max(now.Add(-sm.timeGrid.Step), s.From)).Seconds() / sm.timeGrid.Step.Seconds()
 			if share <= 0 {
 				continue
 			}

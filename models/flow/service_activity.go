@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/services/timelapse"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -120,7 +121,7 @@ func (sm *simulation) activityForSecondPass() (byGroup [][]timelapse.GroupActivi
 		}
 		hadBacklog := slices.ContainsFunc(a.periods, func(x timelapse.GroupActivity) bool { return x.Backlogged > 0 || x.BacklogRate > 0 })
 		reduced := a.timeBelowSize(sm.serviceModel.MaxCallingConsumers(i), loadEnd)
-		if hadBacklog && sm.serviceModel.SharesService(i) || reduced > scaleDuration(sm.spec.Duration, minReducedSizeFraction) {
+		if hadBacklog && sm.serviceModel.SharesService(i) || reduced > timespan.Scale(sm.spec.Duration, minReducedSizeFraction) {
 			if byGroup == nil {
 				byGroup = make([][]timelapse.GroupActivity, len(sm.groups))
 			}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -69,7 +70,7 @@ func (p *precomputedScenario) processedRates(streams []recordStream, groups []*c
 		for _, at := range p.processedRateBoundaries(streams, g, &backlog) {
 			arrived := sumStreams(p, streams, g, func(s *recordStream) float64 { return s.recordsBetween(0, at) })
 			total := max(processed, arrived-backlog.recordsAt(at))
-			rate.add(timeSpan{rate.end, at}, total-processed)
+			rate.add(timespan.Span{From: rate.end, To: at}, total-processed)
 			processed = total
 		}
 		rates[g] = rate.curve()
@@ -161,7 +162,7 @@ func addStepCurves(a, b *workload.Curve, weight float64) *workload.Curve {
 	slices.Sort(times)
 	var sum stepCurve
 	for _, at := range slices.Compact(times)[1:] {
-		sum.add(timeSpan{sum.end, at}, a.Integral(at)-a.Integral(sum.end)+float64(weight*(b.Integral(at)-b.Integral(sum.end))))
+		sum.add(timespan.Span{From: sum.end, To: at}, a.Integral(at)-a.Integral(sum.end)+float64(weight*(b.Integral(at)-b.Integral(sum.end))))
 	}
 	return sum.curve()
 }
@@ -220,15 +221,15 @@ func (p *precomputedScenario) configureServiceModel() {
 // only when all of its records are processed, so a single stalled call holds up a member.
 func (sm *simulation) blockGroupOnPublishStalls(group int, g *consumerGroup) {
 	calls := sm.spec.CallFanOut(g.spec.Processing.Calls...)
-	var stalled []timeSpan
+	var stalled []timespan.Span
 	for _, x := range sm.serviceRun.ProduceStalls {
 		if calls[x.ServiceIndex] > 0 && x.Timeout > 0 {
-			stalled = append(stalled, timeSpan{x.From, min(x.ResumeAt, x.Until.Add(x.Timeout))})
+			stalled = append(stalled, timespan.Span{From: x.From, To: min(x.ResumeAt, x.Until.Add(x.Timeout))})
 		}
 	}
-	for _, x := range unionSpans(stalled) {
+	for _, x := range timespan.Union(stalled) {
 		for p := range sm.groupPartitionCount(group) {
-			sm.readOutagesByGroup[group] = append(sm.readOutagesByGroup[group], readOutage{from: x.from, partition: int32(p), memberResumeTimes: []consumerResumeTime{{at: x.to}}})
+			sm.readOutagesByGroup[group] = append(sm.readOutagesByGroup[group], readOutage{from: x.From, partition: int32(p), memberResumeTimes: []consumerResumeTime{{at: x.To}}})
 		}
 	}
 }

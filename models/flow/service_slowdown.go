@@ -4,6 +4,7 @@ import (
 	"math"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/services/timelapse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/stats"
@@ -47,15 +48,15 @@ func (sm *simulation) addPublishSlowdowns(services *timelapse.DayInput, service 
 	if producer == nil {
 		return
 	}
-	add := func(x timeSpan, latencies []time.Duration, rate float64) {
+	add := func(x timespan.Span, latencies []time.Duration, rate float64) {
 		if len(latencies) > 0 || rate > 0 {
-			services.PublishSlowdowns = append(services.PublishSlowdowns, timelapse.PublishSlowdown{ServiceIndex: service, From: x.from, To: x.to, AddedLatencies: latencies, Limit: sm.publishLimitAt(service, rate)})
+			services.PublishSlowdowns = append(services.PublishSlowdowns, timelapse.PublishSlowdown{ServiceIndex: service, From: x.From, To: x.To, AddedLatencies: latencies, Limit: sm.publishLimitAt(service, rate)})
 		}
 	}
 	for k := range sm.degradedPeriods {
 		x := &sm.degradedPeriods[k]
 		latency, rate := sm.degradedWritesOf(x, *producer)
-		add(x.timeSpan, addedLatencies(latency, services.AckLatenciesByService[service]), rate)
+		add(x.Span, addedLatencies(latency, services.AckLatenciesByService[service]), rate)
 	}
 	if b := sm.producers[*producer].backlog; b == nil || b.throttledTime == b.backlogTime {
 		return
@@ -63,7 +64,7 @@ func (sm *simulation) addPublishSlowdowns(services *timelapse.DayInput, service 
 	for i := range sm.streams {
 		if s := &sm.streams[i]; s.isWrittenBy(*producer) {
 			for _, x := range s.backloggedRates() {
-				add(x.timeSpan, nil, x.maxRecordsPerSecond)
+				add(x.Span, nil, x.maxRecordsPerSecond)
 			}
 		}
 	}
@@ -109,11 +110,11 @@ func (s *recordStream) backloggedRates() (list groupRateLimits) {
 		return nil
 	}
 	for _, x := range s.producerDelay.samples {
-		rate := max(minGroupRate, s.sentRecords(x.from, x.to)/x.to.Sub(x.from).Seconds())
-		if n := len(list) - 1; n >= 0 && list[n].to == x.from && math.Abs(rate-list[n].maxRecordsPerSecond) <= acceptedRateTolerance*rate {
-			list[n].to = x.to
+		rate := max(minGroupRate, s.sentRecords(x.From, x.To)/x.To.Sub(x.From).Seconds())
+		if n := len(list) - 1; n >= 0 && list[n].To == x.From && math.Abs(rate-list[n].maxRecordsPerSecond) <= acceptedRateTolerance*rate {
+			list[n].To = x.To
 		} else {
-			list = append(list, groupRateLimit{x.timeSpan, rate})
+			list = append(list, groupRateLimit{x.Span, rate})
 		}
 	}
 	return list

@@ -63,10 +63,10 @@ func (sm *simulation) topicSwitches(primary int) (switches []topicSwitch) {
 			}
 		}
 	}
-	slices.SortStableFunc(periods, func(a, b routePeriod) int { return int(a.from - b.from) })
+	slices.SortStableFunc(periods, func(a, b routePeriod) int { return int(a.From - b.From) })
 	for i := 1; i < len(periods); i++ {
 		if from, to := periods[i-1].destinationTopicIndex, periods[i].destinationTopicIndex; from != to {
-			switches = append(switches, topicSwitch{periods[i].from, from, to})
+			switches = append(switches, topicSwitch{periods[i].From, from, to})
 		}
 	}
 	return switches

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka/share"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -13,7 +15,7 @@ import (
 // estimateBatchRecords returns the mean size of the batch that a record of the group is written in:
 // what one producer instance collects for a partition within linger.ms, up to batch.size.
 func estimateBatchRecords(spec *scenario.Spec, g *consumerGroup) float64 {
-	sum, totalRate := 0.0, recordCountEpsilon
+	sum, totalRate := 0.0, backlog.Epsilon
 	for k := range g.streams {
 		s := &g.streams[k]
 		p, rate := &spec.Producers[s.producerIndex], s.recordsBetween(0, sim.Time(spec.Duration))/spec.Duration.Seconds()
@@ -30,7 +32,7 @@ func estimateBatchRecords(spec *scenario.Spec, g *consumerGroup) float64 {
 // A stalledBatch is the size of the batches of the records that were produced during a write stall. These
 // batches keep filling while they wait, and a member acquires a whole batch even if it exceeds max.poll.records.
 type stalledBatch struct {
-	timeSpan
+	timespan.Span
 	records float64
 }
 
@@ -43,25 +45,25 @@ func (sm *simulation) addStalledBatches(g *consumerGroup) {
 			continue
 		}
 		p := g.partitionIndexOf(s.topicIndex, stall.partitionNumber)
-		perChoice, perRecord := sm.secondsPerChoice(s, stall.from)
+		perChoice, perRecord := sm.secondsPerChoice(s, stall.From)
 		if p < 0 || perChoice == 0 || stall.recordFraction == 0 {
 			continue
 		}
 		producer, share := &sm.spec.Producers[s.producerIndex], s.recordFractionOfPartition(stall.partitionNumber)
-		sent := min(stall.to.Sub(stall.from), s.config.DeliveryTimeout).Seconds() / perRecord // by one instance, to all partitions
+		sent := min(stall.To.Sub(stall.From), s.config.DeliveryTimeout).Seconds() / perRecord // by one instance, to all partitions
 		if stall.keepsLeader {                                                                // The batches that the instance can still send keep their usual size.
 			sent -= float64(float64(s.config.MaxInFlight) * g.share.batchRecords)
 		}
 		records := min(sent, float64(sent*share)+perChoice/perRecord, recordsPerFullBatch(producer))
-		g.share.stalledBatches[p] = append(g.share.stalledBatches[p], stalledBatch{stall.timeSpan, records})
+		g.share.stalledBatches[p] = append(g.share.stalledBatches[p], stalledBatch{stall.Span, records})
 	}
 }
 
 // nextBatchRecords returns the size of the oldest batch that waits in a partition.
 func (s *shareGroup) nextBatchRecords(p int32) float64 {
-	records, oldest := s.batchRecords, oldestTimestamp(s.partitions[p].backlog, s.partitions[p].blockedSince)
+	records, oldest := s.batchRecords, backlog.OldestTimestamp(s.partitions[p].backlog, s.partitions[p].blockedSince)
 	for _, b := range s.stalledBatches[p] {
-		if b.contains(oldest) {
+		if b.Contains(oldest) {
 			records = max(records, b.records)
 		}
 	}
@@ -84,7 +86,7 @@ func (s *shareGroup) fetchSize(p int32) float64 {
 // completes a fetch of its partition (docs/kafka.md C.7).
 func (s *shareGroup) redeliveryWait() time.Duration {
 	batches := s.recordsBetween(0, s.timeline.loadEnd) / s.batchRecords / float64(len(s.shared))
-	return min(s.spec.Config.FetchMaxWait, scaleDuration(s.timeline.loadEnd.Sub(0), 1/max(1, batches)))
+	return min(s.spec.Config.FetchMaxWait, timespan.Scale(s.timeline.loadEnd.Sub(0), 1/max(1, batches)))
 }
 
 // concurrentFetches returns the number of brokers from which a member can hold records at once.
@@ -114,7 +116,7 @@ func (s *shareGroup) isOverloaded(seconds float64) bool {
 
 // hasFallenBehind reports whether the step's arrivals were not all processed at their first delivery.
 func (x sharedPartition) hasFallenBehind() bool {
-	return x.delivered < x.arrivals-recordCountEpsilon || x.arrivals > 0 && x.deliveriesPerRecord > 1
+	return x.delivered < x.arrivals-backlog.Epsilon || x.arrivals > 0 && x.deliveriesPerRecord > 1
 }
 
 // isStalled reports whether records arrive in the step, but none is delivered.
@@ -163,7 +165,7 @@ func (s *shareGroup) setDemand(p int32, seconds float64) {
 		}
 	}
 	if at.blockedSince != sim.Never {
-		x.backlog = s.blockedBacklog(p, s.now) + at.aboveHighWatermark.count
+		x.backlog = s.blockedBacklog(p, s.now) + at.aboveHighWatermark.Count
 	}
 	members, rate, slowest, fetches := 0.0, 0.0, math.Inf(1), 0.0
 	for _, i := range x.members {
@@ -184,7 +186,7 @@ func (s *shareGroup) setDemand(p int32, seconds float64) {
 	windowSeconds := max(pollSeconds, min(x.pollRecords/slowest, config.LockDuration.Seconds()+pollSeconds))
 	x.wanted = min((x.backlog+x.arrivals)*x.deliveriesPerRecord, min(fetchesInWindow*x.pollRecords/windowSeconds, s.fetchRateLimit(p), s.remoteFetchRate(p))*seconds)
 	if x.backlog > 0 {
-		s.pollTime = max(s.pollTime, scaleDuration(time.Second, min(pollSeconds, time.Hour.Seconds())))
+		s.pollTime = max(s.pollTime, timespan.Scale(time.Second, min(pollSeconds, time.Hour.Seconds())))
 	}
 }
 
@@ -192,7 +194,7 @@ func (s *shareGroup) setDemand(p int32, seconds float64) {
 func (s *shareGroup) fetchRateLimit(p int32) float64 {
 	x := &s.partitions[p]
 	for k := range s.fetchLimits {
-		if l := &s.fetchLimits[k]; l.contains(s.now) && x.partitionNumber < len(l.replicasByTopic[x.topicIndex]) {
+		if l := &s.fetchLimits[k]; l.Contains(s.now) && x.partitionNumber < len(l.replicasByTopic[x.topicIndex]) {
 			if rate, ok := l.reads.FetchLimit(int(x.ownerIndex)+1, l.replicasByTopic[x.topicIndex][x.partitionNumber][0]); ok {
 				return rate
 			}
@@ -206,7 +208,7 @@ func (s *shareGroup) fetchRateLimit(p int32) float64 {
 func (s *shareGroup) offerCapacity(maxPartitions int) (hasOffers bool) {
 	for i := range s.sharers {
 		m, wanting := &s.sharers[i], 0.0
-		if m.offer = 0; m.spare <= recordCountEpsilon || len(m.partitions) > maxPartitions {
+		if m.offer = 0; m.spare <= backlog.Epsilon || len(m.partitions) > maxPartitions {
 			continue
 		}
 		for _, p := range m.partitions {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -96,7 +97,7 @@ func (s *shareGroup) checkForCollapses() sim.Time {
 	if sample, c.err = c.sample(s.now); c.err != nil || sample.Onsets == nil {
 		return c.nextCheckAt
 	}
-	stall := scaleDuration(time.Second, sample.BacklogRecords*float64(len(c.partitions))/rate)
+	stall := timespan.Scale(time.Second, sample.BacklogRecords*float64(len(c.partitions))/rate)
 	for p := range c.partitions {
 		x := &c.partitions[p]
 		if s.shared[p].backlog >= sample.BacklogRecords/2 || !s.isServed(int32(p)) {
@@ -123,7 +124,7 @@ func (x *collapseProgress) timeToOnset(c *impact.ShareCollapse) time.Duration {
 	if onset := c.Onsets[x.sampleIndex%len(c.Onsets)]; onset != scenario.Forever {
 		return onset
 	}
-	return c.SampleDuration + scaleDuration(c.MeanTimeToOnset(), x.extraTime)
+	return c.SampleDuration + timespan.Scale(c.MeanTimeToOnset(), x.extraTime)
 }
 
 // samplingError returns the error of a share group's sampling, if there was one.

@@ -4,7 +4,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/rebalance"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -28,10 +30,10 @@ type shareGroup struct {
 	interruptedPolls []float64
 	latencies        latencyRun
 	collapse         collapseTimer
-	stalledBatches   [][]stalledBatch // indexed like partitions
-	openPolls        []openPolls      // indexed like partitions
-	failingWrites    [][]timeSpan     // when the writes of each partition's state use up their attempts
-	expiryDurations  []time.Duration  // how long each partition's polls have been too long for their locks
+	stalledBatches   [][]stalledBatch  // indexed like partitions
+	openPolls        []openPolls       // indexed like partitions
+	failingWrites    [][]timespan.Span // when the writes of each partition's state use up their attempts
+	expiryDurations  []time.Duration   // how long each partition's polls have been too long for their locks
 	// firstRecordTime draws when a partition receives its next record. It is the current time unless
 	// records are rare.
 	firstRecordTime func(p int32) sim.Time
@@ -71,7 +73,7 @@ func newShareGroup(spec *scenario.Spec, g *consumerGroup) *shareGroup {
 		consumerGroup: g, shared: make([]sharedPartition, len(g.partitions)), sharers: make([]shareMember, len(g.members)),
 		interruptedPolls: make([]float64, len(g.spec.Topics)), expiryDurations: make([]time.Duration, len(g.partitions)),
 		stalledBatches: make([][]stalledBatch, len(g.partitions)), openPolls: make([]openPolls, len(g.partitions)),
-		failingWrites:   make([][]timeSpan, len(g.partitions)),
+		failingWrites:   make([][]timespan.Span, len(g.partitions)),
 		firstRecordTime: func(int32) sim.Time { return g.now },
 		brokerCount:     len(spec.Clusters[g.spec.Cluster].Brokers), batchRecords: estimateBatchRecords(spec, g),
 		shortestStep: min(max(2*shortestGroupStep, spec.Duration/maxShareSteps), longestGroupStep),
@@ -229,7 +231,7 @@ func (s *shareGroup) releaseStalledRecords() {
 	for _, p := range s.blockedPartitions {
 		if s.hasJustResumed(p) {
 			arrived := s.moveArrivalsToBacklog(p, s.now)
-			hasReleased, flushTime = true, max(flushTime, scaleDuration(time.Second, arrived*s.partitions[p].flushSecondsPerRecord))
+			hasReleased, flushTime = true, max(flushTime, timespan.Scale(time.Second, arrived*s.partitions[p].flushSecondsPerRecord))
 		}
 	}
 	if hasReleased {
@@ -241,10 +243,9 @@ func (s *shareGroup) releaseStalledRecords() {
 // backlog, and returns their number.
 func (s *shareGroup) moveArrivalsToBacklog(p int32, until sim.Time) float64 {
 	x, arrived := &s.partitions[p], s.arrivedWhileBlocked(p, until)
-	queue := recordQueue{ranges: x.backlog}
-	queue.add(x.aboveHighWatermark)
-	queue.add(recordRange{count: arrived, from: max(x.blockedSince, x.earliestAppendTime), to: until, partition: p})
-	x.backlog, x.blockedSince, x.baselineInFlightRecords, x.aboveHighWatermark = queue.ranges, max(x.blockedSince, until), 0, recordRange{}
+	x.backlog = backlog.Extend(x.backlog, x.aboveHighWatermark)
+	x.backlog = backlog.Extend(x.backlog, backlog.Range{Count: arrived, From: max(x.blockedSince, x.earliestAppendTime), To: until, Partition: p})
+	x.blockedSince, x.baselineInFlightRecords, x.aboveHighWatermark = max(x.blockedSince, until), 0, backlog.Range{}
 	return arrived
 }
 
@@ -262,21 +263,21 @@ func (s *shareGroup) drainBacklog(p int32, next sim.Time) {
 	}
 	s.moveArrivalsToBacklog(p, next)
 	at, left, ranges := s.now, step.delivered, x.backlog
-	for len(ranges) > 0 && (left > recordCountEpsilon || ranges[0].count <= recordCountEpsilon) {
+	for len(ranges) > 0 && (left > backlog.Epsilon || ranges[0].Count <= backlog.Epsilon) {
 		done := ranges[0]
 		switch {
-		case s.compacted != nil && done.count > recordCountEpsilon:
+		case s.compacted != nil && done.Count > backlog.Epsilon:
 			done, ranges[0] = s.compacted.read(done, nil, left)
-		case done.count > left+recordCountEpsilon:
-			done, ranges[0] = done.split(left)
+		case done.Count > left+backlog.Epsilon:
+			done, ranges[0] = done.Split(left)
 		default:
 			ranges = ranges[1:]
 		}
-		end := at.Add(scaleDuration(next.Sub(s.now), done.count/max(step.delivered, recordCountEpsilon)))
-		if work := s.spec.Processing.Time; done.to > s.metrics.warmupEnd {
-			s.latencies.add(&s.metrics.deliveryLatencyByTopic[x.topicIndex], max(0, at.Sub(done.from))+work, max(0, end.Sub(done.to))+work, done.count)
+		end := at.Add(timespan.Scale(next.Sub(s.now), done.Count/max(step.delivered, backlog.Epsilon)))
+		if work := s.spec.Processing.Time; done.To > s.metrics.warmupEnd {
+			s.latencies.add(&s.metrics.deliveryLatencyByTopic[x.topicIndex], max(0, at.Sub(done.From))+work, max(0, end.Sub(done.To))+work, done.Count)
 		}
-		at, left = end, left-done.count
+		at, left = end, left-done.Count
 	}
 	x.backlog = append(x.backlog[:0], ranges...)
 	s.countExpiredLocks(p, next.Sub(s.now))
@@ -329,7 +330,7 @@ func (s *shareGroup) nextPollTime() time.Duration {
 	for i := 0; s.slowedMemberCount > 0 && i < len(s.pendingEvents) && s.pendingEvents[i].at < s.now.Add(s.pollTime); i++ {
 		if e := &s.pendingEvents[i]; e.kind == memberSlowdownEnds {
 			slow := max(0, e.at.Sub(s.now))
-			return slow + scaleDuration(s.pollTime-slow, 1/e.slowdownFactor)
+			return slow + timespan.Scale(s.pollTime-slow, 1/e.slowdownFactor)
 		}
 	}
 	return s.pollTime

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -36,7 +38,7 @@ func (s *shareGroup) fetchedPartitions(member int32) []int32 {
 func (s *shareGroup) holdLocks(member, holder int32, hangs bool) {
 	for _, p := range s.fetchedPartitions(member) {
 		if hangs && s.recordsBetween(s.now, s.now.Add(time.Second)) > 0 || s.drawIsProcessing(member, p) || s.drawFetchSuccess(member, p) {
-			s.addLock(holder, p, oldestTimestamp(s.partitions[p].backlog, s.now), sim.Never)
+			s.addLock(holder, p, backlog.OldestTimestamp(s.partitions[p].backlog, s.now), sim.Never)
 		}
 	}
 }
@@ -55,17 +57,17 @@ func (s *shareGroup) holdLocksOfCutOffMembers() {
 }
 
 // holdLocksDuring locks a member's records of one partition, if the member's stall begins now.
-func (s *shareGroup) holdLocksDuring(stall timeSpan, member, p int32) {
+func (s *shareGroup) holdLocksDuring(stall timespan.Span, member, p int32) {
 	canFetch := func(other int32) bool { return s.connectivity.canFetchDuring(other, p, stall) }
-	if stall.from != s.now || stall.to <= s.now || !s.isWorking(member) || !slices.ContainsFunc(s.shared[p].members, canFetch) {
+	if stall.From != s.now || stall.To <= s.now || !s.isWorking(member) || !slices.ContainsFunc(s.shared[p].members, canFetch) {
 		return
 	}
 	if s.drawIsProcessing(member, p) {
-		if s.addLock(noOwner, p, sim.Never, stall.to); stall.to.Sub(s.now) > s.spec.Config.Share.LockDuration {
+		if s.addLock(noOwner, p, sim.Never, stall.To); stall.To.Sub(s.now) > s.spec.Config.Share.LockDuration {
 			s.redeliverPolls(p, 1)
 		}
 	} else if s.drawFetchSuccess(member, p) {
-		s.addLock(noOwner, p, s.now, stall.to)
+		s.addLock(noOwner, p, s.now, stall.To)
 	}
 }
 

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -36,7 +38,7 @@ func (r *latencyRun) flush() {
 // countBaselineRecords adds the records that were processed out of order or twice while the group
 // kept up on average.
 func (s *shareGroup) countBaselineRecords(baselines []weightedBaseline) {
-	duplicates, held, duration := 0.0, 0.0, recordCountEpsilon
+	duplicates, held, duration := 0.0, 0.0, backlog.Epsilon
 	for _, b := range baselines {
 		s.outOfOrder += float64(b.recordCount * b.baseline.OutOfOrderFraction)
 		duplicates += float64(b.recordCount * b.baseline.DuplicateFraction)
@@ -51,7 +53,7 @@ func (s *shareGroup) countBaselineRecords(baselines []weightedBaseline) {
 // addResults adds the reordered records to the group's results. A share group has no rebalance pauses.
 func (s *shareGroup) addResults(out *tally.Group) {
 	out.LongestRebalancePause, out.HasRebalancePause = 0, false
-	all := max(s.recordsBetween(0, s.now), recordCountEpsilon)
+	all := max(s.recordsBetween(0, s.now), backlog.Epsilon)
 	for k := range s.streams {
 		out.ConsumptionByTopic[s.streams[k].groupTopicIndex].OutOfOrderRecords += roundToInt(s.outOfOrder * s.streams[k].recordsBetween(0, s.now) / all)
 	}
@@ -62,7 +64,7 @@ func (s *shareGroup) addResults(out *tally.Group) {
 func groupRetrySchedule(g *scenario.Group, attemptTime time.Duration) retrySchedule {
 	s := newRetrySchedule(g.Processing.Failing, g.Processing.Failing.Lasts, attemptTime)
 	if retries := float64(g.Config.Share.DeliveryLimit - 1); g.IsShareGroup() && (s.retries > retries || s.duration == scenario.Forever) {
-		return retrySchedule{retries: retries, duration: scaleDuration(attemptTime, retries), outcome: scenario.SkipRecord}
+		return retrySchedule{retries: retries, duration: timespan.Scale(attemptTime, retries), outcome: scenario.SkipRecord}
 	}
 	return s
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/share"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -41,7 +42,7 @@ func (sm *simulation) blockOnShareState(group int, g *consumerGroup) {
 				// A new leader cannot load the state, so it delivers no record that could be repeated.
 				keepsLeader := !isStopped(sm.leaderBeforeFault(own, i))
 				if failsAt := outage.from.Add(shareStateRetryTime()); isBelowMinISR && keepsLeader && failsAt < b.at.Add(stall) {
-					g.share.failingWrites[p] = append(g.share.failingWrites[p], timeSpan{failsAt, b.at.Add(stall)})
+					g.share.failingWrites[p] = append(g.share.failingWrites[p], timespan.Span{From: failsAt, To: b.at.Add(stall)})
 				}
 			}
 		}
@@ -114,7 +115,7 @@ func shareStateRetryTime() (sum time.Duration) {
 func (s *shareGroup) countFailedAcknowledgements(p int32, next sim.Time) {
 	x, failing := &s.partitions[p], time.Duration(0)
 	for _, w := range s.failingWrites[p] {
-		failing = max(failing, min(w.to, next).Sub(max(w.from, s.now)))
+		failing = max(failing, min(w.To, next).Sub(max(w.From, s.now)))
 	}
 	if failing == 0 || x.recordsVisibleAt > s.now {
 		return

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/failures"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/nodes"
@@ -326,9 +327,9 @@ func (sm *simulation) applyIncidentOutcome(at sim.Time, class *affectedPartition
 		*x.lasts = min(*x.lasts, max(0, loadEnd.Sub(at)-x.after)) // Count even a permanent outage only until the load ends.
 	}
 	limitStallsToRun(o, last.Sub(at))
-	t.LeaderlessTime += scaleDuration(o.LeaderlessTime, n) - sm.leaderlessCountedUntil.addAndReturnOverlap(class.partitions, at, o.LeaderlessTime)
-	t.UnderMinISRTime += scaleDuration(o.UnderMinISRTime, n) - sm.underMinISRCountedUntil.addAndReturnOverlap(class.partitions, at.Add(o.ISRShrinkDelay), o.UnderMinISRTime)
-	t.UnavailableTime += scaleDuration(o.UnavailableTime, n) - sm.unavailableCountedUntil.addAndReturnOverlap(class.partitions, at, o.UnavailableTime)
+	t.LeaderlessTime += timespan.Scale(o.LeaderlessTime, n) - sm.leaderlessCountedUntil.addAndReturnOverlap(class.partitions, at, o.LeaderlessTime)
+	t.UnderMinISRTime += timespan.Scale(o.UnderMinISRTime, n) - sm.underMinISRCountedUntil.addAndReturnOverlap(class.partitions, at.Add(o.ISRShrinkDelay), o.UnderMinISRTime)
+	t.UnavailableTime += timespan.Scale(o.UnavailableTime, n) - sm.unavailableCountedUntil.addAndReturnOverlap(class.partitions, at, o.UnavailableTime)
 	if o.FailoverTime > 0 {
 		t.FailoverTimes.Add(int64(o.FailoverTime), uint64(len(class.partitions)))
 	}
@@ -347,7 +348,7 @@ func (sm *simulation) applyIncidentOutcome(at sim.Time, class *affectedPartition
 		reroute.leaderlessAt = sm.advanceForShutdown(class, at.Add(stall.From), reroute.leaderlessAt)
 		for _, p := range class.partitions {
 			recovery.lostUntil = sm.leaderMachineLostUntil(p, at.Add(stall.From))
-			t.LongestProduceStall = max(t.LongestProduceStall, sm.stallPartition(p, timeSpan{at.Add(stall.From), at.Add(stall.To)}, reroute, recovery))
+			t.LongestProduceStall = max(t.LongestProduceStall, sm.stallPartition(p, timespan.Span{From: at.Add(stall.From), To: at.Add(stall.To)}, reroute, recovery))
 		}
 	}
 	sm.countExpiredAppends(at, class, o)
@@ -386,8 +387,6 @@ func (sm *simulation) recordUnhealthyPartitions(seriesIndex int, from sim.Time, 
 	}
 }
 
-func scaleDuration(d time.Duration, n float64) time.Duration { return time.Duration(float64(d) * n) }
-
 func roundToInt(v float64) int64 { return int64(v + 0.5) }
 
 // metadataRefreshDelay approximates how long a client needs to learn that the controller has fenced
@@ -412,25 +411,25 @@ func (sm *simulation) advanceForShutdown(class *affectedPartitionSet, stalledAt,
 // stallPartition records that writes to a partition were not acknowledged during the period gap,
 // and returns the longest wait of a record. others holds the times at which producers
 // without keys switch to other partitions.
-func (sm *simulation) stallPartition(p int32, gap timeSpan, others partitionRerouteTimes, recovery stallRecovery) (longest time.Duration) {
+func (sm *simulation) stallPartition(p int32, gap timespan.Span, others partitionRerouteTimes, recovery stallRecovery) (longest time.Duration) {
 	topic, number := sm.cluster.topicOf(p)
 	for i := range sm.streams {
 		s := &sm.streams[i]
 		if s.topicIndex != topic {
 			continue
 		}
-		until, waited := gap.to, sm.longestWaitBetweenCrashes(s, gap)
+		until, waited := gap.To, sm.longestWaitBetweenCrashes(s, gap)
 		if waited > 0 {
-			if drawn := sm.drawLongestWait(s, number, gap, recovery); waited < gap.to.Sub(gap.from) { // The warm-up or a crash shortens the wait.
+			if drawn := sm.drawLongestWait(s, number, gap, recovery); waited < gap.To.Sub(gap.From) { // The warm-up or a crash shortens the wait.
 				waited = min(waited, drawn)
 			} else {
 				waited = drawn
 			}
 		}
-		if reroute := others.rerouteTimeFor(&sm.spec.Producers[s.producerIndex]); reroute < gap.to {
+		if reroute := others.rerouteTimeFor(&sm.spec.Producers[s.producerIndex]); reroute < gap.To {
 			until = reroute
 			if limit := s.config.DeliveryTimeout; limit != scenario.Forever {
-				waited = min(waited, until.Sub(sm.measuredPartOf(gap).from)+limit)
+				waited = min(waited, until.Sub(sm.measuredPartOf(gap).From)+limit)
 			}
 		}
 		sm.recordStall(streamStall{gap, until, i, s.recordFractionOfPartition(number), waitsInBuffer, recovery.keepsLeader, number})

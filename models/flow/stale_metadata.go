@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -60,7 +61,7 @@ func (sm *simulation) newStaleMetadata(g *consumerGroup, b *brokerFault) *staleM
 			continue
 		}
 		m := &staleMember{noticedCount: noticed[i], wait: g.spec.Config.ConnectTimeout}
-		m.expiresAt = b.at.Add(scaleDuration(min(g.spec.Config.MetadataMaxAge, maxMetadataAge), random.Float64()))
+		m.expiresAt = b.at.Add(timespan.Scale(min(g.spec.Config.MetadataMaxAge, maxMetadataAge), random.Float64()))
 		if s.delaysAllAssigned {
 			// franz-go refreshes its metadata before it validates new positions (consumer.go listOrEpoch),
 			// and dials each broker twice (broker.go handleReq).
@@ -77,7 +78,7 @@ func (sm *simulation) newStaleMetadata(g *consumerGroup, b *brokerFault) *staleM
 func (sm *simulation) lostLeadersOf(g *scenario.Group, b *brokerFault) (positions []int) {
 	byPartition := map[int]int{}
 	for _, x := range sm.cluster.interimLeaders.periods {
-		if replicas := sm.cluster.replicasByPartition[x.partition]; x.from == b.at {
+		if replicas := sm.cluster.replicasByPartition[x.partition]; x.From == b.at {
 			byPartition[int(x.partition)] = 1 + slices.IndexFunc(b.brokers, func(id kafka.BrokerID) bool { return slices.Contains(replicas, id) })
 		}
 	}

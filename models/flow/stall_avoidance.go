@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -43,10 +44,10 @@ func (sm *simulation) avoidStalledPartitions(first, sharedCount int) {
 		if p := &sm.spec.Producers[s.producerIndex]; p.Keys.Count > 0 || p.Arrivals == scenario.SendAfterAck || sm.isHeldDuringCommits(s) {
 			continue
 		}
-		steered, avoidances := steering{stalled: map[int][]rateMultiple{}}, map[timeSpan]stallAvoidance{}
+		steered, avoidances := steering{stalled: map[int][]rateMultiple{}}, map[timespan.Span]stallAvoidance{}
 		for i, x := range stalls {
-			joining := timeSpan{x.from, x.stallsNewRecordsUntil}
-			if x.streamIndex != stream || joining.to.Sub(joining.from) < minAvoidedStall {
+			joining := timespan.Span{From: x.From, To: x.stallsNewRecordsUntil}
+			if x.streamIndex != stream || joining.To.Sub(joining.From) < minAvoidedStall {
 				continue
 			}
 			a, isKnown := avoidances[joining]
@@ -73,14 +74,14 @@ func (sm *simulation) splitAvoidedStall(index int, a *stallAvoidance) []rateMult
 	multiples := slices.Clone(a.phases)
 	for _, phase := range a.phases[:len(a.phases)-1] {
 		early := x
-		early.from, early.stallsNewRecordsUntil, early.recordFraction = phase.from, phase.to, x.recordFraction*phase.multiple
+		early.From, early.stallsNewRecordsUntil, early.recordFraction = phase.From, phase.To, x.recordFraction*phase.multiple
 		sm.writeStalls = append(sm.writeStalls, early)
 	}
-	sm.writeStalls[index].from = last.from
+	sm.writeStalls[index].From = last.From
 	sm.writeStalls[index].recordFraction *= last.multiple
-	if last.to < x.to { // The producer has learned that the partition has no leader.
-		multiples = append(multiples, rateMultiple{timeSpan{last.to, x.to}, a.leaderlessMultiple})
-		if x.from, x.stallsNewRecordsUntil, x.recordFraction = last.to, x.to, x.recordFraction*a.leaderlessMultiple; x.recordFraction > 0 {
+	if last.To < x.To { // The producer has learned that the partition has no leader.
+		multiples = append(multiples, rateMultiple{timespan.Span{From: last.To, To: x.To}, a.leaderlessMultiple})
+		if x.From, x.stallsNewRecordsUntil, x.recordFraction = last.To, x.To, x.recordFraction*a.leaderlessMultiple; x.recordFraction > 0 {
 			sm.writeStalls = append(sm.writeStalls, x)
 		}
 	}
@@ -91,14 +92,14 @@ func (sm *simulation) splitAvoidedStall(index int, a *stallAvoidance) []rateMult
 // given stalls.
 func (sm *simulation) avoidanceOf(x streamStall, stalls []streamStall) stallAvoidance {
 	s, until := &sm.streams[x.streamIndex], x.stallsNewRecordsUntil
-	p, seconds := &sm.spec.Producers[s.producerIndex], until.Sub(x.from).Seconds()
-	a := stallAvoidance{phases: []rateMultiple{{timeSpan{x.from, until}, 1}}}
+	p, seconds := &sm.spec.Producers[s.producerIndex], until.Sub(x.From).Seconds()
+	a := stallAvoidance{phases: []rateMultiple{{timespan.Span{From: x.From, To: until}, 1}}}
 	stalls = slices.DeleteFunc(slices.Clone(stalls), func(other streamStall) bool { return other.streamIndex != x.streamIndex })
-	stalledFraction := stalledFractionAt(stalls, x.from+(until-x.from)/2)
+	stalledFraction := stalledFractionAt(stalls, x.From+(until-x.From)/2)
 	if p.Client == scenario.Librdkafka && p.Partitioner == scenario.DefaultPartitioner { // It draws once more (stickyPartitionLibrdkafka).
 		a.leaderlessMultiple = min(1, stalledFraction)
 	}
-	rate := s.fractionOfProducerRate * s.offeredRecords(x.from, until) / seconds / float64(p.Instances)
+	rate := s.fractionOfProducerRate * s.offeredRecords(x.From, until) / seconds / float64(p.Instances)
 	if rate == 0 || stalledFraction == 0 || stalledFraction >= allRecordsFractionThreshold || p.Partitioner == scenario.DefaultPartitioner && p.Client != scenario.FranzGo && !s.config.AdaptivePartitioner {
 		return a
 	}
@@ -106,39 +107,39 @@ func (sm *simulation) avoidanceOf(x streamStall, stalls []streamStall) stallAvoi
 	sentBy := func(seconds float64) float64 { return evenRate * min(seconds, customPartitionerReactionTime.Seconds()) }
 	if p.Partitioner == scenario.DefaultPartitioner {
 		q := newStalledQueues(p, s, rate, stalledFraction)
-		q.blockOthers(stalls, timeSpan{x.from, until}, stalledFraction)
+		q.blockOthers(stalls, timespan.Span{From: x.From, To: until}, stalledFraction)
 		sentBy = q.simulate(seconds, rng.New(sm.seed, "producer/"+p.Name, "stalled partitions"))
 	}
 	growth := queueGrowth{
-		timeSpan: timeSpan{x.from, until}, evenRate: evenRate,
-		sentBy: func(at sim.Time) float64 { return sentBy(at.Sub(x.from).Seconds()) },
+		Span: timespan.Span{From: x.From, To: until}, evenRate: evenRate,
+		sentBy: func(at sim.Time) float64 { return sentBy(at.Sub(x.From).Seconds()) },
 	}
-	expiredUntil := expiryCutoff(p, x.timeSpan, sm.recordGapInBatch(s, x.partitionNumber, x.from))
+	expiredUntil := expiryCutoff(p, x.Span, sm.recordGapInBatch(s, x.partitionNumber, x.From))
 	capacity := sm.producers[s.producerIndex].bufferCapacityRecords() / (stalledFraction * float64(s.partitionCount))
-	a.phases = growth.phases(expiredUntil, x.from.Add(s.config.DeliveryTimeout), capacity)
+	a.phases = growth.phases(expiredUntil, x.From.Add(s.config.DeliveryTimeout), capacity)
 	return a
 }
 
 // queueGrowth describes the records that one producer instance sends to a stalled partition.
 type queueGrowth struct {
-	timeSpan                        // period in which new records join the stall
-	evenRate float64                // records per second without the stall
-	sentBy   func(sim.Time) float64 // with an unlimited buffer
+	timespan.Span                        // period in which new records join the stall
+	evenRate      float64                // records per second without the stall
+	sentBy        func(sim.Time) float64 // with an unlimited buffer
 }
 
 // phases divides the period into parts with a constant rate. The records that are sent before expiredUntil
 // expire, beginning at firstExpiry. capacity is the partition's share of the buffer, in records.
 func (q *queueGrowth) phases(expiredUntil, firstExpiry sim.Time, capacity float64) (phases []rateMultiple) {
-	from, ends := q.from, []sim.Time{min(expiredUntil, q.to), q.to}
+	from, ends := q.From, []sim.Time{min(expiredUntil, q.To), q.To}
 	// A queue is longest just before its first records expire. If it fills the buffer, the time matters.
-	if peakAt := min(q.to, firstExpiry); q.sentBy(peakAt) > capacity {
+	if peakAt := min(q.To, firstExpiry); q.sentBy(peakAt) > capacity {
 		ends = append(ends, firstTimeAbove(from, peakAt, capacity, q.sentBy), peakAt)
 	}
 	slices.Sort(ends)
 	for _, to := range ends {
 		if to > from {
 			multiple := (q.sentBy(to) - q.sentBy(from)) / (q.evenRate * to.Sub(from).Seconds())
-			phases, from = append(phases, rateMultiple{timeSpan{from, to}, multiple}), to
+			phases, from = append(phases, rateMultiple{timespan.Span{From: from, To: to}, multiple}), to
 		}
 	}
 	return phases
@@ -147,7 +148,7 @@ func (q *queueGrowth) phases(expiredUntil, firstExpiry sim.Time, capacity float6
 // stalledFractionAt returns the fraction of a stream's records that the given stalls cover at a time.
 func stalledFractionAt(stalls []streamStall, at sim.Time) (fraction float64) {
 	for i := range stalls {
-		if stalls[i].contains(at) {
+		if stalls[i].Contains(at) {
 			fraction += stalls[i].recordFraction
 		}
 	}
@@ -173,17 +174,17 @@ type blockedPhase struct{ untilSeconds, blockedCount float64 }
 
 // blockOthers adds the phases of the first half of a period in which more than the given fraction of the
 // records stalls.
-func (q *stalledQueues) blockOthers(stalls []streamStall, period timeSpan, stalledFraction float64) {
-	middle := period.from + (period.to-period.from)/2
-	times := []sim.Time{period.from, middle}
+func (q *stalledQueues) blockOthers(stalls []streamStall, period timespan.Span, stalledFraction float64) {
+	middle := period.From + (period.To-period.From)/2
+	times := []sim.Time{period.From, middle}
 	for i := range stalls {
-		times = append(times, max(period.from, min(stalls[i].from, middle)), max(period.from, min(stalls[i].to, middle)))
+		times = append(times, max(period.From, min(stalls[i].From, middle)), max(period.From, min(stalls[i].To, middle)))
 	}
 	slices.Sort(times)
 	times = slices.Compact(times)
 	for i, until := range times[1:] {
 		blocked := (min(1, stalledFractionAt(stalls, times[i])) - stalledFraction) / (1 - stalledFraction)
-		q.blockedPhases = append(q.blockedPhases, blockedPhase{until.Sub(period.from).Seconds(), q.healthyCount * max(0, blocked)})
+		q.blockedPhases = append(q.blockedPhases, blockedPhase{until.Sub(period.From).Seconds(), q.healthyCount * max(0, blocked)})
 	}
 }
 

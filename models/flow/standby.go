@@ -3,6 +3,7 @@ package flow
 import (
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -10,14 +11,14 @@ import (
 // standbyPeriods returns the periods in which a producer writes to its standby topic. A period
 // starts when nothing has been acknowledged for s.After and ends when the primary topics have been
 // healthy for s.Back.
-func (ps *producerState) standbyPeriods(s *scenario.Standby, loadEnd sim.Time) []timeSpan {
-	var periods []timeSpan
+func (ps *producerState) standbyPeriods(s *scenario.Standby, loadEnd sim.Time) []timespan.Span {
+	var periods []timespan.Span
 	for _, x := range ps.periodsWithoutAcks(loadEnd) {
-		if from := x.from.Add(s.After); from < x.to {
-			periods = append(periods, timeSpan{from, ps.failbackTime(s, x.to)})
+		if from := x.From.Add(s.After); from < x.To {
+			periods = append(periods, timespan.Span{From: from, To: ps.failbackTime(s, x.To)})
 		}
 	}
-	return unionSpans(periods)
+	return timespan.Union(periods)
 }
 
 // routeToStandbys determines the failovers before any write limit is computed, so that degradations,
@@ -45,14 +46,14 @@ func (sm *simulation) recordReroutedStalls() {
 		if !s.isRerouted {
 			continue
 		}
-		for _, y := range intersectSpans([]timeSpan{{x.from, x.stallsNewRecordsUntil}}, s.activePeriods) {
-			y.from = sm.measuredPartOf(y).from
-			waited := x.to.Sub(y.from)
+		for _, y := range timespan.Intersect([]timespan.Span{{From: x.From, To: x.stallsNewRecordsUntil}}, s.activePeriods) {
+			y.From = sm.measuredPartOf(y).From
+			waited := x.To.Sub(y.From)
 			if limit := sm.spec.Producers[s.producerIndex].Config.DeliveryTimeout; limit != scenario.Forever {
-				waited = min(waited, y.to.Sub(y.from)+limit)
+				waited = min(waited, y.To.Sub(y.From)+limit)
 			}
-			if p := &sm.spec.Producers[s.producerIndex]; p.Location != nil && len(intersectSpans([]timeSpan{{y.to, y.to + 1}}, sm.periodsAtLocation(p))) == 0 {
-				waited = min(waited, y.to.Sub(y.from)) // The instances went down with their region, so no record waits after the takeover.
+			if p := &sm.spec.Producers[s.producerIndex]; p.Location != nil && len(timespan.Intersect([]timespan.Span{{From: y.To, To: y.To + 1}}, sm.periodsAtLocation(p))) == 0 {
+				waited = min(waited, y.To.Sub(y.From)) // The instances went down with their region, so no record waits after the takeover.
 			}
 			sm.topicResults[s.topicIndex].LongestProduceStall = max(sm.topicResults[s.topicIndex].LongestProduceStall, waited)
 		}
@@ -64,8 +65,8 @@ func (ps *producerState) failbackTime(s *scenario.Standby, since sim.Time) sim.T
 	for stable := false; !stable; {
 		stable = true
 		for _, x := range ps.writeStalls {
-			if x.from < since.Add(s.Back) && x.to > since {
-				since, stable = x.to, false
+			if x.From < since.Add(s.Back) && x.To > since {
+				since, stable = x.To, false
 			}
 		}
 	}
@@ -78,40 +79,40 @@ const allRecordsFractionThreshold = 1 - 1e-6
 
 // periodsWithoutAcks returns the periods in which none of the producer's records are acknowledged, either
 // because all partitions stall or because stalled records fill the buffers.
-func (ps *producerState) periodsWithoutAcks(loadEnd sim.Time) []timeSpan {
-	var spans []timeSpan
+func (ps *producerState) periodsWithoutAcks(loadEnd sim.Time) []timespan.Span {
+	var spans []timespan.Span
 	for _, stalls := range ps.overlappingStalls() {
 		for _, full := range ps.fullBuffers(stalls, loadEnd) {
 			if len(full.drops) > 0 {
-				spans = append(spans, full.timeSpan)
+				spans = append(spans, full.Span)
 			}
 		}
 	}
 	boundaries := make([]sim.Time, 0, 2*len(ps.writeStalls))
 	for _, x := range ps.writeStalls {
-		boundaries = append(boundaries, x.from, x.to)
+		boundaries = append(boundaries, x.From, x.To)
 	}
 	slices.Sort(boundaries)
 	boundaries = slices.Compact(boundaries)
 	for i := 1; i < len(boundaries); i++ {
 		share := 0.0
 		for _, x := range ps.writeStalls {
-			if x.from <= boundaries[i-1] && boundaries[i] <= x.to {
+			if x.From <= boundaries[i-1] && boundaries[i] <= x.To {
 				share += x.recordFraction
 			}
 		}
 		if share >= allRecordsFractionThreshold {
-			spans = append(spans, timeSpan{boundaries[i-1], boundaries[i]})
+			spans = append(spans, timespan.Span{From: boundaries[i-1], To: boundaries[i]})
 		}
 	}
-	return unionSpans(spans)
+	return timespan.Union(spans)
 }
 
 // earliestStallStart returns the start of the earliest stall.
 func earliestStallStart(stalls []writeStall) sim.Time {
-	first := stalls[0].from
+	first := stalls[0].From
 	for _, x := range stalls {
-		first = min(first, x.from)
+		first = min(first, x.From)
 	}
 	return first
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -79,7 +80,7 @@ func (t *statefulGroupTracker) restorePartition(g *consumerGroup, p, member int3
 		return t.restoreEndByMember[member]
 	}
 	x := &g.partitions[p] // The member still has the state, so drop the redelivered records that it already includes.
-	x.backlog = slices.DeleteFunc(x.backlog, func(l recordRange) bool { return l.redelivered })
+	x.backlog = slices.DeleteFunc(x.backlog, func(l backlog.Range) bool { return l.Redelivered })
 	return at
 }
 

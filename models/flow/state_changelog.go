@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -57,7 +58,7 @@ func (r *changelogReader) updateRestoreTime(g *consumerGroup) {
 	}
 	rate, t := min(float64(g.spec.State.Restore), spare*leaders/float64(g.restoringMemberCount())), g.stateTracker
 	r.updatedAt, r.perLeader = g.now, traffic{networkOut: rate / leaders, diskRead: uncached * rate / leaders}
-	if t.restoreTime = scaleDuration(time.Second, bytes/float64(len(g.partitions))/rate); t.taskStores != nil {
+	if t.restoreTime = timespan.Scale(time.Second, bytes/float64(len(g.partitions))/rate); t.taskStores != nil {
 		t.taskStores.fullRestoreTime = t.restoreTime
 	}
 }
@@ -80,12 +81,12 @@ func (r *changelogReader) addRestore(from sim.Time, duration time.Duration) {
 		return
 	}
 	for i := len(r.loads) - 1; i >= 0; i-- {
-		if l := &r.loads[i]; l.to == from && l.uniformTraffic == r.perLeader {
-			l.to = from.Add(duration)
+		if l := &r.loads[i]; l.To == from && l.uniformTraffic == r.perLeader {
+			l.To = from.Add(duration)
 			return
 		}
 	}
-	r.loads = append(r.loads, extraBrokerLoad{timeSpan: timeSpan{from, from.Add(duration)}, brokers: r.leaders, uniformTraffic: r.perLeader, usesSpareCapacity: true})
+	r.loads = append(r.loads, extraBrokerLoad{Span: timespan.Span{From: from, To: from.Add(duration)}, brokers: r.leaders, uniformTraffic: r.perLeader, usesSpareCapacity: true})
 }
 
 // cancelRestores ends all recorded restores at the given time, so that they can be planned again.
@@ -93,9 +94,9 @@ func (r *changelogReader) cancelRestores(at sim.Time) {
 	if r == nil {
 		return
 	}
-	r.loads = slices.DeleteFunc(r.loads, func(l extraBrokerLoad) bool { return l.from >= at })
+	r.loads = slices.DeleteFunc(r.loads, func(l extraBrokerLoad) bool { return l.From >= at })
 	for i := range r.loads {
-		r.loads[i].to = min(r.loads[i].to, at)
+		r.loads[i].To = min(r.loads[i].To, at)
 	}
 }
 
@@ -113,7 +114,7 @@ func (r *changelogReader) longestRestore() (longest time.Duration) {
 		return 0
 	}
 	for i := range r.loads {
-		longest = max(longest, r.loads[i].to.Sub(r.loads[i].from))
+		longest = max(longest, r.loads[i].To.Sub(r.loads[i].From))
 	}
 	return longest
 }

@@ -3,6 +3,7 @@ package flow
 import (
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -24,11 +25,11 @@ type recordStream struct {
 	config                    *scenario.ProducerConfig // settings of the clients that write the record stream
 	meanRecordBytes           unit.Bytes               // mean record size on the wire, after compression
 	producerDelay             *producerDelay           // how long the records wait in the producer's backlog; nil if they never do
-	dropPeriods               []timeSpan               // periods of this run in which the producer drops records
+	dropPeriods               []timespan.Span          // periods of this run in which the producer drops records
 	steerings                 []steering               // stalls of this run during which the partitioner steers records
 	oversizedPeriods          []oversizedPeriod        // periods of this run in which some records are rejected as too large
 	isRerouted                bool                     // the producer writes to this topic only during activePeriods, due to failover or evacuation
-	activePeriods             []timeSpan               // periods in which the producer writes to this topic; used only if isRerouted is set
+	activePeriods             []timespan.Span          // periods in which the producer writes to this topic; used only if isRerouted is set
 	integralCache             [2]cachedIntegral        // the two most recently computed integrals of rateCurve
 	oldestCacheIndex          int                      // index of the older entry of integralCache
 }
@@ -73,7 +74,7 @@ func (s *recordStream) recordsBetween(from, to sim.Time) float64 {
 func (s *recordStream) sentRecords(from, to sim.Time) float64 {
 	n := s.offeredRecords(from, to)
 	for _, h := range s.dropPeriods {
-		if a, b := max(from, h.from), min(to, h.to); a < b {
+		if a, b := max(from, h.From), min(to, h.To); a < b {
 			n -= s.offeredRecords(a, b)
 		}
 	}
@@ -88,7 +89,7 @@ func (s *recordStream) offeredRecords(from, to sim.Time) float64 {
 	}
 	n := 0.0
 	for _, w := range s.activePeriods {
-		if a, b := max(from, w.from), min(to, w.to); a < b {
+		if a, b := max(from, w.From), min(to, w.To); a < b {
 			n += s.rateCurve.Integral(b) - s.rateCurve.Integral(a)
 		}
 	}
@@ -112,7 +113,7 @@ func (s *recordStream) cumulativeRecords(at sim.Time) float64 {
 
 // isActiveAt reports whether the producer writes to the stream's topic at the given time.
 func (s *recordStream) isActiveAt(at sim.Time) bool {
-	return !s.isRerouted || slices.ContainsFunc(s.activePeriods, func(w timeSpan) bool { return w.from <= at && at < w.to })
+	return !s.isRerouted || slices.ContainsFunc(s.activePeriods, func(w timespan.Span) bool { return w.From <= at && at < w.To })
 }
 
 // rateAt returns the record stream's records per second at the given time.
@@ -130,7 +131,7 @@ func (s *recordStream) peakRate(from, to sim.Time) float64 {
 	}
 	most := 0.0
 	for _, w := range s.activePeriods {
-		most = max(most, float64(s.rateCurve.MaxRate(max(from, w.from), min(to, w.to))))
+		most = max(most, float64(s.rateCurve.MaxRate(max(from, w.From), min(to, w.To))))
 	}
 	return s.fractionOfProducerRate * most
 }

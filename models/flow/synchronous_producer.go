@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/workload"
@@ -46,7 +48,7 @@ type synchronousInput struct {
 
 // A degradedLatency is the mean acknowledgement latency while a cluster is degraded.
 type degradedLatency struct {
-	timeSpan
+	timespan.Span
 	secondsPerRecord float64
 }
 
@@ -162,7 +164,7 @@ func (sm *simulation) degradedLatenciesOf(producer int) (all []degradedLatency) 
 			}
 		}
 		if rate > 0 {
-			all = append(all, degradedLatency{x.timeSpan, share/rate + sm.linkSecondsPerAck(&sm.spec.Producers[producer])})
+			all = append(all, degradedLatency{x.Span, share/rate + sm.linkSecondsPerAck(&sm.spec.Producers[producer])})
 		}
 	}
 	return all
@@ -206,26 +208,26 @@ func (sp *synchronousProducer) simulate() *workload.Curve {
 	end := sp.demand.End()
 	changes := append(sp.demand.Breakpoints(), sp.warmupEnd, end)
 	for i := range sp.stalls {
-		changes = append(changes, sp.stalls[i].from, sp.stalls[i].stallsNewRecordsUntil, sp.stalls[i].to)
+		changes = append(changes, sp.stalls[i].From, sp.stalls[i].stallsNewRecordsUntil, sp.stalls[i].To)
 	}
 	for _, x := range sp.degradedLatencies {
-		changes = append(changes, x.from, x.to)
+		changes = append(changes, x.From, x.To)
 	}
 	for _, c := range sp.crashes {
-		changes = append(changes, c.from, c.to)
+		changes = append(changes, c.From, c.To)
 	}
 	for _, l := range sp.limits {
-		changes = append(changes, l.from, l.to)
+		changes = append(changes, l.From, l.To)
 	}
 	slices.Sort(changes)
 	now := sim.Time(0)
 	for _, next := range changes {
 		for changedAt := now; now < min(next, end); {
-			step := timeSpan{now, min(next, end, now.Add(sp.stepLength(now, changedAt)))}
+			step := timespan.Span{From: now, To: min(next, end, now.Add(sp.stepLength(now, changedAt)))}
 			sp.applyCrashes(now)
 			sp.releaseInstances(step)
 			sp.runStep(step)
-			now = step.to
+			now = step.To
 		}
 	}
 	sp.outcome.offeredRate = sp.rate.curve()
@@ -235,7 +237,7 @@ func (sp *synchronousProducer) simulate() *workload.Curve {
 func (sp *synchronousProducer) stepLength(now, changedAt sim.Time) time.Duration {
 	duration := sp.demand.End().Sub(0)
 	length := max(time.Second, duration/minBacklogSteps)
-	isStalled := slices.ContainsFunc(sp.stalls, func(x blockingStall) bool { return x.contains(now) })
+	isStalled := slices.ContainsFunc(sp.stalls, func(x blockingStall) bool { return x.Contains(now) })
 	if isStalled {
 		length = min(length, max(duration/maxBacklogSteps, sp.spec.Config.DeliveryTimeout/stepsPerDeliveryTimeout))
 	}
@@ -256,19 +258,19 @@ func (sp *synchronousProducer) recordsPerPartitionChoice() float64 {
 
 // releaseInstances resumes the instances whose stall has ended or whose record expires. An instance
 // that keeps its partition blocks again with its next record.
-func (sp *synchronousProducer) releaseInstances(step timeSpan) {
-	middle, stays := step.from+(step.to-step.from)/2, 1-1/sp.recordsPerPartitionChoice()
+func (sp *synchronousProducer) releaseInstances(step timespan.Span) {
+	middle, stays := step.From+(step.To-step.From)/2, 1-1/sp.recordsPerPartitionChoice()
 	for i := range sp.stalls {
 		x, choosing := &sp.stalls[i], 0.0 // instances that are about to send a record to the stalled partitions
-		for len(x.waiting) > 0 && (x.to <= step.from || middle.Sub(x.waiting[0].since) > sp.spec.Config.DeliveryTimeout) {
-			choosing += sp.endWait(x.waiting[0], min(x.to, middle))
+		for len(x.waiting) > 0 && (x.To <= step.From || middle.Sub(x.waiting[0].since) > sp.spec.Config.DeliveryTimeout) {
+			choosing += sp.endWait(x.waiting[0], min(x.To, middle))
 			x.waiting = x.waiting[1:]
 		}
-		if x.from == step.from { // The instances that have just chosen a stalled partition block at once.
+		if x.From == step.From { // The instances that have just chosen a stalled partition block at once.
 			choosing = (float64(sp.spec.Instances) - sp.blockedInstances) * min(1, x.recordFraction)
 		}
-		if again := min(stays*choosing, sp.dueRecords); again > 0 && step.from < x.stallsNewRecordsUntil {
-			sp.block(x, step.from, again)
+		if again := min(stays*choosing, sp.dueRecords); again > 0 && step.From < x.stallsNewRecordsUntil {
+			sp.block(x, step.From, again)
 			sp.dueRecords, sp.resentRecords = sp.dueRecords-again, sp.resentRecords+again
 		}
 	}
@@ -278,13 +280,13 @@ func (sp *synchronousProducer) releaseInstances(step timeSpan) {
 // while they are down, and lose the records that wait for a stalled partition.
 func (sp *synchronousProducer) applyCrashes(now sim.Time) {
 	for i := range sp.crashes {
-		if c := &sp.crashes[i]; c.to == now && c.from < now {
+		if c := &sp.crashes[i]; c.To == now && c.From < now {
 			sp.unblock(float64(len(c.instances)))
 		}
 	}
 	for i := range sp.crashes {
 		c := &sp.crashes[i]
-		if c.from != now || c.to == now {
+		if c.From != now || c.To == now {
 			continue
 		}
 		sp.blockedInstances += float64(len(c.instances))
@@ -300,7 +302,7 @@ func (sp *synchronousProducer) applyCrashes(now sim.Time) {
 
 // unblock resumes instances, which then owe their share of the records that were not generated.
 func (sp *synchronousProducer) unblock(instances float64) {
-	due := sp.blockedRecords * instances / max(instances, sp.blockedInstances, recordCountEpsilon)
+	due := sp.blockedRecords * instances / max(instances, sp.blockedInstances, backlog.Epsilon)
 	sp.dueRecords, sp.blockedRecords, sp.blockedInstances = sp.dueRecords+due, sp.blockedRecords-due, max(0, sp.blockedInstances-instances)
 }
 
@@ -325,18 +327,18 @@ func (sp *synchronousProducer) endWait(w waitingInstances, at sim.Time) (expired
 
 // runStep generates the records of one step. Each choice of a partition blocks an instance with the
 // probability that the partition is stalled, so the number of active instances falls exponentially.
-func (sp *synchronousProducer) runStep(step timeSpan) {
-	seconds, instances := step.to.Sub(step.from).Seconds(), float64(sp.spec.Instances)
-	active, demand := max(recordCountEpsilon, instances-sp.blockedInstances), sp.demand.Integral(step.to)-sp.demand.Integral(step.from)
+func (sp *synchronousProducer) runStep(step timespan.Span) {
+	seconds, instances := step.To.Sub(step.From).Seconds(), float64(sp.spec.Instances)
+	active, demand := max(backlog.Epsilon, instances-sp.blockedInstances), sp.demand.Integral(step.To)-sp.demand.Integral(step.From)
 	latency := sp.secondsPerRecord
-	degraded := slices.IndexFunc(sp.degradedLatencies, func(x degradedLatency) bool { return x.contains(step.from) })
+	degraded := slices.IndexFunc(sp.degradedLatencies, func(x degradedLatency) bool { return x.Contains(step.From) })
 	if degraded >= 0 {
 		latency = max(latency, sp.degradedLatencies[degraded].secondsPerRecord)
 	}
 	wanted, fullSpeed := sp.dueRecords+demand*active/instances, active*seconds/latency
 	records := min(wanted, fullSpeed, sp.quota.beginStep(step), sp.maxAcceptedRecords(step))
 	busy := &sp.slowedDown
-	if records == wanted || step.from < sp.warmupEnd || degraded >= 0 { // Their latency comes from the baseline or the degraded cluster.
+	if records == wanted || step.From < sp.warmupEnd || degraded >= 0 { // Their latency comes from the baseline or the degraded cluster.
 		busy = new(busyInstances)
 	} else if records == fullSpeed {
 		busy = &sp.atFullSpeed
@@ -346,21 +348,21 @@ func (sp *synchronousProducer) runStep(step timeSpan) {
 	busy.records, busy.instanceSeconds = busy.records+records, busy.instanceSeconds+float64(active*seconds)
 	sp.dueRecords, sp.blockedRecords = max(0, sp.dueRecords+demand*active/instances-records), sp.blockedRecords+float64(demand*(1-active/instances))
 	if sp.quota.endStep(step, records) {
-		sp.outcome.throttledTime += step.to.Sub(step.from)
+		sp.outcome.throttledTime += step.To.Sub(step.From)
 	}
 	sp.rate.add(step, records+sp.resentRecords)
 	sp.resentRecords = 0
 }
 
 // maxAcceptedRecords returns the most records that the brokers accept in a step.
-func (sp *synchronousProducer) maxAcceptedRecords(step timeSpan) float64 {
+func (sp *synchronousProducer) maxAcceptedRecords(step timespan.Span) float64 {
 	records := math.Inf(1)
 	for _, rate := range sp.acceptedRates {
-		records = min(records, rate.Integral(step.to)-rate.Integral(step.from))
+		records = min(records, rate.Integral(step.To)-rate.Integral(step.From))
 	}
 	for _, l := range sp.limits {
-		if l.contains(step.from) {
-			records = min(records, l.maxRecordsPerSecond*step.to.Sub(step.from).Seconds())
+		if l.Contains(step.From) {
+			records = min(records, l.maxRecordsPerSecond*step.To.Sub(step.From).Seconds())
 		}
 	}
 	return records
@@ -368,9 +370,9 @@ func (sp *synchronousProducer) maxAcceptedRecords(step timeSpan) float64 {
 
 // blockInstances blocks the instances that choose a stalled partition in a step, in which they would
 // otherwise send the given records. It returns the mean fraction of the step that they are active.
-func (sp *synchronousProducer) blockInstances(step timeSpan, active, records float64) float64 {
+func (sp *synchronousProducer) blockInstances(step timespan.Span, active, records float64) float64 {
 	stalledFraction := func(x *blockingStall) float64 {
-		if x.from <= step.from && step.from < x.stallsNewRecordsUntil {
+		if x.From <= step.From && step.From < x.stallsNewRecordsUntil {
 			return x.recordFraction
 		}
 		return 0
@@ -384,7 +386,7 @@ func (sp *synchronousProducer) blockInstances(step timeSpan, active, records flo
 		return 1
 	}
 	blockedShare := -math.Expm1(-exposure)
-	at := step.from.Add(scaleDuration(step.to.Sub(step.from), min(0.5, 1/exposure)))
+	at := step.From.Add(timespan.Scale(step.To.Sub(step.From), min(0.5, 1/exposure)))
 	for i := range sp.stalls {
 		if f := stalledFraction(&sp.stalls[i]); f > 0 {
 			sp.block(&sp.stalls[i], at, active*blockedShare*f/stalled)
@@ -400,10 +402,10 @@ func (sp *synchronousProducer) finish(runEnd sim.Time) {
 	for i := range sp.stalls {
 		x := &sp.stalls[i]
 		for _, w := range x.waiting {
-			if x.to > runEnd && runEnd.Sub(w.since) <= sp.spec.Config.DeliveryTimeout {
+			if x.To > runEnd && runEnd.Sub(w.since) <= sp.spec.Config.DeliveryTimeout {
 				o.queuedRecords += w.count
 			} else {
-				sp.endWait(w, min(x.to, runEnd))
+				sp.endWait(w, min(x.To, runEnd))
 			}
 		}
 	}

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/tiered"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
@@ -88,7 +90,7 @@ func (r *remoteReadModel) updateLocalStarts(g *consumerGroup) bool {
 		rate := waiting / age.Seconds()
 		local, segment := sm.tieredLocalBytes(t, rate, r.meanUploadBacklog(g, k, g.now), g.now, meanRetentionExcess), topic.ClosedSegmentBytes(rate)
 		if waiting > local && rate*sm.logAge(t, g.now).Seconds() > segment {
-			r.localStarts[k], r.segmentBytes = g.now.Add(-scaleDuration(age, local/waiting)), max(r.segmentBytes, segment)
+			r.localStarts[k], r.segmentBytes = g.now.Add(-timespan.Scale(age, local/waiting)), max(r.segmentBytes, segment)
 		}
 	}
 	return r.segmentBytes > 0
@@ -198,7 +200,7 @@ func (r *remoteReadModel) remoteFraction(g *consumerGroup, m *consumer) float64 
 			remote += records
 		}
 	}
-	return remote / max(total, recordCountEpsilon)
+	return remote / max(total, backlog.Epsilon)
 }
 
 // limitMembers applies the rates of beginStep as fetch limits, and counts the bytes that are read.
@@ -218,7 +220,7 @@ func (r *remoteReadModel) limitMembers(g *consumerGroup, next sim.Time) {
 			g.fetchLimitedMembers = slices.Insert(g.fetchLimitedMembers, k, i)
 		}
 		if r.rates[i] > 0 && g.isPolling(i) {
-			records += float64(fraction * min(m.brokerBacklog.recordCount, g.maxThroughput(m)*next.Sub(g.now).Seconds()))
+			records += float64(fraction * min(m.brokerBacklog.Count(), g.maxThroughput(m)*next.Sub(g.now).Seconds()))
 			arrivals += float64(fraction * g.recordsArrivingFor(m))
 		}
 	}
@@ -231,21 +233,21 @@ func (r *remoteReadModel) recordReads(g *consumerGroup, next sim.Time, records, 
 	if records <= 0 {
 		return
 	}
-	if n := len(r.loads); n == 0 || r.loads[n-1].to < g.now.Add(-time.Minute) {
-		r.loads = append(r.loads, extraBrokerLoad{timeSpan: timeSpan{g.now, g.now}, brokers: r.simulation.cluster.brokersOf(g.spec.Cluster), usesSpareCapacity: true})
+	if n := len(r.loads); n == 0 || r.loads[n-1].To < g.now.Add(-time.Minute) {
+		r.loads = append(r.loads, extraBrokerLoad{Span: timespan.Span{From: g.now, To: g.now}, brokers: r.simulation.cluster.brokersOf(g.spec.Cluster), usesSpareCapacity: true})
 	}
 	l, bytes := &r.loads[len(r.loads)-1], float64(records*g.meanRecordBytes)
-	sum, step := l.uniformTraffic.scaled(l.to.Sub(l.from).Seconds()), traffic{networkIn: bytes, networkOut: (records - arrivals) * g.meanRecordBytes}
+	sum, step := l.uniformTraffic.scaled(l.To.Sub(l.From).Seconds()), traffic{networkIn: bytes, networkOut: (records - arrivals) * g.meanRecordBytes}
 	sum.add(step.scaled(1 / float64(len(l.brokers))))
-	l.uniformTraffic = *sum.scaled(1 / next.Sub(l.from).Seconds())
-	l.to, r.bytes = next, r.bytes+bytes
+	l.uniformTraffic = *sum.scaled(1 / next.Sub(l.From).Seconds())
+	l.To, r.bytes = next, r.bytes+bytes
 }
 
 // remoteReadRate returns the bytes per second that a broker reads from the object store.
 func (sm *simulation) remoteReadRate(b kafka.BrokerID, at sim.Time) (rate float64) {
 	for _, g := range sm.groups {
 		for i := range g.remoteReads.loads {
-			if l := &g.remoteReads.loads[i]; l.contains(at) && slices.Contains(l.brokers, b) {
+			if l := &g.remoteReads.loads[i]; l.Contains(at) && slices.Contains(l.brokers, b) {
 				rate += l.uniformTraffic.networkIn
 			}
 		}
@@ -256,7 +258,7 @@ func (sm *simulation) remoteReadRate(b kafka.BrokerID, at sim.Time) (rate float6
 // isRemote reports whether the oldest waiting record of a share partition is only in the object store.
 func (s *shareGroup) isRemote(p int32) bool {
 	x := &s.partitions[p]
-	return s.remoteReads.segmentBytes > 0 && min(x.blockedSince, oldestTimestamp(x.backlog, s.now)) < s.remoteReads.localStarts[x.topicIndex]
+	return s.remoteReads.segmentBytes > 0 && min(x.blockedSince, backlog.OldestTimestamp(x.backlog, s.now)) < s.remoteReads.localStarts[x.topicIndex]
 }
 
 // remoteFetchRate returns the records per second that a share partition can get from the object store.
@@ -281,7 +283,7 @@ func (sm *simulation) finishRemoteReads() {
 		r, shared := &g.remoteReads, 0.0
 		sm.extraLoads = append(sm.extraLoads, r.loads...)
 		for _, other := range sm.groups {
-			if o := &other.remoteReads; o != r && !r.sharesReaders && o.cluster == r.cluster && min(len(r.loads), len(o.loads)) > 0 && o.loads[0].from < r.loads[len(r.loads)-1].to && r.loads[0].from < o.loads[len(o.loads)-1].to {
+			if o := &other.remoteReads; o != r && !r.sharesReaders && o.cluster == r.cluster && min(len(r.loads), len(o.loads)) > 0 && o.loads[0].From < r.loads[len(r.loads)-1].To && r.loads[0].From < o.loads[len(o.loads)-1].To {
 				shared += o.peakUtilization
 			}
 		}

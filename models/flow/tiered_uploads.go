@@ -7,6 +7,7 @@ import (
 	"sort"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/tiered"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
@@ -173,7 +174,7 @@ func (sm *simulation) simulateUploads() {
 		to := min(change, from.Add(min(longest, max(time.Minute, from.Sub(lastChange)/4))))
 		u.addLogsOfNewlyTieredTopics(from)
 		sm.cluster.setPlacementToTime(from)
-		u.runStep(timeSpan{from, to})
+		u.runStep(timespan.Span{From: from, To: to})
 		if from = to; to == change {
 			lastChange = to
 		}
@@ -248,16 +249,16 @@ func (u *uploadSimulator) collectDemands(at sim.Time, written []float64, seconds
 	}
 }
 
-func (u *uploadSimulator) runStep(step timeSpan) {
-	seconds := step.to.Sub(step.from).Seconds()
+func (u *uploadSimulator) runStep(step timespan.Span) {
+	seconds := step.To.Sub(step.From).Seconds()
 	if len(u.uploads.samples) == 0 {
-		u.recordSample(step.from)
+		u.recordSample(step.From)
 	}
-	u.collectDemands(step.from, u.bytesByPartition(func(s *recordStream) float64 { return s.recordsBetween(step.from, step.to) }), seconds)
-	granted, load := make([]float64, len(u.brokers)), extraBrokerLoad{timeSpan: step, usesSpareCapacity: true}
+	u.collectDemands(step.From, u.bytesByPartition(func(s *recordStream) float64 { return s.recordsBetween(step.From, step.To) }), seconds)
+	granted, load := make([]float64, len(u.brokers)), extraBrokerLoad{Span: step, usesSpareCapacity: true}
 	for id := kafka.BrokerID(1); int(id) < len(u.brokers); id++ {
 		b := &u.brokers[id]
-		extra := u.extraUploadTraffic(id, step.from)
+		extra := u.extraUploadTraffic(id, step.From)
 		if granted[id] = b.written + extra.networkOut; math.Abs(extra.networkOut) >= 1 {
 			load.brokers, load.trafficByBroker = append(load.brokers, id), append(load.trafficByBroker, extra)
 		}
@@ -267,7 +268,7 @@ func (u *uploadSimulator) runStep(step timeSpan) {
 			u.backlog[d.partition] = 0
 		}
 	}
-	if u.recordSample(step.to); len(load.brokers) > 0 {
+	if u.recordSample(step.To); len(load.brokers) > 0 {
 		u.uploads.loads = append(u.uploads.loads, load)
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/controller"
@@ -21,13 +22,13 @@ type transactionOutages struct {
 // A coordinatorOutage is a period in which a producer instance's transaction coordinator does not
 // respond.
 type coordinatorOutage struct {
-	timeSpan
+	timespan.Span
 	producerIndex, instance int
 }
 
 // A markerOutage is a period in which some partitions of a topic cannot commit a transaction marker.
 type markerOutage struct {
-	timeSpan
+	timespan.Span
 	topicIndex        int
 	partitionFraction float64
 	hasLeader         bool // a leader still adds the partitions to transactions
@@ -54,7 +55,7 @@ func (sm *simulation) recordMarkerOutages(x *incident, classes []affectedPartiti
 		}
 		for _, stall := range o.ProduceStalls() {
 			sm.transactionOutages.markers = append(sm.transactionOutages.markers, markerOutage{
-				timeSpan: timeSpan{at.Add(stall.From), at.Add(stall.To)}, topicIndex: topic,
+				Span: timespan.Span{From: at.Add(stall.From), To: at.Add(stall.To)}, topicIndex: topic,
 				partitionFraction: float64(len(classes[i].partitions)) / float64(sm.spec.Topics[topic].Partitions),
 				hasLeader:         o.LeaderlessTime == 0 || classes[i].placement.HasUnaffectedReplica() && o.UnderMinISRTime > 0,
 			})
@@ -93,7 +94,7 @@ func (sm *simulation) sampleCoordinatorOutages(x *incident, draw int) error {
 			partition := int32(batch.CoordinatorPartitionFor(p.Name+"/"+strconv.Itoa(n), config.TransactionsPartitions))
 			if k := slices.IndexFunc(classes, func(c affectedPartitionSet) bool { return slices.Contains(c.partitions, partition) }); k >= 0 {
 				for _, stall := range outcomes[k].ProduceStalls() {
-					sm.transactionOutages.coordinators = append(sm.transactionOutages.coordinators, coordinatorOutage{timeSpan{at.Add(stall.From), at.Add(stall.To)}, i, n})
+					sm.transactionOutages.coordinators = append(sm.transactionOutages.coordinators, coordinatorOutage{timespan.Span{From: at.Add(stall.From), To: at.Add(stall.To)}, i, n})
 				}
 				sm.preferForReplay(&request, draw, outcomes[k].ProduceStall)
 			}

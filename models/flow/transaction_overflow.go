@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -23,26 +24,26 @@ func (sm *simulation) flushRate(w *producerState) float64 {
 //
 // A drop period applies to all instances. Each instance therefore gets a period that is shortened to its
 // share of the records, and moved back in time until it overlaps no other.
-func (ps *producerState) overflowPeriods(instances []instanceHistory, flushRate float64, runEnd sim.Time) []timeSpan {
-	var periods []timeSpan
+func (ps *producerState) overflowPeriods(instances []instanceHistory, flushRate float64, runEnd sim.Time) []timespan.Span {
+	var periods []timespan.Span
 	for _, x := range slices.Concat(instances...) {
-		if wasHeld := x.records.to <= x.sentAt; !wasHeld || x.sentAt > runEnd || ps.spec.Config.MaxBlock == scenario.Forever {
+		if wasHeld := x.records.To <= x.sentAt; !wasHeld || x.sentAt > runEnd || ps.spec.Config.MaxBlock == scenario.Forever {
 			continue
 		}
 		admitted := float64(ps.spec.Instances) * ps.admittedAfterCommit(&x, flushRate)
-		heldUntil := func(at sim.Time) float64 { return ps.offeredRecords(x.records.from, at) }
-		if heldUntil(x.records.to) > admitted {
-			periods = append(periods, timeSpan{firstTimeAbove(x.records.from, x.records.to, admitted, heldUntil), x.records.to})
+		heldUntil := func(at sim.Time) float64 { return ps.offeredRecords(x.records.From, at) }
+		if heldUntil(x.records.To) > admitted {
+			periods = append(periods, timespan.Span{From: firstTimeAbove(x.records.From, x.records.To, admitted, heldUntil), To: x.records.To})
 		}
 	}
-	slices.SortStableFunc(periods, func(a, b timeSpan) int { return cmp.Compare(b.to, a.to) })
+	slices.SortStableFunc(periods, func(a, b timespan.Span) int { return cmp.Compare(b.To, a.To) })
 	end := sim.Never
 	for i, x := range periods {
-		end = min(end, x.to)
-		periods[i] = timeSpan{end.Add(-x.to.Sub(x.from) / time.Duration(len(instances))), end}
-		end = periods[i].from
+		end = min(end, x.To)
+		periods[i] = timespan.Span{From: end.Add(-x.To.Sub(x.From) / time.Duration(len(instances))), To: end}
+		end = periods[i].From
 	}
-	return unionSpans(periods)
+	return timespan.Union(periods)
 }
 
 // admittedAfterCommit returns how many held records enter the buffer of one instance within max.block.ms

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -14,9 +16,9 @@ import (
 type transactionalInstance struct {
 	client             *producerState
 	partitionStalls    []writeStall
-	markerOutages      []markerOutage // partitionFraction is relative to all records of the client
-	coordinatorOutages []timeSpan     // including the periods in which markers are pending
-	checkInterval      time.Duration  // how often the coordinator looks for transactions that have timed out
+	markerOutages      []markerOutage  // partitionFraction is relative to all records of the client
+	coordinatorOutages []timespan.Span // including the periods in which markers are pending
+	checkInterval      time.Duration   // how often the coordinator looks for transactions that have timed out
 	runEnd             sim.Time
 	random             *rng.Stream
 }
@@ -24,15 +26,15 @@ type transactionalInstance struct {
 // A delayedTransaction is a transaction that waits for an outage, or whose records have waited for the
 // previous transaction.
 type delayedTransaction struct {
-	records            timeSpan // when its records were offered
-	sentAt             sim.Time // when it began
-	stalledAt          sim.Time // when it sent the first record that stalls
-	stalledRecordsFrom sim.Time // earlier records are acknowledged without delay
-	earliestBlockAt    sim.Time // its stall blocks no consumer before this time
-	stalledFraction    float64  // fraction of its records that are not acknowledged before flushedAt
-	flushedAt          sim.Time // when its last record is acknowledged or expires
-	decidedAt          sim.Time // when the coordinator commits or aborts it
-	endedAt            sim.Time // when the application can begin the next transaction
+	records            timespan.Span // when its records were offered
+	sentAt             sim.Time      // when it began
+	stalledAt          sim.Time      // when it sent the first record that stalls
+	stalledRecordsFrom sim.Time      // earlier records are acknowledged without delay
+	earliestBlockAt    sim.Time      // its stall blocks no consumer before this time
+	stalledFraction    float64       // fraction of its records that are not acknowledged before flushedAt
+	flushedAt          sim.Time      // when its last record is acknowledged or expires
+	decidedAt          sim.Time      // when the coordinator commits or aborts it
+	endedAt            sim.Time      // when the application can begin the next transaction
 	isAborted          bool
 }
 
@@ -50,10 +52,10 @@ func (t *transactionalInstance) simulate() (list []delayedTransaction) {
 		for {
 			t.flush(&x, trigger)
 			t.end(&x)
-			if list, now = append(list, x), x.endedAt; now <= x.records.to {
+			if list, now = append(list, x), x.endedAt; now <= x.records.To {
 				break
 			}
-			x, trigger = delayedTransaction{records: timeSpan{x.records.to, now}, sentAt: now, stalledAt: now, stalledRecordsFrom: x.records.to, earliestBlockAt: x.earliestBlockAt}, nil
+			x, trigger = delayedTransaction{records: timespan.Span{From: x.records.To, To: now}, sentAt: now, stalledAt: now, stalledRecordsFrom: x.records.To, earliestBlockAt: x.earliestBlockAt}, nil
 		}
 	}
 }
@@ -63,7 +65,7 @@ func (t *transactionalInstance) simulate() (list []delayedTransaction) {
 func (t *transactionalInstance) stalls() []writeStall {
 	all := slices.Clone(t.partitionStalls)
 	for _, x := range t.coordinatorOutages {
-		all = append(all, writeStall{timeSpan: x, stallsNewRecordsUntil: x.to, recordFraction: 1})
+		all = append(all, writeStall{Span: x, stallsNewRecordsUntil: x.To, recordFraction: 1})
 	}
 	return all
 }
@@ -75,12 +77,14 @@ func (t *transactionalInstance) nextStalledTransaction(now sim.Time) (x delayedT
 	stalls := t.stalls()
 	for i := range stalls {
 		s := &stalls[i]
-		from, until := max(now, s.from), min(s.stallsNewRecordsUntil, x.stalledAt)
+		from, until := max(now, s.From), min(s.stallsNewRecordsUntil, x.stalledAt)
 		if from >= until {
 			continue
 		}
-		if needed := t.random.Exp(); t.meanStalledChoices(timeSpan{from, until}, s.recordFraction) > needed {
-			x.stalledAt, trigger = firstTimeAbove(from, until, needed, func(at sim.Time) float64 { return t.meanStalledChoices(timeSpan{from, at}, s.recordFraction) }), s
+		if needed := t.random.Exp(); t.meanStalledChoices(timespan.Span{From: from, To: until}, s.recordFraction) > needed {
+			x.stalledAt, trigger = firstTimeAbove(from, until, needed, func(at sim.Time) float64 {
+				return t.meanStalledChoices(timespan.Span{From: from, To: at}, s.recordFraction)
+			}), s
 		}
 	}
 	if trigger == nil {
@@ -92,20 +96,20 @@ func (t *transactionalInstance) nextStalledTransaction(now sim.Time) (x delayedT
 	rate := float64(t.client.rateCurve.Rate(x.stalledAt-1)) / float64(t.client.spec.Instances)
 	cycle := every + time.Duration(min(1/rate, x.stalledAt.Sub(now).Seconds())*float64(time.Second))
 	x.sentAt = max(now, x.stalledAt.Add(-max(0, t.random.UniformDuration(0, cycle)-(cycle-every))))
-	x.records = timeSpan{max(now, x.sentAt.Add(every-cycle)), x.sentAt.Add(every)}
+	x.records = timespan.Span{From: max(now, x.sentAt.Add(every-cycle)), To: x.sentAt.Add(every)}
 	x.stalledRecordsFrom = max(now, x.stalledAt.Add(every-cycle))
-	x.earliestBlockAt = max(now, trigger.from.Add(-every-stallTimingError))
+	x.earliestBlockAt = max(now, trigger.From.Add(-every-stallTimingError))
 	return x, trigger
 }
 
 // meanStalledChoices returns how often the instance is expected to choose one of a fraction of the
 // partitions for the records of a period. Without keys, it chooses once per batch.
-func (t *transactionalInstance) meanStalledChoices(period timeSpan, fraction float64) float64 {
-	if period.to <= period.from {
+func (t *transactionalInstance) meanStalledChoices(period timespan.Span, fraction float64) float64 {
+	if period.To <= period.From {
 		return 0
 	}
 	spec := t.client.spec
-	records := t.client.offeredRecords(period.from, period.to) / float64(spec.Instances)
+	records := t.client.offeredRecords(period.From, period.To) / float64(spec.Instances)
 	if spec.Keys.Count == 0 && fraction < allRecordsFractionThreshold {
 		records = min(records, 1+records/recordsPerFullBatch(spec))
 	}
@@ -118,15 +122,15 @@ func (t *transactionalInstance) flush(x *delayedTransaction, trigger *writeStall
 	x.flushedAt = x.sentAt
 	for _, s := range t.stalls() {
 		isTrigger := trigger != nil && s.hasSameTimesAs(trigger) && s.recordFraction == trigger.recordFraction
-		if s.from > x.records.to || s.stallsNewRecordsUntil <= x.stalledAt && !isTrigger {
+		if s.From > x.records.To || s.stallsNewRecordsUntil <= x.stalledAt && !isTrigger {
 			continue
 		}
 		exposed := x.records
 		if trigger != nil {
-			exposed.from = max(x.stalledAt, s.from)
+			exposed.From = max(x.stalledAt, s.From)
 		}
 		if isTrigger || t.meanStalledChoices(exposed, s.recordFraction) > t.random.Exp() {
-			x.stalledFraction, x.flushedAt = min(1, x.stalledFraction+s.recordFraction), max(x.flushedAt, s.to)
+			x.stalledFraction, x.flushedAt = min(1, x.stalledFraction+s.recordFraction), max(x.flushedAt, s.To)
 		}
 	}
 	if expiresAt := x.stalledAt.Add(t.client.spec.Config.DeliveryTimeout); expiresAt < min(x.flushedAt, t.runEnd) {
@@ -138,23 +142,23 @@ func (t *transactionalInstance) flush(x *delayedTransaction, trigger *writeStall
 // ending a transaction or beginning the next one, just as a coordinator outage does (abortFailedTxn in
 // models/batch).
 func (t *transactionalInstance) end(x *delayedTransaction) {
-	x.decidedAt = t.coordinatorAvailableAt(max(x.flushedAt, x.records.to))
+	x.decidedAt = t.coordinatorAvailableAt(max(x.flushedAt, x.records.To))
 	timesOutAt := t.coordinatorAvailableAt(t.coordinatorAvailableAt(x.sentAt).Add(t.client.spec.Config.TransactionTimeout)).Add(t.random.UniformDuration(0, t.checkInterval))
 	x.endedAt = x.decidedAt
 	if timesOutAt < min(x.flushedAt, t.runEnd) {
 		x.decidedAt, x.isAborted = timesOutAt, true
 	}
 	if x.isAborted {
-		t.coordinatorOutages = unionSpans(append(t.coordinatorOutages, timeSpan{x.decidedAt + 1, t.markersWrittenAt(x)}))
+		t.coordinatorOutages = timespan.Union(append(t.coordinatorOutages, timespan.Span{From: x.decidedAt + 1, To: t.markersWrittenAt(x)}))
 		x.endedAt = t.coordinatorAvailableAt(x.endedAt)
 	}
-	x.endedAt = min(x.endedAt, max(x.records.to, t.runEnd+1))
+	x.endedAt = min(x.endedAt, max(x.records.To, t.runEnd+1))
 }
 
 // coordinatorAvailableAt returns the first time from at on at which the coordinator accepts requests.
 func (t *transactionalInstance) coordinatorAvailableAt(at sim.Time) sim.Time {
-	if i := slices.IndexFunc(t.coordinatorOutages, func(x timeSpan) bool { return x.contains(at) }); i >= 0 {
-		return t.coordinatorOutages[i].to
+	if i := slices.IndexFunc(t.coordinatorOutages, func(x timespan.Span) bool { return x.Contains(at) }); i >= 0 {
+		return t.coordinatorOutages[i].To
 	}
 	return at
 }
@@ -165,11 +169,11 @@ func (t *transactionalInstance) markersWrittenAt(x *delayedTransaction) sim.Time
 	at, withLeader, choices := x.decidedAt, 0.0, 0.0
 	for _, m := range t.markerOutages {
 		switch {
-		case !m.contains(x.decidedAt):
+		case !m.Contains(x.decidedAt):
 		case m.hasLeader:
-			at, withLeader, choices = max(at, m.to), withLeader+m.partitionFraction, choices+t.meanStalledChoices(x.records, m.partitionFraction)
-		case x.sentAt < m.from:
-			at, choices = max(at, m.to), choices+t.meanStalledChoices(timeSpan{x.records.from, m.from}, m.partitionFraction)
+			at, withLeader, choices = max(at, m.To), withLeader+m.partitionFraction, choices+t.meanStalledChoices(x.records, m.partitionFraction)
+		case x.sentAt < m.From:
+			at, choices = max(at, m.To), choices+t.meanStalledChoices(timespan.Span{From: x.records.From, To: m.From}, m.partitionFraction)
 		}
 	}
 	// One record is known to have stalled, and any of the others may have chosen such a partition too.
@@ -182,9 +186,9 @@ func (t *transactionalInstance) markersWrittenAt(x *delayedTransaction) sim.Time
 // stalledFractionAt returns the fraction of the records whose partitions stall at the given time. It is
 // never 0.
 func (t *transactionalInstance) stalledFractionAt(at sim.Time) float64 {
-	fraction := recordCountEpsilon
+	fraction := backlog.Epsilon
 	for _, s := range t.partitionStalls {
-		if s.contains(at) {
+		if s.Contains(at) {
 			fraction += s.recordFraction
 		}
 	}

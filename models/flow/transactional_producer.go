@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -59,7 +60,7 @@ func (sm *simulation) simulateTransactions(client int) (histories []instanceHist
 	w, merged := &sm.producers[client], producerState{}
 	for _, x := range sm.writeStalls {
 		if s := &sm.streams[x.streamIndex]; s.producerClientIndex == client {
-			merged.addStall(writeStall{x.timeSpan, x.stallsNewRecordsUntil, s.fractionOfProducerRate * x.recordFraction, x.kind, topicMix{}, stalledBatches{}})
+			merged.addStall(writeStall{x.Span, x.stallsNewRecordsUntil, s.fractionOfProducerRate * x.recordFraction, x.kind, topicMix{}, stalledBatches{}})
 		}
 	}
 	_, runEnd := sm.loadAndRunEnd()
@@ -74,13 +75,13 @@ func (sm *simulation) simulateTransactions(client int) (histories []instanceHist
 		}
 	}
 	for n := range simulatedInstanceCount(w.spec) {
-		var outages []timeSpan
+		var outages []timespan.Span
 		for _, x := range sm.transactionOutages.coordinators {
 			if x.producerIndex == client && x.instance == n { // A producer's client for its primary cluster has the producer's index.
-				outages = append(outages, x.timeSpan)
+				outages = append(outages, x.Span)
 			}
 		}
-		t.coordinatorOutages = unionSpans(outages)
+		t.coordinatorOutages = timespan.Union(outages)
 		histories = append(histories, t.simulate())
 	}
 	return histories
@@ -94,12 +95,12 @@ func (sm *simulation) recordTransactionStalls(stream int, h instanceHistory, sha
 		from, stalled, kind := x.stalledRecordsFrom, x.stalledFraction, waitsForCommit
 		if x.isAborted {
 			if kind = failsInTransaction; losesAll {
-				from, stalled = x.records.from, 1
+				from, stalled = x.records.From, 1
 			}
 		}
-		sm.recordStall(streamStall{timeSpan{from, x.flushedAt}, min(x.records.to, x.flushedAt), stream, share * stalled, kind, false, noIndex})
-		if x.records.to <= x.sentAt { // The other records have waited for the previous transaction.
-			sm.recordStall(streamStall{timeSpan{x.records.from, x.sentAt}, x.records.to, stream, share * (1 - stalled), waitsForCommit, false, noIndex})
+		sm.recordStall(streamStall{timespan.Span{From: from, To: x.flushedAt}, min(x.records.To, x.flushedAt), stream, share * stalled, kind, false, noIndex})
+		if x.records.To <= x.sentAt { // The other records have waited for the previous transaction.
+			sm.recordStall(streamStall{timespan.Span{From: x.records.From, To: x.sentAt}, x.records.To, stream, share * (1 - stalled), waitsForCommit, false, noIndex})
 		}
 	}
 }
@@ -111,17 +112,17 @@ func (sm *simulation) holdBackReadsOfOpenTransactions(s *recordStream, instances
 	random := rng.New(sm.seed, "producer/"+spec.Name, "open transactions")
 	delayed := slices.Concat(instances...)
 	for partition := range s.partitionCount {
-		var open []timeSpan
+		var open []timespan.Span
 		for _, x := range delayed {
 			appended := x.records
 			if x.stalledFraction >= allRecordsFractionThreshold { // Nothing is appended once the coordinator is down.
-				appended.to = x.stalledRecordsFrom
+				appended.To = x.stalledRecordsFrom
 			}
-			if x.decidedAt > x.records.to && random.Float64() < s.chanceOfWriting(spec, partition, s.recordsBetween(appended.from, appended.to)/float64(len(instances))) {
-				open = append(open, timeSpan{x.sentAt, x.decidedAt})
+			if x.decidedAt > x.records.To && random.Float64() < s.chanceOfWriting(spec, partition, s.recordsBetween(appended.From, appended.To)/float64(len(instances))) {
+				open = append(open, timespan.Span{From: x.sentAt, To: x.decidedAt})
 			}
 		}
-		for _, span := range unionSpans(open) {
+		for _, span := range timespan.Union(open) {
 			sm.holdBackCommittedReads(s.topicIndex, partition, span)
 		}
 	}
@@ -140,13 +141,13 @@ func (sm *simulation) longestCommonWait(streams []int, shares []instanceShare) (
 	if len(streams) == 0 || slices.ContainsFunc(streams, func(i int) bool { return sm.streams[i].isRerouted }) { // See recordReroutedStalls.
 		return 0
 	}
-	common := []timeSpan{{sim.Time(sm.spec.Warmup), sim.Never}}
+	common := []timespan.Span{{From: sim.Time(sm.spec.Warmup), To: sim.Never}}
 	for _, s := range shares {
-		var waits []timeSpan
+		var waits []timespan.Span
 		for _, x := range s.history.readOutages(false, sim.Never) {
-			waits = append(waits, timeSpan{x.from, x.recordsVisibleAt})
+			waits = append(waits, timespan.Span{From: x.from, To: x.recordsVisibleAt})
 		}
-		common = intersectSpans(common, waits)
+		common = timespan.Intersect(common, waits)
 	}
 	for _, x := range common {
 		longest = max(longest, sm.longestWaitBetweenCrashes(&sm.streams[streams[0]], x))
@@ -187,7 +188,7 @@ func (sm *simulation) delayReadsOfHeldRecords(topic int, shares []instanceShare)
 func (h instanceHistory) abortsDuringOutage(outages []readOutage, partition int32) bool {
 	return slices.ContainsFunc(h, func(x delayedTransaction) bool {
 		return x.isAborted && slices.ContainsFunc(outages, func(o readOutage) bool {
-			return o.partition == partition && timeSpan{o.from, o.recordsVisibleAt}.contains(x.decidedAt)
+			return o.partition == partition && timespan.Span{From: o.from, To: o.recordsVisibleAt}.Contains(x.decidedAt)
 		})
 	})
 }
@@ -195,7 +196,7 @@ func (h instanceHistory) abortsDuringOutage(outages []readOutage, partition int3
 // longestWait returns the longest time for which the instance holds records back.
 func (h instanceHistory) longestWait() (longest time.Duration) {
 	for _, x := range h {
-		longest = max(longest, x.sentAt.Sub(x.records.from))
+		longest = max(longest, x.sentAt.Sub(x.records.From))
 	}
 	return longest
 }
@@ -205,19 +206,19 @@ func (h instanceHistory) longestWait() (longest time.Duration) {
 func (h instanceHistory) readOutages(needsCommit bool, runEnd sim.Time) (outages []readOutage) {
 	outage := readOutage{from: sim.Never}
 	for _, x := range h {
-		outage.from = min(outage.from, x.records.from)
-		if isHidden := needsCommit || x.stalledFraction >= allRecordsFractionThreshold; isHidden && x.endedAt > x.records.to { // The wait continues with the next transaction.
+		outage.from = min(outage.from, x.records.From)
+		if isHidden := needsCommit || x.stalledFraction >= allRecordsFractionThreshold; isHidden && x.endedAt > x.records.To { // The wait continues with the next transaction.
 			if x.isAborted {
 				// Begin before the sampled outages and the open transactions of other instances, because
 				// the cutoff does not apply to records that have already arrived in a blocked partition.
-				outage.from, outage.producerExpiryCutoff = min(outage.from, x.earliestBlockAt), x.records.to
+				outage.from, outage.producerExpiryCutoff = min(outage.from, x.earliestBlockAt), x.records.To
 			}
 			continue
 		}
 		if outage.recordsVisibleAt = x.sentAt; x.sentAt > runEnd { // The producer still has the records, so the group does not count them.
 			outage.producerExpiryCutoff = x.sentAt
 		}
-		if x.records.to <= x.sentAt {
+		if x.records.To <= x.sentAt {
 			outages = append(outages, outage)
 		}
 		outage = readOutage{from: sim.Never}

@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -93,25 +94,13 @@ func (g *consumerGroup) truncateBacklogs(all []truncation, at sim.Time) {
 			continue
 		}
 		g.identicalMemberSetsStale = true
-		m.brokerBacklog.removeNewest(records, func(partition int32) float64 {
-			if partition == allPartitions {
+		m.brokerBacklog.RemoveNewest(records, func(partition int32) float64 {
+			if partition == backlog.AllPartitions {
 				return min(1, share)
 			}
 			return min(1, math.Ceil(truncated[partition]))
 		})
 	}
-}
-
-// removeNewest removes up to the given number of records from the back of the queue. share returns
-// the fraction of a range that may be removed, by the range's partition.
-func (q *recordQueue) removeNewest(records float64, share func(partition int32) float64) {
-	ranges := q.ranges[q.headIndex:]
-	for k := range slices.Backward(ranges) {
-		l := &ranges[k]
-		removed := min(records, float64(share(l.partition)*l.count))
-		l.count, records = l.count-removed, records-removed
-	}
-	q.setRanges(slices.DeleteFunc(ranges, func(l recordRange) bool { return l.count <= recordCountEpsilon }))
 }
 
 func (sm *simulation) isMirrored(topic int) bool {
@@ -132,7 +121,7 @@ func (g *consumerGroup) unfetchedRecords(k int) float64 {
 		total += backlogs[i]
 	}
 	for _, i := range g.laggingMembers {
-		fetched += g.members[i].fetchBuffer.recordCount + g.members[i].pollRecordCount
+		fetched += g.members[i].fetchBuffer.Count() + g.members[i].pollRecordCount
 	}
 	if total <= fetched {
 		return 0

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/windows"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -41,7 +43,7 @@ func (h *recordHistogram) add(from, to sim.Time, records float64) { h.addBehind(
 
 // addBehind is like add for records that newer ones have overtaken, up to the given stream time.
 func (h *recordHistogram) addBehind(from, to sim.Time, records float64, streamTime sim.Time) {
-	if h == nil || records <= recordCountEpsilon {
+	if h == nil || records <= backlog.Epsilon {
 		return
 	}
 	from = max(0, from)
@@ -62,7 +64,7 @@ func (h *recordHistogram) disturbances(kind windows.DisturbanceKind, scale float
 	streamTime := sim.Time(0) // of the last of the adjacent bins that the current bin belongs to
 	for _, bin := range slices.Backward(slices.Sorted(maps.Keys(h.bins))) {
 		input := recordsBetween(bin, bin+h.binWidth)
-		if input <= recordCountEpsilon {
+		if input <= backlog.Epsilon {
 			continue
 		}
 		share := min(1, scale*h.bins[bin].records/input)
@@ -84,18 +86,18 @@ func fixedStreamTime(at sim.Time) func(sim.Time, *rng.Stream) sim.Time {
 
 // A laggingReplay relates the records that a lagging member processed after its last commit to their
 // event times. A backlog holds these records with the times at which they were processed.
-type laggingReplay struct{ processed, written timeSpan }
+type laggingReplay struct{ processed, written timespan.Span }
 
 // noteLaggingReplay finds the event times of the records that a lagging member processed in a period
 // and did not commit. They directly precede the partition's oldest unprocessed record.
-func (g *consumerGroup) noteLaggingReplay(x *groupPartition, processed timeSpan, records float64) {
-	if g.metrics.replayedRecords == nil || processed.to <= processed.from {
+func (g *consumerGroup) noteLaggingReplay(x *groupPartition, processed timespan.Span, records float64) {
+	if g.metrics.replayedRecords == nil || processed.To <= processed.From {
 		return
 	}
-	to, rate := processed.to, 0.0
+	to, rate := processed.To, 0.0
 	for _, l := range x.backlog {
-		if l.count > recordCountEpsilon && (l.from != processed.from || l.to != processed.to) {
-			to = min(to, l.from)
+		if l.Count > backlog.Epsilon && (l.From != processed.From || l.To != processed.To) {
+			to = min(to, l.From)
 		}
 	}
 	for k := range g.streams {
@@ -104,18 +106,18 @@ func (g *consumerGroup) noteLaggingReplay(x *groupPartition, processed timeSpan,
 		}
 	}
 	if rate > 0 {
-		x.laggingReplay = laggingReplay{processed, timeSpan{to.Add(-scaleDuration(time.Second, min(records/rate, to.Sub(0).Seconds()))), to}}
+		x.laggingReplay = laggingReplay{processed, timespan.Span{From: to.Add(-timespan.Scale(time.Second, min(records/rate, to.Sub(0).Seconds()))), To: to}}
 	}
 }
 
 // noteReplay notes the event times of records that the group processes again. streamTime is that of
 // their output partition if the group merges partitions, and otherwise 0.
-func (g *consumerGroup) noteReplay(l *recordRange, records float64, streamTime sim.Time) {
-	from, to := l.from, l.to
-	if l.partition != allPartitions {
-		if r := g.partitions[l.partition].laggingReplay; r.processed.from <= from && to <= r.processed.to && r.processed.from < r.processed.to {
+func (g *consumerGroup) noteReplay(l *backlog.Range, records float64, streamTime sim.Time) {
+	from, to := l.From, l.To
+	if l.Partition != backlog.AllPartitions {
+		if r := g.partitions[l.Partition].laggingReplay; r.processed.From <= from && to <= r.processed.To && r.processed.From < r.processed.To {
 			convert := func(at sim.Time) sim.Time {
-				return r.written.from.Add(scaleDuration(r.written.to.Sub(r.written.from), float64(at-r.processed.from)/float64(r.processed.to-r.processed.from)))
+				return r.written.From.Add(timespan.Scale(r.written.To.Sub(r.written.From), float64(at-r.processed.From)/float64(r.processed.To-r.processed.From)))
 			}
 			from, to = convert(from), convert(to)
 		}
@@ -125,9 +127,9 @@ func (g *consumerGroup) noteReplay(l *recordRange, records float64, streamTime s
 
 // dropRecords is attributeRecordsToStreams for records that the group skips or that retention
 // deletes. It also notes when they were written.
-func (g *consumerGroup) dropRecords(l *recordRange, m *consumer, topic int, add func(e *unprocessedRecords, amount float64)) {
-	if g.metrics.droppedRecords != nil && !l.redelivered {
-		g.metrics.droppedRecords.add(l.from, l.to, l.count)
+func (g *consumerGroup) dropRecords(l *backlog.Range, m *consumer, topic int, add func(e *unprocessedRecords, amount float64)) {
+	if g.metrics.droppedRecords != nil && !l.Redelivered {
+		g.metrics.droppedRecords.add(l.From, l.To, l.Count)
 	}
 	g.attributeRecordsToStreams(l, m, topic, add)
 }

@@ -5,6 +5,8 @@ import (
 	"sort"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/windows"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -24,8 +26,8 @@ type partitionMerger struct {
 
 // An overtakenSpan holds consecutive records of a partition that were forwarded behind newer ones.
 type overtakenSpan struct {
-	timeSpan            // event times
-	streamTime sim.Time // of the output partition when the records reached it
+	timespan.Span          // event times
+	streamTime    sim.Time // of the output partition when the records reached it
 }
 
 // newPartitionMerger returns nil unless a group merges partitions on the way to a group with windows.
@@ -63,7 +65,7 @@ func (pm *partitionMerger) beginStep(g *consumerGroup, next sim.Time) {
 
 // streamTime returns the stream time of an input partition's output at a time in the current step.
 func (pm *partitionMerger) streamTime(g *consumerGroup, partition int32, at sim.Time) sim.Time {
-	if pm == nil || partition == allPartitions {
+	if pm == nil || partition == backlog.AllPartitions {
 		return 0
 	}
 	return min(at, *pm.newest(&g.partitions[partition]))
@@ -77,13 +79,13 @@ func (pm *partitionMerger) forwardPoll(g *consumerGroup, member int32) {
 	m := &g.members[member]
 	for _, l := range m.currentPollRecords {
 		switch {
-		case l.redelivered:
-		case l.partition != allPartitions:
-			pm.forward(g, l.partition, timeSpan{l.from, l.to}, m.pollStart)
+		case l.Redelivered:
+		case l.Partition != backlog.AllPartitions:
+			pm.forward(g, l.Partition, timespan.Span{From: l.From, To: l.To}, m.pollStart)
 		default:
 			for _, p := range g.membership.OwnedPartitions(member) {
 				if g.partitions[p].blockedSince == sim.Never && !m.hasBacklogOf(p) {
-					pm.forward(g, p, timeSpan{l.from, l.to}, m.pollStart)
+					pm.forward(g, p, timespan.Span{From: l.From, To: l.To}, m.pollStart)
 				}
 			}
 		}
@@ -93,25 +95,25 @@ func (pm *partitionMerger) forwardPoll(g *consumerGroup, member int32) {
 // hasBacklogOf reports whether a member has a separate backlog of one partition. That partition's new
 // records wait behind it, although the member's other partitions deliver theirs.
 func (m *consumer) hasBacklogOf(p int32) bool {
-	isOfPartition := func(l recordRange) bool { return l.partition == p }
-	return slices.ContainsFunc(m.currentPollRecords, isOfPartition) || slices.ContainsFunc(m.fetchBuffer.ranges[m.fetchBuffer.headIndex:], isOfPartition) ||
-		slices.ContainsFunc(m.brokerBacklog.ranges[m.brokerBacklog.headIndex:], isOfPartition)
+	isOfPartition := func(l backlog.Range) bool { return l.Partition == p }
+	return slices.ContainsFunc(m.currentPollRecords, isOfPartition) || slices.ContainsFunc(m.fetchBuffer.Ranges(), isOfPartition) ||
+		slices.ContainsFunc(m.brokerBacklog.Ranges(), isOfPartition)
 }
 
 // forward writes the records of an input partition with the given event times.
-func (pm *partitionMerger) forward(g *consumerGroup, p int32, events timeSpan, at sim.Time) {
+func (pm *partitionMerger) forward(g *consumerGroup, p int32, events timespan.Span, at sim.Time) {
 	streamTime := pm.streamTime(g, p, at)
 	newest := pm.newest(&g.partitions[p])
-	*newest = max(*newest, events.to)
-	if streamTime-events.from < pm.resolution || events.to <= events.from {
+	*newest = max(*newest, events.To)
+	if streamTime-events.From < pm.resolution || events.To <= events.From {
 		return
 	}
 	for int(p) >= len(pm.overtakenByInput) {
 		pm.overtakenByInput = append(pm.overtakenByInput, nil)
 	}
 	spans := pm.overtakenByInput[p]
-	if n := len(spans); n > 0 && spans[n-1].to == events.from && streamTime-spans[n-1].streamTime < pm.resolution {
-		spans[n-1].to = events.to
+	if n := len(spans); n > 0 && spans[n-1].To == events.From && streamTime-spans[n-1].streamTime < pm.resolution {
+		spans[n-1].To = events.To
 		return
 	}
 	pm.overtakenByInput[p] = append(spans, overtakenSpan{events, streamTime})
@@ -127,14 +129,14 @@ func (pm *partitionMerger) delays(g *consumerGroup, input *recordStream, loadEnd
 		spans := pm.overtakenByInput[p]
 		for len(spans) > 0 {
 			n := 1
-			for n < len(spans) && spans[n].from == spans[n-1].to {
+			for n < len(spans) && spans[n].From == spans[n-1].To {
 				n++
 			}
 			series, share := spans[:n], 1/float64(input.partitionCount)
 			all, spans = append(all, windows.Disturbance{
-				Kind: windows.Delay, From: series[0].from, To: series[n-1].to, FirstPosition: float64(x.partitionNumber) * share, SessionShare: share, RecordShare: 1,
+				Kind: windows.Delay, From: series[0].From, To: series[n-1].To, FirstPosition: float64(x.partitionNumber) * share, SessionShare: share, RecordShare: 1,
 				StreamTime: func(at sim.Time, _ *rng.Stream) sim.Time {
-					return min(loadEnd-1, series[sort.Search(n-1, func(i int) bool { return series[i].to > at })].streamTime)
+					return min(loadEnd-1, series[sort.Search(n-1, func(i int) bool { return series[i].To > at })].streamTime)
 				},
 			}), spans[n:]
 		}

@@ -6,6 +6,8 @@ import (
 	"sort"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/models/windows"
@@ -67,11 +69,11 @@ func (sm *simulation) estimateRegionChanges(g *scenario.Group, t *windows.Tally,
 }
 
 // activeSpans returns the periods in which a producer writes to a record stream.
-func (sm *simulation) activeSpans(s *recordStream) []timeSpan {
+func (sm *simulation) activeSpans(s *recordStream) []timespan.Span {
 	if s.isRerouted {
 		return s.activePeriods
 	}
-	return []timeSpan{{0, sim.Time(sm.spec.Duration)}}
+	return []timespan.Span{{From: 0, To: sim.Time(sm.spec.Duration)}}
 }
 
 // windowSource describes the records of origin that reach a group on the given paths.
@@ -83,27 +85,27 @@ func (sm *simulation) windowSource(g *consumerGroup, origin *recordStream, paths
 			return origin.fractionOfProducerRate * producer.generatedRecords(from, to)
 		},
 	}
-	var reached []timeSpan
+	var reached []timespan.Span
 	for _, path := range paths {
 		active := sm.activeSpans(path[0])
 		reached = append(reached, active...)
 		for _, d := range sm.pathDisturbances(g, path) {
-			for _, span := range intersectSpans([]timeSpan{{d.From, d.To}}, active) {
-				d.From, d.To = span.from, span.to
+			for _, span := range timespan.Intersect([]timespan.Span{{From: d.From, To: d.To}}, active) {
+				d.From, d.To = span.From, span.To
 				source.Disturbances = append(source.Disturbances, d)
 			}
 		}
 	}
 	source.Disturbances = append(source.Disturbances, sm.untimedDisturbances(origin.producerIndex, &counts.Producers[origin.producerIndex].RecordCounts)...)
-	for _, span := range subtractSpans([]timeSpan{{0, sim.Time(sm.spec.Duration)}}, unionSpans(reached)) {
+	for _, span := range timespan.Subtract([]timespan.Span{{From: 0, To: sim.Time(sm.spec.Duration)}}, timespan.Union(reached)) {
 		source.Disturbances = append(source.Disturbances, disturbRecords(windows.Elsewhere, span, 1))
 	}
 	return source
 }
 
 // disturbRecords returns a disturbance of a share of the records of all sessions.
-func disturbRecords(kind windows.DisturbanceKind, span timeSpan, share float64) windows.Disturbance {
-	return windows.Disturbance{Kind: kind, From: span.from, To: span.to, SessionShare: 1, RecordShare: min(1, share)}
+func disturbRecords(kind windows.DisturbanceKind, span timespan.Span, share float64) windows.Disturbance {
+	return windows.Disturbance{Kind: kind, From: span.From, To: span.To, SessionShare: 1, RecordShare: min(1, share)}
 }
 
 // pathDisturbances returns everything that happens to the records on a path, including in the group
@@ -138,14 +140,14 @@ func (sm *simulation) producerDisturbances(path streamPath) (all []windows.Distu
 	}
 	if e := sm.producers[s.producerIndex].crashEffects; e != nil {
 		for _, c := range e.crashes {
-			if generated := e.generatedRate.Integral(c.to) - e.generatedRate.Integral(c.from); generated > 0 {
-				all = append(all, disturbRecords(windows.Loss, c.timeSpan, 1-(e.survivingRate.Integral(c.to)-e.survivingRate.Integral(c.from))/generated))
+			if generated := e.generatedRate.Integral(c.To) - e.generatedRate.Integral(c.From); generated > 0 {
+				all = append(all, disturbRecords(windows.Loss, c.Span, 1-(e.survivingRate.Integral(c.To)-e.survivingRate.Integral(c.From))/generated))
 			}
 		}
 	}
 	position := 0.0 // Stalls that are recorded together belong to different partitions.
 	for i := range sm.writeStalls {
-		if x := &sm.writeStalls[i]; &sm.streams[x.streamIndex] == s && x.to > x.from {
+		if x := &sm.writeStalls[i]; &sm.streams[x.streamIndex] == s && x.To > x.From {
 			all = append(all, sm.stallDisturbances(path, x, position)...)
 			position += x.recordFraction
 		}
@@ -159,22 +161,22 @@ func (sm *simulation) producerDisturbances(path streamPath) (all []windows.Distu
 // are out of order. If the leader stays, they all resume at once.
 func (sm *simulation) stallDisturbances(path streamPath, x *streamStall, position float64) []windows.Disturbance {
 	loadEnd, last := sm.loadAndRunEnd()
-	lost := windows.Disturbance{Kind: windows.Loss, From: x.from, To: x.from, FirstPosition: position, SessionShare: min(1, x.recordFraction), RecordShare: 1}
+	lost := windows.Disturbance{Kind: windows.Loss, From: x.From, To: x.From, FirstPosition: position, SessionShare: min(1, x.recordFraction), RecordShare: 1}
 	if x.kind != waitsInBuffer { // Transactions stall whole instances, which serve all sessions.
 		lost.SessionShare, lost.RecordShare = 1, lost.SessionShare
 	}
 	if timeout := path[0].config.DeliveryTimeout; x.kind == failsInTransaction {
 		lost.To = x.stallsNewRecordsUntil
 	} else if x.kind == waitsInBuffer && timeout != scenario.Forever {
-		lost.To = max(x.from, min(x.stallsNewRecordsUntil, min(x.to, last).Add(-timeout)))
+		lost.To = max(x.From, min(x.stallsNewRecordsUntil, min(x.To, last).Add(-timeout)))
 	}
 	delayed := lost
 	delayed.Kind, delayed.From, delayed.To, delayed.StreamTime = windows.Delay, lost.To, x.stallsNewRecordsUntil, fixedStreamTime(sim.Never)
-	if x.to <= last {
-		end := min(x.to, loadEnd) - 1
+	if x.To <= last {
+		end := min(x.To, loadEnd) - 1
 		delayed.StreamTime = fixedStreamTime(end)
-		if !sm.hasOtherPunctualStream(path, max(x.from, end.Add(-metadataRefreshDelay))) {
-			delayed.RecordShare *= 1 - 1/float64(sm.instancesWritingTo(path[0].topicIndex, x.from))
+		if !sm.hasOtherPunctualStream(path, max(x.From, end.Add(-metadataRefreshDelay))) {
+			delayed.RecordShare *= 1 - 1/float64(sm.instancesWritingTo(path[0].topicIndex, x.From))
 			if x.keepsLeader {
 				delayed.StreamTime = sm.interleavedStreamTime(path[0], x, end)
 			}
@@ -189,7 +191,7 @@ func (sm *simulation) stallDisturbances(path streamPath, x *streamStall, positio
 // take turns. Each turn advances stream time by the longest time span that a full batch covers.
 func (sm *simulation) interleavedStreamTime(s *recordStream, x *streamStall, end sim.Time) func(sim.Time, *rng.Stream) sim.Time {
 	batchSeconds := func(s *recordStream) float64 {
-		p, rate := &sm.spec.Producers[s.producerIndex], s.recordsBetween(x.from, end)/end.Sub(x.from).Seconds()
+		p, rate := &sm.spec.Producers[s.producerIndex], s.recordsBetween(x.From, end)/end.Sub(x.From).Seconds()
 		if rate > 0 && s.forwardingGroupIndex == noIndex {
 			return recordsPerFullBatch(p) * float64(p.Instances*s.partitionCount) / rate
 		}
@@ -203,8 +205,8 @@ func (sm *simulation) interleavedStreamTime(s *recordStream, x *streamStall, end
 		longest = max(longest, batchSeconds(&sm.streams[i]))
 	}
 	return func(at sim.Time, _ *rng.Stream) sim.Time {
-		turns := math.Ceil(at.Sub(x.from).Seconds() / own)
-		return x.from.Add(scaleDuration(time.Second, min(turns*longest, end.Sub(x.from).Seconds())))
+		turns := math.Ceil(at.Sub(x.From).Seconds() / own)
+		return x.From.Add(timespan.Scale(time.Second, min(turns*longest, end.Sub(x.From).Seconds())))
 	}
 }
 
@@ -238,7 +240,7 @@ func (sm *simulation) isPunctual(s *recordStream, at sim.Time) bool {
 		next := sort.Search(len(samples), func(i int) bool { return samples[i].at > at })
 		return (next == 0 || !samples[next-1].isLagging) && sm.isPunctual(&sm.streams[s.sourceStreamIndex], at)
 	}
-	return s.rateAt(at) > 0 && !slices.ContainsFunc(sm.writeStalls, func(x streamStall) bool { return x.from <= at && at < x.to && &sm.streams[x.streamIndex] == s })
+	return s.rateAt(at) > 0 && !slices.ContainsFunc(sm.writeStalls, func(x streamStall) bool { return x.From <= at && at < x.To && &sm.streams[x.streamIndex] == s })
 }
 
 // forwardingDelays returns the records that wait in the backlog of the group that writes s, with one
@@ -254,7 +256,7 @@ func (sm *simulation) forwardingDelays(path streamPath, s *recordStream) (all []
 		}
 		period := forwardingPeriod{samples: samples[:n], input: input, streamIndex: k}
 		period.prepare(func(at sim.Time) bool { return sm.hasOtherPunctualStream(path, min(at, loadEnd-1)) })
-		d := disturbRecords(windows.Delay, timeSpan{samples[0].at, samples[n-1].at}, 1)
+		d := disturbRecords(windows.Delay, timespan.Span{From: samples[0].at, To: samples[n-1].at}, 1)
 		d.StreamTime = func(at sim.Time, _ *rng.Stream) sim.Time { return period.streamTime(at, loadEnd) }
 		all, samples = append(all, d), samples[n:]
 	}
@@ -294,7 +296,7 @@ func (p *forwardingPeriod) streamTime(at, loadEnd sim.Time) sim.Time {
 		return at
 	}
 	part := (position - p.forwarded[i-1]) / (p.forwarded[i] - p.forwarded[i-1])
-	return min(loadEnd, p.samples[i-1].at.Add(scaleDuration(p.samples[i].at.Sub(p.samples[i-1].at), part)))
+	return min(loadEnd, p.samples[i-1].at.Add(timespan.Scale(p.samples[i].at.Sub(p.samples[i-1].at), part)))
 }
 
 // inputBetween returns the number of records that reach the group's topics between two times.
@@ -317,10 +319,10 @@ func (g *consumerGroup) dropsAndReplays(replayKind windows.DisturbanceKind) []wi
 	}
 	convert := func(kind windows.DisturbanceKind, h *recordHistogram, records float64) []windows.Disturbance {
 		switch {
-		case records <= recordCountEpsilon:
+		case records <= backlog.Epsilon:
 			return nil
 		case h.total == 0: // Records whose processing fails are spread over the whole run.
-			return []windows.Disturbance{disturbRecords(kind, timeSpan{0, g.now}, records/max(records, g.inputBetween(0, g.now)))}
+			return []windows.Disturbance{disturbRecords(kind, timespan.Span{From: 0, To: g.now}, records/max(records, g.inputBetween(0, g.now)))}
 		}
 		return h.disturbances(kind, records/h.total, g.inputBetween)
 	}
@@ -357,8 +359,8 @@ func (sm *simulation) untimedDisturbances(producer int, c *tally.RecordCounts) [
 			all = append(all, sm.producerDisturbances(streamPath{s})...)
 		}
 		for _, d := range slices.DeleteFunc(all, func(d windows.Disturbance) bool { return d.Kind != windows.Loss }) {
-			for _, span := range intersectSpans([]timeSpan{{d.From, d.To}}, sm.activeSpans(s)) {
-				timed += float64(d.SessionShare * d.RecordShare * s.fractionOfProducerRate * sm.producers[producer].generatedRecords(span.from, span.to))
+			for _, span := range timespan.Intersect([]timespan.Span{{From: d.From, To: d.To}}, sm.activeSpans(s)) {
+				timed += float64(d.SessionShare * d.RecordShare * s.fractionOfProducerRate * sm.producers[producer].generatedRecords(span.From, span.To))
 			}
 		}
 	}
@@ -366,7 +368,7 @@ func (sm *simulation) untimedDisturbances(producer int, c *tally.RecordCounts) [
 	if rest < 1+float64(tolerance*timed) {
 		return nil
 	}
-	return []windows.Disturbance{disturbRecords(windows.Loss, timeSpan{0, sim.Time(sm.spec.Duration)}, rest/float64(c.Generated))}
+	return []windows.Disturbance{disturbRecords(windows.Loss, timespan.Span{From: 0, To: sim.Time(sm.spec.Duration)}, rest/float64(c.Generated))}
 }
 
 // streamTimeClock returns a function that gives the time at which a group's stream time reaches a
@@ -380,10 +382,10 @@ func (sm *simulation) streamTimeClock(g *consumerGroup) func(sim.Time) sim.Time 
 	}
 	return func(streamTime sim.Time) sim.Time {
 		rate := g.inputBetween(streamTime, streamTime.Add(time.Second)) / float64(len(g.partitions))
-		if rate <= recordCountEpsilon || 1/rate >= (sm.spec.Duration-time.Duration(streamTime)).Seconds() {
+		if rate <= backlog.Epsilon || 1/rate >= (sm.spec.Duration-time.Duration(streamTime)).Seconds() {
 			return sim.Never
 		}
-		at := streamTime.Add(scaleDuration(time.Second, 1/rate))
+		at := streamTime.Add(timespan.Scale(time.Second, 1/rate))
 		i, _ := slices.BinarySearch(reached, at)
 		if i == len(series) {
 			return sim.Never

@@ -4,6 +4,8 @@ import (
 	"math"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -45,16 +47,16 @@ func (l *writeLane) inherit(old *writeLane) {
 
 // remainingAfter returns how many records are still queued after a step, and how many expire in it
 // because they have been in the buffer for longer than timeout.
-func (l *writeLane) remainingAfter(step timeSpan, timeout time.Duration) (remaining, expired float64) {
-	if remaining = l.queued + l.inflow - l.capacity; remaining <= recordCountEpsilon {
+func (l *writeLane) remainingAfter(step timespan.Span, timeout time.Duration) (remaining, expired float64) {
+	if remaining = l.queued + l.inflow - l.capacity; remaining <= backlog.Epsilon {
 		return 0, 0
 	}
-	if timeout >= step.to.Sub(0) {
+	if timeout >= step.To.Sub(0) {
 		return remaining, 0
 	}
-	cutoff := step.to.Add(-timeout)
-	fresh := float64(l.queued*l.buffered.fractionSince(cutoff)) + float64(l.inflow*step.fractionSince(cutoff))
-	if remaining-fresh <= recordCountEpsilon {
+	cutoff := step.To.Add(-timeout)
+	fresh := float64(l.queued*l.buffered.fractionSince(cutoff)) + float64(l.inflow*step.FractionSince(cutoff))
+	if remaining-fresh <= backlog.Epsilon {
 		return remaining, 0
 	}
 	return fresh, remaining - fresh
@@ -62,11 +64,11 @@ func (l *writeLane) remainingAfter(step timeSpan, timeout time.Duration) (remain
 
 // advance completes a step. created is when the application sent the records that enter the buffer
 // in it.
-func (l *writeLane) advance(step, created timeSpan, timeout time.Duration) (accepted, expired float64) {
+func (l *writeLane) advance(step, created timespan.Span, timeout time.Duration) (accepted, expired float64) {
 	all := l.queued + l.inflow
 	remaining, expired := l.remainingAfter(step, timeout)
 	if l.queued == 0 {
-		l.laneTimes = laneTimes{queuedSince: step.from, delay: l.delay}
+		l.laneTimes = laneTimes{queuedSince: step.From, delay: l.delay}
 	}
 	if remaining > 0 {
 		l.created.advance(l.queued, recordCohort{created, l.inflow}, all-remaining)
@@ -77,7 +79,7 @@ func (l *writeLane) advance(step, created timeSpan, timeout time.Duration) (acce
 }
 
 // distribute divides the records that enter the buffer in a step among the stream's lanes.
-func (s *backlogStream) distribute(step timeSpan, records float64) {
+func (s *backlogStream) distribute(step timespan.Span, records float64) {
 	for i := range s.lanes {
 		s.lanes[i].inflow = records * s.lanes[i].width
 	}
@@ -131,26 +133,26 @@ func (l *writeLane) excessInflow(sharedQueue float64) float64 {
 
 // requestInterval returns the time in which a lane with a backlog completes one request of each
 // producer instance, in seconds. A request carries one batch per partition.
-func (s *backlogStream) requestInterval(l *writeLane, step timeSpan) float64 {
-	return min(l.queued, l.width*s.recordsPerRound) / l.capacity * step.to.Sub(step.from).Seconds()
+func (s *backlogStream) requestInterval(l *writeLane, step timespan.Span) float64 {
+	return min(l.queued, l.width*s.recordsPerRound) / l.capacity * step.To.Sub(step.From).Seconds()
 }
 
 // ackGap returns the time between two acknowledgements for a partition of a lane with a backlog. The
 // broker serves the instances in turn.
-func (s *backlogStream) ackGap(l *writeLane, step timeSpan) time.Duration {
-	return time.Duration(min(step.to.Sub(l.queuedSince).Seconds(), s.requestInterval(l, step)) * float64(time.Second))
+func (s *backlogStream) ackGap(l *writeLane, step timespan.Span) time.Duration {
+	return time.Duration(min(step.To.Sub(l.queuedSince).Seconds(), s.requestInterval(l, step)) * float64(time.Second))
 }
 
 // expiresInFlight reports whether the batches that a lane writes in a step expire before their
 // acknowledgement arrives. The Java client sends the oldest batch first, and also expires batches in
 // flight (expireBatches in models/kafka/producer). This starts when queued records expire, and lasts
 // until the next batch has enough time left for the requests ahead of it.
-func (s *backlogStream) expiresInFlight(l *writeLane, step timeSpan, expired float64) bool {
+func (s *backlogStream) expiresInFlight(l *writeLane, step timespan.Span, expired float64) bool {
 	c := s.offered.config
 	if expired > 0 || l.queued == 0 || l.expiringFor == 0 {
 		return expired > 0
 	}
-	return (c.DeliveryTimeout - step.to.Sub(l.buffered.oldest())).Seconds() < float64(c.MaxInFlight)*s.requestInterval(l, step)
+	return (c.DeliveryTimeout - step.To.Sub(l.buffered.oldest())).Seconds() < float64(c.MaxInFlight)*s.requestInterval(l, step)
 }
 
 // expiryStall returns how long the partitions of a lane whose batches expire in flight go without an
@@ -161,11 +163,11 @@ func (s *backlogStream) expiresInFlight(l *writeLane, step timeSpan, expired flo
 // them just as quickly. Between waves, records enter as fast as they leave, so the time that the next
 // batch has left is a random walk. It takes n² requests on average to cover n requests in flight.
 // If that fits between two waves, the stall ends there.
-func (s *backlogStream) expiryStall(l *writeLane, step timeSpan, isBufferFull bool) time.Duration {
+func (s *backlogStream) expiryStall(l *writeLane, step timespan.Span, isBufferFull bool) time.Duration {
 	if !isBufferFull || l.expiringFor == 0 || l.capacity == 0 {
 		return l.expiringFor
 	}
-	seconds, timeout, inFlight := step.to.Sub(step.from).Seconds(), s.offered.config.DeliveryTimeout.Seconds(), float64(s.offered.config.MaxInFlight)
+	seconds, timeout, inFlight := step.To.Sub(step.From).Seconds(), s.offered.config.DeliveryTimeout.Seconds(), float64(s.offered.config.MaxInFlight)
 	perWave, excessRate := max(0, l.queued-l.capacity/seconds*timeout), (float64(s.offeredInStep*l.width)-l.capacity)/seconds
 	if excessRate <= 0 { // The load has fallen, so the earlier steps have the longest stall.
 		return 0

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -13,7 +14,7 @@ import (
 // A writeLimit caps the rate at which brokers accept a part of a record stream during a period. The
 // part is the one that goes to the limited partitions. The excess waits in the producer.
 type writeLimit struct {
-	timeSpan
+	timespan.Span
 	streamIndex                         int
 	recordFraction, maxRecordsPerSecond float64
 	// fractionOffset places the part within the stream: it covers the fractions from fractionOffset
@@ -63,11 +64,11 @@ func (sm *simulation) newClientBacklog(client int) *producerBacklog {
 		}
 	}
 	for _, l := range sm.writeLimits {
-		if sm.streams[l.streamIndex].producerClientIndex == client && l.from < l.to && l.recordFraction > 0 {
+		if sm.streams[l.streamIndex].producerClientIndex == client && l.From < l.To && l.recordFraction > 0 {
 			b.futureLimits = append(b.futureLimits, l)
 		}
 	}
-	slices.SortStableFunc(b.futureLimits, func(x, y writeLimit) int { return cmp.Compare(x.from, y.from) })
+	slices.SortStableFunc(b.futureLimits, func(x, y writeLimit) int { return cmp.Compare(x.From, y.From) })
 	return b
 }
 
@@ -102,10 +103,10 @@ func (sm *simulation) updateForwardedRates() {
 // have changed or if rebuild is set.
 func (b *producerBacklog) updateLimits(extra []writeLimit, rebuild bool) (nextChange sim.Time) {
 	before := len(b.activeLimits)
-	b.activeLimits = slices.DeleteFunc(b.activeLimits, func(l writeLimit) bool { return l.to <= b.now })
+	b.activeLimits = slices.DeleteFunc(b.activeLimits, func(l writeLimit) bool { return l.To <= b.now })
 	rebuild = rebuild || len(b.activeLimits) < before
-	for ; len(b.futureLimits) > 0 && b.futureLimits[0].from <= b.now; b.futureLimits = b.futureLimits[1:] {
-		if l := b.futureLimits[0]; l.to > b.now {
+	for ; len(b.futureLimits) > 0 && b.futureLimits[0].From <= b.now; b.futureLimits = b.futureLimits[1:] {
+		if l := b.futureLimits[0]; l.To > b.now {
 			b.activeLimits, rebuild = append(b.activeLimits, l), true
 		}
 	}
@@ -118,10 +119,10 @@ func (b *producerBacklog) updateLimits(extra []writeLimit, rebuild bool) (nextCh
 	}
 	nextChange = sim.Never
 	if len(b.futureLimits) > 0 {
-		nextChange = b.futureLimits[0].from
+		nextChange = b.futureLimits[0].From
 	}
 	for _, l := range b.activeLimits {
-		nextChange = min(nextChange, l.to)
+		nextChange = min(nextChange, l.To)
 	}
 	return nextChange
 }

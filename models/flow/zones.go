@@ -3,6 +3,7 @@ package flow
 import (
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -58,24 +59,24 @@ func (sm *simulation) crashProducersInZone(fault int, restartTimes [][]sim.Time)
 		if len(lost) == 0 {
 			continue
 		}
-		outage := timeSpan{sim.Time(f.At), min(sim.Time(f.At).Add(f.Duration), sim.Time(zones.TakeoverTime(sm.spec, f, &sm.spec.Producers[producer])))}
-		if outage.to == outage.from { // The region was evacuated before it was lost.
+		outage := timespan.Span{From: sim.Time(f.At), To: min(sim.Time(f.At).Add(f.Duration), sim.Time(zones.TakeoverTime(sm.spec, f, &sm.spec.Producers[producer])))}
+		if outage.To == outage.From { // The region was evacuated before it was lost.
 			continue
 		}
 		restartAt, crashes := restartTimes[producer], sm.crashesByProducer[producer]
-		c, running := producerCrash{timeSpan: outage, isWithZone: true}, 0
+		c, running := producerCrash{Span: outage, isWithZone: true}, 0
 		for _, at := range restartAt {
-			if at <= outage.from {
+			if at <= outage.From {
 				running++
 			}
 		}
 		for _, n := range lost {
-			if restartAt[n] <= outage.from {
+			if restartAt[n] <= outage.From {
 				c.instances = append(c.instances, n)
-			} else if restartAt[n] < outage.to { // The instance is down already, and now cannot restart before its zone returns.
-				crashes = append(crashes, producerCrash{timeSpan: timeSpan{restartAt[n], outage.to}, instances: []int{n}, isWithZone: true})
+			} else if restartAt[n] < outage.To { // The instance is down already, and now cannot restart before its zone returns.
+				crashes = append(crashes, producerCrash{Span: timespan.Span{From: restartAt[n], To: outage.To}, instances: []int{n}, isWithZone: true})
 			}
-			restartAt[n] = max(restartAt[n], outage.to)
+			restartAt[n] = max(restartAt[n], outage.To)
 		}
 		if len(c.instances) > 0 {
 			c.runningFraction = float64(len(c.instances)) / float64(running)

@@ -1,4 +1,4 @@
-package flow
+package backlog
 
 import (
 	"slices"
@@ -12,19 +12,19 @@ import (
 // fractions does not count as a waiting record.
 func TestQueueIgnoresRoundingRemainder(t *testing.T) {
 	at := func(d time.Duration) sim.Time { return sim.Time(0).Add(d) }
-	var q recordQueue
-	q.add(recordRange{count: 10, from: at(0), to: at(time.Second)})
+	var q Queue
+	q.Add(Range{Count: 10, From: at(0), To: at(time.Second)})
 	for range 3 {
-		q.take(10*(1-1e-9)/3, nil)
+		q.Take(10*(1-1e-9)/3, nil)
 	}
-	if !(q.recordCount > 0 && q.recordCount <= recordCountEpsilon) {
+	if !(q.recordCount > 0 && q.recordCount <= Epsilon) {
 		t.Fatalf("%g records are left, and a rest was to be", q.recordCount)
 	}
-	if got := q.oldestTimestamp(at(time.Hour)); got != at(time.Hour) {
+	if got := q.OldestTimestamp(at(time.Hour)); got != at(time.Hour) {
 		t.Errorf("the oldest record that waits is of %s, and none does", got)
 	}
-	q.add(recordRange{count: 1, from: at(time.Minute), to: at(2 * time.Minute)})
-	if got := q.oldestTimestamp(at(time.Hour)); got != at(time.Minute) {
+	q.Add(Range{Count: 1, From: at(time.Minute), To: at(2 * time.Minute)})
+	if got := q.OldestTimestamp(at(time.Hour)); got != at(time.Minute) {
 		t.Errorf("the oldest record that waits is of %s, want %s", got, at(time.Minute))
 	}
 }
@@ -33,20 +33,20 @@ func TestQueueIgnoresRoundingRemainder(t *testing.T) {
 // partition up to the limit, even if they span several ranges.
 func TestFetchReturnsOldestRecordsOfEachPartition(t *testing.T) {
 	at := func(s int) sim.Time { return sim.Time(0).Add(time.Duration(s) * time.Second) }
-	var q, response recordQueue
-	for _, l := range []recordRange{
-		{count: 6, from: at(0), to: at(6), partition: 1},
-		{count: 20, from: at(0), to: at(20), partition: 2},
-		{count: 8, from: at(6), to: at(10), partition: 1},
-		{count: 8, from: at(20), to: at(21), partition: 2},
+	var q, response Queue
+	for _, l := range []Range{
+		{Count: 6, From: at(0), To: at(6), Partition: 1},
+		{Count: 20, From: at(0), To: at(20), Partition: 2},
+		{Count: 8, From: at(6), To: at(10), Partition: 1},
+		{Count: 8, From: at(20), To: at(21), Partition: 2},
 	} {
-		q.append(l)
+		q.Append(l)
 	}
-	q.fetchInto(10, 2, &response, func(int32) bool { return true }, nil)
-	want := []recordRange{
-		{count: 6, from: at(0), to: at(6), partition: 1},
-		{count: 10, from: at(0), to: at(10), partition: 2},
-		{count: 4, from: at(6), to: at(8), partition: 1},
+	q.FetchInto(10, 2, &response, func(int32) bool { return true }, nil)
+	want := []Range{
+		{Count: 6, From: at(0), To: at(6), Partition: 1},
+		{Count: 10, From: at(0), To: at(10), Partition: 2},
+		{Count: 4, From: at(6), To: at(8), Partition: 1},
 	}
 	if !slices.Equal(response.ranges, want) {
 		t.Errorf("the answer holds %+v, want %+v", response.ranges, want)

@@ -1,0 +1,49 @@
+package backlog
+
+import (
+	"math"
+
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// AgeResolution is the precision of record ages: merging changes an age by less than 1/AgeResolution of it.
+const AgeResolution = 40
+
+// maxUnmergedRanges is the length up to which a backlog is not merged.
+const maxUnmergedRanges = 32
+
+// MergeOld merges the queue's neighboring ranges, as the function MergeOld does.
+func (q *Queue) MergeOld(now sim.Time) {
+	q.ranges = q.ranges[:q.headIndex+len(MergeOld(q.Ranges(), now))]
+}
+
+// MergeOld merges neighboring ranges in place, and returns the shortened slice. It preserves
+// the number of records and their order.
+func MergeOld(ranges []Range, now sim.Time) []Range {
+	if len(ranges) <= maxUnmergedRanges {
+		return ranges
+	}
+	merged := ranges[:1]
+	for _, l := range ranges[1:] {
+		if last := &merged[len(merged)-1]; canMerge(last, &l, now) {
+			last.Count, last.To = last.Count+l.Count, l.To
+		} else {
+			merged = append(merged, l)
+		}
+	}
+	return merged
+}
+
+// canMerge reports whether b follows a in the same backlog, and merging them changes the age of
+// each record by less than 1/AgeResolution. That change is at most the length of the merged
+// range times the relative difference between the two rates.
+func canMerge(a, b *Range, now sim.Time) bool {
+	if a.Partition != b.Partition || a.Redelivered != b.Redelivered || b.From < a.To {
+		return false
+	}
+	shift := float64(b.To.Sub(a.From))
+	if x, y := a.Count*float64(b.To.Sub(b.From)), b.Count*float64(a.To.Sub(a.From)); a.To == b.From && max(x, y) > 0 {
+		shift *= math.Abs(x-y) / max(x, y)
+	}
+	return shift*AgeResolution <= float64(now.Sub(b.To))
+}
