@@ -66,9 +66,9 @@ func (s *backlogStream) healthyInflow(records float64) float64 {
 // healthy partition divided by that of the slowest. Until then its inflow falls with its length, so it
 // grows with the square root of the inflow so far. speed is the lane's rate relative to a healthy one.
 func (s *backlogStream) settledQueueJava(ratio, speed, slowWidth, inflowSoFar float64) float64 {
-	weight := meanSlowPartitionWeight(slowWidth * float64(s.offered.partitionCount))
+	weight := meanSlowPartitionWeight(slowWidth * float64(s.offered.PartitionCount()))
 	longest := min(weight*ratio, math.Sqrt(2*weight*inflowSoFar/s.recordsPerRound))
-	return (float64(longest*(1-speed)) + float64(s.offered.config.MaxInFlight)) * s.recordsPerRound
+	return (float64(longest*(1-speed)) + float64(s.offered.Config.MaxInFlight)) * s.recordsPerRound
 }
 
 // meanSlowPartitionWeight returns the mean weight of equally slow partitions in the Java client. They
@@ -81,7 +81,7 @@ func meanSlowPartitionWeight(partitions float64) float64 {
 // settledQueueKgo is settledQueueJava for franz-go, whose weight is 1 / (buffered records + 1)
 // (stickyPartitionKgo in models/kafka/producer). Records arrive in runs, so a queue holds at least one.
 func (s *backlogStream) settledQueueKgo(ratio, inflowSoFar float64) float64 {
-	queues := float64(s.offered.partitionCount * s.producer.Instances)
+	queues := float64(s.offered.PartitionCount() * s.producer.Instances)
 	run := max(1, float64(producer.KgoBytesPerStickyPartition)/float64(max(1, s.producer.RecordSize.Mean)))
 	return (min(ratio, math.Sqrt(2*inflowSoFar/queues)) + run) * queues
 }

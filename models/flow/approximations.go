@@ -130,7 +130,7 @@ func canStopCombinedQuorum(c *scenario.Cluster, kind scenario.FaultKind) bool {
 func (p *precomputedScenario) peakGroupInputRate(g *scenario.Group) (rate float64) {
 	for _, topic := range g.Topics {
 		for _, i := range p.streamIndexesByTopic[topic] {
-			rate += p.streams[i].peakRate(0, p.streams[i].rateCurve.End())
+			rate += p.streams[i].PeakRate(0, p.streams[i].RateCurve().End())
 		}
 	}
 	return rate
@@ -141,7 +141,7 @@ func (p *precomputedScenario) isNearQuota(a *quotaAllowance) bool {
 	return a != nil && slices.ContainsFunc(a.usages, func(c quotaUsage) bool {
 		peak := 0.0
 		for _, i := range c.streamIndexes {
-			peak += p.streams[i].peakRate(0, p.streams[i].rateCurve.End())
+			peak += p.streams[i].PeakRate(0, p.streams[i].RateCurve().End())
 		}
 		return peak > c.maxRecordsPerSecond/2
 	})

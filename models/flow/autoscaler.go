@@ -153,7 +153,7 @@ func (g *consumerGroup) observeTopicOffsets(topic, from, to int) {
 		s.ratesByStream[k] = x.rateAt(g.now)
 		switch {
 		case x.groupTopicIndex != topic:
-		case x.recordFractionByPartition != nil:
+		case x.PartitionFractions() != nil:
 			uneven = true
 		default:
 			end += s.arrivedRecordsByStream[k] * x.recordFractionOfPartition(0)
@@ -163,7 +163,7 @@ func (g *consumerGroup) observeTopicOffsets(topic, from, to int) {
 	for p := from; p < to; p++ {
 		x, end, rate := &g.partitions[p], end, rate
 		for k := 0; uneven && k < len(g.streams); k++ {
-			if stream := &g.streams[k]; stream.groupTopicIndex == topic && stream.recordFractionByPartition != nil {
+			if stream := &g.streams[k]; stream.groupTopicIndex == topic && stream.PartitionFractions() != nil {
 				end += stream.recordFractionOfPartition(x.partitionNumber) * s.arrivedRecordsByStream[k]
 				rate += stream.recordFractionOfPartition(x.partitionNumber) * s.ratesByStream[k]
 			}

@@ -89,7 +89,7 @@ func (sm *simulation) drawFlushSchedule(partition int32, at sim.Time, o *impact.
 func (sm *simulation) flushSecondsPerRecord(o *impact.Outcome, streams []int) float64 {
 	recordsPerInterval := 0.0
 	for _, i := range streams {
-		p := &sm.spec.Producers[sm.streams[i].producerIndex]
+		p := &sm.spec.Producers[sm.streams[i].ProducerIndex]
 		recordsPerInterval += float64(float64(p.Instances) * recordsPerFullBatch(p))
 	}
 	return o.Backlog.BatchInterval.Seconds() / max(1, recordsPerInterval)
@@ -101,7 +101,7 @@ func (sm *simulation) releasesGradually(topic int, at sim.Time, o *impact.Outcom
 	return sm.flushesUnderLoad(at, o) &&
 		!slices.ContainsFunc(sm.streamIndexesByTopic[topic], func(i int) bool {
 			s := &sm.streams[i]
-			return s.forwardingGroupIndex != noIndex || s.config.Transactional || sm.spec.Producers[s.producerIndex].Arrivals == scenario.SendAfterAck
+			return s.ForwardingGroupIndex != noIndex || s.Config.Transactional || sm.spec.Producers[s.ProducerIndex].Arrivals == scenario.SendAfterAck
 		})
 }
 
@@ -136,7 +136,7 @@ func (sm *simulation) delayReconnects(f *flushSchedule, leader kafka.BrokerID, s
 		return
 	}
 	s := &sm.streams[streams[0]]
-	if healsAt.Sub(stall.From) > s.config.RequestTimeout+synRetransmitInterval { // The producer is opening a new connection.
+	if healsAt.Sub(stall.From) > s.Config.RequestTimeout+synRetransmitInterval { // The producer is opening a new connection.
 		for i := range f.delays {
 			f.delays[i] += timespan.Scale(synRetransmitInterval, phaseOfLeader(leader))
 		}
@@ -145,7 +145,7 @@ func (sm *simulation) delayReconnects(f *flushSchedule, leader kafka.BrokerID, s
 	loadEnd, _ := sm.loadAndRunEnd()
 	limit := min(healsAt.Sub(stall.From)-stall.To.Sub(stall.From)/2, loadEnd.Sub(stall.From)-f.longestWait-synRetransmitInterval)
 	gap := sm.meanRequestGap(leader, stall.From, streams)
-	random := rng.New(sm.seed, fmt.Sprintf("producer/%d/broker/%d", s.producerIndex, leader), "first requests")
+	random := rng.New(sm.seed, fmt.Sprintf("producer/%d/broker/%d", s.ProducerIndex, leader), "first requests")
 	for i := 0; i < len(f.delays) && limit > 0; i++ {
 		f.delays[i] += random.ExpDuration(gap) % limit
 	}
@@ -158,13 +158,13 @@ func (sm *simulation) meanRequestGap(leader kafka.BrokerID, at sim.Time, streams
 	requestRate, instances := 0.0, 0.0
 	for _, i := range streams {
 		s := &sm.streams[i]
-		p, share := &sm.spec.Producers[s.producerIndex], 0.0
-		for n := range sm.spec.Topics[s.topicIndex].Partitions {
-			if sm.cluster.leaderAt(int32(sm.cluster.firstPartitionByTopic[s.topicIndex]+n), at) == leader {
-				share += s.recordFractionOfPartition(n)
+		p, share := &sm.spec.Producers[s.ProducerIndex], 0.0
+		for n := range sm.spec.Topics[s.TopicIndex].Partitions {
+			if sm.cluster.leaderAt(int32(sm.cluster.firstPartitionByTopic[s.TopicIndex]+n), at) == leader {
+				share += s.RecordFractionOfPartition(n)
 			}
 		}
-		requestRate, instances = requestRate+float64(share*s.rateAt(at)), instances+float64(max(1, p.Instances))
+		requestRate, instances = requestRate+float64(share*s.RateAt(at)), instances+float64(max(1, p.Instances))
 	}
 	return timespan.Scale(time.Second, min(instances/max(requestRate, backlog.Epsilon), time.Hour.Seconds()))
 }
@@ -188,11 +188,11 @@ func (sm *simulation) scheduleReleases(group int, g *consumerGroup) {
 	}
 	for _, r := range sm.recordReleases {
 		s := &sm.streams[r.streamIndex]
-		p := g.partitionIndexOf(s.topicIndex, r.partitionNumber)
-		from := r.To.Add(-min(s.config.DeliveryTimeout, r.To.Sub(r.From)))
-		if count := r.recordFraction * s.recordsBetween(from, r.To); p >= 0 && count >= 1 {
+		p := g.partitionIndexOf(s.TopicIndex, r.partitionNumber)
+		from := r.To.Add(-min(s.Config.DeliveryTimeout, r.To.Sub(r.From)))
+		if count := r.recordFraction * s.RecordsBetween(from, r.To); p >= 0 && count >= 1 {
 			g.scheduleAction(r.To, func() {
-				g.addFlushes(backlog.Range{Count: count, From: from, To: r.To, Partition: p}, &r.schedule, s.config.DeliveryTimeout, false)
+				g.addFlushes(backlog.Range{Count: count, From: from, To: r.To, Partition: p}, &r.schedule, s.Config.DeliveryTimeout, false)
 				g.scheduleFlushes()
 			})
 		}
@@ -224,7 +224,7 @@ func (sm *simulation) releasePartition(g *consumerGroup, r *partitionRelease) {
 	}
 	timeout := time.Duration(0)
 	for _, i := range sm.streamIndexesByTopic[g.spec.Topics[x.topicIndex]] {
-		timeout = max(timeout, sm.streams[i].config.DeliveryTimeout)
+		timeout = max(timeout, sm.streams[i].Config.DeliveryTimeout)
 	}
 	g.addFlushes(backlog.Range{Count: count, From: x.blockedSince, To: g.now, Partition: r.partition}, &r.flushSchedule, timeout, true)
 	x.blockedSince = g.now
@@ -348,8 +348,8 @@ func (g *consumerGroup) addWithheldRecords(f *flush) {
 	if x := &g.partitions[f.records.Partition]; x.blockedSince == sim.Never {
 		from := min(max(f.withheldSince, x.consumableAt), g.now)
 		for k := range g.streams {
-			if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex && s.partitioning == nil {
-				f.records.Count += float64(f.withheldShare * s.recordStream.recordFractionOfPartition(x.partitionNumber) * s.recordsBetween(from, g.now))
+			if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex && s.Partitioning() == nil {
+				f.records.Count += float64(f.withheldShare * s.Stream.RecordFractionOfPartition(x.partitionNumber) * s.recordsBetween(from, g.now))
 			}
 		}
 		f.records.To = g.now

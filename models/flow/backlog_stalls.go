@@ -85,7 +85,7 @@ func (sm *simulation) stallConsumers(cluster int, stalls []backlogStall) {
 		for k, t := range g.spec.Topics {
 			latencies[k] = sm.withStalls(&latencies[k], stalls, sm.spec.Topics[t].ReplicationFactor, func(from, to sim.Time) (records float64) {
 				for _, i := range sm.streamIndexesByTopic[t] {
-					records += sm.streams[i].recordsBetween(from, to)
+					records += sm.streams[i].RecordsBetween(from, to)
 				}
 				return records
 			})

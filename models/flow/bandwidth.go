@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/kafka"
@@ -77,7 +78,7 @@ func (cs *catchUpSimulator) measureLoad() {
 	l.sampledAt, l.validUntil = cs.now, min(ends, cs.nextConnectivityChange(), cs.nextObjectStoreChange(cs.now), cs.now.Add(max(min(catchUpSampleInterval, cs.spec.Duration/minLoadSamples), cs.spec.Duration/loadSamplesPerRun)))
 	l.bytesPerSecondByPartition, l.activeFaultByBroker, l.ratesByStream = cs.partitionWriteRates(cs.now), cs.activeFaultsByBrokerAt(cs.now), l.ratesByStream[:0]
 	for i := range cs.streams {
-		l.ratesByStream = append(l.ratesByStream, cs.streams[i].rateAt(cs.now))
+		l.ratesByStream = append(l.ratesByStream, cs.streams[i].RateAt(cs.now))
 	}
 	if l.groupCountsByTopic == nil {
 		l.groupCountsByTopic = cs.groupCountsByTopic()
@@ -125,8 +126,8 @@ func (sm *simulation) logSizesIncludingPriorData(at sim.Time) []float64 {
 	if sm.priorUptime == 0 {
 		return sm.logSizes(at, meanRetentionExcess)
 	}
-	logs := sm.bytesByPartition(func(s *recordStream) float64 {
-		return s.recordsBetween(0, s.rateCurve.End()) / s.rateCurve.End().Sub(0).Seconds()
+	logs := sm.bytesByPartition(func(s *recordstream.Stream) float64 {
+		return s.RecordsBetween(0, s.RateCurve().End()) / s.RateCurve().End().Sub(0).Seconds()
 	})
 	for p, rate := range logs {
 		if topic, _ := sm.cluster.topicOf(int32(p)); !sm.isCleaned(topic) {

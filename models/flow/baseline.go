@@ -225,9 +225,9 @@ func (sm *simulation) peakPartitionRate(topic int) unit.Rate {
 	sum := 0.0
 	for _, i := range sm.streamIndexesByTopic[topic] {
 		s := &sm.streams[i]
-		peak := s.peakRate(0, s.rateCurve.End())
-		if b := sm.producers[s.producerIndex].backlog; b != nil {
-			peak = min(peak, s.fractionOfProducerRate*float64(b.offeredRate.MaxRate(0, b.offeredRate.End())))
+		peak := s.PeakRate(0, s.RateCurve().End())
+		if b := sm.producers[s.ProducerIndex].backlog; b != nil {
+			peak = min(peak, s.FractionOfProducerRate*float64(b.offeredRate.MaxRate(0, b.offeredRate.End())))
 		}
 		sum += peak
 	}

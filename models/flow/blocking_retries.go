@@ -355,7 +355,7 @@ func (g *consumerGroup) processHeldRange(l *backlog.Range, q *retryQueue, at sim
 		g.metrics.duplicatesByTopic[topic] += records
 		g.noteReplay(&first, records, 0)
 	case hadToWait && first.From >= g.metrics.warmupEnd:
-		addUniformDistribution(&g.metrics.deliveryLatencyByTopic[topic], wait, end.Sub(first.To), records)
+		backlog.AddUniformDistribution(&g.metrics.deliveryLatencyByTopic[topic], wait, end.Sub(first.To), records)
 	}
 	return end, records, hadToWait
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -62,10 +63,10 @@ func spareCores(h *scenario.Hardware, brokersWithSameHardware int) float64 {
 // resourceDemand returns how much of each resource a broker needs per record of a stream, given the
 // broker's share of the stream. A producer with a backlog sends one full batch per partition in each
 // request. The fixed cost of fetch requests is left out, because they grow as the broker slows down.
-func (s *recordStream) resourceDemand(x *brokerStreamShare, h *scenario.Hardware) [resourcesPerBroker]float64 {
-	bytes := float64(s.meanRecordBytes)
+func resourceDemand(s *recordstream.Stream, x *brokerStreamShare, h *scenario.Hardware) [resourcesPerBroker]float64 {
+	bytes := float64(s.MeanRecordBytes)
 	in, out := bytes*(x.receivedAsLeader+x.receivedAsFollower), bytes*x.sentToFollowersAndConsumers
-	requests := x.receivedAsLeader / s.recordsPerFullRequest(x.receivedAsLeader)
+	requests := x.receivedAsLeader / recordsPerFullRequest(s, x.receivedAsLeader)
 	return [resourcesPerBroker]float64{
 		host.CPU:       float64((in+out)/1e6*h.CPUPerMB.Seconds()) + float64(requests*h.CPUPerRequest.Seconds()),
 		host.NetworkIn: in, host.NetworkOut: out, host.DiskBusyTime: in + bytes*x.readFromDisk*float64(h.DiskWrite)/float64(h.DiskRead),
@@ -74,18 +75,18 @@ func (s *recordStream) resourceDemand(x *brokerStreamShare, h *scenario.Hardware
 
 // recordsPerFullRequest returns the most records that a request carries to the leader of the given
 // fraction of the stream.
-func (s *recordStream) recordsPerFullRequest(fraction float64) float64 {
-	perBatch := max(1, float64(s.config.BatchSize/s.meanRecordBytes))
-	return max(1, min(perBatch*max(1, fraction*float64(s.partitionCount)), float64(s.config.MaxRequestSize/s.meanRecordBytes)))
+func recordsPerFullRequest(s *recordstream.Stream, fraction float64) float64 {
+	perBatch := max(1, float64(s.Config.BatchSize/s.MeanRecordBytes))
+	return max(1, min(perBatch*max(1, fraction*float64(s.PartitionCount())), float64(s.Config.MaxRequestSize/s.MeanRecordBytes)))
 }
 
 // peakLoadInBrokers returns how many of a cluster's weakest brokers the sum of the peak rates of the
 // streams would keep busy, without burst credit and with the log cleaners at work.
-func (p *precomputedScenario) peakLoadInBrokers(streams []recordStream, cluster int) (busy float64) {
+func (p *precomputedScenario) peakLoadInBrokers(streams []recordstream.Stream, cluster int) (busy float64) {
 	brokers, peaks := brokersWithTLSCost(p.spec, cluster), make([]float64, len(streams))
 	for i := range streams {
-		if s := &streams[i]; p.spec.Topics[s.topicIndex].Cluster == cluster {
-			peaks[i] = s.peakRate(0, s.rateCurve.End())
+		if s := &streams[i]; p.spec.Topics[s.TopicIndex].Cluster == cluster {
+			peaks[i] = s.PeakRate(0, s.RateCurve().End())
 		}
 	}
 	readers := make([]float64, len(p.spec.Topics))
@@ -102,10 +103,10 @@ func (p *precomputedScenario) peakLoadInBrokers(streams []recordStream, cluster 
 		var load [resourcesPerBroker]float64
 		for i := range streams {
 			s, n := &streams[i], float64(len(brokers))
-			followers := float64(p.spec.Topics[s.topicIndex].ReplicationFactor - 1)
-			share := brokerStreamShare{receivedAsLeader: 1 / n, receivedAsFollower: followers / n, sentToFollowersAndConsumers: (followers + readers[s.topicIndex]) / n}
-			p.addUploadShare(&share, s.topicIndex, 1/n)
-			for r, amount := range s.resourceDemand(&share, h) {
+			followers := float64(p.spec.Topics[s.TopicIndex].ReplicationFactor - 1)
+			share := brokerStreamShare{receivedAsLeader: 1 / n, receivedAsFollower: followers / n, sentToFollowersAndConsumers: (followers + readers[s.TopicIndex]) / n}
+			p.addUploadShare(&share, s.TopicIndex, 1/n)
+			for r, amount := range resourceDemand(s, &share, h) {
 				load[r] += float64(peaks[i] * amount * n)
 			}
 		}
@@ -116,10 +117,10 @@ func (p *precomputedScenario) peakLoadInBrokers(streams []recordStream, cluster 
 
 // mayBeExceeded reports whether the peak rates of an interval need more of a resource than it can
 // sustain without burst credit.
-func (rs *brokerResources) mayBeExceeded(streams []recordStream, w *steadyInterval) bool {
+func (rs *brokerResources) mayBeExceeded(streams []recordstream.Stream, w *steadyInterval) bool {
 	peaks := make([]float64, len(streams))
 	for i := range streams {
-		peaks[i] = streams[i].peakRate(w.from, w.to)
+		peaks[i] = streams[i].PeakRate(w.from, w.to)
 	}
 	rs.reserveForCleaners(w.cleanerTraffic)
 	for i := range rs.all {
@@ -128,7 +129,7 @@ func (rs *brokerResources) mayBeExceeded(streams []recordStream, w *steadyInterv
 	for b, shares := range w.streamSharesByBroker {
 		for k := range shares {
 			i := shares[k].streamIndex
-			for r, amount := range streams[i].resourceDemand(&shares[k], rs.all[resourcesPerBroker*b].hardware) {
+			for r, amount := range resourceDemand(&streams[i], &shares[k], rs.all[resourcesPerBroker*b].hardware) {
 				rs.all[rs.indexes[b][r]].used += float64(peaks[i] * amount)
 			}
 		}

@@ -118,22 +118,22 @@ func (sm *simulation) divideTrafficAmongBrokers(w *steadyInterval, states []brok
 	for i := range sm.streams {
 		s := &sm.streams[i]
 		writers, copies := sm.writersAt(s, w.from), &w.crossZoneCopiesByStream[i]
-		for n := range sm.topicAt(s.topicIndex, w.from).Partitions {
-			replicas := sm.reachableReplicas(sm.cluster.replicasLeaderFirst(int32(sm.cluster.firstPartitionByTopic[s.topicIndex]+n), w.from), states, w.from)
-			share := s.recordFractionOfPartition(n)
-			leader := w.addPartitionTraffic(replicas, states, i, share, &readers[s.topicIndex])
+		for n := range sm.topicAt(s.TopicIndex, w.from).Partitions {
+			replicas := sm.reachableReplicas(sm.cluster.replicasLeaderFirst(int32(sm.cluster.firstPartitionByTopic[s.TopicIndex]+n), w.from), states, w.from)
+			share := s.RecordFractionOfPartition(n)
+			leader := w.addPartitionTraffic(replicas, states, i, share, &readers[s.TopicIndex])
 			sm.addUploadTraffic(w, leader, i, n, w.from)
 			if leader == kafka.NoBroker {
 				continue
 			}
-			if readers[s.topicIndex].addCrossZoneReads(copies, leader, replicas, states, share); writers != nil {
+			if readers[s.TopicIndex].addCrossZoneReads(copies, leader, replicas, states, share); writers != nil {
 				copies.Producers += float64(share * max(0, 1-writers[sm.racks.rackByBroker[leader]]))
 			}
-			if !isCounted[s.topicIndex] {
+			if !isCounted[s.TopicIndex] {
 				w.leaderCountsByBroker[leader-1]++
 			}
 		}
-		isCounted[s.topicIndex] = true
+		isCounted[s.TopicIndex] = true
 	}
 }
 
@@ -387,7 +387,7 @@ func (sm *simulation) sampleLoad(from, to sim.Time, step time.Duration) []loadSa
 	for at := from; at < to; at = at.Add(step) {
 		x := loadSample{at: at, seconds: min(step, to.Sub(at)).Seconds(), bytesPerSecond: make([]float64, len(sm.streams))}
 		for i := range sm.streams {
-			x.bytesPerSecond[i] = sm.streams[i].rateAt(at) * float64(sm.streams[i].meanRecordBytes)
+			x.bytesPerSecond[i] = sm.streams[i].RateAt(at) * float64(sm.streams[i].MeanRecordBytes)
 		}
 		if n := len(all); n > 0 && slices.Equal(all[n-1].bytesPerSecond, x.bytesPerSecond) {
 			x.requestCores = all[n-1].requestCores

@@ -71,13 +71,13 @@ func (p *precomputedScenario) estimateBusyConnections() []busyConnections {
 func (p *precomputedScenario) hottestPartitionLoad(cluster int) (hottest float64) {
 	for i := range p.streams {
 		s := &p.streams[i]
-		t, producer := &p.spec.Topics[s.topicIndex], &p.spec.Producers[s.producerIndex]
+		t, producer := &p.spec.Topics[s.TopicIndex], &p.spec.Producers[s.ProducerIndex]
 		if t.Cluster != cluster || t.ReplicationFactor == 1 || producer.Keys.Count == 0 || producer.Arrivals == scenario.SendAfterAck {
 			continue
 		}
-		bytes := producer.Rate.PeakWithoutBursts() * s.fractionOfProducerRate * float64(s.meanRecordBytes)
-		for n := range s.partitionCount {
-			hottest = max(hottest, bytes*s.recordFractionOfPartition(n))
+		bytes := producer.Rate.PeakWithoutBursts() * s.FractionOfProducerRate * float64(s.MeanRecordBytes)
+		for n := range s.PartitionCount() {
+			hottest = max(hottest, bytes*s.RecordFractionOfPartition(n))
 		}
 	}
 	return hottest
@@ -140,7 +140,7 @@ func (sm *simulation) faultsAboveLoad(x *degradedPeriod, fraction float64) (faul
 	load := func(span timespan.Span) (bytes float64) {
 		span = sm.loadSpanOf(span)
 		for _, i := range x.streamIndexesByWriter {
-			bytes += float64(sm.streams[i].peakRate(span.From, span.To) * float64(sm.streams[i].meanRecordBytes))
+			bytes += float64(sm.streams[i].PeakRate(span.From, span.To) * float64(sm.streams[i].MeanRecordBytes))
 		}
 		return bytes
 	}

@@ -42,7 +42,7 @@ faults: [{at: 10 min, kind: consumer_stop, target: members of g, duration: 10 mi
 func TestDailyLoadCycleGivesExpectedRecordCountAndConsumerHours(t *testing.T) {
 	t.Parallel()
 	g := simulateGroup(parseSpec(t, large.NetflixDayScenario(1, 1000, 0)))
-	end := g.streams[0].rateCurve.End()
+	end := g.streams[0].RateCurve().End()
 	records := g.streams[0].recordsBetween(0, end)
 	if want := 0.6 * 1e6 * 86_400; !(records >= 0.999*want && records <= 1.001*want) {
 		t.Errorf("%.4g records, want %.4g", records, want)

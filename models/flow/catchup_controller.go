@@ -137,7 +137,7 @@ func (cs *catchUpSimulator) observeCommittedPartitions(s *operator.ClusterState,
 func (cs *catchUpSimulator) writableFractionAfterFencing(p int32, b *brokerFault) float64 {
 	topic, _ := cs.cluster.topicOf(p)
 	fencedAt := min(cs.quorum.nextActiveTime(b.at), cs.now)
-	if fencedAt == b.at || slices.ContainsFunc(cs.streamIndexesByTopic[topic], func(i int) bool { return cs.streams[i].config.Acks != scenario.AcksAll }) {
+	if fencedAt == b.at || slices.ContainsFunc(cs.streamIndexesByTopic[topic], func(i int) bool { return cs.streams[i].Config.Acks != scenario.AcksAll }) {
 		return 1
 	}
 	return float64(cs.now-fencedAt) / float64(cs.now-b.at)

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -89,7 +90,7 @@ func (cs *catchUpSimulator) activeFaultsByBrokerAt(at sim.Time) []*brokerFault {
 // data.
 func (cs *catchUpSimulator) partitionsToCatchUp(j *catchUpJob) (moves []partitionMove) {
 	b := j.brokerFault
-	written := cs.bytesByPartition(func(s *recordStream) float64 { return s.recordsBetween(b.at, cs.now) })
+	written := cs.bytesByPartition(func(s *recordstream.Stream) float64 { return s.RecordsBetween(b.at, cs.now) })
 	before := cs.activeFaultsByBrokerAt(cs.now - 1)
 	var hosted []int32
 	for _, x := range b.brokers {
@@ -179,7 +180,7 @@ func (cs *catchUpSimulator) writableTimeFraction(p int32, b *brokerFault, outage
 func (sm *simulation) acceptsWrites(p int32, inSync int) bool {
 	topic, _ := sm.cluster.topicOf(p)
 	return inSync >= sm.spec.Topics[topic].EffectiveMinISR() ||
-		inSync > 0 && slices.ContainsFunc(sm.streamIndexesByTopic[topic], func(i int) bool { return sm.streams[i].config.Acks != scenario.AcksAll })
+		inSync > 0 && slices.ContainsFunc(sm.streamIndexesByTopic[topic], func(i int) bool { return sm.streams[i].Config.Acks != scenario.AcksAll })
 }
 
 // awaitsReturningLeader reports whether a leaderless partition is waiting for a replica that will

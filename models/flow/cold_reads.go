@@ -162,11 +162,11 @@ func (g *consumerGroup) meanRecordSize() float64 {
 	for k := range g.streams {
 		s := &g.streams[k]
 		if k == 0 {
-			size = max(size, float64(s.meanRecordBytes))
+			size = max(size, float64(s.MeanRecordBytes))
 		}
-		n := s.recordsBetween(0, s.rateCurve.End())
+		n := s.recordsBetween(0, s.RateCurve().End())
 		records += n
-		more += n * (float64(s.meanRecordBytes) - size)
+		more += n * (float64(s.MeanRecordBytes) - size)
 	}
 	return max(1, size+more/max(records, 1))
 }

@@ -64,7 +64,7 @@ func (sm *simulation) discardOutdatedCompaction() {
 	const tolerance = 0.02
 	for i := 0; sm.compacted != nil && i < len(sm.streams); i++ {
 		s, assumed := &sm.streams[i], sm.compacted.recordsByStream[i].Total()
-		if sm.isCleaned(s.topicIndex) && math.Abs(s.recordsBetween(0, sim.Time(sm.spec.Duration))-assumed) > tolerance*assumed {
+		if sm.isCleaned(s.TopicIndex) && math.Abs(s.RecordsBetween(0, sim.Time(sm.spec.Duration))-assumed) > tolerance*assumed {
 			sm.compacted = nil
 		}
 	}

@@ -53,13 +53,13 @@ func (sm *simulation) newCleanerSetup() *cleanerSetup {
 		s := &sm.streams[i]
 		in := compaction.Inflow{StepSeconds: sm.spec.Duration.Seconds() / float64(c.steps), Totals: make([]float64, c.steps+1), PriorRate: sm.priorRecordRate(s)}
 		for k := range c.steps {
-			in.Totals[k+1] = in.Totals[k] + max(0, s.recordsBetween(c.stepStart(k), c.stepStart(k+1)))
+			in.Totals[k+1] = in.Totals[k] + max(0, s.RecordsBetween(c.stepStart(k), c.stepStart(k+1)))
 		}
 		if sm.priorUptime > 0 {
 			in.PriorRate = in.Total() / sm.spec.Duration.Seconds()
 		}
 		c.result.recordsByStream = append(c.result.recordsByStream, in)
-		c.recordsByTopic[s.topicIndex].Add(&in, 1)
+		c.recordsByTopic[s.TopicIndex].Add(&in, 1)
 	}
 	return c
 }
@@ -68,19 +68,11 @@ func (c *cleanerSetup) stepStart(k int) sim.Time {
 	return sim.Time(timespan.Scale(c.spec.Duration, float64(k)/float64(c.steps)))
 }
 
-// fractionAt returns the fraction of the stream that goes to a partition at the given time.
-func (s *recordStream) fractionAt(partition int, at sim.Time) float64 {
-	if h := s.partitioning; h != nil {
-		return h.steps[h.stepIndexAt(at)].fractions[partition]
-	}
-	return s.recordFractionOfPartition(partition)
-}
-
 // recordShare returns the fraction of a topic's records that a partition receives once it exists.
 func (c *cleanerSetup) recordShare(topic, number int) (share float64) {
 	for _, i := range c.streamIndexesByTopic[topic] {
 		s := &c.streams[i]
-		share += cmp.Or(s.fractionAt(number, 0), s.fractionAt(number, sim.Time(c.spec.Duration))) * c.result.recordsByStream[i].Total() / max(backlog.Epsilon, c.recordsByTopic[topic].Total())
+		share += cmp.Or(s.FractionAt(number, 0), s.FractionAt(number, sim.Time(c.spec.Duration))) * c.result.recordsByStream[i].Total() / max(backlog.Epsilon, c.recordsByTopic[topic].Total())
 	}
 	return share
 }
@@ -95,7 +87,7 @@ func (c *cleanerSetup) classifyPartitions() {
 		c.classes[p].topic = topic
 		share := c.recordShare(topic, number)
 		for _, i := range c.streamIndexesByTopic[topic] {
-			c.loads[p].All += float64(share * c.result.recordsByStream[i].Total() * float64(c.streams[i].meanRecordBytes))
+			c.loads[p].All += float64(share * c.result.recordsByStream[i].Total() * float64(c.streams[i].MeanRecordBytes))
 		}
 		if c.hasCleanedRecords(topic) {
 			c.classes[p].level = int(math.Round(levelsPerDoubling * math.Log2(max(minShare, share*float64(c.spec.Topics[topic].Partitions)))))
@@ -207,14 +199,14 @@ func (c *cleanerSetup) simulateBroker(index int, partitions []int32) int {
 	for _, p := range partitions {
 		topic, number := c.cluster.topicOf(p)
 		for _, i := range c.streamIndexesByTopic[topic] {
-			shares[i] += c.streams[i].fractionAt(number, 0)
+			shares[i] += c.streams[i].FractionAt(number, 0)
 		}
 		if c.hasCleanedRecords(topic) {
 			counts[c.classes[p]]++
 		}
 	}
 	for i, share := range shares {
-		b.Appends.Add(&c.result.recordsByStream[i], share*float64(c.streams[i].meanRecordBytes))
+		b.Appends.Add(&c.result.recordsByStream[i], share*float64(c.streams[i].MeanRecordBytes))
 	}
 	logsPerClass := max(1, max(logsPerBroker, config.Threads)/len(counts))
 	for _, p := range partitions {
@@ -251,9 +243,9 @@ func (c *cleanerSetup) newLog(p int32) *compaction.Log {
 	}
 	for _, i := range c.streamIndexesByTopic[topic] {
 		s, in, total := &c.streams[i], &c.result.recordsByStream[i], 0.0
-		l.Bytes.PriorRate += float64(in.PriorRate * s.fractionAt(number, -1) * float64(s.meanRecordBytes))
+		l.Bytes.PriorRate += float64(in.PriorRate * s.FractionAt(number, -1) * float64(s.MeanRecordBytes))
 		for k := range c.steps {
-			total += float64((in.Totals[k+1] - in.Totals[k]) * s.fractionAt(number, c.stepStart(k)) * float64(s.meanRecordBytes))
+			total += float64((in.Totals[k+1] - in.Totals[k]) * s.FractionAt(number, c.stepStart(k)) * float64(s.MeanRecordBytes))
 			l.Bytes.Totals[k+1] += total
 		}
 	}

@@ -59,7 +59,7 @@ func (cs *catchUpSimulator) recordContention(step timespan.Span) {
 	for topic, bytes := range cs.writeRatesSharingCatchUpFetchers() {
 		total := 0.0
 		for _, i := range cs.streamIndexesByTopic[topic] {
-			total += cs.regularLoad.ratesByStream[i] * float64(cs.streams[i].meanRecordBytes)
+			total += cs.regularLoad.ratesByStream[i] * float64(cs.streams[i].MeanRecordBytes)
 		}
 		if cs.spec.Topics[topic].Cluster == cs.clusterIndex && total > 0 {
 			behind := min(1, bytes/total)
@@ -139,7 +139,7 @@ func (sm *simulation) sampleContentionLatencies(topic int) (all []contentionLate
 	if !sm.spec.HasReplicaMoves() {
 		ends, _ := sm.loadAndRunEnd()
 		for _, i := range sm.streamIndexesByTopic[topic] {
-			least += minContendedFraction * sm.streams[i].recordsBetween(0, ends)
+			least += minContendedFraction * sm.streams[i].RecordsBetween(0, ends)
 		}
 	}
 	for kind := range contentionKindCount {
@@ -167,7 +167,7 @@ func (sm *simulation) addContendedProduceLatency(producer int) (records float64,
 	for i := range all {
 		n := 0.0
 		for k, s := range sm.streamIndexesByTopic[topic] {
-			if sm.streams[s].producerClientIndex == producer {
+			if sm.streams[s].ProducerClientIndex == producer {
 				n += all[i].recordsByStream[k]
 			}
 		}
@@ -217,7 +217,7 @@ func (sm *simulation) addContendedConsumerMetrics(group int, g *consumerGroup, b
 		}
 		total, groupIndex := backlog.Epsilon, sm.groupIndexInTopic(group, topic)
 		for _, i := range sm.streamIndexesByTopic[topic] {
-			total += sm.streams[i].recordsBetween(sim.Time(sm.spec.Warmup), ends)
+			total += sm.streams[i].RecordsBetween(sim.Time(sm.spec.Warmup), ends)
 		}
 		for i := range all {
 			x := &all[i]

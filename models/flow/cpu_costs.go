@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -37,12 +38,12 @@ func (sm *simulation) requestCores(bytesPerSecond []float64) []float64 {
 	cores, followerWakeups, requestsByTopic := make([]float64, len(spec.Clusters)), make([]float64, len(spec.Clusters)), make([]float64, len(spec.Topics))
 	for i := range sm.streams {
 		s := &sm.streams[i]
-		topic := &spec.Topics[s.topicIndex]
+		topic := &spec.Topics[s.TopicIndex]
 		brokers := spec.Clusters[topic.Cluster].Brokers
-		requests, batches := s.produceRequestRates(&spec.Producers[s.producerIndex], bytesPerSecond[i], len(brokers))
+		requests, batches := produceRequestRates(s, &spec.Producers[s.ProducerIndex], bytesPerSecond[i], len(brokers))
 		cores[topic.Cluster] += float64(requests*brokers[0].Hardware.CPUPerRequest.Seconds()) + float64(batches*brokers[0].Hardware.CPUPerPartition.Seconds())
 		followerWakeups[topic.Cluster] += float64(requests * float64(topic.ReplicationFactor-1))
-		requestsByTopic[s.topicIndex] += requests
+		requestsByTopic[s.TopicIndex] += requests
 	}
 	for i := range spec.Groups {
 		g, partitions, requests := &spec.Groups[i], 0, 0.0
@@ -67,13 +68,13 @@ func (sm *simulation) requestCores(bytesPerSecond []float64) []float64 {
 // produceRequestRates returns the requests and batches per second of a stream. A request carries one
 // record and those that follow within linger.ms: for one partition if the records have no keys, and
 // otherwise for all partitions of a broker.
-func (s *recordStream) produceRequestRates(p *scenario.Producer, bytesPerSecond float64, brokers int) (requests, batches float64) {
-	records, queues, partitions := bytesPerSecond/float64(s.meanRecordBytes), float64(max(1, p.Instances)), 1.0
+func produceRequestRates(s *recordstream.Stream, p *scenario.Producer, bytesPerSecond float64, brokers int) (requests, batches float64) {
+	records, queues, partitions := bytesPerSecond/float64(s.MeanRecordBytes), float64(max(1, p.Instances)), 1.0
 	if p.Keys.Count > 0 {
-		leaders := float64(min(brokers, s.partitionCount))
-		queues, partitions = queues*leaders, float64(s.partitionCount)/leaders
+		leaders := float64(min(brokers, s.PartitionCount()))
+		queues, partitions = queues*leaders, float64(s.PartitionCount())/leaders
 	}
-	perRequest := min(1+float64(records/queues*s.config.Linger.Seconds()), partitions*float64(max(1, s.config.BatchSize/s.meanRecordBytes)))
+	perRequest := min(1+float64(records/queues*s.Config.Linger.Seconds()), partitions*float64(max(1, s.Config.BatchSize/s.MeanRecordBytes)))
 	return records / perRequest, records / perRequest * min(perRequest, partitions)
 }
 

@@ -3,6 +3,7 @@ package flow
 import (
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/tally"
@@ -160,10 +161,10 @@ func (r *topicReaders) addCrossZoneReads(sum *tally.CrossZoneTraffic, leader kaf
 
 // writersAt returns the racks from which a record stream is written at the given time. Clients of
 // another cluster without a link are assumed to be spread evenly.
-func (sm *simulation) writersAt(s *recordStream, at sim.Time) rackSpread {
-	p, cluster := &sm.spec.Producers[s.producerIndex], sm.spec.Topics[s.topicIndex].Cluster
-	spread, home, location, zones := sm.racks.producers[s.producerIndex], sm.spec.Topics[p.Topic].Cluster, p.Location, p.Zones
-	if i := s.forwardingGroupIndex; i != noIndex {
+func (sm *simulation) writersAt(s *recordstream.Stream, at sim.Time) rackSpread {
+	p, cluster := &sm.spec.Producers[s.ProducerIndex], sm.spec.Topics[s.TopicIndex].Cluster
+	spread, home, location, zones := sm.racks.producers[s.ProducerIndex], sm.spec.Topics[p.Topic].Cluster, p.Location, p.Zones
+	if i := s.ForwardingGroupIndex; i != noIndex {
 		g := &sm.spec.Groups[i]
 		spread, home, location, zones = sm.racks.groups[i], g.Cluster, g.Location, g.Zones
 	}
@@ -187,7 +188,7 @@ func (sm *simulation) crossZoneTraffic(intervals []steadyInterval) tally.CrossZo
 			continue
 		}
 		for k, copies := range w.crossZoneCopiesByStream {
-			bytes := sm.streams[k].recordsBetween(span.From, span.To) * float64(sm.streams[k].meanRecordBytes)
+			bytes := sm.streams[k].RecordsBetween(span.From, span.To) * float64(sm.streams[k].MeanRecordBytes)
 			sum.Producers += float64(bytes * copies.Producers)
 			sum.Replication += float64(bytes * copies.Replication)
 			sum.Consumers += float64(bytes * copies.Consumers)

@@ -144,7 +144,7 @@ func (sm *simulation) newDegradedPeriod(clusterIndex int, span timespan.Span, fa
 	for t := range sm.spec.Topics {
 		writers := len(x.request.Writers)
 		for _, i := range sm.streamIndexesByTopic[t] {
-			if sm.spec.Topics[t].Cluster == clusterIndex && sm.streams[i].peakRate(load.From, load.To) > 0 {
+			if sm.spec.Topics[t].Cluster == clusterIndex && sm.streams[i].PeakRate(load.From, load.To) > 0 {
 				sm.addWriters(&x, i, active)
 			}
 		}
@@ -202,7 +202,7 @@ func (sm *simulation) requestsAtPeakAndMean(x *degradedPeriod) (peak, mean impac
 	peakSum, meanSum := 0.0, 0.0
 	for w, i := range x.streamIndexesByWriter {
 		s := &sm.streams[i]
-		highest, peakRate, meanRate := s.peakRate(0, s.rateCurve.End()), s.peakRate(load.From, load.To), s.recordsBetween(load.From, load.To)/load.To.Sub(load.From).Seconds()
+		highest, peakRate, meanRate := s.PeakRate(0, s.RateCurve().End()), s.PeakRate(load.From, load.To), s.RecordsBetween(load.From, load.To)/load.To.Sub(load.From).Seconds()
 		peak.Writers[w].Rate.Peak = unit.Rate(x.streamSharesByWriter[w] * roundRateUp(peakRate, highest))
 		mean.Writers[w].Rate.Peak = unit.Rate(x.streamSharesByWriter[w] * roundRateUp(meanRate, highest))
 		peakSum, meanSum = peakSum+peakRate, meanSum+meanRate
@@ -235,7 +235,7 @@ func (sm *simulation) applyDegradedWrites(x *degradedPeriod) {
 			}
 			sm.writeLimits = append(sm.writeLimits, limit)
 			limit.Span, limit.maxRecordsPerSecond, limit.slowsFetches = timespan.Span{From: x.To, To: x.To.Add(recoveryLimitDuration)}, l.RecoveryRecordsPerSecond, false
-			if limit.maxRecordsPerSecond > fraction*sm.streams[i].peakRate(limit.From, limit.To) { // A lower rate is noise, or an overload that simulateOverload covers.
+			if limit.maxRecordsPerSecond > fraction*sm.streams[i].PeakRate(limit.From, limit.To) { // A lower rate is noise, or an overload that simulateOverload covers.
 				sm.writeLimits = append(sm.writeLimits, limit)
 			}
 			offset += fraction

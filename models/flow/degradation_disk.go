@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/kafka"
@@ -89,7 +90,7 @@ func (sm *simulation) simulateSlowDisk(broker kafka.BrokerID, sharers []kafka.Br
 		}
 		load, wanted := sm.loadSpanOf(timespan.Span{From: now, To: next}), 0.0
 		for i, bytes := range bytesPerRecord {
-			wanted += appended * bytes * sm.streams[i].recordsBetween(load.From, load.To) * float64(next-now) / float64(load.To-load.From)
+			wanted += appended * bytes * sm.streams[i].RecordsBetween(load.From, load.To) * float64(next-now) / float64(load.To-load.From)
 		}
 		factor := slowdownFactorAt(faults, scenario.SlowDisk, now)
 		disk.SetSlowdown(now, factor)
@@ -133,7 +134,7 @@ func nextDiskStep(now sim.Time, slow timespan.Span) sim.Time {
 // appendedFraction returns the fraction of the offered bytes that the given brokers append to their
 // logs during a period.
 func (sm *simulation) appendedFraction(x *degradedPeriod, brokers []kafka.BrokerID) float64 {
-	bytes := sm.bytesByPartition(func(s *recordStream) float64 { return s.peakRate(x.From, x.To) })
+	bytes := sm.bytesByPartition(func(s *recordstream.Stream) float64 { return s.PeakRate(x.From, x.To) })
 	offered, missing := backlog.Epsilon, 0.0
 	for k, topic := range x.request.Topics {
 		for n, r := range x.atPeakLoad.Topics[k].Partitions {
@@ -156,7 +157,7 @@ func (sm *simulation) hostedBytesPerRecord(brokers []kafka.BrokerID) []float64 {
 		for _, p := range sm.cluster.partitionsByBroker[b-1] {
 			topic, number := sm.cluster.topicOf(p)
 			for _, i := range sm.streamIndexesByTopic[topic] {
-				bytes[i] += float64(sm.streams[i].meanRecordBytes) * sm.streams[i].recordFractionOfPartition(number)
+				bytes[i] += float64(sm.streams[i].MeanRecordBytes) * sm.streams[i].RecordFractionOfPartition(number)
 			}
 		}
 	}

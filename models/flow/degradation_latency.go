@@ -19,9 +19,9 @@ func (sm *simulation) addDegradedProduceLatency(producer int) (records float64) 
 		x := &sm.degradedPeriods[k]
 		span := sm.measuredPartOf(x.Span)
 		for w, i := range x.streamIndexesByWriter {
-			if s := &sm.streams[i]; s.isWrittenBy(producer) && span.From < span.To {
+			if s := &sm.streams[i]; isWrittenBy(s, producer) && span.From < span.To {
 				writes := &x.atMeanLoad.Writers[w]
-				n := s.recordsBetween(span.From, span.To) * x.streamSharesByWriter[w] * writes.RecordFraction
+				n := s.RecordsBetween(span.From, span.To) * x.streamSharesByWriter[w] * writes.RecordFraction
 				sm.producers[producer].latency.MergeScaled(&writes.Latency, 1, n)
 				records += n
 			}
@@ -101,7 +101,7 @@ func (x *degradedPeriod) partitionRateOf(topic int) (rate unit.Rate) {
 // topicRecordsDuring returns the number of records that a topic receives during a period.
 func (sm *simulation) topicRecordsDuring(topic int, x timespan.Span) (records float64) {
 	for _, i := range sm.streamIndexesByTopic[topic] {
-		records += sm.streams[i].recordsBetween(x.From, x.To)
+		records += sm.streams[i].RecordsBetween(x.From, x.To)
 	}
 	return records
 }

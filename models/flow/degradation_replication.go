@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/impact"
@@ -45,7 +46,7 @@ func (sm *simulation) applyReplicationLag(periods []degradedPeriod) {
 }
 
 func (sm *simulation) growReplicationLag(x *degradedPeriod, lags []replicationLag) {
-	written := sm.bytesByPartition(func(s *recordStream) float64 { return s.recordsBetween(x.From, x.To) })
+	written := sm.bytesByPartition(func(s *recordstream.Stream) float64 { return s.RecordsBetween(x.From, x.To) })
 	load := sm.loadSpanOf(x.Span)
 	for k, topic := range x.request.Topics {
 		for n, r := range x.atPeakLoad.Topics[k].Partitions {
@@ -135,7 +136,7 @@ func (sm *simulation) recordUnderReplication(p int32, from sim.Time, o *impact.O
 	t := &sm.topicResults[topic]
 	t.UnderReplicatedTime, t.UnderMinISRTime = t.UnderReplicatedTime+o.UnderReplicatedTime, t.UnderMinISRTime+o.UnderMinISRTime
 	t.ISRShrinks, t.ISRExpands = t.ISRShrinks+roundToInt(o.ISRShrinks), t.ISRExpands+roundToInt(o.ISRExpands)
-	if slices.ContainsFunc(sm.streamIndexesByTopic[topic], func(i int) bool { return sm.streams[i].config.Acks == scenario.AcksAll }) {
+	if slices.ContainsFunc(sm.streamIndexesByTopic[topic], func(i int) bool { return sm.streams[i].Config.Acks == scenario.AcksAll }) {
 		t.UnavailableTime += o.UnderMinISRTime
 	}
 	sm.recordUnhealthyPartitions(tally.UnderReplicatedSeriesIndex, from, o.UnderReplicatedTime, 1)
@@ -158,7 +159,7 @@ func (sm *simulation) followerCatchUpTimes(x *degradedPeriod, lags []replication
 		}
 		load, broker := 0.0, sm.cluster.brokers[b-1]
 		for i, bytes := range sm.hostedBytesPerRecord([]kafka.BrokerID{b}) {
-			load += bytes * sm.streams[i].rateAt(x.To)
+			load += bytes * sm.streams[i].RateAt(x.To)
 		}
 		credit, headroom := newBurstCredit(broker.Hardware), host.DirtyHeadroomBytes(broker.Hardware, load)
 		spare := credit.spareCapacity(&traffic{networkIn: load, networkOut: load, diskWrite: load}, broker.Hardware, missing[b]/float64(broker.Hardware.DiskWrite))

@@ -127,16 +127,16 @@ func (sm *simulation) addDegradedController(n *degradedNodes, t *scenario.Target
 // names is a writer of its own, and the other instances form another.
 func (sm *simulation) addWriters(x *degradedPeriod, streamIndex int, faults []degradingFault) {
 	s := &sm.streams[streamIndex]
-	w := impact.Writer{Producer: sm.spec.Producers[s.producerIndex], RecordFractionByPartition: make([]float64, s.partitionCount)}
-	client := scenario.Target{Kind: scenario.TargetProducer, Producer: s.producerIndex}
-	if s.forwardingGroupIndex != noIndex {
-		g := &sm.spec.Groups[s.forwardingGroupIndex]
+	w := impact.Writer{Producer: sm.spec.Producers[s.ProducerIndex], RecordFractionByPartition: make([]float64, s.PartitionCount())}
+	client := scenario.Target{Kind: scenario.TargetProducer, Producer: s.ProducerIndex}
+	if s.ForwardingGroupIndex != noIndex {
+		g := &sm.spec.Groups[s.ForwardingGroupIndex]
 		w.Client, w.Config, w.Instances, w.CommitEvery, w.Arrivals = g.Writer.Client, g.Writer.Config, max(1, g.Members), g.Writer.CommitEvery, scenario.PoissonArrivals
-		client = scenario.Target{Kind: scenario.TargetGroupMember, Group: s.forwardingGroupIndex}
+		client = scenario.Target{Kind: scenario.TargetGroupMember, Group: s.ForwardingGroupIndex}
 	}
 	w.Topic, w.Rate = len(x.request.Topics), scenario.RateCurve{}
 	for n := range w.RecordFractionByPartition {
-		w.RecordFractionByPartition[n] = s.recordFractionOfPartition(n)
+		w.RecordFractionByPartition[n] = s.RecordFractionOfPartition(n)
 	}
 	instances, named := w.Instances, namedInstances(faults, client, w.Instances)
 	for _, number := range append(named, 0) {

@@ -91,7 +91,7 @@ func (g *consumerGroup) processedByTopic(now sim.Time) []float64 {
 	g.subtractBacklog(done, now)
 	counts := make([]float64, len(g.spec.Topics))
 	for k, n := range done {
-		if s := &g.streams[k]; s.forwardingGroupIndex == noIndex {
+		if s := &g.streams[k]; s.ForwardingGroupIndex == noIndex {
 			counts[s.groupTopicIndex] += float64(n * (1 - abandonedFraction(g.spec, scenario.SkipRecord)))
 		}
 	}

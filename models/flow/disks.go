@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/tally"
@@ -20,13 +21,13 @@ const (
 
 // bytesByPartition returns the bytes per partition, given a function that returns the number of
 // records in each record stream.
-func (sm *simulation) bytesByPartition(records func(s *recordStream) float64) []float64 {
+func (sm *simulation) bytesByPartition(records func(s *recordstream.Stream) float64) []float64 {
 	all := make([]float64, len(sm.cluster.replicasByPartition))
 	for i := range sm.streams {
 		s := &sm.streams[i]
-		bytes := records(s) * float64(s.meanRecordBytes)
-		for n := range s.partitionCount {
-			all[sm.cluster.firstPartitionByTopic[s.topicIndex]+n] += bytes * s.recordFractionOfPartition(n)
+		bytes := records(s) * float64(s.MeanRecordBytes)
+		for n := range s.PartitionCount() {
+			all[sm.cluster.firstPartitionByTopic[s.TopicIndex]+n] += bytes * s.RecordFractionOfPartition(n)
 		}
 	}
 	return all
@@ -34,7 +35,7 @@ func (sm *simulation) bytesByPartition(records func(s *recordStream) float64) []
 
 // partitionWriteRates returns the bytes/s written to each partition at the given time.
 func (sm *simulation) partitionWriteRates(at sim.Time) []float64 {
-	return sm.bytesByPartition(func(s *recordStream) float64 { return s.rateAt(at) })
+	return sm.bytesByPartition(func(s *recordstream.Stream) float64 { return s.RateAt(at) })
 }
 
 // priorLogAge returns for how long a topic received records before the run. Disks in the yearly model
@@ -46,23 +47,23 @@ func (sm *simulation) priorLogAge(topic int) time.Duration {
 // priorRecordRate returns the records per second that a stream wrote before the run, or 0 if the logs
 // start empty. The run's own mean is used only if the brokers set the rate, because it would spread a
 // burst or the peak hours of a day over the whole retention time.
-func (sm *simulation) priorRecordRate(s *recordStream) float64 {
-	if sm.priorLogAge(s.topicIndex) == 0 || !s.isActiveAt(0) {
+func (sm *simulation) priorRecordRate(s *recordstream.Stream) float64 {
+	if sm.priorLogAge(s.TopicIndex) == 0 || !s.IsActiveAt(0) {
 		return 0
 	}
-	runMean := func() float64 { return s.recordsBetween(0, sim.Time(sm.spec.Duration)) / sm.spec.Duration.Seconds() }
-	switch producer := &sm.spec.Producers[s.producerIndex]; {
+	runMean := func() float64 { return s.RecordsBetween(0, sim.Time(sm.spec.Duration)) / sm.spec.Duration.Seconds() }
+	switch producer := &sm.spec.Producers[s.ProducerIndex]; {
 	case !producer.Arrivals.IsOpenLoop():
 		return runMean()
 	case producer.Config.Quota.LimitsProducers():
-		return min(s.typicalRate, runMean())
+		return min(s.TypicalRate, runMean())
 	}
-	return s.typicalRate
+	return s.TypicalRate
 }
 
 // recordsAppendedBetween is like recordsBetween, but the times may lie before the run.
-func (sm *simulation) recordsAppendedBetween(s *recordStream, from, to sim.Time) float64 {
-	n := s.recordsBetween(max(0, from), max(0, to))
+func (sm *simulation) recordsAppendedBetween(s *recordstream.Stream, from, to sim.Time) float64 {
+	n := s.RecordsBetween(max(0, from), max(0, to))
 	if from < 0 {
 		n += float64(sm.priorRecordRate(s) * min(0, to).Sub(from).Seconds())
 	}
@@ -71,8 +72,8 @@ func (sm *simulation) recordsAppendedBetween(s *recordStream, from, to sim.Time)
 
 // logSizes returns the size of each partition's local log in bytes.
 func (sm *simulation) logSizes(at sim.Time, excess float64) []float64 {
-	all := sm.bytesByPartition(func(s *recordStream) float64 {
-		kept := max(time.Millisecond, min(at.Sub(0)+sm.priorLogAge(s.topicIndex), sm.spec.Topics[s.topicIndex].Config.RetentionTime))
+	all := sm.bytesByPartition(func(s *recordstream.Stream) float64 {
+		kept := max(time.Millisecond, min(at.Sub(0)+sm.priorLogAge(s.TopicIndex), sm.spec.Topics[s.TopicIndex].Config.RetentionTime))
 		return sm.recordsAppendedBetween(s, at.Add(-kept), at) / kept.Seconds()
 	})
 	for t := range sm.spec.Topics {
@@ -97,7 +98,7 @@ func (sm *simulation) replicaDiskSizes(at sim.Time) []float64 {
 		if byDelay[delay] == nil {
 			then := at.Add(-delay)
 			bytes := sm.logSizes(then, maxRetentionExcess)
-			for p, written := range sm.bytesByPartition(func(s *recordStream) float64 { return sm.recordsAppendedBetween(s, then, at) }) {
+			for p, written := range sm.bytesByPartition(func(s *recordstream.Stream) float64 { return sm.recordsAppendedBetween(s, then, at) }) {
 				bytes[p] += written
 			}
 			byDelay[delay] = bytes

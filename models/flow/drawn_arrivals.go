@@ -140,7 +140,7 @@ func (g *consumerGroup) activeMemberCount() float64 {
 // typicalRate returns the mean records per second that the scenario offers to the group.
 func (g *consumerGroup) typicalRate() (rate float64) {
 	for k := range g.streams {
-		rate += g.streams[k].typicalRate
+		rate += g.streams[k].TypicalRate
 	}
 	return rate
 }
@@ -155,27 +155,27 @@ func (g *consumerGroup) estimatePeakWait(sources []arrivalSource, loadEnd sim.Ti
 		return 0
 	}
 	for k := range sources {
-		runLength += sources[k].runLength * g.streams[k].typicalRate / rate
+		runLength += sources[k].runLength * g.streams[k].TypicalRate / rate
 	}
 	meanWait, runs := runLength*job*load/(2*(1-load)), rate*loadEnd.Sub(0).Seconds()/runLength
 	return timespan.Scale(time.Second, min(meanWait*math.Log(max(1, runs)), time.Hour.Seconds()))
 }
 
 func (g *consumerGroup) newArrivalSource(s *consumedStream) arrivalSource {
-	p := &g.producerSpecs[s.producerIndex]
+	p := &g.producerSpecs[s.ProducerIndex]
 	first := slices.IndexFunc(g.partitions, func(x groupPartition) bool { return x.topicIndex == s.groupTopicIndex })
 	source := arrivalSource{
 		firstPartition: int32(first), isEvenlySpaced: p.Arrivals == scenario.EvenlySpacedArrivals,
 		recordsUntilNext: g.drawn.random.Float64(), runLength: 1, instances: make([]stickyRun, 1),
 	}
 	instances := max(1, p.Instances)
-	if p.Keys.Count > 0 || s.forwardingGroupIndex != noIndex {
+	if p.Keys.Count > 0 || s.ForwardingGroupIndex != noIndex {
 		return source
 	}
-	rate := s.typicalRate / float64(instances)
-	source.runLength = producer.StickyRunAtRate(p.Client, s.config, s.meanRecordBytes, rate)
-	if p.Client == scenario.Java && rate*s.config.Linger.Seconds() < 1 { // Most records have a batch of their own.
-		source.runLength = producer.RecordsPerStickyPartition(p.Client, s.config, p.RecordSize.Mean)
+	rate := s.TypicalRate / float64(instances)
+	source.runLength = producer.StickyRunAtRate(p.Client, s.Config, s.MeanRecordBytes, rate)
+	if p.Client == scenario.Java && rate*s.Config.Linger.Seconds() < 1 { // Most records have a batch of their own.
+		source.runLength = producer.RecordsPerStickyPartition(p.Client, s.Config, p.RecordSize.Mean)
 	}
 	source.instances = make([]stickyRun, instances)
 	if instances > maxStickyInstances {

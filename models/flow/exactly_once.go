@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -99,8 +100,8 @@ func (sm *simulation) stallOnOutputPartitions(group int, stalls []impact.TimeInt
 
 // forwardsKeys reports whether any record that a group forwards has a key.
 func (sm *simulation) forwardsKeys(group int) bool {
-	return slices.ContainsFunc(sm.streams, func(s recordStream) bool {
-		return s.forwardingGroupIndex == group && s.recordFractionByPartition != nil
+	return slices.ContainsFunc(sm.streams, func(s recordstream.Stream) bool {
+		return s.ForwardingGroupIndex == group && s.PartitionFractions() != nil
 	})
 }
 

@@ -157,7 +157,7 @@ func (g *consumerGroup) recordsBetween(from, to sim.Time) (sum float64) {
 func (g *consumerGroup) countReorderedRecords(records float64, delay time.Duration) {
 	instances := 0
 	for k := range g.streams {
-		instances += g.nodes.simulation.spec.Producers[g.streams[k].producerIndex].Instances
+		instances += g.nodes.simulation.spec.Producers[g.streams[k].ProducerIndex].Instances
 	}
 	end := g.timeline.loadEnd
 	rate := g.recordsBetween(0, end) / end.Sub(0).Seconds() / float64(max(1, instances)*len(g.partitions))

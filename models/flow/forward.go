@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -49,14 +50,14 @@ func (p *precomputedScenario) addForwardedStreams() {
 		}
 		for _, t := range p.spec.Groups[g].Topics {
 			for i := range p.streams {
-				if p.streams[i].topicIndex != t {
+				if p.streams[i].TopicIndex != t {
 					continue
 				}
-				read := (1 - p.streams[i].abortedFractionSkippedBy(p.spec, &p.spec.Groups[g])) * forwardedFraction(&p.spec.Groups[g])
-				s := p.newStream(p.streams[i].producerIndex, *to, read*p.streams[i].fractionOfProducerRate, p.streams[i].rateCurve)
-				s.producerClientIndex, s.forwardingGroupIndex, s.sourceStreamIndex, s.config = noIndex, g, i, &p.spec.Groups[g].Writer.Config
-				s.meanRecordBytes = compressedSize(&p.spec.Producers[s.producerIndex], s.config)
-				s.copyActiveAndDropPeriods(&p.streams[i])
+				read := (1 - abortedFractionSkippedBy(&p.streams[i], p.spec, &p.spec.Groups[g])) * forwardedFraction(&p.spec.Groups[g])
+				s := p.newStream(p.streams[i].ProducerIndex, *to, read*p.streams[i].FractionOfProducerRate, p.streams[i].RateCurve())
+				s.ProducerClientIndex, s.ForwardingGroupIndex, s.SourceStreamIndex, s.Config = noIndex, g, i, &p.spec.Groups[g].Writer.Config
+				s.MeanRecordBytes = recordstream.CompressedSize(&p.spec.Producers[s.ProducerIndex], s.Config)
+				s.CopyActiveAndDropPeriods(&p.streams[i])
 				p.streams = append(p.streams, s)
 			}
 		}
@@ -64,14 +65,7 @@ func (p *precomputedScenario) addForwardedStreams() {
 }
 
 // noIndex is the value of a producer or group index that refers to nothing.
-const noIndex = -1
-
-// copyActiveAndDropPeriods gives a forwarded record stream the same active periods as its source
-// stream, and the same periods in which records are dropped.
-func (s *recordStream) copyActiveAndDropPeriods(original *recordStream) {
-	s.isRerouted, s.activePeriods, s.dropPeriods = original.isRerouted, original.activePeriods, original.dropPeriods
-	s.oversizedPeriods = original.oversizedPeriods
-}
+const noIndex = recordstream.NoIndex
 
 // A forwardBacklog tracks the records that a forwarding consumer group, such as MirrorMaker, has
 // yet to write to its destination topic. It covers the periods in which the group lags.
@@ -148,14 +142,14 @@ func (sm *simulation) updateForwardedStreams(group int) {
 	}
 	for i := range sm.streams {
 		s := &sm.streams[i]
-		if s.forwardingGroupIndex != group {
+		if s.ForwardingGroupIndex != group {
 			continue
 		}
 		for k := range g.streams {
-			if g.streams[k].recordStream == &sm.streams[s.sourceStreamIndex] {
-				s.rateCurve, s.fractionOfProducerRate = g.forwardBacklog.forwardingRateCurve(k, g.streams[k]), forwardedFraction(g.spec)
-				s.integralCache = [2]cachedIntegral{}
-				s.copyActiveAndDropPeriods(&recordStream{})
+			if g.streams[k].Stream == &sm.streams[s.SourceStreamIndex] {
+				s.SetAcceptedRate(g.forwardBacklog.forwardingRateCurve(k, g.streams[k]), s.Delay())
+				s.FractionOfProducerRate = forwardedFraction(g.spec)
+				s.CopyActiveAndDropPeriods(&recordstream.Stream{})
 			}
 		}
 	}
@@ -188,7 +182,7 @@ func (t *forwardBacklog) forwardingRateCurve(k int, in consumedStream) *workload
 		advanceTo(t.samples[i].at)
 	}
 	if !behind {
-		advanceWithoutLag(in.rateCurve.End())
+		advanceWithoutLag(in.RateCurve().End())
 	}
 	return workload.NewCurve(c, time.Duration(at))
 }

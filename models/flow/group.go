@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/rebalance"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
@@ -85,7 +86,7 @@ type consumerGroup struct {
 // A consumedStream is a record stream (one producer's records for one topic) as seen by a consumer
 // group that reads it.
 type consumedStream struct {
-	*recordStream
+	*recordstream.Stream
 	groupTopicIndex  int       // index of the topic in the group's list of topics
 	abortedFraction  float64   // share of records in aborted transactions, which the group skips
 	currentFractions []float64 // share of each partition at the group's time; nil unless the topic gains partitions
@@ -148,7 +149,7 @@ type consumer struct {
 
 // newConsumerGroup returns the initial state of a group, without any backlog. Call formGroup to
 // start its members.
-func newConsumerGroup(spec *scenario.Spec, group int, streams []recordStream, oneWayDelay time.Duration, seed uint64) *consumerGroup {
+func newConsumerGroup(spec *scenario.Spec, group int, streams []recordstream.Stream, oneWayDelay time.Duration, seed uint64) *consumerGroup {
 	config := &spec.Groups[group]
 	g := &consumerGroup{spec: config, minStepLength: spec.Duration / maxGroupSteps}
 	topics := make([]groups.PartitionCount, 0, len(config.Topics))
@@ -158,8 +159,8 @@ func newConsumerGroup(spec *scenario.Spec, group int, streams []recordStream, on
 			g.partitions = append(g.partitions, groupPartition{topicIndex: k, partitionNumber: n, ownerIndex: noOwner, blockedSince: 0, unownedSince: 0})
 		}
 		for i := range streams {
-			if streams[i].topicIndex == t {
-				g.streams = append(g.streams, consumedStream{recordStream: &streams[i], groupTopicIndex: k, abortedFraction: streams[i].abortedFractionSkippedBy(spec, config)})
+			if streams[i].TopicIndex == t {
+				g.streams = append(g.streams, consumedStream{Stream: &streams[i], groupTopicIndex: k, abortedFraction: abortedFractionSkippedBy(&streams[i], spec, config)})
 			}
 		}
 		topics = append(topics, groups.PartitionCount(spec.Topics[t].Partitions))

@@ -27,7 +27,7 @@ func (s consumedStream) recordFractionOfPartition(partition int) float64 {
 	if s.currentFractions != nil {
 		return s.currentFractions[partition]
 	}
-	return s.recordStream.recordFractionOfPartition(partition)
+	return s.Stream.RecordFractionOfPartition(partition)
 }
 
 // partitionCountsAt returns how many partitions each of a group's topics has at the given time.
@@ -68,10 +68,10 @@ func (sm *simulation) scheduleAddedPartitions(g *consumerGroup) {
 		}
 	}
 	for k := range g.streams {
-		if h := g.streams[k].partitioning; h != nil {
-			g.streams[k].currentFractions = h.steps[0].fractions
-			for _, step := range h.steps[1:] {
-				g.scheduleAction(step.from, func() { g.repartition(k, step.fractions) })
+		if h := g.streams[k].Partitioning(); h != nil {
+			g.streams[k].currentFractions = h.Steps()[0].Fractions
+			for _, step := range h.Steps()[1:] {
+				g.scheduleAction(step.From, func() { g.repartition(k, step.Fractions) })
 			}
 		}
 	}
@@ -181,7 +181,7 @@ func (g *consumerGroup) createdPartitionCount() (count int) {
 // createdPartitionCountOf returns how many partitions the topic of a record stream has now.
 func (g *consumerGroup) createdPartitionCountOf(s *consumedStream) int {
 	if g.growth.createdCounts == nil {
-		return s.partitionCount
+		return s.PartitionCount()
 	}
 	return int(g.growth.createdCounts[s.groupTopicIndex])
 }

@@ -161,8 +161,8 @@ func (gm *groupMetrics) recordStep(g *consumerGroup, next sim.Time, laggingArriv
 	d := next.Sub(g.now)
 	gm.lagFreeLoadHistogram.add(all/d.Seconds(), 0, usual)
 	part := min(1, usual/max(all, backlog.Epsilon))
-	addUniformDistribution(&gm.backlogSizesByLagFreeFraction[int(part*float64(len(gm.backlogSizesByLagFreeFraction)-1)+0.5)], time.Duration(before.lagRecords+0.5), time.Duration(lag+0.5), float64(d))
-	addUniformDistribution(&gm.lagTime, before.oldestRecordAge, age, float64(d))
+	backlog.AddUniformDistribution(&gm.backlogSizesByLagFreeFraction[int(part*float64(len(gm.backlogSizesByLagFreeFraction)-1)+0.5)], time.Duration(before.lagRecords+0.5), time.Duration(lag+0.5), float64(d))
+	backlog.AddUniformDistribution(&gm.lagTime, before.oldestRecordAge, age, float64(d))
 }
 
 // recordLagAfterUnblock records the lag of members whose partitions have just been unblocked, as
@@ -265,23 +265,6 @@ func (gm *groupMetrics) addDeliveryLatency(g *consumerGroup, l *backlog.Range, m
 		if part < records { // Round the running total, so that parts of less than one record still add up.
 			sum, part = sum+part, float64(roundToInt(sum+part)-roundToInt(sum))
 		}
-		addUniformDistribution(&gm.deliveryLatencyByTopic[topic], first, last, part)
+		backlog.AddUniformDistribution(&gm.deliveryLatencyByTopic[topic], first, last, part)
 	})
-}
-
-// addUniformDistribution adds values that are uniformly distributed between from and to to a sketch, with a
-// total weight of records.
-func addUniformDistribution(s *stats.Sketch, from, to time.Duration, records float64) {
-	points := 8.0
-	if near := from / 64; from == to || to-from < near && from-to < near { // Use a single value if the interval is narrower than the sketch's resolution.
-		points = 1
-	}
-	for i := 0.0; i < points; i++ {
-		at := from + time.Duration((i+0.5)/points*float64(to-from))
-		// Round the running total so that the weights add up to records.
-		n := uint64(records*(i+1)/points+0.5) - uint64(records*i/points+0.5)
-		if n > 0 {
-			s.Add(int64(max(at, 0)), n)
-		}
-	}
 }

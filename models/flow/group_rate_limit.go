@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sort"
 
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -38,8 +39,8 @@ func (sm *simulation) applyGroupRateLimits(group int, g *consumerGroup) {
 	if len(sm.readLimits)+len(sm.writeLimits) == 0 {
 		return
 	}
-	g.quota.readLimits = sm.combineStreamLimits(sm.readLimits, sm.streamsWhere(func(s *recordStream) bool { return slices.Contains(g.spec.Topics, s.topicIndex) }))
-	g.quota.forwardingLimits = sm.combineStreamLimits(sm.writeLimits, sm.streamsWhere(func(s *recordStream) bool { return s.forwardingGroupIndex == group }))
+	g.quota.readLimits = sm.combineStreamLimits(sm.readLimits, sm.streamsWhere(func(s *recordstream.Stream) bool { return slices.Contains(g.spec.Topics, s.TopicIndex) }))
+	g.quota.forwardingLimits = sm.combineStreamLimits(sm.writeLimits, sm.streamsWhere(func(s *recordstream.Stream) bool { return s.ForwardingGroupIndex == group }))
 }
 
 // combineStreamLimits returns the limits on the total rate of the given record streams. The slowest
@@ -59,7 +60,7 @@ func (sm *simulation) combineStreamLimits(limits []writeLimit, streams []int) (l
 				rate = min(rate, l.maxRate/l.width)
 			}
 			if math.IsInf(rate, 1) {
-				total += sm.streams[streams[k]].peakRate(b.now, next)
+				total += sm.streams[streams[k]].PeakRate(b.now, next)
 			} else {
 				total, isLimited = total+rate, true
 			}

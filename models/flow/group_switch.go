@@ -160,7 +160,7 @@ func (g *consumerGroup) logEndOffset(p int, at sim.Time) (offset float64) {
 	x := &g.partitions[p]
 	for k := range g.streams {
 		if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex {
-			offset += float64((1 - s.abortedFraction) * s.recordsInPartition(x.partitionNumber, at))
+			offset += float64((1 - s.abortedFraction) * s.RecordsInPartition(x.partitionNumber, at))
 		}
 	}
 	return offset

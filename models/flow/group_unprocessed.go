@@ -19,7 +19,7 @@ func (sm *simulation) unprocessedByProducer() byProducerTopic[unprocessedRecords
 		var all unprocessedRecords
 		for _, g := range sm.groups {
 			for k := range g.streams {
-				if g.streams[k].recordStream != &sm.streams[i] {
+				if g.streams[k].Stream != &sm.streams[i] {
 					continue
 				}
 				e := &g.unprocessedCountsByStream[k]

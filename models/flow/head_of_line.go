@@ -47,19 +47,19 @@ func (sm *simulation) applyHeadOfLineBlocking(at sim.Time, classes []affectedPar
 func (sm *simulation) stallUnaffectedPartitions(topic int, at sim.Time, leaders []blockedLeader, affected map[int32]bool) {
 	for i := range sm.streams {
 		s := &sm.streams[i]
-		if s.topicIndex != topic || s.config.Acks != scenario.AcksAll {
+		if s.TopicIndex != topic || s.Config.Acks != scenario.AcksAll {
 			continue
 		}
-		for n := range s.partitionCount {
+		for n := range s.PartitionCount() {
 			p := int32(sm.cluster.firstPartitionByTopic[topic] + n)
 			leader := &leaders[sm.cluster.leaderAt(p, at)-1]
 			if wait := leader.stall; wait.To > wait.From && !affected[p] {
 				share := 0.0
 				for _, number := range leader.partitions {
-					share += s.recordFractionOfPartition(number)
+					share += s.RecordFractionOfPartition(number)
 				}
 				wait.From += sm.meanUnblockedTime(s, share, timespan.Span{From: at.Add(wait.From), To: at.Add(wait.To)})
-				sm.recordStall(streamStall{timespan.Span{From: at.Add(wait.From), To: at.Add(wait.To)}, at.Add(wait.To), i, s.recordFractionOfPartition(n), waitsInBuffer, true, n})
+				sm.recordStall(streamStall{timespan.Span{From: at.Add(wait.From), To: at.Add(wait.To)}, at.Add(wait.To), i, s.RecordFractionOfPartition(n), waitsInBuffer, true, n})
 				sm.addReadOutages(p, at, &impact.Outcome{ProduceStall: wait, Backlog: leader.backlog, ConsumerGroupOutcomes: sm.readStallsForAllGroups(topic, wait)}, 0, 0)
 			}
 		}
@@ -71,7 +71,7 @@ func (sm *simulation) stallUnaffectedPartitions(topic int, at sim.Time, leaders 
 func (sm *simulation) maxRequestTimeout(topic int) time.Duration {
 	longest := time.Duration(0)
 	for _, i := range sm.streamIndexesByTopic[topic] {
-		longest = max(longest, sm.streams[i].config.RequestTimeout)
+		longest = max(longest, sm.streams[i].Config.RequestTimeout)
 	}
 	return longest
 }

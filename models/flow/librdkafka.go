@@ -127,11 +127,11 @@ func (g *consumerGroup) burstRecords(m *consumer, at sim.Time) float64 {
 	sum, total := 0.0, backlog.Epsilon
 	for k := range g.streams {
 		s := &g.streams[k]
-		p, rate := &g.producerSpecs[s.producerIndex], max(s.rateAt(at), backlog.Epsilon)
+		p, rate := &g.producerSpecs[s.ProducerIndex], max(s.rateAt(at), backlog.Epsilon)
 		instanceRate := rate / float64(max(1, p.Instances))
-		burst := 1 + instanceRate*s.config.Linger.Seconds()/float64(s.partitionCount)
+		burst := 1 + instanceRate*s.Config.Linger.Seconds()/float64(s.PartitionCount())
 		if p.Keys.Count == 0 {
-			burst = producer.StickyRunAtRate(p.Client, &p.Config, s.meanRecordBytes, instanceRate) * (1 - 1/(instanceRate*g.secondsPerRecord(m)))
+			burst = producer.StickyRunAtRate(p.Client, &p.Config, s.MeanRecordBytes, instanceRate) * (1 - 1/(instanceRate*g.secondsPerRecord(m)))
 		}
 		sum, total = sum+float64(rate*max(1, burst)), total+rate
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -21,8 +22,8 @@ import (
 func (sm *simulation) limitRemoteProducers() {
 	for i := range sm.streams {
 		s := &sm.streams[i]
-		p, cluster := &sm.spec.Producers[s.producerIndex], sm.spec.Topics[s.topicIndex].Cluster
-		if s.forwardingGroupIndex != noIndex || sm.spec.RoundTripTime(p.Location, cluster) == 0 {
+		p, cluster := &sm.spec.Producers[s.ProducerIndex], sm.spec.Topics[s.TopicIndex].Cluster
+		if s.ForwardingGroupIndex != noIndex || sm.spec.RoundTripTime(p.Location, cluster) == 0 {
 			continue
 		}
 		offset := 0.0
@@ -31,7 +32,7 @@ func (sm *simulation) limitRemoteProducers() {
 			for _, x := range sm.periodsAtLocation(p) {
 				sm.writeLimits = append(sm.writeLimits, writeLimit{
 					Span: x, streamIndex: i, recordFraction: l.recordFraction, fractionOffset: offset,
-					maxRecordsPerSecond: s.fractionOfProducerRate * float64(p.Instances) * bytes / float64(s.meanRecordBytes),
+					maxRecordsPerSecond: s.FractionOfProducerRate * float64(p.Instances) * bytes / float64(s.MeanRecordBytes),
 				})
 			}
 			offset += l.recordFraction
@@ -54,10 +55,10 @@ func (sm *simulation) periodsAtLocation(p *scenario.Producer) []timespan.Span {
 }
 
 // writeDelaysOf divides the records of a stream by the round-trip time to their topic.
-func (sm *simulation) writeDelaysOf(s *recordStream) []linkDelay {
-	total, remote := s.recordsBetween(0, s.rateCurve.End()), 0.0
-	for _, x := range sm.periodsAtLocation(&sm.spec.Producers[s.producerIndex]) {
-		remote += s.recordsBetween(min(x.From, s.rateCurve.End()), min(x.To, s.rateCurve.End()))
+func (sm *simulation) writeDelaysOf(s *recordstream.Stream) []linkDelay {
+	total, remote := s.RecordsBetween(0, s.RateCurve().End()), 0.0
+	for _, x := range sm.periodsAtLocation(&sm.spec.Producers[s.ProducerIndex]) {
+		remote += s.RecordsBetween(min(x.From, s.RateCurve().End()), min(x.To, s.RateCurve().End()))
 	}
 	return []linkDelay{{sm.writeRoundTripTime(s), remote}, {0, max(0, total-remote)}}
 }
@@ -69,11 +70,11 @@ type leaderShare struct {
 }
 
 // sharesByLeader divides a record stream among the preferred leaders of its partitions.
-func (sm *simulation) sharesByLeader(s *recordStream) []leaderShare {
+func (sm *simulation) sharesByLeader(s *recordstream.Stream) []leaderShare {
 	shares := make([]leaderShare, len(sm.cluster.brokers))
-	for n := range s.partitionCount {
-		l := &shares[sm.cluster.replicasByPartition[sm.cluster.firstPartitionByTopic[s.topicIndex]+n][0]-1]
-		l.partitions, l.recordFraction = l.partitions+1, l.recordFraction+s.recordFractionOfPartition(n)
+	for n := range s.PartitionCount() {
+		l := &shares[sm.cluster.replicasByPartition[sm.cluster.firstPartitionByTopic[s.TopicIndex]+n][0]-1]
+		l.partitions, l.recordFraction = l.partitions+1, l.recordFraction+s.RecordFractionOfPartition(n)
 	}
 	return slices.DeleteFunc(shares, func(l leaderShare) bool { return l.partitions == 0 })
 }
@@ -88,8 +89,8 @@ func (sm *simulation) linkLimitsOf(group int, g *consumerGroup) groupRateLimits 
 	var records, readBytes, rawBytes float64
 	for k := range g.streams {
 		s := &g.streams[k]
-		n := s.recordsBetween(0, s.rateCurve.End()) + backlog.Epsilon
-		records, readBytes, rawBytes = records+n, readBytes+float64(n*float64(s.meanRecordBytes)), rawBytes+float64(n*float64(sm.spec.Producers[s.producerIndex].RecordSize.Mean))
+		n := s.recordsBetween(0, s.RateCurve().End()) + backlog.Epsilon
+		records, readBytes, rawBytes = records+n, readBytes+float64(n*float64(s.MeanRecordBytes)), rawBytes+float64(n*float64(sm.spec.Producers[s.ProducerIndex].RecordSize.Mean))
 	}
 	members, rate := spec.ActiveMembers(spec.MaxMembers(), sm.groupPartitionCount(group)), math.Inf(1)
 	if sm.spec.RoundTripTime(spec.Location, spec.Cluster) > 0 {
@@ -192,7 +193,7 @@ func (sm *simulation) periodsWithoutSource(group int) (periods []timespan.Span) 
 		}
 	}
 	for _, p := range sm.networkPartitions {
-		sides, _ := p.sidesOfStream(&recordStream{forwardingGroupIndex: group})
+		sides, _ := p.sidesOfStream(&recordstream.Stream{ForwardingGroupIndex: group})
 		if p.clusterIndex == cluster && !slices.ContainsFunc(brokers, func(b kafka.BrokerID) bool { return !sides.isCutOffFrom(p.brokerSides[b]) }) {
 			periods = append(periods, p.Span)
 		}
@@ -230,11 +231,11 @@ func addLinkDelays(latency *stats.Sketch, delays []linkDelay) stats.Sketch {
 
 // writeRoundTripTime returns the round-trip time between a record stream's producer and its topic.
 // It is 0 for a forwarded stream, whose delay counts for the forwarding group.
-func (sm *simulation) writeRoundTripTime(s *recordStream) time.Duration {
-	if s.forwardingGroupIndex != noIndex {
+func (sm *simulation) writeRoundTripTime(s *recordstream.Stream) time.Duration {
+	if s.ForwardingGroupIndex != noIndex {
 		return 0
 	}
-	return sm.spec.RoundTripTime(sm.spec.Producers[s.producerIndex].Location, sm.spec.Topics[s.topicIndex].Cluster)
+	return sm.spec.RoundTripTime(sm.spec.Producers[s.ProducerIndex].Location, sm.spec.Topics[s.TopicIndex].Cluster)
 }
 
 // groupLinkDelay returns the mean time that links add until a group has read and forwarded a record.
@@ -254,8 +255,8 @@ func (sm *simulation) addLinkLatency() {
 	}
 	byProducer := make([][]linkDelay, len(sm.producers))
 	for i := range sm.streams {
-		if s := &sm.streams[i]; s.forwardingGroupIndex == noIndex && s.config.Acks != scenario.AcksNone {
-			byProducer[s.producerIndex] = append(byProducer[s.producerIndex], sm.writeDelaysOf(s)...)
+		if s := &sm.streams[i]; s.ForwardingGroupIndex == noIndex && s.Config.Acks != scenario.AcksNone {
+			byProducer[s.ProducerIndex] = append(byProducer[s.ProducerIndex], sm.writeDelaysOf(s)...)
 		}
 	}
 	for i := range sm.producers {
@@ -265,7 +266,7 @@ func (sm *simulation) addLinkLatency() {
 		byTopic := make([][]linkDelay, len(g.spec.Topics))
 		for k := range g.streams {
 			s := &g.streams[k]
-			for _, d := range sm.writeDelaysOf(s.recordStream) {
+			for _, d := range sm.writeDelaysOf(s.Stream) {
 				byTopic[s.groupTopicIndex] = append(byTopic[s.groupTopicIndex], linkDelay{d.delay/2 + sm.groupLinkDelay(g.spec), d.records})
 			}
 		}
@@ -360,19 +361,19 @@ func (p *precomputedScenario) linkApproximations(c *conditions) []approximation 
 // distribution, and one without the records that it drops.
 func (ps *producerState) addStallLatency(x *writeStall, shortest, longest time.Duration, records, expired, unmeasured float64) {
 	if ps.spec.Location == nil {
-		addUniformDistribution(&ps.latency, shortest, longest, records-max(expired, unmeasured))
+		backlog.AddUniformDistribution(&ps.latency, shortest, longest, records-max(expired, unmeasured))
 		return
 	}
 	addFineUniformDistribution(&ps.latency, shortest, longest, records-max(expired+ps.droppedDuring(x), unmeasured))
 }
 
-// addFineUniformDistribution is like addUniformDistribution, whose 8 points put the maximum 6 % of the
+// addFineUniformDistribution is like AddUniformDistribution, whose 8 points put the maximum 6 % of the
 // range too low. With 32 times as many, the error is below the resolution of the sketch.
 func addFineUniformDistribution(s *stats.Sketch, from, to time.Duration, records float64) {
 	const parts = 32
 	for i := 0.0; i < parts && records > 0; i++ {
 		n := math.Round(records*(i+1)/parts) - math.Round(records*i/parts)
-		addUniformDistribution(s, from+timespan.Scale(to-from, i/parts), from+timespan.Scale(to-from, (i+1)/parts), n)
+		backlog.AddUniformDistribution(s, from+timespan.Scale(to-from, i/parts), from+timespan.Scale(to-from, (i+1)/parts), n)
 	}
 }
 

@@ -37,7 +37,7 @@ func (sm *simulation) markSafeStreams(x *incident, class *affectedPartitionSet) 
 	replicaFaults := x.replicaFaultsOf(&sm.cluster, class.partitions[0])
 	for _, i := range sm.streamIndexesByTopic[class.topicIndex] {
 		class.ackedRecordsSafeByStream[i] = !slices.ContainsFunc(replicaFaults, func(h guarantee.ReplicaFault) bool {
-			return !h.PreservesAcked(sm.streams[i].config.Acks, topic, &sm.spec.Clusters[topic.Cluster])
+			return !h.PreservesAcked(sm.streams[i].Config.Acks, topic, &sm.spec.Clusters[topic.Cluster])
 		})
 	}
 }

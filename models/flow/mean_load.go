@@ -3,6 +3,7 @@ package flow
 import (
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -19,7 +20,7 @@ type meanBrokerLoad struct {
 // A streamLoad is the contribution of one producer's records for one topic to the load of a
 // cluster.
 type streamLoad struct {
-	*recordStream
+	*recordstream.Stream
 	replicationFactor, sendsPerByte float64 // how many times each byte is stored, and how many times it is sent
 }
 
@@ -35,9 +36,9 @@ func (sm *simulation) meanLoadOf(broker kafka.BrokerID) meanBrokerLoad {
 	groupCounts := sm.groupCountsByTopic()
 	for i := range sm.streams {
 		s := &sm.streams[i]
-		if t := &sm.spec.Topics[s.topicIndex]; t.Cluster == clusterIndex {
+		if t := &sm.spec.Topics[s.TopicIndex]; t.Cluster == clusterIndex {
 			replicas := float64(t.ReplicationFactor)
-			l.streams = append(l.streams, streamLoad{s, replicas, replicas - 1 + sm.uploadsPerByte(s.topicIndex, 0) + float64(groupCounts[s.topicIndex])})
+			l.streams = append(l.streams, streamLoad{s, replicas, replicas - 1 + sm.uploadsPerByte(s.TopicIndex, 0) + float64(groupCounts[s.TopicIndex])})
 		}
 	}
 	return l
@@ -49,7 +50,7 @@ func (l *meanBrokerLoad) trafficAt(at sim.Time, leaders int) traffic {
 	var t traffic
 	for i := range l.streams {
 		p := &l.streams[i]
-		bytes := p.rateAt(at) * float64(p.meanRecordBytes)
+		bytes := p.RateAt(at) * float64(p.MeanRecordBytes)
 		t.networkIn += bytes * p.replicationFactor / float64(len(l.brokers))
 		t.networkOut += bytes * p.sendsPerByte / float64(leaders)
 	}
@@ -63,11 +64,11 @@ func (l *meanBrokerLoad) bytesWritten(from, to sim.Time) float64 {
 	sum := 0.0
 	for i := range l.streams {
 		p := &l.streams[i]
-		records := p.recordsBetween(max(0, from), to)
+		records := p.RecordsBetween(max(0, from), to)
 		if from < 0 {
-			records += p.recordsBetween(0, p.rateCurve.End()) * float64(-from) / float64(p.rateCurve.End())
+			records += p.RecordsBetween(0, p.RateCurve().End()) * float64(-from) / float64(p.RateCurve().End())
 		}
-		sum += records * float64(p.meanRecordBytes) * p.replicationFactor
+		sum += records * float64(p.MeanRecordBytes) * p.replicationFactor
 	}
 	return sum / float64(len(l.brokers))
 }

@@ -3,6 +3,7 @@ package flow
 import (
 	"math"
 
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -43,14 +44,14 @@ func (sm *simulation) forwardingProducer(group int) *producerState {
 	spec.Config.DeliveryTimeout = scenario.Forever
 	w := producerState{spec: &spec}
 	for i := range sm.streams {
-		if s := &sm.streams[i]; s.forwardingGroupIndex == group {
-			w.forwardedSources = append(w.forwardedSources, &sm.streams[s.sourceStreamIndex])
-			spec.RecordSize.Mean = max(spec.RecordSize.Mean, sm.spec.Producers[s.producerIndex].RecordSize.Mean)
+		if s := &sm.streams[i]; s.ForwardingGroupIndex == group {
+			w.forwardedSources = append(w.forwardedSources, &sm.streams[s.SourceStreamIndex])
+			spec.RecordSize.Mean = max(spec.RecordSize.Mean, sm.spec.Producers[s.ProducerIndex].RecordSize.Mean)
 		}
 	}
 	for _, x := range sm.forwardingStallsByGroup[group] {
 		if all := w.offeredRecords(x.From, x.stallsNewRecordsUntil); all > 0 {
-			part := sm.streams[sm.streams[x.streamIndex].sourceStreamIndex].recordsBetween(x.From, x.stallsNewRecordsUntil) / all
+			part := sm.streams[sm.streams[x.streamIndex].SourceStreamIndex].RecordsBetween(x.From, x.stallsNewRecordsUntil) / all
 			w.addStall(writeStall{x.Span, x.stallsNewRecordsUntil, part * x.recordFraction, x.kind, topicMix{}, stalledBatches{}})
 		}
 	}
@@ -79,7 +80,7 @@ func (sm *simulation) failTasksOnOversizedRecords(group int) {
 	for _, t := range g.Topics {
 		for i := range sm.streams {
 			s := &sm.streams[i]
-			if s.forwardingGroupIndex != group || sm.streams[s.sourceStreamIndex].topicIndex != t {
+			if s.ForwardingGroupIndex != group || sm.streams[s.SourceStreamIndex].TopicIndex != t {
 				continue
 			}
 			share := sm.oversizedRecordFraction(g.Writer, s)
@@ -88,7 +89,7 @@ func (sm *simulation) failTasksOnOversizedRecords(group int) {
 			}
 			for n := range sm.spec.Topics[t].Partitions {
 				recordsBeforeFailure := math.Floor(math.Log(1-random.Float64()) / math.Log1p(-share)) // number of records before the first oversized record; 0 if all are oversized
-				if at := sm.streams[s.sourceStreamIndex].timeAtRecordCount(n, recordsBeforeFailure); at < sim.Time(sm.spec.Duration) {
+				if at := sm.streams[s.SourceStreamIndex].TimeAtRecordCount(n, recordsBeforeFailure); at < sim.Time(sm.spec.Duration) {
 					sm.readOutagesByGroup[group] = append(sm.readOutagesByGroup[group], readOutage{from: at, partition: int32(first + n), memberResumeTimes: []consumerResumeTime{{at: sim.Never}}, blocksAllOwnerPartitions: true})
 				}
 			}
@@ -99,27 +100,10 @@ func (sm *simulation) failTasksOnOversizedRecords(group int) {
 
 // oversizedRecordFraction returns the share of a record stream's records that the producer or the
 // topic rejects as too large.
-func (sm *simulation) oversizedRecordFraction(w *scenario.Producer, s *recordStream) float64 {
-	_, fraction := oversizedFractions(w, sm.spec.Producers[s.producerIndex].RecordSize, &sm.spec.Topics[s.topicIndex])
-	if upstream := sm.streams[s.sourceStreamIndex].oversizedFractionAt(sim.Time(sm.spec.Duration)); fraction > upstream { // Leave out the records that never reach the source topic.
+func (sm *simulation) oversizedRecordFraction(w *scenario.Producer, s *recordstream.Stream) float64 {
+	_, fraction := oversizedFractions(w, sm.spec.Producers[s.ProducerIndex].RecordSize, &sm.spec.Topics[s.TopicIndex])
+	if upstream := sm.streams[s.SourceStreamIndex].OversizedFractionAt(sim.Time(sm.spec.Duration)); fraction > upstream { // Leave out the records that never reach the source topic.
 		return (fraction - upstream) / (1 - upstream)
 	}
 	return 0
-}
-
-// timeAtRecordCount returns the time at which a partition has received the given number of records
-// from the record stream, or Never.
-func (s *recordStream) timeAtRecordCount(partition int, records float64) sim.Time {
-	low, high := sim.Time(0), s.rateCurve.End()
-	if s.recordFractionOfPartition(partition)*s.recordsBetween(low, high) <= records {
-		return sim.Never
-	}
-	for high > low+1 {
-		if middle := low + (high-low)/2; s.recordFractionOfPartition(partition)*s.recordsBetween(0, middle) <= records {
-			low = middle
-		} else {
-			high = middle
-		}
-	}
-	return low
 }

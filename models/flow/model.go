@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/compaction"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/models/services/timelapse"
@@ -20,7 +21,7 @@ type Model struct{ precomputed precomputedScenario }
 // A precomputedScenario holds the data that all runs of a scenario share.
 type precomputedScenario struct {
 	spec                   *scenario.Spec
-	streams                []recordStream
+	streams                []recordstream.Stream
 	streamIndexesByTopic   [][]int           // indexes of the record streams that write to each topic
 	groupSimulationOrder   []int             // group indexes; each group comes after the groups that forward records to it
 	groupQuotas            []*quotaAllowance // quota limits of each consumer group; nil if the group has no quota
@@ -80,7 +81,7 @@ func NewWithKeyDistributionCache(spec *scenario.Spec, keyShares *workload.Partit
 	p.precomputed.addForwardedStreams()
 	p.precomputed.streamIndexesByTopic = make([][]int, len(spec.Topics))
 	for i := range p.precomputed.streams {
-		t := p.precomputed.streams[i].topicIndex
+		t := p.precomputed.streams[i].TopicIndex
 		p.precomputed.streamIndexesByTopic[t] = append(p.precomputed.streamIndexesByTopic[t], i)
 	}
 	p.precomputed.addRecordsPublishedForGroups()
@@ -116,4 +117,9 @@ func (m *Model) TimeGrid() result.Grid { return m.precomputed.timeGrid }
 func (p *precomputedScenario) loadAndRunEnd() (load, last sim.Time) {
 	load = sim.Time(p.spec.Duration)
 	return load, load.Add(p.spec.Drain)
+}
+
+// newStream returns the record stream of a fraction of a producer's records, whose total rate is curve.
+func (p *precomputedScenario) newStream(producer, topic int, fraction float64, curve *workload.Curve) recordstream.Stream {
+	return recordstream.New(p.spec, producer, topic, fraction, curve, p.partitionShareCache)
 }

@@ -79,7 +79,7 @@ func (sm *simulation) simulateOverload(intervals []timespan.Span, backlogs []*pr
 		}
 	}
 	for i := range sm.streams {
-		if g := sm.streams[i].forwardingGroupIndex; o.writers[i].queue == nil && g != noIndex {
+		if g := sm.streams[i].ForwardingGroupIndex; o.writers[i].queue == nil && g != noIndex {
 			o.writers[i].instances = float64(max(1, sm.spec.Groups[g].Members))
 		}
 	}
@@ -147,7 +147,7 @@ func (o *overloadSimulator) runPeriod(x timespan.Span) {
 	if isContended {
 		o.allocateCapacity()
 		for i := range o.writers {
-			if client := o.sm.streams[i].producerClientIndex; o.writers[i].queue != nil {
+			if client := o.sm.streams[i].ProducerClientIndex; o.writers[i].queue != nil {
 				limits[client] = o.appendWriteLimits(limits[client], i, x)
 			} else {
 				o.limitForwarding(i, x)
@@ -168,13 +168,13 @@ func (o *overloadSimulator) setDemand(i int, x timespan.Span) {
 	w, s, seconds := &o.writers[i], &o.sm.streams[i], x.To.Sub(x.From).Seconds()
 	unassigned, allowed := w.heldRecords, math.Inf(1) // unassigned counts the held records that are not queued in a lane
 	if w.queue == nil {
-		source := &o.sm.streams[s.sourceStreamIndex]
-		w.surplus = o.writers[s.sourceStreamIndex].surplus * s.fractionOfProducerRate / max(source.fractionOfProducerRate, backlog.Epsilon)
-		w.offered = max(0, s.recordsBetween(x.From, x.To)/seconds+w.surplus)
+		source := &o.sm.streams[s.SourceStreamIndex]
+		w.surplus = o.writers[s.SourceStreamIndex].surplus * s.FractionOfProducerRate / max(source.FractionOfProducerRate, backlog.Epsilon)
+		w.offered = max(0, s.RecordsBetween(x.From, x.To)/seconds+w.surplus)
 	} else {
-		b := o.backlogs[s.producerClientIndex]
-		w.offered, unassigned = w.queue.offered.recordsBetween(x.From, x.To)/seconds, b.blockedRecords*w.queue.share
-		w.hasFullBuffer, allowed = b.isFull, b.quota.maxRate(x)*s.fractionOfProducerRate
+		b := o.backlogs[s.ProducerClientIndex]
+		w.offered, unassigned = w.queue.offered.RecordsBetween(x.From, x.To)/seconds, b.blockedRecords*w.queue.share
+		w.hasFullBuffer, allowed = b.isFull, b.quota.maxRate(x)*s.FractionOfProducerRate
 	}
 	w.demand, w.isLimited = w.ledFraction*min(allowed, w.offered+w.heldRecords/seconds), false
 	for _, l := range w.lanes {
@@ -261,7 +261,7 @@ func (o *overloadSimulator) chargeAcceptedRecords(seconds float64) {
 		w, scale := &o.writers[i], 1.0
 		if s := w.queue; s != nil {
 			accepted := s.acceptedSinceCharge / seconds
-			w.heldRecords, w.surplus, s.acceptedSinceCharge = s.queuedRecords()+float64(o.backlogs[o.sm.streams[i].producerClientIndex].blockedRecords*s.share), accepted-w.offered, 0
+			w.heldRecords, w.surplus, s.acceptedSinceCharge = s.queuedRecords()+float64(o.backlogs[o.sm.streams[i].ProducerClientIndex].blockedRecords*s.share), accepted-w.offered, 0
 			scale = min(1, accepted*w.ledFraction/max(w.allocatedRate(), backlog.Epsilon))
 			for k := range s.lanes {
 				if s.lanes[k].queued > 0 {

@@ -90,7 +90,7 @@ func (p *precomputedScenario) overloadApproximations() []approximation {
 	}
 	streams := slices.Clone(p.streams)
 	for i := range streams { // Any run may fail over to a standby topic.
-		streams[i].isRerouted = streams[i].isRerouted && p.spec.Producers[streams[i].producerIndex].Standby == nil
+		streams[i].IsRerouted = streams[i].IsRerouted && p.spec.Producers[streams[i].ProducerIndex].Standby == nil
 	}
 	for c := range p.spec.Clusters {
 		applies = applies || p.peakLoadInBrokers(streams, c) > available*float64(len(p.spec.Clusters[c].Brokers))

@@ -4,6 +4,7 @@ import (
 	"math"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -40,8 +41,8 @@ func (o *overloadSimulator) buildLeaderLanes(at sim.Time) {
 	for i := range o.writers {
 		w, s := &o.writers[i], &o.sm.streams[i]
 		trafficByLeader := make([]steadyInterval, len(c.brokers))
-		for n := range o.sm.topicAt(s.topicIndex, at).Partitions {
-			replicas := c.replicasLeaderFirst(int32(c.firstPartitionByTopic[s.topicIndex]+n), at)
+		for n := range o.sm.topicAt(s.TopicIndex, at).Partitions {
+			replicas := c.replicasLeaderFirst(int32(c.firstPartitionByTopic[s.TopicIndex]+n), at)
 			leader := replicas[0]
 			for _, b := range replicas {
 				if states[b] < states[leader] {
@@ -52,7 +53,7 @@ func (o *overloadSimulator) buildLeaderLanes(at sim.Time) {
 			if t.streamSharesByBroker == nil {
 				t.streamSharesByBroker = make([][]brokerStreamShare, len(c.brokers))
 			}
-			leader = t.addPartitionTraffic(replicas, states, i, s.recordFractionOfPartition(n), &readers[s.topicIndex])
+			leader = t.addPartitionTraffic(replicas, states, i, s.RecordFractionOfPartition(n), &readers[s.TopicIndex])
 			o.sm.addUploadTraffic(t, leader, i, n, at)
 		}
 		w.lanes, w.ledFraction = nil, 0
@@ -66,19 +67,19 @@ func (o *overloadSimulator) buildLeaderLanes(at sim.Time) {
 
 // addLeaderLane adds the lane of one leader (a broker ID - 1), given the traffic that the leader's
 // partitions cause on each broker.
-func (o *overloadSimulator) addLeaderLane(w *overloadWriter, s *recordStream, leader int, shares [][]brokerStreamShare) {
+func (o *overloadSimulator) addLeaderLane(w *overloadWriter, s *recordstream.Stream, leader int, shares [][]brokerStreamShare) {
 	rs, width := &o.resources, shares[leader][0].receivedAsLeader
-	l := &leaderLane{writer: w, start: w.ledFraction, width: width, outboundLink: &rs.all[rs.indexes[leader][host.NetworkOut]], recordsPerRound: w.instances * s.recordsPerFullRequest(width)}
+	l := &leaderLane{writer: w, start: w.ledFraction, width: width, outboundLink: &rs.all[rs.indexes[leader][host.NetworkOut]], recordsPerRound: w.instances * recordsPerFullRequest(s, width)}
 	for b := range shares {
 		if len(shares[b]) == 0 {
 			continue
 		}
-		for r, amount := range s.resourceDemand(&shares[b][0], o.sm.cluster.brokers[b].Hardware) {
+		for r, amount := range resourceDemand(s, &shares[b][0], o.sm.cluster.brokers[b].Hardware) {
 			if amount == 0 {
 				continue
 			}
 			// Only with acks=all does a producer wait until the leader has sent its records.
-			use := resourceUse{&rs.all[rs.indexes[b][r]], amount / width, host.Resource(r) != host.NetworkOut || s.config.Acks == scenario.AcksAll}
+			use := resourceUse{&rs.all[rs.indexes[b][r]], amount / width, host.Resource(r) != host.NetworkOut || s.Config.Acks == scenario.AcksAll}
 			if l.uses = append(l.uses, use); use.limitsWrite {
 				use.resource.limitedLeaders = append(use.resource.limitedLeaders, l)
 			}

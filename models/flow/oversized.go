@@ -6,6 +6,7 @@ import (
 	"sort"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/workload"
@@ -14,13 +15,6 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
-
-// An oversizedPeriod is a period in which a fraction of a record stream is rejected as too large.
-type oversizedPeriod struct {
-	timespan.Span
-	fraction         float64
-	reportedFraction float64 // fraction of the stream whose rejection the application sees
-}
 
 // oversizedFractions returns the fraction of records with the given sizes that producer p's client
 // rejects, and the fraction that the client or the topic rejects.
@@ -42,43 +36,21 @@ func oversizedFractions(p *scenario.Producer, size scenario.RecordSize, topic *s
 func (sm *simulation) rejectOversizedRecords() {
 	for i := range sm.streams {
 		s := &sm.streams[i]
-		if s.forwardingGroupIndex != noIndex {
-			s.oversizedPeriods = sm.streams[s.sourceStreamIndex].oversizedPeriods
+		if s.ForwardingGroupIndex != noIndex {
+			s.CopyRejections(&sm.streams[s.SourceStreamIndex])
 			continue
 		}
-		p, from := &sm.spec.Producers[s.producerIndex], sim.Time(0)
-		for _, next := range append(sm.cluster.topics.changesOf(scenario.ConfigChange, s.topicIndex), topicPeriod{from: sim.Never}) {
-			if reported, total := oversizedFractions(p, p.RecordSize, sm.topicAt(s.topicIndex, from)); total > 0 && from < next.from {
+		p, from := &sm.spec.Producers[s.ProducerIndex], sim.Time(0)
+		for _, next := range append(sm.cluster.topics.changesOf(scenario.ConfigChange, s.TopicIndex), topicPeriod{from: sim.Never}) {
+			if reported, total := oversizedFractions(p, p.RecordSize, sm.topicAt(s.TopicIndex, from)); total > 0 && from < next.from {
 				if p.Config.Acks != scenario.AcksNone {
 					reported = total
 				}
-				s.oversizedPeriods = append(s.oversizedPeriods, oversizedPeriod{timespan.Span{From: from, To: next.from}, total, reported})
+				s.RejectOversized(timespan.Span{From: from, To: next.from}, total, reported)
 			}
 			from = next.from
 		}
 	}
-}
-
-// oversizedRecords returns how many of the record stream's records are too large between two times,
-// and how many of those the application sees fail.
-func (s *recordStream) oversizedRecords(from, to sim.Time) (total, reported float64) {
-	for _, x := range s.oversizedPeriods {
-		if a, b := max(from, x.From), min(to, x.To); a < b {
-			n := s.sentRecords(a, b)
-			total, reported = total+float64(x.fraction*n), reported+float64(x.reportedFraction*n)
-		}
-	}
-	return total, reported
-}
-
-// oversizedFractionAt returns the fraction of the record stream that is too large at the given time.
-func (s *recordStream) oversizedFractionAt(at sim.Time) float64 {
-	for _, x := range s.oversizedPeriods {
-		if x.Contains(at) {
-			return x.fraction
-		}
-	}
-	return 0
 }
 
 // countOversizedRecords counts the records that are too large. As in the batch model they are
@@ -86,11 +58,11 @@ func (s *recordStream) oversizedFractionAt(at sim.Time) float64 {
 func (sm *simulation) countOversizedRecords() {
 	for i := range sm.streams {
 		s := &sm.streams[i]
-		total, reported := s.oversizedRecords(0, s.rateCurve.End())
-		if total == 0 || s.forwardingGroupIndex != noIndex {
+		total, reported := s.OversizedRecords(0, s.RateCurve().End())
+		if total == 0 || s.ForwardingGroupIndex != noIndex {
 			continue
 		}
-		w := &sm.producers[s.producerIndex]
+		w := &sm.producers[s.ProducerIndex]
 		w.oversizedStreams = append(w.oversizedStreams, s)
 		w.outcomesOfTopic(sm.producerTopicOf(s)).expired += reported
 		sm.lossesOf(s).lostUnconfirmed += total - reported
@@ -111,8 +83,8 @@ func (sm *simulation) countOversizedRecords() {
 // recordsSentBy returns how many records leave the buffers of a producer.
 func (sm *simulation) recordsSentBy(index int) (n float64) {
 	for i := range sm.streams {
-		if s := &sm.streams[i]; s.isWrittenBy(index) {
-			n += s.sentRecords(0, s.rateCurve.End())
+		if s := &sm.streams[i]; isWrittenBy(s, index) {
+			n += s.SentRecords(0, s.RateCurve().End())
 		}
 	}
 	return n
@@ -121,7 +93,7 @@ func (sm *simulation) recordsSentBy(index int) (n float64) {
 // rejectedRecords returns how many records the application has seen fail as too large by now.
 func (ps *producerState) rejectedRecords(now sim.Time) (n float64) {
 	for _, s := range ps.oversizedStreams {
-		_, reported := s.oversizedRecords(0, now)
+		_, reported := s.OversizedRecords(0, now)
 		n += reported
 	}
 	return n
@@ -130,9 +102,9 @@ func (ps *producerState) rejectedRecords(now sim.Time) (n float64) {
 // hasOversizedRecordsThatFailOthers reports whether a rejected record can take other records with
 // it. franz-go fails the whole batch, and a transaction that contains a failed record is aborted.
 func (p *precomputedScenario) hasOversizedRecordsThatFailOthers() bool {
-	return slices.ContainsFunc(p.streams, func(s recordStream) bool {
-		x := &p.spec.Producers[s.producerIndex]
-		byClient, total := oversizedFractions(x, x.RecordSize, &p.spec.Topics[s.topicIndex])
-		return s.forwardingGroupIndex == noIndex && total < 1 && (total > byClient && x.Client != scenario.Java || total > 0 && x.Config.Transactional)
+	return slices.ContainsFunc(p.streams, func(s recordstream.Stream) bool {
+		x := &p.spec.Producers[s.ProducerIndex]
+		byClient, total := oversizedFractions(x, x.RecordSize, &p.spec.Topics[s.TopicIndex])
+		return s.ForwardingGroupIndex == noIndex && total < 1 && (total > byClient && x.Client != scenario.Java || total > 0 && x.Config.Transactional)
 	})
 }

@@ -236,11 +236,11 @@ func (g *consumerGroup) nextAdmissionTime(x *groupPartition, from sim.Time) sim.
 		if s.groupTopicIndex != x.topicIndex {
 			continue
 		}
-		i, timeout := slices.IndexFunc(s.dropPeriods, func(full timespan.Span) bool { return full.Contains(from) }), s.config.DeliveryTimeout
+		i, timeout := slices.IndexFunc(s.DropPeriods, func(full timespan.Span) bool { return full.Contains(from) }), s.Config.DeliveryTimeout
 		if i < 0 || timeout <= 0 {
 			return from
 		}
-		first = min(first, s.dropPeriods[i].To, from.Add(timeout-from.Sub(g.now)%timeout))
+		first = min(first, s.DropPeriods[i].To, from.Add(timeout-from.Sub(g.now)%timeout))
 	}
 	return first
 }

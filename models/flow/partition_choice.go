@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
@@ -19,28 +20,28 @@ import (
 
 // secondsPerChoice returns how long one instance of a stream's producer writes to a partition before it
 // chooses the next, and the time between two of its records.
-func (sm *simulation) secondsPerChoice(s *recordStream, at sim.Time) (perChoice, perRecord float64) {
-	p := &sm.spec.Producers[s.producerIndex]
-	rate := s.rateAt(at) / float64(p.Instances)
-	if rate <= 0 || s.forwardingGroupIndex != noIndex || p.Arrivals == scenario.SendAfterAck {
+func (sm *simulation) secondsPerChoice(s *recordstream.Stream, at sim.Time) (perChoice, perRecord float64) {
+	p := &sm.spec.Producers[s.ProducerIndex]
+	rate := s.RateAt(at) / float64(p.Instances)
+	if rate <= 0 || s.ForwardingGroupIndex != noIndex || p.Arrivals == scenario.SendAfterAck {
 		return 0, 0
 	}
 	if p.Keys.Count > 0 {
 		return 1 / rate, 1 / rate
 	}
-	return producer.StickyRunAtRate(p.Client, s.config, s.meanRecordBytes, rate) / rate, 1 / rate
+	return producer.StickyRunAtRate(p.Client, s.Config, s.MeanRecordBytes, rate) / rate, 1 / rate
 }
 
 // drawTimeToFirstRecord returns how long a partition receives no record of a stream after the given time.
 // It returns 0 if that is typically less than a second. Choices are taken to be a Poisson process.
-func (sm *simulation) drawTimeToFirstRecord(s *recordStream, partition int, at sim.Time) time.Duration {
+func (sm *simulation) drawTimeToFirstRecord(s *recordstream.Stream, partition int, at sim.Time) time.Duration {
 	perChoice, perRecord := sm.secondsPerChoice(s, at)
-	instances, share := float64(sm.spec.Producers[s.producerIndex].Instances), s.recordFractionOfPartition(partition)
+	instances, share := float64(sm.spec.Producers[s.ProducerIndex].Instances), s.RecordFractionOfPartition(partition)
 	mean := perChoice / (instances * share)
 	if !(mean > 1) || share == 0 {
 		return 0
 	}
-	random := rng.New(sm.seed, fmt.Sprint("stream/", s.producerIndex, "/", s.topicIndex, "-", partition, "/", int64(at)), "first record")
+	random := rng.New(sm.seed, fmt.Sprint("stream/", s.ProducerIndex, "/", s.TopicIndex, "-", partition, "/", int64(at)), "first record")
 	if perChoice > perRecord && !random.Bernoulli(math.Pow(1-share, instances)) { // An instance has already chosen the partition.
 		mean = min(mean, perRecord)
 	}
@@ -67,21 +68,21 @@ const (
 // none is acknowledged (closeAckGap in models/batch). If instances rarely choose the partition, the wait
 // differs from the sampled stall in three ways. It begins with the first record. It is interrupted whenever
 // all waiting records have expired. It ends only when an instance that has recovered writes to the partition.
-func (sm *simulation) drawLongestWait(s *recordStream, partition int, stall timespan.Span, r stallRecovery) (longest time.Duration) {
+func (sm *simulation) drawLongestWait(s *recordstream.Stream, partition int, stall timespan.Span, r stallRecovery) (longest time.Duration) {
 	first := sm.drawTimeToFirstRecord(s, partition, stall.From)
 	if first == 0 {
 		return stall.To.Sub(stall.From)
 	}
-	start, resume := stall.From.Add(first), stall.To.Add(min(first, r.slack, s.config.MetadataMaxAge))
+	start, resume := stall.From.Add(first), stall.To.Add(min(first, r.slack, s.Config.MetadataMaxAge))
 	// A machine that returns does not answer the requests that it has missed, so they still have to time out.
-	if limit := s.config.RequestTimeout + s.config.RequestOverhead; start < r.lostUntil && first < s.config.MetadataMaxAge &&
+	if limit := s.Config.RequestTimeout + s.Config.RequestOverhead; start < r.lostUntil && first < s.Config.MetadataMaxAge &&
 		stall.To.Sub(stall.From) > limit-metadataRefreshDelay {
 		resume = max(resume, start.Add(limit))
 	}
 	if start >= resume {
 		return 0
 	}
-	p, timeout := &sm.spec.Producers[s.producerIndex], s.config.DeliveryTimeout
+	p, timeout := &sm.spec.Producers[s.ProducerIndex], s.Config.DeliveryTimeout
 	perChoice, perRecord := sm.secondsPerChoice(s, stall.From)
 	// A batch that cannot be sent and never fills takes all records of its instance until it expires.
 	var batchExpiries []sim.Time
@@ -91,8 +92,8 @@ func (sm *simulation) drawLongestWait(s *recordStream, partition int, stall time
 	if perRecord > timeout.Seconds() { // The records of one choice do not keep the wait going.
 		perChoice = perRecord
 	}
-	mean := timespan.Scale(time.Second, min(perChoice/(float64(p.Instances)*s.recordFractionOfPartition(partition)), maxTimeToFirstRecord.Seconds()))
-	random := rng.New(sm.seed, fmt.Sprint("stream/", s.producerIndex, "/", s.topicIndex, "-", partition, "/", int64(stall.From)), "later records")
+	mean := timespan.Scale(time.Second, min(perChoice/(float64(p.Instances)*s.RecordFractionOfPartition(partition)), maxTimeToFirstRecord.Seconds()))
+	random := rng.New(sm.seed, fmt.Sprint("stream/", s.ProducerIndex, "/", s.TopicIndex, "-", partition, "/", int64(stall.From)), "later records")
 	end, expiry := sim.Never, sim.Never
 	for at := start; at < end; at = at.Add(random.ExpDuration(mean)) {
 		if at > expiry {
@@ -161,14 +162,14 @@ func (sm *simulation) startAtFirstRecord(x *readOutage, topic, partition int, sl
 		return true
 	}
 	for _, i := range sm.streamIndexesByTopic[topic] {
-		records += sm.streams[i].recordsBetween(x.from, end)
+		records += sm.streams[i].RecordsBetween(x.from, end)
 	}
 	if records == 0 || records > maxRecordsOfQuietTopic || end.Sub(x.from) < time.Second {
 		return true
 	}
 	for _, i := range sm.streamIndexesByTopic[topic] {
 		first = min(first, x.from.Add(sm.drawTimeToFirstRecord(&sm.streams[i], partition, x.from)))
-		slack = min(slack, sm.streams[i].config.MetadataMaxAge)
+		slack = min(slack, sm.streams[i].Config.MetadataMaxAge)
 	}
 	delay := min(first.Sub(x.from), slack)
 	for i := range x.memberResumeTimes {
@@ -190,7 +191,7 @@ const maxTimeToFirstRecord = 365 * 24 * time.Hour
 // meanUnblockedTime returns for how much of a period an instance's connection to a leader is not yet
 // blocked. It blocks once the instance has chosen one of the stalled partitions of that leader, which
 // receive the given share of the records. After k choices, the probability that it has not is (1 − share)^k.
-func (sm *simulation) meanUnblockedTime(s *recordStream, share float64, period timespan.Span) time.Duration {
+func (sm *simulation) meanUnblockedTime(s *recordstream.Stream, share float64, period timespan.Span) time.Duration {
 	perChoice, _ := sm.secondsPerChoice(s, period.From)
 	if share <= 0 || share >= 1 || perChoice == 0 {
 		return 0

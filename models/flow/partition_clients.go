@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -23,11 +24,11 @@ type topicSample struct {
 
 // sidesOfStream returns the sides that the writer of a record stream is on, and the fraction of its
 // instances that are. A forwarding group is on the sides that contain all of its members.
-func (p *networkPartition) sidesOfStream(s *recordStream) (sides sideSet, share float64) {
-	if s.forwardingGroupIndex == noIndex {
-		return p.producerSides[s.producerIndex], p.producerShare[s.producerIndex]
+func (p *networkPartition) sidesOfStream(s *recordstream.Stream) (sides sideSet, share float64) {
+	if s.ForwardingGroupIndex == noIndex {
+		return p.producerSides[s.ProducerIndex], p.producerShare[s.ProducerIndex]
 	}
-	members := p.memberSides[s.forwardingGroupIndex]
+	members := p.memberSides[s.ForwardingGroupIndex]
 	sides = unionOfSides(members)
 	for _, m := range members {
 		sides &= m
@@ -144,22 +145,22 @@ func (sm *simulation) applyCutOffOutcomes(x *incident, t *topicSample, stream in
 		limitStallsToRun(o, c.runEnd.Sub(at))
 		for _, p := range t.classes[i].partitions {
 			_, number := sm.cluster.topicOf(p)
-			share := cutShare * s.recordFractionOfPartition(number)
+			share := cutShare * s.RecordFractionOfPartition(number)
 			fraction += share
 			for _, stall := range o.ProduceStalls() {
 				gap := timespan.Span{From: at.Add(stall.From), To: at.Add(stall.To)}
 				if gap.To <= gap.From {
 					continue
 				}
-				if s.forwardingGroupIndex == noIndex && gap.To < c.runEnd && (t.outcomes == nil || t.outcomes[i].ProduceStall.To < stall.To/2) {
+				if s.ForwardingGroupIndex == noIndex && gap.To < c.runEnd && (t.outcomes == nil || t.outcomes[i].ProduceStall.To < stall.To/2) {
 					schedule := sm.drawFlushSchedule(p, at, o.OutcomeOfStall(stall), []int{stream})
 					t.releases = append(t.releases, recordRelease{stallIndex: len(sm.writeStalls), schedule: schedule})
 				}
 				sm.recordStall(streamStall{Span: gap, stallsNewRecordsUntil: gap.To, streamIndex: stream, recordFraction: share, partitionNumber: number})
 			}
 		}
-		if rate := float64(t.request.RatePerPartition); rate > 0 && t.outcomes != nil && s.config.Acks == scenario.AcksLeader {
-			partitions := fraction * s.rateAt(at) / rate // the stream's records, in units of one partition's traffic
+		if rate := float64(t.request.RatePerPartition); rate > 0 && t.outcomes != nil && s.Config.Acks == scenario.AcksLeader {
+			partitions := fraction * s.RateAt(at) / rate // the stream's records, in units of one partition's traffic
 			losses.lostAcked += float64(partitions * max(0, o.LostAckedRecords-t.outcomes[i].LostAckedRecords))
 			losses.truncated += float64(partitions * max(0, o.TruncatedRecords-t.outcomes[i].TruncatedRecords))
 		}

@@ -17,7 +17,7 @@ import (
 // cannot see, and if a network partition or a group that is cut off would otherwise make unwritten
 // records count as lag.
 func (sm *simulation) blockReadsUntilRunEnds(x *incident, class *affectedPartitionSet, writeStall impact.TimeInterval) {
-	acksEarly := slices.ContainsFunc(sm.streamIndexesByTopic[class.topicIndex], func(i int) bool { return sm.streams[i].config.Acks != scenario.AcksAll })
+	acksEarly := slices.ContainsFunc(sm.streamIndexesByTopic[class.topicIndex], func(i int) bool { return sm.streams[i].Config.Acks != scenario.AcksAll })
 	if !acksEarly && !x.hasNetworkPartition() && !sm.canConsumersBeCutOff(class.topicIndex) {
 		return
 	}

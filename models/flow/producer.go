@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/result/tally"
@@ -19,13 +20,13 @@ type producerState struct {
 	spec             *scenario.Producer
 	producerIndex    int
 	clusterIndex     int
-	rateCurve        *workload.Curve  // the rate that the brokers accept under quotas and write limits
-	quota            *quotaAllowance  // nil if the producer has no quota
-	backlog          *backlogOutcome  // effect of quotas and write limits; nil if they never delay a record
-	forwardedSources []*recordStream  // the records that a forwarding group consumes and rewrites; nil for a regular producer
-	crashEffects     *crashEffects    // nil if no instance crashes
-	oversizedStreams []*recordStream  // the record streams in which some records are too large
-	limitedClients   []*producerState // the merged clients for other clusters that had a backlog
+	rateCurve        *workload.Curve        // the rate that the brokers accept under quotas and write limits
+	quota            *quotaAllowance        // nil if the producer has no quota
+	backlog          *backlogOutcome        // effect of quotas and write limits; nil if they never delay a record
+	forwardedSources []*recordstream.Stream // the records that a forwarding group consumes and rewrites; nil for a regular producer
+	crashEffects     *crashEffects          // nil if no instance crashes
+	oversizedStreams []*recordstream.Stream // the record streams in which some records are too large
+	limitedClients   []*producerState       // the merged clients for other clusters that had a backlog
 	writeStalls      []writeStall
 	recordCounts     tally.RecordCounts
 	outcomesByTopic  []clientOutcomes // indexed like spec.TopicIndexes; nil until a topic has an outcome
@@ -58,7 +59,7 @@ func (ps *producerState) offeredRecords(from, to sim.Time) float64 {
 	if ps.forwardedSources != nil {
 		sum := 0.0
 		for _, s := range ps.forwardedSources {
-			sum += s.recordsBetween(from, to)
+			sum += s.RecordsBetween(from, to)
 		}
 		return sum
 	}

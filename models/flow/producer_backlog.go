@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -34,14 +35,14 @@ type producerBacklog struct {
 	isFull                    bool          // the buffer was full in the last step
 	blockedRecords            float64       // records that wait for space in the buffer
 	blockedSince              sim.Time      // when the oldest blocked record was sent; now if there is none
-	acceptedRate              stepCurve
+	acceptedRate              recordstream.CurveBuilder
 	outcome                   backlogOutcome
 }
 
 // A backlogStream holds the part of a producerBacklog that belongs to one record stream.
 type backlogStream struct {
-	index               int          // index into simulation.streams; noIndex if it stands for all of the producer's streams
-	offered             recordStream // the record stream at the application's rate
+	index               int                 // index into simulation.streams; noIndex if it stands for all of the producer's streams
+	offered             recordstream.Stream // the record stream at the application's rate
 	producer            *scenario.Producer
 	lanes               []writeLane
 	isAdaptive          bool    // the partitioner prefers partitions with short queues
@@ -49,9 +50,9 @@ type backlogStream struct {
 	share               float64 // fraction of the client's new records that belong to the stream
 	offeredInStep       float64
 	acceptedInStep      float64
-	acceptedSinceCharge float64   // accepted records that the overloadSimulator has not yet charged to the brokers
-	acceptedRate        stepCurve // scaled to the whole producer, like recordStream.rateCurve
-	delay               producerDelay
+	acceptedSinceCharge float64                   // accepted records that the overloadSimulator has not yet charged to the brokers
+	acceptedRate        recordstream.CurveBuilder // scaled to the whole producer, like recordStream.rateCurve
+	delay               recordstream.Delay
 	longestAckGap       time.Duration
 	outcomes            clientOutcomes
 }
@@ -84,15 +85,15 @@ func (p *precomputedScenario) newProducerBacklog(w *producerState) *producerBack
 }
 
 // addStream adds one of the client's record streams.
-func (b *producerBacklog) addStream(index int, s *recordStream) {
+func (b *producerBacklog) addStream(index int, s *recordstream.Stream) {
 	x := backlogStream{
 		index: index, producer: b.spec, offered: *s, lanes: []writeLane{{width: 1, maxRate: math.Inf(1)}},
 		isAdaptive:      b.spec.Keys.Count == 0 && (b.spec.Config.AdaptivePartitioner || b.spec.Client == scenario.FranzGo || b.spec.Partitioner != scenario.DefaultPartitioner),
-		recordsPerRound: recordsPerFullBatch(b.spec) * float64(s.partitionCount*b.spec.Instances),
+		recordsPerRound: recordsPerFullBatch(b.spec) * float64(s.PartitionCount()*b.spec.Instances),
 	}
-	x.offered.setAcceptedRate(b.outcome.offeredRate, nil)
+	x.offered.SetAcceptedRate(b.outcome.offeredRate, nil)
 	b.streams = append(b.streams, x)
-	for _, active := range s.activePeriods {
+	for _, active := range s.ActivePeriods {
 		b.rateChanges = append(b.rateChanges, active.From, active.To)
 	}
 	slices.Sort(b.rateChanges)
@@ -148,7 +149,7 @@ func (b *producerBacklog) exceedsLimit(x timespan.Span) bool {
 	total := 0.0
 	for k := range b.streams {
 		s := &b.streams[k]
-		peak := s.offered.peakRate(x.From, x.To)
+		peak := s.offered.PeakRate(x.From, x.To)
 		if total += peak; slices.ContainsFunc(s.lanes, func(l writeLane) bool { return peak*l.width > l.maxRate }) {
 			return true
 		}
@@ -159,7 +160,7 @@ func (b *producerBacklog) exceedsLimit(x timespan.Span) bool {
 // offeredRecords returns how many records the application passes to the client between two times.
 func (b *producerBacklog) offeredRecords(from, to sim.Time) (n float64) {
 	for k := range b.streams {
-		n += b.streams[k].offered.recordsBetween(from, to)
+		n += b.streams[k].offered.RecordsBetween(from, to)
 	}
 	return n
 }
@@ -169,7 +170,7 @@ func (b *producerBacklog) runStep(step timespan.Span) {
 	seconds, offered, heldBefore := step.To.Sub(step.From).Seconds(), 0.0, b.heldRecords()
 	for k := range b.streams {
 		s := &b.streams[k]
-		s.offeredInStep = s.offered.recordsBetween(step.From, step.To)
+		s.offeredInStep = s.offered.RecordsBetween(step.From, step.To)
 		offered += s.offeredInStep
 	}
 	allowed := b.quota.beginStep(step)
@@ -253,7 +254,7 @@ func (b *producerBacklog) tryAdmit(step timespan.Span, records float64) bool {
 // brokers accept.
 func (b *producerBacklog) acceptRecords(s *backlogStream, step, created timespan.Span) float64 {
 	s.acceptedInStep = 0
-	sample, isMeasured := delaySample{Span: step}, step.From >= b.warmupEnd
+	sample, isMeasured := recordstream.DelaySample{Span: step}, step.From >= b.warmupEnd
 	for i := range s.lanes {
 		l := &s.lanes[i]
 		before := l.delay
@@ -268,12 +269,12 @@ func (b *producerBacklog) acceptRecords(s *backlogStream, step, created timespan
 			s.longestAckGap = max(s.longestAckGap, s.expiryStall(l, step, b.isFull))
 		}
 		if accepted > 0 && max(before, l.delay) > 0 {
-			s.delay.addRecords(before, l.delay, accepted)
-			sample.longest, sample.hasSlowFetches = max(sample.longest, before, l.delay), sample.hasSlowFetches || l.slowsFetches
+			s.delay.AddRecords(before, l.delay, accepted)
+			sample.Longest, sample.HasSlowFetches = max(sample.Longest, before, l.delay), sample.HasSlowFetches || l.slowsFetches
 		}
 	}
 	if isMeasured {
-		s.delay.addStep(sample, s.acceptedInStep)
+		s.delay.AddStep(sample, s.acceptedInStep)
 	}
 	s.acceptedSinceCharge += s.acceptedInStep
 	return s.acceptedInStep
@@ -304,10 +305,10 @@ func (b *producerBacklog) advanceLane(s *backlogStream, l *writeLane, step, crea
 // a record stream's curve covers the whole producer.
 func (b *producerBacklog) recordAcceptedRates(step timespan.Span, surplus float64) {
 	generated := b.outcome.offeredRate.Integral(step.To) - b.outcome.offeredRate.Integral(step.From)
-	b.acceptedRate.add(step, generated+surplus)
+	b.acceptedRate.Add(step, generated+surplus)
 	for k := range b.streams {
 		s := &b.streams[k]
-		s.acceptedRate.add(step, generated+(s.acceptedInStep-s.offeredInStep)/s.offered.fractionOfProducerRate)
+		s.acceptedRate.Add(step, generated+(s.acceptedInStep-s.offeredInStep)/s.offered.FractionOfProducerRate)
 	}
 }
 

@@ -34,8 +34,8 @@ func (sm *simulation) stalledBatchesOf(x *streamStall) stalledBatches {
 	s := &sm.streams[x.streamIndex]
 	b := stalledBatches{recordGap: sm.recordGapInBatch(s, x.partitionNumber, x.From)}
 	if b.recordGap > 0 && x.keepsLeader {
-		brokers := len(sm.spec.Clusters[sm.spec.Topics[s.topicIndex].Cluster].Brokers)
-		b.blockedConnections = min(float64(brokers), float64(s.partitionCount)/s.fractionOfProducerRate)
+		brokers := len(sm.spec.Clusters[sm.spec.Topics[s.TopicIndex].Cluster].Brokers)
+		b.blockedConnections = min(float64(brokers), float64(s.PartitionCount())/s.FractionOfProducerRate)
 	}
 	return b
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -55,7 +56,7 @@ func needsRequestSample(spec *scenario.Spec, p *scenario.Producer) bool {
 func maxBatchBytes(p *scenario.Producer) unit.Bytes {
 	bytes := max(1, p.Config.BatchSize, p.RecordSize.Mean)
 	if p.Client == scenario.Librdkafka { // batch.num.messages
-		bytes = min(bytes, unit.Bytes(p.Config.Librdkafka.BatchRecords)*compressedSize(p, &p.Config))
+		bytes = min(bytes, unit.Bytes(p.Config.Librdkafka.BatchRecords)*recordstream.CompressedSize(p, &p.Config))
 	}
 	return bytes
 }
@@ -99,8 +100,8 @@ func (sm *simulation) limitProducersByRequests() {
 func (sm *simulation) applyMaxThroughput(p *scenario.Producer) {
 	_, last := sm.loadAndRunEnd()
 	for i := range sm.streams {
-		if s := &sm.streams[i]; s.forwardingGroupIndex == noIndex && &sm.spec.Producers[s.producerIndex] == p {
-			limit := s.fractionOfProducerRate * maxProducerThroughput(sm.spec, p) / float64(s.meanRecordBytes)
+		if s := &sm.streams[i]; s.ForwardingGroupIndex == noIndex && &sm.spec.Producers[s.ProducerIndex] == p {
+			limit := s.FractionOfProducerRate * maxProducerThroughput(sm.spec, p) / float64(s.MeanRecordBytes)
 			sm.writeLimits = append(sm.writeLimits, writeLimit{Span: timespan.Span{From: 0, To: last + 1}, streamIndex: i, recordFraction: 1, maxRecordsPerSecond: limit})
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/models/zones"
@@ -142,8 +143,8 @@ func (sm *simulation) applyProducerCrashes() {
 		}
 		surviving = surviving.WithBursts(sm.recordsInMemoryFactors(producer, crashes))
 		for i := range sm.streams {
-			if sm.streams[i].producerIndex == producer {
-				sm.streams[i].setAcceptedRate(surviving, nil)
+			if sm.streams[i].ProducerIndex == producer {
+				sm.streams[i].SetAcceptedRate(surviving, nil)
 			}
 		}
 		for client := range sm.producers {
@@ -218,7 +219,7 @@ func (sm *simulation) recordsInMemoryFactors(producer int, crashes []producerCra
 // average half of that time has passed. Without keys, an instance fills one batch at a time.
 func (sm *simulation) meanUnsentTime(producer int, at sim.Time) time.Duration {
 	w := &sm.producers[producer]
-	bytesPerSecond := float64(w.generatedRate().Rate(at-1)) * float64(compressedSize(w.spec, &w.spec.Config)) / float64(w.spec.Instances)
+	bytesPerSecond := float64(w.generatedRate().Rate(at-1)) * float64(recordstream.CompressedSize(w.spec, &w.spec.Config)) / float64(w.spec.Instances)
 	if bytesPerSecond == 0 {
 		return 0
 	}
@@ -247,17 +248,17 @@ func (sm *simulation) abortOpenTransactions(producer int, c *producerCrash, rand
 	sm.cluster.setTopicsToTime(c.From)
 	for i := range sm.streams {
 		s := &sm.streams[i]
-		if s.producerIndex != producer || s.forwardingGroupIndex != noIndex {
+		if s.ProducerIndex != producer || s.ForwardingGroupIndex != noIndex {
 			continue
 		}
-		for partition := range s.partitionCount {
+		for partition := range s.PartitionCount() {
 			held := timespan.Span{From: sim.Never}
 			for _, x := range open {
-				if random.Float64() < s.chanceOfWriting(spec, partition, s.rateAt(c.From-1)*c.From.Sub(x.From).Seconds()/float64(spec.Instances)) {
+				if random.Float64() < chanceOfWriting(s, spec, partition, s.RateAt(c.From-1)*c.From.Sub(x.From).Seconds()/float64(spec.Instances)) {
 					held = timespan.Span{From: min(held.From, x.From), To: max(held.To, x.To)}
 				}
 			}
-			sm.holdBackCommittedReads(s.topicIndex, partition, held)
+			sm.holdBackCommittedReads(s.TopicIndex, partition, held)
 		}
 	}
 	return meanAge
@@ -265,15 +266,15 @@ func (sm *simulation) abortOpenTransactions(producer int, c *producerCrash, rand
 
 // chanceOfWriting returns the probability that at least one of the given mean number of consecutive
 // records of one instance goes to a partition. Without keys, the partition changes once per batch.
-func (s *recordStream) chanceOfWriting(spec *scenario.Producer, partition int, records float64) float64 {
+func chanceOfWriting(s *recordstream.Stream, spec *scenario.Producer, partition int, records float64) float64 {
 	choices := records
 	if spec.Keys.Count == 0 {
-		choices = min(records, 1+records*float64(s.meanRecordBytes)/float64(max(1, s.config.BatchSize)))
+		choices = min(records, 1+records*float64(s.MeanRecordBytes)/float64(max(1, s.Config.BatchSize)))
 	}
 	if spec.Keys.Count == 0 && spec.Client == scenario.Librdkafka { // It switches by time, and an open transaction is half done on average.
 		choices = min(records, 1+spec.CommitEvery.Seconds()/2/spec.Config.Librdkafka.StickyLinger.Seconds())
 	}
-	return 1 - math.Exp(-choices*s.recordFractionOfPartition(partition))
+	return 1 - math.Exp(-choices*s.RecordFractionOfPartition(partition))
 }
 
 // holdBackCommittedReads blocks a partition for its read_committed groups during a period.
@@ -288,10 +289,10 @@ func (sm *simulation) holdBackCommittedReads(topic, partition int, held timespan
 // longestWaitBetweenCrashes returns the longest part of a stall in which a record stream's producer
 // does not lose all of its waiting records in a crash.
 // The warm-up does not count.
-func (sm *simulation) longestWaitBetweenCrashes(s *recordStream, stall timespan.Span) (longest time.Duration) {
+func (sm *simulation) longestWaitBetweenCrashes(s *recordstream.Stream, stall timespan.Span) (longest time.Duration) {
 	stall.From = sm.measuredPartOf(stall).From
-	for _, c := range sm.crashesOf(s.producerIndex) {
-		if s.forwardingGroupIndex == noIndex && c.runningFraction == 1 && c.From < stall.To && c.To > stall.From {
+	for _, c := range sm.crashesOf(s.ProducerIndex) {
+		if s.ForwardingGroupIndex == noIndex && c.runningFraction == 1 && c.From < stall.To && c.To > stall.From {
 			longest, stall.From = max(longest, c.From.Sub(stall.From)), min(c.To, stall.To)
 		}
 	}
@@ -402,18 +403,18 @@ func (sm *simulation) omitCrashedRecordsFromOutages(group int, g *consumerGroup)
 		streams, lost := sm.streamIndexesByTopic[g.spec.Topics[p.topicIndex]], 0.0
 		for _, i := range streams {
 			s := &sm.streams[i]
-			if s.forwardingGroupIndex != noIndex || x.waitsForFollower && s.config.Acks != scenario.AcksAll { // Without acks=all, the records are already in the log.
+			if s.ForwardingGroupIndex != noIndex || x.waitsForFollower && s.Config.Acks != scenario.AcksAll { // Without acks=all, the records are already in the log.
 				continue
 			}
 			records := sm.recordsCrashedDuring(s, timespan.Span{From: start, To: x.recordsVisibleAt})
 			if lost += records; x.waitsForFollower {
-				x.appendedRecords += min(float64(appendedRequestsPerConnection*sm.spec.Producers[s.producerIndex].Instances), records*s.recordFractionOfPartition(p.partitionNumber))
+				x.appendedRecords += min(float64(appendedRequestsPerConnection*sm.spec.Producers[s.ProducerIndex].Instances), records*s.RecordFractionOfPartition(p.partitionNumber))
 			}
 		}
 		if lost > 0 {
 			x.producerExpiryCutoff = firstTimeAbove(start, x.recordsVisibleAt, lost, func(at sim.Time) (records float64) {
 				for _, i := range streams {
-					records += sm.streams[i].recordsBetween(start, at)
+					records += sm.streams[i].RecordsBetween(start, at)
 				}
 				return records
 			})
@@ -423,14 +424,14 @@ func (sm *simulation) omitCrashedRecordsFromOutages(group int, g *consumerGroup)
 
 // recordsCrashedDuring returns how many records of a stream are lost in crashes if all of them wait
 // in their producer for the given period.
-func (sm *simulation) recordsCrashedDuring(s *recordStream, stall timespan.Span) float64 {
+func (sm *simulation) recordsCrashedDuring(s *recordstream.Stream, stall timespan.Span) float64 {
 	lostUntil := stall.From
-	for _, c := range sm.crashesOf(s.producerIndex) {
+	for _, c := range sm.crashesOf(s.ProducerIndex) {
 		if stall.From < c.From && c.From < stall.To {
 			lostUntil = lostUntil.Add(timespan.Scale(c.From.Sub(lostUntil), c.runningFraction))
 		}
 	}
-	return s.recordsBetween(stall.From, lostUntil)
+	return s.RecordsBetween(stall.From, lostUntil)
 }
 
 // firstTimeAbove returns, to a millisecond, the first time between low and high at which a

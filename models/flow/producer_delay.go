@@ -1,16 +1,13 @@
 package flow
 
 import (
-	"math"
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/workload"
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/stats"
-	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
 // A backlogOutcome holds the effect of a producerBacklog on its producer.
@@ -25,66 +22,12 @@ type backlogOutcome struct {
 	backlogTime, throttledTime                    time.Duration // how long records queued, and for how much of that time a quota was the cause
 }
 
-// A producerDelay describes how long the accepted records of a record stream waited in the producer,
-// after the warm-up.
-type producerDelay struct {
-	latency                         stats.Sketch // waiting times of the delayed records
-	delayedRecords, acceptedRecords float64
-	samples                         []delaySample // sorted by time
-}
-
-// A delaySample holds the longest wait of a record that was accepted during a period.
-type delaySample struct {
-	timespan.Span
-	longest        time.Duration
-	hasSlowFetches bool // fetches are slow too, so some delayed record is always on its way to a consumer
-}
-
-// addRecords adds records whose waiting times are spread evenly between two values.
-func (d *producerDelay) addRecords(first, last time.Duration, records float64) {
-	// Round the running total, so that steps with less than one record still add up.
-	addUniformDistribution(&d.latency, first, last, float64(roundToInt(d.delayedRecords+records)-roundToInt(d.delayedRecords)))
-	d.delayedRecords += records
-}
-
-// addStep records how many records were accepted in a step, and the longest wait among them.
-func (d *producerDelay) addStep(step delaySample, accepted float64) {
-	if d.acceptedRecords += accepted; step.longest > 0 {
-		d.samples = append(d.samples, step)
-	}
-}
-
 // finishDelay returns the stream's delay, or nil if no record was delayed.
-func (s *backlogStream) finishDelay() *producerDelay {
-	if s.delay.delayedRecords == 0 {
+func (s *backlogStream) finishDelay() *recordstream.Delay {
+	if s.delay.DelayedRecords == 0 {
 		return nil
 	}
 	return &s.delay
-}
-
-// A stepCurve builds a rate curve from consecutive steps.
-type stepCurve struct {
-	points []scenario.RatePoint
-	end    sim.Time
-}
-
-// add appends a step with the given number of records. It extends the previous step if their rates
-// differ only by rounding errors.
-func (c *stepCurve) add(step timespan.Span, records float64) {
-	rate := max(0, records) / step.To.Sub(step.From).Seconds()
-	if n := len(c.points); n == 0 || math.Abs(float64(c.points[n-1].Rate)-rate) > 1e-9*rate {
-		c.points = append(c.points, scenario.RatePoint{At: time.Duration(step.From), Rate: unit.Rate(rate)})
-	}
-	c.end = step.To
-}
-
-func (c *stepCurve) curve() *workload.Curve {
-	return workload.NewCurve(scenario.RateCurve{Shape: scenario.StepRate, Weekend: 1, Points: c.points}, time.Duration(c.end))
-}
-
-// setAcceptedRate replaces the record stream's rate curve and its delay in the producer.
-func (s *recordStream) setAcceptedRate(curve *workload.Curve, delay *producerDelay) {
-	s.rateCurve, s.integralCache, s.producerDelay = curve, [2]cachedIntegral{}, delay
 }
 
 // setBacklog stores the outcome of a finished backlog, and replaces the producer's rate with the
@@ -102,10 +45,10 @@ func (ps *producerState) setBacklog(p *precomputedScenario, b *producerBacklog) 
 				topics[position].addScaled(s.outcomes, 1/float64(len(topics)))
 			}
 		}
-		b.outcome.latency.Merge(&b.streams[k].delay.latency)
-		b.outcome.delayedRecords += b.streams[k].delay.delayedRecords
+		b.outcome.latency.Merge(&b.streams[k].delay.Latency)
+		b.outcome.delayedRecords += b.streams[k].delay.DelayedRecords
 	}
-	ps.backlog, ps.rateCurve = &b.outcome, b.acceptedRate.curve()
+	ps.backlog, ps.rateCurve = &b.outcome, b.acceptedRate.Curve()
 }
 
 // generatedRecords returns how many records the application generates between two times, including
@@ -143,36 +86,36 @@ func (g *consumerGroup) addProducerDelay() {
 	v := &g.metrics
 	for k := range g.streams {
 		s := &g.streams[k]
-		d := s.producerDelay
+		d := s.Delay()
 		if d == nil {
 			continue
 		}
-		late, all := d.delayedRecords/d.acceptedRecords*s.recordsBetween(v.warmupEnd, s.rateCurve.End()), v.deliveryLatencyByTopic[s.groupTopicIndex]
+		late, all := d.DelayedRecords/d.AcceptedRecords*s.recordsBetween(v.warmupEnd, s.RateCurve().End()), v.deliveryLatencyByTopic[s.groupTopicIndex]
 		v.deliveryLatencyByTopic = slices.Clone(v.deliveryLatencyByTopic) // Copy the slice before changing it, because several groups may share it.
 		v.deliveryLatencyByTopic[s.groupTopicIndex] = stats.Sketch{}
 		v.deliveryLatencyByTopic[s.groupTopicIndex].MergeScaled(&all, 1, max(0, float64(all.Count())-late))
-		v.deliveryLatencyByTopic[s.groupTopicIndex].MergeScaled(&d.latency, 1, late)
+		v.deliveryLatencyByTopic[s.groupTopicIndex].MergeScaled(&d.Latency, 1, late)
 		v.addDelayToLagTime(d, late*g.secondsPerRecord(&consumer{slowdownFactor: 1}))
-		v.raiseLagSeries(d.samples)
+		v.raiseLagSeries(d.Samples)
 	}
 }
 
 // addDelayToLagTime adds the delays of records to the time lag, for as long as those records are in
 // the log but not yet processed. Where fetches are fast, that is only the time to process them.
-func (gm *groupMetrics) addDelayToLagTime(d *producerDelay, processingSeconds float64) {
+func (gm *groupMetrics) addDelayToLagTime(d *recordstream.Delay, processingSeconds float64) {
 	var ages stats.Sketch
 	var fast, slow time.Duration
-	for _, x := range d.samples {
-		if length := x.To.Sub(x.From); x.hasSlowFetches {
+	for _, x := range d.Samples {
+		if length := x.To.Sub(x.From); x.HasSlowFetches {
 			slow += length
-			ages.Add(int64(x.longest), uint64(length))
+			ages.Add(int64(x.Longest), uint64(length))
 		} else {
 			fast += length
 		}
 	}
 	processing, own := min(fast.Seconds(), processingSeconds)*float64(time.Second), float64(gm.lagTime.Count())
 	ages.MergeScaled(&gm.lagTime, 1, max(own-processing-float64(slow), own*minRetainedLagWeight))
-	ages.MergeScaled(&d.latency, 1, processing)
+	ages.MergeScaled(&d.Latency, 1, processing)
 	gm.lagTime = ages
 }
 
@@ -182,11 +125,11 @@ const minRetainedLagWeight = 1e-3
 
 // raiseLagSeries raises the age of the oldest record at each time series point to the delay of the
 // records that arrived since the previous point.
-func (gm *groupMetrics) raiseLagSeries(samples []delaySample) {
+func (gm *groupMetrics) raiseLagSeries(samples []recordstream.DelaySample) {
 	interval := sim.Time(gm.timeSeriesInterval)
 	for _, x := range samples {
 		for k := int(x.From/interval) + 1; k < len(gm.lagSeries) && sim.Time(k-1)*interval < x.To; k++ {
-			gm.lagSeries[k].oldestRecordAge = max(gm.lagSeries[k].oldestRecordAge, x.longest)
+			gm.lagSeries[k].oldestRecordAge = max(gm.lagSeries[k].oldestRecordAge, x.Longest)
 		}
 	}
 }

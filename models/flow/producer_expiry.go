@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
@@ -37,13 +38,13 @@ func (ps *producerState) expiredRecords(x *writeStall, drops []timespan.Span) fl
 // recordGapInBatch returns the mean seconds between two records of a stream in one batch, if a partition
 // stalls at the given time. It returns 0 if records expire one by one. Without keys, an instance fills one
 // batch at a time.
-func (sm *simulation) recordGapInBatch(s *recordStream, partition int, at sim.Time) float64 {
-	p := &sm.spec.Producers[s.producerIndex]
+func (sm *simulation) recordGapInBatch(s *recordstream.Stream, partition int, at sim.Time) float64 {
+	p := &sm.spec.Producers[s.ProducerIndex]
 	if p.Client != scenario.Java || partition == noIndex {
 		return 0
 	}
 	_, gap := sm.secondsPerChoice(s, at)
-	if share := s.recordFractionOfPartition(partition); p.Keys.Count > 0 && share > 0 {
+	if share := s.RecordFractionOfPartition(partition); p.Keys.Count > 0 && share > 0 {
 		return gap / share
 	}
 	return gap

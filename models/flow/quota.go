@@ -6,6 +6,7 @@ import (
 	"sort"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -58,7 +59,7 @@ func (p *precomputedScenario) addQuotas() {
 	usages := make([][]quotaUsage, producerCount+len(p.spec.Groups))
 	for i := range p.producers {
 		if w := &p.producers[i]; w.spec.Config.Quota.LimitsProducers() {
-			usages[i] = p.producerQuotaUsages(w.spec, w.clusterIndex, func(s *recordStream) bool { return s.producerClientIndex == i })
+			usages[i] = p.producerQuotaUsages(w.spec, w.clusterIndex, func(s *recordstream.Stream) bool { return s.ProducerClientIndex == i })
 		}
 	}
 	for g := range p.spec.Groups {
@@ -104,7 +105,7 @@ func (p *precomputedScenario) indexUsagesByQuota(usages [][]quotaUsage) map[quot
 func (p *precomputedScenario) quotaSecondsUsed(usages []quotaUsage, x timespan.Span) (seconds float64) {
 	for _, c := range usages {
 		for _, i := range c.streamIndexes {
-			seconds += p.streams[i].recordsBetween(x.From, x.To) / c.maxRecordsPerSecond
+			seconds += p.streams[i].RecordsBetween(x.From, x.To) / c.maxRecordsPerSecond
 		}
 	}
 	return seconds
@@ -150,7 +151,7 @@ func (p *precomputedScenario) newQuotaAllowance(own []quotaUsage, shared map[quo
 	return a
 }
 
-func (p *precomputedScenario) streamsWhere(matches func(*recordStream) bool) (found []int) {
+func (p *precomputedScenario) streamsWhere(matches func(*recordstream.Stream) bool) (found []int) {
 	for i := range p.streams {
 		if matches(&p.streams[i]) {
 			found = append(found, i)
@@ -161,7 +162,7 @@ func (p *precomputedScenario) streamsWhere(matches func(*recordStream) bool) (fo
 
 // producerQuotaUsages returns the quotas that apply to a producer in one cluster. The function
 // belongs selects the record streams that the producer writes there.
-func (p *precomputedScenario) producerQuotaUsages(x *scenario.Producer, cluster int, belongs func(*recordStream) bool) []quotaUsage {
+func (p *precomputedScenario) producerQuotaUsages(x *scenario.Producer, cluster int, belongs func(*recordstream.Stream) bool) []quotaUsage {
 	return p.newQuotaUsages(&x.Config.Quota, "producer_byte_rate", x.Config.Quota.Produce, throttledRequestShape{
 		streamIndexes: p.streamsWhere(belongs), cluster: cluster, usesAdaptivePartitioner: x.Keys.Count == 0 && x.Config.AdaptivePartitioner,
 		bytesPerPartition: x.Config.BatchSize, maxRequestBytes: x.Config.MaxRequestSize, clientCount: 1,
@@ -180,7 +181,7 @@ func (p *precomputedScenario) groupQuotaUsages(group int) (all []quotaUsage) {
 		all = p.newQuotaUsages(&g.Config.Quota, "consumer_byte_rate", g.Config.Quota.Fetch, h)
 	}
 	if g.Writer != nil && g.Writer.Config.Quota.LimitsProducers() {
-		all = append(all, p.producerQuotaUsages(g.Writer, p.spec.Topics[g.Writer.Topic].Cluster, func(s *recordStream) bool { return s.forwardingGroupIndex == group })...)
+		all = append(all, p.producerQuotaUsages(g.Writer, p.spec.Topics[g.Writer.Topic].Cluster, func(s *recordstream.Stream) bool { return s.ForwardingGroupIndex == group })...)
 	}
 	return all
 }
@@ -196,7 +197,7 @@ func (p *precomputedScenario) newQuotaUsages(q *scenario.Quota, name string, byt
 		all = append(all, quotaUsage{quotaKey{q.Of, name, h.cluster}, h.streamIndexes, float64(bytes) / busiest, 0})
 	}
 	if q.Request > 0 {
-		size := max(p.streams[h.streamIndexes[0]].meanRecordBytes, min(h.maxRequestBytes, h.bytesPerPartition*unit.Bytes(max(1, partitions/h.clientCount))))
+		size := max(p.streams[h.streamIndexes[0]].MeanRecordBytes, min(h.maxRequestBytes, h.bytesPerPartition*unit.Bytes(max(1, partitions/h.clientCount))))
 		requests := q.Request / 100 / host.RequestThreadTime(p.spec.Clusters[h.cluster].Brokers[0].Hardware, size).Seconds()
 		all = append(all, quotaUsage{quotaKey{q.Of, requestPercentageQuota, h.cluster}, h.streamIndexes, requests * float64(size) / busiest, q.Request})
 	}
@@ -210,18 +211,18 @@ func (p *precomputedScenario) busiestBrokerLoad(h *throttledRequestShape) (bytes
 	led, records := make([]float64, len(p.spec.Clusters[h.cluster].InitialBrokers())), 0.0
 	first := map[int]int{} // round-robin position of each topic's first partition
 	for _, i := range h.streamIndexes {
-		s, t := &p.streams[i], &p.spec.Topics[p.streams[i].topicIndex]
-		if _, seen := first[s.topicIndex]; !seen {
-			first[s.topicIndex], partitions = partitions, partitions+t.Partitions
+		s, t := &p.streams[i], &p.spec.Topics[p.streams[i].TopicIndex]
+		if _, seen := first[s.TopicIndex]; !seen {
+			first[s.TopicIndex], partitions = partitions, partitions+t.Partitions
 		}
-		n := s.fractionOfProducerRate * s.rateCurve.Integral(s.rateCurve.End())
+		n := s.FractionOfProducerRate * s.RateCurve().Integral(s.RateCurve().End())
 		records += n
 		for k := range t.Partitions {
-			leader := (first[s.topicIndex] + k) % len(led)
+			leader := (first[s.TopicIndex] + k) % len(led)
 			if t.Assignment != nil {
 				leader = t.Assignment[k][0] - 1
 			}
-			led[leader] += n * s.recordFractionOfPartition(k) * float64(s.meanRecordBytes)
+			led[leader] += n * s.RecordFractionOfPartition(k) * float64(s.MeanRecordBytes)
 		}
 	}
 	sum, leaders := 0.0, 0
@@ -241,13 +242,13 @@ func (p *precomputedScenario) busiestBrokerLoad(h *throttledRequestShape) (bytes
 
 // minAllowedRate returns the records per second that the client is allowed throughout a period.
 // This is the share that competitors leave unused, but at least an equal share of the quota.
-func (a *quotaAllowance) minAllowedRate(streams []recordStream, from, to sim.Time) float64 {
+func (a *quotaAllowance) minAllowedRate(streams []recordstream.Stream, from, to sim.Time) float64 {
 	least := math.Inf(1)
 	for k := range a.usages {
 		left := 1.0
 		for _, competitor := range a.competingUsages[k] {
 			for _, i := range competitor.streamIndexes {
-				left -= streams[i].peakRate(from, to) / competitor.maxRecordsPerSecond
+				left -= streams[i].PeakRate(from, to) / competitor.maxRecordsPerSecond
 			}
 		}
 		saturated := a.saturatedPeriodsByQuota[k]

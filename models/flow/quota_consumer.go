@@ -4,6 +4,7 @@ import (
 	"math"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -11,8 +12,8 @@ import (
 // Members that keep up receive all their records.
 // Lagging members divide the rest of the quota in proportion to their partitions.
 type consumerQuota struct {
-	allowance                    *quotaAllowance // the group's fetch limits; nil if it has no quota
-	streams                      []recordStream  // all record streams of the simulation, including those of other clients
+	allowance                    *quotaAllowance       // the group's fetch limits; nil if it has no quota
+	streams                      []recordstream.Stream // all record streams of the simulation, including those of other clients
 	readLimits, forwardingLimits groupRateLimits
 	linkLimits                   groupRateLimits
 	isStepLimited                bool     // a quota or limit applies in the current step

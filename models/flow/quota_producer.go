@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -11,7 +12,7 @@ import (
 // A producerQuota applies a quota to a producerBacklog, step by step.
 type producerQuota struct {
 	allowance     *quotaAllowance // nil if the producer has no quota
-	streams       []recordStream
+	streams       []recordstream.Stream
 	rate          float64 // records/s that the quota allows in the current step
 	creditRecords float64 // number of records above the quota that brokers still accept in a burst
 }
@@ -35,8 +36,8 @@ func (p *precomputedScenario) throttleProducer(producer int, a *quotaAllowance) 
 	}
 	w.setBacklog(p, b)
 	for i := range p.streams {
-		if s := &p.streams[i]; s.producerIndex == producer {
-			s.setAcceptedRate(w.rateCurve, b.streams[0].finishDelay())
+		if s := &p.streams[i]; s.ProducerIndex == producer {
+			s.SetAcceptedRate(w.rateCurve, b.streams[0].finishDelay())
 		}
 	}
 }
@@ -44,7 +45,7 @@ func (p *precomputedScenario) throttleProducer(producer int, a *quotaAllowance) 
 // hasQuotaOnReroutedWrites reports whether a producer client has a quota, and its producer sometimes
 // writes to another cluster. Each cluster enforces the quota separately.
 func (p *precomputedScenario) hasQuotaOnReroutedWrites(client int) bool {
-	return p.producers[client].spec.Config.Quota.LimitsProducers() && slices.ContainsFunc(p.streams, func(s recordStream) bool { return s.producerClientIndex == client && s.isRerouted })
+	return p.producers[client].spec.Config.Quota.LimitsProducers() && slices.ContainsFunc(p.streams, func(s recordstream.Stream) bool { return s.ProducerClientIndex == client && s.IsRerouted })
 }
 
 // reroutedClientsWithQuotas returns the clients whose quota depends on the run's failovers, and so

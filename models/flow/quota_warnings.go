@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -20,7 +21,7 @@ func (p *precomputedScenario) addQuotaWarnings(client string, claims []quotaUsag
 		brokers, peak, requests := float64(len(cluster.InitialBrokers())), 0.0, 0.0
 		for _, i := range c.streamIndexes {
 			s := &p.streams[i]
-			rate := s.peakRate(0, s.rateCurve.End())
+			rate := s.PeakRate(0, s.RateCurve().End())
 			peak, requests = peak+rate, requests+p.requestRatePerBroker(s, rate, brokers)
 		}
 		hasBrokerFault := slices.ContainsFunc(p.spec.Faults, func(f scenario.Fault) bool {
@@ -42,9 +43,9 @@ func (p *precomputedScenario) addQuotaWarnings(client string, claims []quotaUsag
 // requestRatePerBroker estimates the produce requests per second that one broker receives from an
 // unthrottled record stream, which is also the rate of non-empty fetches. Each instance sends one
 // request per linger period. Without keys, that request goes to only one broker.
-func (p *precomputedScenario) requestRatePerBroker(s *recordStream, rate, brokers float64) float64 {
-	from := &p.spec.Producers[s.producerIndex]
-	lingers := float64(from.Instances) / max(s.config.Linger, time.Millisecond).Seconds()
+func (p *precomputedScenario) requestRatePerBroker(s *recordstream.Stream, rate, brokers float64) float64 {
+	from := &p.spec.Producers[s.ProducerIndex]
+	lingers := float64(from.Instances) / max(s.Config.Linger, time.Millisecond).Seconds()
 	if from.Keys.Count == 0 {
 		lingers /= brokers
 	}

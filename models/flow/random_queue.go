@@ -59,7 +59,7 @@ const (
 func (g *consumerGroup) prepareRandomQueue(sources []arrivalSource, peakWait time.Duration) {
 	c, records := &g.spec.Config, maxQueueWork/(len(g.members)+len(g.partitions))
 	hasTransactions := g.spec.Delivery == scenario.ExactlyOnce ||
-		c.ReadCommitted && slices.ContainsFunc(g.streams, func(s consumedStream) bool { return s.config.Transactional })
+		c.ReadCommitted && slices.ContainsFunc(g.streams, func(s consumedStream) bool { return s.Config.Transactional })
 	if g.autoscaler != nil || c.FetchMinBytes > 1 || hasTransactions ||
 		g.typicalRate()*peakWait.Seconds()*minQueueCoverage > float64(records) {
 		return
@@ -147,7 +147,7 @@ func (g *consumerGroup) advanceRandomQueue(until sim.Time, lag *drawnLag) {
 		}
 		weight := next.Sub(q.now)
 		lag.lagRecords.Add(int64(q.recordCount), uint64(weight))
-		addUniformDistribution(&lag.lagTime, q.now.Sub(min(oldest, q.now)), next.Sub(min(oldest, next)), float64(weight))
+		backlog.AddUniformDistribution(&lag.lagTime, q.now.Sub(min(oldest, q.now)), next.Sub(min(oldest, next)), float64(weight))
 		q.now = next
 	}
 }

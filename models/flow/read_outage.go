@@ -121,7 +121,7 @@ func (sm *simulation) groupsConsuming(topic, partition int) iter.Seq2[int, int32
 
 // hasOnlyForwardedRecords reports whether all records of a topic are written by forwarding groups.
 func (sm *simulation) hasOnlyForwardedRecords(topic int) bool {
-	return !slices.ContainsFunc(sm.streamIndexesByTopic[topic], func(i int) bool { return sm.streams[i].forwardingGroupIndex == noIndex })
+	return !slices.ContainsFunc(sm.streamIndexesByTopic[topic], func(i int) bool { return sm.streams[i].ForwardingGroupIndex == noIndex })
 }
 
 // recordExpiryCutoff returns the time before which all records of a partition's write stall expire in
@@ -135,10 +135,10 @@ func (sm *simulation) recordExpiryCutoff(topic, partition int, stall timespan.Sp
 	}
 	for _, i := range sm.streamIndexesByTopic[topic] {
 		s := &sm.streams[i]
-		if s.forwardingGroupIndex != noIndex || sm.isHeldDuringCommits(s) {
+		if s.ForwardingGroupIndex != noIndex || sm.isHeldDuringCommits(s) {
 			return stall.To.Add(-scenario.Forever)
 		}
-		cutoff = min(cutoff, expiryCutoff(&sm.spec.Producers[s.producerIndex], stall, sm.recordGapInBatch(s, partition, stall.From)))
+		cutoff = min(cutoff, expiryCutoff(&sm.spec.Producers[s.ProducerIndex], stall, sm.recordGapInBatch(s, partition, stall.From)))
 	}
 	return cutoff
 }

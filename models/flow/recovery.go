@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -61,9 +62,9 @@ func (sm *simulation) appendFaultWithLogRecovery(all []brokerFault, b brokerFaul
 // at segment.bytes or after segment.ms, whichever comes first at the mean rate
 // (LogSegment.shouldRoll).
 func (sm *simulation) activeSegmentSizes(at sim.Time) []float64 {
-	written := sm.bytesByPartition(func(s *recordStream) float64 { return s.recordsBetween(0, at) })
-	sinceRoll := sm.bytesByPartition(func(s *recordStream) float64 {
-		return s.recordsBetween(at-at%sim.Time(max(1, sm.spec.Topics[s.topicIndex].Config.SegmentTime)), at)
+	written := sm.bytesByPartition(func(s *recordstream.Stream) float64 { return s.RecordsBetween(0, at) })
+	sinceRoll := sm.bytesByPartition(func(s *recordstream.Stream) float64 {
+		return s.RecordsBetween(at-at%sim.Time(max(1, sm.spec.Topics[s.TopicIndex].Config.SegmentTime)), at)
 	})
 	meanRates := sm.bytesByPartition(sm.priorRecordRate)
 	for p, bytes := range written {

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/tally"
@@ -29,8 +30,8 @@ type primaryOutage struct {
 func (sm *simulation) findPrimaryOutages() (outages []primaryOutage) {
 	loadEnd, _ := sm.loadAndRunEnd()
 	for i := range sm.streams {
-		if s := &sm.streams[i]; s.sourceStreamIndex == i && s.isRerouted {
-			for _, x := range sm.producers[s.producerIndex].periodsWithoutAcks(loadEnd) {
+		if s := &sm.streams[i]; s.SourceStreamIndex == i && s.IsRerouted {
+			for _, x := range sm.producers[s.ProducerIndex].periodsWithoutAcks(loadEnd) {
 				outages = append(outages, primaryOutage{
 					Span: x, primaryStream: i, standbyStream: noIndex, switchedAt: x.To,
 					unreadByGroup: make([]float64, len(sm.groups)), readableAtByGroup: slices.Repeat([]sim.Time{sim.Never}, len(sm.groups)),
@@ -48,15 +49,15 @@ func (sm *simulation) findSwitchTimes(outages []primaryOutage) []primaryOutage {
 		o := &outages[i]
 		for k := range sm.streams {
 			s := &sm.streams[k]
-			if k == o.primaryStream || s.sourceStreamIndex != o.primaryStream || s.forwardingGroupIndex != noIndex {
+			if k == o.primaryStream || s.SourceStreamIndex != o.primaryStream || s.ForwardingGroupIndex != noIndex {
 				continue
 			}
-			if active := timespan.Intersect([]timespan.Span{o.Span}, s.activePeriods); len(active) > 0 && active[0].From < o.switchedAt {
+			if active := timespan.Intersect([]timespan.Span{o.Span}, s.ActivePeriods); len(active) > 0 && active[0].From < o.switchedAt {
 				o.standbyStream, o.switchedAt = k, active[0].From
 			}
 		}
 	}
-	return slices.DeleteFunc(outages, func(o primaryOutage) bool { return o.From > 0 && !sm.streams[o.primaryStream].isActiveAt(o.From-1) })
+	return slices.DeleteFunc(outages, func(o primaryOutage) bool { return o.From > 0 && !sm.streams[o.primaryStream].IsActiveAt(o.From-1) })
 }
 
 // mirrorsToStandby returns the groups that forward the primary topic to the standby's cluster, either
@@ -65,7 +66,7 @@ func (sm *simulation) mirrorsToStandby(o *primaryOutage) []int {
 	if o.standbyStream == noIndex {
 		return nil
 	}
-	standby := sm.spec.Topics[sm.streams[o.standbyStream].topicIndex].Cluster
+	standby := sm.spec.Topics[sm.streams[o.standbyStream].TopicIndex].Cluster
 	return slices.DeleteFunc(sm.groupsOfStream(o.primaryStream), func(i int) bool {
 		to := sm.spec.Groups[i].Forward
 		return to == nil || !slices.ContainsFunc(sm.spec.TopicsReachedFrom(*to), func(t int) bool { return sm.spec.Topics[t].Cluster == standby })
@@ -73,7 +74,7 @@ func (sm *simulation) mirrorsToStandby(o *primaryOutage) []int {
 }
 
 func (sm *simulation) groupsOfStream(stream int) (groups []int) {
-	for g := range sm.groupsConsuming(sm.streams[stream].topicIndex, 0) {
+	for g := range sm.groupsConsuming(sm.streams[stream].TopicIndex, 0) {
 		groups = append(groups, g)
 	}
 	return groups
@@ -93,7 +94,7 @@ func (sm *simulation) recoveringGroups(o *primaryOutage) (groups []int, from sim
 // writesResumeAt returns when new records are acknowledged again. The standby may be down as well.
 func (sm *simulation) writesResumeAt(o *primaryOutage) sim.Time {
 	var standby producerState
-	standby.spec, standby.rateCurve = &sm.spec.Producers[sm.streams[o.primaryStream].producerIndex], sm.streams[o.primaryStream].rateCurve
+	standby.spec, standby.rateCurve = &sm.spec.Producers[sm.streams[o.primaryStream].ProducerIndex], sm.streams[o.primaryStream].RateCurve()
 	for _, x := range sm.writeStalls {
 		if x.streamIndex == o.standbyStream {
 			standby.addStall(writeStall{x.Span, x.stallsNewRecordsUntil, x.recordFraction, x.kind, topicMix{}, stalledBatches{}})
@@ -114,7 +115,7 @@ func (sm *simulation) observeRecovery(group int, g *consumerGroup) {
 	for i := range sm.primaryOutages {
 		o := &sm.primaryOutages[i]
 		if o.From < loadEnd && slices.Contains(sm.mirrorsToStandby(o), group) {
-			k := slices.IndexFunc(g.streams, func(s consumedStream) bool { return s.recordStream == &sm.streams[o.primaryStream] })
+			k := slices.IndexFunc(g.streams, func(s consumedStream) bool { return s.Stream == &sm.streams[o.primaryStream] })
 			g.scheduleAction(o.From, func() {
 				gone := g.unprocessedCountsByStream[k]
 				o.unreadByGroup[group] = g.unprocessedByStream()[k] - gone.skipped - gone.deleted - gone.superseded
@@ -162,17 +163,17 @@ func (sm *simulation) recoveries() (all []tally.Recovery) {
 func (sm *simulation) fillRecoveryPoint(o *primaryOutage, r *tally.Recovery) {
 	s := &sm.streams[o.primaryStream]
 	if r.HasMirror, r.MissingAckedRecords = len(sm.mirrorsToStandby(o)) > 0, o.mirrorLag; !r.HasMirror {
-		r.MissingAckedRecords = s.recordsBetween(sm.startOfUnmirroredHistory(o), o.From)
+		r.MissingAckedRecords = s.RecordsBetween(sm.startOfUnmirroredHistory(o), o.From)
 	}
-	oldest := firstTimeAbove(0, o.From, s.recordsBetween(0, o.From)-r.MissingAckedRecords, func(at sim.Time) float64 { return s.recordsBetween(0, at) })
-	r.MissingRecords = r.MissingAckedRecords + float64(s.fractionOfProducerRate*sm.producers[s.producerIndex].generatedRecords(o.From, o.switchedAt))
+	oldest := firstTimeAbove(0, o.From, s.RecordsBetween(0, o.From)-r.MissingAckedRecords, func(at sim.Time) float64 { return s.RecordsBetween(0, at) })
+	r.MissingRecords = r.MissingAckedRecords + float64(s.FractionOfProducerRate*sm.producers[s.ProducerIndex].generatedRecords(o.From, o.switchedAt))
 	r.MissingPeriod = o.switchedAt.Sub(min(oldest, o.From))
 }
 
 // startOfUnmirroredHistory returns the time of the oldest record that a standby without a mirror lacks.
 // It leaves out the records that retention has deleted, and those that count for an earlier failover.
 func (sm *simulation) startOfUnmirroredHistory(o *primaryOutage) sim.Time {
-	retention := sm.spec.Topics[sm.streams[o.primaryStream].topicIndex].Config.RetentionTime
+	retention := sm.spec.Topics[sm.streams[o.primaryStream].TopicIndex].Config.RetentionTime
 	start := o.From.Add(-min(retention, o.From.Sub(0)))
 	for i := range sm.primaryOutages {
 		if earlier := &sm.primaryOutages[i]; earlier.primaryStream == o.primaryStream && earlier.standbyStream != noIndex && earlier.From < o.From {
@@ -192,7 +193,7 @@ func (sm *simulation) computeMirrorLags() error {
 			if err != nil {
 				return err
 			}
-			o.mirrorLag = max(o.mirrorLag, o.unreadByGroup[i]+sm.streams[o.primaryStream].recordsBetween(max(0, o.From.Add(-behind)), o.From))
+			o.mirrorLag = max(o.mirrorLag, o.unreadByGroup[i]+sm.streams[o.primaryStream].RecordsBetween(max(0, o.From.Add(-behind)), o.From))
 		}
 	}
 	return nil
@@ -224,14 +225,14 @@ func (sm *simulation) countUnreadLosses(counts *tally.Counts) {
 			continue
 		}
 		s := &sm.streams[o.primaryStream]
-		if *atRisk.of(p, s) += o.mirrorLag; sm.isClusterDestroyed(sm.spec.Topics[s.topicIndex].Cluster, o.switchedAt) {
+		if *atRisk.of(p, s) += o.mirrorLag; sm.isClusterDestroyed(sm.spec.Topics[s.TopicIndex].Cluster, o.switchedAt) {
 			destroyedByStream[s] = o.mirrorLag
 		}
 	}
 	for i := range sm.primaryOutages {
 		o := &sm.primaryOutages[i]
 		if s := &sm.streams[o.primaryStream]; o.From < loadEnd && sm.destroysOnlyCopy(o) {
-			destroyedByStream[s] = s.recordsBetween(sm.startOfUnmirroredHistory(o), o.From)
+			destroyedByStream[s] = s.RecordsBetween(sm.startOfUnmirroredHistory(o), o.From)
 		}
 	}
 	unreadByStream := sm.destroyedBacklogs(false)
@@ -240,7 +241,7 @@ func (sm *simulation) countUnreadLosses(counts *tally.Counts) {
 		switch lost, isCounted := destroyedByStream[s]; {
 		case isCounted: // The records that a mirror has copied survive, even if another group has not read them.
 			*destroyed.of(p, s) += lost
-		case s.isRerouted:
+		case s.IsRerouted:
 			*destroyed.of(p, s) += unreadByStream[s]
 		default: // As in the batch model, unread records that are still on a disk remain in flight.
 			*atRisk.of(p, s) += unreadByStream[s]
@@ -271,7 +272,7 @@ func raiseAckedLoss(t *tally.TopicRecords, lost int64) {
 // destroysOnlyCopy reports whether a producer fails over from a destroyed cluster in which no mirror
 // or other group has read its records.
 func (sm *simulation) destroysOnlyCopy(o *primaryOutage) bool {
-	cluster := sm.spec.Topics[sm.streams[o.primaryStream].topicIndex].Cluster
+	cluster := sm.spec.Topics[sm.streams[o.primaryStream].TopicIndex].Cluster
 	return o.standbyStream != noIndex && len(sm.groupsOfStream(o.primaryStream)) == 0 && sm.isClusterDestroyed(cluster, o.switchedAt)
 }
 
@@ -279,8 +280,8 @@ func (sm *simulation) destroysOnlyCopy(o *primaryOutage) bool {
 // because their cluster is destroyed: its backlog, and those that were waiting for a fetch across a
 // link. It considers either the mirrors or all other groups. Unlike mirrorLag, it also covers
 // producers without a standby.
-func (sm *simulation) destroyedBacklogs(ofMirrors bool) map[*recordStream]float64 {
-	lost := map[*recordStream]float64{}
+func (sm *simulation) destroyedBacklogs(ofMirrors bool) map[*recordstream.Stream]float64 {
+	lost := map[*recordstream.Stream]float64{}
 	_, last := sm.loadAndRunEnd()
 	for _, g := range sm.groups {
 		n := len(g.periodsWithoutFetches)
@@ -289,8 +290,8 @@ func (sm *simulation) destroyedBacklogs(ofMirrors bool) map[*recordStream]float6
 		}
 		at := g.periodsWithoutFetches[n-1].From
 		for k := range g.streams {
-			s := g.streams[k].recordStream
-			lost[s] = max(lost[s], g.unprocessedCountsByStream[k].pending+s.recordsBetween(max(0, at.Add(-sm.groupLinkDelay(g.spec))), at))
+			s := g.streams[k].Stream
+			lost[s] = max(lost[s], g.unprocessedCountsByStream[k].pending+s.RecordsBetween(max(0, at.Add(-sm.groupLinkDelay(g.spec))), at))
 		}
 	}
 	return lost

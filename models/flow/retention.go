@@ -113,7 +113,7 @@ func (g *consumerGroup) meanPartitionBytes(topic int, from, to sim.Time) float64
 	sum := g.retentionByTopic[topic].priorRate * min(0, to).Sub(min(0, from)).Seconds()
 	for k := range g.streams {
 		if s := &g.streams[k]; s.groupTopicIndex == topic {
-			sum += s.recordStream.recordsBetween(max(0, from), max(0, to)) * float64(s.meanRecordBytes) / float64(g.createdPartitionCountOf(s))
+			sum += s.Stream.RecordsBetween(max(0, from), max(0, to)) * float64(s.MeanRecordBytes) / float64(g.createdPartitionCountOf(s))
 		}
 	}
 	return sum

@@ -3,6 +3,7 @@ package flow
 import (
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -71,15 +72,15 @@ func (p *precomputedScenario) addProducerStreams(producer, topic int, part float
 	}
 	primary := len(p.streams)
 	for _, t := range append([]int{topic}, others...) {
-		if slices.ContainsFunc(p.streams[primary:], func(s recordStream) bool { return s.topicIndex == t }) {
+		if slices.ContainsFunc(p.streams[primary:], func(s recordstream.Stream) bool { return s.TopicIndex == t }) {
 			continue
 		}
 		s := p.newStream(producer, t, part, p.producers[producer].rateCurve)
-		s.sourceStreamIndex, s.producerClientIndex = primary, p.clientIndexFor(producer, p.spec.Topics[t].Cluster)
-		if s.isRerouted = config.Standby != nil || len(periods) > 1 || t != topic; s.isRerouted {
+		s.SourceStreamIndex, s.ProducerClientIndex = primary, p.clientIndexFor(producer, p.spec.Topics[t].Cluster)
+		if s.IsRerouted = config.Standby != nil || len(periods) > 1 || t != topic; s.IsRerouted {
 			for _, l := range periods {
 				if l.destinationTopicIndex == t {
-					s.activePeriods = append(s.activePeriods, l.Span)
+					s.ActivePeriods = append(s.ActivePeriods, l.Span)
 				}
 			}
 		}
@@ -117,10 +118,10 @@ func (sm *simulation) failOverToStandbys() {
 			continue
 		}
 		for k := range sm.streams {
-			if s := &sm.streams[k]; s.producerIndex == i && s.forwardingGroupIndex == noIndex && s.sourceStreamIndex != k && s.topicIndex == standby.Topic {
-				primary := &sm.streams[s.sourceStreamIndex]
-				moved := timespan.Intersect(primary.activePeriods, standbyPeriods)
-				s.activePeriods, primary.activePeriods = timespan.Union(slices.Concat(s.activePeriods, moved)), timespan.Subtract(primary.activePeriods, moved)
+			if s := &sm.streams[k]; s.ProducerIndex == i && s.ForwardingGroupIndex == noIndex && s.SourceStreamIndex != k && s.TopicIndex == standby.Topic {
+				primary := &sm.streams[s.SourceStreamIndex]
+				moved := timespan.Intersect(primary.ActivePeriods, standbyPeriods)
+				s.ActivePeriods, primary.ActivePeriods = timespan.Union(slices.Concat(s.ActivePeriods, moved)), timespan.Subtract(primary.ActivePeriods, moved)
 			}
 		}
 	}
@@ -151,10 +152,10 @@ func (sm *simulation) computeStalledRecordOutcomes() {
 		sm.producers[i].addBacklogEffects()
 	}
 	for i := range sm.streams {
-		if s := &sm.streams[i]; s.producerClientIndex == noIndex {
-			s.copyActiveAndDropPeriods(&sm.streams[s.sourceStreamIndex])
+		if s := &sm.streams[i]; s.ProducerClientIndex == noIndex {
+			s.CopyActiveAndDropPeriods(&sm.streams[s.SourceStreamIndex])
 		} else {
-			s.dropPeriods = sm.producers[s.producerClientIndex].dropPeriods
+			s.DropPeriods = sm.producers[s.ProducerClientIndex].dropPeriods
 		}
 	}
 	producerCount := len(sm.spec.Producers)
@@ -172,14 +173,14 @@ func (sm *simulation) assignStallsToProducers() {
 	}
 	for _, x := range sm.writeStalls {
 		s := &sm.streams[x.streamIndex]
-		w := &sm.producers[s.producerClientIndex]
+		w := &sm.producers[s.ProducerClientIndex]
 		batches := sm.stalledBatchesOf(&x)
-		if !s.isRerouted {
-			w.addStall(writeStall{x.Span, x.stallsNewRecordsUntil, s.fractionOfProducerRate * x.recordFraction, x.kind, sm.topicMixOf(s), batches})
+		if !s.IsRerouted {
+			w.addStall(writeStall{x.Span, x.stallsNewRecordsUntil, s.FractionOfProducerRate * x.recordFraction, x.kind, sm.topicMixOf(s), batches})
 			continue
 		}
-		for _, y := range timespan.Intersect([]timespan.Span{{From: x.From, To: x.stallsNewRecordsUntil}}, s.activePeriods) { // Stall only the records sent while the producer was routed to this topic.
-			w.addStall(writeStall{timespan.Span{From: y.From, To: x.To}, y.To, s.fractionOfProducerRate * x.recordFraction, x.kind, sm.topicMixOf(s), batches})
+		for _, y := range timespan.Intersect([]timespan.Span{{From: x.From, To: x.stallsNewRecordsUntil}}, s.ActivePeriods) { // Stall only the records sent while the producer was routed to this topic.
+			w.addStall(writeStall{timespan.Span{From: y.From, To: x.To}, y.To, s.FractionOfProducerRate * x.recordFraction, x.kind, sm.topicMixOf(s), batches})
 		}
 	}
 }
@@ -190,8 +191,8 @@ func (sm *simulation) droppedRecords(client int) int64 {
 	for _, h := range w.dropPeriods {
 		n, moved := 0.0, false
 		for i := range sm.streams {
-			if s := &sm.streams[i]; s.producerClientIndex == client {
-				n, moved = n+s.fractionOfProducerRate*s.offeredRecords(h.From, h.To), moved || s.isRerouted
+			if s := &sm.streams[i]; s.ProducerClientIndex == client {
+				n, moved = n+s.FractionOfProducerRate*s.OfferedRecords(h.From, h.To), moved || s.IsRerouted
 			}
 		}
 		if !moved {

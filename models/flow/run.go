@@ -105,7 +105,7 @@ func (sm *simulation) prepareGroup(i int) (err error) {
 	sm.applyGroupRateLimits(i, g)
 	sm.attachCompactedLogs(g)
 	for k := range g.streams {
-		loadEnd = max(loadEnd, g.streams[k].rateCurve.End())
+		loadEnd = max(loadEnd, g.streams[k].RateCurve().End())
 	}
 	if g.idleWhenPausedProbability, err = sm.idleWhenPausedProbability(i); err != nil {
 		return err

@@ -87,7 +87,7 @@ func (s *scraper) finish(d *simulation, intervals []steadyInterval) {
 	for i := range d.streams {
 		arrived := make([]float64, s.scrapedMetrics.ScrapeCount)
 		for k := 1; k < len(arrived); k++ {
-			arrived[k] = d.streams[i].recordsBetween(0, s.scrapeTime(k))
+			arrived[k] = d.streams[i].RecordsBetween(0, s.scrapeTime(k))
 		}
 		s.cumulativeRecordsByStream = append(s.cumulativeRecordsByStream, arrived)
 	}
@@ -282,7 +282,7 @@ func (s *scraper) addThreadMetrics(d *simulation, intervals []steadyInterval) {
 				at := max(s.scrapeTime(k), 0)
 				w := &intervals[slices.IndexFunc(intervals, func(w steadyInterval) bool { return at < w.to })]
 				for _, x := range w.streamSharesByBroker[b] {
-					bytes[x.streamIndex] = d.streams[x.streamIndex].rateAt(at) * float64(d.streams[x.streamIndex].meanRecordBytes)
+					bytes[x.streamIndex] = d.streams[x.streamIndex].RateAt(at) * float64(d.streams[x.streamIndex].MeanRecordBytes)
 				}
 				t, credit := traffic{}, newBurstCredit(h)
 				t.setRegular(w, b, bytes)

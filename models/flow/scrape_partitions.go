@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/scrape"
@@ -66,7 +67,7 @@ func (s *scraper) partitionSeries(d *simulation, p int32, interimLeaders []inter
 	size, kept := scrape.MeanRecordBytes(d.spec, t), max(1, int(localRetentionTime(&topic.Config)/s.scrapedMetrics.ScrapeInterval))
 	priorRate := 0.0
 	for _, i := range d.streamIndexesByTopic[t] {
-		priorRate += float64(d.priorRecordRate(&d.streams[i]) * d.streams[i].recordFractionOfPartition(number) * size)
+		priorRate += float64(d.priorRecordRate(&d.streams[i]) * d.streams[i].RecordFractionOfPartition(number) * size)
 	}
 	for _, b := range h.allHostingBrokers() {
 		out.ReplicaLogs = append(out.ReplicaLogs, scrape.ReplicaLog{NodeIndex: int(b) - 1, SizeBytes: scrape.ComputedSeries(func(k int) float64 {
@@ -199,8 +200,8 @@ func (h *partitionHistory) isrSizeAt(at sim.Time) float64 {
 // uncommitted lists the periods in which the high watermark does not advance, and unappended those
 // in which the leader does not append the producer's records. They differ below
 // min.insync.replicas, where the leader still appends records that are not sent with acks=all.
-func (h *partitionHistory) stallPeriods(topic int) (uncommitted, unappended func(*recordStream) []timespan.Span) {
-	hasAcksAll := slices.ContainsFunc(h.streamIndexesByTopic[topic], func(i int) bool { return h.streams[i].config.Acks == scenario.AcksAll })
+func (h *partitionHistory) stallPeriods(topic int) (uncommitted, unappended func(*recordstream.Stream) []timespan.Span) {
+	hasAcksAll := slices.ContainsFunc(h.streamIndexesByTopic[topic], func(i int) bool { return h.streams[i].Config.Acks == scenario.AcksAll })
 	var highWatermark, acksAll, others []timespan.Span
 	for i := range h.incidentOutcomes {
 		b := &h.incidentOutcomes[i]
@@ -212,8 +213,8 @@ func (h *partitionHistory) stallPeriods(topic int) (uncommitted, unappended func
 		}
 		others = append(others, writes)
 	}
-	return func(*recordStream) []timespan.Span { return highWatermark }, func(s *recordStream) []timespan.Span {
-		if s.config.Acks == scenario.AcksAll {
+	return func(*recordstream.Stream) []timespan.Span { return highWatermark }, func(s *recordstream.Stream) []timespan.Span {
+		if s.Config.Acks == scenario.AcksAll {
 			return acksAll
 		}
 		return others
@@ -223,15 +224,15 @@ func (h *partitionHistory) stallPeriods(topic int) (uncommitted, unappended func
 // recordCountSeries returns the time series of the cumulative number of records that producers have
 // sent to a partition. A producer's count stays constant during a write stall and catches up when
 // the stall ends.
-func (s *scraper) recordCountSeries(d *simulation, p int32, stalls func(*recordStream) []timespan.Span) scrape.TimeSeries {
+func (s *scraper) recordCountSeries(d *simulation, p int32, stalls func(*recordstream.Stream) []timespan.Span) scrape.TimeSeries {
 	topic, number := d.cluster.topicOf(p)
 	streams := d.streamIndexesByTopic[topic]
 	shares, stalled := make([]float64, len(streams)), make([][]timespan.Span, len(streams))
 	for i, stream := range streams {
-		shares[i] = d.streams[stream].recordFractionOfPartition(number)
+		shares[i] = d.streams[stream].RecordFractionOfPartition(number)
 		stalled[i] = slices.SortedFunc(slices.Values(stalls(&d.streams[stream])), func(a, b timespan.Span) int { return cmp.Compare(b.From, a.From) })
 	}
-	if len(streams) == 1 && len(stalled[0]) == 0 && d.streams[streams[0]].partitioning == nil { // Use a fast path for one producer without stalls, as the series is read millions of times.
+	if len(streams) == 1 && len(stalled[0]) == 0 && d.streams[streams[0]].Partitioning() == nil { // Use a fast path for one producer without stalls, as the series is read millions of times.
 		share, arrived := shares[0], s.cumulativeRecordsByStream[streams[0]]
 		return scrape.ComputedSeries(func(k int) float64 { return math.Floor(share * arrived[max(k, 0)]) })
 	}
@@ -245,10 +246,10 @@ func (s *scraper) recordCountSeries(d *simulation, p int32, stalls func(*recordS
 					until = x.From
 				}
 			}
-			if until == s.scrapeTime(k) && d.streams[stream].partitioning == nil {
+			if until == s.scrapeTime(k) && d.streams[stream].Partitioning() == nil {
 				total += shares[i] * s.cumulativeRecordsByStream[stream][k]
 			} else {
-				total += d.streams[stream].recordsInPartition(number, max(until, 0))
+				total += d.streams[stream].RecordsInPartition(number, max(until, 0))
 			}
 		}
 		return math.Floor(total)
@@ -325,8 +326,8 @@ func (x *groupScraper) recordCommittedOffsets(g *consumerGroup, at, stepEnds sim
 				continue
 			}
 			share := s.recordFractionOfPartition(part.partitionNumber)
-			if s.partitioning != nil { // Correct for the partition's earlier shares.
-				earlier := (1-s.abortedFraction)*s.recordsInPartition(part.partitionNumber, at) - share*x.arrivedRecordsByStream[k]
+			if s.Partitioning() != nil { // Correct for the partition's earlier shares.
+				earlier := (1-s.abortedFraction)*s.RecordsInPartition(part.partitionNumber, at) - share*x.arrivedRecordsByStream[k]
 				end, offset = end+earlier, offset+earlier
 			}
 			if end += share * x.arrivedRecordsByStream[k]; hasBacklog {

@@ -172,7 +172,7 @@ func (sm *simulation) fillBrokerSeries(intervals []steadyInterval, series []resu
 				continue
 			}
 			for i := range sm.streams {
-				bytes[i] = sm.streams[i].rateAt(now) * float64(sm.streams[i].meanRecordBytes)
+				bytes[i] = sm.streams[i].RateAt(now) * float64(sm.streams[i].MeanRecordBytes)
 			}
 			for b := range layout.BrokerCount() {
 				var t traffic

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -55,7 +56,7 @@ func haveEqualTotals(a, b []*workload.Curve) bool {
 
 // processedRates returns the rate at which each group that calls a publishing service processes
 // records: its input minus the growth of its backlog. groups is nil before any has been simulated.
-func (p *precomputedScenario) processedRates(streams []recordStream, groups []*consumerGroup) []*workload.Curve {
+func (p *precomputedScenario) processedRates(streams []recordstream.Stream, groups []*consumerGroup) []*workload.Curve {
 	rates := make([]*workload.Curve, len(p.spec.Groups))
 	for g := range rates {
 		if !callsPublishingService(p.spec, &p.spec.Groups[g]) {
@@ -65,26 +66,26 @@ func (p *precomputedScenario) processedRates(streams []recordStream, groups []*c
 		if groups != nil {
 			backlog = groups[g].forwardBacklog
 		}
-		var rate stepCurve
+		var rate recordstream.CurveBuilder
 		processed := 0.0
 		for _, at := range p.processedRateBoundaries(streams, g, &backlog) {
-			arrived := sumStreams(p, streams, g, func(s *recordStream) float64 { return s.recordsBetween(0, at) })
+			arrived := sumStreams(p, streams, g, func(s *recordstream.Stream) float64 { return s.RecordsBetween(0, at) })
 			total := max(processed, arrived-backlog.recordsAt(at))
-			rate.add(timespan.Span{From: rate.end, To: at}, total-processed)
+			rate.Add(timespan.Span{From: rate.End(), To: at}, total-processed)
 			processed = total
 		}
-		rates[g] = rate.curve()
+		rates[g] = rate.Curve()
 	}
 	return rates
 }
 
 // processedRateBoundaries returns the sorted times after 0 between which a group's rate counts as
 // constant.
-func (p *precomputedScenario) processedRateBoundaries(streams []recordStream, group int, backlog *forwardBacklog) []sim.Time {
+func (p *precomputedScenario) processedRateBoundaries(streams []recordstream.Stream, group int, backlog *forwardBacklog) []sim.Time {
 	end, _ := p.loadAndRunEnd()
 	for _, t := range p.spec.Groups[group].Topics {
 		for _, i := range p.streamIndexesByTopic[t] {
-			end = max(end, streams[i].rateCurve.End())
+			end = max(end, streams[i].RateCurve().End())
 		}
 	}
 	times := []sim.Time{0, end}
@@ -160,11 +161,11 @@ func (p *precomputedScenario) withPublishRates(processedRateByGroup []*workload.
 func addStepCurves(a, b *workload.Curve, weight float64) *workload.Curve {
 	times := slices.Concat(a.Breakpoints(), b.Breakpoints(), []sim.Time{a.End(), b.End()})
 	slices.Sort(times)
-	var sum stepCurve
+	var sum recordstream.CurveBuilder
 	for _, at := range slices.Compact(times)[1:] {
-		sum.add(timespan.Span{From: sum.end, To: at}, a.Integral(at)-a.Integral(sum.end)+float64(weight*(b.Integral(at)-b.Integral(sum.end))))
+		sum.Add(timespan.Span{From: sum.End(), To: at}, a.Integral(at)-a.Integral(sum.End())+float64(weight*(b.Integral(at)-b.Integral(sum.End()))))
 	}
-	return sum.curve()
+	return sum.Curve()
 }
 
 // simulate runs one replication. It is repeated if the groups loaded their services differently than the

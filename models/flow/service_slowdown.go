@@ -4,6 +4,7 @@ import (
 	"math"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/services/timelapse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -62,8 +63,8 @@ func (sm *simulation) addPublishSlowdowns(services *timelapse.DayInput, service 
 		return
 	}
 	for i := range sm.streams {
-		if s := &sm.streams[i]; s.isWrittenBy(*producer) {
-			for _, x := range s.backloggedRates() {
+		if s := &sm.streams[i]; isWrittenBy(s, *producer) {
+			for _, x := range backloggedRates(s) {
 				add(x.Span, nil, x.maxRecordsPerSecond)
 			}
 		}
@@ -76,7 +77,7 @@ func (sm *simulation) degradedWritesOf(x *degradedPeriod, producer int) (latency
 	const totalWeight = 1e6
 	latency = new(stats.Sketch)
 	for w, i := range x.streamIndexesByWriter {
-		if !sm.streams[i].isWrittenBy(producer) {
+		if !isWrittenBy(&sm.streams[i], producer) {
 			continue
 		}
 		latency.MergeScaled(&x.atMeanLoad.Writers[w].Latency, 1, totalWeight*x.streamSharesByWriter[w])
@@ -105,12 +106,12 @@ const acceptedRateTolerance = 0.05
 
 // backloggedRates returns the periods in which the stream's records queue in the producer, with the
 // rate that the brokers accept.
-func (s *recordStream) backloggedRates() (list groupRateLimits) {
-	if s.producerDelay == nil {
+func backloggedRates(s *recordstream.Stream) (list groupRateLimits) {
+	if s.Delay() == nil {
 		return nil
 	}
-	for _, x := range s.producerDelay.samples {
-		rate := max(minGroupRate, s.sentRecords(x.From, x.To)/x.To.Sub(x.From).Seconds())
+	for _, x := range s.Delay().Samples {
+		rate := max(minGroupRate, s.SentRecords(x.From, x.To)/x.To.Sub(x.From).Seconds())
 		if n := len(list) - 1; n >= 0 && list[n].To == x.From && math.Abs(rate-list[n].maxRecordsPerSecond) <= acceptedRateTolerance*rate {
 			list[n].To = x.To
 		} else {

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/models/services/timelapse"
@@ -42,10 +43,10 @@ func (sm *simulation) simulateServices(p *precomputedScenario, forcedSample int)
 		Model: sm.serviceModel, Faults: sm.spec.Faults, Seed: sm.seed, AckLatenciesByService: make([][]time.Duration, len(sm.spec.Services)),
 		ActivityByGroup: p.activityByGroup,
 		RecordsForGroup: func(g int, from, to sim.Time) float64 {
-			return sm.sumGroupStreams(g, func(s *recordStream) float64 { return s.recordsBetween(from, to) })
+			return sm.sumGroupStreams(g, func(s *recordstream.Stream) float64 { return s.RecordsBetween(from, to) })
 		},
 		PeakGroupRate: func(g int) float64 {
-			return p.sumGroupStreams(g, func(s *recordStream) float64 { return s.peakRate(0, s.rateCurve.End()) })
+			return p.sumGroupStreams(g, func(s *recordstream.Stream) float64 { return s.PeakRate(0, s.RateCurve().End()) })
 		},
 	}
 	services.CachedSteadyState = func(s *timelapse.LoadState) (*timelapse.SteadyState, error) {
@@ -74,17 +75,17 @@ func (sm *simulation) simulateServices(p *precomputedScenario, forcedSample int)
 
 // sumGroupStreams sums value over the record streams that a group consumes, ignoring any records
 // that producers drop.
-func (p *precomputedScenario) sumGroupStreams(group int, value func(*recordStream) float64) float64 {
+func (p *precomputedScenario) sumGroupStreams(group int, value func(*recordstream.Stream) float64) float64 {
 	return sumStreams(p, p.streams, group, value)
 }
 
 // sumGroupStreams sums value over the record streams that a group consumes, excluding the records
 // dropped in this run.
-func (sm *simulation) sumGroupStreams(group int, value func(*recordStream) float64) float64 {
+func (sm *simulation) sumGroupStreams(group int, value func(*recordstream.Stream) float64) float64 {
 	return sumStreams(sm.precomputedScenario, sm.streams, group, value)
 }
 
-func sumStreams(p *precomputedScenario, streams []recordStream, group int, value func(*recordStream) float64) (sum float64) {
+func sumStreams(p *precomputedScenario, streams []recordstream.Stream, group int, value func(*recordstream.Stream) float64) (sum float64) {
 	for _, t := range p.spec.Groups[group].Topics {
 		for _, i := range p.streamIndexesByTopic[t] {
 			sum += value(&streams[i])
@@ -95,15 +96,15 @@ func sumStreams(p *precomputedScenario, streams []recordStream, group int, value
 
 // setProducerRate replaces the rate of a producer's clients and record streams, and discards any
 // backlog that was computed for the previous rate.
-func setProducerRate(clients []producerState, streams []recordStream, producer int, curve *workload.Curve) {
+func setProducerRate(clients []producerState, streams []recordstream.Stream, producer int, curve *workload.Curve) {
 	for i := range clients {
 		if w := &clients[i]; w.producerIndex == producer {
 			w.rateCurve, w.backlog = curve, nil
 		}
 	}
 	for i := range streams {
-		if streams[i].producerIndex == producer {
-			streams[i].setAcceptedRate(curve, nil)
+		if streams[i].ProducerIndex == producer {
+			streams[i].SetAcceptedRate(curve, nil)
 		}
 	}
 }

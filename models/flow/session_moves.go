@@ -19,20 +19,20 @@ func (sm *simulation) countMovedSessions(r *tally.Regions) {
 	}
 	for i := range sm.streams {
 		s := &sm.streams[i]
-		p := &sm.producers[s.producerIndex]
+		p := &sm.producers[s.ProducerIndex]
 		sessions := p.spec.Sessions
-		if sessions == nil || s.sourceStreamIndex != i {
+		if sessions == nil || s.SourceStreamIndex != i {
 			continue
 		}
 		eventsPerSession := sessions.MeanEventCount()
 		if c := sessions.RegionChange; c != nil {
-			started := s.fractionOfProducerRate * p.generatedRecords(0, sim.Time(sm.spec.Duration)) / eventsPerSession
-			add(float64(c.Share*started), s.topicIndex, sm.spec.Producers[c.To].Topic)
+			started := s.FractionOfProducerRate * p.generatedRecords(0, sim.Time(sm.spec.Duration)) / eventsPerSession
+			add(float64(c.Share*started), s.TopicIndex, sm.spec.Producers[c.To].Topic)
 		}
 		previous := sim.Never
 		for _, x := range sm.topicSwitches(i) {
 			// By Little's law, the open sessions are those that start within one mean length.
-			open := s.fractionOfProducerRate * float64(p.generatedRate().Rate(x.at)) / eventsPerSession * sessions.Length.Seconds()
+			open := s.FractionOfProducerRate * float64(p.generatedRate().Rate(x.at)) / eventsPerSession * sessions.Length.Seconds()
 			if previous != sim.Never { // Sessions that were open at the previous switch have been counted.
 				open *= 1 - survivalProbability(sessions, x.at-previous)
 			}
@@ -57,9 +57,9 @@ type topicSwitch struct {
 func (sm *simulation) topicSwitches(primary int) (switches []topicSwitch) {
 	var periods []routePeriod
 	for i := range sm.streams {
-		if s := &sm.streams[i]; s.sourceStreamIndex == primary && s.forwardingGroupIndex == noIndex {
-			for _, x := range s.activePeriods {
-				periods = append(periods, routePeriod{x, s.topicIndex})
+		if s := &sm.streams[i]; s.SourceStreamIndex == primary && s.ForwardingGroupIndex == noIndex {
+			for _, x := range s.ActivePeriods {
+				periods = append(periods, routePeriod{x, s.TopicIndex})
 			}
 		}
 	}

@@ -18,12 +18,12 @@ func estimateBatchRecords(spec *scenario.Spec, g *consumerGroup) float64 {
 	sum, totalRate := 0.0, backlog.Epsilon
 	for k := range g.streams {
 		s := &g.streams[k]
-		p, rate := &spec.Producers[s.producerIndex], s.recordsBetween(0, sim.Time(spec.Duration))/spec.Duration.Seconds()
+		p, rate := &spec.Producers[s.ProducerIndex], s.recordsBetween(0, sim.Time(spec.Duration))/spec.Duration.Seconds()
 		openBatches := float64(max(1, p.Instances))
 		if p.Keys.Count > 0 {
-			openBatches *= float64(spec.Topics[s.topicIndex].Partitions)
+			openBatches *= float64(spec.Topics[s.TopicIndex].Partitions)
 		}
-		sum += float64(rate * min(1+rate*s.config.Linger.Seconds()/openBatches, float64(s.config.BatchSize)/max(1, float64(s.meanRecordBytes))))
+		sum += float64(rate * min(1+rate*s.Config.Linger.Seconds()/openBatches, float64(s.Config.BatchSize)/max(1, float64(s.MeanRecordBytes))))
 		totalRate += rate
 	}
 	return max(1, sum/totalRate)
@@ -41,18 +41,18 @@ type stalledBatch struct {
 func (sm *simulation) addStalledBatches(g *consumerGroup) {
 	for _, stall := range sm.writeStalls {
 		s := &sm.streams[stall.streamIndex]
-		if !slices.Contains(g.spec.Topics, s.topicIndex) {
+		if !slices.Contains(g.spec.Topics, s.TopicIndex) {
 			continue
 		}
-		p := g.partitionIndexOf(s.topicIndex, stall.partitionNumber)
+		p := g.partitionIndexOf(s.TopicIndex, stall.partitionNumber)
 		perChoice, perRecord := sm.secondsPerChoice(s, stall.From)
 		if p < 0 || perChoice == 0 || stall.recordFraction == 0 {
 			continue
 		}
-		producer, share := &sm.spec.Producers[s.producerIndex], s.recordFractionOfPartition(stall.partitionNumber)
-		sent := min(stall.To.Sub(stall.From), s.config.DeliveryTimeout).Seconds() / perRecord // by one instance, to all partitions
+		producer, share := &sm.spec.Producers[s.ProducerIndex], s.RecordFractionOfPartition(stall.partitionNumber)
+		sent := min(stall.To.Sub(stall.From), s.Config.DeliveryTimeout).Seconds() / perRecord // by one instance, to all partitions
 		if stall.keepsLeader {                                                                // The batches that the instance can still send keep their usual size.
-			sent -= float64(float64(s.config.MaxInFlight) * g.share.batchRecords)
+			sent -= float64(float64(s.Config.MaxInFlight) * g.share.batchRecords)
 		}
 		records := min(sent, float64(sent*share)+perChoice/perRecord, recordsPerFullBatch(producer))
 		g.share.stalledBatches[p] = append(g.share.stalledBatches[p], stalledBatch{stall.Span, records})

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -101,11 +102,11 @@ func (s *shareGroup) drawFetchSuccess(member, p int32) bool {
 
 // drawArrivalRate returns the rate per second at which the next record of a stream reaches a partition. Without
 // keys, it depends on whether an instance is writing to the partition or has yet to choose it.
-func (sm *simulation) drawArrivalRate(s *recordStream, partition int, at sim.Time, random *rng.Stream) float64 {
+func (sm *simulation) drawArrivalRate(s *recordstream.Stream, partition int, at sim.Time, random *rng.Stream) float64 {
 	perChoice, perRecord := sm.secondsPerChoice(s, at)
-	instances, share := float64(sm.spec.Producers[s.producerIndex].Instances), s.recordFractionOfPartition(partition)
+	instances, share := float64(sm.spec.Producers[s.ProducerIndex].Instances), s.RecordFractionOfPartition(partition)
 	if perChoice <= perRecord {
-		return s.rateAt(at) * share
+		return s.RateAt(at) * share
 	}
 	rate := instances * share / perChoice
 	if !random.Bernoulli(math.Pow(1-share, instances)) {

@@ -30,7 +30,7 @@ func (r *latencyRun) add(sketch *stats.Sketch, first, last time.Duration, record
 
 func (r *latencyRun) flush() {
 	if r.records > 0 {
-		addUniformDistribution(r.sketch, r.first, r.last, r.records)
+		backlog.AddUniformDistribution(r.sketch, r.first, r.last, r.records)
 	}
 	r.records = 0
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/failures"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
@@ -22,7 +23,7 @@ import (
 // A simulation holds the state of one run of the flow model.
 type simulation struct {
 	*precomputedScenario
-	streams                           []recordStream // copy of the scenario's record streams, with the periods in which this run drops records
+	streams                           []recordstream.Stream // copy of the scenario's record streams, with the periods in which this run drops records
 	ctx                               context.Context
 	sampler                           *impact.Sampler
 	seed                              uint64
@@ -290,7 +291,7 @@ func (sm *simulation) affectedPlacementClasses(classes []affectedPartitionSet) (
 func (sm *simulation) meanPartitionRate(topic int, at sim.Time) unit.Rate {
 	sum := 0.0
 	for _, i := range sm.streamIndexesByTopic[topic] {
-		sum += sm.streams[i].rateAt(at)
+		sum += sm.streams[i].RateAt(at)
 	}
 	return unit.Rate(sum / float64(sm.spec.Topics[topic].Partitions))
 }
@@ -415,7 +416,7 @@ func (sm *simulation) stallPartition(p int32, gap timespan.Span, others partitio
 	topic, number := sm.cluster.topicOf(p)
 	for i := range sm.streams {
 		s := &sm.streams[i]
-		if s.topicIndex != topic {
+		if s.TopicIndex != topic {
 			continue
 		}
 		until, waited := gap.To, sm.longestWaitBetweenCrashes(s, gap)
@@ -426,14 +427,14 @@ func (sm *simulation) stallPartition(p int32, gap timespan.Span, others partitio
 				waited = drawn
 			}
 		}
-		if reroute := others.rerouteTimeFor(&sm.spec.Producers[s.producerIndex]); reroute < gap.To {
+		if reroute := others.rerouteTimeFor(&sm.spec.Producers[s.ProducerIndex]); reroute < gap.To {
 			until = reroute
-			if limit := s.config.DeliveryTimeout; limit != scenario.Forever {
+			if limit := s.Config.DeliveryTimeout; limit != scenario.Forever {
 				waited = min(waited, until.Sub(sm.measuredPartOf(gap).From)+limit)
 			}
 		}
-		sm.recordStall(streamStall{gap, until, i, s.recordFractionOfPartition(number), waitsInBuffer, recovery.keepsLeader, number})
-		if !s.isRerouted { // Skip records that may go to another cluster, which recordReroutedStalls handles later.
+		sm.recordStall(streamStall{gap, until, i, s.RecordFractionOfPartition(number), waitsInBuffer, recovery.keepsLeader, number})
+		if !s.IsRerouted { // Skip records that may go to another cluster, which recordReroutedStalls handles later.
 			longest = max(longest, waited)
 		}
 	}
@@ -443,7 +444,7 @@ func (sm *simulation) stallPartition(p int32, gap timespan.Span, others partitio
 // recordStall records a write stall for the producer or forwarding group that writes the record
 // stream.
 func (sm *simulation) recordStall(x streamStall) {
-	if group := sm.streams[x.streamIndex].forwardingGroupIndex; group != noIndex {
+	if group := sm.streams[x.streamIndex].ForwardingGroupIndex; group != noIndex {
 		sm.forwardingStallsByGroup[group] = append(sm.forwardingStallsByGroup[group], x)
 		return
 	}
@@ -460,8 +461,8 @@ func (sm *simulation) distributeLosses(p int32, safe []bool, at, last sim.Time, 
 	topic, number := sm.cluster.topicOf(p)
 	sum, unsafeRate := 0.0, 0.0
 	for i := range sm.streams {
-		if s := &sm.streams[i]; s.topicIndex == topic {
-			writes := s.recordFractionOfPartition(number) * s.rateAt(at)
+		if s := &sm.streams[i]; s.TopicIndex == topic {
+			writes := s.RecordFractionOfPartition(number) * s.RateAt(at)
 			sum += writes
 			if !safe[i] {
 				unsafeRate += writes
@@ -470,17 +471,17 @@ func (sm *simulation) distributeLosses(p int32, safe []bool, at, last sim.Time, 
 	}
 	for i := range sm.streams {
 		s := &sm.streams[i]
-		if s.topicIndex != topic || sum == 0 {
+		if s.TopicIndex != topic || sum == 0 {
 			continue
 		}
-		l, writes := sm.lossesOf(s), s.recordFractionOfPartition(number)*s.rateAt(at)
+		l, writes := sm.lossesOf(s), s.RecordFractionOfPartition(number)*s.RateAt(at)
 		part, lossFraction := writes/sum, writes/sum
 		if unsafeRate > 0 {
 			if lossFraction = writes / unsafeRate; safe[i] {
 				lossFraction = 0
 			}
 		}
-		if available := s.recordFractionOfPartition(number) * (s.recordsBetween(0, last) + s.rateAt(at)*sm.priorUptime.Seconds()); lossFraction*o.lostAcked > available { // Cap the loss at the records in the partition's log, which the batch model may exceed.
+		if available := s.RecordFractionOfPartition(number) * (s.RecordsBetween(0, last) + s.RateAt(at)*sm.priorUptime.Seconds()); lossFraction*o.lostAcked > available { // Cap the loss at the records in the partition's log, which the batch model may exceed.
 			lossFraction = available / o.lostAcked
 			part = min(part, lossFraction)
 		}
@@ -489,7 +490,7 @@ func (sm *simulation) distributeLosses(p int32, safe []bool, at, last sim.Time, 
 		l.writtenButReportedFailed += part * o.writtenButReportedFailed
 		l.expiredButWritten += float64(part * o.expiredButWritten)
 		sm.countDuplicatedWrites(s, float64(part*o.duplicated))
-		sm.noteTruncation(number, truncation{stream: s, at: at, recordFraction: s.recordFractionOfPartition(number), truncated: lossFraction * o.truncated, lost: lossFraction * o.lostAcked})
+		sm.noteTruncation(number, truncation{stream: s, at: at, recordFraction: s.RecordFractionOfPartition(number), truncated: lossFraction * o.truncated, lost: lossFraction * o.lostAcked})
 		sm.notePartitionLoss(partitionLoss{s, number, at, lossFraction * o.lostAcked, part * o.duplicated})
 	}
 }
@@ -503,8 +504,8 @@ func (sm *simulation) distributeUnconfirmedLosses(p int32, at sim.Time, records 
 	topic, number := sm.cluster.topicOf(p)
 	rates, total := make([]float64, len(sm.streamIndexesByTopic[topic])), 0.0
 	for k, i := range sm.streamIndexesByTopic[topic] {
-		if s := &sm.streams[i]; s.config.Acks == scenario.AcksNone {
-			rates[k] = s.recordFractionOfPartition(number) * s.rateAt(at)
+		if s := &sm.streams[i]; s.Config.Acks == scenario.AcksNone {
+			rates[k] = s.RecordFractionOfPartition(number) * s.RateAt(at)
 			total += rates[k]
 		}
 	}

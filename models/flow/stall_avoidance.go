@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -23,8 +24,8 @@ const (
 // A stallAvoidance describes how many records a producer without keys sends to a stalled partition,
 // as a multiple of the partition's even share.
 type stallAvoidance struct {
-	phases             []rateMultiple // divide the period in which new records join the stall; at least one
-	leaderlessMultiple float64        // from the end of that period until the end of the stall
+	phases             []recordstream.RateMultiple // divide the period in which new records join the stall; at least one
+	leaderlessMultiple float64                     // from the end of that period until the end of the stall
 }
 
 // minAvoidedStall is the shortest write stall that partitioners are taken to react to.
@@ -39,12 +40,12 @@ func (sm *simulation) avoidStalledPartitions(first, sharedCount int) {
 		return
 	}
 	stalls := slices.Clone(sm.writeStalls[first:])
-	for _, stream := range sm.streamIndexesByTopic[sm.streams[stalls[0].streamIndex].topicIndex] {
+	for _, stream := range sm.streamIndexesByTopic[sm.streams[stalls[0].streamIndex].TopicIndex] {
 		s := &sm.streams[stream]
-		if p := &sm.spec.Producers[s.producerIndex]; p.Keys.Count > 0 || p.Arrivals == scenario.SendAfterAck || sm.isHeldDuringCommits(s) {
+		if p := &sm.spec.Producers[s.ProducerIndex]; p.Keys.Count > 0 || p.Arrivals == scenario.SendAfterAck || sm.isHeldDuringCommits(s) {
 			continue
 		}
-		steered, avoidances := steering{stalled: map[int][]rateMultiple{}}, map[timespan.Span]stallAvoidance{}
+		stalled, avoidances := map[int][]recordstream.RateMultiple{}, map[timespan.Span]stallAvoidance{}
 		for i, x := range stalls {
 			joining := timespan.Span{From: x.From, To: x.stallsNewRecordsUntil}
 			if x.streamIndex != stream || joining.To.Sub(joining.From) < minAvoidedStall {
@@ -57,30 +58,29 @@ func (sm *simulation) avoidStalledPartitions(first, sharedCount int) {
 			}
 			multiples := sm.splitAvoidedStall(first+i, &a)
 			if i < sharedCount && x.recordFraction > 0 {
-				steered.stalled[x.partitionNumber] = append(steered.stalled[x.partitionNumber], multiples...)
+				stalled[x.partitionNumber] = append(stalled[x.partitionNumber], multiples...)
 			}
 		}
-		if len(steered.stalled) > 0 {
-			steered.addGains(s.partitionCount)
-			s.steerings = append(s.steerings, steered)
+		if len(stalled) > 0 {
+			s.Steer(stalled)
 		}
 	}
 }
 
 // splitAvoidedStall applies an avoidance to the write stall with the given index, and returns the
 // partition's share of records during the stall.
-func (sm *simulation) splitAvoidedStall(index int, a *stallAvoidance) []rateMultiple {
+func (sm *simulation) splitAvoidedStall(index int, a *stallAvoidance) []recordstream.RateMultiple {
 	x, last := sm.writeStalls[index], a.phases[len(a.phases)-1]
 	multiples := slices.Clone(a.phases)
 	for _, phase := range a.phases[:len(a.phases)-1] {
 		early := x
-		early.From, early.stallsNewRecordsUntil, early.recordFraction = phase.From, phase.To, x.recordFraction*phase.multiple
+		early.From, early.stallsNewRecordsUntil, early.recordFraction = phase.From, phase.To, x.recordFraction*phase.Multiple
 		sm.writeStalls = append(sm.writeStalls, early)
 	}
 	sm.writeStalls[index].From = last.From
-	sm.writeStalls[index].recordFraction *= last.multiple
+	sm.writeStalls[index].recordFraction *= last.Multiple
 	if last.To < x.To { // The producer has learned that the partition has no leader.
-		multiples = append(multiples, rateMultiple{timespan.Span{From: last.To, To: x.To}, a.leaderlessMultiple})
+		multiples = append(multiples, recordstream.RateMultiple{Span: timespan.Span{From: last.To, To: x.To}, Multiple: a.leaderlessMultiple})
 		if x.From, x.stallsNewRecordsUntil, x.recordFraction = last.To, x.To, x.recordFraction*a.leaderlessMultiple; x.recordFraction > 0 {
 			sm.writeStalls = append(sm.writeStalls, x)
 		}
@@ -92,18 +92,18 @@ func (sm *simulation) splitAvoidedStall(index int, a *stallAvoidance) []rateMult
 // given stalls.
 func (sm *simulation) avoidanceOf(x streamStall, stalls []streamStall) stallAvoidance {
 	s, until := &sm.streams[x.streamIndex], x.stallsNewRecordsUntil
-	p, seconds := &sm.spec.Producers[s.producerIndex], until.Sub(x.From).Seconds()
-	a := stallAvoidance{phases: []rateMultiple{{timespan.Span{From: x.From, To: until}, 1}}}
+	p, seconds := &sm.spec.Producers[s.ProducerIndex], until.Sub(x.From).Seconds()
+	a := stallAvoidance{phases: []recordstream.RateMultiple{{Span: timespan.Span{From: x.From, To: until}, Multiple: 1}}}
 	stalls = slices.DeleteFunc(slices.Clone(stalls), func(other streamStall) bool { return other.streamIndex != x.streamIndex })
 	stalledFraction := stalledFractionAt(stalls, x.From+(until-x.From)/2)
 	if p.Client == scenario.Librdkafka && p.Partitioner == scenario.DefaultPartitioner { // It draws once more (stickyPartitionLibrdkafka).
 		a.leaderlessMultiple = min(1, stalledFraction)
 	}
-	rate := s.fractionOfProducerRate * s.offeredRecords(x.From, until) / seconds / float64(p.Instances)
-	if rate == 0 || stalledFraction == 0 || stalledFraction >= allRecordsFractionThreshold || p.Partitioner == scenario.DefaultPartitioner && p.Client != scenario.FranzGo && !s.config.AdaptivePartitioner {
+	rate := s.FractionOfProducerRate * s.OfferedRecords(x.From, until) / seconds / float64(p.Instances)
+	if rate == 0 || stalledFraction == 0 || stalledFraction >= allRecordsFractionThreshold || p.Partitioner == scenario.DefaultPartitioner && p.Client != scenario.FranzGo && !s.Config.AdaptivePartitioner {
 		return a
 	}
-	evenRate := rate / float64(s.partitionCount)
+	evenRate := rate / float64(s.PartitionCount())
 	sentBy := func(seconds float64) float64 { return evenRate * min(seconds, customPartitionerReactionTime.Seconds()) }
 	if p.Partitioner == scenario.DefaultPartitioner {
 		q := newStalledQueues(p, s, rate, stalledFraction)
@@ -115,8 +115,8 @@ func (sm *simulation) avoidanceOf(x streamStall, stalls []streamStall) stallAvoi
 		sentBy: func(at sim.Time) float64 { return sentBy(at.Sub(x.From).Seconds()) },
 	}
 	expiredUntil := expiryCutoff(p, x.Span, sm.recordGapInBatch(s, x.partitionNumber, x.From))
-	capacity := sm.producers[s.producerIndex].bufferCapacityRecords() / (stalledFraction * float64(s.partitionCount))
-	a.phases = growth.phases(expiredUntil, x.From.Add(s.config.DeliveryTimeout), capacity)
+	capacity := sm.producers[s.ProducerIndex].bufferCapacityRecords() / (stalledFraction * float64(s.PartitionCount()))
+	a.phases = growth.phases(expiredUntil, x.From.Add(s.Config.DeliveryTimeout), capacity)
 	return a
 }
 
@@ -129,7 +129,7 @@ type queueGrowth struct {
 
 // phases divides the period into parts with a constant rate. The records that are sent before expiredUntil
 // expire, beginning at firstExpiry. capacity is the partition's share of the buffer, in records.
-func (q *queueGrowth) phases(expiredUntil, firstExpiry sim.Time, capacity float64) (phases []rateMultiple) {
+func (q *queueGrowth) phases(expiredUntil, firstExpiry sim.Time, capacity float64) (phases []recordstream.RateMultiple) {
 	from, ends := q.From, []sim.Time{min(expiredUntil, q.To), q.To}
 	// A queue is longest just before its first records expire. If it fills the buffer, the time matters.
 	if peakAt := min(q.To, firstExpiry); q.sentBy(peakAt) > capacity {
@@ -139,7 +139,7 @@ func (q *queueGrowth) phases(expiredUntil, firstExpiry sim.Time, capacity float6
 	for _, to := range ends {
 		if to > from {
 			multiple := (q.sentBy(to) - q.sentBy(from)) / (q.evenRate * to.Sub(from).Seconds())
-			phases, from = append(phases, rateMultiple{timespan.Span{From: from, To: to}, multiple}), to
+			phases, from = append(phases, recordstream.RateMultiple{Span: timespan.Span{From: from, To: to}, Multiple: multiple}), to
 		}
 	}
 	return phases
@@ -192,15 +192,15 @@ func (q *stalledQueues) blockOthers(stalls []streamStall, period timespan.Span, 
 // whose queue does not drain (BuiltInPartitioner.updatePartitionInfo).
 const javaBatchesPerStalledChoice = 2
 
-func newStalledQueues(p *scenario.Producer, s *recordStream, recordsPerSecond, stalledFraction float64) *stalledQueues {
+func newStalledQueues(p *scenario.Producer, s *recordstream.Stream, recordsPerSecond, stalledFraction float64) *stalledQueues {
 	const maxStalledCount = 32 // Larger topics are scaled down, because the result hardly depends on their size.
-	stalled := min(maxStalledCount, max(1, math.Round(stalledFraction*float64(s.partitionCount))))
+	stalled := min(maxStalledCount, max(1, math.Round(stalledFraction*float64(s.PartitionCount()))))
 	total, records := stalled/stalledFraction, max(1, float64(kgoBytesPerStickyPartition)/float64(max(1, p.RecordSize.Mean)))
-	q := &stalledQueues{p.Client == scenario.Java, int(stalled), total - stalled, recordsPerSecond * total / float64(s.partitionCount), records, records, s.config.DeliveryTimeout.Seconds(), nil}
+	q := &stalledQueues{p.Client == scenario.Java, int(stalled), total - stalled, recordsPerSecond * total / float64(s.PartitionCount()), records, records, s.Config.DeliveryTimeout.Seconds(), nil}
 	if q.isJava { // After one batch, the client leaves a healthy partition as soon as its queue has drained.
-		batch := float64(s.config.BatchSize) / float64(s.meanRecordBytes)
+		batch := float64(s.Config.BatchSize) / float64(s.MeanRecordBytes)
 		q.stalledRecords = javaBatchesPerStalledChoice * recordsPerFullBatch(p)
-		q.otherRecords = min(q.stalledRecords, max(1, math.Ceil(batch)+float64(recordsPerSecond*s.config.Linger.Seconds())/2))
+		q.otherRecords = min(q.stalledRecords, max(1, math.Ceil(batch)+float64(recordsPerSecond*s.Config.Linger.Seconds())/2))
 	}
 	return q
 }

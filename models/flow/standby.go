@@ -29,8 +29,8 @@ func (sm *simulation) routeToStandbys() {
 		outages := sm.findPrimaryOutages()
 		sm.failOverToStandbys()
 		for i := range sm.streams { // A mirror has nothing to forward while the producer writes to the standby.
-			if s := &sm.streams[i]; s.forwardingGroupIndex != noIndex {
-				s.activePeriods = sm.streams[s.sourceStreamIndex].activePeriods
+			if s := &sm.streams[i]; s.ForwardingGroupIndex != noIndex {
+				s.ActivePeriods = sm.streams[s.SourceStreamIndex].ActivePeriods
 			}
 		}
 		sm.primaryOutages = sm.findSwitchTimes(outages)
@@ -43,19 +43,19 @@ func (sm *simulation) routeToStandbys() {
 func (sm *simulation) recordReroutedStalls() {
 	for _, x := range sm.writeStalls {
 		s := &sm.streams[x.streamIndex]
-		if !s.isRerouted {
+		if !s.IsRerouted {
 			continue
 		}
-		for _, y := range timespan.Intersect([]timespan.Span{{From: x.From, To: x.stallsNewRecordsUntil}}, s.activePeriods) {
+		for _, y := range timespan.Intersect([]timespan.Span{{From: x.From, To: x.stallsNewRecordsUntil}}, s.ActivePeriods) {
 			y.From = sm.measuredPartOf(y).From
 			waited := x.To.Sub(y.From)
-			if limit := sm.spec.Producers[s.producerIndex].Config.DeliveryTimeout; limit != scenario.Forever {
+			if limit := sm.spec.Producers[s.ProducerIndex].Config.DeliveryTimeout; limit != scenario.Forever {
 				waited = min(waited, y.To.Sub(y.From)+limit)
 			}
-			if p := &sm.spec.Producers[s.producerIndex]; p.Location != nil && len(timespan.Intersect([]timespan.Span{{From: y.To, To: y.To + 1}}, sm.periodsAtLocation(p))) == 0 {
+			if p := &sm.spec.Producers[s.ProducerIndex]; p.Location != nil && len(timespan.Intersect([]timespan.Span{{From: y.To, To: y.To + 1}}, sm.periodsAtLocation(p))) == 0 {
 				waited = min(waited, y.To.Sub(y.From)) // The instances went down with their region, so no record waits after the takeover.
 			}
-			sm.topicResults[s.topicIndex].LongestProduceStall = max(sm.topicResults[s.topicIndex].LongestProduceStall, waited)
+			sm.topicResults[s.TopicIndex].LongestProduceStall = max(sm.topicResults[s.TopicIndex].LongestProduceStall, waited)
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
@@ -24,7 +25,7 @@ type synchronousProducer struct {
 	blockedInstances           float64
 	dueRecords, blockedRecords float64 // records that active and blocked instances have yet to generate
 	resentRecords              float64 // records that blocked their instance at the start of the current step
-	rate                       stepCurve
+	rate                       recordstream.CurveBuilder
 	outcome                    backlogOutcome
 	atFullSpeed, slowedDown    busyInstances
 }
@@ -159,7 +160,7 @@ func (sm *simulation) degradedLatenciesOf(producer int) (all []degradedLatency) 
 	for k := range sm.degradedPeriods {
 		x, share, rate := &sm.degradedPeriods[k], 0.0, 0.0
 		for w, i := range x.streamIndexesByWriter {
-			if latency := &x.atPeakLoad.Writers[w].Latency; sm.streams[i].isWrittenBy(producer) && latency.Count() > 0 {
+			if latency := &x.atPeakLoad.Writers[w].Latency; isWrittenBy(&sm.streams[i], producer) && latency.Count() > 0 {
 				share, rate = share+x.streamSharesByWriter[w], rate+x.streamSharesByWriter[w]/time.Duration(latency.Mean()).Seconds()
 			}
 		}
@@ -171,8 +172,8 @@ func (sm *simulation) degradedLatenciesOf(producer int) (all []degradedLatency) 
 }
 
 // isWrittenBy reports whether a producer writes the record stream itself.
-func (s *recordStream) isWrittenBy(producer int) bool {
-	return s.producerIndex == producer && s.forwardingGroupIndex == noIndex
+func isWrittenBy(s *recordstream.Stream, producer int) bool {
+	return s.ProducerIndex == producer && s.ForwardingGroupIndex == noIndex
 }
 
 // takeStallsOf removes a producer's write stalls from the simulation and returns them.
@@ -186,7 +187,7 @@ func (sm *simulation) takeStallsOf(producer int) (stalls []blockingStall) {
 			}
 		}
 	}
-	sm.writeStalls = slices.DeleteFunc(sm.writeStalls, func(x streamStall) bool { return sm.streams[x.streamIndex].isWrittenBy(producer) })
+	sm.writeStalls = slices.DeleteFunc(sm.writeStalls, func(x streamStall) bool { return isWrittenBy(&sm.streams[x.streamIndex], producer) })
 	return stalls
 }
 
@@ -194,12 +195,12 @@ func (sm *simulation) takeStallsOf(producer int) (stalls []blockingStall) {
 // its total rate. An instance waits for the slow partitions, so they set the pace for all.
 func (sm *simulation) takeLimitsOf(producer int) (limits []writeLimit) {
 	for _, l := range sm.writeLimits {
-		if s := &sm.streams[l.streamIndex]; s.isWrittenBy(producer) && l.recordFraction > 0 {
-			l.maxRecordsPerSecond /= l.recordFraction * s.fractionOfProducerRate
+		if s := &sm.streams[l.streamIndex]; isWrittenBy(s, producer) && l.recordFraction > 0 {
+			l.maxRecordsPerSecond /= l.recordFraction * s.FractionOfProducerRate
 			limits = append(limits, l)
 		}
 	}
-	sm.writeLimits = slices.DeleteFunc(sm.writeLimits, func(l writeLimit) bool { return sm.streams[l.streamIndex].isWrittenBy(producer) })
+	sm.writeLimits = slices.DeleteFunc(sm.writeLimits, func(l writeLimit) bool { return isWrittenBy(&sm.streams[l.streamIndex], producer) })
 	return limits
 }
 
@@ -230,7 +231,7 @@ func (sp *synchronousProducer) simulate() *workload.Curve {
 			now = step.To
 		}
 	}
-	sp.outcome.offeredRate = sp.rate.curve()
+	sp.outcome.offeredRate = sp.rate.Curve()
 	return sp.outcome.offeredRate
 }
 
@@ -319,7 +320,7 @@ func (sp *synchronousProducer) endWait(w waitingInstances, at sim.Time) (expired
 		return w.count
 	}
 	if w.since >= sp.warmupEnd { // Round the running total, so that fractions of an instance add up.
-		addUniformDistribution(&o.latency, at.Sub(w.since), at.Sub(w.since), float64(roundToInt(o.delayedRecords+w.count)-roundToInt(o.delayedRecords)))
+		backlog.AddUniformDistribution(&o.latency, at.Sub(w.since), at.Sub(w.since), float64(roundToInt(o.delayedRecords+w.count)-roundToInt(o.delayedRecords)))
 		o.delayedRecords += w.count
 	}
 	return 0
@@ -350,7 +351,7 @@ func (sp *synchronousProducer) runStep(step timespan.Span) {
 	if sp.quota.endStep(step, records) {
 		sp.outcome.throttledTime += step.To.Sub(step.From)
 	}
-	sp.rate.add(step, records+sp.resentRecords)
+	sp.rate.Add(step, records+sp.resentRecords)
 	sp.resentRecords = 0
 }
 

@@ -5,6 +5,7 @@ import (
 	"math"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/tiered"
 	"github.com/kafkasim/kafkasim/models/result/tally"
@@ -30,8 +31,8 @@ func (sm *simulation) logAge(topic int, at sim.Time) time.Duration {
 
 // meanWriteRates returns the bytes/s that each partition received in a window of its topic before at.
 func (sm *simulation) meanWriteRates(at sim.Time, windowOf func(*scenario.TopicConfig) time.Duration) []float64 {
-	return sm.bytesByPartition(func(s *recordStream) float64 {
-		window := min(sm.logAge(s.topicIndex, at), max(time.Second, windowOf(&sm.topicAt(s.topicIndex, at).Config)))
+	return sm.bytesByPartition(func(s *recordstream.Stream) float64 {
+		window := min(sm.logAge(s.TopicIndex, at), max(time.Second, windowOf(&sm.topicAt(s.TopicIndex, at).Config)))
 		return sm.recordsAppendedBetween(s, at.Add(-window), at) / window.Seconds()
 	})
 }
@@ -145,7 +146,7 @@ func (sm *simulation) newTieredSnapshot(at sim.Time) *tieredSnapshot {
 	return &tieredSnapshot{
 		at: at, localBytes: sm.logSizesIncludingPriorData(at), recentRates: sm.meanWriteRates(at, localRetentionTime),
 		retainedRates: sm.meanWriteRates(at, func(c *scenario.TopicConfig) time.Duration { return c.RetentionTime }),
-		writtenBytes:  sm.bytesByPartition(func(s *recordStream) float64 { return s.recordsBetween(0, at) }),
+		writtenBytes:  sm.bytesByPartition(func(s *recordstream.Stream) float64 { return s.RecordsBetween(0, at) }),
 	}
 }
 

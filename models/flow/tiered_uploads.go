@@ -7,6 +7,7 @@ import (
 	"sort"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/tiered"
@@ -95,8 +96,8 @@ func (sm *simulation) uploadsPerByte(topic int, at sim.Time) float64 {
 
 // addUploadTraffic adds the uploads of one partition of a record stream to the traffic of its leader.
 func (sm *simulation) addUploadTraffic(w *steadyInterval, leader kafka.BrokerID, stream, partition int, at sim.Time) {
-	if s := &sm.streams[stream]; leader != kafka.NoBroker && sm.uploadsPerByte(s.topicIndex, at) > 0 {
-		sm.addUploadShare(w.streamShareOf(int(leader)-1, stream), s.topicIndex, s.recordFractionOfPartition(partition))
+	if s := &sm.streams[stream]; leader != kafka.NoBroker && sm.uploadsPerByte(s.TopicIndex, at) > 0 {
+		sm.addUploadShare(w.streamShareOf(int(leader)-1, stream), s.TopicIndex, s.RecordFractionOfPartition(partition))
 	}
 }
 
@@ -188,7 +189,7 @@ func (u *uploadSimulator) alwaysKeepsUp() bool {
 		return false
 	}
 	loadEnd, _ := u.loadAndRunEnd()
-	u.collectDemands(0, u.bytesByPartition(func(s *recordStream) float64 { return s.peakRate(0, loadEnd) }), 1)
+	u.collectDemands(0, u.bytesByPartition(func(s *recordstream.Stream) float64 { return s.PeakRate(0, loadEnd) }), 1)
 	keepsUp := u.uploads.bottleneck == "" && !slices.ContainsFunc(u.brokers, func(b brokerUploads) bool { return 2*max(b.threadShare, b.quotaShare) > 1 })
 	u.uploads.bottleneck = ""
 	clear(u.backlog)
@@ -204,7 +205,7 @@ func (u *uploadSimulator) addLogsOfNewlyTieredTopics(at sim.Time) {
 		}
 		u.isTiered[t] = true
 		logs, rates := u.logSizes(at-1, meanRetentionExcess), u.partitionWriteRates(at)
-		written := u.bytesByPartition(func(s *recordStream) float64 { return s.recordsBetween(0, at) })
+		written := u.bytesByPartition(func(s *recordstream.Stream) float64 { return s.RecordsBetween(0, at) })
 		for p := range u.partitionsOfTopic(t) {
 			u.backlog[p] = max(0, logs[p]-u.topicAt(t, at).ClosedSegmentBytes(rates[p])/2)
 			u.uploads.unsentBytes += written[p] - logs[p]
@@ -254,7 +255,7 @@ func (u *uploadSimulator) runStep(step timespan.Span) {
 	if len(u.uploads.samples) == 0 {
 		u.recordSample(step.From)
 	}
-	u.collectDemands(step.From, u.bytesByPartition(func(s *recordStream) float64 { return s.recordsBetween(step.From, step.To) }), seconds)
+	u.collectDemands(step.From, u.bytesByPartition(func(s *recordstream.Stream) float64 { return s.RecordsBetween(step.From, step.To) }), seconds)
 	granted, load := make([]float64, len(u.brokers)), extraBrokerLoad{Span: step, usesSpareCapacity: true}
 	for id := kafka.BrokerID(1); int(id) < len(u.brokers); id++ {
 		b := &u.brokers[id]

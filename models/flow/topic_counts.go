@@ -3,6 +3,7 @@ package flow
 import (
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -12,15 +13,15 @@ import (
 
 // producerTopicOf returns the position, among its producer's topics, of the topic under which the
 // records of a stream are counted.
-func (p *precomputedScenario) producerTopicOf(s *recordStream) int {
-	topics := p.spec.Producers[s.producerIndex].Topics
+func (p *precomputedScenario) producerTopicOf(s *recordstream.Stream) int {
+	topics := p.spec.Producers[s.ProducerIndex].Topics
 	if len(topics) <= 1 {
 		return 0
 	}
-	for source := &p.streams[s.sourceStreamIndex]; source != s; source = &p.streams[s.sourceStreamIndex] {
+	for source := &p.streams[s.SourceStreamIndex]; source != s; source = &p.streams[s.SourceStreamIndex] {
 		s = source
 	}
-	position, _ := slices.BinarySearch(topics, s.topicIndex)
+	position, _ := slices.BinarySearch(topics, s.TopicIndex)
 	return position
 }
 
@@ -36,19 +37,19 @@ func newByProducerTopic[T any](spec *scenario.Spec) byProducerTopic[T] {
 }
 
 // of returns the value under which the records of a stream are counted.
-func (b byProducerTopic[T]) of(p *precomputedScenario, s *recordStream) *T {
-	return &b[s.producerIndex][p.producerTopicOf(s)]
+func (b byProducerTopic[T]) of(p *precomputedScenario, s *recordstream.Stream) *T {
+	return &b[s.ProducerIndex][p.producerTopicOf(s)]
 }
 
 // lossesOf returns the counts of the effects that incidents have on the records of a stream.
-func (sm *simulation) lossesOf(s *recordStream) *recordLosses {
+func (sm *simulation) lossesOf(s *recordstream.Stream) *recordLosses {
 	return sm.losses.of(sm.precomputedScenario, s)
 }
 
 // countDuplicatedWrites counts records of a stream that are in the log twice.
-func (sm *simulation) countDuplicatedWrites(s *recordStream, records float64) {
+func (sm *simulation) countDuplicatedWrites(s *recordstream.Stream, records float64) {
 	sm.lossesOf(s).duplicated += records
-	sm.duplicatedWritesByTopic[s.topicIndex] += records
+	sm.duplicatedWritesByTopic[s.TopicIndex] += records
 }
 
 // clientOutcomes counts the records of one topic that a producer client does not get acknowledged.
@@ -96,8 +97,8 @@ func (ps *producerState) attributeToTopics(x *writeStall, o clientOutcomes) {
 }
 
 // topicMixOf returns the topics of a stall of one record stream.
-func (p *precomputedScenario) topicMixOf(s *recordStream) topicMix {
-	if len(p.spec.Producers[s.producerIndex].Topics) <= 1 {
+func (p *precomputedScenario) topicMixOf(s *recordstream.Stream) topicMix {
+	if len(p.spec.Producers[s.ProducerIndex].Topics) <= 1 {
 		return topicMix{}
 	}
 	return topicMix{[]topicWeight{{p.producerTopicOf(s), 1}}, 1}

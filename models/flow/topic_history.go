@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sort"
 
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -21,7 +22,7 @@ type topicHistory struct {
 	runSpec      *scenario.Spec // the run's copy of the scenario
 	periods      []topicPeriod  // sorted by time; the first one holds the topics as the scenario defines them
 	currentIndex int            // index of the period that runSpec and the cluster reflect
-	partitioners []*partitioningHistory
+	partitioners []*recordstream.Partitioning
 }
 
 // A topicPeriod is the time from one change of a topic to the next.
@@ -108,8 +109,8 @@ func (h *topicHistory) changeTimes() (times []sim.Time) {
 		times = append(times, x.from)
 	}
 	for _, p := range h.partitioners {
-		for _, step := range p.steps[1:] {
-			times = append(times, step.from)
+		for _, step := range p.Steps()[1:] {
+			times = append(times, step.From)
 		}
 	}
 	return times
@@ -122,7 +123,7 @@ func (c *cluster) setTopicsToTime(now sim.Time) {
 		return
 	}
 	for _, p := range h.partitioners {
-		p.setToTime(now)
+		p.SetToTime(now)
 	}
 	if i := h.periodIndexAt(now); i != h.currentIndex {
 		h.currentIndex = i

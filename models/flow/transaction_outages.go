@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
@@ -36,8 +37,8 @@ type markerOutage struct {
 
 // isHeldDuringCommits reports whether the records of a stream wait in their application while it
 // commits a transaction.
-func (sm *simulation) isHeldDuringCommits(s *recordStream) bool {
-	return s.forwardingGroupIndex == noIndex && impact.HoldsRecordsDuringCommits(&sm.spec.Producers[s.producerIndex])
+func (sm *simulation) isHeldDuringCommits(s *recordstream.Stream) bool {
+	return s.ForwardingGroupIndex == noIndex && impact.HoldsRecordsDuringCommits(&sm.spec.Producers[s.ProducerIndex])
 }
 
 // recordMarkerOutages stores when an incident keeps the partitions of a topic from committing markers.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/sim"
@@ -40,12 +41,12 @@ func (sm *simulation) stallTransactionalProducers() {
 		for _, i := range streams {
 			s := &sm.streams[i]
 			if !sm.isHeldDuringCommits(s) {
-				shares = append(shares, instanceShare{rate: s.typicalRate})
+				shares = append(shares, instanceShare{rate: s.TypicalRate})
 				continue
 			}
-			instances := histories[s.producerClientIndex]
+			instances := histories[s.ProducerClientIndex]
 			for _, h := range instances {
-				shares = append(shares, instanceShare{h, s.typicalRate / float64(len(instances))})
+				shares = append(shares, instanceShare{h, s.TypicalRate / float64(len(instances))})
 				sm.recordTransactionStalls(i, h, 1/float64(len(instances)))
 			}
 			sm.holdBackReadsOfOpenTransactions(s, instances)
@@ -59,8 +60,8 @@ func (sm *simulation) stallTransactionalProducers() {
 func (sm *simulation) simulateTransactions(client int) (histories []instanceHistory) {
 	w, merged := &sm.producers[client], producerState{}
 	for _, x := range sm.writeStalls {
-		if s := &sm.streams[x.streamIndex]; s.producerClientIndex == client {
-			merged.addStall(writeStall{x.Span, x.stallsNewRecordsUntil, s.fractionOfProducerRate * x.recordFraction, x.kind, topicMix{}, stalledBatches{}})
+		if s := &sm.streams[x.streamIndex]; s.ProducerClientIndex == client {
+			merged.addStall(writeStall{x.Span, x.stallsNewRecordsUntil, s.FractionOfProducerRate * x.recordFraction, x.kind, topicMix{}, stalledBatches{}})
 		}
 	}
 	_, runEnd := sm.loadAndRunEnd()
@@ -68,8 +69,8 @@ func (sm *simulation) simulateTransactions(client int) (histories []instanceHist
 	t := transactionalInstance{client: w, partitionStalls: merged.writeStalls, checkInterval: sm.spec.Clusters[w.clusterIndex].Config.TransactionCheckInterval, runEnd: runEnd, random: &random}
 	for _, m := range sm.transactionOutages.markers {
 		for _, i := range sm.streamIndexesByTopic[m.topicIndex] {
-			if s, own := &sm.streams[i], m; s.producerClientIndex == client {
-				own.partitionFraction *= s.fractionOfProducerRate
+			if s, own := &sm.streams[i], m; s.ProducerClientIndex == client {
+				own.partitionFraction *= s.FractionOfProducerRate
 				t.markerOutages = append(t.markerOutages, own)
 			}
 		}
@@ -90,7 +91,7 @@ func (sm *simulation) simulateTransactions(client int) (histories []instanceHist
 // recordTransactionStalls records the write stalls of an instance that sends the given share of a record
 // stream.
 func (sm *simulation) recordTransactionStalls(stream int, h instanceHistory, share float64) {
-	losesAll := sm.losesAbortedRecords(sm.streams[stream].topicIndex)
+	losesAll := sm.losesAbortedRecords(sm.streams[stream].TopicIndex)
 	for _, x := range h {
 		from, stalled, kind := x.stalledRecordsFrom, x.stalledFraction, waitsForCommit
 		if x.isAborted {
@@ -107,23 +108,23 @@ func (sm *simulation) recordTransactionStalls(stream int, h instanceHistory, sha
 
 // holdBackReadsOfOpenTransactions keeps read_committed groups from reading past the delayed transactions
 // of a record stream, in the partitions to which they have written.
-func (sm *simulation) holdBackReadsOfOpenTransactions(s *recordStream, instances []instanceHistory) {
-	spec := &sm.spec.Producers[s.producerIndex]
+func (sm *simulation) holdBackReadsOfOpenTransactions(s *recordstream.Stream, instances []instanceHistory) {
+	spec := &sm.spec.Producers[s.ProducerIndex]
 	random := rng.New(sm.seed, "producer/"+spec.Name, "open transactions")
 	delayed := slices.Concat(instances...)
-	for partition := range s.partitionCount {
+	for partition := range s.PartitionCount() {
 		var open []timespan.Span
 		for _, x := range delayed {
 			appended := x.records
 			if x.stalledFraction >= allRecordsFractionThreshold { // Nothing is appended once the coordinator is down.
 				appended.To = x.stalledRecordsFrom
 			}
-			if x.decidedAt > x.records.To && random.Float64() < s.chanceOfWriting(spec, partition, s.recordsBetween(appended.From, appended.To)/float64(len(instances))) {
+			if x.decidedAt > x.records.To && random.Float64() < chanceOfWriting(s, spec, partition, s.RecordsBetween(appended.From, appended.To)/float64(len(instances))) {
 				open = append(open, timespan.Span{From: x.sentAt, To: x.decidedAt})
 			}
 		}
 		for _, span := range timespan.Union(open) {
-			sm.holdBackCommittedReads(s.topicIndex, partition, span)
+			sm.holdBackCommittedReads(s.TopicIndex, partition, span)
 		}
 	}
 }
@@ -138,7 +139,7 @@ type instanceShare struct {
 // longestCommonWait returns the longest time in which no instance that writes to a topic gets an
 // acknowledgement.
 func (sm *simulation) longestCommonWait(streams []int, shares []instanceShare) (longest time.Duration) {
-	if len(streams) == 0 || slices.ContainsFunc(streams, func(i int) bool { return sm.streams[i].isRerouted }) { // See recordReroutedStalls.
+	if len(streams) == 0 || slices.ContainsFunc(streams, func(i int) bool { return sm.streams[i].IsRerouted }) { // See recordReroutedStalls.
 		return 0
 	}
 	common := []timespan.Span{{From: sim.Time(sm.spec.Warmup), To: sim.Never}}

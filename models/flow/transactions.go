@@ -3,44 +3,45 @@ package flow
 import (
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
 // abortedRecordFraction returns the share of a record stream's records whose transactions time out.
 // These records load the brokers like any others.
-func (s *recordStream) abortedRecordFraction(spec *scenario.Spec) float64 {
-	producer := &spec.Producers[s.producerIndex]
-	if s.forwardingGroupIndex != noIndex {
-		producer = spec.Groups[s.forwardingGroupIndex].Writer
+func abortedRecordFraction(s *recordstream.Stream, spec *scenario.Spec) float64 {
+	producer := &spec.Producers[s.ProducerIndex]
+	if s.ForwardingGroupIndex != noIndex {
+		producer = spec.Groups[s.ForwardingGroupIndex].Writer
 	}
-	return producer.AbortedRecordFraction(&spec.Clusters[spec.Topics[s.topicIndex].Cluster].Config)
+	return producer.AbortedRecordFraction(&spec.Clusters[spec.Topics[s.TopicIndex].Cluster].Config)
 }
 
 // abortedFractionSkippedBy returns the share of a record stream's records that a group never
 // receives because it reads only committed transactions.
-func (s *recordStream) abortedFractionSkippedBy(spec *scenario.Spec, g *scenario.Group) float64 {
+func abortedFractionSkippedBy(s *recordstream.Stream, spec *scenario.Spec, g *scenario.Group) float64 {
 	if !g.Config.ReadCommitted {
 		return 0
 	}
-	return s.abortedRecordFraction(spec)
+	return abortedRecordFraction(s, spec)
 }
 
 // recordsBetween returns how many records the group receives from the record stream between two
 // times.
 func (s consumedStream) recordsBetween(from, to sim.Time) float64 {
-	return (1 - s.abortedFraction) * s.recordStream.recordsBetween(from, to)
+	return (1 - s.abortedFraction) * s.Stream.RecordsBetween(from, to)
 }
 
 // rateAt returns how many records per second the group receives from the record stream.
 func (s consumedStream) rateAt(at sim.Time) float64 {
-	return (1 - s.abortedFraction) * s.recordStream.rateAt(at)
+	return (1 - s.abortedFraction) * s.Stream.RateAt(at)
 }
 
 // peakRate returns an upper bound on the records per second that the group receives from the record
 // stream between two times.
 func (s consumedStream) peakRate(from, to sim.Time) float64 {
-	return (1 - s.abortedFraction) * s.recordStream.peakRate(from, to)
+	return (1 - s.abortedFraction) * s.Stream.PeakRate(from, to)
 }
 
 // fractionsLostToAborts returns the share of a producer's records for each of its topics that are
@@ -48,7 +49,7 @@ func (s consumedStream) peakRate(from, to sim.Time) float64 {
 // forwards them.
 func (p *precomputedScenario) fractionsLostToAborts(producer int) (shares []float64) {
 	for i := range p.streams {
-		if s := &p.streams[i]; s.producerIndex == producer && s.sourceStreamIndex == i {
+		if s := &p.streams[i]; s.ProducerIndex == producer && s.SourceStreamIndex == i {
 			shares = append(shares, 1-p.fractionSurvivingAborts(i))
 		}
 	}
@@ -72,14 +73,14 @@ func (p *precomputedScenario) losesAbortedRecords(topic int) bool {
 // aborted transactions. An exactly-once group loses none, because it processes them again.
 func (p *precomputedScenario) fractionSurvivingAborts(stream int) float64 {
 	s := &p.streams[stream]
-	share := 1 - s.abortedRecordFraction(p.spec)
-	isRetried := s.forwardingGroupIndex != noIndex && p.spec.Groups[s.forwardingGroupIndex].Delivery == scenario.ExactlyOnce
-	if isRetried || !p.losesAbortedRecords(s.topicIndex) {
+	share := 1 - abortedRecordFraction(s, p.spec)
+	isRetried := s.ForwardingGroupIndex != noIndex && p.spec.Groups[s.ForwardingGroupIndex].Delivery == scenario.ExactlyOnce
+	if isRetried || !p.losesAbortedRecords(s.TopicIndex) {
 		share = 1
 	}
 	downstream := 1.0
 	for i := stream + 1; i < len(p.streams); i++ { // Search only later record streams, because a forwarded stream comes after its source.
-		if next := &p.streams[i]; next.forwardingGroupIndex != noIndex && next.sourceStreamIndex == stream {
+		if next := &p.streams[i]; next.ForwardingGroupIndex != noIndex && next.SourceStreamIndex == stream {
 			downstream = min(downstream, p.fractionSurvivingAborts(i))
 		}
 	}

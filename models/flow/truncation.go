@@ -5,13 +5,14 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
 // A truncation holds the acknowledged records of a record stream that one incident removes from the
 // end of the logs. The sampled incident has no backlog, so it counts most of them as already read.
 type truncation struct {
-	stream          *recordStream
+	stream          *recordstream.Stream
 	at              sim.Time
 	recordFraction  float64         // share of the stream's records that go to the truncated partitions
 	truncated, lost float64         // lost is the part that the sampled incident counts as lost
@@ -41,8 +42,8 @@ func (sm *simulation) noteTruncation(partition int, t truncation) {
 func (sm *simulation) observeTruncations(g *consumerGroup) {
 	for i := range sm.truncations {
 		t := &sm.truncations[i]
-		k := slices.IndexFunc(g.streams, func(s consumedStream) bool { return s.recordStream == t.stream })
-		if k < 0 || !sm.spec.IsMirror(g.spec) && sm.isMirrored(t.stream.topicIndex) {
+		k := slices.IndexFunc(g.streams, func(s consumedStream) bool { return s.Stream == t.stream })
+		if k < 0 || !sm.spec.IsMirror(g.spec) && sm.isMirrored(t.stream.TopicIndex) {
 			continue
 		}
 		g.scheduleAction(max(0, t.at-1), func() { t.unfetched = max(t.unfetched, g.unfetchedRecords(k)) })
@@ -51,7 +52,7 @@ func (sm *simulation) observeTruncations(g *consumerGroup) {
 	// needed later to count what the group has missed (countUnreadLosses).
 	_, last := sm.loadAndRunEnd()
 	if len(sm.truncations) == 0 || sm.spec.IsMirror(g.spec) || sm.isClusterDestroyed(g.spec.Cluster, last) ||
-		slices.ContainsFunc(g.streams, func(s consumedStream) bool { return s.isRerouted }) {
+		slices.ContainsFunc(g.streams, func(s consumedStream) bool { return s.IsRerouted }) {
 		return
 	}
 	for i := range sm.truncations {
@@ -66,7 +67,7 @@ func (sm *simulation) observeTruncations(g *consumerGroup) {
 func (g *consumerGroup) truncatedByPartition(all []truncation, at sim.Time) []float64 {
 	truncated := make([]float64, len(g.partitions))
 	for i := range all {
-		topic := slices.Index(g.spec.Topics, all[i].stream.topicIndex)
+		topic := slices.Index(g.spec.Topics, all[i].stream.TopicIndex)
 		if all[i].at != at || topic < 0 {
 			continue
 		}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/windows"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -137,7 +138,7 @@ func (g *consumerGroup) dropRecords(l *backlog.Range, m *consumer, topic int, ad
 // A partitionLoss holds the records of a record stream that one incident loses, or writes twice, in
 // one partition.
 type partitionLoss struct {
-	stream           *recordStream
+	stream           *recordstream.Stream
 	partitionNumber  int
 	at               sim.Time
 	lost, duplicated float64
@@ -146,9 +147,9 @@ type partitionLoss struct {
 // disturbance returns the disturbance of the given number of consecutive records around the
 // incident.
 func (l *partitionLoss) disturbance(kind windows.DisturbanceKind, records float64) windows.Disturbance {
-	share := l.stream.recordFractionOfPartition(l.partitionNumber)
-	d := windows.Disturbance{Kind: kind, FirstPosition: float64(l.partitionNumber) / float64(l.stream.partitionCount), SessionShare: share, RecordShare: 1}
-	if rate := share * l.stream.rateAt(l.at); rate > 0 {
+	share := l.stream.RecordFractionOfPartition(l.partitionNumber)
+	d := windows.Disturbance{Kind: kind, FirstPosition: float64(l.partitionNumber) / float64(l.stream.PartitionCount()), SessionShare: share, RecordShare: 1}
+	if rate := share * l.stream.RateAt(l.at); rate > 0 {
 		length := time.Duration(min(records/rate, scenario.Year.Seconds()) * float64(time.Second))
 		d.From = max(0, l.at.Add(-length))
 		d.To = d.From.Add(length)

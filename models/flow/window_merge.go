@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/windows"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -120,10 +121,10 @@ func (pm *partitionMerger) forward(g *consumerGroup, p int32, events timespan.Sp
 }
 
 // delays returns one disturbance for each series of overtaken records of a stream that g forwards.
-func (pm *partitionMerger) delays(g *consumerGroup, input *recordStream, loadEnd sim.Time) (all []windows.Disturbance) {
+func (pm *partitionMerger) delays(g *consumerGroup, input *recordstream.Stream, loadEnd sim.Time) (all []windows.Disturbance) {
 	for p := 0; pm != nil && p < len(pm.overtakenByInput); p++ {
 		x := &g.partitions[p]
-		if g.spec.Topics[x.topicIndex] != input.topicIndex {
+		if g.spec.Topics[x.topicIndex] != input.TopicIndex {
 			continue
 		}
 		spans := pm.overtakenByInput[p]
@@ -132,7 +133,7 @@ func (pm *partitionMerger) delays(g *consumerGroup, input *recordStream, loadEnd
 			for n < len(spans) && spans[n].From == spans[n-1].To {
 				n++
 			}
-			series, share := spans[:n], 1/float64(input.partitionCount)
+			series, share := spans[:n], 1/float64(input.PartitionCount())
 			all, spans = append(all, windows.Disturbance{
 				Kind: windows.Delay, From: series[0].From, To: series[n-1].To, FirstPosition: float64(x.partitionNumber) * share, SessionShare: share, RecordShare: 1,
 				StreamTime: func(at sim.Time, _ *rng.Stream) sim.Time {

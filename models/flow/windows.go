@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
@@ -18,13 +19,13 @@ import (
 
 // A streamPath lists the record streams that carry a producer's records to a group: first the one
 // that the producer writes, then those of the groups that forward the records.
-type streamPath []*recordStream
+type streamPath []*recordstream.Stream
 
-func (sm *simulation) pathTo(s *recordStream) streamPath {
-	if s.forwardingGroupIndex == noIndex {
+func (sm *simulation) pathTo(s *recordstream.Stream) streamPath {
+	if s.ForwardingGroupIndex == noIndex {
 		return streamPath{s}
 	}
-	return append(sm.pathTo(&sm.streams[s.sourceStreamIndex]), s)
+	return append(sm.pathTo(&sm.streams[s.SourceStreamIndex]), s)
 }
 
 // fillWindowResults estimates the results of the groups with windows from a sample of sessions, to
@@ -37,8 +38,8 @@ func (sm *simulation) fillWindowResults(counts *tally.Counts) {
 		t, random := windows.NewTally(g.spec.Windows, sm.spec.Duration), rng.New(sm.seed, "group/"+g.spec.Name, "windows")
 		pathsByOrigin := make([][]streamPath, len(sm.streams)) // A failover stream has the origin of the stream that it replaces.
 		for k := range g.streams {
-			path := sm.pathTo(g.streams[k].recordStream)
-			pathsByOrigin[path[0].sourceStreamIndex] = append(pathsByOrigin[path[0].sourceStreamIndex], path)
+			path := sm.pathTo(g.streams[k].Stream)
+			pathsByOrigin[path[0].SourceStreamIndex] = append(pathsByOrigin[path[0].SourceStreamIndex], path)
 		}
 		for origin, paths := range pathsByOrigin {
 			if slices.ContainsFunc(paths, func(p streamPath) bool { return len(sm.activeSpans(p[0])) > 0 }) {
@@ -69,20 +70,20 @@ func (sm *simulation) estimateRegionChanges(g *scenario.Group, t *windows.Tally,
 }
 
 // activeSpans returns the periods in which a producer writes to a record stream.
-func (sm *simulation) activeSpans(s *recordStream) []timespan.Span {
-	if s.isRerouted {
-		return s.activePeriods
+func (sm *simulation) activeSpans(s *recordstream.Stream) []timespan.Span {
+	if s.IsRerouted {
+		return s.ActivePeriods
 	}
 	return []timespan.Span{{From: 0, To: sim.Time(sm.spec.Duration)}}
 }
 
 // windowSource describes the records of origin that reach a group on the given paths.
-func (sm *simulation) windowSource(g *consumerGroup, origin *recordStream, paths []streamPath, counts *tally.Counts) *windows.Source {
-	producer := &sm.producers[origin.producerIndex]
+func (sm *simulation) windowSource(g *consumerGroup, origin *recordstream.Stream, paths []streamPath, counts *tally.Counts) *windows.Source {
+	producer := &sm.producers[origin.ProducerIndex]
 	source := &windows.Source{
 		Sessions: producer.spec.Sessions, Duration: sm.spec.Duration, TimeOfStreamTime: sm.streamTimeClock(g),
 		Generated: func(from, to sim.Time) float64 {
-			return origin.fractionOfProducerRate * producer.generatedRecords(from, to)
+			return origin.FractionOfProducerRate * producer.generatedRecords(from, to)
 		},
 	}
 	var reached []timespan.Span
@@ -96,7 +97,7 @@ func (sm *simulation) windowSource(g *consumerGroup, origin *recordStream, paths
 			}
 		}
 	}
-	source.Disturbances = append(source.Disturbances, sm.untimedDisturbances(origin.producerIndex, &counts.Producers[origin.producerIndex].RecordCounts)...)
+	source.Disturbances = append(source.Disturbances, sm.untimedDisturbances(origin.ProducerIndex, &counts.Producers[origin.ProducerIndex].RecordCounts)...)
 	for _, span := range timespan.Subtract([]timespan.Span{{From: 0, To: sim.Time(sm.spec.Duration)}}, timespan.Union(reached)) {
 		source.Disturbances = append(source.Disturbances, disturbRecords(windows.Elsewhere, span, 1))
 	}
@@ -114,16 +115,16 @@ func (sm *simulation) pathDisturbances(g *consumerGroup, path streamPath) []wind
 	all := sm.producerDisturbances(path)
 	for _, s := range path {
 		all = append(all, sm.brokerDisturbances(s)...)
-		if s.forwardingGroupIndex != noIndex {
-			f := sm.groups[s.forwardingGroupIndex]
-			all = slices.Concat(all, f.dropsAndReplays(windows.Repeat), sm.forwardingDelays(path, s), f.merger.delays(f, &sm.streams[s.sourceStreamIndex], sim.Time(sm.spec.Duration)))
+		if s.ForwardingGroupIndex != noIndex {
+			f := sm.groups[s.ForwardingGroupIndex]
+			all = slices.Concat(all, f.dropsAndReplays(windows.Repeat), sm.forwardingDelays(path, s), f.merger.delays(f, &sm.streams[s.SourceStreamIndex], sim.Time(sm.spec.Duration)))
 		}
 	}
 	return slices.Concat(all, g.dropsAndReplays(windows.Replay), g.pendingAtEnd(sm.spec.Duration))
 }
 
 // brokerDisturbances returns the records of a stream that leader changes lose or write twice.
-func (sm *simulation) brokerDisturbances(s *recordStream) (all []windows.Disturbance) {
+func (sm *simulation) brokerDisturbances(s *recordstream.Stream) (all []windows.Disturbance) {
 	for i := range sm.partitionLosses {
 		if l := &sm.partitionLosses[i]; l.stream == s {
 			all = append(all, l.disturbance(windows.Loss, l.lost), l.disturbance(windows.Repeat, l.duplicated))
@@ -135,10 +136,10 @@ func (sm *simulation) brokerDisturbances(s *recordStream) (all []windows.Disturb
 // producerDisturbances returns the records that the producer of a path drops or holds back.
 func (sm *simulation) producerDisturbances(path streamPath) (all []windows.Disturbance) {
 	s := path[0]
-	for _, span := range s.dropPeriods {
+	for _, span := range s.DropPeriods {
 		all = append(all, disturbRecords(windows.Loss, span, 1))
 	}
-	if e := sm.producers[s.producerIndex].crashEffects; e != nil {
+	if e := sm.producers[s.ProducerIndex].crashEffects; e != nil {
 		for _, c := range e.crashes {
 			if generated := e.generatedRate.Integral(c.To) - e.generatedRate.Integral(c.From); generated > 0 {
 				all = append(all, disturbRecords(windows.Loss, c.Span, 1-(e.survivingRate.Integral(c.To)-e.survivingRate.Integral(c.From))/generated))
@@ -165,7 +166,7 @@ func (sm *simulation) stallDisturbances(path streamPath, x *streamStall, positio
 	if x.kind != waitsInBuffer { // Transactions stall whole instances, which serve all sessions.
 		lost.SessionShare, lost.RecordShare = 1, lost.SessionShare
 	}
-	if timeout := path[0].config.DeliveryTimeout; x.kind == failsInTransaction {
+	if timeout := path[0].Config.DeliveryTimeout; x.kind == failsInTransaction {
 		lost.To = x.stallsNewRecordsUntil
 	} else if x.kind == waitsInBuffer && timeout != scenario.Forever {
 		lost.To = max(x.From, min(x.stallsNewRecordsUntil, min(x.To, last).Add(-timeout)))
@@ -176,7 +177,7 @@ func (sm *simulation) stallDisturbances(path streamPath, x *streamStall, positio
 		end := min(x.To, loadEnd) - 1
 		delayed.StreamTime = fixedStreamTime(end)
 		if !sm.hasOtherPunctualStream(path, max(x.From, end.Add(-metadataRefreshDelay))) {
-			delayed.RecordShare *= 1 - 1/float64(sm.instancesWritingTo(path[0].topicIndex, x.From))
+			delayed.RecordShare *= 1 - 1/float64(sm.instancesWritingTo(path[0].TopicIndex, x.From))
 			if x.keepsLeader {
 				delayed.StreamTime = sm.interleavedStreamTime(path[0], x, end)
 			}
@@ -189,11 +190,11 @@ func (sm *simulation) stallDisturbances(path streamPath, x *streamStall, positio
 // instances resume at once. A broker handles one request per connection at a time (SocketServer mutes
 // the channel until it has responded), and a request has one batch per partition, so the instances
 // take turns. Each turn advances stream time by the longest time span that a full batch covers.
-func (sm *simulation) interleavedStreamTime(s *recordStream, x *streamStall, end sim.Time) func(sim.Time, *rng.Stream) sim.Time {
-	batchSeconds := func(s *recordStream) float64 {
-		p, rate := &sm.spec.Producers[s.producerIndex], s.recordsBetween(x.From, end)/end.Sub(x.From).Seconds()
-		if rate > 0 && s.forwardingGroupIndex == noIndex {
-			return recordsPerFullBatch(p) * float64(p.Instances*s.partitionCount) / rate
+func (sm *simulation) interleavedStreamTime(s *recordstream.Stream, x *streamStall, end sim.Time) func(sim.Time, *rng.Stream) sim.Time {
+	batchSeconds := func(s *recordstream.Stream) float64 {
+		p, rate := &sm.spec.Producers[s.ProducerIndex], s.RecordsBetween(x.From, end)/end.Sub(x.From).Seconds()
+		if rate > 0 && s.ForwardingGroupIndex == noIndex {
+			return recordsPerFullBatch(p) * float64(p.Instances*s.PartitionCount()) / rate
 		}
 		return 0
 	}
@@ -201,7 +202,7 @@ func (sm *simulation) interleavedStreamTime(s *recordStream, x *streamStall, end
 	if own == 0 {
 		return fixedStreamTime(end)
 	}
-	for _, i := range sm.streamIndexesByTopic[s.topicIndex] {
+	for _, i := range sm.streamIndexesByTopic[s.TopicIndex] {
 		longest = max(longest, batchSeconds(&sm.streams[i]))
 	}
 	return func(at sim.Time, _ *rng.Stream) sim.Time {
@@ -213,8 +214,8 @@ func (sm *simulation) interleavedStreamTime(s *recordStream, x *streamStall, end
 // instancesWritingTo returns the number of producer instances that write to a topic, at least 1.
 func (sm *simulation) instancesWritingTo(topic int, at sim.Time) (n int) {
 	for _, i := range sm.streamIndexesByTopic[topic] {
-		if s := &sm.streams[i]; s.forwardingGroupIndex == noIndex && s.isActiveAt(at) {
-			n += sm.spec.Producers[s.producerIndex].Instances
+		if s := &sm.streams[i]; s.ForwardingGroupIndex == noIndex && s.IsActiveAt(at) {
+			n += sm.spec.Producers[s.ProducerIndex].Instances
 		}
 	}
 	return max(1, n)
@@ -224,7 +225,7 @@ func (sm *simulation) instancesWritingTo(topic int, at sim.Time) (n int) {
 // of the path's topics at the given time, and so keeps stream time advancing.
 func (sm *simulation) hasOtherPunctualStream(path streamPath, at sim.Time) bool {
 	for _, s := range path {
-		for _, i := range sm.streamIndexesByTopic[s.topicIndex] {
+		for _, i := range sm.streamIndexesByTopic[s.TopicIndex] {
 			if other := &sm.streams[i]; other != s && sm.isPunctual(other, at) {
 				return true
 			}
@@ -234,20 +235,20 @@ func (sm *simulation) hasOtherPunctualStream(path streamPath, at sim.Time) bool 
 }
 
 // isPunctual reports whether a stream has records at the given time, and none of them is held up.
-func (sm *simulation) isPunctual(s *recordStream, at sim.Time) bool {
-	if s.forwardingGroupIndex != noIndex {
-		samples := sm.groups[s.forwardingGroupIndex].forwardBacklog.samples
+func (sm *simulation) isPunctual(s *recordstream.Stream, at sim.Time) bool {
+	if s.ForwardingGroupIndex != noIndex {
+		samples := sm.groups[s.ForwardingGroupIndex].forwardBacklog.samples
 		next := sort.Search(len(samples), func(i int) bool { return samples[i].at > at })
-		return (next == 0 || !samples[next-1].isLagging) && sm.isPunctual(&sm.streams[s.sourceStreamIndex], at)
+		return (next == 0 || !samples[next-1].isLagging) && sm.isPunctual(&sm.streams[s.SourceStreamIndex], at)
 	}
-	return s.rateAt(at) > 0 && !slices.ContainsFunc(sm.writeStalls, func(x streamStall) bool { return x.From <= at && at < x.To && &sm.streams[x.streamIndex] == s })
+	return s.RateAt(at) > 0 && !slices.ContainsFunc(sm.writeStalls, func(x streamStall) bool { return x.From <= at && at < x.To && &sm.streams[x.streamIndex] == s })
 }
 
 // forwardingDelays returns the records that wait in the backlog of the group that writes s, with one
 // disturbance for each period in which that group lags.
-func (sm *simulation) forwardingDelays(path streamPath, s *recordStream) (all []windows.Disturbance) {
-	g, input := sm.groups[s.forwardingGroupIndex], &sm.streams[s.sourceStreamIndex]
-	k := slices.IndexFunc(g.streams, func(c consumedStream) bool { return c.recordStream == input })
+func (sm *simulation) forwardingDelays(path streamPath, s *recordstream.Stream) (all []windows.Disturbance) {
+	g, input := sm.groups[s.ForwardingGroupIndex], &sm.streams[s.SourceStreamIndex]
+	k := slices.IndexFunc(g.streams, func(c consumedStream) bool { return c.Stream == input })
 	loadEnd := sim.Time(sm.spec.Duration)
 	for samples := g.forwardBacklog.samples; len(samples) > 0 && k >= 0; {
 		n := 1
@@ -267,7 +268,7 @@ func (sm *simulation) forwardingDelays(path streamPath, s *recordStream) (all []
 // order, so its records are out of order only in relation to other streams.
 type forwardingPeriod struct {
 	samples     []backlogSample
-	input       *recordStream
+	input       *recordstream.Stream
 	streamIndex int       // index of input in the group's streams
 	forwarded   []float64 // for each sample, the input records that the group has forwarded
 	isOvertaken []bool    // for each sample, whether another stream advances stream time
@@ -280,14 +281,14 @@ func (p *forwardingPeriod) prepare(isOvertaken func(at sim.Time) bool) {
 		if x.isLagging {
 			backlog = x.unforwardedByStream[p.streamIndex] - p.samples[0].unforwardedByStream[p.streamIndex]
 		}
-		done = max(done, p.input.recordsBetween(0, x.at)-backlog)
+		done = max(done, p.input.RecordsBetween(0, x.at)-backlog)
 		p.forwarded, p.isOvertaken = append(p.forwarded, done), append(p.isOvertaken, isOvertaken(x.at))
 	}
 }
 
 // streamTime returns the stream time at which the record of the given time is processed downstream.
 func (p *forwardingPeriod) streamTime(at, loadEnd sim.Time) sim.Time {
-	position := p.input.recordsBetween(0, at)
+	position := p.input.RecordsBetween(0, at)
 	i := sort.SearchFloat64s(p.forwarded, position)
 	switch {
 	case i == len(p.samples):
@@ -351,16 +352,16 @@ func (sm *simulation) untimedDisturbances(producer int, c *tally.RecordCounts) [
 	timed := 0.0
 	for i := range sm.streams {
 		s := &sm.streams[i]
-		if s.producerIndex != producer {
+		if s.ProducerIndex != producer {
 			continue
 		}
 		all := sm.brokerDisturbances(s)
-		if s.forwardingGroupIndex == noIndex {
+		if s.ForwardingGroupIndex == noIndex {
 			all = append(all, sm.producerDisturbances(streamPath{s})...)
 		}
 		for _, d := range slices.DeleteFunc(all, func(d windows.Disturbance) bool { return d.Kind != windows.Loss }) {
 			for _, span := range timespan.Intersect([]timespan.Span{{From: d.From, To: d.To}}, sm.activeSpans(s)) {
-				timed += float64(d.SessionShare * d.RecordShare * s.fractionOfProducerRate * sm.producers[producer].generatedRecords(span.From, span.To))
+				timed += float64(d.SessionShare * d.RecordShare * s.FractionOfProducerRate * sm.producers[producer].generatedRecords(span.From, span.To))
 			}
 		}
 	}

@@ -148,7 +148,7 @@ func (s *backlogStream) ackGap(l *writeLane, step timespan.Span) time.Duration {
 // flight (expireBatches in models/kafka/producer). This starts when queued records expire, and lasts
 // until the next batch has enough time left for the requests ahead of it.
 func (s *backlogStream) expiresInFlight(l *writeLane, step timespan.Span, expired float64) bool {
-	c := s.offered.config
+	c := s.offered.Config
 	if expired > 0 || l.queued == 0 || l.expiringFor == 0 {
 		return expired > 0
 	}
@@ -167,7 +167,7 @@ func (s *backlogStream) expiryStall(l *writeLane, step timespan.Span, isBufferFu
 	if !isBufferFull || l.expiringFor == 0 || l.capacity == 0 {
 		return l.expiringFor
 	}
-	seconds, timeout, inFlight := step.To.Sub(step.From).Seconds(), s.offered.config.DeliveryTimeout.Seconds(), float64(s.offered.config.MaxInFlight)
+	seconds, timeout, inFlight := step.To.Sub(step.From).Seconds(), s.offered.Config.DeliveryTimeout.Seconds(), float64(s.offered.Config.MaxInFlight)
 	perWave, excessRate := max(0, l.queued-l.capacity/seconds*timeout), (float64(s.offeredInStep*l.width)-l.capacity)/seconds
 	if excessRate <= 0 { // The load has fallen, so the earlier steps have the longest stall.
 		return 0

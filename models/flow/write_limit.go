@@ -59,12 +59,12 @@ func (sm *simulation) newClientBacklog(client int) *producerBacklog {
 	w := &sm.producers[client]
 	b := sm.newProducerBacklog(w)
 	for i := range sm.streams {
-		if sm.streams[i].producerClientIndex == client {
+		if sm.streams[i].ProducerClientIndex == client {
 			b.addStream(i, &sm.streams[i])
 		}
 	}
 	for _, l := range sm.writeLimits {
-		if sm.streams[l.streamIndex].producerClientIndex == client && l.From < l.To && l.recordFraction > 0 {
+		if sm.streams[l.streamIndex].ProducerClientIndex == client && l.From < l.To && l.recordFraction > 0 {
 			b.futureLimits = append(b.futureLimits, l)
 		}
 	}
@@ -74,15 +74,15 @@ func (sm *simulation) newClientBacklog(client int) *producerBacklog {
 
 // applyBacklog stores the results of a client's backlog in the client and its record streams.
 func (sm *simulation) applyBacklog(client int, b *producerBacklog) {
-	if b.outcome.backlogTime == 0 && !slices.ContainsFunc(b.streams, func(s backlogStream) bool { return s.delay.delayedRecords > 0 }) {
+	if b.outcome.backlogTime == 0 && !slices.ContainsFunc(b.streams, func(s backlogStream) bool { return s.delay.DelayedRecords > 0 }) {
 		return
 	}
 	sm.producers[client].setBacklog(sm.precomputedScenario, b)
 	for k := range b.streams {
 		x := &b.streams[k]
 		s := &sm.streams[x.index]
-		s.setAcceptedRate(x.acceptedRate.curve(), x.finishDelay())
-		if t := &sm.topicResults[s.topicIndex]; b.spec.Arrivals != scenario.SendAfterAck { // limitProducers discards the backlog of a synchronous producer.
+		s.SetAcceptedRate(x.acceptedRate.Curve(), x.finishDelay())
+		if t := &sm.topicResults[s.TopicIndex]; b.spec.Arrivals != scenario.SendAfterAck { // limitProducers discards the backlog of a synchronous producer.
 			t.LongestProduceStall = max(t.LongestProduceStall, x.longestAckGap)
 		}
 	}
@@ -91,9 +91,9 @@ func (sm *simulation) applyBacklog(client int, b *producerBacklog) {
 // updateForwardedRates gives each forwarded record stream the rate and the delay of its source.
 func (sm *simulation) updateForwardedRates() {
 	for i := range sm.streams {
-		if s := &sm.streams[i]; s.forwardingGroupIndex != noIndex {
-			source := &sm.streams[s.sourceStreamIndex]
-			s.setAcceptedRate(source.rateCurve, source.producerDelay)
+		if s := &sm.streams[i]; s.ForwardingGroupIndex != noIndex {
+			source := &sm.streams[s.SourceStreamIndex]
+			s.SetAcceptedRate(source.RateCurve(), source.Delay())
 		}
 	}
 }
