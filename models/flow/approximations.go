@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -86,7 +87,7 @@ func (p *precomputedScenario) conditions() conditions {
 		c.hasLongPolls = c.hasLongPolls || record.Seconds()*float64(g.Config.MaxPollRecords) >= longPollThreshold.Seconds()
 		c.hasOverloadedGroup = c.hasOverloadedGroup || p.peakGroupInputRate(g)*record.Seconds() > float64(g.MaxMembers())
 		c.commitsEachPoll = c.commitsEachPoll || g.Commit != scenario.CommitAfterProcessing
-		c.hasGroupNearQuota = c.hasGroupNearQuota || p.isNearQuota(p.groupQuotas[i])
+		c.hasGroupNearQuota = c.hasGroupNearQuota || p.groupQuotas[i].IsNearLimit(p.streams)
 	}
 	return c
 }
@@ -96,12 +97,12 @@ func (c *conditions) addFault(spec *scenario.Spec, f *scenario.Fault) {
 	if f.Move != nil {
 		c.hasReassignment, c.hasReplicationThrottle = true, c.hasReplicationThrottle || f.Move.Throttle != scenario.Unthrottled
 	}
-	isCombinedController := isControllerFault(f) && spec.Clusters[f.Target.Cluster].Controllers == 0
-	if !isPartitionFault(f) && !isCombinedController && (!isBrokerFault(f.Kind) || f.Target.Kind == scenario.TargetGroupMember) {
+	isCombinedController := classify.IsControllerFault(f) && spec.Clusters[f.Target.Cluster].Controllers == 0
+	if !classify.IsPartitionFault(f) && !isCombinedController && (!classify.IsBrokerFault(f.Kind) || f.Target.Kind == scenario.TargetGroupMember) {
 		c.hasRebalances = c.hasRebalances || f.Target.Kind == scenario.TargetGroupMember && f.Kind != scenario.SlowDownstream || f.Kind == scenario.NodeLoss
 		if f.Kind == scenario.SlowDownstream {
 			c.hasSlowDownstream = true
-			c.exceedsPollInterval = c.exceedsPollInterval || isEvictedBySlowdown(spec, &spec.Groups[f.Target.Group])
+			c.exceedsPollInterval = c.exceedsPollInterval || classify.IsEvictedBySlowdown(spec, &spec.Groups[f.Target.Group])
 		}
 		return
 	}
@@ -118,7 +119,7 @@ func (c *conditions) addFault(spec *scenario.Spec, f *scenario.Fault) {
 // canLoseQuorum reports whether a fault can stop a controller of a quorum that has none to spare.
 func canLoseQuorum(spec *scenario.Spec, f *scenario.Fault) bool {
 	c := &spec.Clusters[f.Target.Cluster]
-	return c.VoterCount() < 3 && (isControllerFault(f) || stopsBrokers(f) && (c.Controllers == 0 || f.Kind == scenario.RackLoss))
+	return c.VoterCount() < 3 && (classify.IsControllerFault(f) || classify.StopsBrokers(f) && (c.Controllers == 0 || f.Kind == scenario.RackLoss))
 }
 
 // canStopCombinedQuorum reports whether a fault cleanly stops a broker that the quorum may depend on.
@@ -134,17 +135,6 @@ func (p *precomputedScenario) peakGroupInputRate(g *scenario.Group) (rate float6
 		}
 	}
 	return rate
-}
-
-// isNearQuota reports whether a client's peak rate is more than half of what one of its quotas allows.
-func (p *precomputedScenario) isNearQuota(a *quotaAllowance) bool {
-	return a != nil && slices.ContainsFunc(a.usages, func(c quotaUsage) bool {
-		peak := 0.0
-		for _, i := range c.streamIndexes {
-			peak += p.streams[i].PeakRate(0, p.streams[i].RateCurve().End())
-		}
-		return peak > c.maxRecordsPerSecond/2
-	})
 }
 
 func (c *conditions) brokerApproximations() []approximation {

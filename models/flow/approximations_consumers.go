@@ -3,31 +3,27 @@ package flow
 import (
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/flow/classify"
+	"github.com/kafkasim/kafkasim/models/flow/retry"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 func (p *precomputedScenario) hasGroup(matches func(g *scenario.Group) bool) bool {
-	return scenarioQuery{p.spec}.hasGroup(matches)
-}
-
-// blocksOnFailingRecords reports whether processing.failures holds up a group's other records.
-func blocksOnFailingRecords(g *scenario.Group) bool {
-	f := g.Processing.Failing
-	return f != nil && f.Then == scenario.BlockAndRetry && f.Share > 0 && !g.IsShareGroup()
+	return classify.Query{Spec: p.spec}.HasGroup(matches)
 }
 
 // hasCoarseRetries reports whether the blocking retries of a group are so many that the flow model
 // merges failures or takes steps longer than a retry.
 func (p *precomputedScenario) hasCoarseRetries(g *scenario.Group) bool {
-	if !blocksOnFailingRecords(g) {
+	if !classify.BlocksOnFailingRecords(g) {
 		return false
 	}
 	f, partitions := g.Processing.Failing, 0
 	for _, t := range g.Topics {
 		partitions += p.spec.Topics[t].Partitions
 	}
-	blocked := newRetrySchedule(f, f.Lasts, max(g.Processing.Time, negligibleWait)).duration
+	blocked := retry.NewSchedule(f, f.Lasts, max(g.Processing.Time, negligibleWait)).Duration
 	merged, step := retryResolution(f.Share*p.peakGroupInputRate(g)*p.spec.Duration.Seconds(), retryQueueCount(g, partitions), blocked, p.spec.Duration)
 	return merged > 1 || max(step, shortestGroupStep) > blocked/timeSlicesPerStep
 }
@@ -36,9 +32,9 @@ func (p *precomputedScenario) hasCoarseRetries(g *scenario.Group) bool {
 func (p *precomputedScenario) failingRecordApproximations() []approximation {
 	lagAndLatency := []string{"lag.time", "lag.records", "lag.committed", "lag.drain", "delivery.latency"}
 	blocksPartitions := func(g *scenario.Group) bool {
-		return blocksOnFailingRecords(g) && !g.Processing.Failing.BackoffBlocksConsumer()
+		return classify.BlocksOnFailingRecords(g) && !g.Processing.Failing.BackoffBlocksConsumer()
 	}
-	sleeps := p.hasGroup(func(g *scenario.Group) bool { return blocksOnFailingRecords(g) && !blocksPartitions(g) })
+	sleeps := p.hasGroup(func(g *scenario.Group) bool { return classify.BlocksOnFailingRecords(g) && !blocksPartitions(g) })
 	usesRetryTopic := p.hasGroup(func(g *scenario.Group) bool {
 		return g.Processing.Failing != nil && g.Processing.Failing.Then == scenario.RetryTopic
 	})

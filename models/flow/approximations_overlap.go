@@ -3,6 +3,7 @@ package flow
 import (
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
@@ -27,12 +28,12 @@ func (p *precomputedScenario) overlapApproximations(c *conditions) []approximati
 			reason: "A broker outage overlaps another fault. Consumers may find new leaders and coordinators sooner than in the model.",
 		},
 		{
-			applies: p.hasFaultPair(p.outageOverlaps(isDegradation)) || p.hasFaultPair(p.outageOverlaps(isRollingRestart)),
+			applies: p.hasFaultPair(p.outageOverlaps(classify.IsDegradation)) || p.hasFaultPair(p.outageOverlaps(isRollingRestart)),
 			metrics: []string{"lag.time", "produce.stall"}, statistics: []string{"value", "max"}, bias: result.TooLow, factor: 6,
 			reason: "A broker outage is sampled separately from a degradation or a rolling restart that overlaps it.",
 		},
 		{
-			applies: c.hasConsumers && p.hasFaultPair(p.outageOverlaps(isDegradation)),
+			applies: c.hasConsumers && p.hasFaultPair(p.outageOverlaps(classify.IsDegradation)),
 			metrics: []string{"lag.records"}, statistics: []string{"max"}, bias: result.TooLow, factor: 15,
 			reason: "A slow broker can delay the consumers of partitions that it takes over from a failed one.",
 		},
@@ -52,20 +53,16 @@ func (p *precomputedScenario) hasFaultPair(matches func(first, second *scenario.
 	return false
 }
 
-func stopsBrokers(f *scenario.Fault) bool {
-	return isBrokerFault(f.Kind) && f.Target.Kind != scenario.TargetGroupMember
-}
-
 // overlapsNetworkPartition reports whether one of two outages is a network partition, and the second
 // begins during the first. A partition also matches until the preferred leaders are restored.
 func (p *precomputedScenario) overlapsNetworkPartition(first, second *scenario.Fault) bool {
 	end, other := sim.Time(first.At).Add(first.Duration), second
-	if isPartitionFault(second) {
+	if classify.IsPartitionFault(second) {
 		end, other = end.Add(p.spec.Clusters[first.Target.Cluster].Config.LeaderImbalanceInterval), first
-	} else if !isPartitionFault(first) {
+	} else if !classify.IsPartitionFault(first) {
 		return false
 	}
-	return sim.Time(second.At) < end && (stopsBrokers(other) || isControllerFault(other) || isPartitionFault(other))
+	return sim.Time(second.At) < end && (classify.StopsBrokers(other) || classify.IsControllerFault(other) || classify.IsPartitionFault(other))
 }
 
 // outageOverlaps returns a test for hasFaultPair: one fault stops brokers, the other one matches, and the
@@ -73,7 +70,7 @@ func (p *precomputedScenario) overlapsNetworkPartition(first, second *scenario.F
 func (p *precomputedScenario) outageOverlaps(matches func(*scenario.Fault) bool) func(first, second *scenario.Fault) bool {
 	return func(first, second *scenario.Fault) bool {
 		lasts := second.At-first.At < p.estimateFaultDuration(first)
-		return lasts && (stopsBrokers(first) && matches(second) || matches(first) && stopsBrokers(second))
+		return lasts && (classify.StopsBrokers(first) && matches(second) || matches(first) && classify.StopsBrokers(second))
 	}
 }
 

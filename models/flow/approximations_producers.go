@@ -24,7 +24,9 @@ func (p *precomputedScenario) sourceApproximations(c *conditions) []approximatio
 			reason:  "A producer with arrivals: after_ack has few records in flight, but faults are timed with a steady flow of records.",
 		},
 		{
-			applies: slices.ContainsFunc(p.producers, func(w producerState) bool { return w.spec.Arrivals == scenario.SendAfterAck && p.isNearQuota(w.quota) }),
+			applies: slices.ContainsFunc(p.producers, func(w producerState) bool {
+				return w.spec.Arrivals == scenario.SendAfterAck && w.quota.IsNearLimit(p.streams)
+			}),
 			metrics: []string{"produce.rate", "records.generated", "produce.latency", "produce.stall", "lag.time"},
 			reason:  "A producer with arrivals: after_ack waits for one throttling broker at a time, but the model gives it the quota of all brokers.",
 		},

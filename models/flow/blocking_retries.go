@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/retry"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -75,7 +76,7 @@ func (g *consumerGroup) prepareBlockingRetries() {
 	f, b := &g.failing, &g.failing.blocking
 	b.queues = make([]retryQueue, retryQueueCount(g.spec, len(g.partitions)))
 	failures, run := f.policy.Share*g.recordsBetween(0, g.timeline.loadEnd), g.timeline.runEnd.Sub(0)
-	b.failuresPerEvent, b.minStepLength = retryResolution(failures, len(b.queues), f.schedule.duration, run)
+	b.failuresPerEvent, b.minStepLength = retryResolution(failures, len(b.queues), f.schedule.Duration, run)
 	b.seeksBack = b.failuresPerEvent == 1 && canSimulateSeeks(g.spec, failures, len(g.partitions), run)
 	b.failedRecords = map[int32]failedRecord{}
 	for i := range b.queues {
@@ -99,12 +100,12 @@ func (f *failingRecords) drawFailureGap() (records float64) {
 }
 
 // beginRetries blocks a queue from the given time, and counts the outcome if the run includes it.
-func (g *consumerGroup) beginRetries(q *retryQueue, at sim.Time, s *retrySchedule) {
+func (g *consumerGroup) beginRetries(q *retryQueue, at sim.Time, s *retry.Schedule) {
 	f := &g.failing
 	q.retryEnd = g.timeline.runEnd.Add(time.Second)
-	if seconds := s.duration.Seconds() * f.blocking.failuresPerEvent; seconds <= g.timeline.runEnd.Sub(at).Seconds() {
-		q.retryEnd = at.Add(timespan.Scale(s.duration, f.blocking.failuresPerEvent))
-		f.counts.addOutcome(s.outcome, f.blocking.failuresPerEvent)
+	if seconds := s.Duration.Seconds() * f.blocking.failuresPerEvent; seconds <= g.timeline.runEnd.Sub(at).Seconds() {
+		q.retryEnd = at.Add(timespan.Scale(s.Duration, f.blocking.failuresPerEvent))
+		f.counts.addOutcome(s.Outcome, f.blocking.failuresPerEvent)
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -78,7 +79,7 @@ func (sm *simulation) resolveBrokerFaults(diskFull []brokerFault, random *rng.St
 	sm.pendingRestarts = nil
 	faults := make([]int, 0, len(spec.Faults))
 	for i := range spec.Faults {
-		if f := &spec.Faults[i]; isBrokerFault(f.Kind) && f.Target.Kind != scenario.TargetGroupMember || isControllerFault(f) || isPartitionFault(f) {
+		if f := &spec.Faults[i]; classify.IsBrokerFault(f.Kind) && f.Target.Kind != scenario.TargetGroupMember || classify.IsControllerFault(f) || classify.IsPartitionFault(f) {
 			faults = append(faults, i)
 		}
 	}
@@ -89,9 +90,9 @@ func (sm *simulation) resolveBrokerFaults(diskFull []brokerFault, random *rng.St
 		var skipReason string
 		c.setPlacementToTime(sim.Time(f.At))
 		switch {
-		case isPartitionFault(f):
+		case classify.IsPartitionFault(f):
 			all, skipReason = sm.appendNetworkPartition(all, f, random)
-		case isControllerFault(f):
+		case classify.IsControllerFault(f):
 			all, skipReason = sm.appendControllerFault(all, f)
 		default:
 			all, skipReason = sm.appendBrokerFault(all, group, random)
@@ -204,7 +205,7 @@ func groupSimultaneousFaults(spec *scenario.Spec, faults []int) (groups [][]int)
 		f, group := &spec.Faults[i], []int{i}
 		for _, k := range faults[n+1:] {
 			other := &spec.Faults[k]
-			if other.At != f.At || f.Target.Kind != scenario.TargetBroker || isPartitionFault(f) || f.Kind == scenario.ReplaceBroker || f.Kind == scenario.RollingRestart {
+			if other.At != f.At || f.Target.Kind != scenario.TargetBroker || classify.IsPartitionFault(f) || f.Kind == scenario.ReplaceBroker || f.Kind == scenario.RollingRestart {
 				break
 			}
 			if other.Kind == f.Kind && other.Duration == f.Duration && other.Target.Kind == f.Target.Kind && other.Target.Cluster == f.Target.Cluster {
@@ -288,16 +289,6 @@ func votersInLostRack(c *scenario.Cluster, f *scenario.Fault) []int {
 		}
 	}
 	return voters
-}
-
-// isBrokerFault reports whether a fault of this kind takes brokers down.
-func isBrokerFault(kind scenario.FaultKind) bool {
-	switch kind { //nolint:exhaustive // other faults affect clients, controllers or networks
-	case scenario.BrokerCrash, scenario.BrokerStop, scenario.BrokerPause, scenario.MachineLoss,
-		scenario.DiskLoss, scenario.RackLoss, scenario.RollingRestart, scenario.ReplaceBroker:
-		return true
-	}
-	return false
 }
 
 // isDown reports whether a broker is down at the given time.

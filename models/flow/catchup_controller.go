@@ -3,6 +3,7 @@ package flow
 import (
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/operator"
@@ -23,7 +24,7 @@ func (sm *simulation) quorumForCatchUp(clusterIndex int) quorumHistory {
 	hasOperations := sm.spec.Clusters[clusterIndex].Operator != nil || sm.spec.HasReplicaMoves()
 	brokerFaultsEndMajority := slices.ContainsFunc(sm.brokerFaults, func(b brokerFault) bool { return b.failedControllerIDs != nil }) &&
 		slices.ContainsFunc(history, func(p quorumPeriod) bool { return !p.hasMajority })
-	if needsQuorumHistory(sm.spec) || hasOperations && brokerFaultsEndMajority {
+	if classify.NeedsQuorumHistory(sm.spec) || hasOperations && brokerFaultsEndMajority {
 		return history
 	}
 	return nil

@@ -2,8 +2,8 @@ package flow
 
 import (
 	"slices"
-	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -24,7 +24,7 @@ func (p *precomputedScenario) combinationWarnings() (warnings []diag.Warning) {
 		text    string
 	}{
 		{
-			p.hasGroup(hasPollsLongerThanTransactionTimeout),
+			p.hasGroup(classify.HasPollsLongerThanTransactionTimeout),
 			"A full poll of an exactly-once group takes longer than transaction.timeout.ms, so the group may never work off a backlog. This is not simulated. Lower max.poll.records or raise the timeout.",
 		},
 		{
@@ -49,12 +49,4 @@ func (p *precomputedScenario) combinationWarnings() (warnings []diag.Warning) {
 		}
 	}
 	return warnings
-}
-
-func hasPollsLongerThanTransactionTimeout(g *scenario.Group) bool {
-	if g.Delivery != scenario.ExactlyOnce || g.Writer == nil {
-		return false
-	}
-	timePerRecord := g.Processing.Time / time.Duration(max(1, g.Processing.Threads))
-	return timePerRecord.Seconds()*float64(g.Config.MaxPollRecords) > g.Writer.Config.TransactionTimeout.Seconds()
 }

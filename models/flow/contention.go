@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
@@ -189,7 +190,7 @@ func (sm *simulation) reportQueueBehindCatchUp(producer int) {
 	sm.producersBehindCatchUp = append(sm.producersBehindCatchUp, producer)
 	p := &sm.spec.Producers[producer]
 	advice := "to measure the effect, simulate a few minutes with a shorter fault and --plane batch"
-	if (scenarioQuery{sm.spec}).hasFault(func(f *scenario.Fault) bool { return f.Move != nil }) {
+	if (classify.Query{Spec: sm.spec}).HasFault(func(f *scenario.Fault) bool { return f.Move != nil }) {
 		advice = "add or lower throttle: on the fault that moves replicas, or simulate a few minutes with --plane batch"
 	} else if sm.spec.Clusters[sm.spec.Topics[p.Topic].Cluster].HasAutomaticBrokerReplacement() {
 		advice = "add or lower throttle: under the cluster's operator, or simulate a few minutes with --plane batch"

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/controller"
@@ -68,20 +69,6 @@ func (h quorumHistory) activePeriodsOf(voter int) (periods []timespan.Span) {
 func (h *quorumHistory) start(at sim.Time, p quorumPeriod) {
 	(*h)[len(*h)-1].To, p.Span = at, timespan.Span{From: at, To: sim.Never}
 	*h = append(*h, p)
-}
-
-// needsQuorumHistory reports whether a scenario has a fault whose impact depends on which controller
-// is active, or that stops controllers without stopping brokers.
-func needsQuorumHistory(spec *scenario.Spec) bool {
-	return slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool {
-		hitsNoBroker := f.Kind == scenario.RackLoss && !slices.Contains(spec.Clusters[f.Target.Cluster].Racks(), f.Target.Rack)
-		return hitsNoBroker || isPartitionFault(&f) || isControllerFault(&f)
-	})
-}
-
-// isControllerFault reports whether a fault stops one controller.
-func isControllerFault(f *scenario.Fault) bool {
-	return f.Kind.Traits().StopsTarget && (f.Target.Kind == scenario.TargetController || f.Target.Kind == scenario.TargetActiveController)
 }
 
 // voterBroker returns the broker in which a controller runs, or NoBroker for a dedicated controller.
@@ -296,7 +283,7 @@ func (sm *simulation) simulateQuorums() {
 	for c := range sm.spec.Clusters {
 		sm.quorumByCluster = append(sm.quorumByCluster, sm.simulateQuorum(c, sm.brokerFaults))
 	}
-	if sm.hasQuorumFault = needsQuorumHistory(sm.spec) || sm.losesRackWithoutLiveBrokers(); sm.hasQuorumFault {
+	if sm.hasQuorumFault = classify.NeedsQuorumHistory(sm.spec) || sm.losesRackWithoutLiveBrokers(); sm.hasQuorumFault {
 		sm.warnings = append(sm.warnings, sm.quorumLossWarnings()...)
 	}
 }

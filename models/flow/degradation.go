@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -13,11 +14,6 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
-
-// isDegradation reports whether a fault slows down a network, a disk or a CPU without stopping it.
-func isDegradation(f *scenario.Fault) bool {
-	return f.Kind == scenario.NetworkDelay || f.Kind == scenario.NetworkLoss && f.Loss < 1 || f.Kind == scenario.SlowDisk || f.Kind == scenario.SlowCPU
-}
 
 // A degradedPeriod is a period in which a cluster is degraded in one way.
 type degradedPeriod struct {
@@ -36,7 +32,7 @@ type degradedPeriod struct {
 // and turns them into write limits, fetch limits and replication lag.
 func (sm *simulation) simulateDegradations() error {
 	if !slices.ContainsFunc(sm.busyConnectionsByCluster, busyConnections.mayLimitThroughput) &&
-		!slices.ContainsFunc(sm.spec.Faults, func(f scenario.Fault) bool { return isDegradation(&f) }) {
+		!slices.ContainsFunc(sm.spec.Faults, func(f scenario.Fault) bool { return classify.IsDegradation(&f) }) {
 		return nil
 	}
 	random := rng.New(sm.seed, "degradations", "draws")

@@ -3,6 +3,7 @@ package flow
 import (
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -76,7 +77,7 @@ func (sm *simulation) warnOfBrokerFaultsDuring(periods []degradedPeriod) {
 // slow CPUs.
 func (p *precomputedScenario) degradationApproximations() []approximation {
 	has := func(matches func(f *scenario.Fault) bool) bool {
-		return slices.ContainsFunc(p.spec.Faults, func(f scenario.Fault) bool { return isDegradation(&f) && matches(&f) })
+		return slices.ContainsFunc(p.spec.Faults, func(f scenario.Fault) bool { return classify.IsDegradation(&f) && matches(&f) })
 	}
 	isBusy := slices.ContainsFunc(p.busyConnectionsByCluster, func(b busyConnections) bool {
 		return b.areSlow || b.hasQueuedRequests || b.utilization() > minPlacedUtilization

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
@@ -42,7 +43,7 @@ func (sm *simulation) resolveDegradations() [][]degradingFault {
 	for i := range sm.spec.Faults {
 		f := &sm.spec.Faults[i]
 		span := timespan.Span{From: sim.Time(f.At), To: min(last, sim.Time(f.At).Add(f.Duration))}
-		if !isDegradation(f) || span.To <= span.From {
+		if !classify.IsDegradation(f) || span.To <= span.From {
 			continue
 		}
 		sm.cluster.setPlacementToTime(span.From)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/retry"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -92,7 +93,7 @@ func (g *consumerGroup) processedByTopic(now sim.Time) []float64 {
 	counts := make([]float64, len(g.spec.Topics))
 	for k, n := range done {
 		if s := &g.streams[k]; s.ForwardingGroupIndex == noIndex {
-			counts[s.groupTopicIndex] += float64(n * (1 - abandonedFraction(g.spec, scenario.SkipRecord)))
+			counts[s.groupTopicIndex] += float64(n * (1 - retry.AbandonedFraction(g.spec, scenario.SkipRecord)))
 		}
 	}
 	return counts

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/workload"
@@ -83,8 +84,8 @@ const (
 // prepareDrawnArrivals decides whether and when the group's arrivals are drawn. Blocking retries draw
 // their own records, and a share group draws them only for its randomQueue.
 func (g *consumerGroup) prepareDrawnArrivals(spec *scenario.Spec, loadEnd sim.Time, seed uint64) {
-	g.drawn.hasEvictions = isEvictedBySlowdown(spec, g.spec)
-	if blocksOnFailingRecords(g.spec) || g.failedToForm || g.merger != nil || g.compacted != nil ||
+	g.drawn.hasEvictions = classify.IsEvictedBySlowdown(spec, g.spec)
+	if classify.BlocksOnFailingRecords(g.spec) || g.failedToForm || g.merger != nil || g.compacted != nil ||
 		len(g.spec.Processing.Calls) > 0 || len(g.streams) == 0 {
 		return
 	}
@@ -121,16 +122,6 @@ func (g *consumerGroup) prepareDrawnArrivals(spec *scenario.Spec, loadEnd sim.Ti
 	d.shortestStep = min(max(job/stepsPerJob, longestWait/stepsPerJob/2, shortestDrawnStepTime), longestGroupStep)
 	d.remainingSteps = maxDrawnMemberSteps / max(1, len(g.members))
 	d.isPermanent = hasQueues && loadEnd.Sub(0)/d.shortestStep <= time.Duration(d.remainingSteps/2)
-}
-
-// isEvictedBySlowdown reports whether a slow_downstream fault makes a full poll of a group exceed
-// max.poll.interval.ms.
-func isEvictedBySlowdown(spec *scenario.Spec, g *scenario.Group) bool {
-	pollSeconds := g.Processing.Time.Seconds() * math.Ceil(float64(g.Config.MaxPollRecords)/float64(max(1, g.Processing.Threads)))
-	return slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool {
-		return f.Kind == scenario.SlowDownstream && spec.Groups[f.Target.Group].Name == g.Name &&
-			pollSeconds*f.Factor >= g.Config.MaxPollInterval.Seconds()
-	})
 }
 
 func (g *consumerGroup) activeMemberCount() float64 {

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/classify"
+	"github.com/kafkasim/kafkasim/models/flow/retry"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/models/services/timelapse"
@@ -20,7 +22,7 @@ import (
 // or a failed service call. Its zero value describes a group without failures.
 type failingRecords struct {
 	policy      *scenario.ProcessingFailures
-	schedule    retrySchedule
+	schedule    retry.Schedule
 	attemptTime time.Duration
 	random      rng.Stream
 	blocking    blockingRetries
@@ -64,13 +66,13 @@ func (g *consumerGroup) prepareFailingRecords(seed uint64) {
 	if g.share != nil {
 		f.attemptTime += g.share.redeliveryWait()
 	}
-	f.schedule = groupRetrySchedule(g.spec, f.attemptTime)
+	f.schedule = retry.ScheduleOf(g.spec, f.attemptTime)
 	// A consumer that sleeps makes its attempts during the blocked time. Retries without a backoff
 	// add only one record to each poll.
 	if len(policy.Pauses) > 0 && !policy.BackoffBlocksConsumer() || g.share != nil {
-		g.processingCost.attemptsPerRecord += float64(policy.Share * f.schedule.retries)
+		g.processingCost.attemptsPerRecord += float64(policy.Share * f.schedule.Retries)
 	}
-	if blocksOnFailingRecords(g.spec) {
+	if classify.BlocksOnFailingRecords(g.spec) {
 		g.prepareBlockingRetries()
 	}
 }
@@ -83,15 +85,15 @@ func (g *consumerGroup) secondsForFailedCalls(x *timelapse.ProcessingTime) float
 		return 0
 	}
 	policy := g.spec.Processing.Failing
-	r := expectedCallRetries(policy, func(time.Duration) float64 { return x.FailedFraction })
-	attempts := r.retries * x.SecondsPerRecordAlone
+	r := retry.ExpectedForCalls(policy, func(time.Duration) float64 { return x.FailedFraction })
+	attempts := r.Retries * x.SecondsPerRecordAlone
 	switch {
 	case policy.Then != scenario.BlockAndRetry: // Records from the retry topic wait for no thread, and fail at most once per backoff.
-		return min(r.retries, float64(len(policy.Pauses))) * x.SecondsPerRecordAlone
+		return min(r.Retries, float64(len(policy.Pauses))) * x.SecondsPerRecordAlone
 	case policy.Backoff != scenario.SleepBetweenPolls:
-		r.backoffSeconds /= g.processingCost.threadCount
+		r.BackoffSeconds /= g.processingCost.threadCount
 	}
-	return min(attempts+r.backoffSeconds, time.Hour.Seconds()) // The limit keeps the length of a poll from overflowing.
+	return min(attempts+r.BackoffSeconds, time.Hour.Seconds()) // The limit keeps the length of a poll from overflowing.
 }
 
 // callFailureSamples is the number of first attempts, spread evenly over a period, from which the
@@ -116,14 +118,14 @@ func (g *consumerGroup) countFailedCalls() {
 	records := min(available, capacity) / callFailureSamples
 	for i := range callFailureSamples {
 		at := from.Add(timespan.Scale(length, (float64(i)+0.5)/callFailureSamples))
-		r := expectedCallRetries(f.policy, func(elapsed time.Duration) float64 {
+		r := retry.ExpectedForCalls(f.policy, func(elapsed time.Duration) float64 {
 			next := sort.Search(len(periods), func(k int) bool { return periods[k].From > at.Add(elapsed) })
 			return periods[max(0, next-1)].FailedFraction
 		})
-		f.counts.retried += float64(records * r.retried)
-		f.counts.addOutcome(f.policy.Then, records*r.abandoned)
-		f.counts.addOutcome(f.policy.Last, records*r.abandoned)
-		if f.policy.Then == scenario.RetryTopic && r.retried > 0 {
+		f.counts.retried += float64(records * r.Retried)
+		f.counts.addOutcome(f.policy.Then, records*r.Abandoned)
+		f.counts.addOutcome(f.policy.Last, records*r.Abandoned)
+		if f.policy.Then == scenario.RetryTopic && r.Retried > 0 {
 			g.countCallsInRetryTopic(records, r, length)
 		}
 	}
@@ -131,14 +133,14 @@ func (g *consumerGroup) countFailedCalls() {
 
 // countCallsInRetryTopic counts the delays and the reordering among records whose failed service
 // calls are retried through the retry topic. length is how long the services behave as they do now.
-func (g *consumerGroup) countCallsInRetryTopic(records float64, r callRetries, length time.Duration) {
+func (g *consumerGroup) countCallsInRetryTopic(records float64, r retry.Calls, length time.Duration) {
 	f := &g.failing
 	longest := max(length, timespan.Scale(slices.Max(f.policy.Pauses), float64(len(f.policy.Pauses))))
-	delay := time.Duration(min(r.backoffSeconds/r.retried, longest.Seconds()) * float64(time.Second))
-	delivered := records * (r.retried - r.abandoned)
+	delay := time.Duration(min(r.BackoffSeconds/r.Retried, longest.Seconds()) * float64(time.Second))
+	delivered := records * (r.Retried - r.Abandoned)
 	g.countReorderedRecords(delivered, delay) // Abandoned records stay in order, because the records behind them also fail every attempt.
 	if f.policy.Last != scenario.SkipRecord {
-		delivered = records * r.retried
+		delivered = records * r.Retried
 	}
 	f.retryTopicDelays = append(f.retryTopicDelays, retryTopicDelay{delivered, delay})
 }
@@ -200,16 +202,16 @@ func (g *consumerGroup) processedByStream() (counts []float64, total float64) {
 func (g *consumerGroup) countNonBlockingFailures(processed float64) {
 	f := &g.failing
 	failed := drawBinomial(&f.random, processed, f.policy.Share)
-	if !givesUp(f.policy.Then) { // The record goes to a retry topic, or a share consumer releases it.
+	if !retry.GivesUp(f.policy.Then) { // The record goes to a retry topic, or a share consumer releases it.
 		f.counts.retried += failed
-		finishedBefore := g.timeline.runEnd.Add(-min(f.schedule.duration, g.timeline.runEnd.Sub(0)))
+		finishedBefore := g.timeline.runEnd.Add(-min(f.schedule.Duration, g.timeline.runEnd.Sub(0)))
 		f.counts.awaitingRetry = failed * min(1, g.recordsBetween(min(finishedBefore, g.now), g.now)/processed)
-		if failed -= f.counts.awaitingRetry; failed > 0 && f.schedule.outcome != scenario.SkipRecord {
-			g.countReorderedRecords(failed, f.schedule.duration)
-			f.retryTopicDelays = append(f.retryTopicDelays, retryTopicDelay{failed, f.schedule.duration})
+		if failed -= f.counts.awaitingRetry; failed > 0 && f.schedule.Outcome != scenario.SkipRecord {
+			g.countReorderedRecords(failed, f.schedule.Duration)
+			f.retryTopicDelays = append(f.retryTopicDelays, retryTopicDelay{failed, f.schedule.Duration})
 		}
 	}
-	f.counts.addOutcome(f.schedule.outcome, failed)
+	f.counts.addOutcome(f.schedule.Outcome, failed)
 }
 
 // drawBinomial returns the number of successes in n trials with probability p each. It uses the

@@ -3,6 +3,7 @@ package flow
 import (
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/zones"
@@ -12,7 +13,7 @@ import (
 // clientAndTopicFaultApproximations lists the known limitations of producer_crash, config_change,
 // add_partitions, group_switch, of clients that go down with their zone, and of overlapping outages.
 func (p *precomputedScenario) clientAndTopicFaultApproximations(c *conditions) []approximation {
-	has := scenarioQuery{p.spec}.hasFaultOfKind
+	has := classify.Query{Spec: p.spec}.HasFaultOfKind
 	enablesUncleanElections := slices.ContainsFunc(p.spec.Faults, func(f scenario.Fault) bool {
 		return slices.ContainsFunc(f.Change, func(v scenario.ConfigChangeValue) bool { return v.Name == impact.UncleanElectionSetting })
 	})

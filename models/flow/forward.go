@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/retry"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -53,7 +54,7 @@ func (p *precomputedScenario) addForwardedStreams() {
 				if p.streams[i].TopicIndex != t {
 					continue
 				}
-				read := (1 - abortedFractionSkippedBy(&p.streams[i], p.spec, &p.spec.Groups[g])) * forwardedFraction(&p.spec.Groups[g])
+				read := (1 - abortedFractionSkippedBy(&p.streams[i], p.spec, &p.spec.Groups[g])) * retry.ForwardedFraction(&p.spec.Groups[g])
 				s := p.newStream(p.streams[i].ProducerIndex, *to, read*p.streams[i].FractionOfProducerRate, p.streams[i].RateCurve())
 				s.ProducerClientIndex, s.ForwardingGroupIndex, s.SourceStreamIndex, s.Config = noIndex, g, i, &p.spec.Groups[g].Writer.Config
 				s.MeanRecordBytes = recordstream.CompressedSize(&p.spec.Producers[s.ProducerIndex], s.Config)
@@ -148,7 +149,7 @@ func (sm *simulation) updateForwardedStreams(group int) {
 		for k := range g.streams {
 			if g.streams[k].Stream == &sm.streams[s.SourceStreamIndex] {
 				s.SetAcceptedRate(g.forwardBacklog.forwardingRateCurve(k, g.streams[k]), s.Delay())
-				s.FractionOfProducerRate = forwardedFraction(g.spec)
+				s.FractionOfProducerRate = retry.ForwardedFraction(g.spec)
 				s.CopyActiveAndDropPeriods(&recordstream.Stream{})
 			}
 		}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
@@ -289,7 +290,7 @@ func (p *precomputedScenario) outageApproximations() []approximation {
 	var hasPartition, namesProducer, namesMembers, namesPart bool
 	for i := range p.spec.Faults {
 		f := &p.spec.Faults[i]
-		if !isPartitionFault(f) {
+		if !classify.IsPartitionFault(f) {
 			continue
 		}
 		hasPartition = true
@@ -322,7 +323,7 @@ func (p *precomputedScenario) outageApproximations() []approximation {
 			reason: "If only some producers of a topic are cut off, consumers process their stalled records both on time and after the stall.",
 		},
 		{
-			applies: hasKeylessProducer && needsQuorumHistory(p.spec), metrics: []string{"records.lost.buffer", "records.lost.expired"},
+			applies: hasKeylessProducer && classify.NeedsQuorumHistory(p.spec), metrics: []string{"records.lost.buffer", "records.lost.expired"},
 			reason: "The records that a producer without keys sends to a stalled partition are estimated from its partitioner's weights.",
 		},
 		{

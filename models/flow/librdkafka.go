@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/flow/rebalance"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
@@ -153,7 +154,7 @@ func (g *consumerGroup) starvedSecondsPerRecord(m *consumer) float64 {
 
 // librdkafkaApproximations lists the limitations that concern librdkafka.
 func (p *precomputedScenario) librdkafkaApproximations() []approximation {
-	hasFault := scenarioQuery{p.spec}.hasFaultOfKind
+	hasFault := classify.Query{Spec: p.spec}.HasFaultOfKind
 	return []approximation{
 		{
 			applies: slices.ContainsFunc(p.spec.Producers, func(x scenario.Producer) bool { return p.spec.HasQueuingRequests(&x) }), bias: result.TooLow,

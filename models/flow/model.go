@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/compaction"
+	"github.com/kafkasim/kafkasim/models/flow/quota"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
@@ -22,12 +23,12 @@ type Model struct{ precomputed precomputedScenario }
 type precomputedScenario struct {
 	spec                   *scenario.Spec
 	streams                []recordstream.Stream
-	streamIndexesByTopic   [][]int           // indexes of the record streams that write to each topic
-	groupSimulationOrder   []int             // group indexes; each group comes after the groups that forward records to it
-	groupQuotas            []*quotaAllowance // quota limits of each consumer group; nil if the group has no quota
-	quotaWarnings          []diag.Warning    // warnings about effects of quotas that the flow model ignores
-	jointlySimulatedGroups [][]int           // sets of consumer groups that are simulated together, in simulation order
-	producers              []producerState   // producer clients: one per Spec.Producers entry, then one per extra cluster written to
+	streamIndexesByTopic   [][]int            // indexes of the record streams that write to each topic
+	groupSimulationOrder   []int              // group indexes; each group comes after the groups that forward records to it
+	groupQuotas            []*quota.Allowance // quota limits of each consumer group; nil if the group has no quota
+	quotaWarnings          []diag.Warning     // warnings about effects of quotas that the flow model ignores
+	jointlySimulatedGroups [][]int            // sets of consumer groups that are simulated together, in simulation order
+	producers              []producerState    // producer clients: one per Spec.Producers entry, then one per extra cluster written to
 	partitionShareCache    *workload.PartitionFractionCache
 	timeGrid               result.Grid
 	seriesLayout           tally.TimeSeriesLayout // position of each time series in the results

@@ -47,11 +47,6 @@ type networkPartition struct {
 	deposed          deposedLeaders
 }
 
-// isPartitionFault reports whether a fault lets no packets through between two sets of nodes.
-func isPartitionFault(f *scenario.Fault) bool {
-	return f.Kind == scenario.NetworkPartition || f.Kind == scenario.NetworkLoss && f.Loss >= 1
-}
-
 // appendNetworkPartition resolves the sides of a network partition in each cluster. The brokers that
 // the controller fences are appended to all. The second result is the reason why the fault was
 // skipped, if it was.

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/kafka"
@@ -90,7 +91,7 @@ func canRetryWithoutIdempotence(p *scenario.Producer) bool {
 
 // slowsNetwork reports whether a fault delays or drops packets without cutting the link.
 func slowsNetwork(f *scenario.Fault) bool {
-	return isDegradation(f) && f.Kind.Traits().Scope == scenario.AffectsNetwork
+	return classify.IsDegradation(f) && f.Kind.Traits().Scope == scenario.AffectsNetwork
 }
 
 // mayExpireSessions reports whether a slow or lossy network can expire the session of a broker or a consumer.
@@ -110,13 +111,13 @@ func (s scopeQuery) mayCauseRetries(f *scenario.Fault) bool {
 
 func (s scopeQuery) clusterOmissions() []omission {
 	overlapsDegradation := func(outage *scenario.Fault) bool {
-		return stopsBrokers(outage) && s.hasFault(func(f *scenario.Fault) bool {
-			return isDegradation(f) && (f.Process != nil || outage.Process != nil || outage.At >= f.At && outage.At-f.At <= f.Duration)
+		return classify.StopsBrokers(outage) && s.HasFault(func(f *scenario.Fault) bool {
+			return classify.IsDegradation(f) && (f.Process != nil || outage.Process != nil || outage.At >= f.At && outage.At-f.At <= f.Duration)
 		})
 	}
 	return []omission{
 		{
-			s.hasFault(s.mayExpireSessions),
+			s.HasFault(s.mayExpireSessions),
 			[]string{
 				"rebalances", "rebalance.pause", "records.duplicated.consumed", "fencings", "elections.clean", "leaderless.time",
 				"isr.shrinks", "isr.expands", "under_replicated.time", "under_min_isr.time",
@@ -124,17 +125,17 @@ func (s scopeQuery) clusterOmissions() []omission {
 			"the flow model does not simulate sessions that expire on a slow or lossy network",
 		},
 		{
-			s.hasFault(s.mayExpireSessions) && s.hasProducer(func(p *scenario.Producer) bool { return p.Config.Acks == scenario.AcksLeader }),
+			s.HasFault(s.mayExpireSessions) && s.hasProducer(func(p *scenario.Producer) bool { return p.Config.Acks == scenario.AcksLeader }),
 			[]string{"records.lost.acked", "records.truncated", "loss.bound.acked"},
 			"the flow model does not simulate leaders that are fenced on a slow or lossy network",
 		},
 		{
-			s.hasFault(s.mayCauseRetries) && s.hasProducer(canRetryWithoutIdempotence),
+			s.HasFault(s.mayCauseRetries) && s.hasProducer(canRetryWithoutIdempotence),
 			[]string{"records.duplicated.produced"},
 			"the flow model does not simulate requests that are retried because the network is slow",
 		},
 		{
-			s.hasFault(overlapsDegradation),
+			s.HasFault(overlapsDegradation),
 			[]string{"records.lost.acked", "records.truncated"},
 			"the flow model does not simulate the failure of a broker whose followers are slowed by another fault",
 		},
@@ -142,13 +143,13 @@ func (s scopeQuery) clusterOmissions() []omission {
 }
 
 func (s scopeQuery) producerOmissions() []omission {
-	changesMessageLimit := s.hasFault(func(f *scenario.Fault) bool {
+	changesMessageLimit := s.HasFault(func(f *scenario.Fault) bool {
 		return slices.ContainsFunc(f.Change, func(v scenario.ConfigChangeValue) bool { return v.Name == "max.message.bytes" })
 	})
 	return []omission{
 		{
 			s.hasProducer(func(p *scenario.Producer) bool { return p.Config.Acks == scenario.AcksNone }) &&
-				s.hasFault(func(f *scenario.Fault) bool { return affectsServers(f) && !isDegradation(f) }),
+				s.HasFault(func(f *scenario.Fault) bool { return affectsServers(f) && !classify.IsDegradation(f) }),
 			[]string{"records.lost.unconfirmed"},
 			"with acks=0, the flow model counts only the losses in the first seconds after a leader change",
 		},
@@ -177,7 +178,7 @@ func stopsMember(f *scenario.Fault) bool {
 
 func (s scopeQuery) failingRecordOmissions() []omission {
 	rebalancesWhileBlocked := func(g *scenario.Group) bool {
-		return blocksOnFailingRecords(g) && (g.Autoscaler != nil || s.hasFault(stopsMember))
+		return classify.BlocksOnFailingRecords(g) && (g.Autoscaler != nil || s.HasFault(stopsMember))
 	}
 	return []omission{
 		{
@@ -197,15 +198,15 @@ func (s scopeQuery) consumerOmissions() []omission {
 	lag := []string{"lag.time", "lag.records", "lag.committed", "lag.drain", "delivery.latency", "records.in_flight_at_end"}
 	return []omission{
 		{
-			s.hasFault(stopsMember) && s.hasGroup(func(g *scenario.Group) bool {
+			s.HasFault(stopsMember) && s.hasGroup(func(g *scenario.Group) bool {
 				return g.StoresOffsetsBeforeProcessing() &&
-					(g.Writer != nil || g.Processing.Failing != nil || s.hasFaultOfKind(scenario.ConsumerHang))
+					(g.Writer != nil || g.Processing.Failing != nil || s.HasFaultOfKind(scenario.ConsumerHang))
 			}),
 			[]string{"records.lost.skipped"},
 			"the flow model does not count the loss of records that librdkafka commits while a consumer is stuck on them",
 		},
 		{
-			s.hasFaultOfKind(scenario.BrokerPause, scenario.MachineLoss, scenario.RackLoss) &&
+			s.HasFaultOfKind(scenario.BrokerPause, scenario.MachineLoss, scenario.RackLoss) &&
 				s.hasGroup(func(g *scenario.Group) bool { return clientrules.Of(g.Client).HasSessionTimer }),
 			[]string{"records.duplicated.consumed", "rebalances", "rebalance.pause"},
 			"the flow model does not simulate that librdkafka gives up its partitions if its coordinator is silent",
@@ -216,17 +217,17 @@ func (s scopeQuery) consumerOmissions() []omission {
 			"the flow model does not simulate the deliveries that a share group loses to its quota",
 		},
 		{
-			s.hasFaultOfKind(scenario.AddPartitions, scenario.GroupSwitchToMirror) &&
+			s.HasFaultOfKind(scenario.AddPartitions, scenario.GroupSwitchToMirror) &&
 				s.hasGroup(func(g *scenario.Group) bool { return g.Config.ResetDuration > 0 }),
 			[]string{"records.lost.skipped"},
 			"the flow model simulates auto.offset.reset=by_duration as earliest",
 		},
 		{
-			len(s.Faults) > 0 && s.hasGroup(hasPollsLongerThanTransactionTimeout), lag,
+			len(s.Faults) > 0 && s.hasGroup(classify.HasPollsLongerThanTransactionTimeout), lag,
 			"the flow model does not simulate transactions that time out while an exactly-once group works off a backlog",
 		},
 		{
-			s.hasFault(s.cutsOffForwardingMember), append([]string{"rebalances", "rebalance.pause"}, lag...),
+			s.HasFault(s.cutsOffForwardingMember), append([]string{"rebalances", "rebalance.pause"}, lag...),
 			"the flow model does not simulate a network partition of a single member of a forwarding group",
 		},
 	}
@@ -238,7 +239,7 @@ func (s scopeQuery) cutsOffForwardingMember(f *scenario.Fault) bool {
 
 // cutsOffMember reports whether a fault is a network partition that names a member of a matching group.
 func cutsOffMember(f *scenario.Fault, matches func(group int) bool) bool {
-	return isPartitionFault(f) && slices.ContainsFunc(slices.Concat([]scenario.Target{f.Target}, f.Between[0], f.Between[1]),
+	return classify.IsPartitionFault(f) && slices.ContainsFunc(slices.Concat([]scenario.Target{f.Target}, f.Between[0], f.Between[1]),
 		func(t scenario.Target) bool { return t.Kind == scenario.TargetGroupMember && matches(t.Group) })
 }
 
@@ -262,7 +263,7 @@ func (s scopeQuery) windowOmissions() []omission {
 			"the flow model does not count records that batching or processing retries make late",
 		},
 		{
-			hasWindows && s.hasFaultOfKind(scenario.GroupSwitchToMirror),
+			hasWindows && s.HasFaultOfKind(scenario.GroupSwitchToMirror),
 			[]string{"records.late", "windows.wrong.late"},
 			"the flow model does not count replayed records as late after a group switch",
 		},

@@ -3,6 +3,7 @@ package flow
 import (
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -11,7 +12,7 @@ import (
 // A scopeQuery tests the part of a scenario that can affect the metrics of one topic, producer or group. Its
 // Faults leave out those that hit only other clients.
 type scopeQuery struct {
-	scenarioQuery
+	classify.Query
 	label                     string // such as {group=billing}; empty for the whole scenario
 	topics, producers, groups []int  // indexes into the scenario
 	// writePath is a producer's scope without the groups that only read its records. It is nil for other scopes.
@@ -35,7 +36,7 @@ func (s scopeQuery) allGroups(matches func(*scenario.Group) bool) bool {
 }
 
 func wholeScope(spec *scenario.Spec) scopeQuery {
-	return scopeQuery{scenarioQuery{spec}, "", allIndexesOf(spec.Topics), allIndexesOf(spec.Producers), allIndexesOf(spec.Groups), nil}
+	return scopeQuery{classify.Query{Spec: spec}, "", allIndexesOf(spec.Topics), allIndexesOf(spec.Producers), allIndexesOf(spec.Groups), nil}
 }
 
 func allIndexesOf[T any](list []T) []int {
@@ -128,7 +129,7 @@ func newScope(spec *scenario.Spec, label string, topics, producers, groups []int
 		s.label = label
 		return s
 	}
-	return scopeQuery{scenarioQuery{part}, label, topics, producers, groups, nil}
+	return scopeQuery{classify.Query{Spec: part}, label, topics, producers, groups, nil}
 }
 
 // evaluate returns the omissions of a scope. The groups that only read a producer's records affect only those

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -62,9 +63,9 @@ func (s scopeQuery) conditionsOf(f *scenario.Fault) (c conditionSet) {
 		c = switchToMirror
 	default:
 		switch {
-		case isDegradation(f):
+		case classify.IsDegradation(f):
 			return serverSlowdown
-		case stopsBrokers(f), isPartitionFault(f), f.Kind == scenario.ControllerCrash:
+		case classify.StopsBrokers(f), classify.IsPartitionFault(f), f.Kind == scenario.ControllerCrash:
 			return s.conditionsOfOutage(f)
 		case f.Kind != scenario.RollingRestart:
 			return unclassifiedFault
@@ -111,7 +112,7 @@ func (s scopeQuery) clusterZeroRules() []zeroRule {
 	hitsController := func(f *scenario.Fault) bool {
 		return f.Target.Kind == scenario.TargetController || f.Target.Kind == scenario.TargetActiveController
 	}
-	mayLoseQuorum := s.hasFault(hitsController) && s.hasFault(func(f *scenario.Fault) bool { return stopsBrokers(f) && !hitsController(f) })
+	mayLoseQuorum := s.HasFault(hitsController) && s.HasFault(func(f *scenario.Fault) bool { return classify.StopsBrokers(f) && !hitsController(f) })
 	expiresInFailover := s.hasProducer(func(p *scenario.Producer) bool {
 		return expiresIn(p, s.Clusters[s.Topics[p.Topic].Cluster].Config.SessionTimeout)
 	})
@@ -143,13 +144,13 @@ func (s scopeQuery) clusterZeroRules() []zeroRule {
 // cutsOffProducer reports whether a network partition cuts off a producer for long enough to match. A request
 // that the producer has given up may still be in the log, or reach it when TCP retransmits it.
 func (s scopeQuery) cutsOffProducer(matches func(*scenario.Producer, time.Duration) bool) bool {
-	return s.hasFault(func(f *scenario.Fault) bool {
+	return s.HasFault(func(f *scenario.Fault) bool {
 		targets := slices.Concat([]scenario.Target{f.Target}, f.Between[0], f.Between[1])
 		for _, i := range s.producers {
 			includesProducer := func(t scenario.Target) bool {
 				return t.Kind == scenario.TargetClients || t.Kind == scenario.TargetProducer && t.Producer == i
 			}
-			if isPartitionFault(f) && matches(&s.Producers[i], f.Duration) && slices.ContainsFunc(targets, includesProducer) {
+			if classify.IsPartitionFault(f) && matches(&s.Producers[i], f.Duration) && slices.ContainsFunc(targets, includesProducer) {
 				return true
 			}
 		}
@@ -170,7 +171,7 @@ func (s scopeQuery) consumerZeroRules() []zeroRule {
 	const mildFaults = undisturbed | serverSlowdown | membershipChange | consumerStall | switchToMirror
 	areBasic := s.allGroups(func(g *scenario.Group) bool { return isBasicGroup(g) || g.Delivery == scenario.ExactlyOnce })
 	commitLate := s.allGroups(func(g *scenario.Group) bool { return g.Commit != scenario.CommitBeforeProcessing })
-	haveFixedSize := s.allGroups(func(g *scenario.Group) bool { return g.Autoscaler == nil }) && !s.hasFaultOfKind(scenario.AddPartitions)
+	haveFixedSize := s.allGroups(func(g *scenario.Group) bool { return g.Autoscaler == nil }) && !s.HasFaultOfKind(scenario.AddPartitions)
 	neverRetry := s.allGroups(func(g *scenario.Group) bool { return g.Processing.Failing == nil })
 	areIdempotent := !s.hasProducer(func(p *scenario.Producer) bool { return !p.Config.Idempotence })
 	keepOrder := consumerFaults&^consumerStall | when(!s.hasGroup(commitsEarly), consumerStall) | when(areIdempotent && areBasic, serverFaults)
@@ -181,7 +182,7 @@ func (s scopeQuery) consumerZeroRules() []zeroRule {
 			"redeliveries",
 			[]string{"records.duplicated.consumed", "windows.wrong.duplicated"},
 			undisturbed | serverSlowdown | consumerFaults&^(consumerStall|switchToMirror) |
-				when(!s.hasFault(stopsBrokers), switchToMirror) | when(areBasic, serverFaults|consumerStall),
+				when(!s.HasFault(classify.StopsBrokers), switchToMirror) | when(areBasic, serverFaults|consumerStall),
 		},
 		{"reordered records", []string{"records.out_of_order"}, undisturbed | when(!s.hasGroup((*scenario.Group).IsShareGroup), keepOrder)},
 		{"skipped records", []string{"records.lost.skipped"}, mildFaults | lateConsumerFault | when(commitLate, serverOutage|lateOutage)},

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
@@ -204,7 +205,7 @@ func (cs *catchUpSimulator) checkTargetsOfDueFaults() {
 	from := cs.operator.checkedUntil
 	cs.operator.checkedUntil = cs.now
 	isDue := func(b *brokerFault) bool {
-		return from < b.at && b.at <= cs.now && !b.isOperatorStop && isBrokerFault(b.kind) && cs.isInCluster(b)
+		return from < b.at && b.at <= cs.now && !b.isOperatorStop && classify.IsBrokerFault(b.kind) && cs.isInCluster(b)
 	}
 	if !slices.ContainsFunc(cs.faults, isDue) {
 		return
@@ -219,7 +220,7 @@ func (cs *catchUpSimulator) checkTargetsOfDueFaults() {
 func (cs *catchUpSimulator) checkTargets(b *brokerFault) {
 	for _, broker := range b.brokers {
 		i := slices.IndexFunc(cs.faults, func(x *brokerFault) bool {
-			return (x.at < b.at || x.at == b.at && x.isOperatorStop) && b.at < x.restartAt() && isBrokerFault(x.kind) && slices.Contains(x.brokers, broker)
+			return (x.at < b.at || x.at == b.at && x.isOperatorStop) && b.at < x.restartAt() && classify.IsBrokerFault(x.kind) && slices.Contains(x.brokers, broker)
 		})
 		switch {
 		case i < 0:
@@ -248,7 +249,7 @@ func (sm *simulation) assumeReplacement(b brokerFault) brokerFault {
 	if len(b.brokers) == 0 {
 		return b
 	}
-	if c := &sm.spec.Clusters[sm.cluster.clusterOf(b.brokers[0])]; c.HasAutomaticBrokerReplacement() && isBrokerFault(b.kind) && b.downtime > c.Operator.ReplaceAfter {
+	if c := &sm.spec.Clusters[sm.cluster.clusterOf(b.brokers[0])]; c.HasAutomaticBrokerReplacement() && classify.IsBrokerFault(b.kind) && b.downtime > c.Operator.ReplaceAfter {
 		b.plannedDowntime, b.downtime = b.downtime, c.Operator.ReplaceAfter
 	}
 	return b

@@ -174,7 +174,7 @@ func (o *overloadSimulator) setDemand(i int, x timespan.Span) {
 	} else {
 		b := o.backlogs[s.ProducerClientIndex]
 		w.offered, unassigned = w.queue.offered.RecordsBetween(x.From, x.To)/seconds, b.blockedRecords*w.queue.share
-		w.hasFullBuffer, allowed = b.isFull, b.quota.maxRate(x)*s.FractionOfProducerRate
+		w.hasFullBuffer, allowed = b.isFull, b.quota.MaxRate(x)*s.FractionOfProducerRate
 	}
 	w.demand, w.isLimited = w.ledFraction*min(allowed, w.offered+w.heldRecords/seconds), false
 	for _, l := range w.lanes {

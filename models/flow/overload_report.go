@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
@@ -110,7 +111,7 @@ func (p *precomputedScenario) overloadApproximations() []approximation {
 			reason: "The model uses saturated network links fully. In the batch model, a link that is saturated in both directions carries 10 to 25 % less.",
 		},
 		{
-			applies: applies || slices.ContainsFunc(p.spec.Faults, func(f scenario.Fault) bool { return isDegradation(&f) }),
+			applies: applies || slices.ContainsFunc(p.spec.Faults, func(f scenario.Fault) bool { return classify.IsDegradation(&f) }),
 			metrics: []string{"produce.stall", "records.acked", "records.phantom"},
 			reason:  "If a backlog reaches delivery.timeout.ms, batches also expire in flight. How many are still acknowledged is an estimate.",
 		},

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/quota"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
@@ -21,7 +22,7 @@ type producerState struct {
 	producerIndex    int
 	clusterIndex     int
 	rateCurve        *workload.Curve        // the rate that the brokers accept under quotas and write limits
-	quota            *quotaAllowance        // nil if the producer has no quota
+	quota            *quota.Allowance       // nil if the producer has no quota
 	backlog          *backlogOutcome        // effect of quotas and write limits; nil if they never delay a record
 	forwardedSources []*recordstream.Stream // the records that a forwarding group consumes and rewrites; nil for a regular producer
 	crashEffects     *crashEffects          // nil if no instance crashes

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/quota"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/workload"
@@ -23,7 +24,7 @@ type producerBacklog struct {
 	streams                   []backlogStream
 	recordsPerBuffer          float64 // records that fit into the buffer of one instance
 	bufferCapacity            float64 // records that fit into the buffers of the running instances
-	quota                     producerQuota
+	quota                     quota.Budget
 	futureLimits              []writeLimit    // sorted by start time
 	crashes, futureCrashes    []producerCrash // sorted by time
 	activeLimits              []writeLimit
@@ -68,7 +69,7 @@ const (
 // newProducerBacklog returns an empty backlog without any record streams.
 func (p *precomputedScenario) newProducerBacklog(w *producerState) *producerBacklog {
 	b := &producerBacklog{
-		spec: w.spec, recordsPerBuffer: w.bufferCapacityRecords(), quota: producerQuota{allowance: w.quota, streams: p.streams},
+		spec: w.spec, recordsPerBuffer: w.bufferCapacityRecords(), quota: quota.NewBudget(w.quota, p.streams),
 		warmupEnd: sim.Time(p.spec.Warmup), shortestStep: max(2*shortestGroupStep, p.spec.Duration/maxBacklogSteps), longestStep: max(time.Second, p.spec.Duration/minBacklogSteps),
 	}
 	b.outcome.offeredRate = w.generatedRate()
@@ -154,7 +155,7 @@ func (b *producerBacklog) exceedsLimit(x timespan.Span) bool {
 			return true
 		}
 	}
-	return total > b.quota.maxRate(x)
+	return total > b.quota.MaxRate(x)
 }
 
 // offeredRecords returns how many records the application passes to the client between two times.
@@ -173,7 +174,7 @@ func (b *producerBacklog) runStep(step timespan.Span) {
 		s.offeredInStep = s.offered.RecordsBetween(step.From, step.To)
 		offered += s.offeredInStep
 	}
-	allowed := b.quota.beginStep(step)
+	allowed := b.quota.BeginStep(step)
 	for k := range b.streams {
 		s := &b.streams[k]
 		if offered > 0 {
@@ -191,7 +192,7 @@ func (b *producerBacklog) runStep(step timespan.Span) {
 	for k := range b.streams {
 		accepted += b.acceptRecords(&b.streams[k], step, created)
 	}
-	if isAtQuota := b.quota.endStep(step, accepted); heldBefore > 0 || b.heldRecords() > 0 || accepted < offered-backlog.Epsilon {
+	if isAtQuota := b.quota.EndStep(step, accepted); heldBefore > 0 || b.heldRecords() > 0 || accepted < offered-backlog.Epsilon {
 		b.outcome.backlogTime += step.To.Sub(step.From)
 		if isAtQuota {
 			b.outcome.throttledTime += step.To.Sub(step.From)

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/host"
@@ -13,16 +14,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// hasManyPartitions reports whether a producer's sender thread spends longer on its partitions than a
-// round trip within a zone takes.
-func hasManyPartitions(spec *scenario.Spec, p *scenario.Producer) bool {
-	h := spec.Clusters[spec.Topics[p.Topic].Cluster].Brokers[0].Hardware
-	return host.SenderLoopTime(spec, p, h) > h.RTTSameRack.Median
-}
-
 func (p *precomputedScenario) partitionCostApproximations() []approximation {
 	return []approximation{{
-		applies: slices.ContainsFunc(p.spec.Producers, func(x scenario.Producer) bool { return hasManyPartitions(p.spec, &x) }),
+		applies: slices.ContainsFunc(p.spec.Producers, func(x scenario.Producer) bool { return classify.HasManyPartitions(p.spec, &x) }),
 		bias:    result.TooLow, metrics: []string{"produce.latency", "delivery.latency"},
 		reason: "Many partitions make each request slower. The model includes the resulting queues only if connections are near their limit.",
 	}}
@@ -44,7 +38,7 @@ func isLimitedByRequests(spec *scenario.Spec, p *scenario.Producer, fraction flo
 // single instance is the default and often stands for a whole application, so it only gets a warning
 // unless its settings shrink its batches or turn off acknowledgements.
 func needsRequestSample(spec *scenario.Spec, p *scenario.Producer) bool {
-	if hasManyPartitions(spec, p) {
+	if classify.HasManyPartitions(spec, p) {
 		return isLimitedByRequests(spec, p, minPlacedUtilization)
 	}
 	const defaultBatchSize = 16 * unit.KiB // of the Java client, which has the smallest default
@@ -78,7 +72,7 @@ func (p *precomputedScenario) findProducersLimitedByRequests() {
 func (sm *simulation) limitProducersByRequests() {
 	for _, p := range sm.producersLimitedByRequests {
 		advice := "raise its instances or batch.size"
-		if hasManyPartitions(sm.spec, p) {
+		if classify.HasManyPartitions(sm.spec, p) {
 			advice = "raise its instances or use fewer partitions"
 		}
 		isSampled := slices.ContainsFunc(sm.degradedPeriods, func(x degradedPeriod) bool {

@@ -4,6 +4,7 @@ import (
 	"math"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/quota"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -12,7 +13,7 @@ import (
 // Members that keep up receive all their records.
 // Lagging members divide the rest of the quota in proportion to their partitions.
 type consumerQuota struct {
-	allowance                    *quotaAllowance       // the group's fetch limits; nil if it has no quota
+	allowance                    *quota.Allowance      // the group's fetch limits; nil if it has no quota
 	streams                      []recordstream.Stream // all record streams of the simulation, including those of other clients
 	readLimits, forwardingLimits groupRateLimits
 	linkLimits                   groupRateLimits
@@ -30,7 +31,7 @@ func (q *consumerQuota) maxRate(from, to sim.Time) (rate float64, isQuota bool) 
 	if rate = min(q.readLimits.minRate(from, to), q.forwardingLimits.minRate(from, to), q.linkLimits.minRate(from, to)); q.allowance == nil {
 		return rate, false
 	}
-	allowed := q.allowance.minAllowedRate(q.streams, from, to)
+	allowed := q.allowance.MinAllowedRate(q.streams, from, to)
 	return min(rate, allowed), allowed <= rate
 }
 
@@ -66,7 +67,7 @@ func (q *consumerQuota) beginStep(g *consumerGroup, next sim.Time) {
 	}
 	window := time.Duration(0)
 	if isQuota {
-		window = q.allowance.burstWindow
+		window = q.allowance.BurstWindow()
 	}
 	if q.lastLaggingStepEnd < g.now || g.now == 0 { // No member lagged before this step, so derive the burst credit from recent arrivals.
 		q.burstCreditRecords = window.Seconds() * maxRate

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/retry"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -22,12 +23,12 @@ func canSimulateSeeks(g *scenario.Group, failures float64, partitions int, run t
 		return false
 	}
 	attemptTime := max(g.Processing.Time, negligibleWait)
-	s := newRetrySchedule(f, f.Lasts, attemptTime)
-	period := s.duration.Seconds() / s.retries
-	if s.duration == scenario.Forever {
+	s := retry.NewSchedule(f, f.Lasts, attemptTime)
+	period := s.Duration.Seconds() / s.Retries
+	if s.Duration == scenario.Forever {
 		period = (f.Pauses[len(f.Pauses)-1] + attemptTime).Seconds()
 	}
-	seeks := min(failures*s.duration.Seconds(), float64(g.MaxMembers())*run.Seconds()) / period
+	seeks := min(failures*s.Duration.Seconds(), float64(g.MaxMembers())*run.Seconds()) / period
 	return seeks*float64(partitions)*max(1, float64(partitions)/float64(max(1, g.Members))) <= maxSeekWork
 }
 

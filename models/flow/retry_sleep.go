@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/retry"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -152,11 +153,11 @@ func (g *consumerGroup) beginSleep(member int32, r failedRecord) {
 	g.beginRetries(q, at, &schedule)
 	m.pollEnd, q.sleep = q.retryEnd, retrySleep{record: r, seeksBack: seeksBack, missedPollAt: sim.Never}
 	if q.retryEnd <= g.timeline.runEnd {
-		q.sleep.outcome = schedule.outcome
+		q.sleep.outcome = schedule.Outcome
 	}
-	from, length := at, min(schedule.duration, q.retryEnd.Sub(at))
+	from, length := at, min(schedule.Duration, q.retryEnd.Sub(at))
 	if f.policy.Backoff == scenario.SleepBetweenPolls {
-		from, length = at.Add(schedule.longestBackoffStart), schedule.longestBackoff
+		from, length = at.Add(schedule.LongestBackoffStart), schedule.LongestBackoff
 	}
 	if length >= g.spec.Config.MaxPollInterval {
 		q.sleep.missedPollAt, q.sleep.nextPollAt = from, from.Add(length)
@@ -166,20 +167,20 @@ func (g *consumerGroup) beginSleep(member int32, r failedRecord) {
 // scheduleAfterAttempt returns the retries that follow an attempt within the same poll, and whether
 // the consumer then seeks back for a further attempt. elapsed is the time since the record first
 // failed.
-func (f *failingRecords) scheduleAfterAttempt(attempts int, elapsed time.Duration) (s retrySchedule, seeksBack bool) {
+func (f *failingRecords) scheduleAfterAttempt(attempts int, elapsed time.Duration) (s retry.Schedule, seeksBack bool) {
 	backoffs := f.policy.Pauses
 	switch {
 	case elapsed > 0 && elapsed >= f.policy.Lasts:
-		return retrySchedule{}, false
-	case f.blocking.seeksBack && attempts > len(backoffs) && givesUp(f.policy.Last):
-		return retrySchedule{outcome: f.policy.Last}, false
+		return retry.Schedule{}, false
+	case f.blocking.seeksBack && attempts > len(backoffs) && retry.GivesUp(f.policy.Last):
+		return retry.Schedule{Outcome: f.policy.Last}, false
 	case f.blocking.seeksBack:
 		backoff := backoffs[min(attempts, len(backoffs))-1]
-		return retrySchedule{duration: backoff, longestBackoff: backoff}, true
+		return retry.Schedule{Duration: backoff, LongestBackoff: backoff}, true
 	case elapsed == 0 || f.policy.Lasts == scenario.Forever:
 		return f.schedule, false
 	}
-	return newRetrySchedule(f.policy, f.policy.Lasts-elapsed, f.attemptTime), false
+	return retry.NewSchedule(f.policy, f.policy.Lasts-elapsed, f.attemptTime), false
 }
 
 // assignFailedRecord returns the partition of the failing record in a member's poll. It draws one if

@@ -37,8 +37,8 @@ func (p *precomputedScenario) quotaPublishLimit(service int) timelapse.PublishLi
 		return p.publishLimitAt(service, 0)
 	}
 	loadEnd, _ := p.loadAndRunEnd()
-	l := p.publishLimitAt(service, quota.minAllowedRate(p.streams, 0, loadEnd))
-	l.BurstSeconds += quota.burstWindow.Seconds()
+	l := p.publishLimitAt(service, quota.MinAllowedRate(p.streams, 0, loadEnd))
+	l.BurstSeconds += quota.BurstWindow().Seconds()
 	return l
 }
 

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
-	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -59,16 +59,6 @@ func (s *shareGroup) addResults(out *tally.Group) {
 	}
 }
 
-// groupRetrySchedule returns the schedule of a record that fails because of a group's
-// processing.failures. A share group archives the record after its last delivery.
-func groupRetrySchedule(g *scenario.Group, attemptTime time.Duration) retrySchedule {
-	s := newRetrySchedule(g.Processing.Failing, g.Processing.Failing.Lasts, attemptTime)
-	if retries := float64(g.Config.Share.DeliveryLimit - 1); g.IsShareGroup() && (s.retries > retries || s.duration == scenario.Forever) {
-		return retrySchedule{retries: retries, duration: timespan.Scale(attemptTime, retries), outcome: scenario.SkipRecord}
-	}
-	return s
-}
-
 // shareGroupApproximations lists the limitations of the simulation of share groups.
 func (p *precomputedScenario) shareGroupApproximations(c *conditions) []approximation {
 	has := func(matches func(g *scenario.Group) bool) bool {
@@ -87,7 +77,7 @@ func (p *precomputedScenario) shareGroupApproximations(c *conditions) []approxim
 			reason: "The peak lag of an autoscaled share group with long jobs comes from a short sample.",
 		},
 		{
-			applies: hasShareGroup && slices.ContainsFunc(p.spec.Faults, func(f scenario.Fault) bool { return isPartitionFault(&f) }),
+			applies: hasShareGroup && slices.ContainsFunc(p.spec.Faults, func(f scenario.Fault) bool { return classify.IsPartitionFault(&f) }),
 			metrics: []string{"records.duplicated.consumed"}, bias: result.TooHigh, factor: 30,
 			reason: "The records whose locks expire during a network partition are only estimated.",
 		},

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/quota"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
@@ -38,7 +39,7 @@ type synchronousInput struct {
 	latency           *stats.Sketch   // acknowledgement latency at full speed
 	secondsPerRecord  float64         // its mean
 	degradedLatencies []degradedLatency
-	quota             producerQuota
+	quota             quota.Budget
 	limits            []writeLimit      // each for the whole producer
 	acceptedRates     []*workload.Curve // the most that the brokers accept, for each cluster in which a backlog would form
 	stalls            []blockingStall
@@ -105,7 +106,7 @@ func (sm *simulation) simulateSynchronousProducers() (all []*synchronousProducer
 		if in.latency.Count() > 0 {
 			in.secondsPerRecord = time.Duration(in.latency.Mean()).Seconds() + sm.linkSecondsPerAck(in.spec)
 		}
-		in.quota = producerQuota{allowance: w.quota, streams: sm.precomputedScenario.streams}
+		in.quota = quota.NewBudget(w.quota, sm.precomputedScenario.streams)
 		in.stalls, in.limits, in.crashes, in.degradedLatencies = sm.takeStallsOf(i), sm.takeLimitsOf(i), sm.crashesOf(i), sm.degradedLatenciesOf(i)
 		if e := w.crashEffects; e != nil {
 			in.unsentRecords = e.generatedRate.Integral(sim.Never) - e.survivingRate.Integral(sim.Never)
@@ -337,7 +338,7 @@ func (sp *synchronousProducer) runStep(step timespan.Span) {
 		latency = max(latency, sp.degradedLatencies[degraded].secondsPerRecord)
 	}
 	wanted, fullSpeed := sp.dueRecords+demand*active/instances, active*seconds/latency
-	records := min(wanted, fullSpeed, sp.quota.beginStep(step), sp.maxAcceptedRecords(step))
+	records := min(wanted, fullSpeed, sp.quota.BeginStep(step), sp.maxAcceptedRecords(step))
 	busy := &sp.slowedDown
 	if records == wanted || step.From < sp.warmupEnd || degraded >= 0 { // Their latency comes from the baseline or the degraded cluster.
 		busy = new(busyInstances)
@@ -348,7 +349,7 @@ func (sp *synchronousProducer) runStep(step timespan.Span) {
 	records, active = records*activeShare, active*activeShare
 	busy.records, busy.instanceSeconds = busy.records+records, busy.instanceSeconds+float64(active*seconds)
 	sp.dueRecords, sp.blockedRecords = max(0, sp.dueRecords+demand*active/instances-records), sp.blockedRecords+float64(demand*(1-active/instances))
-	if sp.quota.endStep(step, records) {
+	if sp.quota.EndStep(step, records) {
 		sp.outcome.throttledTime += step.To.Sub(step.From)
 	}
 	sp.rate.Add(step, records+sp.resentRecords)

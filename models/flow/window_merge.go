@@ -6,10 +6,10 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/windows"
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -34,21 +34,12 @@ type overtakenSpan struct {
 // newPartitionMerger returns nil unless a group merges partitions on the way to a group with windows.
 func (p *precomputedScenario) newPartitionMerger(g *consumerGroup) *partitionMerger {
 	const maxSpans, finestResolution = 1 << 14, 100 * time.Millisecond
-	if !p.mergesPartitionsForWindows(g.spec) {
+	if !classify.MergesPartitionsForWindows(p.spec, g.spec) {
 		return nil
 	}
 	return &partitionMerger{
 		newestByOutput: make([]sim.Time, p.spec.Topics[*g.spec.Forward].Partitions), resolution: sim.Time(max(finestResolution, p.spec.Duration/maxSpans)),
 	}
-}
-
-// mergesPartitionsForWindows reports whether a group forwards several input partitions to one output
-// partition, and its records reach a group with windows.
-func (p *precomputedScenario) mergesPartitionsForWindows(g *scenario.Group) bool {
-	return g.Forward != nil && (len(g.Topics) > 1 || p.spec.Topics[g.Topics[0]].Partitions > p.spec.Topics[*g.Forward].Partitions) &&
-		p.hasGroup(func(w *scenario.Group) bool {
-			return w.Windows != nil && slices.Contains(p.spec.TopicsReaching(w), *g.Forward)
-		})
 }
 
 func (pm *partitionMerger) newest(x *groupPartition) *sim.Time {

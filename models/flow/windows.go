@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -405,7 +406,7 @@ func (p *precomputedScenario) windowApproximations() []approximation {
 				"which makes too many records late if sending a buffer takes seconds.",
 		},
 		{
-			applies: p.hasGroup(p.mergesPartitionsForWindows), metrics: wrong,
+			applies: p.hasGroup(func(g *scenario.Group) bool { return classify.MergesPartitionsForWindows(p.spec, g) }), metrics: wrong,
 			reason: "A forwarding group writes several input partitions to one output partition. Which records are late then depends on " +
 				"the order in which it reads its backlog, which the model only estimates.",
 		},

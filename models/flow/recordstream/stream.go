@@ -189,3 +189,13 @@ func (s *Stream) TimeAtRecordCount(partition int, records float64) sim.Time {
 	}
 	return low
 }
+
+// Indexes returns the indexes of the streams that match.
+func Indexes(streams []Stream, matches func(*Stream) bool) (found []int) {
+	for i := range streams {
+		if matches(&streams[i]) {
+			found = append(found, i)
+		}
+	}
+	return found
+}

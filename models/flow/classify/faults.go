@@ -1,0 +1,46 @@
+package classify
+
+import (
+	"slices"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// IsBrokerFault reports whether a fault of this kind takes brokers down.
+func IsBrokerFault(kind scenario.FaultKind) bool {
+	switch kind { //nolint:exhaustive // other faults affect clients, controllers or networks
+	case scenario.BrokerCrash, scenario.BrokerStop, scenario.BrokerPause, scenario.MachineLoss,
+		scenario.DiskLoss, scenario.RackLoss, scenario.RollingRestart, scenario.ReplaceBroker:
+		return true
+	}
+	return false
+}
+
+// StopsBrokers reports whether a fault takes brokers down, rather than the members of a group.
+func StopsBrokers(f *scenario.Fault) bool {
+	return IsBrokerFault(f.Kind) && f.Target.Kind != scenario.TargetGroupMember
+}
+
+// IsControllerFault reports whether a fault stops one controller.
+func IsControllerFault(f *scenario.Fault) bool {
+	return f.Kind.Traits().StopsTarget && (f.Target.Kind == scenario.TargetController || f.Target.Kind == scenario.TargetActiveController)
+}
+
+// IsPartitionFault reports whether a fault lets no packets through between two sets of nodes.
+func IsPartitionFault(f *scenario.Fault) bool {
+	return f.Kind == scenario.NetworkPartition || f.Kind == scenario.NetworkLoss && f.Loss >= 1
+}
+
+// IsDegradation reports whether a fault slows down a network, a disk or a CPU without stopping it.
+func IsDegradation(f *scenario.Fault) bool {
+	return f.Kind == scenario.NetworkDelay || f.Kind == scenario.NetworkLoss && f.Loss < 1 || f.Kind == scenario.SlowDisk || f.Kind == scenario.SlowCPU
+}
+
+// NeedsQuorumHistory reports whether a scenario has a fault whose impact depends on which controller
+// is active, or that stops controllers without stopping brokers.
+func NeedsQuorumHistory(spec *scenario.Spec) bool {
+	return slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool {
+		hitsNoBroker := f.Kind == scenario.RackLoss && !slices.Contains(spec.Clusters[f.Target.Cluster].Racks(), f.Target.Rack)
+		return hitsNoBroker || IsPartitionFault(&f) || IsControllerFault(&f)
+	})
+}

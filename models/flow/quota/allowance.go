@@ -1,0 +1,71 @@
+package quota
+
+import (
+	"math"
+	"slices"
+	"sort"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// A Allowance determines how many records per second quotas let a client write or read.
+type Allowance struct {
+	usages                  []usage
+	competingUsages         [][]usage             // for each entry of usages: other clients that share the quota
+	saturatedPeriodsByQuota [][]unusedQuotaPeriod // for each entry of usages: periods in which the quota is saturated, sorted by time
+	// burstWindow is how many seconds' worth of unused quota a client can spend in a burst. A
+	// broker lets a client use the budget of all quota windows at once, and then throttles it until
+	// that burst has left the windows. On average, the client can therefore exceed its quota by
+	// half the total length of the windows.
+	burstWindow time.Duration
+}
+
+// An unusedQuotaPeriod holds the fraction of a shared quota that other clients leave unused while
+// the quota is saturated. The other clients are assumed to transfer all their records of that
+// period, although with a delay.
+type unusedQuotaPeriod struct {
+	timespan.Span
+	unusedFraction float64
+}
+
+// MinAllowedRate returns the records per second that the client is allowed throughout a period.
+// This is the share that competitors leave unused, but at least an equal share of the quota.
+func (a *Allowance) MinAllowedRate(streams []recordstream.Stream, from, to sim.Time) float64 {
+	least := math.Inf(1)
+	for k := range a.usages {
+		left := 1.0
+		for _, competitor := range a.competingUsages[k] {
+			for _, i := range competitor.streamIndexes {
+				left -= streams[i].PeakRate(from, to) / competitor.maxRecordsPerSecond
+			}
+		}
+		saturated := a.saturatedPeriodsByQuota[k]
+		if at := sort.Search(len(saturated), func(i int) bool { return saturated[i].To > from }); at < len(saturated) && saturated[at].From < to {
+			if x := saturated[at]; x.From <= from && to <= x.To {
+				left = x.unusedFraction
+			} else {
+				left = min(left, x.unusedFraction)
+			}
+		}
+		least = min(least, a.usages[k].maxRecordsPerSecond*max(left, 1/float64(1+len(a.competingUsages[k]))))
+	}
+	return least
+}
+
+// BurstWindow returns how many seconds' worth of unused quota the client can spend in a burst.
+func (a *Allowance) BurstWindow() time.Duration { return a.burstWindow }
+
+// IsNearLimit reports whether the client's peak rate is more than half of what one of its quotas allows.
+// It reports false for a nil Allowance.
+func (a *Allowance) IsNearLimit(streams []recordstream.Stream) bool {
+	return a != nil && slices.ContainsFunc(a.usages, func(c usage) bool {
+		peak := 0.0
+		for _, i := range c.streamIndexes {
+			peak += streams[i].PeakRate(0, streams[i].RateCurve().End())
+		}
+		return peak > c.maxRecordsPerSecond/2
+	})
+}
