@@ -227,7 +227,7 @@ func (sm *simulation) peakPartitionRate(topic int) unit.Rate {
 		s := &sm.streams[i]
 		peak := s.PeakRate(0, s.RateCurve().End())
 		if b := sm.producers[s.ProducerIndex].backlog; b != nil {
-			peak = min(peak, s.FractionOfProducerRate*float64(b.offeredRate.MaxRate(0, b.offeredRate.End())))
+			peak = min(peak, s.FractionOfProducerRate*float64(b.OfferedRate.MaxRate(0, b.OfferedRate.End())))
 		}
 		sum += peak
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/classify"
+	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -224,14 +225,14 @@ func (sm *simulation) applyDegradedWrites(x *degradedPeriod) {
 		offset := offsetByStream[i]
 		for _, l := range x.atPeakLoad.Writers[w].Limits {
 			fraction := l.RecordFraction * x.streamSharesByWriter[w]
-			limit := writeLimit{Span: x.Span, streamIndex: i, recordFraction: fraction, maxRecordsPerSecond: l.RecordsPerSecond, fractionOffset: offset, slowsFetches: slowsFetches}
-			limit.hasSampledAckGap = l.RecordsPerSecond > 0 // Without any acknowledgement, the gap outlasts the sample.
+			limit := sendqueue.Limit{Span: x.Span, StreamIndex: i, RecordFraction: fraction, MaxRecordsPerSecond: l.RecordsPerSecond, FractionOffset: offset, SlowsFetches: slowsFetches}
+			limit.HasSampledAckGap = l.RecordsPerSecond > 0 // Without any acknowledgement, the gap outlasts the sample.
 			if x.saturation != nil && x.saturation.IsComplete {
-				limit.hasSampledAckGap, limit.hasSampledStalls = true, true
+				limit.HasSampledAckGap, limit.HasSampledStalls = true, true
 			}
 			sm.writeLimits = append(sm.writeLimits, limit)
-			limit.Span, limit.maxRecordsPerSecond, limit.slowsFetches = timespan.Span{From: x.To, To: x.To.Add(recoveryLimitDuration)}, l.RecoveryRecordsPerSecond, false
-			if limit.maxRecordsPerSecond > fraction*sm.streams[i].PeakRate(limit.From, limit.To) { // A lower rate is noise, or an overload that simulateOverload covers.
+			limit.Span, limit.MaxRecordsPerSecond, limit.SlowsFetches = timespan.Span{From: x.To, To: x.To.Add(recoveryLimitDuration)}, l.RecoveryRecordsPerSecond, false
+			if limit.MaxRecordsPerSecond > fraction*sm.streams[i].PeakRate(limit.From, limit.To) { // A lower rate is noise, or an overload that simulateOverload covers.
 				sm.writeLimits = append(sm.writeLimits, limit)
 			}
 			offset += fraction

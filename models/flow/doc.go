@@ -82,7 +82,7 @@
 // quota_producer.go applies that limit to producers before any replication begins, and
 // quota_consumer.go applies it to groups step by step.
 //
-// A writeLimit caps the rate at which brokers accept a stream. producer_backlog.go simulates the
+// A Limit caps the rate at which brokers accept a stream. producer_backlog.go simulates the
 // records that queue in producers under write limits and quotas, and group_rate_limit.go slows down
 // the groups that forward or read a limited stream. overload.go derives write limits from the
 // capacity of the brokers (broker_capacity.go), which overload_shares.go divides among producers.

@@ -1,12 +1,12 @@
 package flow
 
 import (
-	"cmp"
 	"math"
 	"slices"
 	"sort"
 
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -43,32 +43,10 @@ func (sm *simulation) applyGroupRateLimits(group int, g *consumerGroup) {
 	g.quota.forwardingLimits = sm.combineStreamLimits(sm.writeLimits, recordstream.Indexes(sm.precomputedScenario.streams, func(s *recordstream.Stream) bool { return s.ForwardingGroupIndex == group }))
 }
 
-// combineStreamLimits returns the limits on the total rate of the given record streams. The slowest
-// lane of a stream holds up the others. A stream without a limit counts at its own peak rate.
-func (sm *simulation) combineStreamLimits(limits []writeLimit, streams []int) (list groupRateLimits) {
-	var b producerBacklog
-	for _, i := range streams {
-		b.streams = append(b.streams, backlogStream{index: i})
-	}
-	b.futureLimits = slices.DeleteFunc(slices.Clone(limits), func(l writeLimit) bool { return !slices.Contains(streams, l.streamIndex) })
-	slices.SortStableFunc(b.futureLimits, func(x, y writeLimit) int { return cmp.Compare(x.From, y.From) })
-	for b.now != sim.Never {
-		next, total, isLimited := b.updateLimits(nil, false), 0.0, false
-		for k := range b.streams {
-			rate := math.Inf(1)
-			for _, l := range b.streams[k].lanes {
-				rate = min(rate, l.maxRate/l.width)
-			}
-			if math.IsInf(rate, 1) {
-				total += sm.streams[streams[k]].PeakRate(b.now, next)
-			} else {
-				total, isLimited = total+rate, true
-			}
-		}
-		if isLimited {
-			list = append(list, groupRateLimit{timespan.Span{From: b.now, To: next}, max(minGroupRate, total)})
-		}
-		b.now = next
+// combineStreamLimits returns the limits on the total rate of the given record streams.
+func (sm *simulation) combineStreamLimits(limits []sendqueue.Limit, streams []int) (list groupRateLimits) {
+	for period, rate := range sendqueue.TotalLimits(limits, sm.streams, streams) {
+		list = append(list, groupRateLimit{period, max(minGroupRate, rate)})
 	}
 	return list
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -30,9 +31,9 @@ func (sm *simulation) limitRemoteProducers() {
 		for _, l := range sm.sharesByLeader(s) {
 			bytes, _ := sm.spec.ProducerConnectionThroughput(p, p.Location, cluster, l.partitions*len(p.TopicIndexes()))
 			for _, x := range sm.periodsAtLocation(p) {
-				sm.writeLimits = append(sm.writeLimits, writeLimit{
-					Span: x, streamIndex: i, recordFraction: l.recordFraction, fractionOffset: offset,
-					maxRecordsPerSecond: s.FractionOfProducerRate * float64(p.Instances) * bytes / float64(s.MeanRecordBytes),
+				sm.writeLimits = append(sm.writeLimits, sendqueue.Limit{
+					Span: x, StreamIndex: i, RecordFraction: l.recordFraction, FractionOffset: offset,
+					MaxRecordsPerSecond: s.FractionOfProducerRate * float64(p.Instances) * bytes / float64(s.MeanRecordBytes),
 				})
 			}
 			offset += l.recordFraction

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/sim"
@@ -17,7 +18,7 @@ import (
 type overloadSimulator struct {
 	sm           *simulation
 	resources    brokerResources
-	backlogs     []*producerBacklog // by producer client
+	backlogs     []*sendqueue.Queue // by producer client
 	writers      []overloadWriter   // by record stream
 	lanes        []*leaderLane
 	longestDelay time.Duration // longest time that a record waited in a producer in the previous period
@@ -25,7 +26,7 @@ type overloadSimulator struct {
 
 // An overloadWriter is the writer of one record stream: a producer client or a forwarding group.
 type overloadWriter struct {
-	queue           *backlogStream // nil if a group forwards the records
+	queue           *sendqueue.Stream // nil if a group forwards the records
 	lanes           []*leaderLane
 	ledFraction     float64 // fraction of the records whose partitions have a leader
 	instances       float64
@@ -68,14 +69,14 @@ func (sm *simulation) findOverloadIntervals() (intervals []timespan.Span) {
 }
 
 // simulateOverload advances the backlogs of all producer clients under the brokers' capacity.
-func (sm *simulation) simulateOverload(intervals []timespan.Span, backlogs []*producerBacklog) {
+func (sm *simulation) simulateOverload(intervals []timespan.Span, backlogs []*sendqueue.Queue) {
 	o := &overloadSimulator{sm: sm, resources: sm.newBrokerResources(), backlogs: backlogs, writers: make([]overloadWriter, len(sm.streams))}
 	var rateChanges []sim.Time
-	for _, b := range backlogs {
-		rateChanges = append(rateChanges, b.rateChanges...)
-		for k := range b.streams {
-			s := &b.streams[k]
-			o.writers[s.index] = overloadWriter{queue: s, instances: float64(b.spec.Instances), isAdaptive: s.isAdaptive}
+	for client, b := range backlogs {
+		rateChanges = append(rateChanges, b.RateChanges()...)
+		for k := range b.Streams() {
+			s := &b.Streams()[k]
+			o.writers[s.Index()] = overloadWriter{queue: s, instances: float64(sm.producers[client].spec.Instances), isAdaptive: s.IsAdaptive()}
 		}
 	}
 	for i := range sm.streams {
@@ -113,7 +114,7 @@ func (o *overloadSimulator) periodLength() time.Duration {
 	for _, l := range o.lanes {
 		uses += len(l.uses)
 	}
-	return max(time.Second, o.sm.spec.Duration/time.Duration(min(minBacklogSteps, max(loadSamplesPerRun, maxOverloadWork/uses))))
+	return max(time.Second, o.sm.spec.Duration/time.Duration(min(sendqueue.MinSteps, max(loadSamplesPerRun, maxOverloadWork/uses))))
 }
 
 func (o *overloadSimulator) hasBacklog() bool {
@@ -143,7 +144,7 @@ func (o *overloadSimulator) runPeriod(x timespan.Span) {
 			r.overloadedAt, isContended = min(r.overloadedAt, x.From), true
 		}
 	}
-	limits := make([][]writeLimit, len(o.backlogs))
+	limits := make([][]sendqueue.Limit, len(o.backlogs))
 	if isContended {
 		o.allocateCapacity()
 		for i := range o.writers {
@@ -155,7 +156,7 @@ func (o *overloadSimulator) runPeriod(x timespan.Span) {
 		}
 	}
 	for client, b := range o.backlogs {
-		b.advanceTo(x.To, limits[client])
+		b.AdvanceTo(x.To, limits[client])
 	}
 	o.chargeAcceptedRecords(seconds)
 	o.limitReads(x)
@@ -173,26 +174,17 @@ func (o *overloadSimulator) setDemand(i int, x timespan.Span) {
 		w.offered = max(0, s.RecordsBetween(x.From, x.To)/seconds+w.surplus)
 	} else {
 		b := o.backlogs[s.ProducerClientIndex]
-		w.offered, unassigned = w.queue.offered.RecordsBetween(x.From, x.To)/seconds, b.blockedRecords*w.queue.share
-		w.hasFullBuffer, allowed = b.isFull, b.quota.MaxRate(x)*s.FractionOfProducerRate
+		w.offered, unassigned = w.queue.OfferedRecords(x)/seconds, b.BlockedRecords(w.queue)
+		w.hasFullBuffer, allowed = b.IsFull(), b.QuotaRate(x)*s.FractionOfProducerRate
 	}
 	w.demand, w.isLimited = w.ledFraction*min(allowed, w.offered+w.heldRecords/seconds), false
 	for _, l := range w.lanes {
 		l.rate, l.demand = l.width*min(allowed, w.offered), math.Inf(1)
 		l.addLoad(l.rate)
 		if !w.isAdaptive {
-			l.demand = float64(l.width*(w.offered+unassigned/seconds)) + w.queue.queuedIn(l.start, l.width)/seconds
+			l.demand = float64(l.width*(w.offered+unassigned/seconds)) + w.queue.QueuedIn(l.start, l.width)/seconds
 		}
 	}
-}
-
-// queuedIn returns how many records are queued for a part of the stream. s may be nil.
-func (s *backlogStream) queuedIn(start, width float64) float64 {
-	part := writeLane{start: start, width: width}
-	for i := 0; s != nil && i < len(s.lanes); i++ {
-		part.inherit(&s.lanes[i])
-	}
-	return part.queued
 }
 
 // maxRate returns how many records per second the lane may write. This is its allocation, raised
@@ -207,13 +199,13 @@ func (l *leaderLane) maxRate() float64 {
 // appendWriteLimits appends the limits of stream i for a period. A producer that gets all that it
 // wants from a saturated broker has no rate limit, but its requests wait for one round of the
 // others.
-func (o *overloadSimulator) appendWriteLimits(limits []writeLimit, i int, x timespan.Span) []writeLimit {
+func (o *overloadSimulator) appendWriteLimits(limits []sendqueue.Limit, i int, x timespan.Span) []sendqueue.Limit {
 	w := &o.writers[i]
 	for _, l := range w.lanes {
-		limit := writeLimit{Span: x, streamIndex: i, fractionOffset: l.start, recordFraction: l.width, maxRecordsPerSecond: math.Inf(1), slowsFetches: l.outboundLink.isSaturated()}
+		limit := sendqueue.Limit{Span: x, StreamIndex: i, FractionOffset: l.start, RecordFraction: l.width, MaxRecordsPerSecond: math.Inf(1), SlowsFetches: l.outboundLink.isSaturated()}
 		if w.isLimited || w.heldRecords > 0 {
-			limit.maxRecordsPerSecond = l.maxRate()
-		} else if limit.brokerDelay = min(o.longestDelay, l.roundDuration()); limit.brokerDelay == 0 {
+			limit.MaxRecordsPerSecond = l.maxRate()
+		} else if limit.BrokerDelay = min(o.longestDelay, l.roundDuration()); limit.BrokerDelay == 0 {
 			continue
 		}
 		limits = append(limits, limit)
@@ -242,7 +234,7 @@ func (o *overloadSimulator) limitForwarding(i int, x timespan.Span) {
 	for _, l := range w.lanes {
 		rate = min(rate, l.maxRate()/l.width)
 	}
-	o.sm.writeLimits = append(o.sm.writeLimits, writeLimit{Span: x, streamIndex: i, recordFraction: 1, maxRecordsPerSecond: rate})
+	o.sm.writeLimits = append(o.sm.writeLimits, sendqueue.Limit{Span: x, StreamIndex: i, RecordFraction: 1, MaxRecordsPerSecond: rate})
 	accepted := min(rate, w.offered+w.heldRecords/seconds)
 	w.heldRecords, w.surplus, w.hasFullBuffer = max(0, w.heldRecords+float64((w.offered-rate)*seconds)), w.surplus+accepted-w.offered, rate < w.offered+w.heldRecords/seconds
 	for _, l := range w.lanes {
@@ -260,14 +252,11 @@ func (o *overloadSimulator) chargeAcceptedRecords(seconds float64) {
 	for i := range o.writers {
 		w, scale := &o.writers[i], 1.0
 		if s := w.queue; s != nil {
-			accepted := s.acceptedSinceCharge / seconds
-			w.heldRecords, w.surplus, s.acceptedSinceCharge = s.queuedRecords()+float64(o.backlogs[o.sm.streams[i].ProducerClientIndex].blockedRecords*s.share), accepted-w.offered, 0
+			accepted := s.TakeAccepted() / seconds
+			blocked := o.backlogs[o.sm.streams[i].ProducerClientIndex].BlockedRecords(s)
+			w.heldRecords, w.surplus = s.QueuedRecords()+blocked, accepted-w.offered
 			scale = min(1, accepted*w.ledFraction/max(w.allocatedRate(), backlog.Epsilon))
-			for k := range s.lanes {
-				if s.lanes[k].queued > 0 {
-					o.longestDelay = max(o.longestDelay, s.lanes[k].delay)
-				}
-			}
+			o.longestDelay = max(o.longestDelay, s.OldestRecordAge())
 		}
 		for _, l := range w.lanes {
 			l.rate *= scale
@@ -291,7 +280,7 @@ func (o *overloadSimulator) limitReads(x timespan.Span) {
 			w.readRate = factor * rate / w.ledFraction
 		}
 		if isLimited && w.readRate > 0 {
-			o.sm.readLimits = append(o.sm.readLimits, writeLimit{Span: x, streamIndex: i, recordFraction: 1, maxRecordsPerSecond: w.readRate})
+			o.sm.readLimits = append(o.sm.readLimits, sendqueue.Limit{Span: x, StreamIndex: i, RecordFraction: 1, MaxRecordsPerSecond: w.readRate})
 		}
 	}
 }

@@ -64,7 +64,7 @@ func (sm *simulation) countOversizedRecords() {
 		}
 		w := &sm.producers[s.ProducerIndex]
 		w.oversizedStreams = append(w.oversizedStreams, s)
-		w.outcomesOfTopic(sm.producerTopicOf(s)).expired += reported
+		w.outcomesOfTopic(sm.producerTopicOf(s)).Expired += reported
 		sm.lossesOf(s).lostUnconfirmed += total - reported
 	}
 	for i := range sm.producers {

@@ -153,7 +153,7 @@ func (s *sceneRecorder) recordProducerCrashes(out *playback.Producer, ps *produc
 func (ps *producerState) unacceptedRecords(now sim.Time) (records float64) {
 	for _, c := range append([]*producerState{ps}, ps.limitedClients...) {
 		if c.backlog != nil {
-			records += c.backlog.offeredRate.Integral(now) - c.rateCurve.Integral(now)
+			records += c.backlog.OfferedRate.Integral(now) - c.rateCurve.Integral(now)
 		}
 	}
 	return records

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/quota"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/result/tally"
@@ -23,14 +24,14 @@ type producerState struct {
 	clusterIndex     int
 	rateCurve        *workload.Curve        // the rate that the brokers accept under quotas and write limits
 	quota            *quota.Allowance       // nil if the producer has no quota
-	backlog          *backlogOutcome        // effect of quotas and write limits; nil if they never delay a record
+	backlog          *sendqueue.Outcome     // effect of quotas and write limits; nil if they never delay a record
 	forwardedSources []*recordstream.Stream // the records that a forwarding group consumes and rewrites; nil for a regular producer
 	crashEffects     *crashEffects          // nil if no instance crashes
 	oversizedStreams []*recordstream.Stream // the record streams in which some records are too large
 	limitedClients   []*producerState       // the merged clients for other clusters that had a backlog
 	writeStalls      []writeStall
 	recordCounts     tally.RecordCounts
-	outcomesByTopic  []clientOutcomes // indexed like spec.TopicIndexes; nil until a topic has an outcome
+	outcomesByTopic  []sendqueue.TopicOutcome // indexed like spec.TopicIndexes; nil until a topic has an outcome
 	latency          stats.Sketch
 	delayedRecords   float64         // number of delayed records that the latency sketch already includes
 	dropPeriods      []timespan.Span // periods in which the producer drops new records
@@ -118,14 +119,14 @@ func (ps *producerState) computeStalledRecordOutcomes(warmupEnd, loadEnd, last s
 			}
 			n, expired := x.recordFraction*ps.offeredRecords(x.From, x.stallsNewRecordsUntil), ps.expiredRecords(&x, drops)
 			lost += expired
-			ps.attributeToTopics(&x, clientOutcomes{expired: expired})
+			ps.attributeToTopics(&x, sendqueue.TopicOutcome{Expired: expired})
 			measuredFrom := max(x.From, min(warmupEnd, x.stallsNewRecordsUntil))
 			unmeasured := float64(x.recordFraction * ps.offeredRecords(x.From, measuredFrom))
 			ps.delayedRecords += n - unmeasured
 			if endless {
 				pending := max(0, n-ps.droppedDuring(&x)-expired)
 				left += pending
-				ps.attributeToTopics(&x, clientOutcomes{pending: pending})
+				ps.attributeToTopics(&x, sendqueue.TopicOutcome{Pending: pending})
 				continue
 			}
 			if ps.crashEffects.hasCrashAt(x.To) { // The records are never acknowledged, so they have no latency.

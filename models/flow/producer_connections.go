@@ -6,6 +6,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -96,7 +97,7 @@ func (sm *simulation) applyMaxThroughput(p *scenario.Producer) {
 	for i := range sm.streams {
 		if s := &sm.streams[i]; s.ForwardingGroupIndex == noIndex && &sm.spec.Producers[s.ProducerIndex] == p {
 			limit := s.FractionOfProducerRate * maxProducerThroughput(sm.spec, p) / float64(s.MeanRecordBytes)
-			sm.writeLimits = append(sm.writeLimits, writeLimit{Span: timespan.Span{From: 0, To: last + 1}, streamIndex: i, recordFraction: 1, maxRecordsPerSecond: limit})
+			sm.writeLimits = append(sm.writeLimits, sendqueue.Limit{Span: timespan.Span{From: 0, To: last + 1}, StreamIndex: i, RecordFraction: 1, MaxRecordsPerSecond: limit})
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/models/zones"
@@ -155,7 +156,7 @@ func (sm *simulation) applyProducerCrashes() {
 			w.rateCurve, w.backlog, w.crashEffects = surviving, nil, &crashEffects{crashes: crashes, generatedRate: generated, survivingRate: surviving}
 			if w.quota != nil && spec.Arrivals != scenario.SendAfterAck {
 				b := sm.newClientBacklog(client)
-				b.advanceTo(last, nil)
+				b.AdvanceTo(last, nil)
 				sm.applyBacklog(client, b)
 			}
 		}
@@ -343,7 +344,7 @@ func (ps *producerState) countStalledCrashLosses(ended []writeStall) {
 			records += float64(x.recordFraction * ps.offeredRecords(admitted.From, admitted.To))
 		}
 		ps.crashEffects.stalledLosses = append(ps.crashEffects.stalledLosses, stalledLoss{x.To, max(0, records)})
-		ps.attributeToTopics(&x, clientOutcomes{crashed: max(0, records)})
+		ps.attributeToTopics(&x, sendqueue.TopicOutcome{Crashed: max(0, records)})
 	}
 }
 
@@ -368,24 +369,9 @@ func (ps *producerState) recordsLostToCrashes() float64 {
 	}
 	records := e.generatedRate.Integral(sim.Never) - e.survivingRate.Integral(sim.Never) + e.stalledRecordsLostBy(sim.Never)
 	if ps.backlog != nil {
-		records += ps.backlog.crashedRecords
+		records += ps.backlog.CrashedRecords
 	}
 	return records
-}
-
-// dropCrashedRecords removes the records that instances hold in the backlog when they crash.
-func (b *producerBacklog) dropCrashedRecords() {
-	for ; len(b.futureCrashes) > 0 && b.futureCrashes[0].From <= b.now; b.futureCrashes = b.futureCrashes[1:] {
-		part := b.futureCrashes[0].runningFraction
-		b.outcome.crashedRecords += float64(part * b.heldRecords())
-		b.blockedRecords *= 1 - part
-		for k := range b.streams {
-			b.streams[k].outcomes.crashed += float64(part * b.streams[k].queuedRecords())
-			for i := range b.streams[k].lanes {
-				b.streams[k].lanes[i].queued *= 1 - part
-			}
-		}
-	}
 }
 
 // appendedRequestsPerConnection is how many requests of a crashed producer reach the log if they wait

@@ -5,51 +5,9 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
-	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
-
-// A backlogOutcome holds the effect of a producerBacklog on its producer.
-type backlogOutcome struct {
-	offeredRate                                   *workload.Curve  // the application's rate
-	queuedRecords, droppedRecords, expiredRecords float64          // numbers of records that still wait at the end, were dropped, and have expired
-	crashedRecords                                float64          // number of records that were waiting when their instance crashed
-	phantomRecords                                float64          // number of records that were written, but expired before their acknowledgement
-	delayedRecords                                float64          // number of records that the latency sketch includes
-	outcomesByTopic                               []clientOutcomes // indexed like the producer's topics; nil if the backlog does not distinguish them
-	latency                                       stats.Sketch
-	backlogTime, throttledTime                    time.Duration // how long records queued, and for how much of that time a quota was the cause
-}
-
-// finishDelay returns the stream's delay, or nil if no record was delayed.
-func (s *backlogStream) finishDelay() *recordstream.Delay {
-	if s.delay.DelayedRecords == 0 {
-		return nil
-	}
-	return &s.delay
-}
-
-// setBacklog stores the outcome of a finished backlog, and replaces the producer's rate with the
-// accepted rate.
-func (ps *producerState) setBacklog(p *precomputedScenario, b *producerBacklog) {
-	b.outcome.queuedRecords = b.heldRecords()
-	b.outcome.outcomesByTopic = make([]clientOutcomes, len(ps.spec.TopicIndexes()))
-	for k := range b.streams {
-		s := &b.streams[k]
-		s.outcomes.pending = s.queuedRecords() + float64(s.share*b.blockedRecords)
-		if topics := b.outcome.outcomesByTopic; s.index != noIndex {
-			topics[p.producerTopicOf(&s.offered)].addScaled(s.outcomes, 1)
-		} else {
-			for position := range topics {
-				topics[position].addScaled(s.outcomes, 1/float64(len(topics)))
-			}
-		}
-		b.outcome.latency.Merge(&b.streams[k].delay.Latency)
-		b.outcome.delayedRecords += b.streams[k].delay.DelayedRecords
-	}
-	ps.backlog, ps.rateCurve = &b.outcome, b.acceptedRate.Curve()
-}
 
 // generatedRecords returns how many records the application generates between two times, including
 // those that the brokers do not accept.
@@ -60,7 +18,7 @@ func (ps *producerState) generatedRecords(from, to sim.Time) float64 {
 	if ps.backlog == nil {
 		return ps.offeredRecords(from, to)
 	}
-	return ps.backlog.offeredRate.Integral(to) - ps.backlog.offeredRate.Integral(from)
+	return ps.backlog.OfferedRate.Integral(to) - ps.backlog.OfferedRate.Integral(from)
 }
 
 // addBacklogEffects adds the losses and latency caused by a backlog to those caused by incidents.
@@ -69,15 +27,15 @@ func (ps *producerState) addBacklogEffects() {
 	if h == nil {
 		return
 	}
-	ps.recordCounts.LostToFullBuffer += int64(h.droppedRecords)
-	ps.recordCounts.LostExpired += int64(h.expiredRecords)
-	ps.recordCounts.InFlightAtEnd += int64(h.queuedRecords)
-	ps.recordCounts.WrittenButReportedFailed += int64(h.phantomRecords)
-	for position, o := range h.outcomesByTopic {
-		ps.outcomesOfTopic(position).addScaled(o, 1)
+	ps.recordCounts.LostToFullBuffer += int64(h.DroppedRecords)
+	ps.recordCounts.LostExpired += int64(h.ExpiredRecords)
+	ps.recordCounts.InFlightAtEnd += int64(h.QueuedRecords)
+	ps.recordCounts.WrittenButReportedFailed += int64(h.PhantomRecords)
+	for position, o := range h.OutcomesByTopic {
+		ps.outcomesOfTopic(position).AddScaled(o, 1)
 	}
-	ps.latency.Merge(&h.latency)
-	ps.delayedRecords += h.delayedRecords
+	ps.latency.Merge(&h.Latency)
+	ps.delayedRecords += h.DelayedRecords
 }
 
 // addProducerDelay adds the time that records waited in producers to the group's delivery latency

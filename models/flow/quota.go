@@ -43,15 +43,15 @@ func (p *precomputedScenario) throttleProducer(producer int, a *quota.Allowance)
 	}
 	b := p.newProducerBacklog(w)
 	all := p.newStream(producer, w.spec.Topic, 1, w.rateCurve)
-	b.addStream(noIndex, &all)
+	b.AddStream(noIndex, &all)
 	_, last := p.loadAndRunEnd()
-	if b.advanceTo(last, nil); b.outcome.backlogTime == 0 {
+	if b.AdvanceTo(last, nil); !b.HasQueued() {
 		return
 	}
-	w.setBacklog(p, b)
+	w.backlog, w.rateCurve = b.Finish(p.producerTopicOf)
 	for i := range p.streams {
 		if s := &p.streams[i]; s.ProducerIndex == producer {
-			s.SetAcceptedRate(w.rateCurve, b.streams[0].finishDelay())
+			s.SetAcceptedRate(w.rateCurve, b.Streams()[0].Delay())
 		}
 	}
 }

@@ -65,7 +65,7 @@ func (sm *simulation) producerResults(i int, unprocessed []unprocessedRecords) t
 	w, losses := &sm.producers[i], sm.losses[i]
 	out := tally.Producer{ByTopic: w.clientCountsByTopic(), Latency: &w.latency}
 	if w.backlog != nil {
-		out.ThrottledTime = w.backlog.throttledTime
+		out.ThrottledTime = w.backlog.ThrottledTime
 	}
 	// A mean loss of less than one record must not become a run without losses every time.
 	random := rng.New(sm.seed, "producer/"+w.spec.Name, "rounding of losses")

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -210,17 +211,17 @@ func (ps *producerState) merge(other *producerState) {
 	ps.recordCounts.InFlightAtEnd += other.recordCounts.InFlightAtEnd
 	ps.recordCounts.WrittenButReportedFailed += other.recordCounts.WrittenButReportedFailed
 	for position, o := range other.outcomesByTopic {
-		ps.outcomesOfTopic(position).addScaled(o, 1)
+		ps.outcomesOfTopic(position).AddScaled(o, 1)
 	}
 	if ps.crashEffects != nil {
 		ps.crashEffects.stalledLosses = append(ps.crashEffects.stalledLosses, other.crashEffects.stalledLosses...)
 	}
 	if other.backlog != nil {
-		merged := backlogOutcome{offeredRate: ps.rateCurve}
+		merged := sendqueue.Outcome{OfferedRate: ps.rateCurve}
 		if ps.backlog != nil {
 			merged = *ps.backlog
 		}
-		merged.throttledTime += other.backlog.throttledTime
+		merged.ThrottledTime += other.backlog.ThrottledTime
 		ps.backlog = &merged
 		if ps.spec.Arrivals != scenario.SendAfterAck { // It sends fewer records instead of leaving them unacknowledged.
 			ps.limitedClients = append(ps.limitedClients, other)

@@ -108,7 +108,7 @@ func (sm *simulation) unacknowledgedRecords(now sim.Time) float64 {
 func (ps *producerState) unacknowledgedRecords(now sim.Time) float64 {
 	sum := ps.crashEffects.stalledRecordsLostBy(now) + ps.rejectedRecords(now)
 	for _, c := range ps.limitedClients {
-		sum += c.backlog.offeredRate.Integral(now) - c.rateCurve.Integral(now)
+		sum += c.backlog.OfferedRate.Integral(now) - c.rateCurve.Integral(now)
 	}
 	for _, h := range ps.dropPeriods {
 		if h.From < now {

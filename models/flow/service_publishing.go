@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -89,7 +90,7 @@ func (p *precomputedScenario) processedRateBoundaries(streams []recordstream.Str
 		}
 	}
 	times := []sim.Time{0, end}
-	for at := sim.Time(0); at < end; at = at.Add(max(time.Second, p.spec.Duration/minBacklogSteps)) {
+	for at := sim.Time(0); at < end; at = at.Add(max(time.Second, p.spec.Duration/sendqueue.MinSteps)) {
 		times = append(times, at)
 	}
 	for i := range backlog.samples {

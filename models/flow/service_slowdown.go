@@ -59,7 +59,7 @@ func (sm *simulation) addPublishSlowdowns(services *timelapse.DayInput, service 
 		latency, rate := sm.degradedWritesOf(x, *producer)
 		add(x.Span, addedLatencies(latency, services.AckLatenciesByService[service]), rate)
 	}
-	if b := sm.producers[*producer].backlog; b == nil || b.throttledTime == b.backlogTime {
+	if b := sm.producers[*producer].backlog; b == nil || b.ThrottledTime == b.BacklogTime {
 		return
 	}
 	for i := range sm.streams {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/failures"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
@@ -35,8 +36,8 @@ type simulation struct {
 	crashesByProducer                 [][]producerCrash // nil if no producer crashes
 	crashWarnings                     []diag.Warning
 	writeStalls                       []streamStall
-	writeLimits                       []writeLimit
-	readLimits                        []writeLimit               // limits on the rate at which each group can read a record stream
+	writeLimits                       []sendqueue.Limit
+	readLimits                        []sendqueue.Limit          // limits on the rate at which each group can read a record stream
 	overloadedResourcesByBroker       [][resourcesPerBroker]bool // resources that the regular traffic overloads; nil if it cannot
 	producersBehindCatchUp            []int                      // producers that queued up for longer than the sample of a catch-up can measure
 	hasUnsimulatedOverload            bool                       // catch-up traffic or reads from disk overloaded a broker

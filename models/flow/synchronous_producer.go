@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/quota"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
@@ -27,7 +28,7 @@ type synchronousProducer struct {
 	dueRecords, blockedRecords float64 // records that active and blocked instances have yet to generate
 	resentRecords              float64 // records that blocked their instance at the start of the current step
 	rate                       recordstream.CurveBuilder
-	outcome                    backlogOutcome
+	outcome                    sendqueue.Outcome
 	atFullSpeed, slowedDown    busyInstances
 }
 
@@ -40,7 +41,7 @@ type synchronousInput struct {
 	secondsPerRecord  float64         // its mean
 	degradedLatencies []degradedLatency
 	quota             quota.Budget
-	limits            []writeLimit      // each for the whole producer
+	limits            []sendqueue.Limit // each for the whole producer
 	acceptedRates     []*workload.Curve // the most that the brokers accept, for each cluster in which a backlog would form
 	stalls            []blockingStall
 	crashes           []producerCrash
@@ -119,7 +120,7 @@ func (sm *simulation) simulateSynchronousProducers() (all []*synchronousProducer
 // runSynchronousProducer simulates a producer and stores its rate and outcome in the simulation.
 func (sm *simulation) runSynchronousProducer(in *synchronousInput) *synchronousProducer {
 	sp := &synchronousProducer{synchronousInput: *in}
-	sp.stalls, sp.outcome.crashedRecords = slices.Clone(in.stalls), in.unsentRecords
+	sp.stalls, sp.outcome.CrashedRecords = slices.Clone(in.stalls), in.unsentRecords
 	for i := range sp.stalls {
 		sp.stalls[i].waiting = nil
 	}
@@ -194,14 +195,14 @@ func (sm *simulation) takeStallsOf(producer int) (stalls []blockingStall) {
 
 // takeLimitsOf removes a producer's write limits from the simulation and returns them as limits on
 // its total rate. An instance waits for the slow partitions, so they set the pace for all.
-func (sm *simulation) takeLimitsOf(producer int) (limits []writeLimit) {
+func (sm *simulation) takeLimitsOf(producer int) (limits []sendqueue.Limit) {
 	for _, l := range sm.writeLimits {
-		if s := &sm.streams[l.streamIndex]; isWrittenBy(s, producer) && l.recordFraction > 0 {
-			l.maxRecordsPerSecond /= l.recordFraction * s.FractionOfProducerRate
+		if s := &sm.streams[l.StreamIndex]; isWrittenBy(s, producer) && l.RecordFraction > 0 {
+			l.MaxRecordsPerSecond /= l.RecordFraction * s.FractionOfProducerRate
 			limits = append(limits, l)
 		}
 	}
-	sm.writeLimits = slices.DeleteFunc(sm.writeLimits, func(l writeLimit) bool { return isWrittenBy(&sm.streams[l.streamIndex], producer) })
+	sm.writeLimits = slices.DeleteFunc(sm.writeLimits, func(l sendqueue.Limit) bool { return isWrittenBy(&sm.streams[l.StreamIndex], producer) })
 	return limits
 }
 
@@ -232,16 +233,16 @@ func (sp *synchronousProducer) simulate() *workload.Curve {
 			now = step.To
 		}
 	}
-	sp.outcome.offeredRate = sp.rate.Curve()
-	return sp.outcome.offeredRate
+	sp.outcome.OfferedRate = sp.rate.Curve()
+	return sp.outcome.OfferedRate
 }
 
 func (sp *synchronousProducer) stepLength(now, changedAt sim.Time) time.Duration {
 	duration := sp.demand.End().Sub(0)
-	length := max(time.Second, duration/minBacklogSteps)
+	length := max(time.Second, duration/sendqueue.MinSteps)
 	isStalled := slices.ContainsFunc(sp.stalls, func(x blockingStall) bool { return x.Contains(now) })
 	if isStalled {
-		length = min(length, max(duration/maxBacklogSteps, sp.spec.Config.DeliveryTimeout/stepsPerDeliveryTimeout))
+		length = min(length, max(duration/sendqueue.MaxSteps, sp.spec.Config.DeliveryTimeout/stepsPerDeliveryTimeout))
 	}
 	if isStalled || len(sp.stalls)+len(sp.crashes)+len(sp.degradedLatencies) > 0 && sp.dueRecords+sp.blockedRecords > 0 {
 		length = min(length, now.Sub(changedAt)/synchronousStepDivisor)
@@ -296,7 +297,7 @@ func (sp *synchronousProducer) applyCrashes(now sim.Time) {
 			for n := range sp.stalls[k].waiting {
 				w := &sp.stalls[k].waiting[n]
 				lost := float64(w.count * c.runningFraction)
-				w.count, sp.blockedInstances, sp.outcome.crashedRecords = w.count-lost, sp.blockedInstances-lost, sp.outcome.crashedRecords+lost
+				w.count, sp.blockedInstances, sp.outcome.CrashedRecords = w.count-lost, sp.blockedInstances-lost, sp.outcome.CrashedRecords+lost
 			}
 		}
 	}
@@ -317,12 +318,12 @@ func (sp *synchronousProducer) endWait(w waitingInstances, at sim.Time) (expired
 	sp.unblock(w.count)
 	o := &sp.outcome
 	if at.Sub(w.since) > sp.spec.Config.DeliveryTimeout {
-		o.expiredRecords += w.count
+		o.ExpiredRecords += w.count
 		return w.count
 	}
 	if w.since >= sp.warmupEnd { // Round the running total, so that fractions of an instance add up.
-		backlog.AddUniformDistribution(&o.latency, at.Sub(w.since), at.Sub(w.since), float64(roundToInt(o.delayedRecords+w.count)-roundToInt(o.delayedRecords)))
-		o.delayedRecords += w.count
+		backlog.AddUniformDistribution(&o.Latency, at.Sub(w.since), at.Sub(w.since), float64(roundToInt(o.DelayedRecords+w.count)-roundToInt(o.DelayedRecords)))
+		o.DelayedRecords += w.count
 	}
 	return 0
 }
@@ -350,7 +351,7 @@ func (sp *synchronousProducer) runStep(step timespan.Span) {
 	busy.records, busy.instanceSeconds = busy.records+records, busy.instanceSeconds+float64(active*seconds)
 	sp.dueRecords, sp.blockedRecords = max(0, sp.dueRecords+demand*active/instances-records), sp.blockedRecords+float64(demand*(1-active/instances))
 	if sp.quota.EndStep(step, records) {
-		sp.outcome.throttledTime += step.To.Sub(step.From)
+		sp.outcome.ThrottledTime += step.To.Sub(step.From)
 	}
 	sp.rate.Add(step, records+sp.resentRecords)
 	sp.resentRecords = 0
@@ -364,7 +365,7 @@ func (sp *synchronousProducer) maxAcceptedRecords(step timespan.Span) float64 {
 	}
 	for _, l := range sp.limits {
 		if l.Contains(step.From) {
-			records = min(records, l.maxRecordsPerSecond*step.To.Sub(step.From).Seconds())
+			records = min(records, l.MaxRecordsPerSecond*step.To.Sub(step.From).Seconds())
 		}
 	}
 	return records
@@ -405,17 +406,17 @@ func (sp *synchronousProducer) finish(runEnd sim.Time) {
 		x := &sp.stalls[i]
 		for _, w := range x.waiting {
 			if x.To > runEnd && runEnd.Sub(w.since) <= sp.spec.Config.DeliveryTimeout {
-				o.queuedRecords += w.count
+				o.QueuedRecords += w.count
 			} else {
 				sp.endWait(w, min(x.To, runEnd))
 			}
 		}
 	}
-	o.expiredRecords, o.queuedRecords = math.Round(o.expiredRecords), math.Round(o.queuedRecords)
+	o.ExpiredRecords, o.QueuedRecords = math.Round(o.ExpiredRecords), math.Round(o.QueuedRecords)
 	for _, b := range []busyInstances{sp.atFullSpeed, sp.slowedDown} {
 		if b.records >= 1 {
-			o.latency.MergeScaled(sp.latency, b.instanceSeconds/b.records/sp.secondsPerRecord, b.records)
-			o.delayedRecords += b.records
+			o.Latency.MergeScaled(sp.latency, b.instanceSeconds/b.records/sp.secondsPerRecord, b.records)
+			o.DelayedRecords += b.records
 		}
 	}
 }

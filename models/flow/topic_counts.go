@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -52,25 +53,10 @@ func (sm *simulation) countDuplicatedWrites(s *recordstream.Stream, records floa
 	sm.duplicatedWritesByTopic[s.TopicIndex] += records
 }
 
-// clientOutcomes counts the records of one topic that a producer client does not get acknowledged.
-// All topics share the client's buffer, so it simulates them together, and these counts only divide
-// its totals among the topics.
-type clientOutcomes struct {
-	expired, pending, phantom float64
-	crashed                   float64 // records that were waiting when their instance crashed
-}
-
-func (o *clientOutcomes) addScaled(other clientOutcomes, factor float64) {
-	o.expired += float64(factor * other.expired)
-	o.pending += float64(factor * other.pending)
-	o.phantom += float64(factor * other.phantom)
-	o.crashed += float64(factor * other.crashed)
-}
-
 // outcomesOfTopic returns the counts of the topic at a position among the producer's topics.
-func (ps *producerState) outcomesOfTopic(position int) *clientOutcomes {
+func (ps *producerState) outcomesOfTopic(position int) *sendqueue.TopicOutcome {
 	if ps.outcomesByTopic == nil {
-		ps.outcomesByTopic = make([]clientOutcomes, len(ps.spec.TopicIndexes()))
+		ps.outcomesByTopic = make([]sendqueue.TopicOutcome, len(ps.spec.TopicIndexes()))
 	}
 	return &ps.outcomesByTopic[position]
 }
@@ -90,9 +76,9 @@ type topicWeight struct {
 func (m topicMix) clone() topicMix { return topicMix{slices.Clone(m.weights), m.totalWeight} }
 
 // attributeToTopics divides the outcomes of a stall's records among the stalled topics.
-func (ps *producerState) attributeToTopics(x *writeStall, o clientOutcomes) {
+func (ps *producerState) attributeToTopics(x *writeStall, o sendqueue.TopicOutcome) {
 	for _, t := range x.topics.weights {
-		ps.outcomesOfTopic(t.position).addScaled(o, t.weight/x.topics.totalWeight)
+		ps.outcomesOfTopic(t.position).AddScaled(o, t.weight/x.topics.totalWeight)
 	}
 }
 
@@ -129,23 +115,23 @@ func (x *writeStall) merge(other *writeStall) {
 func (ps *producerState) clientCountsByTopic() []tally.TopicRecords {
 	counts := make([]tally.TopicRecords, len(ps.spec.TopicIndexes()))
 	topics, total := float64(len(counts)), &ps.recordCounts
-	var sum clientOutcomes
+	var sum sendqueue.TopicOutcome
 	for k := range counts {
-		sum.addScaled(*ps.outcomesOfTopic(k), 1)
+		sum.AddScaled(*ps.outcomesOfTopic(k), 1)
 	}
-	divide := func(records int64, weightOf func(o *clientOutcomes) float64) []int64 {
+	divide := func(records int64, weightOf func(o *sendqueue.TopicOutcome) float64) []int64 {
 		return divideByWeight(records, mapSlice(ps.outcomesByTopic, weightOf))
 	}
 	// A full buffer and a dead instance affect all topics alike.
 	lostToCrashes := ps.recordsLostToCrashes()
-	offeredWhileDown := max(0, lostToCrashes-sum.crashed) / topics
+	offeredWhileDown := max(0, lostToCrashes-sum.Crashed) / topics
 
-	generated := divide(roundToInt(ps.generatedRecords(0, ps.rateCurve.End())), func(*clientOutcomes) float64 { return 1 })
-	dropped := divide(total.LostToFullBuffer, func(*clientOutcomes) float64 { return 1 })
-	expired := divide(total.LostExpired, func(o *clientOutcomes) float64 { return o.expired })
-	pending := divide(total.InFlightAtEnd, func(o *clientOutcomes) float64 { return o.pending })
-	phantom := divide(total.WrittenButReportedFailed, func(o *clientOutcomes) float64 { return o.phantom })
-	crashed := divide(roundToInt(lostToCrashes), func(o *clientOutcomes) float64 { return offeredWhileDown + o.crashed })
+	generated := divide(roundToInt(ps.generatedRecords(0, ps.rateCurve.End())), func(*sendqueue.TopicOutcome) float64 { return 1 })
+	dropped := divide(total.LostToFullBuffer, func(*sendqueue.TopicOutcome) float64 { return 1 })
+	expired := divide(total.LostExpired, func(o *sendqueue.TopicOutcome) float64 { return o.Expired })
+	pending := divide(total.InFlightAtEnd, func(o *sendqueue.TopicOutcome) float64 { return o.Pending })
+	phantom := divide(total.WrittenButReportedFailed, func(o *sendqueue.TopicOutcome) float64 { return o.Phantom })
+	crashed := divide(roundToInt(lostToCrashes), func(o *sendqueue.TopicOutcome) float64 { return offeredWhileDown + o.Crashed })
 	for k := range counts {
 		counts[k].RecordCounts = tally.RecordCounts{
 			Generated: generated[k], LostToFullBuffer: dropped[k], LostExpired: expired[k], InFlightAtEnd: pending[k],

@@ -1,4 +1,4 @@
-package flow
+package sendqueue
 
 import (
 	"math"
@@ -15,7 +15,7 @@ import (
 
 // setSettledQueues determines how many records each lane queues by the end of a step, before the
 // partitioner diverts further ones. records is the number that enter the buffer in the step.
-func (s *backlogStream) setSettledQueues(step timespan.Span, records float64) {
+func (s *Stream) setSettledQueues(step timespan.Span, records float64) {
 	healthy := s.healthyInflow(records)
 	slowest, slowWidth, since := healthy, 0.0, step.From
 	for i := range s.lanes {
@@ -37,13 +37,13 @@ func (s *backlogStream) setSettledQueues(step timespan.Span, records float64) {
 	}
 }
 
-func (s *backlogStream) weighsByRecords() bool { return s.producer.Client == scenario.FranzGo }
+func (s *Stream) weighsByRecords() bool { return s.producer.Client == scenario.FranzGo }
 
 func (l *writeLane) capacityPerWidth() float64 { return max(l.capacity, backlog.Epsilon) / l.width }
 
 // healthyInflow returns the records per unit of width that the lanes without a queue get, once all
 // other lanes get only what they accept.
-func (s *backlogStream) healthyInflow(records float64) float64 {
+func (s *Stream) healthyInflow(records float64) float64 {
 	healthy := max(records, backlog.Epsilon)
 	for range s.lanes { // Each round finds further lanes that cannot take the diverted records.
 		left, width := records, 1.0
@@ -65,7 +65,7 @@ func (s *backlogStream) healthyInflow(records float64) float64 {
 // models/kafka/producer). The longest queue thus settles at ratio batches, where ratio is the rate of a
 // healthy partition divided by that of the slowest. Until then its inflow falls with its length, so it
 // grows with the square root of the inflow so far. speed is the lane's rate relative to a healthy one.
-func (s *backlogStream) settledQueueJava(ratio, speed, slowWidth, inflowSoFar float64) float64 {
+func (s *Stream) settledQueueJava(ratio, speed, slowWidth, inflowSoFar float64) float64 {
 	weight := meanSlowPartitionWeight(slowWidth * float64(s.offered.PartitionCount()))
 	longest := min(weight*ratio, math.Sqrt(2*weight*inflowSoFar/s.recordsPerRound))
 	return (float64(longest*(1-speed)) + float64(s.offered.Config.MaxInFlight)) * s.recordsPerRound
@@ -80,7 +80,7 @@ func meanSlowPartitionWeight(partitions float64) float64 {
 
 // settledQueueKgo is settledQueueJava for franz-go, whose weight is 1 / (buffered records + 1)
 // (stickyPartitionKgo in models/kafka/producer). Records arrive in runs, so a queue holds at least one.
-func (s *backlogStream) settledQueueKgo(ratio, inflowSoFar float64) float64 {
+func (s *Stream) settledQueueKgo(ratio, inflowSoFar float64) float64 {
 	queues := float64(s.offered.PartitionCount() * s.producer.Instances)
 	run := max(1, float64(producer.KgoBytesPerStickyPartition)/float64(max(1, s.producer.RecordSize.Mean)))
 	return (min(ratio, math.Sqrt(2*inflowSoFar/queues)) + run) * queues

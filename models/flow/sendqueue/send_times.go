@@ -1,4 +1,4 @@
-package flow
+package sendqueue
 
 import (
 	"github.com/kafkasim/kafkasim/models/flow/backlog"

@@ -1,4 +1,4 @@
-package flow
+package sendqueue
 
 import (
 	"math"
@@ -15,9 +15,9 @@ type writeLane struct {
 	start, width     float64       // position and size of the lane, as fractions of the record stream
 	maxRate          float64       // records/s that the brokers accept; +Inf without a limit
 	brokerDelay      time.Duration // least time until a record is accepted
-	hasSampledAckGap bool          // copied from the tightest writeLimit
-	hasSampledStalls bool          // copied from the tightest writeLimit
-	slowsFetches     bool          // set by any writeLimit
+	hasSampledAckGap bool          // copied from the tightest Limit
+	hasSampledStalls bool          // copied from the tightest Limit
+	slowsFetches     bool          // set by any Limit
 	queued           float64       // number of records in the buffer
 	settled          float64       // number of queued records from which an adaptive partitioner diverts new ones
 	capacity, inflow float64       // records that can be accepted, and that enter the buffer, in the current step
@@ -79,7 +79,7 @@ func (l *writeLane) advance(step, created timespan.Span, timeout time.Duration) 
 }
 
 // distribute divides the records that enter the buffer in a step among the stream's lanes.
-func (s *backlogStream) distribute(step timespan.Span, records float64) {
+func (s *Stream) distribute(step timespan.Span, records float64) {
 	for i := range s.lanes {
 		s.lanes[i].inflow = records * s.lanes[i].width
 	}
@@ -108,7 +108,7 @@ func (s *backlogStream) distribute(step timespan.Span, records float64) {
 
 // excessAndSpare sums excessInflow and spareCapacity over the lanes. Each lane may queue its share
 // of sharedQueue records.
-func (s *backlogStream) excessAndSpare(records, sharedQueue float64) (excess, spare float64) {
+func (s *Stream) excessAndSpare(records, sharedQueue float64) (excess, spare float64) {
 	for i := range s.lanes {
 		l := &s.lanes[i]
 		excess, spare = excess+l.excessInflow(sharedQueue), spare+l.spareCapacity(records, sharedQueue)
@@ -133,13 +133,13 @@ func (l *writeLane) excessInflow(sharedQueue float64) float64 {
 
 // requestInterval returns the time in which a lane with a backlog completes one request of each
 // producer instance, in seconds. A request carries one batch per partition.
-func (s *backlogStream) requestInterval(l *writeLane, step timespan.Span) float64 {
+func (s *Stream) requestInterval(l *writeLane, step timespan.Span) float64 {
 	return min(l.queued, l.width*s.recordsPerRound) / l.capacity * step.To.Sub(step.From).Seconds()
 }
 
 // ackGap returns the time between two acknowledgements for a partition of a lane with a backlog. The
 // broker serves the instances in turn.
-func (s *backlogStream) ackGap(l *writeLane, step timespan.Span) time.Duration {
+func (s *Stream) ackGap(l *writeLane, step timespan.Span) time.Duration {
 	return time.Duration(min(step.To.Sub(l.queuedSince).Seconds(), s.requestInterval(l, step)) * float64(time.Second))
 }
 
@@ -147,7 +147,7 @@ func (s *backlogStream) ackGap(l *writeLane, step timespan.Span) time.Duration {
 // acknowledgement arrives. The Java client sends the oldest batch first, and also expires batches in
 // flight (expireBatches in models/kafka/producer). This starts when queued records expire, and lasts
 // until the next batch has enough time left for the requests ahead of it.
-func (s *backlogStream) expiresInFlight(l *writeLane, step timespan.Span, expired float64) bool {
+func (s *Stream) expiresInFlight(l *writeLane, step timespan.Span, expired float64) bool {
 	c := s.offered.Config
 	if expired > 0 || l.queued == 0 || l.expiringFor == 0 {
 		return expired > 0
@@ -163,7 +163,7 @@ func (s *backlogStream) expiresInFlight(l *writeLane, step timespan.Span, expire
 // them just as quickly. Between waves, records enter as fast as they leave, so the time that the next
 // batch has left is a random walk. It takes n² requests on average to cover n requests in flight.
 // If that fits between two waves, the stall ends there.
-func (s *backlogStream) expiryStall(l *writeLane, step timespan.Span, isBufferFull bool) time.Duration {
+func (s *Stream) expiryStall(l *writeLane, step timespan.Span, isBufferFull bool) time.Duration {
 	if !isBufferFull || l.expiringFor == 0 || l.capacity == 0 {
 		return l.expiringFor
 	}

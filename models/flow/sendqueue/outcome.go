@@ -1,0 +1,67 @@
+package sendqueue
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/workload"
+	"github.com/kafkasim/kafkasim/sim/stats"
+)
+
+// A Outcome holds the effect of a Queue on its producer.
+type Outcome struct {
+	OfferedRate                                   *workload.Curve // the application's rate
+	QueuedRecords, DroppedRecords, ExpiredRecords float64         // numbers of records that still wait at the end, were dropped, and have expired
+	CrashedRecords                                float64         // number of records that were waiting when their instance crashed
+	PhantomRecords                                float64         // number of records that were written, but expired before their acknowledgement
+	DelayedRecords                                float64         // number of records that the latency sketch includes
+	OutcomesByTopic                               []TopicOutcome  // indexed like the producer's topics; nil if the backlog does not distinguish them
+	Latency                                       stats.Sketch
+	BacklogTime, ThrottledTime                    time.Duration // how long records queued, and for how much of that time a quota was the cause
+}
+
+// TopicOutcome counts the records of one topic that a producer client does not get acknowledged.
+// All topics share the client's buffer, so it simulates them together, and these counts only divide
+// its totals among the topics.
+type TopicOutcome struct {
+	Expired, Pending, Phantom float64
+	Crashed                   float64 // records that were waiting when their instance crashed
+}
+
+// AddScaled adds a multiple of other counts.
+func (o *TopicOutcome) AddScaled(other TopicOutcome, factor float64) {
+	o.Expired += float64(factor * other.Expired)
+	o.Pending += float64(factor * other.Pending)
+	o.Phantom += float64(factor * other.Phantom)
+	o.Crashed += float64(factor * other.Crashed)
+}
+
+// HasQueued reports whether the brokers have ever accepted fewer records than the application sent.
+func (q *Queue) HasQueued() bool { return q.outcome.BacklogTime != 0 }
+
+// HasDelayedRecords reports whether any record after the warm-up was accepted with a delay.
+func (q *Queue) HasDelayedRecords() bool {
+	return slices.ContainsFunc(q.streams, func(s Stream) bool { return s.delay.DelayedRecords > 0 })
+}
+
+// Finish ends the simulation, and returns its outcome and the total rate that the brokers accepted.
+// topicPosition returns the position of a stream's topic among the producer's topics.
+func (q *Queue) Finish(topicPosition func(*recordstream.Stream) int) (*Outcome, *workload.Curve) {
+	q.outcome.QueuedRecords = q.heldRecords()
+	q.outcome.OutcomesByTopic = make([]TopicOutcome, len(q.spec.TopicIndexes()))
+	for k := range q.streams {
+		s := &q.streams[k]
+		s.outcomes.Pending = s.QueuedRecords() + q.BlockedRecords(s)
+		if topics := q.outcome.OutcomesByTopic; s.index != recordstream.NoIndex {
+			topics[topicPosition(&s.offered)].AddScaled(s.outcomes, 1)
+		} else {
+			for position := range topics {
+				topics[position].AddScaled(s.outcomes, 1/float64(len(topics)))
+			}
+		}
+		q.outcome.Latency.Merge(&s.delay.Latency)
+		q.outcome.DelayedRecords += s.delay.DelayedRecords
+	}
+	return &q.outcome, q.acceptedRate.Curve()
+}

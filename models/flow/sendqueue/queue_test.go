@@ -1,0 +1,65 @@
+package sendqueue
+
+import (
+	"math"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// simulate runs a producer that sends 100 records/s for 100 s into a buffer of 1000 records, under one
+// limit. It returns the outcome and the number of accepted records.
+func simulate(limit Limit, deliveryTimeout time.Duration, crashes ...Crash) (*Outcome, float64) {
+	spec := &scenario.Spec{
+		Duration: 100 * time.Second, Topics: []scenario.Topic{{Partitions: 2}},
+		Producers: []scenario.Producer{{Instances: 1, Config: scenario.ProducerConfig{DeliveryTimeout: deliveryTimeout}}},
+	}
+	var rate recordstream.CurveBuilder
+	rate.Add(timespan.Span{To: sim.Time(spec.Duration)}, 10_000)
+	stream := recordstream.New(spec, 0, 0, 1, rate.Curve(), nil)
+	q := New(&Config{
+		Producer: &spec.Producers[0], OfferedRate: stream.RateCurve(), RecordsPerBuffer: 1000, RecordsPerBatch: 10,
+		Crashes: crashes, RunningInstances: func(sim.Time) float64 { return 1 }, Duration: spec.Duration,
+	})
+	q.AddStream(0, &stream)
+	q.AddLimits([]Limit{limit})
+	q.AdvanceTo(sim.Time(time.Hour), nil)
+	outcome, accepted := q.Finish(func(*recordstream.Stream) int { return 0 })
+	return outcome, accepted.Integral(accepted.End())
+}
+
+func TestQueueAccountsForEveryRecord(t *testing.T) {
+	t.Parallel()
+	seconds := func(from, to sim.Time) timespan.Span {
+		return timespan.Span{From: from * sim.Time(time.Second), To: to * sim.Time(time.Second)}
+	}
+	limit := func(period timespan.Span, rate float64) Limit {
+		return Limit{Span: period, RecordFraction: 1, MaxRecordsPerSecond: rate}
+	}
+	for _, c := range []struct {
+		name                      string
+		limit                     Limit
+		deliveryTimeout           time.Duration
+		crashes                   []Crash
+		dropped, expired, crashed float64
+	}{
+		{"the buffer absorbs 500 records", limit(seconds(10, 20), 50), time.Hour, nil, 0, 0, 0},
+		{"2000 records overflow the buffer", limit(seconds(10, 50), 50), time.Hour, nil, 1000, 0, 0},
+		// The queue reaches the 500 records of the last 5 s after 10 s, and then loses 50 records/s.
+		{"records expire", limit(seconds(10, 50), 50), 5 * time.Second, nil, 0, 1500, 0},
+		{"a crash loses half of 250 records", limit(seconds(10, 20), 50), time.Hour, []Crash{{seconds(15, 16), 0.5}}, 0, 0, 125},
+	} {
+		o, accepted := simulate(c.limit, c.deliveryTimeout, c.crashes...)
+		got := []float64{o.DroppedRecords, o.ExpiredRecords, o.CrashedRecords, accepted}
+		want := []float64{c.dropped, c.expired, c.crashed, 10_000 - c.dropped - c.expired - c.crashed}
+		// The tolerance is the 10 records of one shortest step.
+		if !slices.EqualFunc(got, want, func(a, b float64) bool { return math.Abs(a-b) <= 10 }) {
+			t.Errorf("%s: dropped, expired, crashed and accepted records are %.0f, want %.0f", c.name, got, want)
+		}
+	}
+}

@@ -1,0 +1,158 @@
+package sendqueue
+
+import (
+	"sort"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// runStep simulates one step, in which the limits are constant.
+func (q *Queue) runStep(step timespan.Span) {
+	seconds, offered, heldBefore := step.To.Sub(step.From).Seconds(), 0.0, q.heldRecords()
+	for k := range q.streams {
+		s := &q.streams[k]
+		s.offeredInStep = s.offered.RecordsBetween(step.From, step.To)
+		offered += s.offeredInStep
+	}
+	allowed := q.quota.BeginStep(step)
+	for k := range q.streams {
+		s := &q.streams[k]
+		if offered > 0 {
+			s.share = s.offeredInStep / offered
+		}
+		for i := range s.lanes {
+			l := &s.lanes[i]
+			if l.capacity = l.maxRate * seconds; s.share > 0 {
+				l.capacity = min(l.capacity, allowed*s.share*l.width)
+			}
+		}
+	}
+	created := q.admitRecords(step, offered)
+	accepted := 0.0
+	for k := range q.streams {
+		accepted += q.acceptRecords(&q.streams[k], step, created)
+	}
+	if isAtQuota := q.quota.EndStep(step, accepted); heldBefore > 0 || q.heldRecords() > 0 || accepted < offered-backlog.Epsilon {
+		q.outcome.BacklogTime += step.To.Sub(step.From)
+		if isAtQuota {
+			q.outcome.ThrottledTime += step.To.Sub(step.From)
+		}
+	}
+	q.recordAcceptedRates(step, accepted-offered)
+	q.now = step.To
+}
+
+// bisectionSteps is the number of halvings with which a Queue solves for a record count.
+const bisectionSteps = 30
+
+// admitRecords moves as many blocked and new records into the buffer as fit, and drops those that
+// have waited for max.block.ms. It returns when the application sent the admitted records.
+func (q *Queue) admitRecords(step timespan.Span, offered float64) (created timespan.Span) {
+	waiting := q.blockedRecords + offered
+	created = timespan.Span{From: q.blockedSince, To: min(step.To, q.loadEnd)}
+	if q.isFull = !q.tryAdmit(step, waiting); !q.isFull {
+		q.blockedRecords, q.blockedSince = 0, step.To
+		return created
+	}
+	admitted, tooMany := 0.0, waiting
+	for range bisectionSteps {
+		if middle := (admitted + tooMany) / 2; q.tryAdmit(step, middle) {
+			admitted = middle
+		} else {
+			tooMany = middle
+		}
+	}
+	q.tryAdmit(step, admitted)
+	oldest := step.To.Add(-min(q.spec.Config.MaxBlock, step.To.Sub(q.blockedSince)))
+	if q.blockedRecords = q.offeredRecords(oldest, step.To); q.blockedRecords < waiting-admitted {
+		q.outcome.DroppedRecords += waiting - admitted - q.blockedRecords
+	} else {
+		q.blockedRecords = waiting - admitted
+		oldest = oldest.Add(time.Millisecond * time.Duration(sort.Search(int(step.To.Sub(oldest)/time.Millisecond), func(i int) bool {
+			return q.offeredRecords(oldest.Add(time.Duration(i)*time.Millisecond), step.To) <= q.blockedRecords
+		})))
+	}
+	q.blockedSince, created.To = oldest, min(created.To, oldest)
+	return created
+}
+
+// tryAdmit sets the inflow of all lanes for the given number of records, and reports whether the
+// buffer can hold what is left of them at the end of the step.
+func (q *Queue) tryAdmit(step timespan.Span, records float64) bool {
+	buffered := 0.0
+	for k := range q.streams {
+		s := &q.streams[k]
+		s.distribute(step, records*s.share)
+		for i := range s.lanes {
+			remaining, _ := s.lanes[i].remainingAfter(step, q.spec.Config.DeliveryTimeout)
+			buffered += remaining
+		}
+	}
+	return buffered <= q.bufferCapacity+backlog.Epsilon
+}
+
+// acceptRecords completes a step for the lanes of one stream, and returns how many records the
+// brokers accept.
+func (q *Queue) acceptRecords(s *Stream, step, created timespan.Span) float64 {
+	s.acceptedInStep = 0
+	sample, isMeasured := recordstream.DelaySample{Span: step}, step.From >= q.warmupEnd
+	for i := range s.lanes {
+		l := &s.lanes[i]
+		before := l.delay
+		accepted := q.advanceLane(s, l, step, created)
+		if s.acceptedInStep += accepted; !isMeasured {
+			continue
+		}
+		if l.queued > 0 && !l.hasSampledAckGap {
+			s.longestAckGap = max(s.longestAckGap, s.ackGap(l, step))
+		}
+		if !l.hasSampledStalls {
+			s.longestAckGap = max(s.longestAckGap, s.expiryStall(l, step, q.isFull))
+		}
+		if accepted > 0 && max(before, l.delay) > 0 {
+			s.delay.AddRecords(before, l.delay, accepted)
+			sample.Longest, sample.HasSlowFetches = max(sample.Longest, before, l.delay), sample.HasSlowFetches || l.slowsFetches
+		}
+	}
+	if isMeasured {
+		s.delay.AddStep(sample, s.acceptedInStep)
+	}
+	s.acceptedSinceCharge += s.acceptedInStep
+	return s.acceptedInStep
+}
+
+// advanceLane completes a step for one lane, and returns how many records the brokers accept.
+func (q *Queue) advanceLane(s *Stream, l *writeLane, step, created timespan.Span) float64 {
+	c := &q.spec.Config
+	accepted, expired := l.advance(step, created, c.DeliveryTimeout)
+	q.outcome.ExpiredRecords += expired
+	s.outcomes.Expired += expired
+	if q.spec.Client == scenario.Java && c.Acks != scenario.AcksNone && s.expiresInFlight(l, step, expired) {
+		l.expiringFor, q.outcome.PhantomRecords = l.expiringFor+step.To.Sub(step.From), q.outcome.PhantomRecords+accepted
+		s.outcomes.Phantom += accepted
+	} else {
+		l.expiringFor = 0
+	}
+	if l.delay = step.To.Sub(q.blockedSince); l.queued > 0 {
+		inBuffer := min(c.DeliveryTimeout, step.To.Sub(l.buffered.oldest()))
+		l.delay = inBuffer + min(c.MaxBlock, step.To.Sub(l.created.oldest())-inBuffer) // Apply the limits, because cohorts only approximate the times.
+	}
+	l.delay = max(l.delay, l.brokerDelay)
+	return accepted
+}
+
+// recordAcceptedRates extends the accepted rates by one step. surplus is the number of accepted
+// records minus that of offered ones. Records that go elsewhere count at the offered rate, because
+// a record stream's curve covers the whole producer.
+func (q *Queue) recordAcceptedRates(step timespan.Span, surplus float64) {
+	generated := q.outcome.OfferedRate.Integral(step.To) - q.outcome.OfferedRate.Integral(step.From)
+	q.acceptedRate.Add(step, generated+surplus)
+	for k := range q.streams {
+		s := &q.streams[k]
+		s.acceptedRate.Add(step, generated+(s.acceptedInStep-s.offeredInStep)/s.offered.FractionOfProducerRate)
+	}
+}
