@@ -182,7 +182,7 @@ func (c *cluster) nextRunningTime(all []brokerFault, broker kafka.BrokerID, at s
 		}
 		runsAt := b.logRecoveryEnd()
 		if !b.keepsRunning() {
-			runsAt = runsAt.Add(c.brokers[broker-1].Hardware.CleanLoad.Median + controllerHeartbeatWait)
+			runsAt = runsAt.Add(c.brokers[broker-1].Hardware.CleanLoad.Median + classify.ControllerHeartbeatWait)
 		}
 		at = max(at, runsAt)
 	}

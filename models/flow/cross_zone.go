@@ -202,21 +202,3 @@ func (sm *simulation) crossZoneTraffic(intervals []steadyInterval) tally.CrossZo
 	sum.Replication = max(0, sum.Replication)
 	return sum
 }
-
-// rackApproximations lists the limitations of traffic between zones and of follower fetching.
-func (p *precomputedScenario) rackApproximations(c *conditions) []approximation {
-	return []approximation{
-		{
-			applies: p.spec.HasSeveralRacks(), metrics: []string{"network.cross_zone"},
-			reason: "Traffic between zones counts records as they are written, without protocol overhead, and averages over all partition assignments.",
-		},
-		{
-			applies: p.spec.HasFollowerFetching(), metrics: []string{"delivery.latency", "lag.time", "lag.records"},
-			reason: "The time until a follower receives a new high watermark is estimated from the cluster's mean load.",
-		},
-		{
-			applies: p.spec.HasFollowerFetching() && c.hasBrokerFault, metrics: []string{"lag.committed", "lag.drain"},
-			reason: "Consumers that fetch from followers stall at most once per partition in a series of overlapping faults.",
-		},
-	}
-}

@@ -3,11 +3,8 @@ package flow
 import (
 	"slices"
 
-	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -70,47 +67,5 @@ func (sm *simulation) warnOfBrokerFaultsDuring(periods []degradedPeriod) {
 		}) {
 			sm.warnings = append(sm.warnings, warning)
 		}
-	}
-}
-
-// degradationApproximations lists the limitations of network delay, packet loss, slow disks and
-// slow CPUs.
-func (p *precomputedScenario) degradationApproximations() []approximation {
-	has := func(matches func(f *scenario.Fault) bool) bool {
-		return slices.ContainsFunc(p.spec.Faults, func(f scenario.Fault) bool { return classify.IsDegradation(&f) && matches(&f) })
-	}
-	isBusy := slices.ContainsFunc(p.busyConnectionsByCluster, func(b busyConnections) bool {
-		return b.areSlow || b.hasQueuedRequests || b.utilization() > minPlacedUtilization
-	})
-	isDegraded := isBusy || has(func(*scenario.Fault) bool { return true })
-	losesProducers := zones.StopsAnyProducer(p.spec) || slices.ContainsFunc(p.spec.Faults, func(f scenario.Fault) bool { return crashedProducerOf(p.spec, &f) != noIndex })
-	return []approximation{
-		{
-			applies: isBusy, bias: result.TooHigh, metrics: []string{"under_replicated.time", "under_min_isr.time", "isr.shrinks"},
-			reason: "While the load exceeds what their connections carry, followers fall behind as fast as at its peak.",
-		},
-		{
-			applies: isDegraded,
-			metrics: []string{"produce.latency", "delivery.latency", "produce.stall", "records.lost.buffer", "lag.time", "lag.records", "lag.committed", "lag.drain"},
-			reason:  "A cluster that is degraded or has busy connections is sampled briefly. Queues are extrapolated from its throughput, and rare long delays are missed.",
-		},
-		{
-			applies: has(func(*scenario.Fault) bool { return true }), metrics: []string{"lag.records"}, statistics: []string{"max"}, factor: 4,
-			reason: "A slow broker releases records in bursts, whose size is only estimated.",
-		},
-		{
-			applies: isDegraded && losesProducers, bias: result.TooLow,
-			metrics: []string{"records.lost.buffer", "records.lost.expired"},
-			reason:  "The throughput of a degraded cluster is sampled with the connections of all producer instances, even while some are down.",
-		},
-		{
-			applies: has(func(f *scenario.Fault) bool { return f.Kind.Traits().Scope == scenario.AffectsNetwork }), bias: result.TooLow,
-			metrics: []string{"rebalances", "isr.shrinks", "under_replicated.time", "records.duplicated.produced", "records.duplicated.consumed"},
-			reason:  "Timeouts on a slow or lossy network cause no rebalances or elections, and duplicates only if writes queue up. Rare ISR changes are missed.",
-		},
-		{
-			applies: isDegraded, metrics: []string{"network.in", "network.out", "disk.write", "broker.utilization", "broker.utilization.peak"},
-			reason: "A degraded broker's load leaves out its lag as a follower, its catch-up and the CPU time per request.",
-		},
 	}
 }

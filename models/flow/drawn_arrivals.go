@@ -57,13 +57,12 @@ type stickyRun struct {
 
 // These limits select the groups whose arrivals are drawn, and bound the cost.
 const (
-	longJob               = time.Second // processing time from which a record is long
-	maxRareRecordRate     = 2           // records/s per member; gaps of up to a few seconds are common below it
-	maxLongJobRate        = 20          // records/s per member, which several threads can reach
-	maxEvictedRecordRate  = 50          // records/s per member; limits the cost of drawing them around evictions
-	maxStickyInstances    = 16          // the runs of more instances add up to an even flow
-	maxDrawnMemberSteps   = 1_000_000   // steps multiplied by members, which take about 0.2 s
-	maxDrawnRanges        = 256         // chance hardly affects a longer backlog, which grows evenly instead
+	maxRareRecordRate     = 2         // records/s per member; gaps of up to a few seconds are common below it
+	maxLongJobRate        = 20        // records/s per member, which several threads can reach
+	maxEvictedRecordRate  = 50        // records/s per member; limits the cost of drawing them around evictions
+	maxStickyInstances    = 16        // the runs of more instances add up to an even flow
+	maxDrawnMemberSteps   = 1_000_000 // steps multiplied by members, which take about 0.2 s
+	maxDrawnRanges        = 256       // chance hardly affects a longer backlog, which grows evenly instead
 	maxDrawnPollRecords   = 1000
 	settlingJobCount      = 30 // a queue at a utilization of 60 % forgets its start after about 25 records
 	minSettlingTime       = 10 * time.Second
@@ -93,7 +92,7 @@ func (g *consumerGroup) prepareDrawnArrivals(spec *scenario.Spec, loadEnd sim.Ti
 	for k := range g.streams {
 		rate += g.streams[k].peakRate(0, loadEnd) / g.activeMemberCount()
 	}
-	hasLongJobs := job >= longJob && rate <= maxLongJobRate
+	hasLongJobs := job >= classify.LongJob && rate <= maxLongJobRate
 	if !hasLongJobs && g.autoscaler != nil {
 		return
 	}

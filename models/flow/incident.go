@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -340,7 +341,7 @@ func (x *incident) batchModelFault(i int, kind scenario.FaultKind, target scenar
 	if target.Kind == scenario.TargetController { // A controller is down only until its restart, as it does not wait for its broker's logs.
 		f.Duration = b.downtime
 		if b.kind == scenario.BrokerStop { // A combined node stops its controller after its broker's controlled shutdown (KafkaRaftServer.shutdown).
-			f.At += controllerHeartbeatWait
+			f.At += classify.ControllerHeartbeatWait
 		}
 	}
 	return f

@@ -6,11 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -281,63 +279,5 @@ func (x *incident) adjustOutcome(partitions []int32, o *impact.Outcome) {
 	}
 	if o.UnderReplicatedTime > remaining-o.ISRShrinkDelay {
 		o.ISRExpands = 0
-	}
-}
-
-// outageApproximations lists what the flow model approximates in network partitions and controller
-// faults.
-func (p *precomputedScenario) outageApproximations() []approximation {
-	var hasPartition, namesProducer, namesMembers, namesPart bool
-	for i := range p.spec.Faults {
-		f := &p.spec.Faults[i]
-		if !classify.IsPartitionFault(f) {
-			continue
-		}
-		hasPartition = true
-		for _, t := range slices.Concat([]scenario.Target{f.Target}, f.Between[0], f.Between[1]) {
-			namesProducer = namesProducer || t.Kind == scenario.TargetProducer || t.Kind == scenario.TargetService
-			namesMembers = namesMembers || t.Kind == scenario.TargetGroupMember || t.Kind == scenario.TargetConsumerNode || t.Kind == scenario.TargetClients
-			namesPart = namesPart || t.Kind == scenario.TargetConsumerNode || t.Kind == scenario.TargetService && t.Node > 0
-		}
-	}
-	hasKeylessProducer := slices.ContainsFunc(p.spec.Producers, func(x scenario.Producer) bool { return x.Keys.Count == 0 })
-	usesTransactions := slices.ContainsFunc(p.spec.Producers, func(x scenario.Producer) bool { return x.Config.Transactional && !impact.HoldsRecordsDuringCommits(&x) }) ||
-		p.hasGroup(func(g *scenario.Group) bool { return g.Delivery == scenario.ExactlyOnce })
-	lag := []string{"lag.time", "lag.records", "lag.committed", "lag.drain", "delivery.latency"}
-	return []approximation{
-		{
-			applies: hasPartition, metrics: []string{"network.in", "network.out", "disk.write", "broker.utilization.peak"},
-			reason: "Broker traffic during a network partition includes the records of clients that are cut off or stalled.",
-		},
-		{
-			applies: hasPartition && len(p.spec.Groups) > 0, bias: result.TooHigh, metrics: lag,
-			reason: "If a group's coordinator is isolated together with leaders, the group may rebalance and find the new leaders sooner than in the model.",
-		},
-		{
-			applies: hasPartition && usesTransactions, bias: result.TooLow, metrics: append([]string{"produce.stall", "produce.latency"}, lag...),
-			reason: "An exactly-once group, or a transactional producer with arrivals: after_ack, stalls on all partitions if it is cut off from one leader or its transaction coordinator. " +
-				"In the model, only the partitions whose leaders it cannot reach stall.",
-		},
-		{
-			applies: namesProducer && len(p.spec.Producers) > 1, metrics: []string{"delivery.latency", "lag.records", "unavailable.time"},
-			reason: "If only some producers of a topic are cut off, consumers process their stalled records both on time and after the stall.",
-		},
-		{
-			applies: hasKeylessProducer && classify.NeedsQuorumHistory(p.spec), metrics: []string{"records.lost.buffer", "records.lost.expired"},
-			reason: "The records that a producer without keys sends to a stalled partition are estimated from its partitioner's weights.",
-		},
-		{
-			applies: (namesProducer || namesMembers) && slices.ContainsFunc(p.spec.Producers, func(x scenario.Producer) bool { return !x.Config.Idempotence }),
-			bias:    result.TooLow, metrics: []string{"lag.time", "records.duplicated.produced"}, statistics: []string{"value", "max"},
-			reason: "Without idempotence, a request that TCP retransmits after a network partition is appended again. The model counts too few of them, and not their age.",
-		},
-		{
-			applies: namesMembers, metrics: []string{"records.duplicated.consumed", "rebalance.pause", "lag.committed"},
-			reason: "When a consumer reaches its coordinator again, and how many records it processes from lost partitions until then, are estimates.",
-		},
-		{
-			applies: namesPart, metrics: append([]string{"records.lost.buffer", "records.lost.expired"}, lag...),
-			reason: "A consumer node that is cut off counts as its group's first pod only, and a service instance shares the buffers of all instances.",
-		},
 	}
 }

@@ -7,12 +7,10 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
-	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/flow/rebalance"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -150,23 +148,6 @@ func (g *consumerGroup) starvedSecondsPerRecord(m *consumer) float64 {
 		return 0
 	}
 	return c.Librdkafka.QueueBackoff.Seconds() / (queue + partitions*max(1, float64(c.PartitionFetchMax)/g.meanRecordBytes))
-}
-
-// librdkafkaApproximations lists the limitations that concern librdkafka.
-func (p *precomputedScenario) librdkafkaApproximations() []approximation {
-	hasFault := classify.Query{Spec: p.spec}.HasFaultOfKind
-	return []approximation{
-		{
-			applies: slices.ContainsFunc(p.spec.Producers, func(x scenario.Producer) bool { return p.spec.HasQueuingRequests(&x) }), bias: result.TooLow,
-			metrics: []string{"produce.latency", "delivery.latency", "produce.stall"},
-			reason:  "librdkafka sends a request per partition, and at this rate they queue on each connection. The model samples fewer partitions per broker.",
-		},
-		{
-			applies: hasFault(scenario.ConsumerCrash) && p.hasGroup(func(g *scenario.Group) bool { return g.StoresOffsetsBeforeProcessing() && g.Config.MaxPollRecords > 1 }),
-			metrics: []string{"records.lost.skipped"},
-			reason:  "A consumer with a backlog crashes at a random point of its batch, whatever the time of the fault.",
-		},
-	}
 }
 
 // blockOnSilentCoordinator stops a classic librdkafka group whose coordinator neither responds nor

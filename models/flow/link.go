@@ -10,7 +10,6 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -324,37 +323,6 @@ func (sm *simulation) forwardingBufferDelay(group int) *stats.Sketch {
 		}
 	}
 	return delay
-}
-
-// linkApproximations lists the known limitations of links.
-func (p *precomputedScenario) linkApproximations(c *conditions) []approximation {
-	hasLinks := len(p.spec.Links) > 0
-	changesRegion := slices.ContainsFunc(p.spec.Producers, func(x scenario.Producer) bool { return x.Sessions != nil && x.Sessions.RegionChange != nil })
-	return []approximation{
-		{
-			applies: changesRegion && p.spec.HasWindows(), bias: result.TooLow, metrics: []string{"windows.wrong"},
-			reason: "If a group receives the events of both regions, its window results treat a session that changes region as if it had stayed.",
-		},
-		{
-			applies: hasLinks, bias: result.TooLow, metrics: []string{"regions.delay", "produce.latency", "delivery.latency"},
-			reason: "A link adds a fixed delay and has unlimited bandwidth. Packet loss, TCP slow start and queueing below a connection's limit are left out.",
-		},
-		{
-			applies: p.hasGroup(func(g *scenario.Group) bool { return g.Forward != nil && p.spec.CrossesLink(g) }), bias: result.TooLow, metrics: []string{"delivery.latency"},
-			reason: "For consumers behind a router or mirror, a record's age counts from when it reaches their cluster. regions.delay has the time before that.",
-		},
-		{
-			applies: hasLinks && (c.hasTransactions || p.hasGroup(func(g *scenario.Group) bool {
-				return g.Delivery == scenario.ExactlyOnce || g.Commit != scenario.CommitAfterProcessing
-			})),
-			bias: result.TooLow, metrics: []string{"regions.delay", "produce.latency", "lag.time"},
-			reason: "Transactions and synchronous offset commits take no longer across a link than within a region.",
-		},
-		{
-			applies: p.hasGroup(func(g *scenario.Group) bool { return g.Autoscaler != nil && p.spec.CrossesLink(g) }), bias: result.TooLow, metrics: []string{"regions.delay", "lag.time", "lag.records"},
-			reason: "An autoscaled group has the connections of its largest size on a link.",
-		},
-	}
 }
 
 // addStallLatency adds the latencies of a stall's records, which are spread evenly between two bounds.

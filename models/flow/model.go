@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/compaction"
+	"github.com/kafkasim/kafkasim/models/flow/limitations"
 	"github.com/kafkasim/kafkasim/models/flow/quota"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -93,7 +94,7 @@ func NewWithKeyDistributionCache(spec *scenario.Spec, keyShares *workload.Partit
 	p.precomputed.findProducersLimitedByRequests()
 	p.precomputed.estimateUploadDiskReads()
 	p.precomputed.configureServiceModel()
-	p.precomputed.scenarioOmissions = Omissions(spec, false)
+	p.precomputed.scenarioOmissions = limitations.Omissions(spec, false)
 	for i := range spec.Clusters {
 		h := spec.Clusters[i].Brokers[0].Hardware
 		p.precomputed.networkDelayByCluster = append(p.precomputed.networkDelayByCluster, h.RTTCrossRack.Median/2+h.CPUPerRequest+h.ClientDelay.Median+h.Wakeup.Median)

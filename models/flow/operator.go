@@ -6,7 +6,6 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/operator"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -317,28 +316,4 @@ func (sm *simulation) operatorLog() (all []operator.Entry) {
 	}
 	slices.SortStableFunc(all, func(a, b operator.Entry) int { return cmp.Compare(a.At, b.At) })
 	return all
-}
-
-// operatorApproximations returns the limitations that apply to operators and to logs that start
-// full.
-func (p *precomputedScenario) operatorApproximations() []approximation {
-	hasFault := func(is func(f scenario.Fault) bool) bool { return slices.ContainsFunc(p.spec.Faults, is) }
-	hasCluster := func(is func(c scenario.Cluster) bool) bool { return slices.ContainsFunc(p.spec.Clusters, is) }
-	return []approximation{
-		{
-			applies: hasFault(func(f scenario.Fault) bool { return p.spec.IsOperatorRestart(&f) }), metrics: []string{"restart.time"},
-			reason: "Each broker takes the median time to stop and start, and the operator does not wait for Kafka's internal topics.",
-		},
-		{
-			applies: hasCluster(func(c scenario.Cluster) bool { return c.FullLogs }) && hasFault(func(f scenario.Fault) bool { return f.Kind.Traits().DestroysData }),
-			bias:    result.TooLow, metrics: []string{"records.lost.acked", "records.truncated"},
-			reason: "If a partition loses all replicas, only the records of this run count as lost, although its log started full.",
-		},
-		{
-			applies: p.spec.HasDiskCapacityLimit() && (hasFault(func(f scenario.Fault) bool { return f.Kind == scenario.ReplaceBroker }) ||
-				hasCluster(func(c scenario.Cluster) bool { return c.HasAutomaticBrokerReplacement() })),
-			bias: result.TooLow, metrics: []string{"under_replicated.time", "under_min_isr.time", "produce.stall"},
-			reason: "If a broker is replaced after its disk was full, the disk of the replacement does not fill up again.",
-		},
-	}
 }

@@ -3,6 +3,7 @@ package flow
 import (
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/scenarios/operator"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -13,7 +14,7 @@ func (c *cluster) servingAt(b *brokerFault) sim.Time {
 	if b.kind == scenario.BrokerPause && b.replacementFault == nil {
 		return b.restartAt()
 	}
-	return c.fetchResumeTime(b).Add(controllerHeartbeatWait)
+	return c.fetchResumeTime(b).Add(classify.ControllerHeartbeatWait)
 }
 
 // clusterStateForOperator returns what the operator observes now, and the time at which a broker's

@@ -2,14 +2,11 @@ package flow
 
 import (
 	"fmt"
-	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -80,48 +77,4 @@ func (o *overloadSimulator) reportOverloads() {
 		}
 	}
 	sm.warnings = append(sm.warnings, stats.warnings(result.OverloadWarning)...)
-}
-
-// overloadApproximations returns the limitations that apply if the mean load of a cluster's brokers
-// can exceed their capacity, with all brokers up or after the loss of a zone.
-func (p *precomputedScenario) overloadApproximations() []approximation {
-	applies, available := false, 1.0
-	if slices.ContainsFunc(p.spec.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.RackLoss }) {
-		available = 2.0 / 3
-	}
-	streams := slices.Clone(p.streams)
-	for i := range streams { // Any run may fail over to a standby topic.
-		streams[i].IsRerouted = streams[i].IsRerouted && p.spec.Producers[streams[i].ProducerIndex].Standby == nil
-	}
-	for c := range p.spec.Clusters {
-		applies = applies || p.peakLoadInBrokers(streams, c) > available*float64(len(p.spec.Clusters[c].Brokers))
-	}
-	return []approximation{
-		{
-			applies: applies,
-			metrics: []string{"produce.latency", "produce.stall", "delivery.latency", "lag.time", "lag.records", "records.lost.buffer"},
-			reason:  "The load can exceed the brokers' sustained capacity. The model divides that capacity evenly and ignores request timeouts and retries.",
-		},
-		{
-			applies: applies, metrics: []string{"produce.stall"}, factor: 3,
-			reason: "The stalls of an overloaded broker depend on the order in which it serves its connections.",
-		},
-		{
-			applies: applies, bias: result.TooLow, metrics: []string{"records.lost.buffer", "records.lost.expired"},
-			reason: "The model uses saturated network links fully. In the batch model, a link that is saturated in both directions carries 10 to 25 % less.",
-		},
-		{
-			applies: applies || slices.ContainsFunc(p.spec.Faults, func(f scenario.Fault) bool { return classify.IsDegradation(&f) }),
-			metrics: []string{"produce.stall", "records.acked", "records.phantom"},
-			reason:  "If a backlog reaches delivery.timeout.ms, batches also expire in flight. How many are still acknowledged is an estimate.",
-		},
-		{
-			applies: applies && p.keysByTopic != nil, metrics: []string{"produce.latency", "records.lost.buffer", "records.lost.expired"},
-			reason: "A busy log cleaner is assumed to take a third of a saturated disk. In the batch model it takes 5 to 50 %.",
-		},
-		{
-			applies: applies && len(p.spec.Groups) > 0, bias: result.TooLow, metrics: []string{"records.lost.buffer", "records.lost.expired"},
-			reason: "Consumers that read old records from a saturated disk do not slow down its writes.",
-		},
-	}
 }

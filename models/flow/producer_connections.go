@@ -15,14 +15,6 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-func (p *precomputedScenario) partitionCostApproximations() []approximation {
-	return []approximation{{
-		applies: slices.ContainsFunc(p.spec.Producers, func(x scenario.Producer) bool { return classify.HasManyPartitions(p.spec, &x) }),
-		bias:    result.TooLow, metrics: []string{"produce.latency", "delivery.latency"},
-		reason: "Many partitions make each request slower. The model includes the resulting queues only if connections are near their limit.",
-	}}
-}
-
 // isLimitedByRequests reports whether a producer's peak load exceeds the given fraction of
 // maxProducerThroughput, and the brokers' disks and networks could carry more than that throughput.
 func isLimitedByRequests(spec *scenario.Spec, p *scenario.Producer, fraction float64) bool {

@@ -6,17 +6,13 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
-
-// controllerHeartbeatWait approximates how long a broker waits for the controller's permission to shut down,
-// and again to be unfenced after it starts. Each wait is one broker.heartbeat.interval.ms (kafka.md
-// I).
-const controllerHeartbeatWait = 2 * time.Second
 
 // appendRollingRestart appends one fault per broker. Each broker stops after the previous one has
 // restarted and the configured pause has passed. If the cluster has an operator, that adds the
@@ -30,7 +26,7 @@ func (sm *simulation) appendRollingRestart(all []brokerFault, f *scenario.Fault,
 		step := c.restartStep(f, b, at)
 		step.previousBroker, previous = previous, b
 		all = sm.appendFaultWithLogRecovery(all, step)
-		at = at.Add(step.downtime + c.brokers[b-1].Hardware.CleanLoad.Median + controllerHeartbeatWait + f.Pause)
+		at = at.Add(step.downtime + c.brokers[b-1].Hardware.CleanLoad.Median + classify.ControllerHeartbeatWait + f.Pause)
 	}
 	return all
 }
@@ -61,5 +57,5 @@ func (c *cluster) restartStep(f *scenario.Fault, broker kafka.BrokerID, at sim.T
 // shutdownTime returns the time from the request to stop a broker until its process has exited.
 // Exiting takes a fifth of the startup time (processExitLatency in models/batch).
 func (c *cluster) shutdownTime(broker kafka.BrokerID) time.Duration {
-	return controllerHeartbeatWait + c.brokers[broker-1].Hardware.CleanLoad.Median/5
+	return classify.ControllerHeartbeatWait + c.brokers[broker-1].Hardware.CleanLoad.Median/5
 }

@@ -1,14 +1,10 @@
 package flow
 
 import (
-	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
-	"github.com/kafkasim/kafkasim/models/flow/classify"
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -56,52 +52,6 @@ func (s *shareGroup) addResults(out *tally.Group) {
 	all := max(s.recordsBetween(0, s.now), backlog.Epsilon)
 	for k := range s.streams {
 		out.ConsumptionByTopic[s.streams[k].groupTopicIndex].OutOfOrderRecords += roundToInt(s.outOfOrder * s.streams[k].recordsBetween(0, s.now) / all)
-	}
-}
-
-// shareGroupApproximations lists the limitations of the simulation of share groups.
-func (p *precomputedScenario) shareGroupApproximations(c *conditions) []approximation {
-	has := func(matches func(g *scenario.Group) bool) bool {
-		return p.hasGroup(func(g *scenario.Group) bool { return g.IsShareGroup() && matches(g) })
-	}
-	hasShareGroup := p.spec.HasShareGroup()
-	lag := []string{"lag.time", "lag.records", "lag.committed", "lag.drain", "delivery.latency"}
-	return []approximation{
-		{
-			applies: hasShareGroup, metrics: append([]string{"records.duplicated.consumed", "records.out_of_order"}, lag...),
-			reason: "A share group drains a backlog at an average rate, without single fetches or disk reads.",
-		},
-		{
-			applies: has(func(g *scenario.Group) bool { return g.Processing.Time >= longJob && g.Autoscaler != nil }),
-			metrics: []string{"lag.time"}, statistics: []string{"max"}, factor: 3,
-			reason: "The peak lag of an autoscaled share group with long jobs comes from a short sample.",
-		},
-		{
-			applies: hasShareGroup && slices.ContainsFunc(p.spec.Faults, func(f scenario.Fault) bool { return classify.IsPartitionFault(&f) }),
-			metrics: []string{"records.duplicated.consumed"}, bias: result.TooHigh, factor: 30,
-			reason: "The records whose locks expire during a network partition are only estimated.",
-		},
-		{
-			applies: hasShareGroup && c.hasBrokerFault, metrics: append([]string{"records.duplicated.consumed"}, lag...),
-			reason: "A share group's waits for __share_group_state are estimated from its replicas and retry backoffs.",
-		},
-		{
-			applies: has(func(g *scenario.Group) bool { return g.FullPollTime() >= g.Config.Share.LockDuration }),
-			bias:    result.TooLow, metrics: append([]string{"records.duplicated.consumed", "records.in_flight_at_end"}, lag...),
-			reason: "A random backlog can make a share group's locks expire, after which its lag keeps growing. The model misses this if it takes more than three full polls or 10 min.",
-		},
-		{
-			applies: has(func(g *scenario.Group) bool {
-				return g.Processing.Failing != nil && g.Processing.Failing.Lasts != scenario.Forever
-			}),
-			bias: result.TooHigh, metrics: []string{"records.lost.skipped"},
-			reason: "Released records are redelivered with the next batch. In a busy share group they wait longer, so a short failure may end before the last delivery.",
-		},
-		{
-			applies: has(func(g *scenario.Group) bool { return g.Config.Quota.Of != "" }),
-			bias:    result.TooLow, metrics: append([]string{"records.lost.skipped", "records.in_flight_at_end", "throttled.time"}, lag...),
-			reason: "A quota only limits a share group's rate. In Kafka, the records of a throttled fetch also stay locked and use up a delivery.",
-		},
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/failures"
+	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
@@ -402,9 +403,9 @@ const metadataRefreshDelay = time.Second
 func (sm *simulation) advanceForShutdown(class *affectedPartitionSet, stalledAt, afterSession sim.Time) sim.Time {
 	session := sm.spec.Clusters[sm.spec.Topics[class.topicIndex].Cluster].Config.SessionTimeout
 	isShutdown := func(b brokerFault) bool {
-		return b.kind == scenario.BrokerStop && b.at.Sub(stalledAt).Abs() <= controllerHeartbeatWait && b.affectsAnyBroker(sm.cluster.replicasByPartition[class.partitions[0]])
+		return b.kind == scenario.BrokerStop && b.at.Sub(stalledAt).Abs() <= classify.ControllerHeartbeatWait && b.affectsAnyBroker(sm.cluster.replicasByPartition[class.partitions[0]])
 	}
-	if afterSession > stalledAt.Add(session+metadataRefreshDelay+controllerHeartbeatWait) || !slices.ContainsFunc(sm.brokerFaults, isShutdown) {
+	if afterSession > stalledAt.Add(session+metadataRefreshDelay+classify.ControllerHeartbeatWait) || !slices.ContainsFunc(sm.brokerFaults, isShutdown) {
 		return afterSession
 	}
 	return stalledAt.Add(metadataRefreshDelay)

@@ -227,10 +227,3 @@ func (sm *simulation) addRemoteLog(c *tally.TieredStorage, s *tieredSnapshot, t,
 		c.PeakUploadLagBytes += float64(recent * sm.specAt(s.at).UploadDelaySeconds(t, recent))
 	}
 }
-
-func (p *precomputedScenario) tieredApproximations() []approximation {
-	return []approximation{{
-		applies: p.hasTieredStorage, metrics: []string{"tiered.local.size", "tiered.remote.size", "tiered.uploaded", "tiered.upload.lag", "tiered.read"},
-		reason: "Segments are averaged, so the sizes can be off by one segment and one check interval per replica.",
-	}}
-}

@@ -7,10 +7,8 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
-	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/models/windows"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -393,31 +391,5 @@ func (sm *simulation) streamTimeClock(g *consumerGroup) func(sim.Time) sim.Time 
 			return sim.Never
 		}
 		return at.Add(series[i].oldestRecordAge)
-	}
-}
-
-// windowApproximations lists the limitations of the estimate of window results.
-func (p *precomputedScenario) windowApproximations() []approximation {
-	wrong := []string{"windows.wrong", "windows.missing", "records.late"}
-	return []approximation{
-		{
-			applies: p.spec.HasWindows() && len(p.spec.Faults) > 0, metrics: wrong,
-			reason: "Window results are estimated from a sample of sessions. After a leader change, producer instances are assumed to send their buffers one after another, " +
-				"which makes too many records late if sending a buffer takes seconds.",
-		},
-		{
-			applies: p.hasGroup(func(g *scenario.Group) bool { return classify.MergesPartitionsForWindows(p.spec, g) }), metrics: wrong,
-			reason: "A forwarding group writes several input partitions to one output partition. Which records are late then depends on " +
-				"the order in which it reads its backlog, which the model only estimates.",
-		},
-		{
-			applies: p.spec.HasWindows() && slices.ContainsFunc(p.spec.Services, func(s scenario.Service) bool { return s.Acknowledged }),
-			bias:    result.TooHigh, metrics: append([]string{"windows.total"}, wrong...),
-			reason: "A service that waits for acknowledgements publishes in a burst after a write stall. The burst counts as new sessions of the usual length.",
-		},
-		{
-			applies: p.spec.HasWindows(), bias: result.TooHigh, metrics: []string{"windows.delay"}, statistics: []string{"p99", "mean"},
-			reason: "While a group lags, all its window results are assumed to wait as long as those of its slowest partition.",
-		},
 	}
 }

@@ -3,7 +3,7 @@ package years
 import (
 	"slices"
 
-	"github.com/kafkasim/kafkasim/models/flow"
+	"github.com/kafkasim/kafkasim/models/flow/limitations"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -26,5 +26,5 @@ func (s *Study) Omissions() []result.Omission {
 			Metrics: []string{"records.lost.unconfirmed"}, Reason: "the yearly model does not count records that are lost with acks=0",
 		})
 	}
-	return result.AppendOmissions(list, flow.Omissions(s.layout.spec, len(s.metrics.overloads) > 0)...)
+	return result.AppendOmissions(list, limitations.Omissions(s.layout.spec, len(s.metrics.overloads) > 0)...)
 }

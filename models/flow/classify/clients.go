@@ -50,3 +50,6 @@ func MergesPartitionsForWindows(spec *scenario.Spec, g *scenario.Group) bool {
 			return w.Windows != nil && slices.Contains(spec.TopicsReaching(w), *g.Forward)
 		})
 }
+
+// LongJob is the processing time from which a record counts as a long job.
+const LongJob = time.Second

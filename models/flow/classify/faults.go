@@ -2,6 +2,7 @@ package classify
 
 import (
 	"slices"
+	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -44,3 +45,8 @@ func NeedsQuorumHistory(spec *scenario.Spec) bool {
 		return hitsNoBroker || IsPartitionFault(&f) || IsControllerFault(&f)
 	})
 }
+
+// ControllerHeartbeatWait approximates how long a broker waits for the controller's permission to shut down,
+// and again to be unfenced after it starts. Each wait is one broker.heartbeat.interval.ms (kafka.md
+// I).
+const ControllerHeartbeatWait = 2 * time.Second

@@ -1,4 +1,4 @@
-package flow
+package limitations
 
 import (
 	"fmt"
@@ -26,7 +26,7 @@ faults:
 			if len(problems) > 0 {
 				t.Fatal(problems)
 			}
-			if p := New(spec).precomputed; p.hasFaultPair(p.outageOverlaps(isRollingRestart)) != want {
+			if c := (&conditions{spec: spec}); c.hasFaultPair(c.outageOverlaps(isRollingRestart)) != want {
 				t.Errorf("restart of %s and a crash at %s: got overlap %t, want %t", target, crashAt, !want, want)
 			}
 		}

@@ -1,4 +1,4 @@
-package flow
+package limitations
 
 import (
 	"slices"
@@ -6,8 +6,6 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/guarantee"
-	"github.com/kafkasim/kafkasim/models/host"
-	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -57,20 +55,26 @@ func overloadOmissions(spec *scenario.Spec) []result.Omission {
 	})
 }
 
-// omissions returns what the flow model did not compute in this run.
-func (sm *simulation) omissions() []result.Omission {
-	list := slices.Clone(sm.scenarioOmissions)
-	if len(sm.overloads()) > 0 {
-		list = append(list, overloadOmissions(sm.spec)...)
+// RunFacts are the events of one run that the flow model detects, but whose effects it does not compute.
+type RunFacts struct {
+	IsOverloaded           bool  // the regular traffic overloaded a broker
+	HasUnsimulatedOverload bool  // catch-up traffic or reads from disk overloaded a broker
+	ProducersBehindCatchUp []int // producers that queued up for longer than the sample of a catch-up can measure
+}
+
+// RunOmissions returns what the flow model did not compute in one run, in addition to Omissions.
+func RunOmissions(spec *scenario.Spec, run RunFacts) (list []result.Omission) {
+	if run.IsOverloaded {
+		list = append(list, overloadOmissions(spec)...)
 	}
-	if len(sm.producersBehindCatchUp) > 0 {
+	if len(run.ProducersBehindCatchUp) > 0 {
 		list = append(list, result.Omission{
 			Metrics: []string{"records.lost.expired", "records.lost.buffer", "produce.latency", "delivery.latency"},
 			Reason:  "the flow model does not simulate how long records queue up behind replicas that catch up",
-			OnlyFor: labelsDownstreamOf(sm.spec, sm.producersBehindCatchUp),
+			OnlyFor: labelsDownstreamOf(spec, run.ProducersBehindCatchUp),
 		})
 	}
-	if !sm.hasUnsimulatedOverload {
+	if !run.HasUnsimulatedOverload {
 		return list
 	}
 	metrics := result.MetricNamesWithPrefix("records.", "produce.", "delivery.", "lag.", "under_", "isr.", "windows.", "tombstones.",
@@ -278,18 +282,4 @@ func (s scopeQuery) windowOmissions() []omission {
 			"the flow model computes window results as if no session changed its region",
 		},
 	}
-}
-
-// overloads returns the resources that the regular traffic of the run overloaded.
-func (sm *simulation) overloads() (all []result.Overload) {
-	names := [resourcesPerBroker]string{host.CPU: "cpu", host.NetworkIn: "network", host.NetworkOut: "network", host.DiskBusyTime: "disk"}
-	for b, isOverloaded := range sm.overloadedResourcesByBroker {
-		c := sm.cluster.clusterOf(kafka.BrokerID(b + 1))
-		for r, name := range names {
-			if isOverloaded[r] {
-				all = append(all, result.Overload{Cluster: c, Broker: b - sm.cluster.brokerIDOffsets[c], Resource: name})
-			}
-		}
-	}
-	return all
 }

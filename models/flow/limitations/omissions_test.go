@@ -1,11 +1,22 @@
-package flow
+package limitations
 
 import (
 	"slices"
 	"testing"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
+
+const oneHourScenario = `scenario: hour
+duration: 1 h
+drain: 10 min
+cluster: {brokers: 3}
+topics: [{name: t, partitions: 12, replication_factor: 3}]
+producers: [{name: p, topic: t, rate: 1200/s, record_size: 1 KiB}]
+consumers: [{group: g, topics: [t], members: 4, processing: {time: 1 ms}, client: java, protocol: cooperative}]
+`
 
 func TestNetworkOmissionsFollowTheConfiguredTimeouts(t *testing.T) {
 	t.Parallel()
@@ -28,7 +39,15 @@ func TestNetworkOmissionsFollowTheConfiguredTimeouts(t *testing.T) {
 		{"network_loss, loss: 3 %", "fencings", shortSession, true},
 		{"network_loss, loss: 5 %", "fencings", nil, true},
 	} {
-		spec := parseSpec(t, oneHourScenario+"faults: [{at: 1 min, target: broker 1, kind: "+c.fault+"}]", c.settings...)
+		var overrides []scenario.Override
+		if c.settings != nil {
+			overrides = []scenario.Override{{Path: c.settings[0], Value: c.settings[1]}}
+		}
+		text := oneHourScenario + "faults: [{at: 1 min, target: broker 1, kind: " + c.fault + "}]"
+		spec, problems := scenarios.Parse("hour.yaml", []byte(text), overrides)
+		if len(problems) > 0 {
+			t.Fatal(problems)
+		}
 		got := slices.ContainsFunc(Omissions(spec, false), func(o result.Omission) bool { return slices.Contains(o.Metrics, c.metric) })
 		if got != c.isOmitted {
 			t.Errorf("%s with %v: %s is omitted: %t", c.fault, c.settings, c.metric, got)
