@@ -15,7 +15,7 @@ import (
 func (sm *simulation) addPartitioningHistories() {
 	for i := range sm.streams {
 		s := &sm.streams[i]
-		additions := sm.cluster.topics.changesOf(scenario.AddPartitions, s.TopicIndex)
+		additions := sm.cluster.Topics().ChangesOf(scenario.AddPartitions, s.TopicIndex)
 		if len(additions) == 0 {
 			continue
 		}
@@ -23,12 +23,11 @@ func (sm *simulation) addPartitioningHistories() {
 		var added []recordstream.PartitionAddition
 		for _, x := range additions {
 			added = append(added, recordstream.PartitionAddition{
-				Fractions:      sm.partitionFractions(s, x.spec.Topics[s.TopicIndex].Partitions),
-				DiscoveryTimes: sm.discoveryTimes(s, x.from),
+				Fractions:      sm.partitionFractions(s, x.Spec.Topics[s.TopicIndex].Partitions),
+				DiscoveryTimes: sm.discoveryTimes(s, x.From),
 			})
 		}
-		h := s.AddPartitions(initial, added)
-		sm.cluster.topics.partitioners = append(sm.cluster.topics.partitioners, h)
+		sm.cluster.Topics().Follow(s.AddPartitions(initial, added))
 	}
 }
 

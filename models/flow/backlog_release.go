@@ -73,7 +73,7 @@ func (sm *simulation) drawFlushSchedule(partition int32, at sim.Time, o *impact.
 		f.delays = append(f.delays, s.From-first+timespan.Scale(s.To-s.From, sm.flushRandom.Float64()))
 	}
 	slices.Sort(f.delays)
-	leader, stall := sm.cluster.leaderAt(partition, at), timespan.Span{From: at.Add(o.ProduceStall.From), To: f.stallEnd}
+	leader, stall := sm.cluster.LeaderAt(partition, at), timespan.Span{From: at.Add(o.ProduceStall.From), To: f.stallEnd}
 	f.shiftForLeader(leader)
 	f.longestWait = stall.To.Sub(stall.From) + f.delays[len(f.delays)-1]
 	if i := slices.IndexFunc(sm.networkPartitions, func(p *networkPartition) bool {
@@ -160,7 +160,7 @@ func (sm *simulation) meanRequestGap(leader kafka.BrokerID, at sim.Time, streams
 		s := &sm.streams[i]
 		p, share := &sm.spec.Producers[s.ProducerIndex], 0.0
 		for n := range sm.spec.Topics[s.TopicIndex].Partitions {
-			if sm.cluster.leaderAt(int32(sm.cluster.firstPartitionByTopic[s.TopicIndex]+n), at) == leader {
+			if sm.cluster.LeaderAt(int32(sm.cluster.FirstPartition(s.TopicIndex)+n), at) == leader {
 				share += s.RecordFractionOfPartition(n)
 			}
 		}

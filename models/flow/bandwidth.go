@@ -88,7 +88,7 @@ func (cs *catchUpSimulator) measureLoad() {
 		c.regularTraffic, c.hostedPartitions, c.isCatchingUp = traffic{}, c.hostedPartitions[:0], false
 	}
 	for _, b := range cs.faults {
-		for _, at := range []sim.Time{b.at, cs.cluster.fetchResumeTime(b)} {
+		for _, at := range []sim.Time{b.at, fetchResumeTime(&cs.cluster, b)} {
 			if at > cs.now {
 				l.validUntil = min(l.validUntil, at)
 			}
@@ -106,7 +106,7 @@ func (cs *catchUpSimulator) measureLoad() {
 // computeRegularTraffic computes the hosted partitions and the regular traffic of each broker.
 func (cs *catchUpSimulator) computeRegularTraffic() {
 	for p, replicas := range cs.replicasByPartition {
-		if cs.cluster.clusterOf(replicas[0]) != cs.clusterIndex {
+		if cs.cluster.ClusterOf(replicas[0]) != cs.clusterIndex {
 			continue
 		}
 		for _, b := range replicas {
@@ -130,7 +130,7 @@ func (sm *simulation) logSizesIncludingPriorData(at sim.Time) []float64 {
 		return s.RecordsBetween(0, s.RateCurve().End()) / s.RateCurve().End().Sub(0).Seconds()
 	})
 	for p, rate := range logs {
-		if topic, _ := sm.cluster.topicOf(int32(p)); !sm.isCleaned(topic) {
+		if topic, _ := sm.cluster.TopicOf(int32(p)); !sm.isCleaned(topic) {
 			logs[p] = sm.spec.RetainedBytes(topic, rate, sm.priorUptime+at.Sub(0), meanRetentionExcess)
 		}
 	}
@@ -186,7 +186,7 @@ func (cs *catchUpSimulator) applyRegularTraffic(p int32, sign float64) {
 			cs.bandwidthByBroker[b].regularTraffic.add(&traffic{networkIn: rate, diskWrite: rate})
 		}
 	}
-	topic, _ := cs.cluster.topicOf(p)
+	topic, _ := cs.cluster.TopicOf(p)
 	cs.bandwidthByBroker[leader].regularTraffic.networkOut += rate * float64(inSync-1+cs.regularLoad.groupCountsByTopic[topic])
 	if cs.uploadsPerByte(topic, cs.regularLoad.sampledAt) > 0 {
 		cs.bandwidthByBroker[leader].regularTraffic.add(&traffic{networkOut: rate, diskRead: float64(rate * cs.uploadDiskReadShares[topic])})
@@ -205,14 +205,14 @@ func (cs *catchUpSimulator) changeReplicasAndUpdateTraffic(p int32, apply func()
 // returns at least 1.
 func (cs *catchUpSimulator) spareBandwidth(b kafka.BrokerID) float64 {
 	c := &cs.bandwidthByBroker[b]
-	spare := c.spareCapacity(&c.regularTraffic, cs.cluster.brokers[b-1].Hardware, minCatchUpTime.Seconds())
+	spare := c.spareCapacity(&c.regularTraffic, cs.cluster.Broker(b).Hardware, minCatchUpTime.Seconds())
 	return max(1, min(spare.networkIn, spare.diskWrite))
 }
 
 // dirtyPageHeadroomBytes returns how many more bytes a broker's page cache can buffer before the disk
 // limits the fetch rate.
 func (cs *catchUpSimulator) dirtyPageHeadroomBytes(b kafka.BrokerID) float64 {
-	return host.DirtyHeadroomBytes(cs.cluster.brokers[b-1].Hardware, cs.bandwidthByBroker[b].regularTraffic.diskWrite) - cs.bandwidthByBroker[b].dirtyBytes
+	return host.DirtyHeadroomBytes(cs.cluster.Broker(b).Hardware, cs.bandwidthByBroker[b].regularTraffic.diskWrite) - cs.bandwidthByBroker[b].dirtyBytes
 }
 
 // These constants index bandwidthDemand.budgets. Each identifies one resource whose bandwidth a
@@ -242,7 +242,7 @@ func (cs *catchUpSimulator) allocateBandwidth(longest time.Duration) time.Durati
 	cs.stepNumber++
 	configuredRate, seconds := float64(cs.spec.Clusters[cs.clusterIndex].ReReplicationRate()), max(longest, time.Millisecond).Seconds()
 	for _, b := range cs.brokers {
-		c, machine := &cs.bandwidthByBroker[b], cs.cluster.brokers[b-1].Hardware
+		c, machine := &cs.bandwidthByBroker[b], cs.cluster.Broker(b).Hardware
 		spare := c.spareCapacity(&c.regularTraffic, machine, seconds)
 		c.networkInBudget.remainingBytesPerSecond, c.networkOutBudget.remainingBytesPerSecond, c.diskReadBudget.remainingBytesPerSecond, c.spareDiskBytesPerSecond = spare.networkIn, spare.networkOut, c.readCapacity(&c.regularTraffic, machine, seconds), spare.diskWrite
 		if cs.dirtyPageHeadroomBytes(b) < 1 {
@@ -289,10 +289,10 @@ func (cs *catchUpSimulator) timeUntilFetchRatesChange(longest time.Duration) tim
 
 // addBandwidthDemands adds a bandwidth demand for each lagging replica of a partition that is able to fetch.
 func (cs *catchUpSimulator) addBandwidthDemands(j *catchUpJob, t *partitionMove) {
-	if t.completedAt != sim.Never && (!j.isThrottled() || j.limiter != nil) { // Cruise Control removes the throttle of each finished move.
+	if t.CompletedAt != sim.Never && (!j.isThrottled() || j.limiter != nil) { // Cruise Control removes the throttle of each finished move.
 		return
 	}
-	p := t.partition
+	p := t.Partition
 	leader, inSync := cs.leaderOf(p)
 	if j.isThrottled() && leader != kafka.NoBroker {
 		cs.deductInSyncTrafficFromThrottles(t, leader, inSync)
@@ -307,7 +307,7 @@ func (cs *catchUpSimulator) addBandwidthDemands(j *catchUpJob, t *partitionMove)
 		x := bandwidthDemand{laggingReplica: c, partition: p, limits: &j.limits, budgets: [budgetKindCount]*bandwidthBudget{sourceNetworkBudget: &from.networkOutBudget, destinationBrokerBudget: &to.networkInBudget, fetcherThreadBudget: &c.fetcher.bandwidthBudget}}
 		// The leader reads from disk if the replica's missing data has left the page cache. The
 		// cache holds only the most recent writes, across all of the leader's partitions.
-		if c.readsFromDisk = c.missingBytes*from.regularTraffic.diskWrite > cs.regularLoad.bytesPerSecondByPartition[p]*float64(cs.cluster.brokers[leader-1].Hardware.PageCache); c.readsFromDisk {
+		if c.readsFromDisk = c.missingBytes*from.regularTraffic.diskWrite > cs.regularLoad.bytesPerSecondByPartition[p]*float64(cs.cluster.Broker(leader).Hardware.PageCache); c.readsFromDisk {
 			x.budgets[sourceDiskBudget] = &from.diskReadBudget
 		}
 		if j.isThrottled() {
@@ -321,16 +321,16 @@ func (cs *catchUpSimulator) addBandwidthDemands(j *catchUpJob, t *partitionMove)
 // budgets. Kafka never throttles this traffic but does count it
 // (ReplicaFetcherThread.processPartitionData, KafkaApis.sizeOfThrottledPartitions).
 func (cs *catchUpSimulator) deductInSyncTrafficFromThrottles(t *partitionMove, leader kafka.BrokerID, inSync int) {
-	rate, followers := cs.regularLoad.bytesPerSecondByPartition[t.partition], inSync-1
+	rate, followers := cs.regularLoad.bytesPerSecondByPartition[t.Partition], inSync-1
 	for i := range t.replicas {
 		if c := &t.replicas[i]; c.missingBytes == 0 && c.broker != leader && cs.regularLoad.activeFaultByBroker[c.broker] == nil {
 			cs.bandwidthByBroker[c.broker].inboundThrottleBudget.remainingBytesPerSecond -= rate
-			if !slices.Contains(cs.replicasByPartition[t.partition], c.broker) {
+			if !slices.Contains(cs.replicasByPartition[t.Partition], c.broker) {
 				followers++
 			}
 		}
 	}
-	if slices.Contains(t.oldReplicas, leader) {
+	if slices.Contains(t.OldReplicas, leader) {
 		cs.bandwidthByBroker[leader].outboundThrottleBudget.remainingBytesPerSecond -= rate * float64(followers)
 	}
 }
@@ -339,7 +339,7 @@ func (cs *catchUpSimulator) deductInSyncTrafficFromThrottles(t *partitionMove, l
 func (cs *catchUpSimulator) assignFetcher(p int32, c *laggingReplica) {
 	if ends := [2]kafka.BrokerID{c.sourceBroker, c.broker}; c.fetcherPool == nil || c.fetcherPool.leaderAndFollower != ends {
 		if cs.fetcherPools[ends] == nil {
-			rate := batch.MaxFetcherThroughput(cs.cluster.brokers[c.sourceBroker-1], cs.cluster.brokers[c.broker-1], cs.spec.Clusters[cs.cluster.clusterOf(c.broker)].Windows().Replication())
+			rate := batch.MaxFetcherThroughput(cs.cluster.Broker(c.sourceBroker), cs.cluster.Broker(c.broker), cs.spec.Clusters[cs.cluster.ClusterOf(c.broker)].Windows().Replication())
 			cs.fetcherPools[ends] = &fetcherPool{leaderAndFollower: ends, maxBytesPerSecondPerFetcher: float64(rate), fetchers: make([]fetcher, cs.spec.Clusters[cs.clusterIndex].Config.ReplicaFetchers)}
 		}
 		c.fetcherPool = cs.fetcherPools[ends]
@@ -350,7 +350,7 @@ func (cs *catchUpSimulator) assignFetcher(p int32, c *laggingReplica) {
 
 // fetcherOf returns the fetcher in a pool that serves partition p.
 func (cs *catchUpSimulator) fetcherOf(p int32, l *fetcherPool) *fetcher {
-	topic, number := cs.cluster.topicOf(p)
+	topic, number := cs.cluster.TopicOf(p)
 	return &l.fetchers[batch.ReplicaFetcherIndex(cs.spec.Topics[topic].Name, number, len(l.fetchers))]
 }
 
@@ -447,7 +447,7 @@ func (cs *catchUpSimulator) applyCatchUpTraffic(step timespan.Span) {
 			c.dirtyBytes = 0
 		}
 		all.add(&c.regularTraffic)
-		c.chargeTraffic(&all, cs.cluster.brokers[b-1].Hardware, seconds)
+		c.chargeTraffic(&all, cs.cluster.Broker(b).Hardware, seconds)
 		c.unreportedCatchUpBytes.diskRead += read[b] * seconds
 	}
 	if cs.unreportedTrafficPeriod.To == 0 {

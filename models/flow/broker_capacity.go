@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/topology"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -38,7 +39,7 @@ type brokerResources struct {
 
 // newBrokerResources returns idle resources with full burst credit, as host.NewMachines does.
 func (sm *simulation) newBrokerResources() brokerResources {
-	brokers := sm.cluster.brokers
+	brokers := sm.cluster.Brokers()
 	rs := brokerResources{all: make([]brokerResource, resourcesPerBroker*len(brokers)), indexes: make([][resourcesPerBroker]int, len(brokers))}
 	for b := range brokers {
 		h := brokers[b].Hardware
@@ -83,7 +84,7 @@ func recordsPerFullRequest(s *recordstream.Stream, fraction float64) float64 {
 // peakLoadInBrokers returns how many of a cluster's weakest brokers the sum of the peak rates of the
 // streams would keep busy, without burst credit and with the log cleaners at work.
 func (p *precomputedScenario) peakLoadInBrokers(streams []recordstream.Stream, cluster int) (busy float64) {
-	brokers, peaks := brokersWithTLSCost(p.spec, cluster), make([]float64, len(streams))
+	brokers, peaks := topology.BrokersWithTLSCost(p.spec, cluster), make([]float64, len(streams))
 	for i := range streams {
 		if s := &streams[i]; p.spec.Topics[s.TopicIndex].Cluster == cluster {
 			peaks[i] = s.PeakRate(0, s.RateCurve().End())

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/classify"
+	"github.com/kafkasim/kafkasim/models/flow/topology"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -88,7 +89,7 @@ func (sm *simulation) resolveBrokerFaults(diskFull []brokerFault, random *rng.St
 		f := &spec.Faults[group[0]]
 		all = sm.appendRestartsUntil(all, sim.Time(f.At))
 		var skipReason string
-		c.setPlacementToTime(sim.Time(f.At))
+		c.SetPlacementToTime(sim.Time(f.At))
 		switch {
 		case classify.IsPartitionFault(f):
 			all, skipReason = sm.appendNetworkPartition(all, f, random)
@@ -108,7 +109,7 @@ func (sm *simulation) resolveBrokerFaults(diskFull []brokerFault, random *rng.St
 	runEnd := sim.Time(spec.Duration + spec.Drain) // Drop faults after the end of the run, which a slow rolling restart can produce.
 	all = slices.DeleteFunc(all, func(b brokerFault) bool { return b.at >= runEnd })
 	slices.SortStableFunc(all, func(a, b brokerFault) int { return int(a.at - b.at) })
-	c.markQuorumLoss(spec, all)
+	markQuorumLoss(c, spec, all)
 	return all, warnings
 }
 
@@ -122,7 +123,7 @@ func (sm *simulation) appendBrokerFault(all []brokerFault, group []int, random *
 	at, controllerIDs := sim.Time(f.At), votersInLostRack(&spec.Clusters[f.Target.Cluster], f)
 	var brokers []kafka.BrokerID
 	for _, k := range group {
-		brokers = append(brokers, sm.cluster.targetBrokers(&spec.Faults[k].Target, all, at, random)...)
+		brokers = append(brokers, targetBrokers(&sm.cluster, &spec.Faults[k].Target, all, at, random)...)
 	}
 	slices.Sort(brokers)
 	brokers = slices.Compact(brokers)
@@ -157,9 +158,9 @@ func (sm *simulation) appendRestartsUntil(all []brokerFault, until sim.Time) []b
 		for ; len(steps) > 0; steps = steps[1:] {
 			at, pause := steps[0].at, steps[0].scenarioFault.Pause
 			if previous := steps[0].previousBroker; previous != kafka.NoBroker {
-				at = sm.cluster.nextRunningTime(all, previous, at.Add(-pause)).Add(pause)
+				at = nextRunningTime(&sm.cluster, all, previous, at.Add(-pause)).Add(pause)
 			}
-			if at = sm.cluster.nextRunningTime(all, steps[0].brokers[0], at); at > until || at == sim.Never {
+			if at = nextRunningTime(&sm.cluster, all, steps[0].brokers[0], at); at > until || at == sim.Never {
 				break
 			}
 			delay := at.Sub(steps[0].at)
@@ -174,7 +175,7 @@ func (sm *simulation) appendRestartsUntil(all []brokerFault, until sim.Time) []b
 }
 
 // nextRunningTime returns the first time from at on at which a broker has started and is not paused.
-func (c *cluster) nextRunningTime(all []brokerFault, broker kafka.BrokerID, at sim.Time) sim.Time {
+func nextRunningTime(c *topology.Topology, all []brokerFault, broker kafka.BrokerID, at sim.Time) sim.Time {
 	for i := range all {
 		b := &all[i]
 		if b.partition != nil || b.at > at || !slices.Contains(b.brokers, broker) {
@@ -182,7 +183,7 @@ func (c *cluster) nextRunningTime(all []brokerFault, broker kafka.BrokerID, at s
 		}
 		runsAt := b.logRecoveryEnd()
 		if !b.keepsRunning() {
-			runsAt = runsAt.Add(c.brokers[broker-1].Hardware.CleanLoad.Median + classify.ControllerHeartbeatWait)
+			runsAt = runsAt.Add(c.Broker(broker).Hardware.CleanLoad.Median + classify.ControllerHeartbeatWait)
 		}
 		at = max(at, runsAt)
 	}
@@ -240,17 +241,17 @@ func describeSkippedFault(i int, f *scenario.Fault, reason string) diag.Warning 
 // controllers run inside brokers. It stores the failed controllers in each such fault. If the
 // quorum survives, another controller takes over within about 3 s (kafka.md A.8), and the flow
 // model ignores that delay.
-func (c *cluster) markQuorumLoss(spec *scenario.Spec, all []brokerFault) {
+func markQuorumLoss(c *topology.Topology, spec *scenario.Spec, all []brokerFault) {
 	for i := range all {
 		b := &all[i]
-		voters := c.colocatedControllers(spec, b)
+		voters := colocatedControllers(c, spec, b)
 		if len(voters) == 0 {
 			continue
 		}
-		clusterIndex, down := c.clusterOf(b.brokers[0]), slices.Clone(voters)
+		clusterIndex, down := c.ClusterOf(b.brokers[0]), slices.Clone(voters)
 		for k := range all {
-			if x := &all[k]; x.at < b.restartAt() && b.at < x.restartAt() && c.clusterOf(x.brokers[0]) == clusterIndex {
-				down = append(down, c.colocatedControllers(spec, x)...)
+			if x := &all[k]; x.at < b.restartAt() && b.at < x.restartAt() && c.ClusterOf(x.brokers[0]) == clusterIndex {
+				down = append(down, colocatedControllers(c, spec, x)...)
 			}
 		}
 		slices.Sort(down)
@@ -262,14 +263,14 @@ func (c *cluster) markQuorumLoss(spec *scenario.Spec, all []brokerFault) {
 
 // colocatedControllers returns the controllers that run in the brokers of a fault, with the IDs
 // that the batch model uses for them.
-func (c *cluster) colocatedControllers(spec *scenario.Spec, b *brokerFault) []int {
-	clusterIndex := c.clusterOf(b.brokers[0])
+func colocatedControllers(c *topology.Topology, spec *scenario.Spec, b *brokerFault) []int {
+	clusterIndex := c.ClusterOf(b.brokers[0])
 	if spec.Clusters[clusterIndex].Controllers > 0 || b.partition != nil {
 		return nil
 	}
 	var voters []int
 	for i, v := range spec.Clusters[clusterIndex].VoterBrokerIndexes() {
-		if slices.Contains(b.brokers, kafka.BrokerID(c.brokerIDOffsets[clusterIndex]+v+1)) {
+		if slices.Contains(b.brokers, kafka.BrokerID(c.BrokerIDOffset(clusterIndex)+v+1)) {
 			voters = append(voters, firstControllerID+i)
 		}
 	}
@@ -306,8 +307,8 @@ func activeFaultIndex(all []brokerFault, broker kafka.BrokerID, at sim.Time) int
 
 // firstLiveReplica returns the first replica of a partition that is neither down nor recovering at
 // the given time, or NoBroker.
-func (c *cluster) firstLiveReplica(p int32, all []brokerFault, at sim.Time) kafka.BrokerID {
-	for _, b := range c.replicasByPartition[p] {
+func firstLiveReplica(c *topology.Topology, p int32, all []brokerFault, at sim.Time) kafka.BrokerID {
+	for _, b := range c.Replicas(p) {
 		if !slices.ContainsFunc(all, func(x brokerFault) bool {
 			return x.at <= at && at < x.logRecoveryEnd() && slices.Contains(x.brokers, b)
 		}) {
@@ -318,30 +319,30 @@ func (c *cluster) firstLiveReplica(p int32, all []brokerFault, at sim.Time) kafk
 }
 
 // targetBrokers returns the brokers that a fault target selects at the given time.
-func (c *cluster) targetBrokers(t *scenario.Target, all []brokerFault, at sim.Time, random *rng.Stream) []kafka.BrokerID {
+func targetBrokers(c *topology.Topology, t *scenario.Target, all []brokerFault, at sim.Time, random *rng.Stream) []kafka.BrokerID {
 	switch t.Kind { //nolint:exhaustive // other targets select several brokers, or select none and were rejected earlier
 	case scenario.TargetBroker:
-		return []kafka.BrokerID{kafka.BrokerID(c.brokerIDOffsets[t.Cluster] + t.Node)}
+		return []kafka.BrokerID{kafka.BrokerID(c.BrokerIDOffset(t.Cluster) + t.Node)}
 	case scenario.TargetLeaderOf, scenario.TargetFollowerOf:
-		p := int32(c.firstPartitionByTopic[t.Topic] + t.Partition)
-		leader := c.firstLiveReplica(p, all, at)
+		p := int32(c.FirstPartition(t.Topic) + t.Partition)
+		leader := firstLiveReplica(c, p, all, at)
 		if t.Kind == scenario.TargetLeaderOf && leader != kafka.NoBroker {
 			return []kafka.BrokerID{leader}
 		}
-		for _, b := range c.replicasByPartition[p] {
+		for _, b := range c.Replicas(p) {
 			if b != leader && !isDown(all, b, at) {
 				return []kafka.BrokerID{b}
 			}
 		}
 		return nil
 	case scenario.TargetRandomBroker:
-		brokers := slices.DeleteFunc(c.brokersOf(t.Cluster), func(b kafka.BrokerID) bool { return isDown(all, b, at) })
+		brokers := slices.DeleteFunc(c.BrokersOf(t.Cluster), func(b kafka.BrokerID) bool { return isDown(all, b, at) })
 		if len(brokers) == 0 {
 			return nil
 		}
 		return []kafka.BrokerID{brokers[random.IntN(len(brokers))]}
 	}
-	return slices.DeleteFunc(c.brokersOf(t.Cluster), func(b kafka.BrokerID) bool {
-		return t.Kind == scenario.TargetRack && c.brokers[b-1].Rack != t.Rack
+	return slices.DeleteFunc(c.BrokersOf(t.Cluster), func(b kafka.BrokerID) bool {
+		return t.Kind == scenario.TargetRack && c.Broker(b).Rack != t.Rack
 	})
 }

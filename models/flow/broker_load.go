@@ -49,10 +49,9 @@ func (sm *simulation) steadyIntervals() []steadyInterval {
 	for i := range sm.degradedPeriods {
 		boundaries = append(boundaries, min(sm.degradedPeriods[i].From, loadEnd), min(sm.degradedPeriods[i].To, loadEnd))
 	}
-	history := &sm.cluster.interimLeaders
-	leaderChanges := slices.Concat(history.rewind(), sm.cluster.topics.changeTimes(), sm.partitionBoundaries())
-	for _, s := range sm.cluster.reassignments {
-		leaderChanges = append(leaderChanges, s.completedAt)
+	leaderChanges := slices.Concat(sm.cluster.RewindLeaders(), sm.cluster.Topics().ChangeTimes(), sm.partitionBoundaries())
+	for _, s := range sm.cluster.Reassignments() {
+		leaderChanges = append(leaderChanges, s.CompletedAt)
 	}
 	for _, at := range leaderChanges {
 		boundaries = append(boundaries, min(at, loadEnd))
@@ -70,8 +69,8 @@ func (sm *simulation) steadyIntervals() []steadyInterval {
 			w.cleanerTraffic = list[i-2].cleanerTraffic
 			w.crossZoneCopiesByStream = list[i-2].crossZoneCopiesByStream
 		} else {
-			history.advanceTo(w.from)
-			sm.cluster.setPlacementToTime(w.from)
+			sm.cluster.AdvanceLeadersTo(w.from)
+			sm.cluster.SetPlacementToTime(w.from)
 			sm.divideTrafficAmongBrokers(&w, states)
 			w.cleanerTraffic = sm.cleanerTrafficByBroker(states)
 		}
@@ -91,7 +90,7 @@ const (
 
 // brokerStatesAt returns the state of each broker at the given time, indexed by broker ID.
 func (sm *simulation) brokerStatesAt(at sim.Time) []brokerState {
-	all := make([]brokerState, len(sm.cluster.partitionsByBroker)+1)
+	all := make([]brokerState, sm.cluster.BrokerCount()+1)
 	for i := range sm.brokerFaults {
 		b := &sm.brokerFaults[i]
 		if at < b.at || at >= b.inSyncAt() {
@@ -111,7 +110,7 @@ func (sm *simulation) brokerStatesAt(at sim.Time) []brokerState {
 // divideTrafficAmongBrokers divides the traffic of each producer and topic among the brokers for one
 // interval. If a leader is down, the first available replica leads. The other replicas follow.
 func (sm *simulation) divideTrafficAmongBrokers(w *steadyInterval, states []brokerState) {
-	w.streamSharesByBroker, w.leaderCountsByBroker = make([][]brokerStreamShare, len(sm.cluster.partitionsByBroker)), make([]int, len(sm.cluster.partitionsByBroker))
+	w.streamSharesByBroker, w.leaderCountsByBroker = make([][]brokerStreamShare, sm.cluster.BrokerCount()), make([]int, sm.cluster.BrokerCount())
 	readers := sm.readersAt(w.from)
 	w.crossZoneCopiesByStream = make([]tally.CrossZoneTraffic, len(sm.streams))
 	isCounted := make([]bool, len(sm.spec.Topics)) // Count each leader once, although several streams may write to its topic.
@@ -119,7 +118,7 @@ func (sm *simulation) divideTrafficAmongBrokers(w *steadyInterval, states []brok
 		s := &sm.streams[i]
 		writers, copies := sm.writersAt(s, w.from), &w.crossZoneCopiesByStream[i]
 		for n := range sm.topicAt(s.TopicIndex, w.from).Partitions {
-			replicas := sm.reachableReplicas(sm.cluster.replicasLeaderFirst(int32(sm.cluster.firstPartitionByTopic[s.TopicIndex]+n), w.from), states, w.from)
+			replicas := sm.reachableReplicas(sm.cluster.ReplicasLeaderFirst(int32(sm.cluster.FirstPartition(s.TopicIndex)+n), w.from), states, w.from)
 			share := s.RecordFractionOfPartition(n)
 			leader := w.addPartitionTraffic(replicas, states, i, share, &readers[s.TopicIndex])
 			sm.addUploadTraffic(w, leader, i, n, w.from)
@@ -293,7 +292,7 @@ func (sm *simulation) extraTrafficAt(at sim.Time) (all []traffic, usesSpareCapac
 			continue
 		}
 		if all == nil {
-			all = make([]traffic, len(sm.cluster.partitionsByBroker))
+			all = make([]traffic, sm.cluster.BrokerCount())
 		}
 		usesSpareCapacity = usesSpareCapacity || s.usesSpareCapacity
 		for k, b := range s.brokers {
@@ -312,7 +311,7 @@ const (
 
 // fillBrokerLoad fills in the traffic and utilization of all brokers, and adds overload warnings.
 func (sm *simulation) fillBrokerLoad(s *tally.Counts, intervals []steadyInterval) {
-	brokers := sm.cluster.brokers
+	brokers := sm.cluster.Brokers()
 	s.Brokers = make([]tally.Broker, len(brokers))
 	machines := make([]machineUsage, len(brokers))
 	for b := range brokers {
@@ -333,7 +332,7 @@ func (sm *simulation) fillBrokerLoad(s *tally.Counts, intervals []steadyInterval
 		}
 		hostLoads := w.sumHostLoads(machines, samples)
 		for b := range machines { // Process one broker at a time, for CPU cache locality.
-			nextCluster, _ := slices.BinarySearch(sm.cluster.brokerIDOffsets, b+1)
+			clusterIndex := sm.cluster.ClusterOf(kafka.BrokerID(b + 1))
 			for k := range samples {
 				x := &samples[k]
 				var t traffic
@@ -343,7 +342,7 @@ func (sm *simulation) fillBrokerLoad(s *tally.Counts, intervals []steadyInterval
 				if loads := hostLoads[machines[b].firstBrokerOnHost]; loads != nil {
 					total = &loads[k]
 				}
-				if use := machines[b].addTraffic(&t, total, x.requestCores[nextCluster-1], x.seconds); w.extraTrafficByBroker != nil && !w.usesSpareCapacity { // simulateOverload covers the regular traffic.
+				if use := machines[b].addTraffic(&t, total, x.requestCores[clusterIndex], x.seconds); w.extraTrafficByBroker != nil && !w.usesSpareCapacity { // simulateOverload covers the regular traffic.
 					over.recordOverloads(x.at, &machines[b], &use)
 				}
 			}

@@ -124,7 +124,7 @@ func (sm *simulation) shouldSampleConnections(b busyConnections, peak *impact.De
 	if b.replication = busiest / b.fetcherLimit; b.utilization() < minPlacedUtilization && !b.hasQueuedRequests {
 		return false
 	}
-	if len(sm.cluster.reassignments) == 0 && sm.sampler.CanAfford(peak) {
+	if len(sm.cluster.Reassignments()) == 0 && sm.sampler.CanAfford(peak) {
 		return true
 	}
 	if b.utilization() > 1 && !slices.Contains(sm.warnings, warning) {

@@ -5,7 +5,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/quorum"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/flow/topology"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/moves"
@@ -34,7 +36,7 @@ func (j *catchUpJob) isThrottled() bool {
 
 // moveIndexOf returns the index into moves of a partition, or -1 if the job does not move it.
 func (j *catchUpJob) moveIndexOf(partition int32) int {
-	if i, found := slices.BinarySearchFunc(j.moves, partition, func(x partitionMove, p int32) int { return cmp.Compare(x.partition, p) }); found {
+	if i, found := slices.BinarySearchFunc(j.moves, partition, func(x partitionMove, p int32) int { return cmp.Compare(x.Partition, p) }); found {
 		return i
 	}
 	return -1
@@ -42,7 +44,7 @@ func (j *catchUpJob) moveIndexOf(partition int32) int {
 
 // A partitionMove is the replication of one partition to the brokers that lack its data.
 type partitionMove struct {
-	reassignment
+	topology.Reassignment
 	replicas []laggingReplica
 }
 
@@ -66,7 +68,7 @@ type catchUpSimulator struct {
 	jobs                    []catchUpJob
 	faults                  []*brokerFault   // the run's broker faults, to which the operator adds its own
 	operator                *clusterOperator // nil if the cluster has none
-	quorum                  quorumHistory    // empty if no controller outage or network partition can delay a job
+	quorum                  quorum.History   // empty if no controller outage or network partition can delay a job
 	now                     sim.Time
 	stepNumber              int
 	replicasByPartition     [][]kafka.BrokerID                 // brokers currently assigned to each partition
@@ -82,12 +84,12 @@ type catchUpSimulator struct {
 // simulateCatchUp simulates reassignments and the catch-up of returning brokers until they finish
 // or the load ends.
 func (sm *simulation) simulateCatchUp() {
-	sm.cluster.setPlacementToTime(-1)
-	sm.cluster.reassignments, sm.extraLoads, sm.contentionByTopic, sm.clusterOperations.Reassignments = nil, nil, nil, nil
-	sm.clusterOperations.RollingRestarts, sm.cluster.operators = nil, make([]*clusterOperator, len(sm.spec.Clusters))
+	sm.cluster.ClearReassignments()
+	sm.extraLoads, sm.contentionByTopic, sm.clusterOperations.Reassignments = nil, nil, nil
+	sm.clusterOperations.RollingRestarts, sm.operators = nil, make([]*clusterOperator, len(sm.spec.Clusters))
 	sm.restorePlannedDowntimes()
 	for clusterIndex := range sm.spec.Clusters {
-		h := catchUpSimulator{simulation: sm, clusterIndex: clusterIndex, brokers: sm.cluster.brokersOf(clusterIndex), jobs: sm.catchUpJobsOf(clusterIndex)}
+		h := catchUpSimulator{simulation: sm, clusterIndex: clusterIndex, brokers: sm.cluster.BrokersOf(clusterIndex), jobs: sm.catchUpJobsOf(clusterIndex)}
 		h.delayJobsUntilControllerIsActive()
 		if h.startOperator(); len(h.jobs) == 0 && h.operator == nil {
 			continue
@@ -95,16 +97,16 @@ func (sm *simulation) simulateCatchUp() {
 		for i := range sm.brokerFaults {
 			h.faults = append(h.faults, &sm.brokerFaults[i])
 		}
-		h.fetcherPools, h.bandwidthByBroker = make(map[[2]kafka.BrokerID]*fetcherPool), make([]brokerBandwidth, len(sm.cluster.brokers)+1)
-		h.replicasByPartition, h.laggingByPartition = slices.Clone(sm.cluster.replicasByPartition), make([][]*laggingReplica, len(sm.cluster.replicasByPartition))
+		h.fetcherPools, h.bandwidthByBroker = make(map[[2]kafka.BrokerID]*fetcherPool), make([]brokerBandwidth, sm.cluster.BrokerCount()+1)
+		h.replicasByPartition, h.laggingByPartition = slices.Clone(sm.cluster.Placement()), make([][]*laggingReplica, sm.cluster.PartitionCount())
 		h.logEmptiedAtByPartition = make([]sim.Time, len(h.replicasByPartition))
 		for _, b := range h.brokers {
-			h.bandwidthByBroker[b].burstCredit = newBurstCredit(sm.cluster.brokers[b-1].Hardware)
+			h.bandwidthByBroker[b].burstCredit = newBurstCredit(sm.cluster.Broker(b).Hardware)
 		}
 		h.run()
 		h.storeOperatorFaults()
 	}
-	slices.SortStableFunc(sm.cluster.reassignments, func(a, b reassignment) int { return cmp.Compare(a.completedAt, b.completedAt) })
+	sm.cluster.SortReassignments()
 }
 
 // catchUpJobsOf returns the catch-up jobs of a cluster, sorted by due time.
@@ -113,8 +115,8 @@ func (sm *simulation) catchUpJobsOf(clusterIndex int) (jobs []catchUpJob) {
 		jobs = sm.reassignmentJobs(clusterIndex)
 	}
 	for i := range sm.brokerFaults {
-		if b := &sm.brokerFaults[i]; b.needsCatchUp() && sm.cluster.clusterOf(b.brokers[0]) == clusterIndex {
-			jobs = append(jobs, catchUpJob{fault: b.replacementFault, dueAt: sm.cluster.fetchResumeTime(b), brokerFault: b})
+		if b := &sm.brokerFaults[i]; b.needsCatchUp() && sm.cluster.ClusterOf(b.brokers[0]) == clusterIndex {
+			jobs = append(jobs, catchUpJob{fault: b.replacementFault, dueAt: fetchResumeTime(&sm.cluster, b), brokerFault: b})
 		}
 	}
 	jobs = append(jobs, sm.partitionCatchUpJobs(clusterIndex)...)
@@ -133,23 +135,23 @@ func sortByDueTime(jobs []catchUpJob) {
 
 // reassignmentJobs returns the jobs that move partitions of a cluster to other brokers.
 func (sm *simulation) reassignmentJobs(clusterIndex int) (jobs []catchUpJob) {
-	c, idOffset := &sm.cluster, kafka.BrokerID(sm.cluster.brokerIDOffsets[clusterIndex])
+	c, idOffset := &sm.cluster, kafka.BrokerID(sm.cluster.BrokerIDOffset(clusterIndex))
 	renumbered := func(brokers []kafka.BrokerID, by kafka.BrokerID) (other []kafka.BrokerID) {
 		for _, b := range brokers {
 			other = append(other, b+by)
 		}
 		return other
 	}
-	placed, topics := make([][]kafka.BrokerID, len(c.replicasByPartition)), make([]int, len(c.replicasByPartition))
+	placed, topics := make([][]kafka.BrokerID, c.PartitionCount()), make([]int, c.PartitionCount())
 	for p := range placed {
-		topics[p], _ = c.topicOf(int32(p))
-		placed[p] = renumbered(c.replicasByPartition[p], -idOffset)
+		topics[p], _ = c.TopicOf(int32(p))
+		placed[p] = renumbered(c.Replicas(int32(p)), -idOffset)
 	}
 	for _, r := range scenario.Reassignments(sm.spec, clusterIndex, placed, topics) {
 		j := catchUpJob{fault: &sm.spec.Faults[r.FaultIndex], dueAt: sim.Time(sm.spec.Faults[r.FaultIndex].At)}
 		for p, to := range r.ReplicasAfter {
 			if to != nil {
-				j.moves = append(j.moves, partitionMove{reassignment: reassignment{partition: int32(p), oldReplicas: renumbered(r.ReplicasBefore[p], idOffset), newReplicas: renumbered(to, idOffset)}})
+				j.moves = append(j.moves, partitionMove{Reassignment: topology.Reassignment{Partition: int32(p), OldReplicas: renumbered(r.ReplicasBefore[p], idOffset), NewReplicas: renumbered(to, idOffset)}})
 			}
 		}
 		jobs = append(jobs, j)
@@ -173,7 +175,7 @@ func (cs *catchUpSimulator) run() {
 			cs.idleUntil(cs.pollOperator(dueAt))
 			continue
 		}
-		cs.cluster.setTopicsToTime(cs.now)
+		cs.cluster.SetTopicsToTime(cs.now)
 		if cs.now >= cs.regularLoad.validUntil {
 			cs.measureLoad()
 		}
@@ -203,8 +205,8 @@ func (cs *catchUpSimulator) recordUnfinishedJobs() {
 			continue
 		}
 		for _, t := range j.moves {
-			if t.completedAt == sim.Never && j.brokerFault == nil {
-				cs.cluster.reassignments = append(cs.cluster.reassignments, t.reassignment)
+			if t.CompletedAt == sim.Never && j.brokerFault == nil {
+				cs.cluster.AddReassignment(t.Reassignment)
 			}
 		}
 		if j.brokerFault != nil {
@@ -216,7 +218,7 @@ func (cs *catchUpSimulator) recordUnfinishedJobs() {
 
 // isInCluster reports whether a fault takes down brokers of the simulated cluster.
 func (cs *catchUpSimulator) isInCluster(b *brokerFault) bool {
-	return len(b.brokers) > 0 && cs.cluster.clusterOf(b.brokers[0]) == cs.clusterIndex
+	return len(b.brokers) > 0 && cs.cluster.ClusterOf(b.brokers[0]) == cs.clusterIndex
 }
 
 // idleUntil skips a period without any job, during which the disks flush their dirty pages.
@@ -257,7 +259,7 @@ func (cs *catchUpSimulator) startDueJobs(limit sim.Time) (next, youngest sim.Tim
 func (cs *catchUpSimulator) isBlockedByEarlierJob(job int) bool {
 	for i := range cs.jobs[:job] {
 		for _, t := range cs.jobs[i].moves {
-			if cs.jobs[job].moveIndexOf(t.partition) >= 0 && cs.jobs[i].brokerFault == nil && (!cs.jobs[i].isStarted || t.completedAt == sim.Never) {
+			if cs.jobs[job].moveIndexOf(t.Partition) >= 0 && cs.jobs[i].brokerFault == nil && (!cs.jobs[i].isStarted || t.CompletedAt == sim.Never) {
 				return true
 			}
 		}
@@ -276,8 +278,8 @@ func (cs *catchUpSimulator) startJob(j *catchUpJob) {
 	}
 	for i := range j.moves {
 		t := &j.moves[i]
-		if t.startedAt, t.completedAt = sim.Never, sim.Never; j.limiter != nil {
-			j.limiter.Add(i, t.oldReplicas, t.newReplicas)
+		if t.StartedAt, t.CompletedAt = sim.Never, sim.Never; j.limiter != nil {
+			j.limiter.Add(i, t.OldReplicas, t.NewReplicas)
 		} else {
 			cs.startMove(j, t)
 		}
@@ -288,20 +290,20 @@ func (cs *catchUpSimulator) startJob(j *catchUpJob) {
 // startMove starts to replicate one partition. The new replicas of a reassignment must fetch the
 // whole log.
 func (cs *catchUpSimulator) startMove(j *catchUpJob, t *partitionMove) {
-	t.startedAt, j.lastMoveStartedAt = cs.now, cs.now
+	t.StartedAt, j.lastMoveStartedAt = cs.now, cs.now
 	if j.brokerFault == nil {
-		for _, b := range t.addedBrokers() {
-			t.replicas = append(t.replicas, laggingReplica{broker: b, missingBytes: cs.logSize(t.partition)})
+		for _, b := range t.AddedBrokers() {
+			t.replicas = append(t.replicas, laggingReplica{broker: b, missingBytes: cs.logSize(t.Partition)})
 		}
 	}
 	if j.isThrottled() {
-		for _, b := range slices.Concat(t.oldReplicas, t.newReplicas) {
+		for _, b := range slices.Concat(t.OldReplicas, t.NewReplicas) {
 			cs.bandwidthByBroker[b].throttleBytesPerSecond = float64(j.fault.Move.Throttle)
 		}
 	}
-	cs.changeReplicasAndUpdateTraffic(t.partition, func() {
+	cs.changeReplicasAndUpdateTraffic(t.Partition, func() {
 		for k := range t.replicas {
-			cs.laggingByPartition[t.partition] = append(cs.laggingByPartition[t.partition], &t.replicas[k])
+			cs.laggingByPartition[t.Partition] = append(cs.laggingByPartition[t.Partition], &t.replicas[k])
 		}
 	})
 }
@@ -328,7 +330,7 @@ func (cs *catchUpSimulator) finishIfComplete(j *catchUpJob) {
 func (cs *catchUpSimulator) forEachActiveMove(visit func(j *catchUpJob, t *partitionMove)) {
 	for i := 0; i < len(cs.jobs) && cs.jobs[i].dueAt <= cs.now; i++ {
 		for k := 0; cs.jobs[i].isStarted && k < len(cs.jobs[i].moves); k++ {
-			if t := &cs.jobs[i].moves[k]; t.startedAt != sim.Never {
+			if t := &cs.jobs[i].moves[k]; t.StartedAt != sim.Never {
 				visit(&cs.jobs[i], t)
 			}
 		}
@@ -343,29 +345,29 @@ func (cs *catchUpSimulator) runStep(step time.Duration) {
 	cs.recordCopyLimits(step)
 	cs.now = during.To
 	cs.forEachActiveMove(func(j *catchUpJob, t *partitionMove) {
-		if t.completedAt != sim.Never {
+		if t.CompletedAt != sim.Never {
 			return
 		}
 		missing := 0.0
 		for i := range t.replicas {
 			if c := &t.replicas[i]; c.missingBytes > 0 {
-				cs.advanceReplica(j, t.partition, c, step)
+				cs.advanceReplica(j, t.Partition, c, step)
 				missing = max(missing, c.missingBytes)
 			}
 		}
-		if t.copiedFraction = max(0, 1-missing/cs.logSize(t.partition)); missing > 0 || j.brokerFault == nil && !cs.hasController() {
+		if t.CopiedFraction = max(0, 1-missing/cs.logSize(t.Partition)); missing > 0 || j.brokerFault == nil && !cs.hasController() {
 			return
 		}
-		if t.completedAt, j.pendingMoveCount = cs.now, j.pendingMoveCount-1; j.brokerFault == nil {
-			cs.cluster.reassignments = append(cs.cluster.reassignments, t.reassignment)
-			cs.changeReplicasAndUpdateTraffic(t.partition, func() { cs.replicasByPartition[t.partition] = t.newReplicas })
+		if t.CompletedAt, j.pendingMoveCount = cs.now, j.pendingMoveCount-1; j.brokerFault == nil {
+			cs.cluster.AddReassignment(t.Reassignment)
+			cs.changeReplicasAndUpdateTraffic(t.Partition, func() { cs.replicasByPartition[t.Partition] = t.NewReplicas })
 			for i := range t.replicas {
 				c := &cs.bandwidthByBroker[t.replicas[i].broker]
-				c.hostedPartitions = append(c.hostedPartitions, t.partition)
+				c.hostedPartitions = append(c.hostedPartitions, t.Partition)
 			}
 		}
 		if j.limiter != nil {
-			j.limiter.Finish(j.moveIndexOf(t.partition))
+			j.limiter.Finish(j.moveIndexOf(t.Partition))
 		}
 		cs.finishIfComplete(j)
 	})

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/flow/classify"
+	"github.com/kafkasim/kafkasim/models/flow/quorum"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/operator"
@@ -19,11 +20,11 @@ import (
 // empty if a controller is always active, apart from the elections that broker faults cause. It does
 // not include the controllers that an operator restarts. It cannot use quorumByCluster, because the
 // catch-up simulation still adds and prolongs broker faults.
-func (sm *simulation) quorumForCatchUp(clusterIndex int) quorumHistory {
+func (sm *simulation) quorumForCatchUp(clusterIndex int) quorum.History {
 	history := sm.simulateQuorum(clusterIndex, sm.brokerFaults)
 	hasOperations := sm.spec.Clusters[clusterIndex].Operator != nil || sm.spec.HasReplicaMoves()
 	brokerFaultsEndMajority := slices.ContainsFunc(sm.brokerFaults, func(b brokerFault) bool { return b.failedControllerIDs != nil }) &&
-		slices.ContainsFunc(history, func(p quorumPeriod) bool { return !p.hasMajority })
+		slices.ContainsFunc(history, func(p quorum.Period) bool { return !p.HasMajority })
 	if classify.NeedsQuorumHistory(sm.spec) || hasOperations && brokerFaultsEndMajority {
 		return history
 	}
@@ -38,10 +39,10 @@ func (cs *catchUpSimulator) delayJobsUntilControllerIsActive() {
 	}
 	for i := range cs.jobs {
 		if j := &cs.jobs[i]; j.brokerFault == nil {
-			j.dueAt = cs.quorum.nextActiveTime(j.dueAt)
+			j.dueAt = cs.quorum.NextActiveTime(j.dueAt)
 		} else {
 			cs.delayRegistration(j.brokerFault)
-			j.dueAt = cs.cluster.fetchResumeTime(j.brokerFault)
+			j.dueAt = fetchResumeTime(&cs.cluster, j.brokerFault)
 		}
 	}
 	sortByDueTime(cs.jobs)
@@ -55,11 +56,11 @@ func (cs *catchUpSimulator) delayRegistration(b *brokerFault) {
 		return
 	}
 	_, runEnd := cs.loadAndRunEnd()
-	ready := cs.cluster.fetchResumeTime(b)
-	at := cs.quorum.nextActiveTime(ready)
+	ready := fetchResumeTime(&cs.cluster, b)
+	at := cs.quorum.NextActiveTime(ready)
 	for _, p := range cs.networkPartitions { // They are sorted by start.
-		if p.clusterIndex == cs.clusterIndex && p.Contains(at) && cs.isCutOffFromController(p, b.brokers[0], cs.quorum.periodAt(at).voter) {
-			at = cs.quorum.nextActiveTime(p.To)
+		if p.clusterIndex == cs.clusterIndex && p.Contains(at) && cs.isCutOffFromController(p, b.brokers[0], cs.quorum.PeriodAt(at).Voter) {
+			at = cs.quorum.NextActiveTime(p.To)
 		}
 	}
 	b.registrationWait = max(0, min(at, runEnd).Sub(ready))
@@ -72,12 +73,12 @@ func (cs *catchUpSimulator) delayRegistration(b *brokerFault) {
 	for _, x := range b.brokers {
 		cs.warnings = append(cs.warnings, diag.BrokerNotRegistered.Warningf(
 			"broker %d found no controller to register with for %s (initial.broker.registration.timeout.ms), exited and was not restarted",
-			int(x)-cs.cluster.brokerIDOffsets[cs.clusterIndex], timeout))
+			int(x)-cs.cluster.BrokerIDOffset(cs.clusterIndex), timeout))
 	}
 }
 
 // hasController reports whether a controller is active now.
-func (cs *catchUpSimulator) hasController() bool { return cs.quorum.nextActiveTime(cs.now) == cs.now }
+func (cs *catchUpSimulator) hasController() bool { return cs.quorum.NextActiveTime(cs.now) == cs.now }
 
 // nextConnectivityChange returns the next time at which the active controller or a network partition
 // changes, or Never.
@@ -85,7 +86,7 @@ func (cs *catchUpSimulator) nextConnectivityChange() sim.Time {
 	if cs.quorum == nil {
 		return sim.Never
 	}
-	next := cs.quorum.periodAt(cs.now).To
+	next := cs.quorum.PeriodAt(cs.now).To
 	for _, p := range cs.networkPartitions {
 		for _, at := range []sim.Time{p.From, cs.isrShrinkTime(p), p.To} {
 			if at > cs.now {
@@ -114,7 +115,7 @@ func (cs *catchUpSimulator) hasLeftISRWhileCutOff(partition int32, b kafka.Broke
 		if cs.now < cs.isrShrinkTime(p) || cs.now >= p.To {
 			return false
 		}
-		leader := cs.cluster.firstLiveReplica(partition, cs.brokerFaults, cs.now)
+		leader := firstLiveReplica(&cs.cluster, partition, cs.brokerFaults, cs.now)
 		return leader != kafka.NoBroker && p.separates(leader, b)
 	})
 }
@@ -136,8 +137,8 @@ func (cs *catchUpSimulator) observeCommittedPartitions(s *operator.ClusterState,
 // with enough other replicas accepted writes. Writes with acks=all wait for the failed brokers until a
 // controller removes them from the ISR.
 func (cs *catchUpSimulator) writableFractionAfterFencing(p int32, b *brokerFault) float64 {
-	topic, _ := cs.cluster.topicOf(p)
-	fencedAt := min(cs.quorum.nextActiveTime(b.at), cs.now)
+	topic, _ := cs.cluster.TopicOf(p)
+	fencedAt := min(cs.quorum.NextActiveTime(b.at), cs.now)
 	if fencedAt == b.at || slices.ContainsFunc(cs.streamIndexesByTopic[topic], func(i int) bool { return cs.streams[i].Config.Acks != scenario.AcksAll }) {
 		return 1
 	}

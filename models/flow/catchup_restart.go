@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/topology"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -65,11 +66,11 @@ func (b *brokerFault) outOfSyncTimeOfPartitions(first, end int32) time.Duration 
 }
 
 // fetchResumeTime returns the time at which the brokers of a fault start fetching again.
-func (c *cluster) fetchResumeTime(b *brokerFault) sim.Time {
+func fetchResumeTime(c *topology.Topology, b *brokerFault) sim.Time {
 	if b.keepsRunning() && b.replacementFault == nil {
 		return b.restartAt()
 	}
-	return b.logRecoveryEnd().Add(c.brokers[b.brokers[0]-1].Hardware.CleanLoad.Median + b.registrationWait)
+	return b.logRecoveryEnd().Add(c.Broker(b.brokers[0]).Hardware.CleanLoad.Median + b.registrationWait)
 }
 
 // activeFaultsByBrokerAt returns the fault that keeps each broker from fetching at the given time, or nil. The
@@ -77,7 +78,7 @@ func (c *cluster) fetchResumeTime(b *brokerFault) sim.Time {
 func (cs *catchUpSimulator) activeFaultsByBrokerAt(at sim.Time) []*brokerFault {
 	all := make([]*brokerFault, len(cs.bandwidthByBroker))
 	for _, b := range cs.faults {
-		if b.at <= at && at < cs.cluster.fetchResumeTime(b) {
+		if b.at <= at && at < fetchResumeTime(&cs.cluster, b) {
 			for _, x := range b.brokers {
 				all[x] = b
 			}
@@ -108,18 +109,18 @@ func (cs *catchUpSimulator) partitionsToCatchUp(j *catchUpJob) (moves []partitio
 		} else if !b.losesLogs() {
 			missing = min(missing, written[p]*cs.writableTimeFraction(p, b, before))
 		}
-		t := partitionMove{reassignment: reassignment{partition: p, newReplicas: cs.replicasByPartition[p]}}
-		for _, x := range t.newReplicas {
+		t := partitionMove{Reassignment: topology.Reassignment{Partition: p, NewReplicas: cs.replicasByPartition[p]}}
+		for _, x := range t.NewReplicas {
 			switch earlier := cs.findLaggingReplica(p, x); {
 			case !cs.missedRecords(b, p, x):
-				t.oldReplicas = append(t.oldReplicas, x)
+				t.OldReplicas = append(t.OldReplicas, x)
 			case earlier != nil: // The broker failed again while catching up, so update its existing lagging replica.
 				earlier.missingBytes = max(earlier.missingBytes, missing)
 			default:
 				t.replicas = append(t.replicas, laggingReplica{broker: x, missingBytes: missing})
 			}
 		}
-		hasSource := slices.ContainsFunc(t.newReplicas, func(x kafka.BrokerID) bool { return !cs.missedRecords(b, p, x) && cs.isInSync(p, x) })
+		hasSource := slices.ContainsFunc(t.NewReplicas, func(x kafka.BrokerID) bool { return !cs.missedRecords(b, p, x) && cs.isInSync(p, x) })
 		if missing >= 1 && len(t.replicas) > 0 && (hasSource || cs.waitsForLastLeader(p, b)) {
 			moves = append(moves, t)
 			estimatedSeconds += missing / cs.spareBandwidth(t.replicas[0].broker)
@@ -136,7 +137,7 @@ func (cs *catchUpSimulator) partitionsToCatchUp(j *catchUpJob) (moves []partitio
 // the ISR still had min.insync.replicas members after they left (KIP-966). Only an operator needs
 // this distinction, because the batch model decides the election itself.
 func (cs *catchUpSimulator) waitsForLastLeader(p int32, b *brokerFault) bool {
-	topic, _ := cs.cluster.topicOf(p)
+	topic, _ := cs.cluster.TopicOf(p)
 	if cs.operator == nil || cs.spec.Topics[topic].Config.UncleanElection {
 		return false
 	}
@@ -178,7 +179,7 @@ func (cs *catchUpSimulator) writableTimeFraction(p int32, b *brokerFault, outage
 // acceptsWrites reports whether a partition with inSync in-sync replicas accepts writes from at
 // least one of its producers.
 func (sm *simulation) acceptsWrites(p int32, inSync int) bool {
-	topic, _ := sm.cluster.topicOf(p)
+	topic, _ := sm.cluster.TopicOf(p)
 	return inSync >= sm.spec.Topics[topic].EffectiveMinISR() ||
 		inSync > 0 && slices.ContainsFunc(sm.streamIndexesByTopic[topic], func(i int) bool { return sm.streams[i].Config.Acks != scenario.AcksAll })
 }
@@ -186,7 +187,7 @@ func (sm *simulation) acceptsWrites(p int32, inSync int) bool {
 // awaitsReturningLeader reports whether a leaderless partition is waiting for a replica that will
 // return with its log intact.
 func (cs *catchUpSimulator) awaitsReturningLeader(p int32) bool {
-	topic, _ := cs.cluster.topicOf(p)
+	topic, _ := cs.cluster.TopicOf(p)
 	return !cs.spec.Topics[topic].Config.UncleanElection && slices.ContainsFunc(cs.replicasByPartition[p], func(x kafka.BrokerID) bool {
 		b := cs.regularLoad.activeFaultByBroker[x]
 		return cs.findLaggingReplica(p, x) == nil && (b == nil || b.downtime != scenario.Forever && !b.losesLogs())
@@ -201,8 +202,8 @@ func (cs *catchUpSimulator) recordCatchUpTimes(j *catchUpJob) {
 	b.catchUpTime, b.partitionCatchUps = 0, nil
 	for i := range j.moves {
 		t := &j.moves[i]
-		if takes := min(t.completedAt, last.Add(minRejoinTime)).Sub(j.dueAt); takes >= minCatchUpTime {
-			b.partitionCatchUps, b.catchUpTime = append(b.partitionCatchUps, partitionCatchUp{t.partition, takes}), max(b.catchUpTime, takes)
+		if takes := min(t.CompletedAt, last.Add(minRejoinTime)).Sub(j.dueAt); takes >= minCatchUpTime {
+			b.partitionCatchUps, b.catchUpTime = append(b.partitionCatchUps, partitionCatchUp{t.Partition, takes}), max(b.catchUpTime, takes)
 		}
 	}
 	if j.pendingMoveCount > 0 {

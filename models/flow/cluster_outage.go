@@ -26,8 +26,8 @@ func (sm *simulation) recordClusterOutage(x *incident, outcomes []impact.Outcome
 	}
 	for i := range x.brokerFaults {
 		b := &x.brokerFaults[i]
-		cluster := sm.cluster.clusterOf(b.brokers[0])
-		if !x.allRefuseConnections(sm.cluster.brokersOf(cluster), b.at) {
+		cluster := sm.cluster.ClusterOf(b.brokers[0])
+		if !x.allRefuseConnections(sm.cluster.BrokersOf(cluster), b.at) {
 			continue
 		}
 		if n := len(sm.clusterOutages); n > 0 && sm.clusterOutages[n-1].clusterIndex == cluster && sm.clusterOutages[n-1].To >= b.at { // Extend the previous outage if it overlaps, as when another topic has recorded it.

@@ -30,8 +30,8 @@ type coldReadModel struct {
 
 // newColdReadModel returns the disk read model for the brokers of a cluster.
 func (sm *simulation) newColdReadModel(cluster int) coldReadModel {
-	first := sm.cluster.brokerIDOffsets[cluster]
-	machine := sm.cluster.brokers[first].Hardware
+	first := sm.cluster.BrokerIDOffset(cluster)
+	machine := sm.cluster.Brokers()[first].Hardware
 	// A group cannot read from disk until its lag exceeds the time that the disk needs, at burst
 	// speed, to write as many bytes as the page cache holds.
 	return coldReadModel{simulation: sm, broker: kafka.BrokerID(first + 1), minLagForDiskReads: machine.DiskBurst.TransferTime(machine.PageCache)}
@@ -56,7 +56,7 @@ func (sm *simulation) applyCacheEviction() error {
 		if err := sm.prepareGroup(i); err != nil {
 			return err
 		}
-		rerun, h := sm.groups[i], sm.cluster.brokers[g.coldReads.broker-1].Hardware
+		rerun, h := sm.groups[i], sm.cluster.Broker(g.coldReads.broker).Hardware
 		rerun.coldReads.otherGroupsReads = others
 		rerun.coldReads.minLagForDiskReads = time.Duration(float64(rerun.coldReads.minLagForDiskReads) * min(1, float64(h.DiskWrite/h.DiskRead)))
 		runGroups(rerun)

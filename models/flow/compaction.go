@@ -5,6 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/compaction"
 	"github.com/kafkasim/kafkasim/models/host"
+	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -51,7 +52,7 @@ func (sm *simulation) cleanedLog(topic, number int) *compaction.Log {
 	if !sm.isCleaned(topic) {
 		return nil
 	}
-	return sm.cleanedLogs()[sm.cluster.firstPartitionByTopic[topic]+number]
+	return sm.cleanedLogs()[sm.cluster.FirstPartition(topic)+number]
 }
 
 func (p *precomputedScenario) isCleaned(topic int) bool {
@@ -72,7 +73,7 @@ func (sm *simulation) discardOutdatedCompaction() {
 
 // applyReassignmentsToCleaners simulates the cleaners again once the times of the reassignments are known.
 func (sm *simulation) applyReassignmentsToCleaners() {
-	if sm.keysByTopic != nil && len(sm.cluster.reassignments) > 0 {
+	if sm.keysByTopic != nil && len(sm.cluster.Reassignments()) > 0 {
 		sm.compacted = sm.newCleanerSetup().simulate()
 	}
 }
@@ -131,9 +132,9 @@ func (sm *simulation) withCompactedDiskSizes(sizes []float64, at sim.Time) []flo
 // cleanerTrafficByBroker returns the mean load of each broker's cleaner under the current replica
 // placement, or nil if no topic is cleaned.
 func (sm *simulation) cleanerTrafficByBroker(states []brokerState) (all []traffic) {
-	for b := 0; sm.keysByTopic != nil && b < len(sm.cluster.partitionsByBroker); b++ {
+	for b := 0; sm.keysByTopic != nil && b < sm.cluster.BrokerCount(); b++ {
 		if all = append(all, traffic{}); states[b+1] != brokerDown {
-			all[b] = sm.cleanerTraffic(sm.cluster.partitionsByBroker[b])
+			all[b] = sm.cleanerTraffic(sm.cluster.PartitionsOn(kafka.BrokerID(b + 1)))
 		}
 	}
 	return all
@@ -153,8 +154,8 @@ func (sm *simulation) cleanerTraffic(partitions []int32) traffic {
 // addCleanerTraffic makes the log cleaners compete for the disks with replicas that catch up. A cleaner
 // gets at most half of the bandwidth that appends leave unused.
 func (cs *catchUpSimulator) addCleanerTraffic() {
-	for b := 1; cs.keysByTopic != nil && b <= len(cs.cluster.brokers); b++ {
-		x, h := &cs.bandwidthByBroker[b], cs.cluster.brokers[b-1].Hardware
+	for b := 1; cs.keysByTopic != nil && b <= cs.cluster.BrokerCount(); b++ {
+		x, h := &cs.bandwidthByBroker[b], cs.cluster.Broker(kafka.BrokerID(b)).Hardware
 		t := cs.cleanerTraffic(x.hostedPartitions)
 		x.regularTraffic.diskWrite += min(t.diskWriteEquivalent(h), max(0, float64(h.DiskWrite)-x.regularTraffic.diskWrite)/2)
 	}
@@ -170,13 +171,13 @@ func (sm *simulation) fillCompaction(counts *tally.Counts) {
 	for t := range sm.spec.Topics {
 		var sum tally.Compaction
 		for n := 0; sm.spec.Topics[t].Config.IsCompacted() && n < sm.spec.Topics[t].Partitions; n++ {
-			p := sm.cluster.firstPartitionByTopic[t] + n
+			p := sm.cluster.FirstPartition(t) + n
 			one := tally.Compaction{LogBytes: sizes[p]}
 			if l := sm.cleanedLog(t, n); l != nil {
 				one.BacklogBytes, one.Passes, one.ReadBytes, one.WrittenBytes = l.BacklogBytes, l.Work.Passes, l.Work.ReadBytes, l.Work.WrittenBytes
 				counts.Cleaner.BusyFraction = sm.compacted.utilization
 			}
-			for range sm.cluster.replicasByPartition[p] {
+			for range sm.cluster.Replicas(int32(p)) {
 				sum.Add(&one)
 			}
 		}

@@ -80,10 +80,10 @@ func (c *cleanerSetup) recordShare(topic, number int) (share float64) {
 // classifyPartitions determines the class and the load of each partition.
 func (c *cleanerSetup) classifyPartitions() {
 	const levelsPerDoubling, minShare = 2, 1e-12
-	n := len(c.cluster.replicasByPartition)
+	n := c.cluster.PartitionCount()
 	c.classes, c.loads = make([]logClass, n), make([]compaction.Load, n)
 	for p := range n {
-		topic, number := c.cluster.topicOf(int32(p))
+		topic, number := c.cluster.TopicOf(int32(p))
 		c.classes[p].topic = topic
 		share := c.recordShare(topic, number)
 		for _, i := range c.streamIndexesByTopic[topic] {
@@ -98,13 +98,13 @@ func (c *cleanerSetup) classifyPartitions() {
 
 // placementAt returns the replicas of each partition and the load of each broker at the given time.
 func (c *cleanerSetup) placementAt(seconds float64) (placement [][]kafka.BrokerID, loads []compaction.Load) {
-	placement, loads = slices.Clone(c.cluster.replicasByPartition), make([]compaction.Load, len(c.cluster.brokers))
-	for _, r := range slices.Backward(c.cluster.reassignments[:c.cluster.appliedReassignmentCount]) {
-		placement[r.partition] = r.oldReplicas
+	placement, loads = slices.Clone(c.cluster.Placement()), make([]compaction.Load, c.cluster.BrokerCount())
+	for _, r := range slices.Backward(c.cluster.Reassignments()[:c.cluster.AppliedReassignmentCount()]) {
+		placement[r.Partition] = r.OldReplicas
 	}
-	for _, r := range c.cluster.reassignments {
-		if r.completedAt.Seconds() <= seconds {
-			placement[r.partition] = r.newReplicas
+	for _, r := range c.cluster.Reassignments() {
+		if r.CompletedAt.Seconds() <= seconds {
+			placement[r.Partition] = r.NewReplicas
 		}
 	}
 	for p, replicas := range placement {
@@ -118,14 +118,14 @@ func (c *cleanerSetup) placementAt(seconds float64) (placement [][]kafka.BrokerI
 // loadFactorsOf returns Broker.LoadFactorsAt for a broker with the given initial partitions. A replica
 // that has left the broker counts with the mean load of its partition's current brokers.
 func (c *cleanerSetup) loadFactorsOf(broker kafka.BrokerID, partitions []int32) func(float64) compaction.Load {
-	moves := c.cluster.reassignments
+	moves := c.cluster.Reassignments()
 	if len(moves) == 0 {
 		return nil
 	}
 	_, loads := c.placementAt(-1)
 	initial, factors, completed := loads[broker-1], compaction.Load{Cleaned: 1, All: 1}, 0
 	return func(seconds float64) compaction.Load {
-		n := sort.Search(len(moves), func(i int) bool { return moves[i].completedAt.Seconds() > seconds })
+		n := sort.Search(len(moves), func(i int) bool { return moves[i].CompletedAt.Seconds() > seconds })
 		if n == completed || initial.Cleaned == 0 {
 			return factors
 		}
@@ -187,7 +187,7 @@ func (c *cleanerSetup) hasCleanedRecords(topic int) bool {
 func (c *cleanerSetup) simulateBroker(index int, partitions []int32) int {
 	config := &c.spec.Clusters[c.spec.Topics[c.classes[partitions[0]].topic].Cluster].Config.Cleaner
 	b := compaction.Broker{
-		Machine: compaction.Machine{Hardware: c.cluster.brokers[index].Hardware, Config: config}, StopsAt: math.Inf(1),
+		Machine: compaction.Machine{Hardware: c.cluster.Brokers()[index].Hardware, Config: config}, StopsAt: math.Inf(1),
 		Phase: c.phase, LoadFactorsAt: c.loadFactorsOf(kafka.BrokerID(index+1), partitions),
 	}
 	for i := range c.brokerFaults {
@@ -197,7 +197,7 @@ func (c *cleanerSetup) simulateBroker(index int, partitions []int32) int {
 	}
 	shares, logs, counts := make([]float64, len(c.streams)), map[logClass][]*compaction.Log{}, map[logClass]int{}
 	for _, p := range partitions {
-		topic, number := c.cluster.topicOf(p)
+		topic, number := c.cluster.TopicOf(p)
 		for _, i := range c.streamIndexesByTopic[topic] {
 			shares[i] += c.streams[i].FractionAt(number, 0)
 		}
@@ -224,7 +224,7 @@ func (c *cleanerSetup) simulateBroker(index int, partitions []int32) int {
 }
 
 func (c *cleanerSetup) newLog(p int32) *compaction.Log {
-	topic, number := c.cluster.topicOf(p)
+	topic, number := c.cluster.TopicOf(p)
 	c.phase = math.Mod(c.phase+math.Phi, 1) // The golden ratio spreads any number of logs evenly over their cycle.
 	l := &compaction.Log{
 		Keys: c.keysByTopic[topic], KeyShare: c.recordShare(topic, number), TopicRecords: &c.recordsByTopic[topic], Phase: c.phase,

@@ -15,7 +15,7 @@ import (
 // incident: its partition count, its earlier config changes, and those that occur before the
 // brokers are back in sync.
 func (sm *simulation) applyTopicHistory(request *impact.Incident, x *incident) {
-	if sm.cluster.topics == nil {
+	if sm.cluster.Topics() == nil {
 		return
 	}
 	topic, start, end := request.TopicIndex, x.brokerFaults[0].at, sim.Time(0)
@@ -25,19 +25,19 @@ func (sm *simulation) applyTopicHistory(request *impact.Incident, x *incident) {
 		end = max(end, x.brokerFaults[i].inSyncAt().Add(minRejoinTime))
 	}
 	_, last := sm.loadAndRunEnd()
-	for _, change := range sm.cluster.topics.changesOf(scenario.ConfigChange, topic) {
-		for _, setting := range change.fault.Change {
-			at := change.from
+	for _, change := range sm.cluster.Topics().ChangesOf(scenario.ConfigChange, topic) {
+		for _, setting := range change.Fault.Change {
+			at := change.From
 			if !impact.DependsOnTopicSetting(setting.Name) {
 				continue
 			}
-			if setting.Name == impact.UncleanElectionSetting && at > start && change.spec.Topics[topic].Config.UncleanElection {
+			if setting.Name == impact.UncleanElectionSetting && at > start && change.Spec.Topics[topic].Config.UncleanElection {
 				at = sm.nextUncleanElectionChance(x, topic, at)
 			}
 			switch {
 			case at <= start:
 				request.EarlierConfigChanges = append(request.EarlierConfigChanges, setting)
-			case at < min(end, last) && sm.keepsUncleanElectionSetting(topic, setting.Name, change.from, at):
+			case at < min(end, last) && sm.keepsUncleanElectionSetting(topic, setting.Name, change.From, at):
 				request.ConfigChanges = append(request.ConfigChanges, scenario.Fault{Kind: scenario.ConfigChange, At: at.Sub(start), Change: []scenario.ConfigChangeValue{setting}})
 			}
 		}
@@ -71,13 +71,13 @@ func (sm *simulation) nextUncleanElectionChance(x *incident, topic int, enabledA
 // earlier config change plus the bytes written since. Raising a retention limit does not bring
 // deleted segments back. rate is in bytes per second.
 func (sm *simulation) limitByEarlierRetention(bytes float64, topic int, rate float64, at sim.Time, excess float64) float64 {
-	if sm.cluster.topics == nil {
+	if sm.cluster.Topics() == nil {
 		return bytes
 	}
-	periods := sm.cluster.topics.periods
-	for i := 1; i < len(periods) && periods[i].from <= at; i++ {
-		if x := &periods[i]; x.fault.Kind == scenario.ConfigChange && x.fault.Topic == topic {
-			bytes = min(bytes, periods[i-1].spec.RetainedBytes(topic, rate, x.from.Sub(0), excess)+float64(rate*at.Sub(x.from).Seconds()))
+	periods := sm.cluster.Topics().Periods()
+	for i := 1; i < len(periods) && periods[i].From <= at; i++ {
+		if x := &periods[i]; x.Fault.Kind == scenario.ConfigChange && x.Fault.Topic == topic {
+			bytes = min(bytes, periods[i-1].Spec.RetainedBytes(topic, rate, x.From.Sub(0), excess)+float64(rate*at.Sub(x.From).Seconds()))
 		}
 	}
 	return bytes
@@ -89,10 +89,10 @@ func (sm *simulation) scheduleRetentionChanges(g *consumerGroup) {
 	for k, t := range g.spec.Topics {
 		tracker := &g.retentionByTopic[k]
 		tracker.config = &sm.topicAt(t, -1).Config
-		for _, x := range sm.cluster.topics.changesOf(scenario.ConfigChange, t) {
-			g.scheduleAction(x.from, func() {
+		for _, x := range sm.cluster.Topics().ChangesOf(scenario.ConfigChange, t) {
+			g.scheduleAction(x.From, func() {
 				g.catchUpOnRetention(k)
-				tracker.earlierConfigs, tracker.config = append(tracker.earlierConfigs, earlierConfig{tracker.config, g.now}), &x.spec.Topics[t].Config
+				tracker.earlierConfigs, tracker.config = append(tracker.earlierConfigs, earlierConfig{tracker.config, g.now}), &x.Spec.Topics[t].Config
 			})
 		}
 	}

@@ -89,7 +89,7 @@ func (cs *catchUpSimulator) writeRatesSharingCatchUpFetchers() []float64 {
 	slices.Sort(affected)
 	bytes := make([]float64, len(cs.spec.Topics))
 	for _, p := range slices.Compact(affected) {
-		topic, _ := cs.cluster.topicOf(p)
+		topic, _ := cs.cluster.TopicOf(p)
 		bytes[topic] += cs.regularLoad.bytesPerSecondByPartition[p]
 	}
 	return bytes

@@ -2,33 +2,11 @@ package flow
 
 import (
 	"math"
-	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
-
-// brokersWithTLSCost returns a cluster's brokers, with the mean cost of TLS included in their CPU time
-// per MB.
-func brokersWithTLSCost(spec *scenario.Spec, cluster int) []scenario.Broker {
-	original, share := spec.Clusters[cluster].Brokers, spec.TLSShare(cluster)
-	if share == 0 {
-		return original
-	}
-	brokers := slices.Clone(original)
-	for b := range brokers {
-		if b > 0 && original[b].Hardware == original[b-1].Hardware {
-			brokers[b].Hardware = brokers[b-1].Hardware
-			continue
-		}
-		h := *original[b].Hardware
-		tls := time.Duration(share * float64(scenario.TLSCPUPerMB(h.Speed)))
-		h.CPUPerMB, h.CPUPerMBInline = h.CPUPerMB+tls, h.InlineCPUPerMB()+tls
-		brokers[b].Hardware = &h
-	}
-	return brokers
-}
 
 // requestCores returns, for each cluster, the cores per broker that requests and their partitions use at
 // the given bytes/s of each record stream, if the brokers have enough cores. Profiles without a cost per

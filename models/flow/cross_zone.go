@@ -194,7 +194,7 @@ func (sm *simulation) crossZoneTraffic(intervals []steadyInterval) tally.CrossZo
 			sum.Consumers += float64(bytes * copies.Consumers)
 		}
 		for b, extra := range w.extraTrafficByBroker {
-			if extra.networkIn != 0 && len(sm.racks.names[sm.cluster.clusterOf(kafka.BrokerID(b+1))]) > 1 {
+			if extra.networkIn != 0 && len(sm.racks.names[sm.cluster.ClusterOf(kafka.BrokerID(b+1))]) > 1 {
 				sum.Replication += float64((extra.networkIn - sm.remoteReadRate(kafka.BrokerID(b+1), w.from)) * span.To.Sub(span.From).Seconds())
 			}
 		}

@@ -128,7 +128,7 @@ func (sm *simulation) newDegradedPeriod(clusterIndex int, span timespan.Span, fa
 	if len(active) == 0 {
 		return x
 	}
-	offset := sm.cluster.brokerIDOffsets[clusterIndex]
+	offset := sm.cluster.BrokerIDOffset(clusterIndex)
 	for _, d := range disks {
 		if d.From <= span.From && span.From < d.To {
 			x.request.ThrottledBrokerIDs = append(x.request.ThrottledBrokerIDs, int(d.broker)-offset)
@@ -136,7 +136,7 @@ func (sm *simulation) newDegradedPeriod(clusterIndex int, span timespan.Span, fa
 			x.request.ThrottleRatio = min(cmp.Or(x.request.ThrottleRatio, math.Inf(1)), d.throttleRatio())
 		}
 	}
-	sm.cluster.setPlacementToTime(span.From)
+	sm.cluster.SetPlacementToTime(span.From)
 	load := sm.loadSpanOf(span)
 	for t := range sm.spec.Topics {
 		writers := len(x.request.Writers)
@@ -168,9 +168,9 @@ func (sm *simulation) loadSpanOf(x timespan.Span) timespan.Span {
 // localPlacementOf returns the replicas of a topic's partitions, with the broker IDs that they have
 // within their cluster.
 func (sm *simulation) localPlacementOf(topic int) [][]int {
-	placement, offset := make([][]int, sm.spec.Topics[topic].Partitions), sm.cluster.brokerIDOffsets[sm.spec.Topics[topic].Cluster]
+	placement, offset := make([][]int, sm.spec.Topics[topic].Partitions), sm.cluster.BrokerIDOffset(sm.spec.Topics[topic].Cluster)
 	for n := range placement {
-		for _, b := range sm.cluster.replicasByPartition[sm.cluster.firstPartitionByTopic[topic]+n] {
+		for _, b := range sm.cluster.ReplicasOf(topic, n) {
 			placement[n] = append(placement[n], int(b)-offset)
 		}
 	}

@@ -53,10 +53,10 @@ func (sm *simulation) throttledDiskPeriods(clusterIndex int, faults []degradingF
 			return nil, err
 		}
 	}
-	for _, b := range sm.cluster.brokersOf(clusterIndex) {
+	for _, b := range sm.cluster.BrokersOf(clusterIndex) {
 		sharers := []kafka.BrokerID{b}
-		if sm.cluster.brokers[b-1].Hardware.DiskShared {
-			sharers = sm.cluster.brokersOf(clusterIndex)
+		if sm.cluster.Broker(b).Hardware.DiskShared {
+			sharers = sm.cluster.BrokersOf(clusterIndex)
 		}
 		own := slices.DeleteFunc(slices.Clone(faults), func(f degradingFault) bool {
 			return f.scenarioFault.Kind != scenario.SlowDisk || !slices.ContainsFunc(sharers, f.namesBroker)
@@ -76,10 +76,10 @@ func (sm *simulation) throttledDiskPeriods(clusterIndex int, faults []degradingF
 // cannot take all of it. sharers are the brokers that write to the disk. unthrottled holds the
 // periods in which other faults may reduce that load.
 func (sm *simulation) simulateSlowDisk(broker kafka.BrokerID, sharers []kafka.BrokerID, faults []degradingFault, span timespan.Span, unthrottled []degradedPeriod) (periods []throttledDiskPeriod) {
-	machine := *sm.cluster.brokers[broker-1].Hardware
+	machine := *sm.cluster.Broker(broker).Hardware
 	machine.PageCache *= unit.Bytes(len(sharers))
 	disk, full := host.NewDisk(&machine, 1, 0), host.ThrottledDirtyBytes(&machine)
-	sm.cluster.setPlacementToTime(span.From)
+	sm.cluster.SetPlacementToTime(span.From)
 	bytesPerRecord, period, appended := sm.hostedBytesPerRecord(sharers), noIndex, 1.0
 	for now := max(0, span.From.Add(-diskWarmup)); now < span.To; {
 		next := nextDiskStep(now, span)
@@ -138,8 +138,8 @@ func (sm *simulation) appendedFraction(x *degradedPeriod, brokers []kafka.Broker
 	offered, missing := backlog.Epsilon, 0.0
 	for k, topic := range x.request.Topics {
 		for n, r := range x.atPeakLoad.Topics[k].Partitions {
-			p := sm.cluster.firstPartitionByTopic[topic.TopicIndex] + n
-			for _, b := range sm.cluster.replicasByPartition[p] {
+			p := sm.cluster.FirstPartition(topic.TopicIndex) + n
+			for _, b := range sm.cluster.Replicas(int32(p)) {
 				if slices.Contains(brokers, b) {
 					offered, missing = offered+bytes[p], missing+float64(bytes[p]*r.AppendDeficit)
 				}
@@ -154,8 +154,8 @@ func (sm *simulation) appendedFraction(x *degradedPeriod, brokers []kafka.Broker
 func (sm *simulation) hostedBytesPerRecord(brokers []kafka.BrokerID) []float64 {
 	bytes := make([]float64, len(sm.streams))
 	for _, b := range brokers {
-		for _, p := range sm.cluster.partitionsByBroker[b-1] {
-			topic, number := sm.cluster.topicOf(p)
+		for _, p := range sm.cluster.PartitionsOn(b) {
+			topic, number := sm.cluster.TopicOf(p)
 			for _, i := range sm.streamIndexesByTopic[topic] {
 				bytes[i] += float64(sm.streams[i].MeanRecordBytes) * sm.streams[i].RecordFractionOfPartition(number)
 			}

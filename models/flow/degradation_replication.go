@@ -35,7 +35,7 @@ func (sm *simulation) applyReplicationLag(periods []degradedPeriod) {
 	for i := range periods {
 		x := &periods[i]
 		if lags == nil {
-			lags = make([]replicationLag, len(sm.cluster.replicasByPartition))
+			lags = make([]replicationLag, sm.cluster.PartitionCount())
 		}
 		sm.growReplicationLag(x, lags)
 		if i+1 == len(periods) || periods[i+1].From > x.To || !periods[i+1].atPeakLoad.HasLaggingFollower() {
@@ -50,7 +50,7 @@ func (sm *simulation) growReplicationLag(x *degradedPeriod, lags []replicationLa
 	load := sm.loadSpanOf(x.Span)
 	for k, topic := range x.request.Topics {
 		for n, r := range x.atPeakLoad.Topics[k].Partitions {
-			p := int32(sm.cluster.firstPartitionByTopic[topic.TopicIndex] + n)
+			p := int32(sm.cluster.FirstPartition(topic.TopicIndex) + n)
 			l := &lags[p]
 			if r.CommitDeficit == 0 {
 				sm.releaseUncommittedRecords(p, l, x.From)
@@ -84,14 +84,14 @@ func (sm *simulation) slowestFollower(x *degradedPeriod, replicas []int) kafka.B
 			return slices.Contains(f.Between[0], scenario.Target{Kind: scenario.TargetBroker, Node: id})
 		})
 	})
-	return kafka.BrokerID(sm.cluster.brokerIDOffsets[x.request.ClusterIndex] + replicas[1+max(0, at)])
+	return kafka.BrokerID(sm.cluster.BrokerIDOffset(x.request.ClusterIndex) + replicas[1+max(0, at)])
 }
 
 // releaseUncommittedRecords makes the records above a partition's high watermark readable at the
 // given time.
 func (sm *simulation) releaseUncommittedRecords(p int32, l *replicationLag, at sim.Time) {
 	if l.commitDelay > 0 {
-		topic, _ := sm.cluster.topicOf(p)
+		topic, _ := sm.cluster.TopicOf(p)
 		sm.addReadOutages(p, at.Add(-l.commitDelay), &impact.Outcome{ConsumerGroupOutcomes: sm.readStallsForAllGroups(topic, impact.TimeInterval{To: l.commitDelay})}, 0, 0)
 		l.commitDelay = 0
 	}
@@ -105,7 +105,7 @@ func (sm *simulation) catchUpAfter(x *degradedPeriod, lags []replicationLag) {
 	for p := range lags {
 		l := &lags[p]
 		inSyncAt := x.To.Add(catchUpTimes[l.follower])
-		topic, _ := sm.cluster.topicOf(int32(p))
+		topic, _ := sm.cluster.TopicOf(int32(p))
 		committedAt := x.To
 		if l.commitDelay > 0 && l.underMinISR.From < l.underMinISR.To { // The high watermark waits until the follower has caught up.
 			committedAt = min(inSyncAt, last) + 1
@@ -132,7 +132,7 @@ func (sm *simulation) catchUpAfter(x *degradedPeriod, lags []replicationLag) {
 // recordUnderReplication adds a period in which a follower is out of the ISR to the results, the
 // time series and the scrapes.
 func (sm *simulation) recordUnderReplication(p int32, from sim.Time, o *impact.Outcome) {
-	topic, _ := sm.cluster.topicOf(p)
+	topic, _ := sm.cluster.TopicOf(p)
 	t := &sm.topicResults[topic]
 	t.UnderReplicatedTime, t.UnderMinISRTime = t.UnderReplicatedTime+o.UnderReplicatedTime, t.UnderMinISRTime+o.UnderMinISRTime
 	t.ISRShrinks, t.ISRExpands = t.ISRShrinks+roundToInt(o.ISRShrinks), t.ISRExpands+roundToInt(o.ISRExpands)
@@ -148,22 +148,22 @@ func (sm *simulation) recordUnderReplication(p int32, from sim.Time, o *impact.O
 // broker ID. As in catchUpSimulator, it uses the spare capacity of its machine and its fetchers, and
 // its page cache absorbs the first bytes.
 func (sm *simulation) followerCatchUpTimes(x *degradedPeriod, lags []replicationLag) []time.Duration {
-	times, missing := make([]time.Duration, len(sm.cluster.brokers)+1), make([]float64, len(sm.cluster.brokers)+1)
+	times, missing := make([]time.Duration, sm.cluster.BrokerCount()+1), make([]float64, sm.cluster.BrokerCount()+1)
 	for p := range lags {
 		missing[lags[p].follower] += lags[p].missingBytes
 	}
 	c := &sm.spec.Clusters[x.request.ClusterIndex]
-	for k, b := range sm.cluster.brokersOf(x.request.ClusterIndex) {
+	for k, b := range sm.cluster.BrokersOf(x.request.ClusterIndex) {
 		if missing[b] == 0 {
 			continue
 		}
-		load, broker := 0.0, sm.cluster.brokers[b-1]
+		load, broker := 0.0, sm.cluster.Broker(b)
 		for i, bytes := range sm.hostedBytesPerRecord([]kafka.BrokerID{b}) {
 			load += bytes * sm.streams[i].RateAt(x.To)
 		}
 		credit, headroom := newBurstCredit(broker.Hardware), host.DirtyHeadroomBytes(broker.Hardware, load)
 		spare := credit.spareCapacity(&traffic{networkIn: load, networkOut: load, diskWrite: load}, broker.Hardware, missing[b]/float64(broker.Hardware.DiskWrite))
-		fetchers := c.Config.ReplicaFetchers * min(len(c.Brokers)-1, len(sm.cluster.partitionsByBroker[b-1]))
+		fetchers := c.Config.ReplicaFetchers * min(len(c.Brokers)-1, len(sm.cluster.PartitionsOn(b)))
 		rate := min(spare.networkIn, float64(fetchers)*float64(batch.MaxFetcherThroughput(&c.Brokers[(k+1)%len(c.Brokers)], broker, c.Windows().Replication()))-load)
 		if configured := float64(c.ReReplicationRate()); configured > 0 {
 			rate = min(rate, configured)

@@ -16,8 +16,8 @@ type machineSlowdown struct{ cpu, disk float64 }
 
 // slowdownOf returns the slowdown of a broker at the given time. The latest fault of each kind applies.
 func (sm *simulation) slowdownOf(broker kafka.BrokerID, at sim.Time) (s machineSlowdown) {
-	clusterIndex := sm.cluster.clusterOf(broker)
-	target := scenario.Target{Kind: scenario.TargetBroker, Node: int(broker) - sm.cluster.brokerIDOffsets[clusterIndex]}
+	clusterIndex := sm.cluster.ClusterOf(broker)
+	target := scenario.Target{Kind: scenario.TargetBroker, Node: int(broker) - sm.cluster.BrokerIDOffset(clusterIndex)}
 	for i := range sm.degradedPeriods {
 		x := &sm.degradedPeriods[i]
 		for k := 0; x.request.ClusterIndex == clusterIndex && x.From <= at && at < x.To && k < len(x.request.Faults); k++ {
@@ -63,7 +63,7 @@ func (sm *simulation) warnOfBrokerFaultsDuring(periods []degradedPeriod) {
 			continue
 		}
 		if !slices.Contains(sm.warnings, warning) && slices.ContainsFunc(sm.brokerFaults, func(b brokerFault) bool {
-			return b.at < x.To && x.From < b.restartAt() && len(b.brokers) > 0 && sm.cluster.clusterOf(b.brokers[0]) == x.request.ClusterIndex
+			return b.at < x.To && x.From < b.restartAt() && len(b.brokers) > 0 && sm.cluster.ClusterOf(b.brokers[0]) == x.request.ClusterIndex
 		}) {
 			sm.warnings = append(sm.warnings, warning)
 		}

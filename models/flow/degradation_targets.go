@@ -46,7 +46,7 @@ func (sm *simulation) resolveDegradations() [][]degradingFault {
 		if !classify.IsDegradation(f) || span.To <= span.From {
 			continue
 		}
-		sm.cluster.setPlacementToTime(span.From)
+		sm.cluster.SetPlacementToTime(span.From)
 		targets, isSkipped := f.Between, true
 		if len(targets[0]) == 0 {
 			targets[0] = []scenario.Target{f.Target}
@@ -103,7 +103,7 @@ func (sm *simulation) addDegradedNodes(n *degradedNodes, f *scenario.Fault, t *s
 		if t.Cluster != clusterIndex {
 			return
 		}
-		n.brokers = append(n.brokers, sm.cluster.targetBrokers(t, sm.brokerFaults, sim.Time(f.At), random)...)
+		n.brokers = append(n.brokers, targetBrokers(&sm.cluster, t, sm.brokerFaults, sim.Time(f.At), random)...)
 		for _, id := range f.AffectedControllerIDs(&sm.spec.Clusters[clusterIndex], t, 0) {
 			n.others = append(n.others, scenario.Target{Kind: scenario.TargetController, Node: id})
 		}
@@ -121,7 +121,7 @@ func (sm *simulation) addDegradedController(n *degradedNodes, t *scenario.Target
 	if voters := c.VoterBrokerIndexes(); t.Kind == scenario.TargetActiveController {
 		id = voters[random.IntN(len(voters))] + 1
 	}
-	n.brokers = append(n.brokers, kafka.BrokerID(sm.cluster.brokerIDOffsets[t.Cluster]+id))
+	n.brokers = append(n.brokers, kafka.BrokerID(sm.cluster.BrokerIDOffset(t.Cluster)+id))
 }
 
 // addWriters adds the clients of a record stream to a period's request. An instance that a fault
@@ -186,7 +186,7 @@ func (sm *simulation) faultForSampler(x *degradingFault, at sim.Time) (f scenari
 		}
 		for _, b := range n.brokers {
 			if !isDown(sm.brokerFaults, b, at) {
-				f.Between[side] = append(f.Between[side], scenario.Target{Kind: scenario.TargetBroker, Node: int(b) - sm.cluster.brokerIDOffsets[sm.cluster.clusterOf(b)]})
+				f.Between[side] = append(f.Between[side], scenario.Target{Kind: scenario.TargetBroker, Node: int(b) - sm.cluster.BrokerIDOffset(sm.cluster.ClusterOf(b))})
 			}
 		}
 		if len(f.Between[side]) == 0 && !n.isEmpty() {

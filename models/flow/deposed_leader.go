@@ -25,9 +25,9 @@ type deposedLeaders struct {
 // recordLeadersBefore stores the leaders at the start of a network partition, unless they are stored.
 func (sm *simulation) recordLeadersBefore(p *networkPartition) {
 	if d := &p.deposed; d.leaderBefore == nil {
-		d.isDeposed = make([]bool, len(sm.cluster.replicasByPartition))
+		d.isDeposed = make([]bool, sm.cluster.PartitionCount())
 		for i := range int32(len(d.isDeposed)) {
-			d.leaderBefore = append(d.leaderBefore, sm.cluster.leaderAt(i, p.From))
+			d.leaderBefore = append(d.leaderBefore, sm.cluster.LeaderAt(i, p.From))
 		}
 	}
 }
@@ -74,7 +74,7 @@ func (sm *simulation) lastMetadataRefreshBefore(p *networkPartition, g *consumer
 		if b.partition != nil {
 			at = b.partition.To
 		}
-		if at <= p.From && sm.cluster.clusterOf(b.brokers[0]) == p.clusterIndex {
+		if at <= p.From && sm.cluster.ClusterOf(b.brokers[0]) == p.clusterIndex {
 			last = max(last, at)
 		}
 	}
@@ -88,7 +88,7 @@ func (sm *simulation) refreshMetadata(p *networkPartition, group int, g *consume
 	isDone = true
 	for i := range g.partitions {
 		x := &g.partitions[i]
-		global := sm.cluster.firstPartitionByTopic[g.spec.Topics[x.topicIndex]] + x.partitionNumber
+		global := sm.cluster.FirstPartition(g.spec.Topics[x.topicIndex]) + x.partitionNumber
 		isStalled := p.deposed.isDeposed[global] && x.consumableAt > g.now
 		if x.ownerIndex == noOwner {
 			isDone = isDone && !isStalled
@@ -117,7 +117,7 @@ func (sm *simulation) refreshMetadata(p *networkPartition, group int, g *consume
 // or NoBroker. A Java consumer prefers its open connections, which are those to the leaders of its
 // partitions. franz-go takes the next of all brokers in a random order.
 func (sm *simulation) pickMetadataBroker(p *networkPartition, sides sideSet, g *consumerGroup, leaders []kafka.BrokerID) kafka.BrokerID {
-	brokers := slices.DeleteFunc(sm.cluster.brokersOf(p.clusterIndex), func(b kafka.BrokerID) bool { return sides.isCutOffFrom(p.brokerSides[b]) })
+	brokers := slices.DeleteFunc(sm.cluster.BrokersOf(p.clusterIndex), func(b kafka.BrokerID) bool { return sides.isCutOffFrom(p.brokerSides[b]) })
 	if len(brokers) == 0 {
 		return kafka.NoBroker
 	}

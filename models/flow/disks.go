@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/flow/topology"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -22,12 +23,12 @@ const (
 // bytesByPartition returns the bytes per partition, given a function that returns the number of
 // records in each record stream.
 func (sm *simulation) bytesByPartition(records func(s *recordstream.Stream) float64) []float64 {
-	all := make([]float64, len(sm.cluster.replicasByPartition))
+	all := make([]float64, sm.cluster.PartitionCount())
 	for i := range sm.streams {
 		s := &sm.streams[i]
 		bytes := records(s) * float64(s.MeanRecordBytes)
 		for n := range s.PartitionCount() {
-			all[sm.cluster.firstPartitionByTopic[s.TopicIndex]+n] += bytes * s.RecordFractionOfPartition(n)
+			all[sm.cluster.FirstPartition(s.TopicIndex)+n] += bytes * s.RecordFractionOfPartition(n)
 		}
 	}
 	return all
@@ -80,7 +81,7 @@ func (sm *simulation) logSizes(at sim.Time, excess float64) []float64 {
 		if sm.isCleaned(t) {
 			continue
 		}
-		for p := sm.cluster.firstPartitionByTopic[t]; p < sm.cluster.firstPartitionByTopic[t]+sm.spec.Topics[t].Partitions; p++ {
+		for p := sm.cluster.FirstPartition(t); p < sm.cluster.FirstPartition(t)+sm.spec.Topics[t].Partitions; p++ {
 			all[p] = sm.limitByEarlierRetention(sm.specAt(at).RetainedBytes(t, all[p], sm.clusterLifetime+at.Sub(0), excess), t, all[p], at, excess)
 		}
 	}
@@ -91,7 +92,7 @@ func (sm *simulation) logSizes(at sim.Time, excess float64) []float64 {
 // segments stay on disk for file.delete.delay.ms, so the disk holds the log as it was that long ago
 // plus everything written since.
 func (sm *simulation) replicaDiskSizes(at sim.Time) []float64 {
-	all := make([]float64, len(sm.cluster.replicasByPartition))
+	all := make([]float64, sm.cluster.PartitionCount())
 	byDelay := make(map[time.Duration][]float64)
 	for t := range sm.spec.Topics {
 		delay := min(at.Sub(0)+sm.priorLogAge(t), sm.spec.Topics[t].Config.FileDeleteDelay)
@@ -103,7 +104,7 @@ func (sm *simulation) replicaDiskSizes(at sim.Time) []float64 {
 			}
 			byDelay[delay] = bytes
 		}
-		first := sm.cluster.firstPartitionByTopic[t]
+		first := sm.cluster.FirstPartition(t)
 		copy(all[first:first+sm.spec.Topics[t].Partitions], byDelay[delay][first:])
 	}
 	return sm.withCompactedDiskSizes(all, at)
@@ -138,25 +139,25 @@ func (sm *simulation) simulateDiskUsage() (diskFull []brokerFault) {
 	sm.clusterOperations = tally.ClusterOperations{Reassignments: sm.clusterOperations.Reassignments, RollingRestarts: sm.clusterOperations.RollingRestarts}
 	loadEnd, _ := sm.loadAndRunEnd()
 	step := max(sm.spec.Duration/loadSamplesPerRun, time.Millisecond)
-	sm.cluster.setPlacementToTime(0)
+	sm.cluster.SetPlacementToTime(0)
 	logs := sm.replicaDiskSizes(0)
 	before := sm.diskUsageByBroker(0, logs)
 	var moved []float64 // size of the partition at the end of each finished reassignment
 	for to := sim.Time(0); to < loadEnd; {
 		from := to
 		to = min(from.Add(step), loadEnd, sm.uploads.nextSampleTime(from))
-		sm.cluster.setPlacementToTime(to)
+		sm.cluster.SetPlacementToTime(to)
 		for p, bytes := range sm.replicaDiskSizes(to) {
 			if len(diskFull) == 0 || sm.isWritable(int32(p), diskFull, to) {
 				logs[p] = bytes
 			}
 		}
 		crash := brokerFault{at: to, kind: scenario.BrokerCrash, downtime: scenario.Forever, isDiskFull: true, scenarioFault: &scenario.Fault{Topic: -1}}
-		moved = sm.cluster.appendReassignedPartitionSizes(moved, logs)
+		moved = appendReassignedPartitionSizes(&sm.cluster, moved, logs)
 		undeleted := sm.pendingDeletionBytesByBroker(to, moved)
 		for i, used := range sm.diskUsageByBroker(to, logs) {
 			used += undeleted[i]
-			b, size := kafka.BrokerID(i+1), float64(sm.cluster.brokers[i].Hardware.Disk)
+			b, size := kafka.BrokerID(i+1), float64(sm.cluster.Brokers()[i].Hardware.Disk)
 			if size == 0 || isDown(diskFull, b, to) || isDown(sm.brokerFaults, b, to) {
 				continue
 			}
@@ -180,17 +181,17 @@ func (sm *simulation) simulateDiskUsage() (diskFull []brokerFault) {
 // replicas.
 func (sm *simulation) diskUsageByBroker(at sim.Time, logs []float64) []float64 {
 	c := &sm.cluster
-	used := make([]float64, len(c.brokers))
-	for p, replicas := range c.replicasByPartition {
+	used := make([]float64, c.BrokerCount())
+	for p, replicas := range c.Placement() {
 		for _, b := range replicas {
 			used[b-1] += logs[p]
 		}
 	}
 	loadEnd, _ := sm.loadAndRunEnd()
-	for _, s := range c.reassignments[c.appliedReassignmentCount:] {
-		for _, b := range s.addedBrokers() {
-			if s.startedAt < at {
-				used[b-1] += logs[s.partition] * s.copiedFraction * float64(at-s.startedAt) / float64(min(s.completedAt, loadEnd)-s.startedAt)
+	for _, s := range c.Reassignments()[c.AppliedReassignmentCount():] {
+		for _, b := range s.AddedBrokers() {
+			if s.StartedAt < at {
+				used[b-1] += logs[s.Partition] * s.CopiedFraction * float64(at-s.StartedAt) / float64(min(s.CompletedAt, loadEnd)-s.StartedAt)
 			}
 		}
 	}
@@ -198,9 +199,9 @@ func (sm *simulation) diskUsageByBroker(at sim.Time, logs []float64) []float64 {
 }
 
 // appendReassignedPartitionSizes appends the partition's size for each reassignment that has finished since the last call.
-func (c *cluster) appendReassignedPartitionSizes(sizes, logs []float64) []float64 {
-	for _, s := range c.reassignments[len(sizes):c.appliedReassignmentCount] {
-		sizes = append(sizes, logs[s.partition])
+func appendReassignedPartitionSizes(c *topology.Topology, sizes, logs []float64) []float64 {
+	for _, s := range c.Reassignments()[len(sizes):c.AppliedReassignmentCount()] {
+		sizes = append(sizes, logs[s.Partition])
 	}
 	return sizes
 }
@@ -209,11 +210,11 @@ func (c *cluster) appendReassignedPartitionSizes(sizes, logs []float64) []float6
 // log.segment.delete.delay.ms ago. sizes has an entry for each finished reassignment.
 func (sm *simulation) pendingDeletionBytesByBroker(at sim.Time, sizes []float64) []float64 {
 	c := &sm.cluster
-	bytes := make([]float64, len(c.brokers))
+	bytes := make([]float64, c.BrokerCount())
 	for i, size := range sizes {
-		s := &c.reassignments[i]
-		for _, b := range s.oldReplicas {
-			if at.Sub(s.completedAt) < sm.spec.Clusters[c.clusterOf(b)].Config.ReplicaDeleteDelay && !slices.Contains(s.newReplicas, b) {
+		s := &c.Reassignments()[i]
+		for _, b := range s.OldReplicas {
+			if at.Sub(s.CompletedAt) < sm.spec.Clusters[c.ClusterOf(b)].Config.ReplicaDeleteDelay && !slices.Contains(s.NewReplicas, b) {
 				bytes[b-1] += size
 			}
 		}
@@ -224,7 +225,7 @@ func (sm *simulation) pendingDeletionBytesByBroker(at sim.Time, sizes []float64)
 // isWritable reports whether a partition has enough replicas for at least one of its producers,
 // given the crashes in diskFull.
 func (sm *simulation) isWritable(p int32, diskFull []brokerFault, at sim.Time) bool {
-	left := len(slices.DeleteFunc(slices.Clone(sm.cluster.replicasByPartition[p]), func(b kafka.BrokerID) bool { return isDown(diskFull, b, at) }))
+	left := len(slices.DeleteFunc(slices.Clone(sm.cluster.Replicas(p)), func(b kafka.BrokerID) bool { return isDown(diskFull, b, at) }))
 	return sm.acceptsWrites(p, left)
 }
 

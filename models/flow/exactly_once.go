@@ -73,7 +73,7 @@ func (sm *simulation) writeStallsByPartition(classes []affectedPartitionSet, out
 	stalls := make([]impact.TimeInterval, sm.spec.Topics[classes[0].topicIndex].Partitions)
 	for i := range classes {
 		for _, p := range classes[i].partitions {
-			_, number := sm.cluster.topicOf(p)
+			_, number := sm.cluster.TopicOf(p)
 			stalls[number] = outcomes[i].ProduceStall
 		}
 	}

@@ -42,15 +42,15 @@ func (sm *simulation) partitionCountsAt(g *scenario.Group, at sim.Time) (counts 
 // formed yet.
 func (sm *simulation) scheduleAddedPartitions(g *consumerGroup) {
 	for _, t := range g.spec.Topics {
-		for _, x := range sm.cluster.topics.changesOf(scenario.AddPartitions, t) {
-			counts := sm.partitionCountsAt(g.spec, x.from)
-			g.scheduleAction(x.from, func() {
+		for _, x := range sm.cluster.Topics().ChangesOf(scenario.AddPartitions, t) {
+			counts := sm.partitionCountsAt(g.spec, x.From)
+			g.scheduleAction(x.From, func() {
 				g.growth.createdCounts = counts
 				g.resumeMembershipClock()
 				g.membership.SetPartitionCounts(counts)
 			})
 			// Only the group's leader starts a rebalance for new partitions, so only its refresh matters.
-			g.scheduleAction(nextMetadataRefresh(sm.seed, "member/"+g.spec.Name+"/0", g.spec.Config.MetadataMaxAge, x.from), g.refreshMetadata)
+			g.scheduleAction(nextMetadataRefresh(sm.seed, "member/"+g.spec.Name+"/0", g.spec.Config.MetadataMaxAge, x.From), g.refreshMetadata)
 			g.growth.createdCounts = sm.partitionCountsAt(g.spec, -1)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/topology"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -183,7 +184,7 @@ func TestLossOfControllerOnlyRackAffectsNoBroker(t *testing.T) {
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	d, random := simulation{precomputedScenario: &precomputedScenario{spec: spec}, cluster: placeReplicas(spec, 1)}, rng.New(1, "faults", "targets")
+	d, random := simulation{precomputedScenario: &precomputedScenario{spec: spec}, cluster: topology.New(spec, 1)}, rng.New(1, "faults", "targets")
 	if brokerFaults, warnings := d.resolveBrokerFaults(nil, &random); len(brokerFaults) > 0 || len(warnings) > 0 {
 		t.Errorf("%+v, %v", brokerFaults, warnings)
 	}
@@ -198,7 +199,7 @@ func TestRollingRestartStopsMembersSequentially(t *testing.T) {
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
-	d, random := simulation{precomputedScenario: &precomputedScenario{spec: spec}, cluster: placeReplicas(spec, 1)}, rng.New(1, "faults", "targets")
+	d, random := simulation{precomputedScenario: &precomputedScenario{spec: spec}, cluster: topology.New(spec, 1)}, rng.New(1, "faults", "targets")
 	if brokerFaults, _ := d.resolveBrokerFaults(nil, &random); len(brokerFaults) > 0 {
 		t.Errorf("brokers restart too: %+v", brokerFaults)
 	}

@@ -21,19 +21,19 @@ type blockedLeader struct {
 // response delays everything that the client has sent to that leader.
 func (sm *simulation) applyHeadOfLineBlocking(at sim.Time, classes []affectedPartitionSet, outcomes []impact.Outcome) {
 	topic := classes[0].topicIndex
-	leaders := make([]blockedLeader, len(sm.cluster.partitionsByBroker)) // indexed by broker ID - 1
+	leaders := make([]blockedLeader, sm.cluster.BrokerCount()) // indexed by broker ID - 1
 	affected := map[int32]bool{}
 	for i := range classes {
 		for _, p := range classes[i].partitions {
 			affected[p] = true
-			wait, leader := outcomes[i].ProduceStall, &leaders[sm.cluster.leaderAt(p, at)-1]
+			wait, leader := outcomes[i].ProduceStall, &leaders[sm.cluster.LeaderAt(p, at)-1]
 			if outcomes[i].UnderMinISRTime > 0 { // Cap the wait at the request timeout, as the leader rejects new writes below min ISR at once.
 				wait.To = min(wait.To, wait.From+sm.maxRequestTimeout(topic))
 			}
 			if classes[i].placement[0] != 0 || outcomes[i].UnderMinISRTime > 0 && !sm.hasRequestInPurgatory(p, timespan.Span{From: at, To: at.Add(wait.To)}) {
 				continue
 			}
-			_, number := sm.cluster.topicOf(p)
+			_, number := sm.cluster.TopicOf(p)
 			if leader.partitions = append(leader.partitions, number); wait.To > leader.stall.To {
 				leader.stall, leader.backlog = wait, outcomes[i].Backlog.WithoutDelays()
 			}
@@ -51,8 +51,8 @@ func (sm *simulation) stallUnaffectedPartitions(topic int, at sim.Time, leaders 
 			continue
 		}
 		for n := range s.PartitionCount() {
-			p := int32(sm.cluster.firstPartitionByTopic[topic] + n)
-			leader := &leaders[sm.cluster.leaderAt(p, at)-1]
+			p := int32(sm.cluster.FirstPartition(topic) + n)
+			leader := &leaders[sm.cluster.LeaderAt(p, at)-1]
 			if wait := leader.stall; wait.To > wait.From && !affected[p] {
 				share := 0.0
 				for _, number := range leader.partitions {

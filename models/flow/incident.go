@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/classify"
+	"github.com/kafkasim/kafkasim/models/flow/quorum"
+	"github.com/kafkasim/kafkasim/models/flow/topology"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -29,10 +31,10 @@ const minRejoinTime = 20 * time.Second
 // groupIntoIncidents groups the broker faults that the batch model must simulate together. Two
 // faults belong together if the later one affects one of the same partitions before the earlier one
 // is over. A fault that overlaps several incidents merges them.
-func groupIntoIncidents(all []brokerFault, c *cluster) []incident {
+func groupIntoIncidents(all []brokerFault, c *topology.Topology) []incident {
 	var list []incident
 	for _, b := range all {
-		c.setPlacementToTime(b.at)
+		c.SetPlacementToTime(b.at)
 		i := slices.IndexFunc(list, func(x incident) bool { return x.overlaps(&b, c) })
 		if i < 0 {
 			list = append(list, incident{brokerFaults: []brokerFault{b}})
@@ -58,13 +60,13 @@ func (x *incident) isStaggered() bool {
 }
 
 // overlaps reports whether a later fault belongs to the incident.
-func (x *incident) overlaps(b *brokerFault, c *cluster) bool {
+func (x *incident) overlaps(b *brokerFault, c *topology.Topology) bool {
 	for i := range x.brokerFaults {
 		earlier := &x.brokerFaults[i]
 		if ends := max(earlier.inSyncAt(), earlier.canRejoinAt); ends != sim.Never && b.at >= ends.Add(minRejoinTime) {
 			continue
 		}
-		if c.isSeparatedByOperator(earlier, b) {
+		if isSeparatedByOperator(c, earlier, b) {
 			continue
 		}
 		if earlier.scenarioFault == b.scenarioFault && b.scenarioFault.Kind == scenario.RollingRestart && !b.isOperatorStop && earlier.catchUpTime <= b.scenarioFault.Pause {
@@ -72,7 +74,7 @@ func (x *incident) overlaps(b *brokerFault, c *cluster) bool {
 		}
 		for _, e := range earlier.brokers {
 			for _, l := range b.brokers {
-				if e == l || slices.ContainsFunc(c.partitionsByBroker[e-1], func(p int32) bool { return slices.Contains(c.replicasByPartition[p], l) }) {
+				if e == l || slices.ContainsFunc(c.PartitionsOn(e), func(p int32) bool { return slices.Contains(c.Replicas(p), l) }) {
 					return true
 				}
 			}
@@ -95,12 +97,12 @@ type affectedPartitionSet struct {
 // placed on the failed brokers. The brokers of one fault are interchangeable, so only the number of
 // replicas on them matters. replicaCounts has one entry per fault: the largest number of replicas
 // that any partition has on the fault's brokers.
-func (x *incident) classifyPartitions(c *cluster) (classes []affectedPartitionSet, replicaCounts []int) {
+func (x *incident) classifyPartitions(c *topology.Topology) (classes []affectedPartitionSet, replicaCounts []int) {
 	replicaCounts = make([]int, len(x.brokerFaults))
 	affected := x.affectedPartitions(c)
 	faultNumbers := make([][]int, len(affected)) // for each partition and replica, the number (from 1) of the fault that hits it
 	for i, p := range affected {
-		faultNumbers[i] = x.faultNumberByReplica(c.replicasLeaderFirst(p, x.brokerFaults[0].at))
+		faultNumbers[i] = x.faultNumberByReplica(c.ReplicasLeaderFirst(p, x.brokerFaults[0].at))
 		for b := range x.brokerFaults {
 			replicaCounts[b] = max(replicaCounts[b], countOccurrences(faultNumbers[i], b+1))
 		}
@@ -110,7 +112,7 @@ func (x *incident) classifyPartitions(c *cluster) (classes []affectedPartitionSe
 		first[b] = first[b-1] + replicaCounts[b-1]
 	}
 	for i, p := range affected {
-		topic, _ := c.topicOf(p)
+		topic, _ := c.TopicOf(p)
 		class := x.placementClassOf(faultNumbers[i], first)
 		at := slices.IndexFunc(classes, func(k affectedPartitionSet) bool { return k.topicIndex == topic && k.placement == class })
 		if at < 0 {
@@ -124,11 +126,11 @@ func (x *incident) classifyPartitions(c *cluster) (classes []affectedPartitionSe
 
 // affectedPartitions returns the partitions that have a replica on a failed broker, in ascending
 // order.
-func (x *incident) affectedPartitions(c *cluster) []int32 {
+func (x *incident) affectedPartitions(c *topology.Topology) []int32 {
 	var affected []int32
 	for i := range x.brokerFaults {
 		for _, b := range x.brokerFaults[i].brokers {
-			affected = append(affected, c.partitionsByBroker[b-1]...)
+			affected = append(affected, c.PartitionsOn(b)...)
 		}
 	}
 	slices.Sort(affected)
@@ -218,7 +220,7 @@ func (x *incident) batchModelFaults(replicaCounts []int, first, end int32) (faul
 // controllerFaultKind returns how the controllers of fault i fail. Brokers need longer to give up on a
 // lost machine than on a crashed process, which prolongs the stalls of successive faults.
 func (x *incident) controllerFaultKind(i int) scenario.FaultKind {
-	if x.isStaggered() && voterFaultKind(x.brokerFaults[i].kind) == scenario.MachineLoss {
+	if x.isStaggered() && quorum.VoterFaultKind(x.brokerFaults[i].kind) == scenario.MachineLoss {
 		return scenario.MachineLoss
 	}
 	return scenario.ControllerCrash
@@ -261,13 +263,13 @@ func mergeFaults(first, second *scenario.Fault) bool {
 
 // timesInSyncBeforeSlowest returns how much sooner each given partition is back in sync than the slowest of
 // partitions first to end-1. It returns nil if no replica has to catch up.
-func (x *incident) timesInSyncBeforeSlowest(c *cluster, partitions []int32, first, end int32) []time.Duration {
+func (x *incident) timesInSyncBeforeSlowest(c *topology.Topology, partitions []int32, first, end int32) []time.Duration {
 	var early []time.Duration
 	if !slices.ContainsFunc(x.brokerFaults, func(b brokerFault) bool { return len(b.partitionCatchUps) > 0 }) {
 		return nil
 	}
 	for _, p := range partitions {
-		early = append(early, x.inSyncAt(c.replicasByPartition[p], first, end).Sub(x.inSyncAt(c.replicasByPartition[p], p, p+1)))
+		early = append(early, x.inSyncAt(c.Replicas(p), first, end).Sub(x.inSyncAt(c.Replicas(p), p, p+1)))
 	}
 	return early
 }
@@ -283,9 +285,9 @@ func (x *incident) inSyncAt(brokers []kafka.BrokerID, first, end int32) (at sim.
 }
 
 // slowestPartition returns the partition that is back in sync last.
-func (x *incident) slowestPartition(c *cluster, partitions []int32) int32 {
+func (x *incident) slowestPartition(c *topology.Topology, partitions []int32) int32 {
 	return slices.MaxFunc(partitions, func(p, q int32) int {
-		return cmp.Compare(x.inSyncAt(c.replicasByPartition[p], p, p+1), x.inSyncAt(c.replicasByPartition[q], q, q+1))
+		return cmp.Compare(x.inSyncAt(c.Replicas(p), p, p+1), x.inSyncAt(c.Replicas(q), q, q+1))
 	})
 }
 
@@ -321,9 +323,9 @@ func (sm *simulation) resampleOfflinePartitions(x *incident, topic *impact.Incid
 }
 
 // firstFailedRack returns the rack of the first broker that fails.
-func (x *incident) firstFailedRack(c *cluster) string {
+func (x *incident) firstFailedRack(c *topology.Topology) string {
 	if affected := x.brokerFaults[0].brokers; len(affected) > 0 {
-		return c.brokers[affected[0]-1].Rack
+		return c.Broker(affected[0]).Rack
 	}
 	return ""
 }

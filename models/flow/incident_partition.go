@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/quorum"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
@@ -17,7 +18,7 @@ import (
 // with the broker faults of an incident.
 type incidentContext struct {
 	partitions []*networkPartition
-	outages    []voterOutage
+	outages    []quorum.Outage
 	// window is the period to simulate. It starts early enough for an election to be over, or a
 	// quorum to be lost, before the first broker is affected. Earlier faults are moved to its start,
 	// because a cluster without an active controller does not change.
@@ -47,7 +48,7 @@ func (sm *simulation) partitionsPerLeader(x *incident, classes []affectedPartiti
 	for i := range classes {
 		c, counts := &classes[i], map[kafka.BrokerID]int{}
 		for _, p := range c.partitions {
-			leader := sm.cluster.leaderAt(p, x.brokerFaults[0].at)
+			leader := sm.cluster.LeaderAt(p, x.brokerFaults[0].at)
 			counts[leader]++
 			most[c.placement] = max(most[c.placement], counts[leader])
 		}
@@ -105,7 +106,7 @@ func (sm *simulation) faultsToSample() []brokerFault {
 	slices.SortStableFunc(all, compareFaultTimes)
 	for i := range all {
 		if b := &all[i]; b.inSyncAt() != sim.Never {
-			b.canRejoinAt = sm.quorumOf(sm.cluster.clusterOf(b.brokers[0])).nextActiveTime(b.inSyncAt())
+			b.canRejoinAt = sm.quorumOf(sm.cluster.ClusterOf(b.brokers[0])).NextActiveTime(b.inSyncAt())
 		}
 	}
 	return all
@@ -114,7 +115,7 @@ func (sm *simulation) faultsToSample() []brokerFault {
 // addContext adds the network partitions and controller outages that can affect an incident. It adds
 // none if a controller is active throughout and no broker is cut off.
 func (sm *simulation) addContext(x *incident) {
-	start, clusterIndex := x.brokerFaults[0].at, sm.cluster.clusterOf(x.brokerFaults[0].brokers[0])
+	start, clusterIndex := x.brokerFaults[0].at, sm.cluster.ClusterOf(x.brokerFaults[0].brokers[0])
 	cluster, history := &sm.spec.Clusters[clusterIndex], sm.quorumOf(clusterIndex)
 	_, runEnd := sm.loadAndRunEnd()
 	c := &incidentContext{runEnd: runEnd, voterCount: cluster.VoterCount()}
@@ -128,9 +129,9 @@ func (sm *simulation) addContext(x *incident) {
 		if b.partition != nil {
 			c.partitions, last = append(c.partitions, b.partition), max(last, b.partition.To)
 		}
-		c.window.To = max(c.window.To, history.nextActiveTime(last.Add(cluster.Config.SessionTimeout+minRejoinTime)))
+		c.window.To = max(c.window.To, history.NextActiveTime(last.Add(cluster.Config.SessionTimeout+minRejoinTime)))
 	}
-	if len(c.partitions) == 0 && !slices.ContainsFunc(history, func(q quorumPeriod) bool { return !q.isActive && q.Overlaps(c.window) }) {
+	if len(c.partitions) == 0 && !slices.ContainsFunc(history, func(q quorum.Period) bool { return !q.IsActive && q.Overlaps(c.window) }) {
 		return
 	}
 	for _, p := range sm.networkPartitions {
@@ -138,11 +139,11 @@ func (sm *simulation) addContext(x *incident) {
 			c.partitions = append(c.partitions, p)
 		}
 	}
-	c.outages = slices.DeleteFunc(sm.voterOutages(clusterIndex, sm.brokerFaults), func(o voterOutage) bool {
-		losesQuorum := slices.ContainsFunc(history, func(q quorumPeriod) bool { return !q.hasMajority && q.Overlaps(o.Span) })
-		return !o.Overlaps(c.window) || o.kind == scenario.BrokerStop && !losesQuorum // A controller that shuts down hands over at once.
+	c.outages = slices.DeleteFunc(sm.voterOutages(clusterIndex, sm.brokerFaults), func(o quorum.Outage) bool {
+		losesQuorum := slices.ContainsFunc(history, func(q quorum.Period) bool { return !q.HasMajority && q.Overlaps(o.Span) })
+		return !o.Overlaps(c.window) || o.Kind == scenario.BrokerStop && !losesQuorum // A controller that shuts down hands over at once.
 	})
-	c.activeVoter = history.periodAt(c.window.From - 1).voter
+	c.activeVoter = history.PeriodAt(c.window.From - 1).Voter
 	c.producerSides, c.memberSides = make([]sideSet, len(c.partitions)), make([]sideSet, len(c.partitions))
 	x.context = c
 }
@@ -188,8 +189,8 @@ func (x *incident) withContextFaults(faults []scenario.Fault, represented []kafk
 		return nil
 	}
 	for _, o := range c.outages {
-		f, voter := c.faultDuring(o.Span, o.kind, start), c.voterTarget(o.voter)
-		switch o.kind { //nolint:exhaustive // voterFaultKind returns no other kinds
+		f, voter := c.faultDuring(o.Span, o.Kind, start), c.voterTarget(o.Voter)
+		switch o.Kind { //nolint:exhaustive // VoterFaultKind returns no other kinds
 		case scenario.BrokerPause: // The reduced cluster's controllers are dedicated and cannot be paused, so cut this one off.
 			f.Kind, f.Between[0] = scenario.NetworkPartition, []scenario.Target{voter}
 			f.Between[1] = slices.DeleteFunc(c.voterTargets(func(int) bool { return true }), func(t scenario.Target) bool { return t == voter })

@@ -110,10 +110,10 @@ func (p *precomputedScenario) hasGroup(matches func(g *scenario.Group) bool) boo
 func (sm *simulation) overloads() (all []result.Overload) {
 	names := [resourcesPerBroker]string{host.CPU: "cpu", host.NetworkIn: "network", host.NetworkOut: "network", host.DiskBusyTime: "disk"}
 	for b, isOverloaded := range sm.overloadedResourcesByBroker {
-		c := sm.cluster.clusterOf(kafka.BrokerID(b + 1))
+		c := sm.cluster.ClusterOf(kafka.BrokerID(b + 1))
 		for r, name := range names {
 			if isOverloaded[r] {
-				all = append(all, result.Overload{Cluster: c, Broker: b - sm.cluster.brokerIDOffsets[c], Resource: name})
+				all = append(all, result.Overload{Cluster: c, Broker: b - sm.cluster.BrokerIDOffset(c), Resource: name})
 			}
 		}
 	}

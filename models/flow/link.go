@@ -71,9 +71,9 @@ type leaderShare struct {
 
 // sharesByLeader divides a record stream among the preferred leaders of its partitions.
 func (sm *simulation) sharesByLeader(s *recordstream.Stream) []leaderShare {
-	shares := make([]leaderShare, len(sm.cluster.brokers))
+	shares := make([]leaderShare, sm.cluster.BrokerCount())
 	for n := range s.PartitionCount() {
-		l := &shares[sm.cluster.replicasByPartition[sm.cluster.firstPartitionByTopic[s.TopicIndex]+n][0]-1]
+		l := &shares[sm.cluster.ReplicasOf(s.TopicIndex, n)[0]-1]
 		l.partitions, l.recordFraction = l.partitions+1, l.recordFraction+s.RecordFractionOfPartition(n)
 	}
 	return slices.DeleteFunc(shares, func(l leaderShare) bool { return l.partitions == 0 })
@@ -170,7 +170,7 @@ func (sm *simulation) periodsWithoutFetches(group int) []timespan.Span {
 
 // permanentOutageStart returns when the last broker of a cluster goes down permanently, or Never.
 func (sm *simulation) permanentOutageStart(cluster int) (start sim.Time) {
-	for _, broker := range sm.cluster.brokersOf(cluster) {
+	for _, broker := range sm.cluster.BrokersOf(cluster) {
 		downAt := sim.Never
 		for i := range sm.brokerFaults {
 			if b := &sm.brokerFaults[i]; b.partition == nil && b.downtime == scenario.Forever && slices.Contains(b.brokers, broker) {
@@ -186,7 +186,7 @@ func (sm *simulation) permanentOutageStart(cluster int) (start sim.Time) {
 // reads, so that it cannot fetch its backlog either.
 func (sm *simulation) periodsWithoutSource(group int) (periods []timespan.Span) {
 	cluster := sm.spec.Groups[group].Cluster
-	brokers := sm.cluster.brokersOf(cluster)
+	brokers := sm.cluster.BrokersOf(cluster)
 	for i := range sm.brokerFaults {
 		if b := &sm.brokerFaults[i]; b.partition == nil && slices.Equal(b.brokers, brokers) {
 			periods = append(periods, timespan.Span{From: b.at, To: b.at.Add(b.downtime)})

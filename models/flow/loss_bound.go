@@ -3,6 +3,7 @@ package flow
 import (
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/flow/topology"
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/lossbound"
@@ -19,9 +20,9 @@ func (sm *simulation) fillLossBound(counts *tally.Counts) {
 			continue
 		}
 		for _, id := range b.brokers {
-			cluster := sm.cluster.clusterOf(id)
+			cluster := sm.cluster.ClusterOf(id)
 			run.Outages = append(run.Outages, lossbound.Outage{
-				Cluster: cluster, Broker: id - kafka.BrokerID(sm.cluster.brokerIDOffsets[cluster]),
+				Cluster: cluster, Broker: id - kafka.BrokerID(sm.cluster.BrokerIDOffset(cluster)),
 				StartAt: b.at.Sub(0), RestartAt: b.restartAt().Sub(0), InSyncAt: b.inSyncAt().Sub(0),
 			})
 		}
@@ -44,19 +45,19 @@ func (sm *simulation) markSafeStreams(x *incident, class *affectedPartitionSet) 
 
 // replicaFaultsOf returns the faults of the incident that affect a partition, in the form that
 // package guarantee uses.
-func (x *incident) replicaFaultsOf(c *cluster, partition int32) []guarantee.ReplicaFault {
+func (x *incident) replicaFaultsOf(c *topology.Topology, partition int32) []guarantee.ReplicaFault {
 	var all []guarantee.ReplicaFault
 	for i := range x.brokerFaults {
 		b := &x.brokerFaults[i]
 		stops := func(r kafka.BrokerID) bool { return slices.Contains(b.brokers, r) }
-		left := slices.DeleteFunc(slices.Clone(c.replicasByPartition[partition]), stops)
+		left := slices.DeleteFunc(slices.Clone(c.Replicas(partition)), stops)
 		if b.partition != nil { // A network partition stops no replica, but any of them may be deposed or fall behind.
 			all = append(all, guarantee.ReplicaFault{Kind: b.kind, StartAt: b.at.Sub(0), RestartAt: b.restartAt().Sub(0), InSyncAt: b.inSyncAt().Add(minRejoinTime).Sub(0), MayAffectLeader: true, IsCompound: true})
 			continue
 		}
 		all = append(all, guarantee.ReplicaFault{
-			Kind: b.kind, StartAt: b.at.Sub(0), RestartAt: b.restartAt().Sub(0), InSyncAt: b.inSyncAt().Add(minRejoinTime).Sub(0), StoppedReplicaCount: len(c.replicasByPartition[partition]) - len(left),
-			MayAffectLeader: i > 0 || stops(c.leaderAt(partition, b.at)), DestroysData: b.kind.Traits().DestroysData,
+			Kind: b.kind, StartAt: b.at.Sub(0), RestartAt: b.restartAt().Sub(0), InSyncAt: b.inSyncAt().Add(minRejoinTime).Sub(0), StoppedReplicaCount: len(c.Replicas(partition)) - len(left),
+			MayAffectLeader: i > 0 || stops(c.LeaderAt(partition, b.at)), DestroysData: b.kind.Traits().DestroysData,
 		})
 	}
 	return guarantee.MergeOverlappingFaults(slices.DeleteFunc(all, func(h guarantee.ReplicaFault) bool { return h.StoppedReplicaCount == 0 && !h.IsCompound }))

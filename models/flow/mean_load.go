@@ -26,10 +26,10 @@ type streamLoad struct {
 
 // meanLoadOf returns the mean broker load of the cluster that contains the given broker.
 func (sm *simulation) meanLoadOf(broker kafka.BrokerID) meanBrokerLoad {
-	l := meanBrokerLoad{hardware: sm.cluster.brokers[broker-1].Hardware}
+	l := meanBrokerLoad{hardware: sm.cluster.Broker(broker).Hardware}
 	clusterIndex := 0
 	for c := range sm.spec.Clusters {
-		if of := sm.cluster.brokersOf(c); slices.Contains(of, broker) {
+		if of := sm.cluster.BrokersOf(c); slices.Contains(of, broker) {
 			clusterIndex, l.brokers = c, of
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/quorum"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -61,7 +62,7 @@ func (sm *simulation) appendNetworkPartition(all []brokerFault, f *scenario.Faul
 			continue
 		}
 		sm.networkPartitions, skipReason = append(sm.networkPartitions, p), ""
-		p.catchUp = p.faultOf(slices.DeleteFunc(sm.cluster.brokersOf(clusterIndex), func(b kafka.BrokerID) bool { return p.brokerSides[b] == 0 }))
+		p.catchUp = p.faultOf(slices.DeleteFunc(sm.cluster.BrokersOf(clusterIndex), func(b kafka.BrokerID) bool { return p.brokerSides[b] == 0 }))
 		if p.fencedBrokers, p.fencedAt = sm.findFencedBrokers(p, all); len(p.fencedBrokers) > 0 {
 			all = append(all, p.faultOf(p.fencedBrokers))
 		}
@@ -80,7 +81,7 @@ func (sm *simulation) resolvePartition(f *scenario.Fault, clusterIndex int, all 
 	at := sim.Time(f.At)
 	p := &networkPartition{
 		Span: timespan.Span{From: at, To: at.Add(f.Duration)}, clusterIndex: clusterIndex, scenarioFault: f,
-		brokerSides: make([]sideSet, len(sm.cluster.brokers)+1), voterSides: make([]sideSet, sm.spec.Clusters[clusterIndex].VoterCount()),
+		brokerSides: make([]sideSet, sm.cluster.BrokerCount()+1), voterSides: make([]sideSet, sm.spec.Clusters[clusterIndex].VoterCount()),
 		producerSides: make([]sideSet, len(sm.spec.Producers)), producerShare: make([]float64, len(sm.spec.Producers)), memberSides: make([][]sideSet, len(sm.spec.Groups)),
 	}
 	sides, hasOneTarget := f.Between, len(f.Between[0]) == 0
@@ -211,7 +212,7 @@ func (sm *simulation) addServers(p *networkPartition, t *scenario.Target, side s
 	for _, id := range p.scenarioFault.AffectedControllerIDs(&sm.spec.Clusters[p.clusterIndex], t, activeID) {
 		p.voterSides[id-firstControllerID] |= side
 	}
-	brokers := sm.cluster.targetBrokers(t, all, p.From, random)
+	brokers := targetBrokers(&sm.cluster, t, all, p.From, random)
 	if len(brokers) == 0 && t.Kind != scenario.TargetRack {
 		return targetIsDown
 	}
@@ -236,7 +237,7 @@ func unionOfSides(list []sideSet) (union sideSet) {
 // blocksAnyLink reports whether a partition separates any two nodes that communicate.
 func (sm *simulation) blocksAnyLink(p *networkPartition) bool {
 	brokers, voters := sideSet(0), unionOfSides(p.voterSides)
-	for _, b := range sm.cluster.brokersOf(p.clusterIndex) {
+	for _, b := range sm.cluster.BrokersOf(p.clusterIndex) {
 		brokers |= p.brokerSides[b]
 	}
 	return brokers|voters == bothSides || brokers.isCutOffFrom(p.anyClientSides())
@@ -253,11 +254,11 @@ func (sm *simulation) isCutOffFromController(p *networkPartition, b kafka.Broker
 // can take over, and all keep serving with their last metadata.
 func (sm *simulation) findFencedBrokers(p *networkPartition, all []brokerFault) (fenced []kafka.BrokerID, at sim.Time) {
 	history, cluster := sm.simulateQuorum(p.clusterIndex, all), &sm.spec.Clusters[p.clusterIndex]
-	if at = history.nextActiveTime(p.From.Add(cluster.Config.SessionTimeout)); at >= p.To {
+	if at = history.NextActiveTime(p.From.Add(cluster.Config.SessionTimeout)); at >= p.To {
 		return nil, at
 	}
-	active := history.periodAt(at).voter
-	fenced = slices.DeleteFunc(sm.cluster.brokersOf(p.clusterIndex), func(b kafka.BrokerID) bool { return !sm.isCutOffFromController(p, b, active) })
+	active := history.PeriodAt(at).Voter
+	fenced = slices.DeleteFunc(sm.cluster.BrokersOf(p.clusterIndex), func(b kafka.BrokerID) bool { return !sm.isCutOffFromController(p, b, active) })
 	if len(fenced) == len(cluster.Brokers) {
 		return nil, at
 	}
@@ -268,10 +269,10 @@ func (sm *simulation) findFencedBrokers(p *networkPartition, all []brokerFault) 
 // p.otherBrokerSides. It leaves out the largest set of brokers that are on the same sides and still
 // reach all clients and the active controller.
 func (sm *simulation) affectedBrokers(p *networkPartition) []kafka.BrokerID {
-	brokers, clients := sm.cluster.brokersOf(p.clusterIndex), p.anyClientSides()
+	brokers, clients := sm.cluster.BrokersOf(p.clusterIndex), p.anyClientSides()
 	isHealthy := func(s sideSet) bool {
-		return s != bothSides && !s.isCutOffFrom(clients) && !slices.ContainsFunc(sm.quorumOf(p.clusterIndex), func(q quorumPeriod) bool {
-			return q.isActive && q.Overlaps(p.Span) && s.isCutOffFrom(p.voterSides[q.voter])
+		return s != bothSides && !s.isCutOffFrom(clients) && !slices.ContainsFunc(sm.quorumOf(p.clusterIndex), func(q quorum.Period) bool {
+			return q.IsActive && q.Overlaps(p.Span) && s.isCutOffFrom(p.voterSides[q.Voter])
 		})
 	}
 	var ranks [bothSides + 1]int // number of brokers on each set of sides; healthy sets rank above all others
@@ -331,8 +332,8 @@ func (cs *catchUpSimulator) missedRecords(b *brokerFault, p int32, broker kafka.
 	if b.partition == nil {
 		return slices.Contains(b.brokers, broker)
 	}
-	leader := cs.cluster.firstLiveReplica(p, cs.brokerFaults, b.restartAt()-1)
-	wasReplaced := broker != leader && broker == cs.cluster.firstLiveReplica(p, cs.brokerFaults, b.at-1) && slices.Contains(b.brokers, broker)
+	leader := firstLiveReplica(&cs.cluster, p, cs.brokerFaults, b.restartAt()-1)
+	wasReplaced := broker != leader && broker == firstLiveReplica(&cs.cluster, p, cs.brokerFaults, b.at-1) && slices.Contains(b.brokers, broker)
 	return leader != kafka.NoBroker && (wasReplaced || b.partition.separates(broker, leader))
 }
 

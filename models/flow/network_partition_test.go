@@ -79,7 +79,7 @@ func TestActiveControllerFailsRepeatedly(t *testing.T) {
 	if len(sm.controllerOutages) != 2 || len(sm.warnings) != 2 {
 		t.Fatalf("outages %+v with warnings %q, want two of each", sm.controllerOutages, sm.warnings)
 	}
-	if at := sm.quorumOf(0).nextActiveTime(sim.Time(20 * time.Minute)).Sub(0); at < 40*time.Minute || at > 41*time.Minute {
+	if at := sm.quorumOf(0).NextActiveTime(sim.Time(20 * time.Minute)).Sub(0); at < 40*time.Minute || at > 41*time.Minute {
 		t.Errorf("a controller is active again at %v, want just after 40 min", at)
 	}
 }

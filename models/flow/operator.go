@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/flow/classify"
+	"github.com/kafkasim/kafkasim/models/flow/topology"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/operator"
@@ -39,7 +40,7 @@ func (cs *catchUpSimulator) startOperator() {
 	if config.Operator == nil {
 		return
 	}
-	n := len(cs.cluster.brokers) + 1
+	n := cs.cluster.BrokerCount() + 1
 	o := &clusterOperator{
 		Operator: operator.New(*config.Operator, len(cs.brokers)), config: config, checkedUntil: -1,
 		isRemoved: make([]bool, n), hasLostLeadership: make([]bool, n), isLeaderCandidate: make([]bool, n), electionTimes: make([][]sim.Time, n),
@@ -50,7 +51,7 @@ func (cs *catchUpSimulator) startOperator() {
 		}
 	}
 	slices.SortStableFunc(o.pendingRestarts, func(a, b *scenario.Fault) int { return cmp.Compare(a.At, b.At) })
-	cs.operator, cs.cluster.operators[cs.clusterIndex] = o, o
+	cs.operator, cs.operators[cs.clusterIndex] = o, o
 }
 
 // pollOperator lets the operator observe the cluster from now on. It returns the time of the
@@ -89,7 +90,7 @@ func (cs *catchUpSimulator) applyOperatorAction() {
 	if o == nil {
 		return
 	}
-	broker := kafka.BrokerID(cs.cluster.brokerIDOffsets[cs.clusterIndex] + o.action.TargetID)
+	broker := kafka.BrokerID(cs.cluster.BrokerIDOffset(cs.clusterIndex) + o.action.TargetID)
 	switch o.action.Kind {
 	case operator.StopBroker:
 		cs.stopBroker(broker, o.restartFaults[0])
@@ -114,8 +115,8 @@ func (cs *catchUpSimulator) applyOperatorAction() {
 
 func (cs *catchUpSimulator) requestRollingRestart(f *scenario.Fault) {
 	roll := operator.RollingRestart{ID: len(cs.clusterOperations.RollingRestarts), Downtime: f.Duration, PauseBetweenBrokers: f.Pause}
-	for _, b := range cs.cluster.targetBrokers(&f.Target, nil, cs.now, nil) { // A rolling restart has no random target.
-		roll.BrokerIDs = append(roll.BrokerIDs, int(b)-cs.cluster.brokerIDOffsets[cs.clusterIndex])
+	for _, b := range targetBrokers(&cs.cluster, &f.Target, nil, cs.now, nil) { // A rolling restart has no random target.
+		roll.BrokerIDs = append(roll.BrokerIDs, int(b)-cs.cluster.BrokerIDOffset(cs.clusterIndex))
 	}
 	cs.clusterOperations.RollingRestarts = append(cs.clusterOperations.RollingRestarts, tally.NewTaskForFault(f))
 	cs.operator.restartFaults = append(cs.operator.restartFaults, f)
@@ -124,7 +125,7 @@ func (cs *catchUpSimulator) requestRollingRestart(f *scenario.Fault) {
 
 // stopBroker adds the fault for one step of the rolling restart f.
 func (cs *catchUpSimulator) stopBroker(broker kafka.BrokerID, f *scenario.Fault) {
-	b := cs.cluster.restartStep(f, broker, cs.now)
+	b := restartStep(&cs.cluster, f, broker, cs.now)
 	b.isOperatorStop = true
 	cs.addFault(&b, nil)
 }
@@ -136,7 +137,7 @@ func (cs *catchUpSimulator) replaceBroker(broker kafka.BrokerID) {
 	b := &brokerFault{at: cs.now, kind: scenario.BrokerStop, brokers: []kafka.BrokerID{broker}, scenarioFault: f, replacementFault: f}
 	var tasks []int
 	for _, outage := range slices.Clone(cs.faults) {
-		if !slices.Contains(outage.brokers, broker) || outage.at > cs.now || cs.now >= cs.cluster.fetchResumeTime(outage) {
+		if !slices.Contains(outage.brokers, broker) || outage.at > cs.now || cs.now >= fetchResumeTime(&cs.cluster, outage) {
 			continue
 		}
 		if outage.at <= b.at {
@@ -175,7 +176,7 @@ func (cs *catchUpSimulator) addFault(b *brokerFault, tasks []int) {
 		return
 	}
 	cs.delayRegistration(b)
-	job := catchUpJob{fault: b.replacementFault, taskIndexes: tasks, dueAt: cs.cluster.fetchResumeTime(b), brokerFault: b}
+	job := catchUpJob{fault: b.replacementFault, taskIndexes: tasks, dueAt: fetchResumeTime(&cs.cluster, b), brokerFault: b}
 	i := len(cs.jobs)
 	for i > 0 && cs.jobs[i-1].dueAt > job.dueAt {
 		i--
@@ -248,7 +249,7 @@ func (sm *simulation) assumeReplacement(b brokerFault) brokerFault {
 	if len(b.brokers) == 0 {
 		return b
 	}
-	if c := &sm.spec.Clusters[sm.cluster.clusterOf(b.brokers[0])]; c.HasAutomaticBrokerReplacement() && classify.IsBrokerFault(b.kind) && b.downtime > c.Operator.ReplaceAfter {
+	if c := &sm.spec.Clusters[sm.cluster.ClusterOf(b.brokers[0])]; c.HasAutomaticBrokerReplacement() && classify.IsBrokerFault(b.kind) && b.downtime > c.Operator.ReplaceAfter {
 		b.plannedDowntime, b.downtime = b.downtime, c.Operator.ReplaceAfter
 	}
 	return b
@@ -277,26 +278,26 @@ func (cs *catchUpSimulator) storeOperatorFaults() {
 		all[i] = *b
 	}
 	slices.SortStableFunc(all, func(a, b brokerFault) int { return cmp.Compare(a.at, b.at) })
-	cs.cluster.markQuorumLoss(cs.spec, all)
+	markQuorumLoss(&cs.cluster, cs.spec, all)
 	cs.brokerFaults = all
 }
 
 // isSeparatedByOperator reports whether one of two faults is a step of an operator's rolling restart,
 // and the earlier fault is over in all partitions that the later one hits. Such faults are separate
 // incidents, however soon they follow each other.
-func (c *cluster) isSeparatedByOperator(earlier, later *brokerFault) bool {
-	if !earlier.isOperatorStop && !later.isOperatorStop || len(earlier.brokers) == 0 || later.at < c.servingAt(earlier) {
+func isSeparatedByOperator(c *topology.Topology, earlier, later *brokerFault) bool {
+	if !earlier.isOperatorStop && !later.isOperatorStop || len(earlier.brokers) == 0 || later.at < servingAt(c, earlier) {
 		return false
 	}
 	return !slices.ContainsFunc(earlier.partitionCatchUps, func(x partitionCatchUp) bool {
-		return later.at < c.fetchResumeTime(earlier).Add(x.duration) && later.affectsAnyBroker(c.replicasByPartition[x.partition])
+		return later.at < fetchResumeTime(c, earlier).Add(x.duration) && later.affectsAnyBroker(c.Replicas(x.partition))
 	})
 }
 
 // operatorElectionTime returns the first time after at when the operator makes a broker the leader
 // of its partitions again.
 func (sm *simulation) operatorElectionTime(broker kafka.BrokerID, at sim.Time) sim.Time {
-	if o := sm.cluster.operators[sm.cluster.clusterOf(broker)]; o != nil {
+	if o := sm.operators[sm.cluster.ClusterOf(broker)]; o != nil {
 		if i := slices.IndexFunc(o.electionTimes[broker], func(t sim.Time) bool { return t > at }); i >= 0 {
 			return o.electionTimes[broker][i]
 		}
@@ -307,7 +308,7 @@ func (sm *simulation) operatorElectionTime(broker kafka.BrokerID, at sim.Time) s
 // operatorLog returns the logs of all operators in time order. With several clusters, each goal
 // starts with the name of its cluster.
 func (sm *simulation) operatorLog() (all []operator.Entry) {
-	for _, o := range sm.cluster.operators {
+	for _, o := range sm.operators {
 		for i := 0; o != nil && i < len(o.Log); i++ {
 			if all = append(all, o.Log[i]); len(sm.spec.Clusters) > 1 {
 				all[len(all)-1].Goal = o.config.Name + ": " + o.Log[i].Goal

@@ -4,17 +4,18 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/flow/classify"
+	"github.com/kafkasim/kafkasim/models/flow/topology"
 	"github.com/kafkasim/kafkasim/scenarios/operator"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
 // servingAt returns the time at which the brokers of a fault are running and unfenced again.
-func (c *cluster) servingAt(b *brokerFault) sim.Time {
+func servingAt(c *topology.Topology, b *brokerFault) sim.Time {
 	if b.kind == scenario.BrokerPause && b.replacementFault == nil {
 		return b.restartAt()
 	}
-	return c.fetchResumeTime(b).Add(classify.ControllerHeartbeatWait)
+	return fetchResumeTime(c, b).Add(classify.ControllerHeartbeatWait)
 }
 
 // clusterStateForOperator returns what the operator observes now, and the time at which a broker's
@@ -42,9 +43,9 @@ func (cs *catchUpSimulator) observeBrokers(s *operator.ClusterState) (isFenced [
 		if !cs.isInCluster(b) {
 			continue
 		}
-		fencedAt, exitedAt, servingAt := min(b.at.Add(cs.operator.config.Config.SessionTimeout), cs.cluster.fetchResumeTime(b)), b.at, cs.cluster.servingAt(b)
+		fencedAt, exitedAt, servingAt := min(b.at.Add(cs.operator.config.Config.SessionTimeout), fetchResumeTime(&cs.cluster, b)), b.at, servingAt(&cs.cluster, b)
 		if b.kind == scenario.BrokerStop {
-			fencedAt, exitedAt = b.at, b.at.Add(cs.cluster.shutdownTime(b.brokers[0]))
+			fencedAt, exitedAt = b.at, b.at.Add(shutdownTime(&cs.cluster, b.brokers[0]))
 		}
 		for _, at := range []sim.Time{b.at, fencedAt, exitedAt, servingAt} {
 			if at > cs.now {
@@ -83,7 +84,7 @@ func (cs *catchUpSimulator) observePartitions(s *operator.ClusterState, isFenced
 		if cs.spec.Topics[t].Cluster != cs.clusterIndex {
 			continue
 		}
-		first := cs.cluster.firstPartitionByTopic[t]
+		first := cs.cluster.FirstPartition(t)
 		for p := first; p < first+topics[t].Partitions; p++ {
 			cs.observePartition(s, int32(p), topics[t].Config.MinInsyncReplicas, isFenced)
 		}

@@ -85,10 +85,10 @@ func (sm *simulation) simulateOverload(intervals []timespan.Span, backlogs []*se
 		}
 	}
 	slices.Sort(rateChanges)
-	sm.cluster.interimLeaders.rewind()
+	sm.cluster.RewindLeaders()
 	for _, x := range intervals {
-		sm.cluster.interimLeaders.advanceTo(x.From)
-		sm.cluster.setPlacementToTime(x.From)
+		sm.cluster.AdvanceLeadersTo(x.From)
+		sm.cluster.SetPlacementToTime(x.From)
 		o.buildLeaderLanes(x.From)
 		o.resources.reserveForCleaners(sm.cleanerTrafficByBroker(sm.brokerStatesAt(x.From)))
 		length := o.periodLength()

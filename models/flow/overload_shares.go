@@ -40,9 +40,9 @@ func (o *overloadSimulator) buildLeaderLanes(at sim.Time) {
 	o.lanes = nil
 	for i := range o.writers {
 		w, s := &o.writers[i], &o.sm.streams[i]
-		trafficByLeader := make([]steadyInterval, len(c.brokers))
+		trafficByLeader := make([]steadyInterval, c.BrokerCount())
 		for n := range o.sm.topicAt(s.TopicIndex, at).Partitions {
-			replicas := c.replicasLeaderFirst(int32(c.firstPartitionByTopic[s.TopicIndex]+n), at)
+			replicas := c.ReplicasLeaderFirst(int32(c.FirstPartition(s.TopicIndex)+n), at)
 			leader := replicas[0]
 			for _, b := range replicas {
 				if states[b] < states[leader] {
@@ -51,7 +51,7 @@ func (o *overloadSimulator) buildLeaderLanes(at sim.Time) {
 			}
 			t := &trafficByLeader[leader-1]
 			if t.streamSharesByBroker == nil {
-				t.streamSharesByBroker = make([][]brokerStreamShare, len(c.brokers))
+				t.streamSharesByBroker = make([][]brokerStreamShare, c.BrokerCount())
 			}
 			leader = t.addPartitionTraffic(replicas, states, i, s.RecordFractionOfPartition(n), &readers[s.TopicIndex])
 			o.sm.addUploadTraffic(t, leader, i, n, at)
@@ -74,7 +74,7 @@ func (o *overloadSimulator) addLeaderLane(w *overloadWriter, s *recordstream.Str
 		if len(shares[b]) == 0 {
 			continue
 		}
-		for r, amount := range resourceDemand(s, &shares[b][0], o.sm.cluster.brokers[b].Hardware) {
+		for r, amount := range resourceDemand(s, &shares[b][0], o.sm.cluster.Brokers()[b].Hardware) {
 			if amount == 0 {
 				continue
 			}

@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/flow/topology"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -41,14 +42,14 @@ func (sm *simulation) rejectOversizedRecords() {
 			continue
 		}
 		p, from := &sm.spec.Producers[s.ProducerIndex], sim.Time(0)
-		for _, next := range append(sm.cluster.topics.changesOf(scenario.ConfigChange, s.TopicIndex), topicPeriod{from: sim.Never}) {
-			if reported, total := oversizedFractions(p, p.RecordSize, sm.topicAt(s.TopicIndex, from)); total > 0 && from < next.from {
+		for _, next := range append(sm.cluster.Topics().ChangesOf(scenario.ConfigChange, s.TopicIndex), topology.TopicPeriod{From: sim.Never}) {
+			if reported, total := oversizedFractions(p, p.RecordSize, sm.topicAt(s.TopicIndex, from)); total > 0 && from < next.From {
 				if p.Config.Acks != scenario.AcksNone {
 					reported = total
 				}
-				s.RejectOversized(timespan.Span{From: from, To: next.from}, total, reported)
+				s.RejectOversized(timespan.Span{From: from, To: next.From}, total, reported)
 			}
-			from = next.from
+			from = next.From
 		}
 	}
 }

@@ -127,7 +127,7 @@ func (sm *simulation) timeoutSlack(at sim.Time, class *affectedPartitionSet, o *
 	}
 	for i := range sm.brokerFaults {
 		b := &sm.brokerFaults[i]
-		if b.at <= at.Add(stall.From+metadataRefreshDelay) && b.affectsAnyBroker(sm.cluster.replicasByPartition[class.partitions[0]]) {
+		if b.at <= at.Add(stall.From+metadataRefreshDelay) && b.affectsAnyBroker(sm.cluster.Replicas(class.partitions[0])) {
 			slack = max(slack, b.restartAt().Sub(at.Add(stall.To)))
 		}
 	}
@@ -140,7 +140,7 @@ func (sm *simulation) leaderMachineLostUntil(p int32, stalledAt sim.Time) sim.Ti
 	for i := range sm.brokerFaults {
 		b := &sm.brokerFaults[i]
 		if (b.kind == scenario.MachineLoss || b.kind == scenario.RackLoss) && b.at.Sub(stalledAt).Abs() <= metadataRefreshDelay &&
-			slices.Contains(b.brokers, sm.cluster.leaderAt(p, b.at)) {
+			slices.Contains(b.brokers, sm.cluster.LeaderAt(p, b.at)) {
 			return b.restartAt()
 		}
 	}

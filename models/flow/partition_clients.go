@@ -98,7 +98,7 @@ func (sm *simulation) applyClientPartitions(x *incident, t *topicSample) error {
 // now, or nil if no fault affects them.
 func (sm *simulation) resample(x *incident, t *topicSample) ([]impact.Outcome, error) {
 	request := t.request
-	first := int32(sm.cluster.firstPartitionByTopic[request.TopicIndex])
+	first := int32(sm.cluster.FirstPartition(request.TopicIndex))
 	if request.Faults, _ = x.batchModelFaults(t.replicaCounts, first, first+int32(sm.spec.Topics[request.TopicIndex].Partitions)); len(request.Faults) == 0 {
 		return nil, nil
 	}
@@ -144,7 +144,7 @@ func (sm *simulation) applyCutOffOutcomes(x *incident, t *topicSample, stream in
 		o, fraction := &outcomes[i], 0.0
 		limitStallsToRun(o, c.runEnd.Sub(at))
 		for _, p := range t.classes[i].partitions {
-			_, number := sm.cluster.topicOf(p)
+			_, number := sm.cluster.TopicOf(p)
 			share := cutShare * s.RecordFractionOfPartition(number)
 			fraction += share
 			for _, stall := range o.ProduceStalls() {
@@ -247,7 +247,7 @@ func (sm *simulation) fetchStallsByPartition(at sim.Time, g *scenario.Group, t *
 			}
 		}
 		for _, p := range t.classes[i].partitions {
-			_, number := sm.cluster.topicOf(p)
+			_, number := sm.cluster.TopicOf(p)
 			byPartition[first+number] = stalls
 		}
 	}

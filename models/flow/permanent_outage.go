@@ -40,7 +40,7 @@ func (sm *simulation) blockReadsUntilRunEnds(x *incident, class *affectedPartiti
 // addPermanentReadOutage adds an outage to each partition of a class, for each group that consumes it.
 func (sm *simulation) addPermanentReadOutage(class *affectedPartitionSet, outage readOutage) {
 	for _, p := range class.partitions {
-		for g, index := range sm.groupsConsuming(sm.cluster.topicOf(p)) {
+		for g, index := range sm.groupsConsuming(sm.cluster.TopicOf(p)) {
 			outage.partition = index
 			sm.readOutagesByGroup[g] = append(sm.readOutagesByGroup[g], outage)
 		}
@@ -71,7 +71,7 @@ func (sm *simulation) highWatermarkStopTime(x *incident, class *affectedPartitio
 	_, last := sm.loadAndRunEnd()
 	topic := sm.topicAt(class.topicIndex, last)
 	session := sm.spec.Clusters[topic.Cluster].Config.SessionTimeout
-	remaining := slices.Clone(sm.cluster.replicasByPartition[class.partitions[0]])
+	remaining := slices.Clone(sm.cluster.Replicas(class.partitions[0]))
 	for i := range x.brokerFaults {
 		b := &x.brokerFaults[i]
 		if b.partition != nil || b.inSyncAt() != sim.Never || !b.affectsAnyBroker(remaining) {

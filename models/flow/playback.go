@@ -138,7 +138,7 @@ func (s *sceneRecorder) recordNode(n int) {
 	node, cluster := &s.scene.Nodes[n], s.scraper.scrapedMetrics.Nodes[n].ClusterIndex
 	var outages, starts, fenced []statePeriod
 	for _, x := range s.controllerOutages {
-		if node.IsControllerOnly && x.clusterIndex == cluster && firstControllerID+x.voter == node.ID {
+		if node.IsControllerOnly && x.ClusterIndex == cluster && firstControllerID+x.Voter == node.ID {
 			outages = append(outages, statePeriod{x.Span, playback.Down})
 		}
 	}
@@ -170,8 +170,8 @@ func (s *sceneRecorder) recordNode(n int) {
 // sampledFencingTime returns when broker n left its ISRs in the sample of a fault, if that was shortly
 // before the nominal fencing time. A session begins at the last heartbeat, which precedes the fault.
 func (s *sceneRecorder) sampledFencingTime(b *brokerFault, n int, nominal sim.Time) sim.Time {
-	first, heartbeat := nominal, s.spec.Clusters[s.cluster.clusterOf(b.brokers[0])].Config.HeartbeatInterval
-	for _, p := range s.cluster.partitionsByBroker[n] {
+	first, heartbeat := nominal, s.spec.Clusters[s.cluster.ClusterOf(b.brokers[0])].Config.HeartbeatInterval
+	for _, p := range s.cluster.PartitionsOn(kafka.BrokerID(n + 1)) {
 		for i := range s.scraper.impactsByPartition[p] {
 			if o := &s.scraper.impactsByPartition[p][i]; o.at == b.at && nominal.Sub(o.at)-o.ISRShrinkDelay <= heartbeat {
 				first = min(first, o.at.Add(o.ISRShrinkDelay))

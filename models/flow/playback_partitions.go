@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/flow/topology"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/playback"
 	"github.com/kafkasim/kafkasim/sim"
@@ -17,13 +18,13 @@ func (s *sceneRecorder) recordPartitions() {
 		series, h := &scraped.Partitions[id], s.scraper.historyOf(s.simulation, int32(id), interimLeaders)
 		var ids []int
 		for _, b := range h.allHostingBrokers() {
-			ids = append(ids, s.cluster.brokers[b-1].ID)
+			ids = append(ids, s.cluster.Broker(b).ID)
 		}
 		p := playback.NewPartition(s.spec, series.TopicIndex, series.Number, ids)
 		for k := 1; k < scraped.ScrapeCount; k++ {
 			p.HighWatermark.Set(playback.MillisOf(scraped.At(k)), int64(series.HighWatermark.At(k)))
 		}
-		for _, at := range s.sortedTimes(append(h.leaderOrISRChangeTimes(), s.cluster.topics.changeTimes()...)) {
+		for _, at := range s.sortedTimes(append(h.leaderOrISRChangeTimes(), s.cluster.Topics().ChangeTimes()...)) {
 			s.recordMetadata(&p, &h, series.TopicIndex, at)
 		}
 		var stalls []statePeriod
@@ -54,7 +55,7 @@ func (s *sceneRecorder) recordMetadata(p *playback.Partition, h *partitionHistor
 	}
 	leader, leaderID := kafka.BrokerID(h.leaderAt(now)+1), 0
 	if leader > 0 {
-		leaderID = s.cluster.brokers[leader-1].ID
+		leaderID = s.cluster.Broker(leader).ID
 	}
 	p.Leader.Set(at, int64(leaderID))
 	p.UnderReplicated.SetFlag(at, isrSize < len(replicas))
@@ -62,8 +63,8 @@ func (s *sceneRecorder) recordMetadata(p *playback.Partition, h *partitionHistor
 	missing := s.outOfSyncBrokers(replicas, len(replicas)-isrSize, at)
 	for i, b := range h.allHostingBrokers() {
 		state := int64(playback.InSync)
-		isBeingAdded := func(x reassignment) bool {
-			return x.startedAt <= now && now < x.completedAt && slices.Contains(x.addedBrokers(), b)
+		isBeingAdded := func(x topology.Reassignment) bool {
+			return x.StartedAt <= now && now < x.CompletedAt && slices.Contains(x.AddedBrokers(), b)
 		}
 		switch {
 		case slices.Contains(missing, b) && b != leader, slices.ContainsFunc(h.reassignments, isBeingAdded):

@@ -246,7 +246,7 @@ func (sm *simulation) abortOpenTransactions(producer int, c *producerCrash, rand
 		open[n].From, meanAge = c.From.Add(-age), meanAge+age/time.Duration(len(open))
 		open[n].To = min(c.To, open[n].From.Add(spec.Config.TransactionTimeout).Add(random.UniformDuration(0, check)))
 	}
-	sm.cluster.setTopicsToTime(c.From)
+	sm.cluster.SetTopicsToTime(c.From)
 	for i := range sm.streams {
 		s := &sm.streams[i]
 		if s.ProducerIndex != producer || s.ForwardingGroupIndex != noIndex {

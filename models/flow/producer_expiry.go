@@ -80,11 +80,11 @@ func (sm *simulation) countExpiredAppends(at sim.Time, class *affectedPartitionS
 	stall := timespan.Span{From: at.Add(o.ProduceStall.From), To: at.Add(o.ProduceStall.To)}
 	var leaders []kafka.BrokerID
 	for _, p := range class.partitions {
-		if topic, number := sm.cluster.topicOf(p); sm.recordExpiryCutoff(topic, number, stall) <= stall.From {
+		if topic, number := sm.cluster.TopicOf(p); sm.recordExpiryCutoff(topic, number, stall) <= stall.From {
 			continue
 		}
 		records := o.DuplicatedRecords
-		if leader := sm.cluster.leaderAt(p, at); !slices.Contains(leaders, leader) {
+		if leader := sm.cluster.LeaderAt(p, at); !slices.Contains(leaders, leader) {
 			leaders, records = append(leaders, leader), max(records, o.Backlog.EarlyRecords)
 		}
 		sm.distributeLosses(p, class.ackedRecordsSafeByStream, at, stall.To, recordLosses{expiredButWritten: records})

@@ -16,7 +16,7 @@ import (
 // addReadOutages records a read outage of a partition for each group that consumes it.
 func (sm *simulation) addReadOutages(p int32, at sim.Time, o *impact.Outcome, draw int, slack time.Duration) {
 	sm.scraper.recordImpact(p, at, o)
-	topic, number := sm.cluster.topicOf(p)
+	topic, number := sm.cluster.TopicOf(p)
 	position := 0
 	for g, index := range sm.groupsConsuming(topic, number) {
 		if position == len(o.ConsumerGroupOutcomes) {
@@ -36,7 +36,7 @@ type groupReading struct {
 
 // addPartitionReleases records how the backlog of each write stall of an outcome reaches one group.
 func (sm *simulation) addPartitionReleases(r groupReading, at sim.Time, o *impact.Outcome) {
-	topic, _ := sm.cluster.topicOf(r.partition)
+	topic, _ := sm.cluster.TopicOf(r.partition)
 	for _, stall := range o.ProduceStalls() {
 		if one := o.OutcomeOfStall(stall); sm.releasesGradually(topic, at, one) {
 			schedule := sm.drawFlushSchedule(r.partition, at, one, sm.streamIndexesByTopic[topic])
@@ -48,7 +48,7 @@ func (sm *simulation) addPartitionReleases(r groupReading, at sim.Time, o *impac
 // addReadOutagesOfGroup records the read outages of a partition for one group.
 func (sm *simulation) addReadOutagesOfGroup(r groupReading, at sim.Time, o *impact.Outcome, draw int) {
 	g, p := r.group, r.partition
-	topic, number := sm.cluster.topicOf(p)
+	topic, number := sm.cluster.TopicOf(p)
 	changesLeader := o.CleanElections+o.UncleanElections > 0
 	isGradual := sm.releasesGradually(topic, at, o)
 	sm.addPartitionReleases(r, at, o)

@@ -53,7 +53,7 @@ func (sm *simulation) addIncidentReplicaStalls(x *incident, class *affectedParti
 	at := x.brokerFaults[0].at
 	stall := replicaStall{leavesISRAt: at.Add(cmp.Or(o.ISRShrinkDelay, scenario.Forever))}
 	for _, p := range class.partitions {
-		stall.replicas = slices.Clone(sm.cluster.replicasLeaderFirst(p, at))
+		stall.replicas = slices.Clone(sm.cluster.ReplicasLeaderFirst(p, at))
 		for i, fault := range x.faultNumberByReplica(stall.replicas) {
 			position := 0
 			if i > 0 { // A placement class may list the followers in another order.
@@ -69,7 +69,7 @@ func (sm *simulation) addIncidentReplicaStalls(x *incident, class *affectedParti
 // addSampledReplicaStalls completes a stall of partition p with each group's delays on the replica at the
 // given position of its placement class.
 func (sm *simulation) addSampledReplicaStalls(p int32, at sim.Time, stall replicaStall, outcomes []impact.GroupOutcome, position int) {
-	for g, index := range sm.groupsConsuming(sm.cluster.topicOf(p)) {
+	for g, index := range sm.groupsConsuming(sm.cluster.TopicOf(p)) {
 		if delays := outcomes[0].DelaysByReplica; position < len(delays) {
 			stall.partition, stall.memberClassCount = index, len(delays[position])
 			for k, delay := range delays[position] {
@@ -85,13 +85,13 @@ func (sm *simulation) addSampledReplicaStalls(p int32, at sim.Time, stall replic
 // left the ISR at the start of a period. The follower falls further behind by the fraction deficit of the
 // time. The lag that builds up until a lease expires is simulated as a stall of the same length.
 func (sm *simulation) addLaggingFollowerStalls(period timespan.Span, p int32, l *replicationLag, deficit float64) {
-	for g, index := range sm.groupsConsuming(sm.cluster.topicOf(p)) {
+	for g, index := range sm.groupsConsuming(sm.cluster.TopicOf(p)) {
 		spec := &sm.spec.Groups[g]
 		if !sm.spec.FetchesFromFollowers(spec) {
 			continue
 		}
 		stall := replicaStall{
-			partition: index, replicas: slices.Clone(sm.cluster.replicasByPartition[p]), source: l.follower,
+			partition: index, replicas: slices.Clone(sm.cluster.Replicas(p)), source: l.follower,
 			leavesISRAt: sim.Never, memberClassCount: leasePhaseCount,
 		}
 		for stall.memberClass = range min(leasePhaseCount, spec.MaxMembers()) {
@@ -162,5 +162,5 @@ func (g *consumerGroup) reportedRackOf(member int) string {
 // readReplicaIndex returns the index of the first replica in a member's rack, or else 0 for the leader.
 func (sm *simulation) readReplicaIndex(g *consumerGroup, member int, replicas []kafka.BrokerID) int {
 	rack := g.reportedRackOf(member)
-	return max(0, slices.IndexFunc(replicas, func(b kafka.BrokerID) bool { return sm.cluster.brokers[b-1].Rack == rack }))
+	return max(0, slices.IndexFunc(replicas, func(b kafka.BrokerID) bool { return sm.cluster.Broker(b).Rack == rack }))
 }

@@ -10,43 +10,6 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A reassignment is the move of one partition to a new set of replicas.
-type reassignment struct {
-	partition                int32
-	oldReplicas, newReplicas []kafka.BrokerID
-	startedAt, completedAt   sim.Time // start and end of the move; Never if the load ends first
-	copiedFraction           float64  // fraction of the log that the new replicas hold when the move or the load ends
-}
-
-// setPlacementToTime applies or reverts reassignments until the replica placement matches the given
-// time. It does the same for changes to topics.
-func (c *cluster) setPlacementToTime(now sim.Time) {
-	c.setTopicsToTime(now)
-	before := c.appliedReassignmentCount
-	for ; c.appliedReassignmentCount < len(c.reassignments) && c.reassignments[c.appliedReassignmentCount].completedAt <= now; c.appliedReassignmentCount++ {
-		c.replicasByPartition[c.reassignments[c.appliedReassignmentCount].partition] = c.reassignments[c.appliedReassignmentCount].newReplicas
-	}
-	for ; c.appliedReassignmentCount > 0 && c.reassignments[c.appliedReassignmentCount-1].completedAt > now; c.appliedReassignmentCount-- {
-		c.replicasByPartition[c.reassignments[c.appliedReassignmentCount-1].partition] = c.reassignments[c.appliedReassignmentCount-1].oldReplicas
-	}
-	if c.appliedReassignmentCount != before {
-		c.indexHostedPartitions()
-	}
-}
-
-// indexHostedPartitions rebuilds the list of partitions on each broker.
-func (c *cluster) indexHostedPartitions() {
-	c.partitionsByBroker = make([][]int32, len(c.brokers))
-	for p, replicas := range c.replicasByPartition {
-		if !c.isCreated(int32(p)) {
-			continue
-		}
-		for _, b := range replicas {
-			c.partitionsByBroker[b-1] = append(c.partitionsByBroker[b-1], int32(p))
-		}
-	}
-}
-
 // appendBrokerReplacement appends the fault for a broker that is replaced with an empty machine. If the
 // broker is already down, the replacement ends that outage; otherwise the broker shuts down
 // cleanly. The fault counts as a disk loss if the other replicas might not have all the data.
@@ -71,40 +34,35 @@ func appendBrokerReplacement(spec *scenario.Spec, all []brokerFault, f *scenario
 // A leader change has the impact of a controlled shutdown, provided that the partition would stay
 // writable without the old leader.
 func (sm *simulation) completeReassignments() error {
-	for pending := sm.cluster.reassignments; len(pending) > 0 && pending[0].completedAt != sim.Never; {
+	for pending := sm.cluster.Reassignments(); len(pending) > 0 && pending[0].CompletedAt != sim.Never; {
 		first := pending[0]
-		topic, _ := sm.cluster.topicOf(first.partition)
-		class := affectedPartitionSet{topicIndex: topic, placement: impact.PlacementClass(append([]byte{1}, make([]byte, len(first.newReplicas)-1)...))}
-		for ; len(pending) > 0 && pending[0].completedAt == first.completedAt; pending = pending[1:] {
+		topic, _ := sm.cluster.TopicOf(first.Partition)
+		class := affectedPartitionSet{topicIndex: topic, placement: impact.PlacementClass(append([]byte{1}, make([]byte, len(first.NewReplicas)-1)...))}
+		for ; len(pending) > 0 && pending[0].CompletedAt == first.CompletedAt; pending = pending[1:] {
 			s := &pending[0]
-			if of, _ := sm.cluster.topicOf(s.partition); of != topic {
+			if of, _ := sm.cluster.TopicOf(s.Partition); of != topic {
 				break
 			}
 			sm.topicResults[topic].ISRShrinks++
-			sm.topicResults[topic].ISRExpands += int64(len(s.addedBrokers()))
-			if s.oldReplicas[0] != s.newReplicas[0] {
-				class.partitions = append(class.partitions, s.partition)
+			sm.topicResults[topic].ISRExpands += int64(len(s.AddedBrokers()))
+			if s.OldReplicas[0] != s.NewReplicas[0] {
+				class.partitions = append(class.partitions, s.Partition)
 			}
 		}
 		if len(class.partitions) == 0 {
 			continue
 		}
-		if err := sm.changeLeaders(first.completedAt, &class); err != nil {
+		if err := sm.changeLeaders(first.CompletedAt, &class); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// addedBrokers returns the brokers that receive a new replica.
-func (r *reassignment) addedBrokers() []kafka.BrokerID {
-	return slices.DeleteFunc(slices.Clone(r.newReplicas), func(b kafka.BrokerID) bool { return slices.Contains(r.oldReplicas, b) })
-}
-
 func (sm *simulation) changeLeaders(at sim.Time, class *affectedPartitionSet) error {
-	sm.cluster.setPlacementToTime(at - 1)
+	sm.cluster.SetPlacementToTime(at - 1)
 	t := &sm.spec.Topics[class.topicIndex]
-	x := incident{brokerFaults: []brokerFault{{at: at, kind: scenario.BrokerStop, downtime: minRejoinTime, brokers: sm.cluster.replicasByPartition[class.partitions[0]][:1], scenarioFault: &scenario.Fault{Topic: -1}}}}
+	x := incident{brokerFaults: []brokerFault{{at: at, kind: scenario.BrokerStop, downtime: minRejoinTime, brokers: sm.cluster.Replicas(class.partitions[0])[:1], scenarioFault: &scenario.Fault{Topic: -1}}}}
 	sm.markSafeStreams(&x, class)
 	o, draw := impact.Outcome{CleanElections: 1}, sm.pickIncidentSampleIndex()
 	if t.ReplicationFactor > t.EffectiveMinISR() {

@@ -43,7 +43,7 @@ func (cs *catchUpSimulator) recordCopyLimits(step time.Duration) {
 	for i := range cs.jobs {
 		j := &cs.jobs[i]
 		j.limits.hasIdleLeader = j.limiter != nil && slices.ContainsFunc(j.moves, func(t partitionMove) bool {
-			return t.startedAt == sim.Never && cs.bandwidthByBroker[t.oldReplicas[0]].outboundCatchUp.replicaCount == 0
+			return t.StartedAt == sim.Never && cs.bandwidthByBroker[t.OldReplicas[0]].outboundCatchUp.replicaCount == 0
 		})
 	}
 	for i := range cs.bandwidthDemands {
@@ -68,9 +68,9 @@ func (cs *catchUpSimulator) copiedFraction(j *catchUpJob) float64 {
 	total, missing := 0.0, 0.0
 	for i := range j.moves {
 		t := &j.moves[i]
-		size := cs.logSize(t.partition)
-		if t.startedAt == sim.Never {
-			bytes := float64(size * float64(len(t.addedBrokers())))
+		size := cs.logSize(t.Partition)
+		if t.StartedAt == sim.Never {
+			bytes := float64(size * float64(len(t.AddedBrokers())))
 			total, missing = total+bytes, missing+bytes
 		}
 		for k := range t.replicas {
@@ -112,7 +112,7 @@ func (cs *catchUpSimulator) describeCopyLimit(j *catchUpJob) string {
 		return "the throttle on the brokers that receive the data"
 	}
 	setting := fmt.Sprintf("num.replica.fetchers=%d", cluster.Config.ReplicaFetchers)
-	if slices.ContainsFunc(j.moves, func(t partitionMove) bool { return t.startedAt != j.moves[0].startedAt }) { // Some moves waited for a slot.
+	if slices.ContainsFunc(j.moves, func(t partitionMove) bool { return t.StartedAt != j.moves[0].StartedAt }) { // Some moves waited for a slot.
 		setting = fmt.Sprintf("moves_per_broker: %d", *j.fault.Move.MovesPerBroker)
 	}
 	return setting + ", because a replica fetcher copies only about " + formatRate(j.limits.fetcherBytes/seconds)

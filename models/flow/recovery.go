@@ -45,11 +45,11 @@ func (sm *simulation) appendFaultWithLogRecovery(all []brokerFault, b brokerFaul
 	}
 	c, active := &sm.cluster, sm.activeSegmentSizes(b.at.Add(-b.timeSinceLastAppend))
 	for _, x := range b.brokers {
-		bytes, machine := 0.0, c.brokers[x-1].Hardware
-		for _, p := range c.partitionsByBroker[x-1] {
+		bytes, machine := 0.0, c.Broker(x).Hardware
+		for _, p := range c.PartitionsOn(x) {
 			bytes += active[p]
 		}
-		r := batch.LogRecovery{LogCount: len(c.partitionsByBroker[x-1]), BytesToRecover: unit.Bytes(bytes), ThreadCount: sm.spec.Clusters[c.clusterOf(x)].Config.RecoveryThreads, PageCacheLost: lostCache}
+		r := batch.LogRecovery{LogCount: len(c.PartitionsOn(x)), BytesToRecover: unit.Bytes(bytes), ThreadCount: sm.spec.Clusters[c.ClusterOf(x)].Config.RecoveryThreads, PageCacheLost: lostCache}
 		b.logRecoveryTime += r.Duration(machine, machine.CleanLoad.Median) / time.Duration(len(b.brokers))
 	}
 	if b.logRecoveryTime < minCatchUpTime {
@@ -68,7 +68,7 @@ func (sm *simulation) activeSegmentSizes(at sim.Time) []float64 {
 	})
 	meanRates := sm.bytesByPartition(sm.priorRecordRate)
 	for p, bytes := range written {
-		topic, _ := sm.cluster.topicOf(int32(p))
+		topic, _ := sm.cluster.TopicOf(int32(p))
 		config, rate := &sm.spec.Topics[topic].Config, bytes/max(at.Sub(0), time.Millisecond).Seconds()
 		switch size := float64(config.SegmentBytes); {
 		case sm.clusterLifetime > 0:

@@ -300,7 +300,7 @@ func (sm *simulation) destroyedBacklogs(ofMirrors bool) map[*recordstream.Stream
 // isClusterDestroyed reports whether every broker of a cluster has permanently lost its data by the
 // given time.
 func (sm *simulation) isClusterDestroyed(cluster int, at sim.Time) bool {
-	return !slices.ContainsFunc(sm.cluster.brokersOf(cluster), func(broker kafka.BrokerID) bool {
+	return !slices.ContainsFunc(sm.cluster.BrokersOf(cluster), func(broker kafka.BrokerID) bool {
 		return !slices.ContainsFunc(sm.brokerFaults, func(b brokerFault) bool {
 			return b.downtime == scenario.Forever && b.at <= at && b.kind.Traits().DestroysData && slices.Contains(b.brokers, broker)
 		})

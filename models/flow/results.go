@@ -43,9 +43,9 @@ func (sm *simulation) markRecoveringTopics() {
 		}
 		returns := func(x kafka.BrokerID) bool { return slices.Contains(b.brokers, x) && !sm.isPermanentlyDown(x, end) }
 		for t := range sm.spec.Topics {
-			first := int32(sm.cluster.firstPartitionByTopic[t])
+			first := int32(sm.cluster.FirstPartition(t))
 			last := first + int32(sm.spec.Topics[t].Partitions)
-			hosted := slices.ContainsFunc(sm.cluster.replicasByPartition[first:last], func(replicas []kafka.BrokerID) bool { return slices.ContainsFunc(replicas, returns) })
+			hosted := slices.ContainsFunc(sm.cluster.Placement()[first:last], func(replicas []kafka.BrokerID) bool { return slices.ContainsFunc(replicas, returns) })
 			if hosted && sm.topicResults[t].UnderReplicatedTime > 0 && b.outOfSyncTimeOfPartitions(first, last) > end.Sub(b.at) {
 				sm.topicResults[t].HasRecoveringReplica = true
 			}

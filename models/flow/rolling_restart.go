@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/flow/topology"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -23,10 +24,10 @@ func (sm *simulation) appendRollingRestart(all []brokerFault, f *scenario.Fault,
 	}
 	c, at, previous := &sm.cluster, sim.Time(f.At), kafka.NoBroker
 	for _, b := range brokers {
-		step := c.restartStep(f, b, at)
+		step := restartStep(c, f, b, at)
 		step.previousBroker, previous = previous, b
 		all = sm.appendFaultWithLogRecovery(all, step)
-		at = at.Add(step.downtime + c.brokers[b-1].Hardware.CleanLoad.Median + classify.ControllerHeartbeatWait + f.Pause)
+		at = at.Add(step.downtime + c.Broker(b).Hardware.CleanLoad.Median + classify.ControllerHeartbeatWait + f.Pause)
 	}
 	return all
 }
@@ -41,7 +42,7 @@ func (sm *simulation) hasRequestInPurgatory(p int32, during timespan.Span) bool 
 	}) {
 		return true
 	}
-	topic, number := sm.cluster.topicOf(p)
+	topic, number := sm.cluster.TopicOf(p)
 	roundTrip := 2 * sm.networkDelayByCluster[sm.spec.Topics[topic].Cluster]
 	arrivals := float64(sm.meanPartitionRate(topic, during.From)) * roundTrip.Seconds()
 	random := rng.New(sm.seed, fmt.Sprint("partition/", sm.spec.Topics[topic].Name, "-", number, "/", int64(during.From)), "requests in purgatory")
@@ -50,12 +51,12 @@ func (sm *simulation) hasRequestInPurgatory(p int32, during timespan.Span) bool 
 
 // restartStep returns the fault with which the rolling restart f stops one broker. The configured
 // downtime starts only after the process has exited.
-func (c *cluster) restartStep(f *scenario.Fault, broker kafka.BrokerID, at sim.Time) brokerFault {
-	return brokerFault{at: at, kind: scenario.BrokerStop, downtime: c.shutdownTime(broker) + f.Duration, brokers: []kafka.BrokerID{broker}, scenarioFault: f}
+func restartStep(c *topology.Topology, f *scenario.Fault, broker kafka.BrokerID, at sim.Time) brokerFault {
+	return brokerFault{at: at, kind: scenario.BrokerStop, downtime: shutdownTime(c, broker) + f.Duration, brokers: []kafka.BrokerID{broker}, scenarioFault: f}
 }
 
 // shutdownTime returns the time from the request to stop a broker until its process has exited.
 // Exiting takes a fifth of the startup time (processExitLatency in models/batch).
-func (c *cluster) shutdownTime(broker kafka.BrokerID) time.Duration {
-	return classify.ControllerHeartbeatWait + c.brokers[broker-1].Hardware.CleanLoad.Median/5
+func shutdownTime(c *topology.Topology, broker kafka.BrokerID) time.Duration {
+	return classify.ControllerHeartbeatWait + c.Broker(broker).Hardware.CleanLoad.Median/5
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/flow/topology"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
@@ -44,7 +45,7 @@ type partitionImpact struct {
 func (s *scraper) start(d *simulation) {
 	if s != nil {
 		s.scrapedMetrics = scrape.Run{Spec: d.spec, Clock: scrape.NewClock(d.spec, d.seed), Groups: make([]scrape.Group, len(d.spec.Groups))}
-		s.impactsByPartition = make([][]partitionImpact, len(d.cluster.replicasByPartition))
+		s.impactsByPartition = make([][]partitionImpact, d.cluster.PartitionCount())
 		s.sceneRecorder.start(d)
 	}
 }
@@ -92,8 +93,8 @@ func (s *scraper) finish(d *simulation, intervals []steadyInterval) {
 		s.cumulativeRecordsByStream = append(s.cumulativeRecordsByStream, arrived)
 	}
 	interimLeaders := d.interimLeadersByPartition()
-	d.cluster.setPlacementToTime(-1)
-	for p := range d.cluster.replicasByPartition {
+	d.cluster.SetPlacementToTime(-1)
+	for p := range d.cluster.Placement() {
 		s.scrapedMetrics.Partitions = append(s.scrapedMetrics.Partitions, s.partitionSeries(d, int32(p), interimLeaders[p]))
 	}
 	for i := range d.spec.Producers {
@@ -109,10 +110,10 @@ func (s *scraper) finish(d *simulation, intervals []steadyInterval) {
 	}
 }
 
-func (sm *simulation) interimLeadersByPartition() [][]interimLeaderPeriod {
-	periods := make([][]interimLeaderPeriod, len(sm.cluster.replicasByPartition))
-	for _, r := range sm.cluster.interimLeaders.periods {
-		periods[r.partition] = append(periods[r.partition], r)
+func (sm *simulation) interimLeadersByPartition() [][]topology.InterimLeaderPeriod {
+	periods := make([][]topology.InterimLeaderPeriod, sm.cluster.PartitionCount())
+	for _, r := range sm.cluster.InterimLeaders() {
+		periods[r.Partition] = append(periods[r.Partition], r)
 	}
 	return periods
 }
@@ -121,13 +122,13 @@ func (sm *simulation) interimLeadersByPartition() [][]interimLeaderPeriod {
 func (sm *simulation) fencedPeriod(b *brokerFault) timespan.Span {
 	x := timespan.Span{From: b.at, To: b.logRecoveryEnd()}
 	if b.kind != scenario.BrokerStop {
-		cluster := sm.cluster.clusterOf(b.brokers[0])
+		cluster := sm.cluster.ClusterOf(b.brokers[0])
 		x.From = sm.nextQuorumTime(cluster, b.at.Add(sm.spec.Clusters[cluster].Config.SessionTimeout))
 	}
 	if !b.keepsRunning() && x.To != sim.Never {
-		x.To = x.To.Add(sm.cluster.brokers[b.brokers[0]-1].Hardware.CleanLoad.Median)
+		x.To = x.To.Add(sm.cluster.Broker(b.brokers[0]).Hardware.CleanLoad.Median)
 	}
-	x.To = sm.quorumOf(sm.cluster.clusterOf(b.brokers[0])).nextActiveTime(x.To)
+	x.To = sm.quorumOf(sm.cluster.ClusterOf(b.brokers[0])).NextActiveTime(x.To)
 	return x
 }
 
@@ -135,14 +136,14 @@ func (sm *simulation) fencedPeriod(b *brokerFault) timespan.Span {
 // controllers is running. It returns sim.Never if there is no such time.
 func (sm *simulation) nextQuorumTime(cluster int, at sim.Time) sim.Time {
 	if history := sm.quorumOf(cluster); history != nil {
-		return history.nextActiveTime(at)
+		return history.NextActiveTime(at)
 	}
 	for at != sim.Never {
 		var down []int
 		next := sim.Never
 		for i := range sm.brokerFaults {
-			if b := &sm.brokerFaults[i]; sm.cluster.clusterOf(b.brokers[0]) == cluster && b.at <= at && at < b.restartAt() {
-				down, next = slices.Concat(down, b.failedControllerIDs, sm.cluster.colocatedControllers(sm.spec, b)), min(next, b.restartAt())
+			if b := &sm.brokerFaults[i]; sm.cluster.ClusterOf(b.brokers[0]) == cluster && b.at <= at && at < b.restartAt() {
+				down, next = slices.Concat(down, b.failedControllerIDs, colocatedControllers(&sm.cluster, sm.spec, b)), min(next, b.restartAt())
 			}
 		}
 		if slices.Sort(down); 2*len(slices.Compact(down)) < sm.spec.Clusters[cluster].VoterCount() {
@@ -170,7 +171,7 @@ func (s *scraper) twoValuedSeries(spans []timespan.Span, inside, outside float64
 
 // addBrokersAndControllers records the state of all brokers and controllers.
 func (s *scraper) addBrokersAndControllers(d *simulation) {
-	for b, broker := range d.cluster.brokers {
+	for b, broker := range d.cluster.Brokers() {
 		var down, fenced, starts []timespan.Span
 		var restarts []sim.Time
 		var stalls []scrape.UnresponsivePeriod
@@ -195,7 +196,7 @@ func (s *scraper) addBrokersAndControllers(d *simulation) {
 		stalls = d.appendClientIsolation(stalls, kafka.BrokerID(b+1), fenced)
 		slices.Sort(restarts)
 		s.scrapedMetrics.Nodes = append(s.scrapedMetrics.Nodes, scrape.Node{
-			ClusterIndex: d.cluster.clusterOf(kafka.BrokerID(b + 1)), ID: broker.ID, IsBroker: true, UnresponsivePeriods: stalls,
+			ClusterIndex: d.cluster.ClusterOf(kafka.BrokerID(b + 1)), ID: broker.ID, IsBroker: true, UnresponsivePeriods: stalls,
 			UpSeries: s.twoValuedSeries(down, 0, 1), FencedSeries: s.twoValuedSeries(fenced, 1, 0), BrokerState: s.twoValuedSeries(starts, scrape.BrokerStarting, scrape.BrokerRunning),
 			Incarnation: s.stepSeries(restarts, func(at sim.Time) float64 {
 				n, _ := slices.BinarySearch(restarts, at+1)
@@ -210,7 +211,7 @@ func (s *scraper) addBrokersAndControllers(d *simulation) {
 // clients. fenced holds the periods in which the broker is fenced.
 func (sm *simulation) appendClientIsolation(stalls []scrape.UnresponsivePeriod, b kafka.BrokerID, fenced []timespan.Span) []scrape.UnresponsivePeriod {
 	for _, p := range sm.networkPartitions {
-		if p.clusterIndex != sm.cluster.clusterOf(b) || !p.brokerSides[b].isCutOffFrom(p.clientSides) {
+		if p.clusterIndex != sm.cluster.ClusterOf(b) || !p.brokerSides[b].isCutOffFrom(p.clientSides) {
 			continue
 		}
 		x := scrape.UnresponsivePeriod{From: time.Duration(p.From), To: time.Duration(p.To), FencedAt: scenario.Forever}
@@ -243,7 +244,7 @@ func (s *scraper) addControllers(d *simulation) {
 				return scrape.BoolToFloat(2*running > float64(len(up)) && before == 0) * up[i].At(k)
 			}, up...)
 			if history := d.quorumOf(c); history != nil {
-				s.scrapedMetrics.Nodes[v].ActiveControllerSeries = s.twoValuedSeries(history.activePeriodsOf(i), 1, 0)
+				s.scrapedMetrics.Nodes[v].ActiveControllerSeries = s.twoValuedSeries(history.ActivePeriodsOf(i), 1, 0)
 			}
 		}
 	}
@@ -255,13 +256,13 @@ func (s *scraper) addVoters(d *simulation, cluster int) (nodes []int) {
 	c := &d.spec.Clusters[cluster]
 	if c.Controllers == 0 {
 		for _, b := range c.VoterBrokerIndexes() {
-			nodes = append(nodes, d.cluster.brokerIDOffsets[cluster]+b)
+			nodes = append(nodes, d.cluster.BrokerIDOffset(cluster)+b)
 		}
 	}
 	for voter := range c.Controllers {
 		var down []timespan.Span
 		for _, x := range d.controllerOutages {
-			if x.clusterIndex == cluster && x.voter == voter {
+			if x.ClusterIndex == cluster && x.Voter == voter {
 				down = append(down, x.Span)
 			}
 		}
@@ -274,7 +275,7 @@ func (s *scraper) addVoters(d *simulation, cluster int) (nodes []int) {
 // that the network threads and the I/O threads each do half of the work until the CPU is saturated.
 func (s *scraper) addThreadMetrics(d *simulation, intervals []steadyInterval) {
 	bytes := make([]float64, len(d.streams))
-	for b, broker := range d.cluster.brokers {
+	for b, broker := range d.cluster.Brokers() {
 		node, h := &s.scrapedMetrics.Nodes[b], broker.Hardware
 		config := &d.spec.Clusters[node.ClusterIndex].Config
 		lineFromCPU := func(metric func(use float64) float64) scrape.TimeSeries {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/flow/topology"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/scrape"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -18,27 +19,27 @@ import (
 type partitionHistory struct {
 	*simulation
 	initialReplicas  []kafka.BrokerID // replicas at the start of the run
-	reassignments    []reassignment
+	reassignments    []topology.Reassignment
 	incidentOutcomes []partitionImpact
-	interimLeaders   []interimLeaderPeriod
+	interimLeaders   []topology.InterimLeaderPeriod
 	sessionTimeout   time.Duration // time until the controller fences an unresponsive broker
 	minISR           int
 }
 
-func (s *scraper) historyOf(d *simulation, p int32, interimLeaders []interimLeaderPeriod) partitionHistory {
-	t, _ := d.cluster.topicOf(p)
+func (s *scraper) historyOf(d *simulation, p int32, interimLeaders []topology.InterimLeaderPeriod) partitionHistory {
+	t, _ := d.cluster.TopicOf(p)
 	topic := &d.spec.Topics[t]
-	var reassignments []reassignment
-	for _, x := range d.cluster.reassignments {
-		if x.partition == p {
+	var reassignments []topology.Reassignment
+	for _, x := range d.cluster.Reassignments() {
+		if x.Partition == p {
 			reassignments = append(reassignments, x)
 		}
 	}
-	return partitionHistory{d, d.cluster.replicasByPartition[p], reassignments, s.impactsByPartition[p], interimLeaders, d.spec.Clusters[topic.Cluster].Config.SessionTimeout, topic.EffectiveMinISR()}
+	return partitionHistory{d, d.cluster.Replicas(p), reassignments, s.impactsByPartition[p], interimLeaders, d.spec.Clusters[topic.Cluster].Config.SessionTimeout, topic.EffectiveMinISR()}
 }
 
-func (s *scraper) partitionSeries(d *simulation, p int32, interimLeaders []interimLeaderPeriod) scrape.Partition {
-	t, number := d.cluster.topicOf(p)
+func (s *scraper) partitionSeries(d *simulation, p int32, interimLeaders []topology.InterimLeaderPeriod) scrape.Partition {
+	t, number := d.cluster.TopicOf(p)
 	topic, h := &d.spec.Topics[t], s.historyOf(d, p, interimLeaders)
 	changes := h.leaderOrISRChangeTimes()
 	count := func(of func(*partitionImpact) (float64, time.Duration)) scrape.TimeSeries {
@@ -57,7 +58,7 @@ func (s *scraper) partitionSeries(d *simulation, p int32, interimLeaders []inter
 		HighWatermark: s.recordCountSeries(d, p, uncommitted), AppendedRecords: s.recordCountSeries(d, p, unappended),
 		PreferredLeader: s.stepSeries(changes, func(at sim.Time) float64 { return float64(h.replicasAt(at)[0] - 1) }),
 		ReplicaCount:    s.stepSeries(changes, func(at sim.Time) float64 { return float64(len(h.replicasAt(at))) }),
-		MinISR:          s.stepSeries(d.cluster.topics.changeTimes(), func(at sim.Time) float64 { return float64(d.topicAt(t, at).EffectiveMinISR()) }),
+		MinISR:          s.stepSeries(d.cluster.Topics().ChangeTimes(), func(at sim.Time) float64 { return float64(d.topicAt(t, at).EffectiveMinISR()) }),
 		ISRShrinks:      count(func(b *partitionImpact) (float64, time.Duration) { return b.ISRShrinks, b.ISRShrinkDelay }),
 		ISRExpands: count(func(b *partitionImpact) (float64, time.Duration) {
 			return b.ISRExpands, b.ISRShrinkDelay + b.UnderReplicatedTime
@@ -92,8 +93,8 @@ func (s *scraper) partitionSeries(d *simulation, p int32, interimLeaders []inter
 func (h *partitionHistory) replicasAt(at sim.Time) []kafka.BrokerID {
 	replicas := h.initialReplicas
 	for i := range h.reassignments {
-		if h.reassignments[i].completedAt <= at {
-			replicas = h.reassignments[i].newReplicas
+		if h.reassignments[i].CompletedAt <= at {
+			replicas = h.reassignments[i].NewReplicas
 		}
 	}
 	return replicas
@@ -103,8 +104,8 @@ func (h *partitionHistory) replicasAt(at sim.Time) []kafka.BrokerID {
 // partition.
 func (h *partitionHistory) addingReplicaCount(at sim.Time) float64 {
 	for i := range h.reassignments {
-		if x := &h.reassignments[i]; x.startedAt <= at && at < x.completedAt {
-			return float64(len(x.addedBrokers()))
+		if x := &h.reassignments[i]; x.StartedAt <= at && at < x.CompletedAt {
+			return float64(len(x.AddedBrokers()))
 		}
 	}
 	return 0
@@ -115,7 +116,7 @@ func (h *partitionHistory) addingReplicaCount(at sim.Time) float64 {
 func (h *partitionHistory) allHostingBrokers() []kafka.BrokerID {
 	all := slices.Clone(h.initialReplicas)
 	for i := range h.reassignments {
-		all = append(all, h.reassignments[i].newReplicas...)
+		all = append(all, h.reassignments[i].NewReplicas...)
 	}
 	slices.Sort(all)
 	return slices.Compact(all)
@@ -133,7 +134,7 @@ func (h *partitionHistory) leaderOrISRChangeTimes() (all []sim.Time) {
 		all = append(all, r.From, r.To)
 	}
 	for i := range h.reassignments {
-		all = append(all, h.reassignments[i].startedAt, h.reassignments[i].completedAt)
+		all = append(all, h.reassignments[i].StartedAt, h.reassignments[i].CompletedAt)
 	}
 	brokers := h.allHostingBrokers()
 	for i := range h.brokerFaults {
@@ -161,8 +162,8 @@ func (h *partitionHistory) leaderAt(at sim.Time) float64 {
 	replicas := h.replicasAt(at)
 	leader := replicas[0]
 	for _, r := range h.interimLeaders {
-		if r.From <= at && at < r.To && slices.Contains(replicas, r.leader) {
-			leader = r.leader
+		if r.From <= at && at < r.To && slices.Contains(replicas, r.Leader) {
+			leader = r.Leader
 		}
 	}
 	if other := slices.IndexFunc(replicas, func(b kafka.BrokerID) bool { return !isDown(h.brokerFaults, b, at) }); other >= 0 && isDown(h.brokerFaults, leader, at) {
@@ -225,7 +226,7 @@ func (h *partitionHistory) stallPeriods(topic int) (uncommitted, unappended func
 // sent to a partition. A producer's count stays constant during a write stall and catches up when
 // the stall ends.
 func (s *scraper) recordCountSeries(d *simulation, p int32, stalls func(*recordstream.Stream) []timespan.Span) scrape.TimeSeries {
-	topic, number := d.cluster.topicOf(p)
+	topic, number := d.cluster.TopicOf(p)
 	streams := d.streamIndexesByTopic[topic]
 	shares, stalled := make([]float64, len(streams)), make([][]timespan.Span, len(streams))
 	for i, stream := range streams {
@@ -287,7 +288,7 @@ func (s *scraper) newGroupScraper(d *simulation, group int, g *consumerGroup) *g
 	x.output.MemberCount, x.output.LagSeconds = scrape.ConstantSeries(float64(g.spec.Members)), scrape.ConstantSeries(0)
 	for p := range g.partitions {
 		x.committedOffsets[p] = make([]float64, s.scrapedMetrics.ScrapeCount)
-		partition := d.cluster.firstPartitionByTopic[g.spec.Topics[g.partitions[p].topicIndex]] + g.partitions[p].partitionNumber
+		partition := d.cluster.FirstPartition(g.spec.Topics[g.partitions[p].topicIndex]) + g.partitions[p].partitionNumber
 		x.output.Offsets = append(x.output.Offsets, scrape.GroupOffset{PartitionIndex: partition, CommittedOffset: denseSeries(x.committedOffsets[p])})
 	}
 	return x

@@ -33,7 +33,7 @@ func (sm *simulation) blockOnShareState(group int, g *consumerGroup) {
 			stall, isBelowMinISR := sm.shareStateStall(g.spec, i, replicas)
 			// If the fault also stops the partition's high watermark, only a poll in progress is left to
 			// acknowledge until the broker is fenced. Later writes wait only below the state's min ISR.
-			own := sm.cluster.replicasByPartition[sm.cluster.firstPartitionByTopic[g.spec.Topics[x.topicIndex]]+x.partitionNumber]
+			own := sm.cluster.ReplicasOf(g.spec.Topics[x.topicIndex], x.partitionNumber)
 			isIdle := slices.ContainsFunc(own, isStopped) && !isBelowMinISR && random.Float64() >= busyFraction
 			outage := readOutage{from: b.at, partition: int32(p), memberResumeTimes: []consumerResumeTime{{at: b.at.Add(stall)}}}
 			if stall > 0 && !isIdle && sm.startAtFirstRecord(&outage, g.spec.Topics[x.topicIndex], x.partitionNumber, 0) {

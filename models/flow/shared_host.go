@@ -9,11 +9,11 @@ import (
 // As in host.NewMachines, the brokers of a cluster that have the same hardware run on one host if
 // the hardware has a shared resource.
 func (sm *simulation) hostOf(broker int) (first, brokerCount int) {
-	if h := sm.cluster.brokers[broker].Hardware; !h.CPUShared && !h.NetworkShared && !h.DiskShared {
+	if h := sm.cluster.Brokers()[broker].Hardware; !h.CPUShared && !h.NetworkShared && !h.DiskShared {
 		return broker, 1
 	}
-	c := sm.cluster.clusterOf(kafka.BrokerID(broker + 1))
-	offset := sm.cluster.brokerIDOffsets[c]
+	c := sm.cluster.ClusterOf(kafka.BrokerID(broker + 1))
+	offset := sm.cluster.BrokerIDOffset(c)
 	first, brokerCount, _ = scenario.BrokersWithSameHardware(sm.spec.Clusters[c].Brokers, broker-offset)
 	return offset + first, brokerCount
 }

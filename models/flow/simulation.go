@@ -7,9 +7,11 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/failures"
 	"github.com/kafkasim/kafkasim/models/flow/classify"
+	"github.com/kafkasim/kafkasim/models/flow/quorum"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/flow/topology"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/nodes"
@@ -29,7 +31,7 @@ type simulation struct {
 	ctx                               context.Context
 	sampler                           *impact.Sampler
 	seed                              uint64
-	cluster                           cluster
+	cluster                           topology.Topology
 	random                            rng.Stream        // random numbers for choosing among the batch model's runs of an incident
 	flushRandom                       rng.Stream        // random numbers for the times at which producers send their waiting records
 	forcedSampleNumberOfFirstIncident int               // which batch model run (from 1) the first incident uses; 0 picks one at random
@@ -56,14 +58,15 @@ type simulation struct {
 	truncations                       []truncation                  // acknowledged records that incidents removed from the logs
 	losses                            byProducerTopic[recordLosses] // records that incidents lost, truncated or duplicated
 	duplicatedWritesByTopic           []float64                     // by the topic whose log holds the records
+	operators                         []*clusterOperator            // by scenario cluster; nil for a cluster without an operator
 	unhealthyPeriods                  []unhealthyPartitionPeriod
 	firstIncident                     *SampledIncident
 	brokerFaults                      []brokerFault
 	pendingRestarts                   [][]brokerFault // remaining steps of each rolling restart, while faults are resolved
 	degradedPeriods                   []degradedPeriod
-	controllerOutages                 []voterOutage // outages of dedicated controllers
+	controllerOutages                 []quorum.Outage // outages of dedicated controllers
 	networkPartitions                 []*networkPartition
-	quorumByCluster                   []quorumHistory
+	quorumByCluster                   []quorum.History
 	hasQuorumFault                    bool // a fault depends on the active controller, or stops only controllers
 	partitionReleasesByGroup          map[int][]partitionRelease
 	recordReleases                    []recordRelease
@@ -95,7 +98,7 @@ func (p *precomputedScenario) newSimulation(ctx context.Context, sampler *impact
 	clone.spec = failures.SampleRandomFaults(p.spec, seed)
 	p = &clone
 	d := &simulation{
-		precomputedScenario: p, streams: slices.Clone(p.streams), ctx: ctx, sampler: sampler, seed: seed, cluster: placeReplicas(p.spec, seed),
+		precomputedScenario: p, streams: slices.Clone(p.streams), ctx: ctx, sampler: sampler, seed: seed, cluster: topology.New(p.spec, seed),
 		random: rng.New(seed, "incidents", "draws"), flushRandom: rng.New(seed, "incidents", "flushes"),
 		producers: slices.Clone(p.producers), losses: newByProducerTopic[recordLosses](p.spec), duplicatedWritesByTopic: make([]float64, len(p.spec.Topics)),
 		topicResults: make([]tally.Topic, len(p.spec.Topics)), readOutagesByGroup: make([][]readOutage, len(p.spec.Groups)), groups: make([]*consumerGroup, len(p.spec.Groups)),
@@ -103,7 +106,8 @@ func (p *precomputedScenario) newSimulation(ctx context.Context, sampler *impact
 		partitionReleasesByGroup: map[int][]partitionRelease{},
 	}
 	d.resolveProducerCrashes()
-	d.applyTopicFaults()
+	d.spec = d.cluster.ApplyTopicFaults(d.spec, seed)
+	d.addPartitioningHistories()
 	for t := range d.topicResults {
 		d.topicResults[t].FailoverTimes = new(stats.Sketch)
 	}
@@ -157,11 +161,11 @@ func (sm *simulation) resolveFaults() {
 	}
 	sm.simulateUploads()
 	find(nil)
-	if len(sm.cluster.reassignments) > 0 && len(sm.brokerFaults) > 0 {
+	if len(sm.cluster.Reassignments()) > 0 && len(sm.brokerFaults) > 0 {
 		find(nil)
 	}
 	if sm.mayFillDisks() {
-		if len(sm.brokerFaults)+len(sm.cluster.reassignments) > 0 { // Other brokers upload after leaders have moved.
+		if len(sm.brokerFaults)+len(sm.cluster.Reassignments()) > 0 { // Other brokers upload after leaders have moved.
 			sm.simulateUploads()
 		}
 		if full := sm.simulateDiskUsage(); len(full) > 0 {
@@ -194,7 +198,7 @@ func (sm *simulation) applyIncident(x *incident) error {
 			return err
 		}
 	}
-	sm.cluster.setPlacementToTime(x.brokerFaults[0].at)
+	sm.cluster.SetPlacementToTime(x.brokerFaults[0].at)
 	return sm.sampleCoordinatorOutages(x, draw)
 }
 
@@ -202,7 +206,7 @@ func (sm *simulation) applyIncident(x *incident) error {
 // been counted.
 func (sm *simulation) applyIncidentToTopics(x *incident, draw int, fencingsCounted bool, isSelected func(topic int) bool) (bool, error) {
 	at := x.brokerFaults[0].at
-	sm.cluster.setPlacementToTime(at)
+	sm.cluster.SetPlacementToTime(at)
 	classes, replicaCounts := x.classifyPartitions(&sm.cluster)
 	classes = slices.DeleteFunc(classes, func(c affectedPartitionSet) bool { return !isSelected(c.topicIndex) })
 	for len(classes) > 0 {
@@ -210,7 +214,7 @@ func (sm *simulation) applyIncidentToTopics(x *incident, draw int, fencingsCount
 		for n < len(classes) && classes[n].topicIndex == topic {
 			n++
 		}
-		first := int32(sm.cluster.firstPartitionByTopic[topic])
+		first := int32(sm.cluster.FirstPartition(topic))
 		end := first + int32(sm.spec.Topics[topic].Partitions)
 		sm.placeClientsOfTopic(x, topic)
 		faults, brokers := x.batchModelFaults(replicaCounts, first, end)
@@ -237,7 +241,7 @@ func (sm *simulation) applyIncidentToTopics(x *incident, draw int, fencingsCount
 // applyIncidentToTopic samples the impact of an incident on one topic, stores it in t and applies it.
 func (sm *simulation) applyIncidentToTopic(x *incident, t *topicSample, countsFencings bool) error {
 	at, request, classes, draw := x.brokerFaults[0].at, t.request, t.classes, t.draw
-	first := int32(sm.cluster.firstPartitionByTopic[request.TopicIndex])
+	first := int32(sm.cluster.FirstPartition(request.TopicIndex))
 	end := first + int32(sm.spec.Topics[request.TopicIndex].Partitions)
 	if sm.firstIncident == nil {
 		sm.firstIncident = &SampledIncident{request, draw}
@@ -403,7 +407,7 @@ const metadataRefreshDelay = time.Second
 func (sm *simulation) advanceForShutdown(class *affectedPartitionSet, stalledAt, afterSession sim.Time) sim.Time {
 	session := sm.spec.Clusters[sm.spec.Topics[class.topicIndex].Cluster].Config.SessionTimeout
 	isShutdown := func(b brokerFault) bool {
-		return b.kind == scenario.BrokerStop && b.at.Sub(stalledAt).Abs() <= classify.ControllerHeartbeatWait && b.affectsAnyBroker(sm.cluster.replicasByPartition[class.partitions[0]])
+		return b.kind == scenario.BrokerStop && b.at.Sub(stalledAt).Abs() <= classify.ControllerHeartbeatWait && b.affectsAnyBroker(sm.cluster.Replicas(class.partitions[0]))
 	}
 	if afterSession > stalledAt.Add(session+metadataRefreshDelay+classify.ControllerHeartbeatWait) || !slices.ContainsFunc(sm.brokerFaults, isShutdown) {
 		return afterSession
@@ -415,7 +419,7 @@ func (sm *simulation) advanceForShutdown(class *affectedPartitionSet, stalledAt,
 // and returns the longest wait of a record. others holds the times at which producers
 // without keys switch to other partitions.
 func (sm *simulation) stallPartition(p int32, gap timespan.Span, others partitionRerouteTimes, recovery stallRecovery) (longest time.Duration) {
-	topic, number := sm.cluster.topicOf(p)
+	topic, number := sm.cluster.TopicOf(p)
 	for i := range sm.streams {
 		s := &sm.streams[i]
 		if s.TopicIndex != topic {
@@ -460,7 +464,7 @@ func (sm *simulation) distributeLosses(p int32, safe []bool, at, last sim.Time, 
 	if o == (recordLosses{}) {
 		return
 	}
-	topic, number := sm.cluster.topicOf(p)
+	topic, number := sm.cluster.TopicOf(p)
 	sum, unsafeRate := 0.0, 0.0
 	for i := range sm.streams {
 		if s := &sm.streams[i]; s.TopicIndex == topic {
@@ -503,7 +507,7 @@ func (sm *simulation) distributeUnconfirmedLosses(p int32, at sim.Time, records 
 	if records == 0 {
 		return
 	}
-	topic, number := sm.cluster.topicOf(p)
+	topic, number := sm.cluster.TopicOf(p)
 	rates, total := make([]float64, len(sm.streamIndexesByTopic[topic])), 0.0
 	for k, i := range sm.streamIndexesByTopic[topic] {
 		if s := &sm.streams[i]; s.Config.Acks == scenario.AcksNone {

@@ -37,7 +37,7 @@ func (sm *simulation) scheduleStaleMetadata(g *consumerGroup) {
 	}
 	for i := range sm.brokerFaults {
 		b := &sm.brokerFaults[i]
-		if b.kind == scenario.RackLoss && len(b.brokers) > 0 && sm.cluster.clusterOf(b.brokers[0]) == g.spec.Cluster {
+		if b.kind == scenario.RackLoss && len(b.brokers) > 0 && sm.cluster.ClusterOf(b.brokers[0]) == g.spec.Cluster {
 			g.scheduleAction(b.at, func() { g.staleMetadata = sm.newStaleMetadata(g, b) })
 		}
 	}
@@ -77,14 +77,14 @@ func (sm *simulation) newStaleMetadata(g *consumerGroup, b *brokerFault) *staleM
 // positions can stand for the random order in which the brokers are fenced.
 func (sm *simulation) lostLeadersOf(g *scenario.Group, b *brokerFault) (positions []int) {
 	byPartition := map[int]int{}
-	for _, x := range sm.cluster.interimLeaders.periods {
-		if replicas := sm.cluster.replicasByPartition[x.partition]; x.From == b.at {
-			byPartition[int(x.partition)] = 1 + slices.IndexFunc(b.brokers, func(id kafka.BrokerID) bool { return slices.Contains(replicas, id) })
+	for _, x := range sm.cluster.InterimLeaders() {
+		if replicas := sm.cluster.Replicas(x.Partition); x.From == b.at {
+			byPartition[int(x.Partition)] = 1 + slices.IndexFunc(b.brokers, func(id kafka.BrokerID) bool { return slices.Contains(replicas, id) })
 		}
 	}
 	for _, t := range g.Topics {
 		for n := range sm.spec.Topics[t].Partitions {
-			positions = append(positions, byPartition[sm.cluster.firstPartitionByTopic[t]+n])
+			positions = append(positions, byPartition[sm.cluster.FirstPartition(t)+n])
 		}
 	}
 	return positions

@@ -28,7 +28,7 @@ func (sm *simulation) attachChangelog(g *consumerGroup) {
 		return
 	}
 	r := &changelogReader{simulation: sm, topic: *g.spec.State.Changelog, updatedAt: sim.Never}
-	for _, replicas := range sm.cluster.replicasByPartition[sm.cluster.firstPartitionByTopic[r.topic]:][:sm.spec.Topics[r.topic].Partitions] {
+	for _, replicas := range sm.cluster.Placement()[sm.cluster.FirstPartition(r.topic):][:sm.spec.Topics[r.topic].Partitions] {
 		if !slices.Contains(r.leaders, replicas[0]) {
 			r.leaders = append(r.leaders, replicas[0])
 		}
@@ -45,7 +45,7 @@ func (r *changelogReader) updateRestoreTime(g *consumerGroup) {
 	sm, bytes, writeRate := r.simulation, 0.0, 0.0
 	sizes, rates := sm.logSizesIncludingPriorData(g.now), sm.partitionWriteRates(g.now)
 	for n := range sm.spec.Topics[r.topic].Partitions {
-		p := sm.cluster.firstPartitionByTopic[r.topic] + n
+		p := sm.cluster.FirstPartition(r.topic) + n
 		bytes, writeRate = bytes+sizes[p], writeRate+rates[p]
 	}
 	load, leaders := sm.meanLoadOf(r.leaders[0]), float64(len(r.leaders))

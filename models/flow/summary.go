@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/topology"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
@@ -79,5 +80,6 @@ func (sm *simulation) outages() (all []Outage) {
 // ReplicaPlacement returns the replicas of every partition in a replication, topic by topic, with the
 // preferred leader first. Brokers are numbered consecutively across all clusters.
 func (m *Model) ReplicaPlacement(number int) [][]kafka.BrokerID {
-	return placeReplicas(m.precomputed.spec, rng.DeriveSeed(m.precomputed.spec.Seed, uint64(number))).replicasByPartition
+	initial := topology.New(m.precomputed.spec, rng.DeriveSeed(m.precomputed.spec.Seed, uint64(number)))
+	return initial.Placement()
 }

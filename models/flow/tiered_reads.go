@@ -121,7 +121,7 @@ func (r *remoteReadModel) beginStep(g *consumerGroup) {
 // collectDemands computes the rate that each fetch would get from an idle broker, and the resulting
 // load on each broker.
 func (r *remoteReadModel) collectDemands(g *consumerGroup, readBytes float64) {
-	brokers, maxBytes := r.simulation.cluster.brokers, float64(g.spec.Config.FetchMaxBytes)
+	brokers, maxBytes := r.simulation.cluster.Brokers(), float64(g.spec.Config.FetchMaxBytes)
 	r.demands, r.stepStart = append(r.demands, make([]readerDemand, len(brokers)+1)...), g.now
 	processingRate := func(f *remoteFetches) float64 { return g.meanRecordBytes * g.maxThroughput(&g.members[f.member]) }
 	for i := range r.fetches {
@@ -149,7 +149,7 @@ func (r *remoteReadModel) collectDemands(g *consumerGroup, readBytes float64) {
 
 // responseSeconds returns how long a fetch response takes from a broker to a consumer.
 func (r *remoteReadModel) responseSeconds(g *consumerGroup, b kafka.BrokerID, bytes float64) float64 {
-	broker := r.simulation.cluster.brokers[b-1]
+	broker := r.simulation.cluster.Broker(b)
 	client := scenario.Broker{Hardware: broker.Hardware} // If the cluster has racks, most consumers are in another one.
 	if r.simulation.spec.FetchesFromFollowers(g.spec) {
 		client.Rack = broker.Rack
@@ -163,7 +163,7 @@ func (r *remoteReadModel) collectFetches(g *consumerGroup) {
 	c, all := &r.simulation.cluster, r.fetches[:0]
 	for p := range g.partitions {
 		if x := &g.partitions[p]; x.ownerIndex != noOwner && x.blockedSince == sim.Never && g.isPolling(x.ownerIndex) && g.members[x.ownerIndex].nextFetchTimestamp(g.now) < r.localStarts[x.topicIndex] {
-			replicas, source := c.replicasByPartition[c.firstPartitionByTopic[g.spec.Topics[x.topicIndex]]+x.partitionNumber], 0
+			replicas, source := c.ReplicasOf(g.spec.Topics[x.topicIndex], x.partitionNumber), 0
 			if r.simulation.spec.FetchesFromFollowers(g.spec) {
 				source = r.simulation.readReplicaIndex(g, int(x.ownerIndex), replicas)
 			}
@@ -234,7 +234,7 @@ func (r *remoteReadModel) recordReads(g *consumerGroup, next sim.Time, records, 
 		return
 	}
 	if n := len(r.loads); n == 0 || r.loads[n-1].To < g.now.Add(-time.Minute) {
-		r.loads = append(r.loads, extraBrokerLoad{Span: timespan.Span{From: g.now, To: g.now}, brokers: r.simulation.cluster.brokersOf(g.spec.Cluster), usesSpareCapacity: true})
+		r.loads = append(r.loads, extraBrokerLoad{Span: timespan.Span{From: g.now, To: g.now}, brokers: r.simulation.cluster.BrokersOf(g.spec.Cluster), usesSpareCapacity: true})
 	}
 	l, bytes := &r.loads[len(r.loads)-1], float64(records*g.meanRecordBytes)
 	sum, step := l.uniformTraffic.scaled(l.To.Sub(l.From).Seconds()), traffic{networkIn: bytes, networkOut: (records - arrivals) * g.meanRecordBytes}

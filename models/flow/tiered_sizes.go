@@ -17,7 +17,7 @@ import (
 func (sm *simulation) partitionsOfTopic(topic int) iter.Seq[int] {
 	return func(yield func(int) bool) {
 		for n := range sm.spec.Topics[topic].Partitions {
-			if !yield(sm.cluster.firstPartitionByTopic[topic] + n) {
+			if !yield(sm.cluster.FirstPartition(topic) + n) {
 				return
 			}
 		}
@@ -64,9 +64,9 @@ func (sm *simulation) withLocalSizes(logs []float64, at sim.Time, excess float64
 // does not bring deleted segments back.
 func (sm *simulation) tieredLocalBytes(topic int, rate, backlog float64, at sim.Time, excess float64) float64 {
 	bytes := sm.specAt(at).TieredLocalBytes(topic, rate, backlog, excess)
-	for _, x := range sm.cluster.topics.changesOf(scenario.ConfigChange, topic) {
-		if x.from <= at {
-			bytes = min(bytes, sm.specAt(x.from-1).TieredLocalBytes(topic, rate, backlog, excess)+float64(rate*at.Sub(x.from).Seconds()))
+	for _, x := range sm.cluster.Topics().ChangesOf(scenario.ConfigChange, topic) {
+		if x.From <= at {
+			bytes = min(bytes, sm.specAt(x.From-1).TieredLocalBytes(topic, rate, backlog, excess)+float64(rate*at.Sub(x.From).Seconds()))
 		}
 	}
 	return bytes
@@ -98,7 +98,7 @@ func (cs *catchUpSimulator) restoreRemoteState(j *catchUpJob, p int32, c *laggin
 			return false
 		}
 		if isEmpty := j.brokerFault == nil || j.brokerFault.losesLogs(); isEmpty && tiered.SkipsUploadedSegments(&cs.spec.Clusters[cs.clusterIndex]) {
-			topic, _ := cs.cluster.topicOf(p)
+			topic, _ := cs.cluster.TopicOf(p)
 			c.missingBytes = min(c.missingBytes, max(1, cs.bytesNotUploaded(topic, int(p), cs.regularLoad.bytesPerSecondByPartition[p], cs.now)))
 		}
 	}
@@ -110,7 +110,7 @@ func (cs *catchUpSimulator) restoreRemoteState(j *catchUpJob, p int32, c *laggin
 // segments are only in the object store.
 func (cs *catchUpSimulator) needsRemoteState(p int32, missingBytes float64) bool {
 	const almostAll = 0.99 // The size of the log is interpolated.
-	topic, _ := cs.cluster.topicOf(p)
+	topic, _ := cs.cluster.TopicOf(p)
 	spec, rate, age := cs.specAt(cs.now), max(1, cs.regularLoad.bytesPerSecondByPartition[p]), cs.priorUptime+cs.now.Sub(0)
 	return missingBytes >= almostAll*cs.logSize(p) && spec.LocalBytes(topic, rate, age, 1) < almostAll*spec.RetainedBytes(topic, rate, age, 1)
 }
@@ -167,7 +167,7 @@ func (sm *simulation) addTieredSizes(c *tally.TieredStorage) {
 		}
 		for p := range sm.partitionsOfTopic(t) {
 			ledUntil := sim.Time(0)
-			for _, b := range sm.cluster.replicasByPartition[p] {
+			for _, b := range sm.cluster.Replicas(int32(p)) {
 				upUntil, hasLog := end, true
 				if i := activeFaultIndex(sm.brokerFaults, b, end); i >= 0 {
 					upUntil, hasLog = sm.brokerFaults[i].at, !sm.brokerFaults[i].losesLogs()

@@ -155,7 +155,7 @@ func (sm *simulation) simulateUploads() {
 	if sm.uploads = (uploadHistory{}); !sm.hasTieredStorage {
 		return
 	}
-	u := uploadSimulator{simulation: sm, backlog: make([]float64, len(sm.cluster.replicasByPartition)), brokers: make([]brokerUploads, len(sm.cluster.brokers)+1)}
+	u := uploadSimulator{simulation: sm, backlog: make([]float64, sm.cluster.PartitionCount()), brokers: make([]brokerUploads, sm.cluster.BrokerCount()+1)}
 	if u.alwaysKeepsUp() {
 		return
 	}
@@ -163,7 +163,7 @@ func (sm *simulation) simulateUploads() {
 		u.isTiered = append(u.isTiered, sm.topicAt(t, -1).Config.IsTiered())
 	}
 	loadEnd, _ := sm.loadAndRunEnd()
-	longest, topicChanges := max(sm.spec.Duration/loadSamplesPerRun, time.Millisecond), sm.cluster.topics.changeTimes()
+	longest, topicChanges := max(sm.spec.Duration/loadSamplesPerRun, time.Millisecond), sm.cluster.Topics().ChangeTimes()
 	for from, lastChange := sim.Time(0), sim.Time(0); from < loadEnd; {
 		change := min(loadEnd, sm.nextObjectStoreChange(from))
 		for _, at := range topicChanges {
@@ -174,7 +174,7 @@ func (sm *simulation) simulateUploads() {
 		// Steps are short after a change, because a backlog can drain within minutes.
 		to := min(change, from.Add(min(longest, max(time.Minute, from.Sub(lastChange)/4))))
 		u.addLogsOfNewlyTieredTopics(from)
-		sm.cluster.setPlacementToTime(from)
+		sm.cluster.SetPlacementToTime(from)
 		u.runStep(timespan.Span{From: from, To: to})
 		if from = to; to == change {
 			lastChange = to
@@ -185,7 +185,7 @@ func (sm *simulation) simulateUploads() {
 // alwaysKeepsUp reports whether no fault delays uploads, and brokers could upload twice the peak rate,
 // which leaves room for the partitions of failed leaders.
 func (u *uploadSimulator) alwaysKeepsUp() bool {
-	if u.nextObjectStoreChange(-1) != sim.Never || u.cluster.topics != nil {
+	if u.nextObjectStoreChange(-1) != sim.Never || u.cluster.Topics() != nil {
 		return false
 	}
 	loadEnd, _ := u.loadAndRunEnd()
@@ -227,7 +227,7 @@ func (u *uploadSimulator) collectDemands(at sim.Time, written []float64, seconds
 		}
 		c, isStoreDown := &u.spec.Clusters[topic.Cluster], u.spec.IsObjectStoreDown(topic.Cluster, at.Sub(0))
 		for p := range u.partitionsOfTopic(t) {
-			leader := slices.MinFunc(u.cluster.replicasByPartition[p], func(a, b kafka.BrokerID) int { return int(states[a]) - int(states[b]) })
+			leader := slices.MinFunc(u.cluster.Replicas(int32(p)), func(a, b kafka.BrokerID) int { return int(states[a]) - int(states[b]) })
 			if states[leader] == brokerDown {
 				continue
 			}

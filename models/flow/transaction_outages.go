@@ -67,16 +67,14 @@ func (sm *simulation) recordMarkerOutages(x *incident, classes []affectedPartiti
 // sampleCoordinatorOutages samples how long an incident stalls the partitions of __transaction_state
 // that the transactional producers use.
 func (sm *simulation) sampleCoordinatorOutages(x *incident, draw int) error {
-	at, clusterIndex := x.brokerFaults[0].at, sm.cluster.clusterOf(x.brokerFaults[0].brokers[0])
+	at, clusterIndex := x.brokerFaults[0].at, sm.cluster.ClusterOf(x.brokerFaults[0].brokers[0])
 	for i := range sm.spec.Producers {
 		p := &sm.spec.Producers[i]
 		if !impact.HoldsRecordsDuringCommits(p) || sm.spec.Topics[p.Topic].Cluster != clusterIndex {
 			continue
 		}
 		config := &sm.spec.Clusters[clusterIndex].Config
-		state := cluster{brokers: sm.cluster.brokers, firstPartitionByTopic: []int{0}}
-		state.replicasByPartition = sm.placeInternalTopic("__transaction_state", clusterIndex, config.TransactionsPartitions, config.TransactionsReplicated)
-		state.indexHostedPartitions()
+		state := sm.cluster.WithPlacement(sm.placeInternalTopic("__transaction_state", clusterIndex, config.TransactionsPartitions, config.TransactionsReplicated))
 		classes, replicaCounts := x.classifyPartitions(&state)
 		x.placeOnlyProducer(i)
 		request := impact.Incident{TopicIndex: p.Topic, IsTransactionState: true, StartsWithFirstController: x.context != nil, ClientAge: at.Sub(0), Rack: x.firstFailedRack(&state)}
@@ -136,7 +134,7 @@ func (sm *simulation) placeInternalTopic(name string, clusterIndex, partitions, 
 	placed := controller.PlaceReplicas(racks, partitions, min(replicationFactor, len(racks)), random.IntN)
 	for _, replicas := range placed {
 		for i := range replicas {
-			replicas[i] += kafka.BrokerID(sm.cluster.brokerIDOffsets[clusterIndex])
+			replicas[i] += kafka.BrokerID(sm.cluster.BrokerIDOffset(clusterIndex))
 		}
 	}
 	return placed
