@@ -263,8 +263,8 @@ func mutations() []mutation {
 		{
 			description: "the flow model does not redeliver the uncommitted records of a paused consumer",
 			file:        "models/flow/ownership.go",
-			old:         "redelivered := earlier * share; redelivered > recordCountEpsilon {",
-			new:         "redelivered := earlier * share; redelivered > recordCountEpsilon && v.CommitAt != sim.Never {",
+			old:         "redelivered := earlier * share; redelivered > backlog.Epsilon {",
+			new:         "redelivered := earlier * share; redelivered > backlog.Epsilon && v.CommitAt != sim.Never {",
 			pkg:         flowTestPackage, testPattern: flowVsBatchTestPattern + "member-frozen$",
 		},
 		{
@@ -291,8 +291,8 @@ func mutations() []mutation {
 		{
 			description: "the flow model drops the backlog of a paused consumer when it resumes",
 			file:        "models/flow/pause.go",
-			old:         "setRanges(waiting)",
-			new:         "setRanges(waiting[:0])",
+			old:         "SetRanges(waiting)",
+			new:         "SetRanges(waiting[:0])",
 			pkg:         flowTestPackage, testPattern: flowVsBatchTestPattern + "member-pauses$",
 		},
 		{

@@ -307,7 +307,8 @@ func (cs *catchUpSimulator) addBandwidthDemands(j *catchUpJob, t *partitionMove)
 		x := bandwidthDemand{laggingReplica: c, partition: p, limits: &j.limits, budgets: [budgetKindCount]*bandwidthBudget{sourceNetworkBudget: &from.networkOutBudget, destinationBrokerBudget: &to.networkInBudget, fetcherThreadBudget: &c.fetcher.bandwidthBudget}}
 		// The leader reads from disk if the replica's missing data has left the page cache. The
 		// cache holds only the most recent writes, across all of the leader's partitions.
-		if c.readsFromDisk = c.missingBytes*from.regularTraffic.diskWrite > cs.regularLoad.bytesPerSecondByPartition[p]*float64(cs.cluster.Broker(leader).Hardware.PageCache); c.readsFromDisk {
+		if c.readsFromDisk = c.missingBytes*from.regularTraffic.diskWrite > cs.regularLoad.bytesPerSecondByPartition[p]*
+			float64(cs.cluster.Broker(leader).Hardware.PageCache); c.readsFromDisk {
 			x.budgets[sourceDiskBudget] = &from.diskReadBudget
 		}
 		if j.isThrottled() {
@@ -339,7 +340,8 @@ func (cs *catchUpSimulator) deductInSyncTrafficFromThrottles(t *partitionMove, l
 func (cs *catchUpSimulator) assignFetcher(p int32, c *laggingReplica) {
 	if ends := [2]kafka.BrokerID{c.sourceBroker, c.broker}; c.fetcherPool == nil || c.fetcherPool.leaderAndFollower != ends {
 		if cs.fetcherPools[ends] == nil {
-			rate := batch.MaxFetcherThroughput(cs.cluster.Broker(c.sourceBroker), cs.cluster.Broker(c.broker), cs.spec.Clusters[cs.cluster.ClusterOf(c.broker)].Windows().Replication())
+			rate := batch.MaxFetcherThroughput(cs.cluster.Broker(c.sourceBroker), cs.cluster.Broker(c.broker),
+				cs.spec.Clusters[cs.cluster.ClusterOf(c.broker)].Windows().Replication())
 			cs.fetcherPools[ends] = &fetcherPool{leaderAndFollower: ends, maxBytesPerSecondPerFetcher: float64(rate), fetchers: make([]fetcher, cs.spec.Clusters[cs.clusterIndex].Config.ReplicaFetchers)}
 		}
 		c.fetcherPool = cs.fetcherPools[ends]

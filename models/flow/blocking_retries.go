@@ -301,7 +301,9 @@ func (g *consumerGroup) processHeldPartition(p int32, next sim.Time) (undelayed 
 	q, budget, throughput := &f.blocking.queues[p], &f.blocking.budgets[x.ownerIndex], g.maxThroughput(&g.members[x.ownerIndex])
 	g.metrics.endRebalancePause(x, g.now)
 	if x.blockedSince < next {
-		x.backlog = backlog.Extend(x.backlog, backlog.Range{Count: g.arrivedWhileBlocked(p, next), From: min(next, max(x.blockedSince, x.earliestAppendTime)), To: next, Partition: p})
+		x.backlog = backlog.Extend(x.backlog, backlog.Range{
+			Count: g.arrivedWhileBlocked(p, next), From: min(next, max(x.blockedSince, x.earliestAppendTime)), To: next, Partition: p,
+		})
 		x.blockedSince, x.baselineInFlightRecords = next, 0
 	}
 	if backlog.OldestTimestamp(x.backlog, next) > q.failingRecordTime { // Retention has deleted the failing record.

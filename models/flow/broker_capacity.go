@@ -105,7 +105,9 @@ func (p *precomputedScenario) peakLoadInBrokers(streams []recordstream.Stream, c
 		for i := range streams {
 			s, n := &streams[i], float64(len(brokers))
 			followers := float64(p.spec.Topics[s.TopicIndex].ReplicationFactor - 1)
-			share := brokerStreamShare{receivedAsLeader: 1 / n, receivedAsFollower: followers / n, sentToFollowersAndConsumers: (followers + readers[s.TopicIndex]) / n}
+			share := brokerStreamShare{
+				receivedAsLeader: 1 / n, receivedAsFollower: followers / n, sentToFollowersAndConsumers: (followers + readers[s.TopicIndex]) / n,
+			}
 			p.addUploadShare(&share, s.TopicIndex, 1/n)
 			for r, amount := range resourceDemand(s, &share, h) {
 				load[r] += float64(peaks[i] * amount * n)

@@ -80,7 +80,8 @@ func (sm *simulation) resolveBrokerFaults(diskFull []brokerFault, random *rng.St
 	sm.pendingRestarts = nil
 	faults := make([]int, 0, len(spec.Faults))
 	for i := range spec.Faults {
-		if f := &spec.Faults[i]; classify.IsBrokerFault(f.Kind) && f.Target.Kind != scenario.TargetGroupMember || classify.IsControllerFault(f) || classify.IsPartitionFault(f) {
+		if f := &spec.Faults[i]; classify.IsBrokerFault(f.Kind) && f.Target.Kind != scenario.TargetGroupMember ||
+			classify.IsControllerFault(f) || classify.IsPartitionFault(f) {
 			faults = append(faults, i)
 		}
 	}
@@ -206,7 +207,8 @@ func groupSimultaneousFaults(spec *scenario.Spec, faults []int) (groups [][]int)
 		f, group := &spec.Faults[i], []int{i}
 		for _, k := range faults[n+1:] {
 			other := &spec.Faults[k]
-			if other.At != f.At || f.Target.Kind != scenario.TargetBroker || classify.IsPartitionFault(f) || f.Kind == scenario.ReplaceBroker || f.Kind == scenario.RollingRestart {
+			if other.At != f.At || f.Target.Kind != scenario.TargetBroker || classify.IsPartitionFault(f) ||
+				f.Kind == scenario.ReplaceBroker || f.Kind == scenario.RollingRestart {
 				break
 			}
 			if other.Kind == f.Kind && other.Duration == f.Duration && other.Target.Kind == f.Target.Kind && other.Target.Cluster == f.Target.Cluster {

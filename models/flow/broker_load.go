@@ -342,7 +342,8 @@ func (sm *simulation) fillBrokerLoad(s *tally.Counts, intervals []steadyInterval
 				if loads := hostLoads[machines[b].firstBrokerOnHost]; loads != nil {
 					total = &loads[k]
 				}
-				if use := machines[b].addTraffic(&t, total, x.requestCores[clusterIndex], x.seconds); w.extraTrafficByBroker != nil && !w.usesSpareCapacity { // simulateOverload covers the regular traffic.
+				// simulateOverload covers the regular traffic.
+				if use := machines[b].addTraffic(&t, total, x.requestCores[clusterIndex], x.seconds); w.extraTrafficByBroker != nil && !w.usesSpareCapacity {
 					over.recordOverloads(x.at, &machines[b], &use)
 				}
 			}

@@ -151,7 +151,11 @@ func (sm *simulation) reassignmentJobs(clusterIndex int) (jobs []catchUpJob) {
 		j := catchUpJob{fault: &sm.spec.Faults[r.FaultIndex], dueAt: sim.Time(sm.spec.Faults[r.FaultIndex].At)}
 		for p, to := range r.ReplicasAfter {
 			if to != nil {
-				j.moves = append(j.moves, partitionMove{Reassignment: topology.Reassignment{Partition: int32(p), OldReplicas: renumbered(r.ReplicasBefore[p], idOffset), NewReplicas: renumbered(to, idOffset)}})
+				j.moves = append(j.moves, partitionMove{
+					Reassignment: topology.Reassignment{
+						Partition: int32(p), OldReplicas: renumbered(r.ReplicasBefore[p], idOffset), NewReplicas: renumbered(to, idOffset),
+					},
+				})
 			}
 		}
 		jobs = append(jobs, j)
@@ -188,7 +192,8 @@ func (cs *catchUpSimulator) run() {
 		}
 		// Record the average catch-up traffic when no job runs or the averaging period is over. The
 		// period grows with the age of the youngest job.
-		if !slices.ContainsFunc(cs.jobs, hasStarted) || cs.unreportedTrafficPeriod.To.Sub(cs.unreportedTrafficPeriod.From) > max(catchUpSampleInterval, cs.now.Sub(youngest)/4) {
+		if !slices.ContainsFunc(cs.jobs, hasStarted) ||
+			cs.unreportedTrafficPeriod.To.Sub(cs.unreportedTrafficPeriod.From) > max(catchUpSampleInterval, cs.now.Sub(youngest)/4) {
 			cs.recordCatchUpTraffic()
 		}
 	}

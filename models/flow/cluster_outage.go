@@ -30,7 +30,8 @@ func (sm *simulation) recordClusterOutage(x *incident, outcomes []impact.Outcome
 		if !x.allRefuseConnections(sm.cluster.BrokersOf(cluster), b.at) {
 			continue
 		}
-		if n := len(sm.clusterOutages); n > 0 && sm.clusterOutages[n-1].clusterIndex == cluster && sm.clusterOutages[n-1].To >= b.at { // Extend the previous outage if it overlaps, as when another topic has recorded it.
+		// Extend the previous outage if it overlaps, as when another topic has recorded it.
+		if n := len(sm.clusterOutages); n > 0 && sm.clusterOutages[n-1].clusterIndex == cluster && sm.clusterOutages[n-1].To >= b.at {
 			sm.clusterOutages[n-1].To = max(sm.clusterOutages[n-1].To, b.at.Add(longest))
 			continue
 		}

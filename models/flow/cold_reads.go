@@ -75,7 +75,8 @@ func (g *consumerGroup) competingDiskReads(reads [][]extraBrokerLoad, group int)
 	for k := range reads {
 		for _, s := range reads[k] {
 			overlaps := func(o extraBrokerLoad) bool { return o.From < s.To && s.From < o.To }
-			if slices.Contains(s.brokers, g.coldReads.broker) && !slices.ContainsFunc(reads[group], overlaps) && !slices.ContainsFunc(others, overlaps) && g.metrics.hadLagDuring(s.Span) {
+			if slices.Contains(s.brokers, g.coldReads.broker) && !slices.ContainsFunc(reads[group], overlaps) &&
+				!slices.ContainsFunc(others, overlaps) && g.metrics.hadLagDuring(s.Span) {
 				others = append(others, s)
 			}
 		}
@@ -138,7 +139,9 @@ func (cr *coldReadModel) readsFromDisk(g *consumerGroup, m *consumer) bool {
 // reports whether the reads fit into the disk capacity that writes leave free.
 func (cr *coldReadModel) recordDiskReads(x timespan.Span, read float64, fits bool) {
 	if !cr.isReadingFromDisk {
-		cr.diskReadLoads, cr.isReadingFromDisk = append(cr.diskReadLoads, extraBrokerLoad{Span: timespan.Span{From: x.From, To: x.From}, brokers: cr.load.brokers, usesSpareCapacity: true}), true
+		cr.diskReadLoads, cr.isReadingFromDisk = append(cr.diskReadLoads, extraBrokerLoad{
+			Span: timespan.Span{From: x.From, To: x.From}, brokers: cr.load.brokers, usesSpareCapacity: true,
+		}), true
 	}
 	s := &cr.diskReadLoads[len(cr.diskReadLoads)-1]
 	s.usesSpareCapacity = s.usesSpareCapacity && fits

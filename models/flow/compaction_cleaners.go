@@ -72,7 +72,8 @@ func (c *cleanerSetup) stepStart(k int) sim.Time {
 func (c *cleanerSetup) recordShare(topic, number int) (share float64) {
 	for _, i := range c.streamIndexesByTopic[topic] {
 		s := &c.streams[i]
-		share += cmp.Or(s.FractionAt(number, 0), s.FractionAt(number, sim.Time(c.spec.Duration))) * c.result.recordsByStream[i].Total() / max(backlog.Epsilon, c.recordsByTopic[topic].Total())
+		share += cmp.Or(s.FractionAt(number, 0),
+			s.FractionAt(number, sim.Time(c.spec.Duration))) * c.result.recordsByStream[i].Total() / max(backlog.Epsilon, c.recordsByTopic[topic].Total())
 	}
 	return share
 }

@@ -179,7 +179,9 @@ func (r *compactedReader) finish() {
 			r.removeSuperseded(&x.backlog[k], nil, anyTopic)
 		}
 		if x.recordsVisibleAt <= g.now {
-			r.removeSuperseded(&backlog.Range{Count: g.arrivedWhileBlocked(p, g.now), From: x.blockedSince, To: min(g.now, g.timeline.loadEnd), Partition: p}, nil, anyTopic)
+			r.removeSuperseded(&backlog.Range{
+				Count: g.arrivedWhileBlocked(p, g.now), From: x.blockedSince, To: min(g.now, g.timeline.loadEnd), Partition: p,
+			}, nil, anyTopic)
 		}
 	}
 	for k := range before {

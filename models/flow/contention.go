@@ -109,7 +109,8 @@ func (cs *catchUpSimulator) addContention(topic int, c *catchUpContention, step 
 		n := share * cs.regularLoad.ratesByStream[i] * step.To.Sub(step.From).Seconds()
 		c.recordsByStream[k], records = c.recordsByStream[k]+n, records+n
 	}
-	c.durationNanos, c.affectedRecords, c.weightedByteRate = c.durationNanos+float64(step.To-step.From), c.affectedRecords+records, c.weightedByteRate+records*traffic.bytesPerSecond
+	c.durationNanos, c.affectedRecords, c.weightedByteRate = c.durationNanos+float64(step.To-step.From),
+		c.affectedRecords+records, c.weightedByteRate+records*traffic.bytesPerSecond
 	c.weightedPeerCount, c.weightedFetcherCount = c.weightedPeerCount+records*float64(traffic.peerBrokerCount), c.weightedFetcherCount+records*float64(traffic.fetcherCount)
 	if c.weightedReplicaCount += records * float64(traffic.replicaCount); traffic.throttled {
 		c.throttledRecords += records

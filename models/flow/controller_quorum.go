@@ -77,7 +77,9 @@ func (sm *simulation) stopController(f *scenario.Fault, voter int) bool {
 	}) {
 		return false
 	}
-	sm.controllerOutages = append(sm.controllerOutages, quorum.Outage{Span: timespan.Span{From: at, To: at.Add(f.Duration)}, ClusterIndex: f.Target.Cluster, Voter: voter, Kind: quorum.VoterFaultKind(f.Kind)})
+	sm.controllerOutages = append(sm.controllerOutages, quorum.Outage{
+		Span: timespan.Span{From: at, To: at.Add(f.Duration)}, ClusterIndex: f.Target.Cluster, Voter: voter, Kind: quorum.VoterFaultKind(f.Kind),
+	})
 	return true
 }
 
@@ -89,7 +91,10 @@ func (sm *simulation) voterOutages(clusterIndex int, all []brokerFault) []quorum
 		// A fault has no brokers left once an operator has replaced them.
 		if b := &all[i]; b.partition == nil && len(b.brokers) > 0 && sm.cluster.ClusterOf(b.brokers[0]) == clusterIndex {
 			for _, id := range colocatedControllers(&sm.cluster, sm.spec, b) {
-				outages = append(outages, quorum.Outage{Span: timespan.Span{From: b.at, To: b.restartAt()}, ClusterIndex: clusterIndex, Voter: id - firstControllerID, Kind: quorum.VoterFaultKind(b.kind)})
+				outages = append(outages, quorum.Outage{
+					Span: timespan.Span{From: b.at, To: b.restartAt()}, ClusterIndex: clusterIndex,
+					Voter: id - firstControllerID, Kind: quorum.VoterFaultKind(b.kind),
+				})
 			}
 		}
 	}

@@ -146,7 +146,9 @@ func (sm *simulation) newDegradedPeriod(clusterIndex int, span timespan.Span, fa
 			}
 		}
 		if len(x.request.Writers) > writers {
-			x.request.Topics = append(x.request.Topics, impact.DegradedTopic{TopicIndex: t, Config: sm.specAt(span.From).Topics[t].Config, Replicas: sm.localPlacementOf(t)})
+			x.request.Topics = append(x.request.Topics, impact.DegradedTopic{
+				TopicIndex: t, Config: sm.specAt(span.From).Topics[t].Config, Replicas: sm.localPlacementOf(t),
+			})
 		}
 	}
 	for i := range active {
@@ -199,7 +201,8 @@ func (sm *simulation) requestsAtPeakAndMean(x *degradedPeriod) (peak, mean impac
 	peakSum, meanSum := 0.0, 0.0
 	for w, i := range x.streamIndexesByWriter {
 		s := &sm.streams[i]
-		highest, peakRate, meanRate := s.PeakRate(0, s.RateCurve().End()), s.PeakRate(load.From, load.To), s.RecordsBetween(load.From, load.To)/load.To.Sub(load.From).Seconds()
+		highest, peakRate, meanRate := s.PeakRate(0, s.RateCurve().End()), s.PeakRate(load.From, load.To),
+			s.RecordsBetween(load.From, load.To)/load.To.Sub(load.From).Seconds()
 		peak.Writers[w].Rate.Peak = unit.Rate(x.streamSharesByWriter[w] * roundRateUp(peakRate, highest))
 		mean.Writers[w].Rate.Peak = unit.Rate(x.streamSharesByWriter[w] * roundRateUp(meanRate, highest))
 		peakSum, meanSum = peakSum+peakRate, meanSum+meanRate
@@ -225,14 +228,20 @@ func (sm *simulation) applyDegradedWrites(x *degradedPeriod) {
 		offset := offsetByStream[i]
 		for _, l := range x.atPeakLoad.Writers[w].Limits {
 			fraction := l.RecordFraction * x.streamSharesByWriter[w]
-			limit := sendqueue.Limit{Span: x.Span, StreamIndex: i, RecordFraction: fraction, MaxRecordsPerSecond: l.RecordsPerSecond, FractionOffset: offset, SlowsFetches: slowsFetches}
+			limit := sendqueue.Limit{
+				Span: x.Span, StreamIndex: i, RecordFraction: fraction, MaxRecordsPerSecond: l.RecordsPerSecond,
+				FractionOffset: offset, SlowsFetches: slowsFetches,
+			}
 			limit.HasSampledAckGap = l.RecordsPerSecond > 0 // Without any acknowledgement, the gap outlasts the sample.
 			if x.saturation != nil && x.saturation.IsComplete {
 				limit.HasSampledAckGap, limit.HasSampledStalls = true, true
 			}
 			sm.writeLimits = append(sm.writeLimits, limit)
-			limit.Span, limit.MaxRecordsPerSecond, limit.SlowsFetches = timespan.Span{From: x.To, To: x.To.Add(recoveryLimitDuration)}, l.RecoveryRecordsPerSecond, false
-			if limit.MaxRecordsPerSecond > fraction*sm.streams[i].PeakRate(limit.From, limit.To) { // A lower rate is noise, or an overload that simulateOverload covers.
+			limit.Span, limit.MaxRecordsPerSecond, limit.SlowsFetches = timespan.Span{
+				From: x.To, To: x.To.Add(recoveryLimitDuration),
+			}, l.RecoveryRecordsPerSecond, false
+			// A lower rate is noise, or an overload that simulateOverload covers.
+			if limit.MaxRecordsPerSecond > fraction*sm.streams[i].PeakRate(limit.From, limit.To) {
 				sm.writeLimits = append(sm.writeLimits, limit)
 			}
 			offset += fraction

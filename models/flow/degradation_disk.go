@@ -75,7 +75,9 @@ func (sm *simulation) throttledDiskPeriods(clusterIndex int, faults []degradingF
 // simulateSlowDisk feeds a broker's load to the batch model's disk, and returns when the page cache
 // cannot take all of it. sharers are the brokers that write to the disk. unthrottled holds the
 // periods in which other faults may reduce that load.
-func (sm *simulation) simulateSlowDisk(broker kafka.BrokerID, sharers []kafka.BrokerID, faults []degradingFault, span timespan.Span, unthrottled []degradedPeriod) (periods []throttledDiskPeriod) {
+func (sm *simulation) simulateSlowDisk(
+	broker kafka.BrokerID, sharers []kafka.BrokerID, faults []degradingFault, span timespan.Span, unthrottled []degradedPeriod,
+) (periods []throttledDiskPeriod) {
 	machine := *sm.cluster.Broker(broker).Hardware
 	machine.PageCache *= unit.Bytes(len(sharers))
 	disk, full := host.NewDisk(&machine, 1, 0), host.ThrottledDirtyBytes(&machine)

@@ -186,7 +186,9 @@ func (sm *simulation) faultForSampler(x *degradingFault, at sim.Time) (f scenari
 		}
 		for _, b := range n.brokers {
 			if !isDown(sm.brokerFaults, b, at) {
-				f.Between[side] = append(f.Between[side], scenario.Target{Kind: scenario.TargetBroker, Node: int(b) - sm.cluster.BrokerIDOffset(sm.cluster.ClusterOf(b))})
+				f.Between[side] = append(f.Between[side], scenario.Target{
+					Kind: scenario.TargetBroker, Node: int(b) - sm.cluster.BrokerIDOffset(sm.cluster.ClusterOf(b)),
+				})
 			}
 		}
 		if len(f.Between[side]) == 0 && !n.isEmpty() {

@@ -1,15 +1,39 @@
 // Package flow implements the flow model, which simulates rates instead of individual records and
 // therefore covers hours or days very quickly. It tracks volumes (backlogs, buffers, bytes,
-// members) and obtains the timing of incidents from the batch model through models/impact, so that
-// Kafka's rules are implemented only once.
+// members) and obtains the timing of incidents from the batch model through models/impact.
+// ARCHITECTURE.md lists which of Kafka's mechanisms the two models share, and which exist in both.
 //
-// A simulation is one replication. There is no global clock: each stage covers the whole run and
-// passes its results to the next stage.
+// # Packages
+//
+// These parts own their state and cannot access a simulation. Their package comments say what they read
+// and change.
+//
+//   - timespan: intervals of simulated time.
+//   - classify: tests of a scenario for kinds of faults and clients.
+//   - recordstream: the records that one producer writes to one topic, by time and partition.
+//   - topology: the replicas and the leader of each partition, and the changes of topics.
+//   - quorum: the active controller.
+//   - quota: the rate that quotas allow each client.
+//   - sendqueue: the records that queue in a producer under write limits and quotas.
+//   - backlog: the records that wait for a consumer.
+//   - rebalance: the members of a group and their coordinator, run by Kafka's state machines.
+//   - retry: the attempts to process a failing record.
+//   - limitations: the metrics that are approximate or not computed. limitations.go supplies its input.
+//
+// # State
+//
+// The files of this package share three types. A precomputedScenario (model.go) is built once per scenario,
+// and a run changes only its own copy. A consumerGroup (group.go) holds the state of one group. A simulation
+// (simulation.go) holds everything else of one replication, and any of its methods can change that state.
+//
+// # Stages
+//
+// There is no global clock: each stage covers the whole run and passes its results to the next stage.
 //
 // Stage 1 simulates broker faults. broker_fault.go resolves their targets, and incident.go combines
 // faults that affect the same replica set. simulation.go samples the impact of each incident on
 // each class of partitions. leadership.go tracks which broker leads a partition until the preferred
-// leader is restored. controller_quorum.go tracks the active controller, and network_partition.go
+// leader is restored. controller_quorum.go resolves controller faults, and network_partition.go
 // resolves the sides of network partitions. incident_partition.go adds both to the incidents, and
 // partition_clients.go handles the clients that are cut off. permanent_outage.go blocks the
 // partitions whose high watermark never advances again. deposed_leader.go moves consumers away from an
@@ -38,7 +62,6 @@
 //   - drawn_arrivals.go: random arrivals, for records that are rare, take long or have no key.
 //   - random_queue.go: the lag that random arrivals cause while a group keeps up on average.
 //   - group_rolling_restart.go: deployments.
-//   - Package rebalance: the members and their coordinator, run by Kafka's state machines.
 //   - cluster_outage.go: the behavior of members while all brokers are down.
 //   - autoscaler.go: the inputs and decisions of a group's autoscaler.
 //   - nodes.go: members that wait for a node. Groups that share nodes are simulated together.
@@ -69,7 +92,7 @@
 // catchup.go simulates all replicas that catch up, partition by partition: those of reassignments,
 // and those of brokers that return (catchup_restart.go) after log recovery (recovery.go).
 // bandwidth.go divides the capacity of machines, fetchers and throttles among these replicas, and
-// contention.go adds the resulting client latency. reassignment.go updates the replica placement,
+// contention.go adds the resulting client latency. reassignment.go counts the resulting leader changes,
 // and disks.go computes log sizes and detects full disks. operator.go runs a cluster's operator inside
 // that simulation, on the state that operator_state.go derives from it.
 //
@@ -78,21 +101,20 @@
 //
 // Broker traffic beyond the regular load is an extraBrokerLoad. bandwidth.go creates it for replicas that
 // catch up, and cold_reads.go for consumers that have fallen out of the page cache. burst_credit.go
-// tracks a machine's burst credits. quota.go converts quotas to records per second;
-// quota_producer.go applies that limit to producers before any replication begins, and
-// quota_consumer.go applies it to groups step by step.
+// tracks a machine's burst credits. quota.go applies quotas to producers before any replication begins,
+// and quota_consumer.go applies them to groups step by step.
 //
-// A Limit caps the rate at which brokers accept a stream. producer_backlog.go simulates the
-// records that queue in producers under write limits and quotas, and group_rate_limit.go slows down
+// A sendqueue.Limit caps the rate at which brokers accept a stream. write_limit.go runs the send queues
+// of the producers under these limits, and group_rate_limit.go slows down
 // the groups that forward or read a limited stream. overload.go derives write limits from the
 // capacity of the brokers (broker_capacity.go), which overload_shares.go divides among producers.
 //
 // producer_crash.go removes the records of crashed producers from their rates. topic_history.go
-// tracks each topic's settings (config_change.go) and partitions (add_partitions.go,
+// looks up each topic's settings (config_change.go) and partitions (add_partitions.go,
 // group_add_partitions.go) over time. group_switch.go moves a group to the offsets of a mirror.
 //
 // cross_zone.go places clients in racks and adds up the traffic between racks. read_replica.go stalls
-// the consumers that fetch from a failed or lagging follower. slow_connections.go treats a cluster whose
+// the consumers that fetch from a failed or lagging follower. busy_connections.go treats a cluster whose
 // socket buffers limit its throughput as degraded.
 //
 // link.go adds the latency and the throughput limits of links between regions, and

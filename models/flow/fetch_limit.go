@@ -83,7 +83,8 @@ func (g *consumerGroup) limitedFetchesByMember(l *fetchLimit) []limitedFetches {
 // before end. g.arrivalsByStream must hold the peak rates up to that time.
 func (g *consumerGroup) exceedsFetchLimitBefore(end sim.Time) bool {
 	return slices.ContainsFunc(g.fetchLimits, func(l fetchLimit) bool {
-		return l.From < end && g.now < l.To && slices.ContainsFunc(g.limitedFetchesByMember(&l), func(f limitedFetches) bool { return f.arrivals > f.maxRecordsPerSecond })
+		return l.From < end && g.now < l.To &&
+			slices.ContainsFunc(g.limitedFetchesByMember(&l), func(f limitedFetches) bool { return f.arrivals > f.maxRecordsPerSecond })
 	})
 }
 

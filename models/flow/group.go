@@ -160,7 +160,9 @@ func newConsumerGroup(spec *scenario.Spec, group int, streams []recordstream.Str
 		}
 		for i := range streams {
 			if streams[i].TopicIndex == t {
-				g.streams = append(g.streams, consumedStream{Stream: &streams[i], groupTopicIndex: k, abortedFraction: abortedFractionSkippedBy(&streams[i], spec, config)})
+				g.streams = append(g.streams, consumedStream{
+					Stream: &streams[i], groupTopicIndex: k, abortedFraction: abortedFractionSkippedBy(&streams[i], spec, config),
+				})
 			}
 		}
 		topics = append(topics, groups.PartitionCount(spec.Topics[t].Partitions))

@@ -161,7 +161,8 @@ func (gm *groupMetrics) recordStep(g *consumerGroup, next sim.Time, laggingArriv
 	d := next.Sub(g.now)
 	gm.lagFreeLoadHistogram.add(all/d.Seconds(), 0, usual)
 	part := min(1, usual/max(all, backlog.Epsilon))
-	backlog.AddUniformDistribution(&gm.backlogSizesByLagFreeFraction[int(part*float64(len(gm.backlogSizesByLagFreeFraction)-1)+0.5)], time.Duration(before.lagRecords+0.5), time.Duration(lag+0.5), float64(d))
+	backlog.AddUniformDistribution(&gm.backlogSizesByLagFreeFraction[int(part*
+		float64(len(gm.backlogSizesByLagFreeFraction)-1)+0.5)], time.Duration(before.lagRecords+0.5), time.Duration(lag+0.5), float64(d))
 	backlog.AddUniformDistribution(&gm.lagTime, before.oldestRecordAge, age, float64(d))
 }
 

@@ -39,8 +39,10 @@ func (sm *simulation) applyGroupRateLimits(group int, g *consumerGroup) {
 	if len(sm.readLimits)+len(sm.writeLimits) == 0 {
 		return
 	}
-	g.quota.readLimits = sm.combineStreamLimits(sm.readLimits, recordstream.Indexes(sm.precomputedScenario.streams, func(s *recordstream.Stream) bool { return slices.Contains(g.spec.Topics, s.TopicIndex) }))
-	g.quota.forwardingLimits = sm.combineStreamLimits(sm.writeLimits, recordstream.Indexes(sm.precomputedScenario.streams, func(s *recordstream.Stream) bool { return s.ForwardingGroupIndex == group }))
+	g.quota.readLimits = sm.combineStreamLimits(sm.readLimits,
+		recordstream.Indexes(sm.precomputedScenario.streams, func(s *recordstream.Stream) bool { return slices.Contains(g.spec.Topics, s.TopicIndex) }))
+	g.quota.forwardingLimits = sm.combineStreamLimits(sm.writeLimits,
+		recordstream.Indexes(sm.precomputedScenario.streams, func(s *recordstream.Stream) bool { return s.ForwardingGroupIndex == group }))
 }
 
 // combineStreamLimits returns the limits on the total rate of the given record streams.

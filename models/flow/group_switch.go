@@ -203,7 +203,9 @@ func (g *consumerGroup) rewind(p int32, offset float64) {
 	timeOf := func(offset float64) sim.Time {
 		return firstTimeAbove(0, g.now, offset, func(at sim.Time) float64 { return g.logEndOffset(int(p), at) })
 	}
-	x.backlog = slices.Insert(x.backlog, 0, backlog.Range{Count: position - offset, From: timeOf(offset), To: timeOf(max(offset, position-1)), Partition: p, Redelivered: true})
+	x.backlog = slices.Insert(x.backlog, 0, backlog.Range{
+		Count: position - offset, From: timeOf(offset), To: timeOf(max(offset, position-1)), Partition: p, Redelivered: true,
+	})
 }
 
 // resetsToLatest reports whether a group's consumers skip to the end of a partition for which they

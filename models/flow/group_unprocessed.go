@@ -51,7 +51,9 @@ func (g *consumerGroup) countRemainingBacklog() {
 		x := &g.partitions[p]
 		g.countPendingRanges(x.backlog, nil)
 		g.attributeRecordsToStreams(&backlog.Range{Count: x.neverVisibleRecords, To: g.now, Partition: p}, nil, anyTopic, countAsPending)
-		g.attributeRecordsToStreams(&backlog.Range{Count: g.arrivedWhileBlocked(p, g.now), From: x.blockedSince, To: g.now, Partition: p}, nil, anyTopic, countAsPending)
+		g.attributeRecordsToStreams(&backlog.Range{
+			Count: g.arrivedWhileBlocked(p, g.now), From: x.blockedSince, To: g.now, Partition: p,
+		}, nil, anyTopic, countAsPending)
 	}
 }
 

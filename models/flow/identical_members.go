@@ -67,7 +67,8 @@ func (g *consumerGroup) distinctLaggingMembers() []int32 {
 func (g *consumerGroup) areIdentical(a, b int32) bool {
 	x, y := &g.members[a], &g.members[b]
 	same := func(v, w float64) bool { return math.Abs(v-w) <= backlog.Epsilon*max(v, backlog.Epsilon) }
-	if !same(x.brokerBacklog.Count(), y.brokerBacklog.Count()) || !same(x.fetchBuffer.Count(), y.fetchBuffer.Count()) || !same(x.pollRecordCount, y.pollRecordCount) || x.pollRecordCount > 0 && x.pollEnd != y.pollEnd {
+	if !same(x.brokerBacklog.Count(), y.brokerBacklog.Count()) ||
+		!same(x.fetchBuffer.Count(), y.fetchBuffer.Count()) || !same(x.pollRecordCount, y.pollRecordCount) || x.pollRecordCount > 0 && x.pollEnd != y.pollEnd {
 		return false
 	}
 	c, d := &g.membership.Members[a], &g.membership.Members[b]

@@ -44,7 +44,9 @@ func (sm *simulation) electLeader(p int32, b *brokerFault, states []brokerState,
 		}
 		until = restoredAt[first]
 	}
-	sm.cluster.AddInterimLeader(&topology.InterimLeaderPeriod{Span: timespan.Span{From: b.at, To: until}, Partition: p, Leader: replicas[next], EndsWithPreferredElection: next > 0})
+	sm.cluster.AddInterimLeader(&topology.InterimLeaderPeriod{
+		Span: timespan.Span{From: b.at, To: until}, Partition: p, Leader: replicas[next], EndsWithPreferredElection: next > 0,
+	})
 }
 
 // preferredElectionTime returns when a failed broker regains leadership of its partitions. This

@@ -27,9 +27,10 @@ func (p *precomputedScenario) limitationFacts() *limitations.Facts {
 		}),
 		HasCleanedTopic:                   p.keysByTopic != nil,
 		HasOversizedRecordsThatFailOthers: p.hasOversizedRecordsThatFailOthers(),
-		LosesProducers: zones.StopsAnyProducer(p.spec) || slices.ContainsFunc(p.spec.Faults, func(f scenario.Fault) bool {
-			return crashedProducerOf(p.spec, &f) != noIndex
-		}),
+		LosesProducers: zones.StopsAnyProducer(p.spec) ||
+			slices.ContainsFunc(p.spec.Faults, func(f scenario.Fault) bool {
+				return crashedProducerOf(p.spec, &f) != noIndex
+			}),
 		HasCoarseRetries:                p.hasGroup(p.hasCoarseRetries),
 		HasPooledForwarding:             p.pooledForwardingDepth() > 0,
 		ScalesServicesDown:              p.serviceModel != nil && p.serviceModel.IsScaledDown(),
@@ -113,7 +114,9 @@ func (sm *simulation) overloads() (all []result.Overload) {
 		c := sm.cluster.ClusterOf(kafka.BrokerID(b + 1))
 		for r, name := range names {
 			if isOverloaded[r] {
-				all = append(all, result.Overload{Cluster: c, Broker: b - sm.cluster.BrokerIDOffset(c), Resource: name})
+				all = append(all, result.Overload{
+					Cluster: c, Broker: b - sm.cluster.BrokerIDOffset(c), Resource: name,
+				})
 			}
 		}
 	}

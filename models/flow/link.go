@@ -90,7 +90,8 @@ func (sm *simulation) linkLimitsOf(group int, g *consumerGroup) groupRateLimits 
 	for k := range g.streams {
 		s := &g.streams[k]
 		n := s.recordsBetween(0, s.RateCurve().End()) + backlog.Epsilon
-		records, readBytes, rawBytes = records+n, readBytes+float64(n*float64(s.MeanRecordBytes)), rawBytes+float64(n*float64(sm.spec.Producers[s.ProducerIndex].RecordSize.Mean))
+		records, readBytes, rawBytes = records+n, readBytes+float64(n*float64(s.MeanRecordBytes)),
+			rawBytes+float64(n*float64(sm.spec.Producers[s.ProducerIndex].RecordSize.Mean))
 	}
 	members, rate := spec.ActiveMembers(spec.MaxMembers(), sm.groupPartitionCount(group)), math.Inf(1)
 	if sm.spec.RoundTripTime(spec.Location, spec.Cluster) > 0 {
@@ -106,7 +107,9 @@ func (sm *simulation) linkLimitsOf(group int, g *consumerGroup) groupRateLimits 
 	var limits groupRateLimits
 	from := sim.Time(0)
 	for _, x := range g.periodsWithoutFetches {
-		limits, from = append(limits, groupRateLimit{timespan.Span{From: from, To: x.From}, max(minGroupRate, rate)}, groupRateLimit{x, cutOffRate(spec)}), x.To
+		limits, from = append(limits, groupRateLimit{
+			timespan.Span{From: from, To: x.From}, max(minGroupRate, rate),
+		}, groupRateLimit{x, cutOffRate(spec)}), x.To
 		for _, at := range []sim.Time{x.From, x.To} {
 			if at < sim.Time(sm.spec.Duration) {
 				g.scheduleAction(at, func() {}) // End a step here, because the lowest limit applies to a whole step.

@@ -56,7 +56,8 @@ func (x *incident) replicaFaultsOf(c *topology.Topology, partition int32) []guar
 			continue
 		}
 		all = append(all, guarantee.ReplicaFault{
-			Kind: b.kind, StartAt: b.at.Sub(0), RestartAt: b.restartAt().Sub(0), InSyncAt: b.inSyncAt().Add(minRejoinTime).Sub(0), StoppedReplicaCount: len(c.Replicas(partition)) - len(left),
+			Kind: b.kind, StartAt: b.at.Sub(0), RestartAt: b.restartAt().Sub(0),
+			InSyncAt: b.inSyncAt().Add(minRejoinTime).Sub(0), StoppedReplicaCount: len(c.Replicas(partition)) - len(left),
 			MayAffectLeader: i > 0 || stops(c.LeaderAt(partition, b.at)), DestroysData: b.kind.Traits().DestroysData,
 		})
 	}

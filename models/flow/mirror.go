@@ -32,7 +32,9 @@ func (sm *simulation) blockGroupOnFullProducerBuffers(group int) {
 	for _, stalls := range w.overlappingStalls() {
 		for _, full := range w.fullBuffers(stalls, loadEnds) {
 			for p := range sm.groupPartitionCount(group) {
-				sm.readOutagesByGroup[group] = append(sm.readOutagesByGroup[group], readOutage{from: full.From, partition: int32(p), memberResumeTimes: []consumerResumeTime{{at: full.To}}})
+				sm.readOutagesByGroup[group] = append(sm.readOutagesByGroup[group], readOutage{
+					from: full.From, partition: int32(p), memberResumeTimes: []consumerResumeTime{{at: full.To}},
+				})
 			}
 		}
 	}
@@ -102,7 +104,8 @@ func (sm *simulation) failTasksOnOversizedRecords(group int) {
 // topic rejects as too large.
 func (sm *simulation) oversizedRecordFraction(w *scenario.Producer, s *recordstream.Stream) float64 {
 	_, fraction := oversizedFractions(w, sm.spec.Producers[s.ProducerIndex].RecordSize, &sm.spec.Topics[s.TopicIndex])
-	if upstream := sm.streams[s.SourceStreamIndex].OversizedFractionAt(sim.Time(sm.spec.Duration)); fraction > upstream { // Leave out the records that never reach the source topic.
+	// Leave out the records that never reach the source topic.
+	if upstream := sm.streams[s.SourceStreamIndex].OversizedFractionAt(sim.Time(sm.spec.Duration)); fraction > upstream {
 		return (fraction - upstream) / (1 - upstream)
 	}
 	return 0

@@ -72,7 +72,9 @@ func (sm *simulation) appendNetworkPartition(all []brokerFault, f *scenario.Faul
 
 // faultOf returns the partition as a fault of the given brokers.
 func (p *networkPartition) faultOf(brokers []kafka.BrokerID) brokerFault {
-	return brokerFault{at: p.From, kind: scenario.NetworkPartition, downtime: p.scenarioFault.Duration, brokers: brokers, scenarioFault: p.scenarioFault, partition: p}
+	return brokerFault{
+		at: p.From, kind: scenario.NetworkPartition, downtime: p.scenarioFault.Duration, brokers: brokers, scenarioFault: p.scenarioFault, partition: p,
+	}
 }
 
 // resolvePartition returns the sides of a fault's nodes in one cluster, or the reason why a target

@@ -220,7 +220,8 @@ func (cs *catchUpSimulator) checkTargetsOfDueFaults() {
 func (cs *catchUpSimulator) checkTargets(b *brokerFault) {
 	for _, broker := range b.brokers {
 		i := slices.IndexFunc(cs.faults, func(x *brokerFault) bool {
-			return (x.at < b.at || x.at == b.at && x.isOperatorStop) && b.at < x.restartAt() && classify.IsBrokerFault(x.kind) && slices.Contains(x.brokers, broker)
+			return (x.at < b.at || x.at == b.at && x.isOperatorStop) && b.at < x.restartAt() &&
+				classify.IsBrokerFault(x.kind) && slices.Contains(x.brokers, broker)
 		})
 		switch {
 		case i < 0:
@@ -249,7 +250,8 @@ func (sm *simulation) assumeReplacement(b brokerFault) brokerFault {
 	if len(b.brokers) == 0 {
 		return b
 	}
-	if c := &sm.spec.Clusters[sm.cluster.ClusterOf(b.brokers[0])]; c.HasAutomaticBrokerReplacement() && classify.IsBrokerFault(b.kind) && b.downtime > c.Operator.ReplaceAfter {
+	if c := &sm.spec.Clusters[sm.cluster.ClusterOf(b.brokers[0])]; c.HasAutomaticBrokerReplacement() &&
+		classify.IsBrokerFault(b.kind) && b.downtime > c.Operator.ReplaceAfter {
 		b.plannedDowntime, b.downtime = b.downtime, c.Operator.ReplaceAfter
 	}
 	return b

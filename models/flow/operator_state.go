@@ -43,7 +43,8 @@ func (cs *catchUpSimulator) observeBrokers(s *operator.ClusterState) (isFenced [
 		if !cs.isInCluster(b) {
 			continue
 		}
-		fencedAt, exitedAt, servingAt := min(b.at.Add(cs.operator.config.Config.SessionTimeout), fetchResumeTime(&cs.cluster, b)), b.at, servingAt(&cs.cluster, b)
+		fencedAt, exitedAt, servingAt :=
+			min(b.at.Add(cs.operator.config.Config.SessionTimeout), fetchResumeTime(&cs.cluster, b)), b.at, servingAt(&cs.cluster, b)
 		if b.kind == scenario.BrokerStop {
 			fencedAt, exitedAt = b.at, b.at.Add(shutdownTime(&cs.cluster, b.brokers[0]))
 		}

@@ -202,7 +202,10 @@ func (l *leaderLane) maxRate() float64 {
 func (o *overloadSimulator) appendWriteLimits(limits []sendqueue.Limit, i int, x timespan.Span) []sendqueue.Limit {
 	w := &o.writers[i]
 	for _, l := range w.lanes {
-		limit := sendqueue.Limit{Span: x, StreamIndex: i, FractionOffset: l.start, RecordFraction: l.width, MaxRecordsPerSecond: math.Inf(1), SlowsFetches: l.outboundLink.isSaturated()}
+		limit := sendqueue.Limit{
+			Span: x, StreamIndex: i, FractionOffset: l.start, RecordFraction: l.width,
+			MaxRecordsPerSecond: math.Inf(1), SlowsFetches: l.outboundLink.isSaturated(),
+		}
 		if w.isLimited || w.heldRecords > 0 {
 			limit.MaxRecordsPerSecond = l.maxRate()
 		} else if limit.BrokerDelay = min(o.longestDelay, l.roundDuration()); limit.BrokerDelay == 0 {

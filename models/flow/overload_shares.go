@@ -69,7 +69,10 @@ func (o *overloadSimulator) buildLeaderLanes(at sim.Time) {
 // partitions cause on each broker.
 func (o *overloadSimulator) addLeaderLane(w *overloadWriter, s *recordstream.Stream, leader int, shares [][]brokerStreamShare) {
 	rs, width := &o.resources, shares[leader][0].receivedAsLeader
-	l := &leaderLane{writer: w, start: w.ledFraction, width: width, outboundLink: &rs.all[rs.indexes[leader][host.NetworkOut]], recordsPerRound: w.instances * recordsPerFullRequest(s, width)}
+	l := &leaderLane{
+		writer: w, start: w.ledFraction, width: width, outboundLink: &rs.all[rs.indexes[leader][host.NetworkOut]],
+		recordsPerRound: w.instances * recordsPerFullRequest(s, width),
+	}
 	for b := range shares {
 		if len(shares[b]) == 0 {
 			continue

@@ -349,7 +349,8 @@ func (g *consumerGroup) arrivedWhileBlocked(p int32, now sim.Time) float64 {
 	if now <= x.blockedSince { // Nothing has arrived, because the records sent so far expire in their producers.
 		return 0
 	}
-	if x.blockedSince != g.blockedArrivalsPeriod.From || now != g.blockedArrivalsPeriod.To { // Cache the arrivals, because many partitions are blocked for the same period.
+	// Cache the arrivals, because many partitions are blocked for the same period.
+	if x.blockedSince != g.blockedArrivalsPeriod.From || now != g.blockedArrivalsPeriod.To {
 		g.blockedArrivalsPeriod = timespan.Span{From: x.blockedSince, To: now}
 		for k := range g.streams {
 			g.blockedArrivalsByStream[k] = g.streams[k].recordsBetween(x.blockedSince, now)

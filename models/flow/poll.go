@@ -100,7 +100,8 @@ func (g *consumerGroup) pollsToCombine(member int32, left time.Duration) float64
 // hasUniformBacklog reports whether the member's backlog is spread over all of its partitions, with
 // no separate backlog for any one partition.
 func (m *consumer) hasUniformBacklog() bool {
-	return backlog.CoversAllPartitions(m.currentPollRecords) && backlog.CoversAllPartitions(m.fetchBuffer.Ranges()) && backlog.CoversAllPartitions(m.brokerBacklog.Ranges())
+	return backlog.CoversAllPartitions(m.currentPollRecords) && backlog.CoversAllPartitions(m.fetchBuffer.Ranges()) &&
+		backlog.CoversAllPartitions(m.brokerBacklog.Ranges())
 }
 
 // queuedRecords returns the number of records that wait for the member, excluding its current poll.
@@ -217,7 +218,8 @@ func (g *consumerGroup) refillBuffer(m *consumer, at sim.Time, records float64) 
 	if g.compacted != nil {
 		read = func(l backlog.Range, count float64) (first, rest backlog.Range) { return g.compacted.read(l, m, count) }
 	}
-	m.brokerBacklog.FetchInto(max(1, float64(g.spec.Config.PartitionFetchMax)/g.meanRecordBytes, records/partitions), partitions, &m.fetchBuffer, g.includeInFetch, read)
+	m.brokerBacklog.FetchInto(max(1, float64(g.spec.Config.PartitionFetchMax)/g.meanRecordBytes, records/partitions),
+		partitions, &m.fetchBuffer, g.includeInFetch, read)
 	for _, l := range m.fetchBuffer.Ranges() {
 		if l.Partition == backlog.AllPartitions {
 			continue

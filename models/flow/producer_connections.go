@@ -89,7 +89,9 @@ func (sm *simulation) applyMaxThroughput(p *scenario.Producer) {
 	for i := range sm.streams {
 		if s := &sm.streams[i]; s.ForwardingGroupIndex == noIndex && &sm.spec.Producers[s.ProducerIndex] == p {
 			limit := s.FractionOfProducerRate * maxProducerThroughput(sm.spec, p) / float64(s.MeanRecordBytes)
-			sm.writeLimits = append(sm.writeLimits, sendqueue.Limit{Span: timespan.Span{From: 0, To: last + 1}, StreamIndex: i, RecordFraction: 1, MaxRecordsPerSecond: limit})
+			sm.writeLimits = append(sm.writeLimits, sendqueue.Limit{
+				Span: timespan.Span{From: 0, To: last + 1}, StreamIndex: i, RecordFraction: 1, MaxRecordsPerSecond: limit,
+			})
 		}
 	}
 }

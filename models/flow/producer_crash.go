@@ -79,7 +79,9 @@ func (sm *simulation) resolveProducerCrashes() {
 func (sm *simulation) crashTargetedProducers(i int, restartTimes [][]sim.Time) {
 	f := &sm.spec.Faults[i]
 	producer := crashedProducerOf(sm.spec, f)
-	c, running := producerCrash{Span: timespan.Span{From: sim.Time(f.At), To: sim.Time(f.At).Add(f.Duration)}, stopsService: f.Kind == scenario.ServiceCrash}, 0
+	c, running := producerCrash{
+		Span: timespan.Span{From: sim.Time(f.At), To: sim.Time(f.At).Add(f.Duration)}, stopsService: f.Kind == scenario.ServiceCrash,
+	}, 0
 	for n, restartAt := range restartTimes[producer] {
 		if restartAt > c.From {
 			continue
@@ -282,7 +284,9 @@ func chanceOfWriting(s *recordstream.Stream, spec *scenario.Producer, partition 
 func (sm *simulation) holdBackCommittedReads(topic, partition int, held timespan.Span) {
 	for g, index := range sm.groupsConsuming(topic, partition) {
 		if held.From < held.To && sm.spec.Groups[g].Config.ReadCommitted {
-			sm.readOutagesByGroup[g] = append(sm.readOutagesByGroup[g], readOutage{from: held.From, partition: index, memberResumeTimes: []consumerResumeTime{{at: held.To}}})
+			sm.readOutagesByGroup[g] = append(sm.readOutagesByGroup[g], readOutage{
+				from: held.From, partition: index, memberResumeTimes: []consumerResumeTime{{at: held.To}},
+			})
 		}
 	}
 }
@@ -389,12 +393,14 @@ func (sm *simulation) omitCrashedRecordsFromOutages(group int, g *consumerGroup)
 		streams, lost := sm.streamIndexesByTopic[g.spec.Topics[p.topicIndex]], 0.0
 		for _, i := range streams {
 			s := &sm.streams[i]
-			if s.ForwardingGroupIndex != noIndex || x.waitsForFollower && s.Config.Acks != scenario.AcksAll { // Without acks=all, the records are already in the log.
+			// Without acks=all, the records are already in the log.
+			if s.ForwardingGroupIndex != noIndex || x.waitsForFollower && s.Config.Acks != scenario.AcksAll {
 				continue
 			}
 			records := sm.recordsCrashedDuring(s, timespan.Span{From: start, To: x.recordsVisibleAt})
 			if lost += records; x.waitsForFollower {
-				x.appendedRecords += min(float64(appendedRequestsPerConnection*sm.spec.Producers[s.ProducerIndex].Instances), records*s.RecordFractionOfPartition(p.partitionNumber))
+				x.appendedRecords += min(float64(appendedRequestsPerConnection*
+					sm.spec.Producers[s.ProducerIndex].Instances), records*s.RecordFractionOfPartition(p.partitionNumber))
 			}
 		}
 		if lost > 0 {

@@ -59,7 +59,10 @@ func (p *precomputedScenario) throttleProducer(producer int, a *quota.Allowance)
 // hasQuotaOnReroutedWrites reports whether a producer client has a quota, and its producer sometimes
 // writes to another cluster. Each cluster enforces the quota separately.
 func (p *precomputedScenario) hasQuotaOnReroutedWrites(client int) bool {
-	return p.producers[client].spec.Config.Quota.LimitsProducers() && slices.ContainsFunc(p.streams, func(s recordstream.Stream) bool { return s.ProducerClientIndex == client && s.IsRerouted })
+	return p.producers[client].spec.Config.Quota.LimitsProducers() &&
+		slices.ContainsFunc(p.streams, func(s recordstream.Stream) bool {
+			return s.ProducerClientIndex == client && s.IsRerouted
+		})
 }
 
 // reroutedClientsWithQuotas returns the clients whose quota depends on the run's failovers, and so

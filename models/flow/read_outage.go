@@ -67,7 +67,8 @@ func (sm *simulation) addReadOutagesOfGroup(r groupReading, at sim.Time, o *impa
 		}
 		x.partition, x.firstMemberResumeIndex, x.isForwarded = r.index, draw, sm.hasOnlyForwardedRecords(topic)
 		if x.recordsVisibleAt > at.Add(stall.From) { // Otherwise the write stall belongs to a later fault.
-			x.producerExpiryCutoff = max(x.producerExpiryCutoff, sm.recordExpiryCutoff(topic, number, timespan.Span{From: at.Add(stall.From), To: at.Add(stall.To)}))
+			x.producerExpiryCutoff = max(x.producerExpiryCutoff,
+				sm.recordExpiryCutoff(topic, number, timespan.Span{From: at.Add(stall.From), To: at.Add(stall.To)}))
 		}
 		if x.producerExpiryCutoff > x.from {
 			x.appendedRecords = 0

@@ -62,7 +62,14 @@ func (sm *simulation) completeReassignments() error {
 func (sm *simulation) changeLeaders(at sim.Time, class *affectedPartitionSet) error {
 	sm.cluster.SetPlacementToTime(at - 1)
 	t := &sm.spec.Topics[class.topicIndex]
-	x := incident{brokerFaults: []brokerFault{{at: at, kind: scenario.BrokerStop, downtime: minRejoinTime, brokers: sm.cluster.Replicas(class.partitions[0])[:1], scenarioFault: &scenario.Fault{Topic: -1}}}}
+	x := incident{
+		brokerFaults: []brokerFault{
+			{
+				at: at, kind: scenario.BrokerStop, downtime: minRejoinTime,
+				brokers: sm.cluster.Replicas(class.partitions[0])[:1], scenarioFault: &scenario.Fault{Topic: -1},
+			},
+		},
+	}
 	sm.markSafeStreams(&x, class)
 	o, draw := impact.Outcome{CleanElections: 1}, sm.pickIncidentSampleIndex()
 	if t.ReplicationFactor > t.EffectiveMinISR() {

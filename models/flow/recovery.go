@@ -49,7 +49,10 @@ func (sm *simulation) appendFaultWithLogRecovery(all []brokerFault, b brokerFaul
 		for _, p := range c.PartitionsOn(x) {
 			bytes += active[p]
 		}
-		r := batch.LogRecovery{LogCount: len(c.PartitionsOn(x)), BytesToRecover: unit.Bytes(bytes), ThreadCount: sm.spec.Clusters[c.ClusterOf(x)].Config.RecoveryThreads, PageCacheLost: lostCache}
+		r := batch.LogRecovery{
+			LogCount: len(c.PartitionsOn(x)), BytesToRecover: unit.Bytes(bytes),
+			ThreadCount: sm.spec.Clusters[c.ClusterOf(x)].Config.RecoveryThreads, PageCacheLost: lostCache,
+		}
 		b.logRecoveryTime += r.Duration(machine, machine.CleanLoad.Median) / time.Duration(len(b.brokers))
 	}
 	if b.logRecoveryTime < minCatchUpTime {

@@ -145,7 +145,9 @@ func (sm *simulation) recoveries() (all []tally.Recovery) {
 		if o.From >= loadEnd {
 			continue
 		}
-		r := tally.Recovery{FailedAt: o.From.Sub(0), ProducersResumeAt: sm.writesResumeAt(o).Sub(0), HasFailedOver: o.standbyStream != noIndex && o.switchedAt < loadEnd}
+		r := tally.Recovery{
+			FailedAt: o.From.Sub(0), ProducersResumeAt: sm.writesResumeAt(o).Sub(0), HasFailedOver: o.standbyStream != noIndex && o.switchedAt < loadEnd,
+		}
 		groups, _ := sm.recoveringGroups(o)
 		for _, g := range groups {
 			r.HasConsumers, r.ConsumersResumeAt = true, max(r.ConsumersResumeAt, o.readableAtByGroup[g].Sub(0))
@@ -221,7 +223,9 @@ func (sm *simulation) countUnreadLosses(counts *tally.Counts) {
 	destroyedByStream := sm.destroyedBacklogs(true)
 	for i := range sm.primaryOutages {
 		o := &sm.primaryOutages[i]
-		if o.From >= loadEnd || !slices.ContainsFunc(sm.mirrorsToStandby(o), func(g int) bool { return sm.spec.CrossesLink(&sm.spec.Groups[g]) || o.unreadByGroup[g] >= 1 }) {
+		if o.From >= loadEnd || !slices.ContainsFunc(sm.mirrorsToStandby(o), func(g int) bool {
+			return sm.spec.CrossesLink(&sm.spec.Groups[g]) || o.unreadByGroup[g] >= 1
+		}) {
 			continue
 		}
 		s := &sm.streams[o.primaryStream]

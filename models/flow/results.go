@@ -45,7 +45,9 @@ func (sm *simulation) markRecoveringTopics() {
 		for t := range sm.spec.Topics {
 			first := int32(sm.cluster.FirstPartition(t))
 			last := first + int32(sm.spec.Topics[t].Partitions)
-			hosted := slices.ContainsFunc(sm.cluster.Placement()[first:last], func(replicas []kafka.BrokerID) bool { return slices.ContainsFunc(replicas, returns) })
+			hosted := slices.ContainsFunc(sm.cluster.Placement()[first:last], func(replicas []kafka.BrokerID) bool {
+				return slices.ContainsFunc(replicas, returns)
+			})
 			if hosted && sm.topicResults[t].UnderReplicatedTime > 0 && b.outOfSyncTimeOfPartitions(first, last) > end.Sub(b.at) {
 				sm.topicResults[t].HasRecoveringReplica = true
 			}

@@ -180,7 +180,8 @@ func (sm *simulation) assignStallsToProducers() {
 			w.addStall(writeStall{x.Span, x.stallsNewRecordsUntil, s.FractionOfProducerRate * x.recordFraction, x.kind, sm.topicMixOf(s), batches})
 			continue
 		}
-		for _, y := range timespan.Intersect([]timespan.Span{{From: x.From, To: x.stallsNewRecordsUntil}}, s.ActivePeriods) { // Stall only the records sent while the producer was routed to this topic.
+		// Stall only the records sent while the producer was routed to this topic.
+		for _, y := range timespan.Intersect([]timespan.Span{{From: x.From, To: x.stallsNewRecordsUntil}}, s.ActivePeriods) {
 			w.addStall(writeStall{timespan.Span{From: y.From, To: x.To}, y.To, s.FractionOfProducerRate * x.recordFraction, x.kind, sm.topicMixOf(s), batches})
 		}
 	}

@@ -185,12 +185,15 @@ func (s *scraper) addBrokersAndControllers(d *simulation) {
 				fenced = append(fenced, out)
 				continue
 			}
-			down, fenced, starts = append(down, timespan.Span{From: x.at, To: x.restartAt()}), append(fenced, out), append(starts, timespan.Span{From: x.restartAt(), To: out.To})
+			down, fenced, starts = append(down, timespan.Span{From: x.at, To: x.restartAt()}), append(fenced, out),
+				append(starts, timespan.Span{From: x.restartAt(), To: out.To})
 			if x.kind != scenario.BrokerPause {
 				restarts = append(restarts, x.restartAt())
 			}
 			if x.kind == scenario.BrokerPause || x.kind == scenario.MachineLoss || x.kind == scenario.RackLoss {
-				stalls = append(stalls, scrape.UnresponsivePeriod{From: time.Duration(x.at), To: time.Duration(x.restartAt()), FencedAt: time.Duration(out.From)})
+				stalls = append(stalls, scrape.UnresponsivePeriod{
+					From: time.Duration(x.at), To: time.Duration(x.restartAt()), FencedAt: time.Duration(out.From),
+				})
 			}
 		}
 		stalls = d.appendClientIsolation(stalls, kafka.BrokerID(b+1), fenced)

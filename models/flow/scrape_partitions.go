@@ -35,7 +35,10 @@ func (s *scraper) historyOf(d *simulation, p int32, interimLeaders []topology.In
 			reassignments = append(reassignments, x)
 		}
 	}
-	return partitionHistory{d, d.cluster.Replicas(p), reassignments, s.impactsByPartition[p], interimLeaders, d.spec.Clusters[topic.Cluster].Config.SessionTimeout, topic.EffectiveMinISR()}
+	return partitionHistory{
+		d, d.cluster.Replicas(p), reassignments, s.impactsByPartition[p], interimLeaders,
+		d.spec.Clusters[topic.Cluster].Config.SessionTimeout, topic.EffectiveMinISR(),
+	}
 }
 
 func (s *scraper) partitionSeries(d *simulation, p int32, interimLeaders []topology.InterimLeaderPeriod) scrape.Partition {
@@ -233,7 +236,8 @@ func (s *scraper) recordCountSeries(d *simulation, p int32, stalls func(*records
 		shares[i] = d.streams[stream].RecordFractionOfPartition(number)
 		stalled[i] = slices.SortedFunc(slices.Values(stalls(&d.streams[stream])), func(a, b timespan.Span) int { return cmp.Compare(b.From, a.From) })
 	}
-	if len(streams) == 1 && len(stalled[0]) == 0 && d.streams[streams[0]].Partitioning() == nil { // Use a fast path for one producer without stalls, as the series is read millions of times.
+	// Use a fast path for one producer without stalls, as the series is read millions of times.
+	if len(streams) == 1 && len(stalled[0]) == 0 && d.streams[streams[0]].Partitioning() == nil {
 		share, arrived := shares[0], s.cumulativeRecordsByStream[streams[0]]
 		return scrape.ComputedSeries(func(k int) float64 { return math.Floor(share * arrived[max(k, 0)]) })
 	}

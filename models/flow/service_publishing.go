@@ -231,7 +231,9 @@ func (sm *simulation) blockGroupOnPublishStalls(group int, g *consumerGroup) {
 	}
 	for _, x := range timespan.Union(stalled) {
 		for p := range sm.groupPartitionCount(group) {
-			sm.readOutagesByGroup[group] = append(sm.readOutagesByGroup[group], readOutage{from: x.From, partition: int32(p), memberResumeTimes: []consumerResumeTime{{at: x.To}}})
+			sm.readOutagesByGroup[group] = append(sm.readOutagesByGroup[group], readOutage{
+				from: x.From, partition: int32(p), memberResumeTimes: []consumerResumeTime{{at: x.To}},
+			})
 		}
 	}
 }

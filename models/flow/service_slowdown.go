@@ -51,7 +51,9 @@ func (sm *simulation) addPublishSlowdowns(services *timelapse.DayInput, service 
 	}
 	add := func(x timespan.Span, latencies []time.Duration, rate float64) {
 		if len(latencies) > 0 || rate > 0 {
-			services.PublishSlowdowns = append(services.PublishSlowdowns, timelapse.PublishSlowdown{ServiceIndex: service, From: x.From, To: x.To, AddedLatencies: latencies, Limit: sm.publishLimitAt(service, rate)})
+			services.PublishSlowdowns = append(services.PublishSlowdowns, timelapse.PublishSlowdown{
+				ServiceIndex: service, From: x.From, To: x.To, AddedLatencies: latencies, Limit: sm.publishLimitAt(service, rate),
+			})
 		}
 	}
 	for k := range sm.degradedPeriods {

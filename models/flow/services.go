@@ -123,20 +123,27 @@ func (sm *simulation) addServiceWaitsForKafka(services *timelapse.DayInput, serv
 	w := &sm.producers[*s.Publishes]
 	for _, c := range sm.crashesOf(*s.Publishes) {
 		if !c.stopsService { // A call fails at once if only the producer of its instance is down.
-			services.ProduceStalls = append(services.ProduceStalls, timelapse.ProduceStall{ServiceIndex: service, From: c.From, Until: c.To, ResumeAt: c.To, StalledFraction: float64(len(c.instances)) / float64(s.Instances)})
+			services.ProduceStalls = append(services.ProduceStalls, timelapse.ProduceStall{
+				ServiceIndex: service, From: c.From, Until: c.To, ResumeAt: c.To, StalledFraction: float64(len(c.instances)) / float64(s.Instances),
+			})
 		}
 	}
 	if !s.Acknowledged {
 		loadEnd, _ := sm.loadAndRunEnd()
 		for _, stalls := range w.overlappingStalls() {
 			for _, full := range w.fullBuffers(stalls, loadEnd) {
-				services.ProduceStalls = append(services.ProduceStalls, timelapse.ProduceStall{ServiceIndex: service, From: full.From, Until: full.To, ResumeAt: full.To, StalledFraction: 1, Timeout: w.spec.Config.MaxBlock})
+				services.ProduceStalls = append(services.ProduceStalls, timelapse.ProduceStall{
+					ServiceIndex: service, From: full.From, Until: full.To, ResumeAt: full.To, StalledFraction: 1, Timeout: w.spec.Config.MaxBlock,
+				})
 			}
 		}
 		return nil
 	}
 	for _, x := range w.writeStalls {
-		services.ProduceStalls = append(services.ProduceStalls, timelapse.ProduceStall{ServiceIndex: service, From: x.From, Until: x.stallsNewRecordsUntil, ResumeAt: x.To, StalledFraction: x.recordFraction, Timeout: w.spec.Config.DeliveryTimeout})
+		services.ProduceStalls = append(services.ProduceStalls, timelapse.ProduceStall{
+			ServiceIndex: service, From: x.From, Until: x.stallsNewRecordsUntil, ResumeAt: x.To,
+			StalledFraction: x.recordFraction, Timeout: w.spec.Config.DeliveryTimeout,
+		})
 	}
 	mean := w.offeredRecords(0, w.rateCurve.End()) / sm.spec.Duration.Seconds() / float64(sm.spec.Topics[w.spec.Topic].Partitions)
 	q, err := sm.sampler.Baseline(sm.ctx, w.spec.Topic, unit.Rate(mean), 0)

@@ -335,7 +335,8 @@ func (sm *simulation) applyIncidentOutcome(at sim.Time, class *affectedPartition
 	}
 	limitStallsToRun(o, last.Sub(at))
 	t.LeaderlessTime += timespan.Scale(o.LeaderlessTime, n) - sm.leaderlessCountedUntil.addAndReturnOverlap(class.partitions, at, o.LeaderlessTime)
-	t.UnderMinISRTime += timespan.Scale(o.UnderMinISRTime, n) - sm.underMinISRCountedUntil.addAndReturnOverlap(class.partitions, at.Add(o.ISRShrinkDelay), o.UnderMinISRTime)
+	t.UnderMinISRTime += timespan.Scale(o.UnderMinISRTime, n) -
+		sm.underMinISRCountedUntil.addAndReturnOverlap(class.partitions, at.Add(o.ISRShrinkDelay), o.UnderMinISRTime)
 	t.UnavailableTime += timespan.Scale(o.UnavailableTime, n) - sm.unavailableCountedUntil.addAndReturnOverlap(class.partitions, at, o.UnavailableTime)
 	if o.FailoverTime > 0 {
 		t.FailoverTimes.Add(int64(o.FailoverTime), uint64(len(class.partitions)))
@@ -355,7 +356,8 @@ func (sm *simulation) applyIncidentOutcome(at sim.Time, class *affectedPartition
 		reroute.leaderlessAt = sm.advanceForShutdown(class, at.Add(stall.From), reroute.leaderlessAt)
 		for _, p := range class.partitions {
 			recovery.lostUntil = sm.leaderMachineLostUntil(p, at.Add(stall.From))
-			t.LongestProduceStall = max(t.LongestProduceStall, sm.stallPartition(p, timespan.Span{From: at.Add(stall.From), To: at.Add(stall.To)}, reroute, recovery))
+			t.LongestProduceStall = max(t.LongestProduceStall,
+				sm.stallPartition(p, timespan.Span{From: at.Add(stall.From), To: at.Add(stall.To)}, reroute, recovery))
 		}
 	}
 	sm.countExpiredAppends(at, class, o)
@@ -407,7 +409,8 @@ const metadataRefreshDelay = time.Second
 func (sm *simulation) advanceForShutdown(class *affectedPartitionSet, stalledAt, afterSession sim.Time) sim.Time {
 	session := sm.spec.Clusters[sm.spec.Topics[class.topicIndex].Cluster].Config.SessionTimeout
 	isShutdown := func(b brokerFault) bool {
-		return b.kind == scenario.BrokerStop && b.at.Sub(stalledAt).Abs() <= classify.ControllerHeartbeatWait && b.affectsAnyBroker(sm.cluster.Replicas(class.partitions[0]))
+		return b.kind == scenario.BrokerStop && b.at.Sub(stalledAt).Abs() <= classify.ControllerHeartbeatWait &&
+			b.affectsAnyBroker(sm.cluster.Replicas(class.partitions[0]))
 	}
 	if afterSession > stalledAt.Add(session+metadataRefreshDelay+classify.ControllerHeartbeatWait) || !slices.ContainsFunc(sm.brokerFaults, isShutdown) {
 		return afterSession
@@ -487,7 +490,9 @@ func (sm *simulation) distributeLosses(p int32, safe []bool, at, last sim.Time, 
 				lossFraction = 0
 			}
 		}
-		if available := s.RecordFractionOfPartition(number) * (s.RecordsBetween(0, last) + s.RateAt(at)*sm.priorUptime.Seconds()); lossFraction*o.lostAcked > available { // Cap the loss at the records in the partition's log, which the batch model may exceed.
+		// Cap the loss at the records in the partition's log, which the batch model may exceed.
+		if available := s.RecordFractionOfPartition(number) * (s.RecordsBetween(0, last) +
+			s.RateAt(at)*sm.priorUptime.Seconds()); lossFraction*o.lostAcked > available {
 			lossFraction = available / o.lostAcked
 			part = min(part, lossFraction)
 		}
@@ -496,7 +501,9 @@ func (sm *simulation) distributeLosses(p int32, safe []bool, at, last sim.Time, 
 		l.writtenButReportedFailed += part * o.writtenButReportedFailed
 		l.expiredButWritten += float64(part * o.expiredButWritten)
 		sm.countDuplicatedWrites(s, float64(part*o.duplicated))
-		sm.noteTruncation(number, truncation{stream: s, at: at, recordFraction: s.RecordFractionOfPartition(number), truncated: lossFraction * o.truncated, lost: lossFraction * o.lostAcked})
+		sm.noteTruncation(number, truncation{
+			stream: s, at: at, recordFraction: s.RecordFractionOfPartition(number), truncated: lossFraction * o.truncated, lost: lossFraction * o.lostAcked,
+		})
 		sm.notePartitionLoss(partitionLoss{s, number, at, lossFraction * o.lostAcked, part * o.duplicated})
 	}
 }

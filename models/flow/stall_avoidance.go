@@ -100,7 +100,8 @@ func (sm *simulation) avoidanceOf(x streamStall, stalls []streamStall) stallAvoi
 		a.leaderlessMultiple = min(1, stalledFraction)
 	}
 	rate := s.FractionOfProducerRate * s.OfferedRecords(x.From, until) / seconds / float64(p.Instances)
-	if rate == 0 || stalledFraction == 0 || stalledFraction >= allRecordsFractionThreshold || p.Partitioner == scenario.DefaultPartitioner && p.Client != scenario.FranzGo && !s.Config.AdaptivePartitioner {
+	if rate == 0 || stalledFraction == 0 || stalledFraction >= allRecordsFractionThreshold ||
+		p.Partitioner == scenario.DefaultPartitioner && p.Client != scenario.FranzGo && !s.Config.AdaptivePartitioner {
 		return a
 	}
 	evenRate := rate / float64(s.PartitionCount())
@@ -196,7 +197,10 @@ func newStalledQueues(p *scenario.Producer, s *recordstream.Stream, recordsPerSe
 	const maxStalledCount = 32 // Larger topics are scaled down, because the result hardly depends on their size.
 	stalled := min(maxStalledCount, max(1, math.Round(stalledFraction*float64(s.PartitionCount()))))
 	total, records := stalled/stalledFraction, max(1, float64(kgoBytesPerStickyPartition)/float64(max(1, p.RecordSize.Mean)))
-	q := &stalledQueues{p.Client == scenario.Java, int(stalled), total - stalled, recordsPerSecond * total / float64(s.PartitionCount()), records, records, s.Config.DeliveryTimeout.Seconds(), nil}
+	q := &stalledQueues{
+		p.Client == scenario.Java, int(stalled), total - stalled,
+		recordsPerSecond * total / float64(s.PartitionCount()), records, records, s.Config.DeliveryTimeout.Seconds(), nil,
+	}
 	if q.isJava { // After one batch, the client leaves a healthy partition as soon as its queue has drained.
 		batch := float64(s.Config.BatchSize) / float64(s.MeanRecordBytes)
 		q.stalledRecords = javaBatchesPerStalledChoice * recordsPerFullBatch(p)

@@ -52,7 +52,8 @@ func (sm *simulation) recordReroutedStalls() {
 			if limit := sm.spec.Producers[s.ProducerIndex].Config.DeliveryTimeout; limit != scenario.Forever {
 				waited = min(waited, y.To.Sub(y.From)+limit)
 			}
-			if p := &sm.spec.Producers[s.ProducerIndex]; p.Location != nil && len(timespan.Intersect([]timespan.Span{{From: y.To, To: y.To + 1}}, sm.periodsAtLocation(p))) == 0 {
+			if p := &sm.spec.Producers[s.ProducerIndex]; p.Location != nil &&
+				len(timespan.Intersect([]timespan.Span{{From: y.To, To: y.To + 1}}, sm.periodsAtLocation(p))) == 0 {
 				waited = min(waited, y.To.Sub(y.From)) // The instances went down with their region, so no record waits after the takeover.
 			}
 			sm.topicResults[s.TopicIndex].LongestProduceStall = max(sm.topicResults[s.TopicIndex].LongestProduceStall, waited)

@@ -86,7 +86,9 @@ func (r *changelogReader) addRestore(from sim.Time, duration time.Duration) {
 			return
 		}
 	}
-	r.loads = append(r.loads, extraBrokerLoad{Span: timespan.Span{From: from, To: from.Add(duration)}, brokers: r.leaders, uniformTraffic: r.perLeader, usesSpareCapacity: true})
+	r.loads = append(r.loads, extraBrokerLoad{
+		Span: timespan.Span{From: from, To: from.Add(duration)}, brokers: r.leaders, uniformTraffic: r.perLeader, usesSpareCapacity: true,
+	})
 }
 
 // cancelRestores ends all recorded restores at the given time, so that they can be planned again.

@@ -322,7 +322,8 @@ func (sp *synchronousProducer) endWait(w waitingInstances, at sim.Time) (expired
 		return w.count
 	}
 	if w.since >= sp.warmupEnd { // Round the running total, so that fractions of an instance add up.
-		backlog.AddUniformDistribution(&o.Latency, at.Sub(w.since), at.Sub(w.since), float64(roundToInt(o.DelayedRecords+w.count)-roundToInt(o.DelayedRecords)))
+		backlog.AddUniformDistribution(&o.Latency, at.Sub(w.since), at.Sub(w.since),
+			float64(roundToInt(o.DelayedRecords+w.count)-roundToInt(o.DelayedRecords)))
 		o.DelayedRecords += w.count
 	}
 	return 0

@@ -234,7 +234,9 @@ func (r *remoteReadModel) recordReads(g *consumerGroup, next sim.Time, records, 
 		return
 	}
 	if n := len(r.loads); n == 0 || r.loads[n-1].To < g.now.Add(-time.Minute) {
-		r.loads = append(r.loads, extraBrokerLoad{Span: timespan.Span{From: g.now, To: g.now}, brokers: r.simulation.cluster.BrokersOf(g.spec.Cluster), usesSpareCapacity: true})
+		r.loads = append(r.loads, extraBrokerLoad{
+			Span: timespan.Span{From: g.now, To: g.now}, brokers: r.simulation.cluster.BrokersOf(g.spec.Cluster), usesSpareCapacity: true,
+		})
 	}
 	l, bytes := &r.loads[len(r.loads)-1], float64(records*g.meanRecordBytes)
 	sum, step := l.uniformTraffic.scaled(l.To.Sub(l.From).Seconds()), traffic{networkIn: bytes, networkOut: (records - arrivals) * g.meanRecordBytes}
@@ -283,7 +285,8 @@ func (sm *simulation) finishRemoteReads() {
 		r, shared := &g.remoteReads, 0.0
 		sm.extraLoads = append(sm.extraLoads, r.loads...)
 		for _, other := range sm.groups {
-			if o := &other.remoteReads; o != r && !r.sharesReaders && o.cluster == r.cluster && min(len(r.loads), len(o.loads)) > 0 && o.loads[0].From < r.loads[len(r.loads)-1].To && r.loads[0].From < o.loads[len(o.loads)-1].To {
+			if o := &other.remoteReads; o != r && !r.sharesReaders && o.cluster == r.cluster &&
+				min(len(r.loads), len(o.loads)) > 0 && o.loads[0].From < r.loads[len(r.loads)-1].To && r.loads[0].From < o.loads[len(o.loads)-1].To {
 				shared += o.peakUtilization
 			}
 		}

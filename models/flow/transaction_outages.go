@@ -74,7 +74,8 @@ func (sm *simulation) sampleCoordinatorOutages(x *incident, draw int) error {
 			continue
 		}
 		config := &sm.spec.Clusters[clusterIndex].Config
-		state := sm.cluster.WithPlacement(sm.placeInternalTopic("__transaction_state", clusterIndex, config.TransactionsPartitions, config.TransactionsReplicated))
+		state := sm.cluster.WithPlacement(sm.placeInternalTopic("__transaction_state", clusterIndex,
+			config.TransactionsPartitions, config.TransactionsReplicated))
 		classes, replicaCounts := x.classifyPartitions(&state)
 		x.placeOnlyProducer(i)
 		request := impact.Incident{TopicIndex: p.Topic, IsTransactionState: true, StartsWithFirstController: x.context != nil, ClientAge: at.Sub(0), Rack: x.firstFailedRack(&state)}
@@ -93,7 +94,9 @@ func (sm *simulation) sampleCoordinatorOutages(x *incident, draw int) error {
 			partition := int32(batch.CoordinatorPartitionFor(p.Name+"/"+strconv.Itoa(n), config.TransactionsPartitions))
 			if k := slices.IndexFunc(classes, func(c affectedPartitionSet) bool { return slices.Contains(c.partitions, partition) }); k >= 0 {
 				for _, stall := range outcomes[k].ProduceStalls() {
-					sm.transactionOutages.coordinators = append(sm.transactionOutages.coordinators, coordinatorOutage{timespan.Span{From: at.Add(stall.From), To: at.Add(stall.To)}, i, n})
+					sm.transactionOutages.coordinators = append(sm.transactionOutages.coordinators, coordinatorOutage{
+						timespan.Span{From: at.Add(stall.From), To: at.Add(stall.To)}, i, n,
+					})
 				}
 				sm.preferForReplay(&request, draw, outcomes[k].ProduceStall)
 			}

@@ -55,7 +55,10 @@ func (t *transactionalInstance) simulate() (list []delayedTransaction) {
 			if list, now = append(list, x), x.endedAt; now <= x.records.To {
 				break
 			}
-			x, trigger = delayedTransaction{records: timespan.Span{From: x.records.To, To: now}, sentAt: now, stalledAt: now, stalledRecordsFrom: x.records.To, earliestBlockAt: x.earliestBlockAt}, nil
+			x, trigger = delayedTransaction{
+				records: timespan.Span{From: x.records.To, To: now}, sentAt: now, stalledAt: now,
+				stalledRecordsFrom: x.records.To, earliestBlockAt: x.earliestBlockAt,
+			}, nil
 		}
 	}
 }

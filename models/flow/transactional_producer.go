@@ -101,7 +101,9 @@ func (sm *simulation) recordTransactionStalls(stream int, h instanceHistory, sha
 		}
 		sm.recordStall(streamStall{timespan.Span{From: from, To: x.flushedAt}, min(x.records.To, x.flushedAt), stream, share * stalled, kind, false, noIndex})
 		if x.records.To <= x.sentAt { // The other records have waited for the previous transaction.
-			sm.recordStall(streamStall{timespan.Span{From: x.records.From, To: x.sentAt}, x.records.To, stream, share * (1 - stalled), waitsForCommit, false, noIndex})
+			sm.recordStall(streamStall{
+				timespan.Span{From: x.records.From, To: x.sentAt}, x.records.To, stream, share * (1 - stalled), waitsForCommit, false, noIndex,
+			})
 		}
 	}
 }
@@ -119,7 +121,8 @@ func (sm *simulation) holdBackReadsOfOpenTransactions(s *recordstream.Stream, in
 			if x.stalledFraction >= allRecordsFractionThreshold { // Nothing is appended once the coordinator is down.
 				appended.To = x.stalledRecordsFrom
 			}
-			if x.decidedAt > x.records.To && random.Float64() < chanceOfWriting(s, spec, partition, s.RecordsBetween(appended.From, appended.To)/float64(len(instances))) {
+			if x.decidedAt > x.records.To &&
+				random.Float64() < chanceOfWriting(s, spec, partition, s.RecordsBetween(appended.From, appended.To)/float64(len(instances))) {
 				open = append(open, timespan.Span{From: x.sentAt, To: x.decidedAt})
 			}
 		}
@@ -208,7 +211,8 @@ func (h instanceHistory) readOutages(needsCommit bool, runEnd sim.Time) (outages
 	outage := readOutage{from: sim.Never}
 	for _, x := range h {
 		outage.from = min(outage.from, x.records.From)
-		if isHidden := needsCommit || x.stalledFraction >= allRecordsFractionThreshold; isHidden && x.endedAt > x.records.To { // The wait continues with the next transaction.
+		// The wait continues with the next transaction.
+		if isHidden := needsCommit || x.stalledFraction >= allRecordsFractionThreshold; isHidden && x.endedAt > x.records.To {
 			if x.isAborted {
 				// Begin before the sampled outages and the open transactions of other instances, because
 				// the cutoff does not apply to records that have already arrived in a blocked partition.

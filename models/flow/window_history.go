@@ -118,7 +118,8 @@ func (g *consumerGroup) noteReplay(l *backlog.Range, records float64, streamTime
 	if l.Partition != backlog.AllPartitions {
 		if r := g.partitions[l.Partition].laggingReplay; r.processed.From <= from && to <= r.processed.To && r.processed.From < r.processed.To {
 			convert := func(at sim.Time) sim.Time {
-				return r.written.From.Add(timespan.Scale(r.written.To.Sub(r.written.From), float64(at-r.processed.From)/float64(r.processed.To-r.processed.From)))
+				return r.written.From.Add(timespan.Scale(r.written.To.Sub(r.written.From),
+					float64(at-r.processed.From)/float64(r.processed.To-r.processed.From)))
 			}
 			from, to = convert(from), convert(to)
 		}

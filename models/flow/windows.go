@@ -116,7 +116,8 @@ func (sm *simulation) pathDisturbances(g *consumerGroup, path streamPath) []wind
 		all = append(all, sm.brokerDisturbances(s)...)
 		if s.ForwardingGroupIndex != noIndex {
 			f := sm.groups[s.ForwardingGroupIndex]
-			all = slices.Concat(all, f.dropsAndReplays(windows.Repeat), sm.forwardingDelays(path, s), f.merger.delays(f, &sm.streams[s.SourceStreamIndex], sim.Time(sm.spec.Duration)))
+			all = slices.Concat(all, f.dropsAndReplays(windows.Repeat), sm.forwardingDelays(path, s),
+				f.merger.delays(f, &sm.streams[s.SourceStreamIndex], sim.Time(sm.spec.Duration)))
 		}
 	}
 	return slices.Concat(all, g.dropsAndReplays(windows.Replay), g.pendingAtEnd(sm.spec.Duration))
@@ -240,7 +241,9 @@ func (sm *simulation) isPunctual(s *recordstream.Stream, at sim.Time) bool {
 		next := sort.Search(len(samples), func(i int) bool { return samples[i].at > at })
 		return (next == 0 || !samples[next-1].isLagging) && sm.isPunctual(&sm.streams[s.SourceStreamIndex], at)
 	}
-	return s.RateAt(at) > 0 && !slices.ContainsFunc(sm.writeStalls, func(x streamStall) bool { return x.From <= at && at < x.To && &sm.streams[x.streamIndex] == s })
+	return s.RateAt(at) > 0 && !slices.ContainsFunc(sm.writeStalls, func(x streamStall) bool {
+		return x.From <= at && at < x.To && &sm.streams[x.streamIndex] == s
+	})
 }
 
 // forwardingDelays returns the records that wait in the backlog of the group that writes s, with one

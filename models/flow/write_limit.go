@@ -86,7 +86,8 @@ func (sm *simulation) applyBacklog(client int, b *sendqueue.Queue) {
 		x := &b.Streams()[k]
 		s := &sm.streams[x.Index()]
 		s.SetAcceptedRate(x.AcceptedRate(), x.Delay())
-		if t := &sm.topicResults[s.TopicIndex]; w.spec.Arrivals != scenario.SendAfterAck { // limitProducers discards the backlog of a synchronous producer.
+		// limitProducers discards the backlog of a synchronous producer.
+		if t := &sm.topicResults[s.TopicIndex]; w.spec.Arrivals != scenario.SendAfterAck {
 			t.LongestProduceStall = max(t.LongestProduceStall, x.LongestAckGap())
 		}
 	}

@@ -59,7 +59,9 @@ func (sm *simulation) crashProducersInZone(fault int, restartTimes [][]sim.Time)
 		if len(lost) == 0 {
 			continue
 		}
-		outage := timespan.Span{From: sim.Time(f.At), To: min(sim.Time(f.At).Add(f.Duration), sim.Time(zones.TakeoverTime(sm.spec, f, &sm.spec.Producers[producer])))}
+		outage := timespan.Span{
+			From: sim.Time(f.At), To: min(sim.Time(f.At).Add(f.Duration), sim.Time(zones.TakeoverTime(sm.spec, f, &sm.spec.Producers[producer]))),
+		}
 		if outage.To == outage.From { // The region was evacuated before it was lost.
 			continue
 		}

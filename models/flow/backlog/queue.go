@@ -29,7 +29,8 @@ func (q *Queue) Add(l Range) {
 	q.recordCount += l.Count
 	if n := len(q.ranges); n > q.headIndex {
 		// Merge the arrivals of consecutive steps into one range.
-		if last := &q.ranges[n-1]; last.Partition == l.Partition && last.Redelivered == l.Redelivered && last.To == l.From && haveSimilarRate(last, &l) {
+		if last := &q.ranges[n-1]; last.Partition == l.Partition && last.Redelivered == l.Redelivered &&
+			last.To == l.From && haveSimilarRate(last, &l) {
 			last.Count += l.Count
 			last.To = l.To
 			return
@@ -80,9 +81,12 @@ func (q *Queue) KeepFirstPartition() (others []Range) {
 // FetchInto moves up to limit records per partition from the queue to the client's buffer. n is the
 // number of partitions that the member owns. isRequested reports whether the fetch includes a
 // partition. read splits off the records that a fetch returns; it is nil unless a topic is compacted.
-func (q *Queue) FetchInto(limit float64, n float64, buffer *Queue, isRequested func(partition int32) bool, read func(l Range, count float64) (first, rest Range)) {
+func (q *Queue) FetchInto(
+	limit float64, n float64, buffer *Queue, isRequested func(partition int32) bool, read func(l Range, count float64) (first, rest Range),
+) {
 	ranges := q.ranges[q.headIndex:]
-	others := max(0, n-countPartitionBacklogs(ranges)) // Count the partitions with no backlog of their own. Only they can deliver new records.
+	// Count the partitions with no backlog of their own. Only they can deliver new records.
+	others := max(0, n-countPartitionBacklogs(ranges))
 	kept := q.ranges[:0]
 	q.recordCount, q.headIndex = 0, 0
 	var few [8]fetchAllowance
@@ -141,7 +145,8 @@ func (q *Queue) KeepLast(count float64) {
 
 // CopyFrom replaces the contents of the queue with a copy of other.
 func (q *Queue) CopyFrom(other *Queue) {
-	q.ranges, q.headIndex, q.recordCount = append(q.ranges[:0], other.ranges[other.headIndex:]...), 0, other.recordCount
+	q.ranges, q.headIndex, q.recordCount = append(q.ranges[:0], other.ranges[other.headIndex:]...), 0,
+		other.recordCount
 }
 
 // Append adds a range to the back of the queue without merging it.

@@ -10,7 +10,8 @@ import (
 // total weight of records.
 func AddUniformDistribution(s *stats.Sketch, from, to time.Duration, records float64) {
 	points := 8.0
-	if near := from / 64; from == to || to-from < near && from-to < near { // Use a single value if the interval is narrower than the sketch's resolution.
+	// Use a single value if the interval is narrower than the sketch's resolution.
+	if near := from / 64; from == to || to-from < near && from-to < near {
 		points = 1
 	}
 	for i := 0.0; i < points; i++ {

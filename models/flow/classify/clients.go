@@ -18,7 +18,8 @@ func BlocksOnFailingRecords(g *scenario.Group) bool {
 // IsEvictedBySlowdown reports whether a slow_downstream fault makes a full poll of a group exceed
 // max.poll.interval.ms.
 func IsEvictedBySlowdown(spec *scenario.Spec, g *scenario.Group) bool {
-	pollSeconds := g.Processing.Time.Seconds() * math.Ceil(float64(g.Config.MaxPollRecords)/float64(max(1, g.Processing.Threads)))
+	pollSeconds := g.Processing.Time.Seconds() * math.Ceil(float64(g.Config.MaxPollRecords)/float64(max(1,
+		g.Processing.Threads)))
 	return slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool {
 		return f.Kind == scenario.SlowDownstream && spec.Groups[f.Target.Group].Name == g.Name &&
 			pollSeconds*f.Factor >= g.Config.MaxPollInterval.Seconds()
@@ -45,7 +46,8 @@ func HasManyPartitions(spec *scenario.Spec, p *scenario.Producer) bool {
 // MergesPartitionsForWindows reports whether a group forwards several input partitions to one output
 // partition, and its records reach a group with windows.
 func MergesPartitionsForWindows(spec *scenario.Spec, g *scenario.Group) bool {
-	return g.Forward != nil && (len(g.Topics) > 1 || spec.Topics[g.Topics[0]].Partitions > spec.Topics[*g.Forward].Partitions) &&
+	return g.Forward != nil &&
+		(len(g.Topics) > 1 || spec.Topics[g.Topics[0]].Partitions > spec.Topics[*g.Forward].Partitions) &&
 		Query{spec}.HasGroup(func(w *scenario.Group) bool {
 			return w.Windows != nil && slices.Contains(spec.TopicsReaching(w), *g.Forward)
 		})

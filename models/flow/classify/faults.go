@@ -24,7 +24,8 @@ func StopsBrokers(f *scenario.Fault) bool {
 
 // IsControllerFault reports whether a fault stops one controller.
 func IsControllerFault(f *scenario.Fault) bool {
-	return f.Kind.Traits().StopsTarget && (f.Target.Kind == scenario.TargetController || f.Target.Kind == scenario.TargetActiveController)
+	return f.Kind.Traits().StopsTarget &&
+		(f.Target.Kind == scenario.TargetController || f.Target.Kind == scenario.TargetActiveController)
 }
 
 // IsPartitionFault reports whether a fault lets no packets through between two sets of nodes.
@@ -34,14 +35,16 @@ func IsPartitionFault(f *scenario.Fault) bool {
 
 // IsDegradation reports whether a fault slows down a network, a disk or a CPU without stopping it.
 func IsDegradation(f *scenario.Fault) bool {
-	return f.Kind == scenario.NetworkDelay || f.Kind == scenario.NetworkLoss && f.Loss < 1 || f.Kind == scenario.SlowDisk || f.Kind == scenario.SlowCPU
+	return f.Kind == scenario.NetworkDelay || f.Kind == scenario.NetworkLoss && f.Loss < 1 ||
+		f.Kind == scenario.SlowDisk || f.Kind == scenario.SlowCPU
 }
 
 // NeedsQuorumHistory reports whether a scenario has a fault whose impact depends on which controller
 // is active, or that stops controllers without stopping brokers.
 func NeedsQuorumHistory(spec *scenario.Spec) bool {
 	return slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool {
-		hitsNoBroker := f.Kind == scenario.RackLoss && !slices.Contains(spec.Clusters[f.Target.Cluster].Racks(), f.Target.Rack)
+		hitsNoBroker := f.Kind == scenario.RackLoss &&
+			!slices.Contains(spec.Clusters[f.Target.Cluster].Racks(), f.Target.Rack)
 		return hitsNoBroker || IsPartitionFault(&f) || IsControllerFault(&f)
 	})
 }

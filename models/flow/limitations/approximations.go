@@ -50,7 +50,9 @@ func Approximations(spec *scenario.Spec, facts *Facts) (list []result.Approximat
 		c.partitionCostApproximations(), c.degradationApproximations(),
 	) {
 		if a.applies {
-			list = append(list, result.Approximation{Metrics: a.metrics, Statistics: a.statistics, Bias: a.bias, Factor: a.factor, Reason: a.reason})
+			list = append(list, result.Approximation{
+				Metrics: a.metrics, Statistics: a.statistics, Bias: a.bias, Factor: a.factor, Reason: a.reason,
+			})
 		}
 	}
 	return list

@@ -26,20 +26,26 @@ func (c *conditions) brokerApproximations() []approximation {
 		},
 		{
 			applies: c.hasReassignment, metrics: []string{"network.out"},
-			reason: "After a reassignment, the preferred leader takes over at once instead of at the controller's next check.",
+			reason: "After a reassignment, the preferred leader takes over at once instead of at the controller's " +
+				"next check.",
 		},
 		{
 			applies: c.hasReassignment, bias: result.TooHigh, metrics: []string{"broker.utilization.peak"},
-			reason: "A small replica counts as written to disk when it is copied, although the page cache spreads the writes.",
+			reason: "A small replica counts as written to disk when it is copied, although the page cache spreads " +
+				"the writes.",
 		},
 		{
 			applies: c.hasReplicationThrottle, bias: result.TooLow,
-			metrics: []string{"produce.stall", "produce.latency", "delivery.latency", "lag.time", "lag.records"}, statistics: []string{"value", "p99", "max"},
-			reason: "A replication throttle works in bursts and can hold up a partition for several seconds. The model uses an even rate.",
+			metrics:    []string{"produce.stall", "produce.latency", "delivery.latency", "lag.time", "lag.records"},
+			statistics: []string{"value", "p99", "max"},
+			reason: "A replication throttle works in bursts and can hold up a partition for several seconds. " +
+				"The model uses an even rate.",
 		},
 		{
-			applies: c.losesOnlyReplica, metrics: []string{"records.truncated", "records.lost.acked", "produce.latency", "lag.time"},
-			reason: "A partition loses its only replica. The amount of unflushed data and the time until clients reconnect are estimates.",
+			applies: c.losesOnlyReplica,
+			metrics: []string{"records.truncated", "records.lost.acked", "produce.latency", "lag.time"},
+			reason: "A partition loses its only replica. The amount of unflushed data and the time until clients " +
+				"reconnect are estimates.",
 		},
 	}
 }
@@ -51,8 +57,12 @@ func (c *conditions) overloadApproximations() []approximation {
 	return []approximation{
 		{
 			applies: applies,
-			metrics: []string{"produce.latency", "produce.stall", "delivery.latency", "lag.time", "lag.records", "records.lost.buffer"},
-			reason:  "The load can exceed the brokers' sustained capacity. The model divides that capacity evenly and ignores request timeouts and retries.",
+			metrics: []string{
+				"produce.latency", "produce.stall", "delivery.latency", "lag.time", "lag.records",
+				"records.lost.buffer",
+			},
+			reason: "The load can exceed the brokers' sustained capacity. The model divides that capacity evenly " +
+				"and ignores request timeouts and retries.",
 		},
 		{
 			applies: applies, metrics: []string{"produce.stall"}, factor: 3,
@@ -60,20 +70,26 @@ func (c *conditions) overloadApproximations() []approximation {
 		},
 		{
 			applies: applies, bias: result.TooLow, metrics: []string{"records.lost.buffer", "records.lost.expired"},
-			reason: "The model uses saturated network links fully. In the batch model, a link that is saturated in both directions carries 10 to 25 % less.",
+			reason: "The model uses saturated network links fully. In the batch model, a link that is saturated in " +
+				"both directions carries 10 to 25 % less.",
 		},
 		{
-			applies: applies || slices.ContainsFunc(c.spec.Faults, func(f scenario.Fault) bool { return classify.IsDegradation(&f) }),
+			applies: applies ||
+				slices.ContainsFunc(c.spec.Faults, func(f scenario.Fault) bool { return classify.IsDegradation(&f) }),
 			metrics: []string{"produce.stall", "records.acked", "records.phantom"},
-			reason:  "If a backlog reaches delivery.timeout.ms, batches also expire in flight. How many are still acknowledged is an estimate.",
+			reason: "If a backlog reaches delivery.timeout.ms, batches also expire in flight. How many are still " +
+				"acknowledged is an estimate.",
 		},
 		{
-			applies: applies && c.HasCleanedTopic, metrics: []string{"produce.latency", "records.lost.buffer", "records.lost.expired"},
-			reason: "A busy log cleaner is assumed to take a third of a saturated disk. In the batch model it takes 5 to 50 %.",
+			applies: applies && c.HasCleanedTopic,
+			metrics: []string{"produce.latency", "records.lost.buffer", "records.lost.expired"},
+			reason: "A busy log cleaner is assumed to take a third of a saturated disk. In the batch model it " +
+				"takes 5 to 50 %.",
 		},
 		{
-			applies: applies && len(c.spec.Groups) > 0, bias: result.TooLow, metrics: []string{"records.lost.buffer", "records.lost.expired"},
-			reason: "Consumers that read old records from a saturated disk do not slow down its writes.",
+			applies: applies && len(c.spec.Groups) > 0, bias: result.TooLow,
+			metrics: []string{"records.lost.buffer", "records.lost.expired"},
+			reason:  "Consumers that read old records from a saturated disk do not slow down its writes.",
 		},
 	}
 }
@@ -82,37 +98,56 @@ func (c *conditions) overloadApproximations() []approximation {
 // slow CPUs.
 func (c *conditions) degradationApproximations() []approximation {
 	has := func(matches func(f *scenario.Fault) bool) bool {
-		return slices.ContainsFunc(c.spec.Faults, func(f scenario.Fault) bool { return classify.IsDegradation(&f) && matches(&f) })
+		return slices.ContainsFunc(c.spec.Faults, func(f scenario.Fault) bool {
+			return classify.IsDegradation(&f) && matches(&f)
+		})
 	}
 	isBusy := c.HasBusyConnections
 	isDegraded := isBusy || has(func(*scenario.Fault) bool { return true })
 	return []approximation{
 		{
-			applies: isBusy, bias: result.TooHigh, metrics: []string{"under_replicated.time", "under_min_isr.time", "isr.shrinks"},
-			reason: "While the load exceeds what their connections carry, followers fall behind as fast as at its peak.",
+			applies: isBusy, bias: result.TooHigh,
+			metrics: []string{"under_replicated.time", "under_min_isr.time", "isr.shrinks"},
+			reason: "While the load exceeds what their connections carry, followers fall behind as fast as at its " +
+				"peak.",
 		},
 		{
 			applies: isDegraded,
-			metrics: []string{"produce.latency", "delivery.latency", "produce.stall", "records.lost.buffer", "lag.time", "lag.records", "lag.committed", "lag.drain"},
-			reason:  "A cluster that is degraded or has busy connections is sampled briefly. Queues are extrapolated from its throughput, and rare long delays are missed.",
+			metrics: []string{
+				"produce.latency", "delivery.latency", "produce.stall", "records.lost.buffer", "lag.time",
+				"lag.records", "lag.committed", "lag.drain",
+			},
+			reason: "A cluster that is degraded or has busy connections is sampled briefly. Queues are extrapolated " +
+				"from its throughput, and rare long delays are missed.",
 		},
 		{
-			applies: has(func(*scenario.Fault) bool { return true }), metrics: []string{"lag.records"}, statistics: []string{"max"}, factor: 4,
+			applies: has(func(*scenario.Fault) bool { return true }), metrics: []string{"lag.records"},
+			statistics: []string{"max"}, factor: 4,
 			reason: "A slow broker releases records in bursts, whose size is only estimated.",
 		},
 		{
 			applies: isDegraded && c.LosesProducers, bias: result.TooLow,
 			metrics: []string{"records.lost.buffer", "records.lost.expired"},
-			reason:  "The throughput of a degraded cluster is sampled with the connections of all producer instances, even while some are down.",
+			reason: "The throughput of a degraded cluster is sampled with the connections of all producer " +
+				"instances, even while some are down.",
 		},
 		{
-			applies: has(func(f *scenario.Fault) bool { return f.Kind.Traits().Scope == scenario.AffectsNetwork }), bias: result.TooLow,
-			metrics: []string{"rebalances", "isr.shrinks", "under_replicated.time", "records.duplicated.produced", "records.duplicated.consumed"},
-			reason:  "Timeouts on a slow or lossy network cause no rebalances or elections, and duplicates only if writes queue up. Rare ISR changes are missed.",
+			applies: has(func(f *scenario.Fault) bool { return f.Kind.Traits().Scope == scenario.AffectsNetwork }),
+			bias:    result.TooLow,
+			metrics: []string{
+				"rebalances", "isr.shrinks", "under_replicated.time", "records.duplicated.produced",
+				"records.duplicated.consumed",
+			},
+			reason: "Timeouts on a slow or lossy network cause no rebalances or elections, and duplicates only if " +
+				"writes queue up. Rare ISR changes are missed.",
 		},
 		{
-			applies: isDegraded, metrics: []string{"network.in", "network.out", "disk.write", "broker.utilization", "broker.utilization.peak"},
-			reason: "A degraded broker's load leaves out its lag as a follower, its catch-up and the CPU time per request.",
+			applies: isDegraded,
+			metrics: []string{
+				"network.in", "network.out", "disk.write", "broker.utilization", "broker.utilization.peak",
+			},
+			reason: "A degraded broker's load leaves out its lag as a follower, its catch-up and the CPU time per " +
+				"request.",
 		},
 	}
 }
@@ -124,19 +159,25 @@ func (c *conditions) operatorApproximations() []approximation {
 	hasCluster := func(is func(c scenario.Cluster) bool) bool { return slices.ContainsFunc(c.spec.Clusters, is) }
 	return []approximation{
 		{
-			applies: hasFault(func(f scenario.Fault) bool { return c.spec.IsOperatorRestart(&f) }), metrics: []string{"restart.time"},
-			reason: "Each broker takes the median time to stop and start, and the operator does not wait for Kafka's internal topics.",
+			applies: hasFault(func(f scenario.Fault) bool { return c.spec.IsOperatorRestart(&f) }),
+			metrics: []string{"restart.time"},
+			reason: "Each broker takes the median time to stop and start, and the operator does not wait for " +
+				"Kafka's internal topics.",
 		},
 		{
-			applies: hasCluster(func(c scenario.Cluster) bool { return c.FullLogs }) && hasFault(func(f scenario.Fault) bool { return f.Kind.Traits().DestroysData }),
-			bias:    result.TooLow, metrics: []string{"records.lost.acked", "records.truncated"},
-			reason: "If a partition loses all replicas, only the records of this run count as lost, although its log started full.",
+			applies: hasCluster(func(c scenario.Cluster) bool { return c.FullLogs }) &&
+				hasFault(func(f scenario.Fault) bool { return f.Kind.Traits().DestroysData }),
+			bias: result.TooLow, metrics: []string{"records.lost.acked", "records.truncated"},
+			reason: "If a partition loses all replicas, only the records of this run count as lost, although its " +
+				"log started full.",
 		},
 		{
-			applies: c.spec.HasDiskCapacityLimit() && (hasFault(func(f scenario.Fault) bool { return f.Kind == scenario.ReplaceBroker }) ||
-				hasCluster(func(c scenario.Cluster) bool { return c.HasAutomaticBrokerReplacement() })),
+			applies: c.spec.HasDiskCapacityLimit() &&
+				(hasFault(func(f scenario.Fault) bool { return f.Kind == scenario.ReplaceBroker }) ||
+					hasCluster(func(c scenario.Cluster) bool { return c.HasAutomaticBrokerReplacement() })),
 			bias: result.TooLow, metrics: []string{"under_replicated.time", "under_min_isr.time", "produce.stall"},
-			reason: "If a broker is replaced after its disk was full, the disk of the replacement does not fill up again.",
+			reason: "If a broker is replaced after its disk was full, the disk of the replacement does not fill up " +
+				"again.",
 		},
 	}
 }

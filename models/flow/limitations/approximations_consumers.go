@@ -11,49 +11,62 @@ import (
 func (c *conditions) consumerApproximations() []approximation {
 	return []approximation{
 		{
-			applies: c.hasConsumers && c.hasBrokerFault, metrics: []string{"lag.records"}, statistics: []string{"p99", "max"}, factor: 8,
-			reason: "When writes resume after a stall, the waiting records arrive in a burst. The size of that brief backlog is hard to predict.",
+			applies: c.hasConsumers && c.hasBrokerFault, metrics: []string{"lag.records"},
+			statistics: []string{"p99", "max"}, factor: 8,
+			reason: "When writes resume after a stall, the waiting records arrive in a burst. The size of that " +
+				"brief backlog is hard to predict.",
 		},
 		{
 			applies: c.hasConsumers && (c.hasBrokerFault || c.hasLongPolls || c.hasBursts), bias: result.TooLow,
 			metrics: []string{"lag.committed"}, statistics: []string{"p99", "max"},
-			reason: "Real commits are sometimes delayed, for example while the coordinator moves. The model ignores these delays.",
+			reason: "Real commits are sometimes delayed, for example while the coordinator moves. The model ignores " +
+				"these delays.",
 		},
 		{
 			applies: c.hasLongPolls, metrics: []string{"lag.drain"},
 			reason: "Processing one poll takes a second or more, so the model cannot time the recovery precisely.",
 		},
 		{
-			applies: c.hasFastConsumers && c.hasWriteStall, bias: result.TooHigh, metrics: []string{"lag.time"}, statistics: []string{"max"},
-			reason: "A dashboard can miss a lag that lasts only a moment. The model always reports it.",
+			applies: c.hasFastConsumers && c.hasWriteStall, bias: result.TooHigh, metrics: []string{"lag.time"},
+			statistics: []string{"max"},
+			reason:     "A dashboard can miss a lag that lasts only a moment. The model always reports it.",
 		},
 		{
 			applies: c.hasLongPolls && c.hasRebalances || c.exceedsPollInterval, metrics: []string{"rebalance.pause"},
-			reason: "A rebalance waits for the consumers that are processing a poll. The sizes of those polls are estimated.",
+			reason: "A rebalance waits for the consumers that are processing a poll. The sizes of those polls are " +
+				"estimated.",
 		},
 		{
-			applies: c.hasOverloadedGroup, metrics: []string{"delivery.latency", "lag.time"}, statistics: []string{"p99", "max"},
-			reason: "While a group is overloaded, its lag depends on which partitions it reads first. The model only estimates that order.",
+			applies: c.hasOverloadedGroup, metrics: []string{"delivery.latency", "lag.time"},
+			statistics: []string{"p99", "max"},
+			reason: "While a group is overloaded, its lag depends on which partitions it reads first. The model " +
+				"only estimates that order.",
 		},
 		{
 			applies: c.hasOverloadedGroup, metrics: []string{"network.out"},
-			reason: "The model counts fetch traffic as if all groups kept up. A group that lags really fetches its records later.",
+			reason: "The model counts fetch traffic as if all groups kept up. A group that lags really fetches its " +
+				"records later.",
 		},
 		{
-			applies: c.commitsEachPoll, bias: result.TooLow, metrics: []string{"network.in", "network.out", "disk.write"},
-			reason: "A group commits its offsets for every poll, and the traffic of commits is not counted.",
+			applies: c.commitsEachPoll, bias: result.TooLow,
+			metrics: []string{"network.in", "network.out", "disk.write"},
+			reason:  "A group commits its offsets for every poll, and the traffic of commits is not counted.",
 		},
 		{
-			applies: c.hasSlowDownstream, bias: result.TooLow, metrics: []string{"delivery.latency"}, statistics: []string{"p99", "max"},
-			reason: "A slow consumer works through its backlog partition by partition, but the model takes the oldest records first.",
+			applies: c.hasSlowDownstream, bias: result.TooLow, metrics: []string{"delivery.latency"},
+			statistics: []string{"p99", "max"},
+			reason: "A slow consumer works through its backlog partition by partition, but the model takes the " +
+				"oldest records first.",
 		},
 		{
 			applies: c.HasGroupNearQuota,
 			metrics: []string{
-				"delivery.latency", "lag.time", "lag.records", "lag.committed", "lag.drain", "rebalance.pause", "throttled.time",
+				"delivery.latency", "lag.time", "lag.records", "lag.committed", "lag.drain", "rebalance.pause",
+				"throttled.time",
 				"records.delivered", "records.in_flight_at_end", "consumers.time",
 			},
-			reason: "A consumer group is near its quota. Each broker throttles whole fetches, but the model uses an even rate for the initial brokers.",
+			reason: "A consumer group is near its quota. Each broker throttles whole fetches, but the model uses an " +
+				"even rate for the initial brokers.",
 		},
 	}
 }
@@ -62,21 +75,30 @@ func (c *conditions) consumerApproximations() []approximation {
 // fetches that outlast their timeout.
 func (c *conditions) groupFeatureApproximations() []approximation {
 	exactlyOnce := c.query.HasGroup(func(g *scenario.Group) bool { return g.Delivery == scenario.ExactlyOnce })
-	return append(slices.Concat(c.failingRecordApproximations(), c.windowApproximations(), c.librdkafkaApproximations(), c.shareGroupApproximations()), []approximation{
+	return append(slices.Concat(c.failingRecordApproximations(), c.windowApproximations(),
+		c.librdkafkaApproximations(), c.shareGroupApproximations()), []approximation{
 		{
-			applies: exactlyOnce && (c.hasBrokerFault || c.hasRebalances), metrics: []string{"lag.time", "lag.records", "lag.committed", "lag.drain", "delivery.latency"},
-			reason: "The coordinators of exactly-once consumers are placed at random, and their delayed output is spread over all partitions.",
+			applies: exactlyOnce && (c.hasBrokerFault || c.hasRebalances),
+			metrics: []string{"lag.time", "lag.records", "lag.committed", "lag.drain", "delivery.latency"},
+			reason: "The coordinators of exactly-once consumers are placed at random, and their delayed output is " +
+				"spread over all partitions.",
 		},
 		{
-			applies: c.HasPooledForwarding && c.hasRebalances, bias: result.TooLow, metrics: []string{"lag.time", "lag.records", "delivery.latency"}, statistics: []string{"p99", "max"},
-			reason: "The delayed output of a forwarding group is spread over all partitions, although keys concentrate it on a few.",
+			applies: c.HasPooledForwarding && c.hasRebalances, bias: result.TooLow,
+			metrics: []string{"lag.time", "lag.records", "delivery.latency"}, statistics: []string{"p99", "max"},
+			reason: "The delayed output of a forwarding group is spread over all partitions, although keys " +
+				"concentrate it on a few.",
 		},
 		{
 			applies: c.query.HasGroup(func(g *scenario.Group) bool {
-				return g.Client == scenario.Java && g.Config.FetchMinBytes > 1 && g.Config.FetchMaxWait >= g.Config.RequestTimeout
+				return g.Client == scenario.Java && g.Config.FetchMinBytes > 1 &&
+					g.Config.FetchMaxWait >= g.Config.RequestTimeout
 			}),
-			metrics: []string{"lag.time", "lag.records", "delivery.latency", "records.in_flight_at_end", "records.delivered"},
-			reason:  "The wait for fetch.min.bytes is sampled on a few partitions, and the last records count as read although they fill no fetch.",
+			metrics: []string{
+				"lag.time", "lag.records", "delivery.latency", "records.in_flight_at_end", "records.delivered",
+			},
+			reason: "The wait for fetch.min.bytes is sampled on a few partitions, and the last records count as " +
+				"read although they fill no fetch.",
 		},
 	}...)
 }
@@ -87,7 +109,9 @@ func (c *conditions) failingRecordApproximations() []approximation {
 	blocksPartitions := func(g *scenario.Group) bool {
 		return classify.BlocksOnFailingRecords(g) && !g.Processing.Failing.BackoffBlocksConsumer()
 	}
-	sleeps := c.query.HasGroup(func(g *scenario.Group) bool { return classify.BlocksOnFailingRecords(g) && !blocksPartitions(g) })
+	sleeps := c.query.HasGroup(func(g *scenario.Group) bool {
+		return classify.BlocksOnFailingRecords(g) && !blocksPartitions(g)
+	})
 	usesRetryTopic := c.query.HasGroup(func(g *scenario.Group) bool {
 		return g.Processing.Failing != nil && g.Processing.Failing.Then == scenario.RetryTopic
 	})
@@ -97,31 +121,40 @@ func (c *conditions) failingRecordApproximations() []approximation {
 			reason: "There are too many blocking retries to simulate each one, so the model uses their average delay.",
 		},
 		{
-			applies: sleeps, metrics: []string{"lag.time", "lag.records", "delivery.latency"}, statistics: []string{"p99", "max"},
-			reason: "A consumer that sleeps between retries works through its backlog partition by partition, in an order that is only estimated.",
+			applies: sleeps, metrics: []string{"lag.time", "lag.records", "delivery.latency"},
+			statistics: []string{"p99", "max"},
+			reason: "A consumer that sleeps between retries works through its backlog partition by partition, " +
+				"in an order that is only estimated.",
 		},
 		{
 			applies: sleeps, bias: result.TooLow, metrics: []string{"rebalances", "rebalance.pause"},
 			reason: "Rebalances wait only for a retry backoff that exceeds max.poll.interval.ms on its own.",
 		},
 		{
-			applies: c.query.HasGroup(blocksPartitions), bias: result.TooLow, metrics: []string{"records.duplicated.consumed", "lag.committed", "throttled.time"},
-			reason: "A partition that catches up after a failing record commits at once and is not limited by quotas or disk reads.",
+			applies: c.query.HasGroup(blocksPartitions), bias: result.TooLow,
+			metrics: []string{"records.duplicated.consumed", "lag.committed", "throttled.time"},
+			reason: "A partition that catches up after a failing record commits at once and is not limited by " +
+				"quotas or disk reads.",
 		},
 		{
 			applies: c.query.HasGroup(func(g *scenario.Group) bool {
 				return len(g.Processing.Calls) > 0 && !g.Processing.Failing.RetriesCallsForever()
 			}),
-			metrics: append([]string{"records.retried", "records.dead_lettered", "records.lost.skipped", "records.out_of_order"}, lagAndLatency...),
-			reason:  "Failed service calls are counted from their average rate, and their retries add no load to the services.",
+			metrics: append([]string{
+				"records.retried", "records.dead_lettered", "records.lost.skipped", "records.out_of_order",
+			}, lagAndLatency...),
+			reason: "Failed service calls are counted from their average rate, and their retries add no load to the " +
+				"services.",
 		},
 		{
 			applies: usesRetryTopic, bias: result.TooHigh, metrics: lagAndLatency, statistics: []string{"p99", "max"},
-			reason: "The processing time of all retries is counted when a record first fails. In a real group that lags, the retries come later, so its lag grows more slowly.",
+			reason: "The processing time of all retries is counted when a record first fails. In a real group that " +
+				"lags, the retries come later, so its lag grows more slowly.",
 		},
 		{
-			applies: usesRetryTopic, bias: result.TooLow, metrics: []string{"network.in", "network.out", "disk.write", "consumers.time"},
-			reason: "The retry topic adds no broker traffic, is not affected by faults, and does not prolong the run.",
+			applies: usesRetryTopic, bias: result.TooLow,
+			metrics: []string{"network.in", "network.out", "disk.write", "consumers.time"},
+			reason:  "The retry topic adds no broker traffic, is not affected by faults, and does not prolong the run.",
 		},
 	}
 }
@@ -132,22 +165,30 @@ func (c *conditions) windowApproximations() []approximation {
 	return []approximation{
 		{
 			applies: c.spec.HasWindows() && len(c.spec.Faults) > 0, metrics: wrong,
-			reason: "Window results are estimated from a sample of sessions. After a leader change, producer instances are assumed to send their buffers one after another, " +
+			reason: "Window results are estimated from a sample of sessions. After a leader change, producer " +
+				"instances are assumed to send their buffers one after another, " +
 				"which makes too many records late if sending a buffer takes seconds.",
 		},
 		{
-			applies: c.query.HasGroup(func(g *scenario.Group) bool { return classify.MergesPartitionsForWindows(c.spec, g) }), metrics: wrong,
-			reason: "A forwarding group writes several input partitions to one output partition. Which records are late then depends on " +
+			applies: c.query.HasGroup(func(g *scenario.Group) bool {
+				return classify.MergesPartitionsForWindows(c.spec, g)
+			}), metrics: wrong,
+			reason: "A forwarding group writes several input partitions to one output partition. Which records are " +
+				"late then depends on " +
 				"the order in which it reads its backlog, which the model only estimates.",
 		},
 		{
-			applies: c.spec.HasWindows() && slices.ContainsFunc(c.spec.Services, func(s scenario.Service) bool { return s.Acknowledged }),
-			bias:    result.TooHigh, metrics: append([]string{"windows.total"}, wrong...),
-			reason: "A service that waits for acknowledgements publishes in a burst after a write stall. The burst counts as new sessions of the usual length.",
+			applies: c.spec.HasWindows() &&
+				slices.ContainsFunc(c.spec.Services, func(s scenario.Service) bool { return s.Acknowledged }),
+			bias: result.TooHigh, metrics: append([]string{"windows.total"}, wrong...),
+			reason: "A service that waits for acknowledgements publishes in a burst after a write stall. The burst " +
+				"counts as new sessions of the usual length.",
 		},
 		{
-			applies: c.spec.HasWindows(), bias: result.TooHigh, metrics: []string{"windows.delay"}, statistics: []string{"p99", "mean"},
-			reason: "While a group lags, all its window results are assumed to wait as long as those of its slowest partition.",
+			applies: c.spec.HasWindows(), bias: result.TooHigh, metrics: []string{"windows.delay"},
+			statistics: []string{"p99", "mean"},
+			reason: "While a group lags, all its window results are assumed to wait as long as those of its " +
+				"slowest partition.",
 		},
 	}
 }
@@ -157,12 +198,17 @@ func (c *conditions) librdkafkaApproximations() []approximation {
 	hasFault := c.query.HasFaultOfKind
 	return []approximation{
 		{
-			applies: slices.ContainsFunc(c.spec.Producers, func(x scenario.Producer) bool { return c.spec.HasQueuingRequests(&x) }), bias: result.TooLow,
+			applies: slices.ContainsFunc(c.spec.Producers, func(x scenario.Producer) bool {
+				return c.spec.HasQueuingRequests(&x)
+			}), bias: result.TooLow,
 			metrics: []string{"produce.latency", "delivery.latency", "produce.stall"},
-			reason:  "librdkafka sends a request per partition, and at this rate they queue on each connection. The model samples fewer partitions per broker.",
+			reason: "librdkafka sends a request per partition, and at this rate they queue on each connection. The " +
+				"model samples fewer partitions per broker.",
 		},
 		{
-			applies: hasFault(scenario.ConsumerCrash) && c.query.HasGroup(func(g *scenario.Group) bool { return g.StoresOffsetsBeforeProcessing() && g.Config.MaxPollRecords > 1 }),
+			applies: hasFault(scenario.ConsumerCrash) && c.query.HasGroup(func(g *scenario.Group) bool {
+				return g.StoresOffsetsBeforeProcessing() && g.Config.MaxPollRecords > 1
+			}),
 			metrics: []string{"records.lost.skipped"},
 			reason:  "A consumer with a backlog crashes at a random point of its batch, whatever the time of the fault.",
 		},
@@ -178,39 +224,51 @@ func (c *conditions) shareGroupApproximations() []approximation {
 	lag := []string{"lag.time", "lag.records", "lag.committed", "lag.drain", "delivery.latency"}
 	return []approximation{
 		{
-			applies: hasShareGroup, metrics: append([]string{"records.duplicated.consumed", "records.out_of_order"}, lag...),
-			reason: "A share group drains a backlog at an average rate, without single fetches or disk reads.",
+			applies: hasShareGroup,
+			metrics: append([]string{"records.duplicated.consumed", "records.out_of_order"}, lag...),
+			reason:  "A share group drains a backlog at an average rate, without single fetches or disk reads.",
 		},
 		{
-			applies: has(func(g *scenario.Group) bool { return g.Processing.Time >= classify.LongJob && g.Autoscaler != nil }),
+			applies: has(func(g *scenario.Group) bool {
+				return g.Processing.Time >= classify.LongJob && g.Autoscaler != nil
+			}),
 			metrics: []string{"lag.time"}, statistics: []string{"max"}, factor: 3,
 			reason: "The peak lag of an autoscaled share group with long jobs comes from a short sample.",
 		},
 		{
-			applies: hasShareGroup && slices.ContainsFunc(c.spec.Faults, func(f scenario.Fault) bool { return classify.IsPartitionFault(&f) }),
+			applies: hasShareGroup &&
+				slices.ContainsFunc(c.spec.Faults, func(f scenario.Fault) bool {
+					return classify.IsPartitionFault(&f)
+				}),
 			metrics: []string{"records.duplicated.consumed"}, bias: result.TooHigh, factor: 30,
 			reason: "The records whose locks expire during a network partition are only estimated.",
 		},
 		{
-			applies: hasShareGroup && c.hasBrokerFault, metrics: append([]string{"records.duplicated.consumed"}, lag...),
-			reason: "A share group's waits for __share_group_state are estimated from its replicas and retry backoffs.",
+			applies: hasShareGroup && c.hasBrokerFault,
+			metrics: append([]string{"records.duplicated.consumed"}, lag...),
+			reason:  "A share group's waits for __share_group_state are estimated from its replicas and retry backoffs.",
 		},
 		{
 			applies: has(func(g *scenario.Group) bool { return g.FullPollTime() >= g.Config.Share.LockDuration }),
-			bias:    result.TooLow, metrics: append([]string{"records.duplicated.consumed", "records.in_flight_at_end"}, lag...),
-			reason: "A random backlog can make a share group's locks expire, after which its lag keeps growing. The model misses this if it takes more than three full polls or 10 min.",
+			bias:    result.TooLow,
+			metrics: append([]string{"records.duplicated.consumed", "records.in_flight_at_end"}, lag...),
+			reason: "A random backlog can make a share group's locks expire, after which its lag keeps growing. " +
+				"The model misses this if it takes more than three full polls or 10 min.",
 		},
 		{
 			applies: has(func(g *scenario.Group) bool {
 				return g.Processing.Failing != nil && g.Processing.Failing.Lasts != scenario.Forever
 			}),
 			bias: result.TooHigh, metrics: []string{"records.lost.skipped"},
-			reason: "Released records are redelivered with the next batch. In a busy share group they wait longer, so a short failure may end before the last delivery.",
+			reason: "Released records are redelivered with the next batch. In a busy share group they wait longer, " +
+				"so a short failure may end before the last delivery.",
 		},
 		{
 			applies: has(func(g *scenario.Group) bool { return g.Config.Quota.Of != "" }),
-			bias:    result.TooLow, metrics: append([]string{"records.lost.skipped", "records.in_flight_at_end", "throttled.time"}, lag...),
-			reason: "A quota only limits a share group's rate. In Kafka, the records of a throttled fetch also stay locked and use up a delivery.",
+			bias:    result.TooLow,
+			metrics: append([]string{"records.lost.skipped", "records.in_flight_at_end", "throttled.time"}, lag...),
+			reason: "A quota only limits a share group's rate. In Kafka, the records of a throttled fetch also " +
+				"stay locked and use up a delivery.",
 		},
 	}
 }

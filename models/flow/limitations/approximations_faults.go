@@ -19,40 +19,56 @@ import (
 func (c *conditions) clientAndTopicFaultApproximations() []approximation {
 	has := c.query.HasFaultOfKind
 	enablesUncleanElections := slices.ContainsFunc(c.spec.Faults, func(f scenario.Fault) bool {
-		return slices.ContainsFunc(f.Change, func(v scenario.ConfigChangeValue) bool { return v.Name == impact.UncleanElectionSetting })
+		return slices.ContainsFunc(f.Change, func(v scenario.ConfigChangeValue) bool {
+			return v.Name == impact.UncleanElectionSetting
+		})
 	})
 	lag := []string{"delivery.latency", "lag.time", "lag.records", "lag.committed", "lag.drain"}
 	return append([]approximation{
 		{
 			applies: c.hasWriteStall && impact.HasVeryLongTimeout(c.spec), bias: result.TooHigh,
-			metrics: append([]string{"produce.stall", "produce.latency", "records.lost.expired", "records.lost.buffer"}, lag...),
-			reason:  "An incident is simulated for at most 30 minutes per step, so a longer timeout never ends a stall.",
+			metrics: append([]string{
+				"produce.stall", "produce.latency", "records.lost.expired", "records.lost.buffer",
+			}, lag...),
+			reason: "An incident is simulated for at most 30 minutes per step, so a longer timeout never ends a stall.",
 		},
 		{
 			applies: has(scenario.ProducerCrash) && c.hasWriteStall, bias: result.TooLow, factor: 4,
 			metrics: []string{"lag.time"}, statistics: []string{"max"},
-			reason: "If a producer crashes during a stall, only a few old records reach the consumers, and their brief lag can be missed.",
+			reason: "If a producer crashes during a stall, only a few old records reach the consumers, and their " +
+				"brief lag can be missed.",
 		},
 		{
-			applies: (has(scenario.ProducerCrash) || zones.StopsAnyProducer(c.spec)) && c.hasTransactions, metrics: append([]string{"records.acked", "records.lost.client_crash"}, lag...),
-			reason: "The age of a crashed producer's open transaction is drawn at random, and its records count as never written.",
+			applies: (has(scenario.ProducerCrash) || zones.StopsAnyProducer(c.spec)) && c.hasTransactions,
+			metrics: append([]string{"records.acked", "records.lost.client_crash"}, lag...),
+			reason: "The age of a crashed producer's open transaction is drawn at random, and its records count as " +
+				"never written.",
 		},
 		{
 			applies: enablesUncleanElections && c.hasBrokerFault,
-			metrics: append([]string{"produce.stall", "produce.latency", "leaderless.time", "records.lost.expired", "records.lost.buffer"}, lag...),
-			reason:  "Once unclean elections are enabled, the wait for the controller's next periodic election is drawn at random.",
+			metrics: append([]string{
+				"produce.stall", "produce.latency", "leaderless.time", "records.lost.expired", "records.lost.buffer",
+			}, lag...),
+			reason: "Once unclean elections are enabled, the wait for the controller's next periodic election is " +
+				"drawn at random.",
 		},
 		{
-			applies: has(scenario.AddPartitions) && c.hasConsumers, metrics: append([]string{"records.lost.skipped", "rebalance.pause"}, lag...),
-			reason: "Clients discover added partitions at a periodic metadata refresh. Earlier refreshes after errors are left out.",
+			applies: has(scenario.AddPartitions) && c.hasConsumers,
+			metrics: append([]string{"records.lost.skipped", "rebalance.pause"}, lag...),
+			reason: "Clients discover added partitions at a periodic metadata refresh. Earlier refreshes after " +
+				"errors are left out.",
 		},
 		{
-			applies: has(scenario.AddPartitions) && (c.hasBrokerFault || c.hasReassignment), metrics: []string{"under_replicated.time", "reassign.time"},
-			reason: "A topic's existing data counts as spread over its added partitions, and an outage that began earlier does not affect them.",
+			applies: has(scenario.AddPartitions) && (c.hasBrokerFault || c.hasReassignment),
+			metrics: []string{"under_replicated.time", "reassign.time"},
+			reason: "A topic's existing data counts as spread over its added partitions, and an outage that began " +
+				"earlier does not affect them.",
 		},
 		{
-			applies: has(scenario.GroupSwitchToMirror), metrics: []string{"records.duplicated.consumed", "rebalance.pause"},
-			reason: "Offsets are translated from each partition's mean rate, so the distance to the last offset sync is an estimate.",
+			applies: has(scenario.GroupSwitchToMirror),
+			metrics: []string{"records.duplicated.consumed", "rebalance.pause"},
+			reason: "Offsets are translated from each partition's mean rate, so the distance to the last offset " +
+				"sync is an estimate.",
 		},
 	}, c.overlapApproximations()...)
 }
@@ -63,19 +79,25 @@ func (c *conditions) overlapApproximations() []approximation {
 		{
 			applies: c.hasFaultPair(c.overlapsNetworkPartition),
 			metrics: []string{
-				"produce.stall", "records.lost.expired", "records.lost.buffer", "records.lost.acked", "records.delivered", "records.in_flight_at_end",
+				"produce.stall", "records.lost.expired", "records.lost.buffer", "records.lost.acked",
+				"records.delivered", "records.in_flight_at_end",
 				"lag.time", "lag.records", "delivery.latency",
 			},
-			reason: "A network partition overlaps or closely follows another outage. The model only estimates when leaders move back and when clients refresh their metadata.",
+			reason: "A network partition overlaps or closely follows another outage. The model only estimates when " +
+				"leaders move back and when clients refresh their metadata.",
 		},
 		{
-			applies: c.hasConsumers && c.hasFaultPair(c.outageOverlaps(func(*scenario.Fault) bool { return true })), bias: result.TooHigh, factor: 4,
+			applies: c.hasConsumers && c.hasFaultPair(c.outageOverlaps(func(*scenario.Fault) bool { return true })),
+			bias:    result.TooHigh, factor: 4,
 			metrics: []string{"lag.time"}, statistics: []string{"max"},
-			reason: "A broker outage overlaps another fault. Consumers may find new leaders and coordinators sooner than in the model.",
+			reason: "A broker outage overlaps another fault. Consumers may find new leaders and coordinators sooner " +
+				"than in the model.",
 		},
 		{
-			applies: c.hasFaultPair(c.outageOverlaps(classify.IsDegradation)) || c.hasFaultPair(c.outageOverlaps(isRollingRestart)),
-			metrics: []string{"lag.time", "produce.stall"}, statistics: []string{"value", "max"}, bias: result.TooLow, factor: 6,
+			applies: c.hasFaultPair(c.outageOverlaps(classify.IsDegradation)) ||
+				c.hasFaultPair(c.outageOverlaps(isRollingRestart)),
+			metrics: []string{"lag.time", "produce.stall"}, statistics: []string{"value", "max"}, bias: result.TooLow,
+			factor: 6,
 			reason: "A broker outage is sampled separately from a degradation or a rolling restart that overlaps it.",
 		},
 		{
@@ -91,7 +113,8 @@ func (c *conditions) overlapApproximations() []approximation {
 func (c *conditions) hasFaultPair(matches func(first, second *scenario.Fault) bool) bool {
 	for i := range c.spec.Faults {
 		for k := range c.spec.Faults {
-			if a, b := &c.spec.Faults[i], &c.spec.Faults[k]; i != k && a.Process == nil && b.Process == nil && a.At <= b.At && matches(a, b) {
+			if a, b := &c.spec.Faults[i], &c.spec.Faults[k]; i != k && a.Process == nil && b.Process == nil &&
+				a.At <= b.At && matches(a, b) {
 				return true
 			}
 		}
@@ -108,7 +131,8 @@ func (c *conditions) overlapsNetworkPartition(first, second *scenario.Fault) boo
 	} else if !classify.IsPartitionFault(first) {
 		return false
 	}
-	return sim.Time(second.At) < end && (classify.StopsBrokers(other) || classify.IsControllerFault(other) || classify.IsPartitionFault(other))
+	return sim.Time(second.At) < end && (classify.StopsBrokers(other) || classify.IsControllerFault(other) ||
+		classify.IsPartitionFault(other))
 }
 
 // outageOverlaps returns a test for hasFaultPair: one fault stops brokers, the other one matches, and the
@@ -116,7 +140,8 @@ func (c *conditions) overlapsNetworkPartition(first, second *scenario.Fault) boo
 func (c *conditions) outageOverlaps(matches func(*scenario.Fault) bool) func(first, second *scenario.Fault) bool {
 	return func(first, second *scenario.Fault) bool {
 		lasts := second.At-first.At < c.estimateFaultDuration(first)
-		return lasts && (classify.StopsBrokers(first) && matches(second) || matches(first) && classify.StopsBrokers(second))
+		return lasts &&
+			(classify.StopsBrokers(first) && matches(second) || matches(first) && classify.StopsBrokers(second))
 	}
 }
 
@@ -130,14 +155,16 @@ func (c *conditions) estimateFaultDuration(f *scenario.Fault) time.Duration {
 		return scenario.Forever
 	}
 	var steps int
-	var overhead float64                             // seconds per step
-	if f.Target.Kind == scenario.TargetGroupMember { // A pod finishes its poll, starts again and waits for two rebalances.
+	var overhead float64 // seconds per step
+	// A pod finishes its poll, starts again and waits for two rebalances.
+	if f.Target.Kind == scenario.TargetGroupMember {
 		g := &c.spec.Groups[f.Target.Group]
 		poll := float64(g.Processing.Time.Seconds() * float64(g.Config.MaxPollRecords))
 		steps, overhead = g.MaxMembers()/g.ConsumersPerPod(), poll+(g.Startup+2*g.Config.HeartbeatInterval).Seconds()
 	} else {
 		brokers := c.spec.Clusters[f.Target.Cluster].Brokers
-		steps, overhead = len(brokers), (2*classify.ControllerHeartbeatWait + brokers[0].Hardware.CleanLoad.P99).Seconds()
+		steps, overhead =
+			len(brokers), (2*classify.ControllerHeartbeatWait + brokers[0].Hardware.CleanLoad.P99).Seconds()
 	}
 	seconds := float64(steps) * (f.Duration.Seconds() + f.Pause.Seconds() + overhead)
 	return timespan.Scale(time.Second, min(seconds, quantity.MaxDuration.Seconds()))

@@ -12,7 +12,71 @@ import (
 // outageApproximations lists what the flow model approximates in network partitions and controller
 // faults.
 func (c *conditions) outageApproximations() []approximation {
-	var hasPartition, namesProducer, namesMembers, namesPart bool
+	hasPartition, namesProducer, namesMembers, namesPart := c.partitionTargets()
+	hasKeylessProducer := slices.ContainsFunc(c.spec.Producers, func(x scenario.Producer) bool {
+		return x.Keys.Count == 0
+	})
+	usesTransactions := slices.ContainsFunc(c.spec.Producers, func(x scenario.Producer) bool {
+		return x.Config.Transactional && !impact.HoldsRecordsDuringCommits(&x)
+	}) ||
+		c.query.HasGroup(func(g *scenario.Group) bool { return g.Delivery == scenario.ExactlyOnce })
+	lag := []string{"lag.time", "lag.records", "lag.committed", "lag.drain", "delivery.latency"}
+	return []approximation{
+		{
+			applies: hasPartition,
+			metrics: []string{"network.in", "network.out", "disk.write", "broker.utilization.peak"},
+			reason: "Broker traffic during a network partition includes the records of clients that are cut off or " +
+				"stalled.",
+		},
+		{
+			applies: hasPartition && len(c.spec.Groups) > 0, bias: result.TooHigh, metrics: lag,
+			reason: "If a group's coordinator is isolated together with leaders, the group may rebalance and find " +
+				"the new leaders sooner than in the model.",
+		},
+		{
+			applies: hasPartition && usesTransactions, bias: result.TooLow,
+			metrics: append([]string{"produce.stall", "produce.latency"}, lag...),
+			reason: "An exactly-once group, or a transactional producer with arrivals: after_ack, stalls on all " +
+				"partitions if it is cut off from one leader or its transaction coordinator. " +
+				"In the model, only the partitions whose leaders it cannot reach stall.",
+		},
+		{
+			applies: namesProducer && len(c.spec.Producers) > 1,
+			metrics: []string{"delivery.latency", "lag.records", "unavailable.time"},
+			reason: "If only some producers of a topic are cut off, consumers process their stalled records both " +
+				"on time and after the stall.",
+		},
+		{
+			applies: hasKeylessProducer && classify.NeedsQuorumHistory(c.spec),
+			metrics: []string{"records.lost.buffer", "records.lost.expired"},
+			reason: "The records that a producer without keys sends to a stalled partition are estimated from its " +
+				"partitioner's weights.",
+		},
+		{
+			applies: (namesProducer || namesMembers) &&
+				slices.ContainsFunc(c.spec.Producers, func(x scenario.Producer) bool { return !x.Config.Idempotence }),
+			bias: result.TooLow, metrics: []string{"lag.time", "records.duplicated.produced"},
+			statistics: []string{"value", "max"},
+			reason: "Without idempotence, a request that TCP retransmits after a network partition is appended " +
+				"again. The model counts too few of them, and not their age.",
+		},
+		{
+			applies: namesMembers,
+			metrics: []string{"records.duplicated.consumed", "rebalance.pause", "lag.committed"},
+			reason: "When a consumer reaches its coordinator again, and how many records it processes from lost " +
+				"partitions until then, are estimates.",
+		},
+		{
+			applies: namesPart, metrics: append([]string{"records.lost.buffer", "records.lost.expired"}, lag...),
+			reason: "A consumer node that is cut off counts as its group's first pod only, and a service instance " +
+				"shares the buffers of all instances.",
+		},
+	}
+}
+
+// partitionTargets reports whether the scenario has a network partition, and whether one names a producer,
+// the members of a group, or only a part of a client.
+func (c *conditions) partitionTargets() (hasPartition, namesProducer, namesMembers, namesPart bool) {
 	for i := range c.spec.Faults {
 		f := &c.spec.Faults[i]
 		if !classify.IsPartitionFault(f) {
@@ -21,68 +85,39 @@ func (c *conditions) outageApproximations() []approximation {
 		hasPartition = true
 		for _, t := range slices.Concat([]scenario.Target{f.Target}, f.Between[0], f.Between[1]) {
 			namesProducer = namesProducer || t.Kind == scenario.TargetProducer || t.Kind == scenario.TargetService
-			namesMembers = namesMembers || t.Kind == scenario.TargetGroupMember || t.Kind == scenario.TargetConsumerNode || t.Kind == scenario.TargetClients
-			namesPart = namesPart || t.Kind == scenario.TargetConsumerNode || t.Kind == scenario.TargetService && t.Node > 0
+			namesMembers = namesMembers || t.Kind == scenario.TargetGroupMember ||
+				t.Kind == scenario.TargetConsumerNode || t.Kind == scenario.TargetClients
+			namesPart = namesPart || t.Kind == scenario.TargetConsumerNode ||
+				t.Kind == scenario.TargetService && t.Node > 0
 		}
 	}
-	hasKeylessProducer := slices.ContainsFunc(c.spec.Producers, func(x scenario.Producer) bool { return x.Keys.Count == 0 })
-	usesTransactions := slices.ContainsFunc(c.spec.Producers, func(x scenario.Producer) bool { return x.Config.Transactional && !impact.HoldsRecordsDuringCommits(&x) }) ||
-		c.query.HasGroup(func(g *scenario.Group) bool { return g.Delivery == scenario.ExactlyOnce })
-	lag := []string{"lag.time", "lag.records", "lag.committed", "lag.drain", "delivery.latency"}
-	return []approximation{
-		{
-			applies: hasPartition, metrics: []string{"network.in", "network.out", "disk.write", "broker.utilization.peak"},
-			reason: "Broker traffic during a network partition includes the records of clients that are cut off or stalled.",
-		},
-		{
-			applies: hasPartition && len(c.spec.Groups) > 0, bias: result.TooHigh, metrics: lag,
-			reason: "If a group's coordinator is isolated together with leaders, the group may rebalance and find the new leaders sooner than in the model.",
-		},
-		{
-			applies: hasPartition && usesTransactions, bias: result.TooLow, metrics: append([]string{"produce.stall", "produce.latency"}, lag...),
-			reason: "An exactly-once group, or a transactional producer with arrivals: after_ack, stalls on all partitions if it is cut off from one leader or its transaction coordinator. " +
-				"In the model, only the partitions whose leaders it cannot reach stall.",
-		},
-		{
-			applies: namesProducer && len(c.spec.Producers) > 1, metrics: []string{"delivery.latency", "lag.records", "unavailable.time"},
-			reason: "If only some producers of a topic are cut off, consumers process their stalled records both on time and after the stall.",
-		},
-		{
-			applies: hasKeylessProducer && classify.NeedsQuorumHistory(c.spec), metrics: []string{"records.lost.buffer", "records.lost.expired"},
-			reason: "The records that a producer without keys sends to a stalled partition are estimated from its partitioner's weights.",
-		},
-		{
-			applies: (namesProducer || namesMembers) && slices.ContainsFunc(c.spec.Producers, func(x scenario.Producer) bool { return !x.Config.Idempotence }),
-			bias:    result.TooLow, metrics: []string{"lag.time", "records.duplicated.produced"}, statistics: []string{"value", "max"},
-			reason: "Without idempotence, a request that TCP retransmits after a network partition is appended again. The model counts too few of them, and not their age.",
-		},
-		{
-			applies: namesMembers, metrics: []string{"records.duplicated.consumed", "rebalance.pause", "lag.committed"},
-			reason: "When a consumer reaches its coordinator again, and how many records it processes from lost partitions until then, are estimates.",
-		},
-		{
-			applies: namesPart, metrics: append([]string{"records.lost.buffer", "records.lost.expired"}, lag...),
-			reason: "A consumer node that is cut off counts as its group's first pod only, and a service instance shares the buffers of all instances.",
-		},
-	}
+	return hasPartition, namesProducer, namesMembers, namesPart
 }
 
 // linkApproximations lists the known limitations of links.
 func (c *conditions) linkApproximations() []approximation {
 	hasLinks := len(c.spec.Links) > 0
-	changesRegion := slices.ContainsFunc(c.spec.Producers, func(x scenario.Producer) bool { return x.Sessions != nil && x.Sessions.RegionChange != nil })
+	changesRegion := slices.ContainsFunc(c.spec.Producers, func(x scenario.Producer) bool {
+		return x.Sessions != nil && x.Sessions.RegionChange != nil
+	})
 	return []approximation{
 		{
 			applies: changesRegion && c.spec.HasWindows(), bias: result.TooLow, metrics: []string{"windows.wrong"},
-			reason: "If a group receives the events of both regions, its window results treat a session that changes region as if it had stayed.",
+			reason: "If a group receives the events of both regions, its window results treat a session that " +
+				"changes region as if it had stayed.",
 		},
 		{
-			applies: hasLinks, bias: result.TooLow, metrics: []string{"regions.delay", "produce.latency", "delivery.latency"},
-			reason: "A link adds a fixed delay and has unlimited bandwidth. Packet loss, TCP slow start and queueing below a connection's limit are left out.",
+			applies: hasLinks, bias: result.TooLow,
+			metrics: []string{"regions.delay", "produce.latency", "delivery.latency"},
+			reason: "A link adds a fixed delay and has unlimited bandwidth. Packet loss, TCP slow start and " +
+				"queueing below a connection's limit are left out.",
 		},
 		{
-			applies: c.query.HasGroup(func(g *scenario.Group) bool { return g.Forward != nil && c.spec.CrossesLink(g) }), bias: result.TooLow, metrics: []string{"delivery.latency"},
-			reason: "For consumers behind a router or mirror, a record's age counts from when it reaches their cluster. regions.delay has the time before that.",
+			applies: c.query.HasGroup(func(g *scenario.Group) bool {
+				return g.Forward != nil && c.spec.CrossesLink(g)
+			}), bias: result.TooLow, metrics: []string{"delivery.latency"},
+			reason: "For consumers behind a router or mirror, a record's age counts from when it reaches their " +
+				"cluster. regions.delay has the time before that.",
 		},
 		{
 			applies: hasLinks && (c.hasTransactions || c.query.HasGroup(func(g *scenario.Group) bool {
@@ -92,7 +127,9 @@ func (c *conditions) linkApproximations() []approximation {
 			reason: "Transactions and synchronous offset commits take no longer across a link than within a region.",
 		},
 		{
-			applies: c.query.HasGroup(func(g *scenario.Group) bool { return g.Autoscaler != nil && c.spec.CrossesLink(g) }), bias: result.TooLow, metrics: []string{"regions.delay", "lag.time", "lag.records"},
+			applies: c.query.HasGroup(func(g *scenario.Group) bool {
+				return g.Autoscaler != nil && c.spec.CrossesLink(g)
+			}), bias: result.TooLow, metrics: []string{"regions.delay", "lag.time", "lag.records"},
 			reason: "An autoscaled group has the connections of its largest size on a link.",
 		},
 	}
@@ -103,7 +140,8 @@ func (c *conditions) rackApproximations() []approximation {
 	return []approximation{
 		{
 			applies: c.spec.HasSeveralRacks(), metrics: []string{"network.cross_zone"},
-			reason: "Traffic between zones counts records as they are written, without protocol overhead, and averages over all partition assignments.",
+			reason: "Traffic between zones counts records as they are written, without protocol overhead, and " +
+				"averages over all partition assignments.",
 		},
 		{
 			applies: c.spec.HasFollowerFetching(), metrics: []string{"delivery.latency", "lag.time", "lag.records"},
@@ -111,7 +149,8 @@ func (c *conditions) rackApproximations() []approximation {
 		},
 		{
 			applies: c.spec.HasFollowerFetching() && c.hasBrokerFault, metrics: []string{"lag.committed", "lag.drain"},
-			reason: "Consumers that fetch from followers stall at most once per partition in a series of overlapping faults.",
+			reason: "Consumers that fetch from followers stall at most once per partition in a series of " +
+				"overlapping faults.",
 		},
 	}
 }

@@ -4,7 +4,9 @@ import "github.com/kafkasim/kafkasim/models/result"
 
 func (c *conditions) tieredApproximations() []approximation {
 	return []approximation{{
-		applies: c.spec.HasTieredStorage(), metrics: []string{"tiered.local.size", "tiered.remote.size", "tiered.uploaded", "tiered.upload.lag", "tiered.read"},
+		applies: c.spec.HasTieredStorage(), metrics: []string{
+			"tiered.local.size", "tiered.remote.size", "tiered.uploaded", "tiered.upload.lag", "tiered.read",
+		},
 		reason: "Segments are averaged, so the sizes can be off by one segment and one check interval per replica.",
 	}}
 }
@@ -20,12 +22,15 @@ func (c *conditions) compactionApproximations() []approximation {
 			reason: "Log cleaners see average rates without batch headers, so a log can be one pass ahead or behind.",
 		},
 		{
-			applies: c.HasCleanedTopic, bias: result.TooLow, metrics: []string{"produce.latency", "disk.write", "broker.utilization.peak"},
-			reason: "The load of the log cleaner is spread over the run. It delays clients only if the broker is overloaded.",
+			applies: c.HasCleanedTopic, bias: result.TooLow,
+			metrics: []string{"produce.latency", "disk.write", "broker.utilization.peak"},
+			reason: "The load of the log cleaner is spread over the run. It delays clients only if the broker is " +
+				"overloaded.",
 		},
 		{
-			applies: c.HasCleanedTopic && (c.hasBrokerFault || c.hasReassignment), metrics: append([]string{"under_replicated.time", "records.superseded"}, work...),
-			reason: "Log cleaners keep working while their broker is down, and do not clean a copied replica again.",
+			applies: c.HasCleanedTopic && (c.hasBrokerFault || c.hasReassignment),
+			metrics: append([]string{"under_replicated.time", "records.superseded"}, work...),
+			reason:  "Log cleaners keep working while their broker is down, and do not clean a copied replica again.",
 		},
 		{
 			applies: c.ReadsCleanedTopic && (len(c.spec.Faults) > 0 || c.hasOverloadedGroup),

@@ -26,9 +26,11 @@ type conditions struct {
 	hasReassignment        bool
 	hasReplicationThrottle bool // a reassignment has a replication throttle
 
-	hasKeylessProducer, hasAcksZeroProducer, hasTransactions, hasBursts bool // whether any producer has no keys, acks=0, transactions, or traffic bursts
+	// whether any producer has no keys, acks=0, transactions, or traffic bursts
+	hasKeylessProducer, hasAcksZeroProducer, hasTransactions, hasBursts bool
 
-	hasRebalances, hasSlowDownstream, hasFastConsumers, hasLongPolls, hasOverloadedGroup, commitsEachPoll bool // each flag is true if at least one consumer group has the named property
+	// each flag is true if at least one consumer group has the named property
+	hasRebalances, hasSlowDownstream, hasFastConsumers, hasLongPolls, hasOverloadedGroup, commitsEachPoll bool
 
 	exceedsPollInterval bool // a slow_downstream fault makes a full poll take longer than max.poll.interval.ms
 }
@@ -44,7 +46,10 @@ const (
 )
 
 func newConditions(spec *scenario.Spec, facts *Facts) *conditions {
-	c := &conditions{Facts: *facts, spec: spec, query: classify.Query{Spec: spec}, hasProducers: len(spec.Producers) > 0, hasConsumers: len(spec.Groups) > 0}
+	c := &conditions{
+		Facts: *facts, spec: spec, query: classify.Query{Spec: spec}, hasProducers: len(spec.Producers) > 0,
+		hasConsumers: len(spec.Groups) > 0,
+	}
 	for i := range c.spec.Faults {
 		c.addFault(c.spec, &c.spec.Faults[i])
 		c.mayLoseQuorum = c.mayLoseQuorum || canLoseQuorum(c.spec, &c.spec.Faults[i])
@@ -61,30 +66,40 @@ func newConditions(spec *scenario.Spec, facts *Facts) *conditions {
 		record := g.Processing.Time / time.Duration(max(1, g.Processing.Threads))
 		c.hasRebalances = c.hasRebalances || g.Autoscaler != nil
 		c.hasFastConsumers = c.hasFastConsumers || record <= fastConsumerTimePerRecord
-		c.hasLongPolls = c.hasLongPolls || record.Seconds()*float64(g.Config.MaxPollRecords) >= longPollThreshold.Seconds()
-		c.hasOverloadedGroup = c.hasOverloadedGroup || c.PeakInputRateByGroup[i]*record.Seconds() > float64(g.MaxMembers())
+		c.hasLongPolls = c.hasLongPolls ||
+			record.Seconds()*float64(g.Config.MaxPollRecords) >= longPollThreshold.Seconds()
+		c.hasOverloadedGroup = c.hasOverloadedGroup ||
+			c.PeakInputRateByGroup[i]*record.Seconds() > float64(g.MaxMembers())
 		c.commitsEachPoll = c.commitsEachPoll || g.Commit != scenario.CommitAfterProcessing
 	}
 	return c
 }
 
 func (c *conditions) addFault(spec *scenario.Spec, f *scenario.Fault) {
-	c.hasRebalances = c.hasRebalances || slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool { return zones.StopsGroup(spec, f, &g) })
+	c.hasRebalances = c.hasRebalances ||
+		slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool { return zones.StopsGroup(spec, f, &g) })
 	if f.Move != nil {
-		c.hasReassignment, c.hasReplicationThrottle = true, c.hasReplicationThrottle || f.Move.Throttle != scenario.Unthrottled
+		c.hasReassignment, c.hasReplicationThrottle = true, c.hasReplicationThrottle ||
+			f.Move.Throttle != scenario.Unthrottled
 	}
 	isCombinedController := classify.IsControllerFault(f) && spec.Clusters[f.Target.Cluster].Controllers == 0
-	if !classify.IsPartitionFault(f) && !isCombinedController && (!classify.IsBrokerFault(f.Kind) || f.Target.Kind == scenario.TargetGroupMember) {
-		c.hasRebalances = c.hasRebalances || f.Target.Kind == scenario.TargetGroupMember && f.Kind != scenario.SlowDownstream || f.Kind == scenario.NodeLoss
+	if !classify.IsPartitionFault(f) && !isCombinedController &&
+		(!classify.IsBrokerFault(f.Kind) || f.Target.Kind == scenario.TargetGroupMember) {
+		c.hasRebalances = c.hasRebalances || f.Target.Kind == scenario.TargetGroupMember &&
+			f.Kind != scenario.SlowDownstream || f.Kind == scenario.NodeLoss
 		if f.Kind == scenario.SlowDownstream {
 			c.hasSlowDownstream = true
-			c.exceedsPollInterval = c.exceedsPollInterval || classify.IsEvictedBySlowdown(spec, &spec.Groups[f.Target.Group])
+			c.exceedsPollInterval = c.exceedsPollInterval ||
+				classify.IsEvictedBySlowdown(spec, &spec.Groups[f.Target.Group])
 		}
 		return
 	}
 	c.hasBrokerFault = true
 	c.stopsCombinedQuorum = c.stopsCombinedQuorum || canStopCombinedQuorum(&spec.Clusters[f.Target.Cluster], f.Kind)
-	c.hasWriteStall = c.hasWriteStall || !slices.Contains([]scenario.FaultKind{scenario.BrokerStop, scenario.RollingRestart, scenario.ReplaceBroker}, f.Kind)
+	c.hasWriteStall = c.hasWriteStall ||
+		!slices.Contains([]scenario.FaultKind{
+			scenario.BrokerStop, scenario.RollingRestart, scenario.ReplaceBroker,
+		}, f.Kind)
 	for i := range spec.Topics {
 		t := &spec.Topics[i]
 		c.hasWriteStall = c.hasWriteStall || t.ReplicationFactor == t.EffectiveMinISR()
@@ -95,7 +110,8 @@ func (c *conditions) addFault(spec *scenario.Spec, f *scenario.Fault) {
 // canLoseQuorum reports whether a fault can stop a controller of a quorum that has none to spare.
 func canLoseQuorum(spec *scenario.Spec, f *scenario.Fault) bool {
 	c := &spec.Clusters[f.Target.Cluster]
-	return c.VoterCount() < 3 && (classify.IsControllerFault(f) || classify.StopsBrokers(f) && (c.Controllers == 0 || f.Kind == scenario.RackLoss))
+	return c.VoterCount() < 3 && (classify.IsControllerFault(f) ||
+		classify.StopsBrokers(f) && (c.Controllers == 0 || f.Kind == scenario.RackLoss))
 }
 
 // canStopCombinedQuorum reports whether a fault cleanly stops a broker that the quorum may depend on.

@@ -44,7 +44,9 @@ func overloadOmissions(spec *scenario.Spec) []result.Omission {
 		Metrics: []string{"under_replicated.time", "under_min_isr.time", "isr.shrinks", "isr.expands"},
 		Reason:  "brokers are overloaded, and the flow model assumes that their followers stay in the ISR",
 	}}
-	retrying := slices.DeleteFunc(allIndexesOf(spec.Producers), func(p int) bool { return !canRetryWithoutIdempotence(&spec.Producers[p]) })
+	retrying := slices.DeleteFunc(allIndexesOf(spec.Producers), func(p int) bool {
+		return !canRetryWithoutIdempotence(&spec.Producers[p])
+	})
 	if len(retrying) == 0 {
 		return list
 	}
@@ -77,7 +79,8 @@ func RunOmissions(spec *scenario.Spec, run RunFacts) (list []result.Omission) {
 	if !run.HasUnsimulatedOverload {
 		return list
 	}
-	metrics := result.MetricNamesWithPrefix("records.", "produce.", "delivery.", "lag.", "under_", "isr.", "windows.", "tombstones.",
+	metrics := result.MetricNamesWithPrefix("records.", "produce.", "delivery.", "lag.", "under_", "isr.", "windows.",
+		"tombstones.",
 		"requests.failed", "requests.availability", "requests.latency", "view.age", "regions.")
 	return append(list, result.Omission{
 		Metrics: slices.DeleteFunc(metrics, func(name string) bool { return name == "records.generated" }),
@@ -116,20 +119,23 @@ func (s scopeQuery) mayCauseRetries(f *scenario.Fault) bool {
 func (s scopeQuery) clusterOmissions() []omission {
 	overlapsDegradation := func(outage *scenario.Fault) bool {
 		return classify.StopsBrokers(outage) && s.HasFault(func(f *scenario.Fault) bool {
-			return classify.IsDegradation(f) && (f.Process != nil || outage.Process != nil || outage.At >= f.At && outage.At-f.At <= f.Duration)
+			return classify.IsDegradation(f) &&
+				(f.Process != nil || outage.Process != nil || outage.At >= f.At && outage.At-f.At <= f.Duration)
 		})
 	}
 	return []omission{
 		{
 			s.HasFault(s.mayExpireSessions),
 			[]string{
-				"rebalances", "rebalance.pause", "records.duplicated.consumed", "fencings", "elections.clean", "leaderless.time",
+				"rebalances", "rebalance.pause", "records.duplicated.consumed", "fencings", "elections.clean",
+				"leaderless.time",
 				"isr.shrinks", "isr.expands", "under_replicated.time", "under_min_isr.time",
 			},
 			"the flow model does not simulate sessions that expire on a slow or lossy network",
 		},
 		{
-			s.HasFault(s.mayExpireSessions) && s.hasProducer(func(p *scenario.Producer) bool { return p.Config.Acks == scenario.AcksLeader }),
+			s.HasFault(s.mayExpireSessions) &&
+				s.hasProducer(func(p *scenario.Producer) bool { return p.Config.Acks == scenario.AcksLeader }),
 			[]string{"records.lost.acked", "records.truncated", "loss.bound.acked"},
 			"the flow model does not simulate leaders that are fenced on a slow or lossy network",
 		},
@@ -148,7 +154,9 @@ func (s scopeQuery) clusterOmissions() []omission {
 
 func (s scopeQuery) producerOmissions() []omission {
 	changesMessageLimit := s.HasFault(func(f *scenario.Fault) bool {
-		return slices.ContainsFunc(f.Change, func(v scenario.ConfigChangeValue) bool { return v.Name == "max.message.bytes" })
+		return slices.ContainsFunc(f.Change, func(v scenario.ConfigChangeValue) bool {
+			return v.Name == "max.message.bytes"
+		})
 	})
 	return []omission{
 		{
@@ -165,7 +173,8 @@ func (s scopeQuery) producerOmissions() []omission {
 			"the flow model does not simulate every transaction that times out before its commit is due",
 		},
 		{
-			changesMessageLimit && (len(s.Services) > 0 || s.hasGroup(func(g *scenario.Group) bool { return g.Forward != nil })),
+			changesMessageLimit &&
+				(len(s.Services) > 0 || s.hasGroup(func(g *scenario.Group) bool { return g.Forward != nil })),
 			[]string{"records.lost.expired", "requests.failed", "requests.availability"},
 			"the flow model does not apply a change of max.message.bytes to services and forwarding groups",
 		},
@@ -177,7 +186,8 @@ func commitsEarly(g *scenario.Group) bool {
 }
 
 func stopsMember(f *scenario.Fault) bool {
-	return f.Target.Kind == scenario.TargetGroupMember && f.Kind != scenario.SlowDownstream || f.Kind == scenario.NodeLoss
+	return f.Target.Kind == scenario.TargetGroupMember && f.Kind != scenario.SlowDownstream ||
+		f.Kind == scenario.NodeLoss
 }
 
 func (s scopeQuery) failingRecordOmissions() []omission {
@@ -199,7 +209,9 @@ func (s scopeQuery) failingRecordOmissions() []omission {
 }
 
 func (s scopeQuery) consumerOmissions() []omission {
-	lag := []string{"lag.time", "lag.records", "lag.committed", "lag.drain", "delivery.latency", "records.in_flight_at_end"}
+	lag := []string{
+		"lag.time", "lag.records", "lag.committed", "lag.drain", "delivery.latency", "records.in_flight_at_end",
+	}
 	return []omission{
 		{
 			s.HasFault(stopsMember) && s.hasGroup(func(g *scenario.Group) bool {
@@ -207,7 +219,8 @@ func (s scopeQuery) consumerOmissions() []omission {
 					(g.Writer != nil || g.Processing.Failing != nil || s.HasFaultOfKind(scenario.ConsumerHang))
 			}),
 			[]string{"records.lost.skipped"},
-			"the flow model does not count the loss of records that librdkafka commits while a consumer is stuck on them",
+			"the flow model does not count the loss of records that librdkafka commits while a consumer is stuck on " +
+				"them",
 		},
 		{
 			s.HasFaultOfKind(scenario.BrokerPause, scenario.MachineLoss, scenario.RackLoss) &&
@@ -228,7 +241,8 @@ func (s scopeQuery) consumerOmissions() []omission {
 		},
 		{
 			len(s.Faults) > 0 && s.hasGroup(classify.HasPollsLongerThanTransactionTimeout), lag,
-			"the flow model does not simulate transactions that time out while an exactly-once group works off a backlog",
+			"the flow model does not simulate transactions that time out while an exactly-once group works off a " +
+				"backlog",
 		},
 		{
 			s.HasFault(s.cutsOffForwardingMember), append([]string{"rebalances", "rebalance.pause"}, lag...),
@@ -243,15 +257,18 @@ func (s scopeQuery) cutsOffForwardingMember(f *scenario.Fault) bool {
 
 // cutsOffMember reports whether a fault is a network partition that names a member of a matching group.
 func cutsOffMember(f *scenario.Fault, matches func(group int) bool) bool {
-	return classify.IsPartitionFault(f) && slices.ContainsFunc(slices.Concat([]scenario.Target{f.Target}, f.Between[0], f.Between[1]),
-		func(t scenario.Target) bool { return t.Kind == scenario.TargetGroupMember && matches(t.Group) })
+	return classify.IsPartitionFault(f) &&
+		slices.ContainsFunc(slices.Concat([]scenario.Target{f.Target}, f.Between[0], f.Between[1]),
+			func(t scenario.Target) bool { return t.Kind == scenario.TargetGroupMember && matches(t.Group) })
 }
 
 func (s scopeQuery) windowOmissions() []omission {
 	readsAborted := func(g *scenario.Group) bool {
 		return g.Windows != nil && !g.Config.ReadCommitted && s.hasGroup(func(forwarder *scenario.Group) bool {
 			return forwarder.Forward != nil && forwarder.Writer.Config.Transactional &&
-				slices.ContainsFunc(s.TopicsReachedFrom(forwarder.Writer.TopicIndexes()...), func(t int) bool { return slices.Contains(g.Topics, t) })
+				slices.ContainsFunc(s.TopicsReachedFrom(forwarder.Writer.TopicIndexes()...), func(t int) bool {
+					return slices.Contains(g.Topics, t)
+				})
 		})
 	}
 	hasWindows := s.hasGroup(func(g *scenario.Group) bool { return g.Windows != nil })
@@ -261,7 +278,8 @@ func (s scopeQuery) windowOmissions() []omission {
 	return []omission{
 		{
 			s.hasGroup(func(g *scenario.Group) bool {
-				return g.Windows != nil && (interleaves && g.Windows.Gap+g.Windows.Grace < time.Second || g.Processing.Failing != nil)
+				return g.Windows != nil && (interleaves && g.Windows.Gap+g.Windows.Grace < time.Second ||
+					g.Processing.Failing != nil)
 			}),
 			[]string{"windows.wrong", "windows.wrong.late", "windows.missing", "records.late"},
 			"the flow model does not count records that batching or processing retries make late",
@@ -277,7 +295,9 @@ func (s scopeQuery) windowOmissions() []omission {
 			"the flow model does not add the records of aborted transactions to windows",
 		},
 		{
-			hasWindows && s.hasProducer(func(p *scenario.Producer) bool { return p.Sessions != nil && p.Sessions.RegionChange != nil }),
+			hasWindows && s.hasProducer(func(p *scenario.Producer) bool {
+				return p.Sessions != nil && p.Sessions.RegionChange != nil
+			}),
 			[]string{"windows.wrong", "windows.wrong.split"},
 			"the flow model computes window results as if no session changed its region",
 		},

@@ -36,7 +36,11 @@ func (s scopeQuery) allGroups(matches func(*scenario.Group) bool) bool {
 }
 
 func wholeScope(spec *scenario.Spec) scopeQuery {
-	return scopeQuery{classify.Query{Spec: spec}, "", allIndexesOf(spec.Topics), allIndexesOf(spec.Producers), allIndexesOf(spec.Groups), nil}
+	return scopeQuery{
+		classify.Query{Spec: spec},
+		"", allIndexesOf(spec.Topics), allIndexesOf(spec.Producers),
+		allIndexesOf(spec.Groups), nil,
+	}
 }
 
 func allIndexesOf[T any](list []T) []int {
@@ -68,12 +72,16 @@ func labelledScopes(spec *scenario.Spec) (scopes []scopeQuery) {
 	for i := range spec.Topics {
 		up, down := topicsThatReach(spec, forwarders, i), spec.TopicsReachedFrom(i)
 		scopes = append(scopes, newScope(spec, tally.FormatLabel("topic", spec.Topics[i].Name),
-			append(down, up...), clientsOfTopics(writers, up), append(clientsOfTopics(forwarders, up), clientsOfTopics(readers, down)...)))
+			append(down, up...), clientsOfTopics(writers, up),
+			append(clientsOfTopics(forwarders, up), clientsOfTopics(readers, down)...)))
 	}
 	for i := range spec.Producers {
 		down := spec.TopicsReachedFrom(spec.Producers[i].TopicIndexes()...)
-		s := newScope(spec, tally.FormatLabel("producer", spec.Producers[i].Name), down, []int{i}, clientsOfTopics(readers, down))
-		forwarding := slices.DeleteFunc(clientsOfTopics(readers, down), func(g int) bool { return spec.Groups[g].Writer == nil })
+		s := newScope(spec, tally.FormatLabel("producer", spec.Producers[i].Name), down, []int{i},
+			clientsOfTopics(readers, down))
+		forwarding := slices.DeleteFunc(clientsOfTopics(readers, down), func(g int) bool {
+			return spec.Groups[g].Writer == nil
+		})
 		s.writePath = new(newScope(spec, s.label, down, []int{i}, forwarding))
 		scopes = append(scopes, s)
 	}
@@ -140,7 +148,8 @@ func (s scopeQuery) evaluate(list func(scopeQuery) []omission) []omission {
 		return all
 	}
 	countsUnread := func(metric string) bool {
-		return metric == "records.lost.skipped" || metric == "records.lost.retention" || metric == "records.in_flight_at_end"
+		return metric == "records.lost.skipped" || metric == "records.lost.retention" ||
+			metric == "records.in_flight_at_end"
 	}
 	for i, o := range list(*s.writePath) {
 		if !slices.ContainsFunc(all[i].metrics, countsUnread) {
@@ -166,7 +175,8 @@ func scopedOmissions(spec *scenario.Spec, list func(scopeQuery) []omission) (all
 			}
 			k := slices.IndexFunc(variants[i], func(v result.Omission) bool { return v.Reason == o.reason })
 			if k < 0 {
-				k, variants[i] = len(variants[i]), append(variants[i], result.Omission{Metrics: o.metrics, Reason: o.reason})
+				k, variants[i] =
+					len(variants[i]), append(variants[i], result.Omission{Metrics: o.metrics, Reason: o.reason})
 			}
 			variants[i][k].OnlyFor = append(variants[i][k].OnlyFor, s.label)
 		}

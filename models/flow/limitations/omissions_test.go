@@ -48,7 +48,9 @@ func TestNetworkOmissionsFollowTheConfiguredTimeouts(t *testing.T) {
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}
-		got := slices.ContainsFunc(Omissions(spec, false), func(o result.Omission) bool { return slices.Contains(o.Metrics, c.metric) })
+		got := slices.ContainsFunc(Omissions(spec, false), func(o result.Omission) bool {
+			return slices.Contains(o.Metrics, c.metric)
+		})
 		if got != c.isOmitted {
 			t.Errorf("%s with %v: %s is omitted: %t", c.fault, c.settings, c.metric, got)
 		}

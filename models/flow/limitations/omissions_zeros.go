@@ -40,7 +40,8 @@ const (
 func (c conditionSet) describeFirst() string {
 	return [...]string{
 		"for these settings", "after a fault outside Kafka", "after an outage or a network partition",
-		"while brokers are slow or reconfigured", "after a rebalance", "after a consumer stalls", "after a group switch",
+		"while brokers are slow or reconfigured", "after a rebalance", "after a consumer stalls",
+		"after a group switch",
 		"if a group is disturbed before its first commit", "if a fault of consumers outlasts the load",
 		"after an outage just before the load ends",
 		"after a partition loses its only replica", "for this kind of fault",
@@ -72,11 +73,13 @@ func (s scopeQuery) conditionsOf(f *scenario.Fault) (c conditionSet) {
 		}
 		c = membershipChange
 	}
-	hitsOneOfSeveral := f.Target.Kind == scenario.TargetGroupMember && f.Target.Node > 0 && s.Groups[f.Target.Group].Members > 1
+	hitsOneOfSeveral := f.Target.Kind == scenario.TargetGroupMember && f.Target.Node > 0 &&
+		s.Groups[f.Target.Group].Members > 1
 	if hitsOneOfSeveral || f.Process != nil {
 		return c
 	}
-	return c | when(f.At == 0, earlyConsumerFault) | when(f.Kind != scenario.AddPartitions && f.Duration > s.Duration-f.At, lateConsumerFault)
+	return c | when(f.At == 0, earlyConsumerFault) | when(f.Kind != scenario.AddPartitions &&
+		f.Duration > s.Duration-f.At, lateConsumerFault)
 }
 
 func (s scopeQuery) conditionsOfOutage(f *scenario.Fault) conditionSet {
@@ -112,11 +115,13 @@ func (s scopeQuery) clusterZeroRules() []zeroRule {
 	hitsController := func(f *scenario.Fault) bool {
 		return f.Target.Kind == scenario.TargetController || f.Target.Kind == scenario.TargetActiveController
 	}
-	mayLoseQuorum := s.HasFault(hitsController) && s.HasFault(func(f *scenario.Fault) bool { return classify.StopsBrokers(f) && !hitsController(f) })
+	mayLoseQuorum := s.HasFault(hitsController) &&
+		s.HasFault(func(f *scenario.Fault) bool { return classify.StopsBrokers(f) && !hitsController(f) })
 	expiresInFailover := s.hasProducer(func(p *scenario.Producer) bool {
 		return expiresIn(p, s.Clusters[s.Topics[p.Topic].Cluster].Config.SessionTimeout)
 	})
-	isThrottled := s.hasProducer(func(p *scenario.Producer) bool { return p.Config.Quota.LimitsProducers() }) || s.hasGroup(hasQuota)
+	isThrottled := s.hasProducer(func(p *scenario.Producer) bool { return p.Config.Quota.LimitsProducers() }) ||
+		s.hasGroup(hasQuota)
 	compactsByAge := s.hasTopic(func(t *scenario.Topic) bool {
 		return t.Config.IsCompacted() && t.Config.Compaction.MaxLag < s.Duration
 	})
@@ -129,14 +134,26 @@ func (s scopeQuery) clusterZeroRules() []zeroRule {
 			[]string{"under_replicated.time", "under_min_isr.time", "fencings"},
 			withoutOutage | when(!mayLoseQuorum, serverOutage|onlyReplicaLoss),
 		},
-		{"timeouts of producers", []string{"records.phantom", "records.lost.buffer"}, withoutOutage | when(!expiresInFailover, serverFaults)},
+		{
+			"timeouts of producers",
+			[]string{"records.phantom", "records.lost.buffer"},
+			withoutOutage | when(!expiresInFailover, serverFaults),
+		},
 		{
 			"retransmitted requests",
 			[]string{"records.duplicated.produced", "records.duplicated.consumed"},
 			withoutOutage | when(!s.cutsOffProducer(retriesAfter), serverFaults),
 		},
-		{"expired requests", []string{"records.phantom"}, withoutOutage | when(!s.cutsOffProducer(expiresIn), serverFaults)},
-		{"throttling", []string{"throttled.time"}, when(!s.hasGroup(isShareGroupWithQuota), undisturbed) | when(!isThrottled, anyKnownFault)},
+		{
+			"expired requests",
+			[]string{"records.phantom"},
+			withoutOutage | when(!s.cutsOffProducer(expiresIn), serverFaults),
+		},
+		{
+			"throttling",
+			[]string{"throttled.time"},
+			when(!s.hasGroup(isShareGroupWithQuota), undisturbed) | when(!isThrottled, anyKnownFault),
+		},
 		{"logs that are due for compaction", []string{"compaction.backlog"}, when(!compactsByAge, anyKnownFault)},
 	}
 }
@@ -150,7 +167,8 @@ func (s scopeQuery) cutsOffProducer(matches func(*scenario.Producer, time.Durati
 			includesProducer := func(t scenario.Target) bool {
 				return t.Kind == scenario.TargetClients || t.Kind == scenario.TargetProducer && t.Producer == i
 			}
-			if classify.IsPartitionFault(f) && matches(&s.Producers[i], f.Duration) && slices.ContainsFunc(targets, includesProducer) {
+			if classify.IsPartitionFault(f) && matches(&s.Producers[i], f.Duration) &&
+				slices.ContainsFunc(targets, includesProducer) {
 				return true
 			}
 		}
@@ -169,13 +187,18 @@ func retriesAfter(p *scenario.Producer, outage time.Duration) bool {
 // consumerZeroRules returns the rules for consumer groups.
 func (s scopeQuery) consumerZeroRules() []zeroRule {
 	const mildFaults = undisturbed | serverSlowdown | membershipChange | consumerStall | switchToMirror
-	areBasic := s.allGroups(func(g *scenario.Group) bool { return isBasicGroup(g) || g.Delivery == scenario.ExactlyOnce })
+	areBasic := s.allGroups(func(g *scenario.Group) bool {
+		return isBasicGroup(g) || g.Delivery == scenario.ExactlyOnce
+	})
 	commitLate := s.allGroups(func(g *scenario.Group) bool { return g.Commit != scenario.CommitBeforeProcessing })
-	haveFixedSize := s.allGroups(func(g *scenario.Group) bool { return g.Autoscaler == nil }) && !s.HasFaultOfKind(scenario.AddPartitions)
+	haveFixedSize := s.allGroups(func(g *scenario.Group) bool { return g.Autoscaler == nil }) &&
+		!s.HasFaultOfKind(scenario.AddPartitions)
 	neverRetry := s.allGroups(func(g *scenario.Group) bool { return g.Processing.Failing == nil })
 	areIdempotent := !s.hasProducer(func(p *scenario.Producer) bool { return !p.Config.Idempotence })
-	keepOrder := consumerFaults&^consumerStall | when(!s.hasGroup(commitsEarly), consumerStall) | when(areIdempotent && areBasic, serverFaults)
-	drain := when(!s.hasGroup(isShareGroupWithQuota), undisturbed) | when(!s.hasGroup(hasQuota), mildFaults|serverOutage|onlyReplicaLoss)
+	keepOrder := consumerFaults&^consumerStall | when(!s.hasGroup(commitsEarly), consumerStall) | when(areIdempotent &&
+		areBasic, serverFaults)
+	drain := when(!s.hasGroup(isShareGroupWithQuota), undisturbed) | when(!s.hasGroup(hasQuota),
+		mildFaults|serverOutage|onlyReplicaLoss)
 	return []zeroRule{
 		{"rebalances", []string{"rebalances"}, mildFaults | lateConsumerFault | when(haveFixedSize, serverFaults)},
 		{
@@ -184,8 +207,16 @@ func (s scopeQuery) consumerZeroRules() []zeroRule {
 			undisturbed | serverSlowdown | consumerFaults&^(consumerStall|switchToMirror) |
 				when(!s.HasFault(classify.StopsBrokers), switchToMirror) | when(areBasic, serverFaults|consumerStall),
 		},
-		{"reordered records", []string{"records.out_of_order"}, undisturbed | when(!s.hasGroup((*scenario.Group).IsShareGroup), keepOrder)},
-		{"skipped records", []string{"records.lost.skipped"}, mildFaults | lateConsumerFault | when(commitLate, serverOutage|lateOutage)},
+		{
+			"reordered records",
+			[]string{"records.out_of_order"},
+			undisturbed | when(!s.hasGroup((*scenario.Group).IsShareGroup), keepOrder),
+		},
+		{
+			"skipped records",
+			[]string{"records.lost.skipped"},
+			mildFaults | lateConsumerFault | when(commitLate, serverOutage|lateOutage),
+		},
 		{"deleted records", []string{"records.lost.retention"}, anyKnownFault &^ earlyConsumerFault},
 		{"reads of old records", []string{"tiered.read", "records.superseded"}, when(neverRetry, anyKnownFault)},
 		{"records in flight", []string{"records.in_flight_at_end"}, when(s.Drain > 0, drain)},
@@ -205,7 +236,9 @@ func (s scopeQuery) unconfirmedZeros() (list []omission) {
 	for _, r := range append(s.clusterZeroRules(), s.consumerZeroRules()...) {
 		var o omission
 		if missing := conditions &^ r.computedUnder; missing != 0 {
-			o = omission{true, r.metrics, "the flow model does not simulate all " + r.subject + " " + missing.describeFirst()}
+			o = omission{
+				true, r.metrics, "the flow model does not simulate all " + r.subject + " " + missing.describeFirst(),
+			}
 		}
 		list = append(list, o)
 	}

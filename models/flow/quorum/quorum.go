@@ -16,7 +16,7 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// A Outage is a period in which the process of a controller is down or paused.
+// An Outage is a period in which the process of a controller is down or paused.
 type Outage struct {
 	timespan.Span
 	ClusterIndex, Voter int
@@ -51,7 +51,8 @@ func Simulate(in *Input) History {
 	c, outages := in.Cluster, slices.Clone(in.Outages)
 	times := slices.Clone(in.NetworkChanges)
 	for i := range outages {
-		if x := &outages[i]; x.Kind != scenario.BrokerPause { // A controller votes halfway through its startup (votingStartupFraction in models/batch).
+		// A controller votes halfway through its startup (votingStartupFraction in models/batch).
+		if x := &outages[i]; x.Kind != scenario.BrokerPause {
 			x.To = x.To.Add(c.Brokers[0].Hardware.CleanLoad.Median / 2)
 		}
 		times = append(times, outages[i].From, outages[i].To)
@@ -104,7 +105,8 @@ func newSimulation(c *scenario.Cluster, seed uint64, clusterIndex int) *simulati
 	config := controller.DefaultQuorumConfig()
 	config.FetchTimeout, config.ElectionTimeout = c.Config.QuorumFetchTimeout, c.Config.QuorumElectionTimeout
 	return &simulation{
-		quorum: controller.NewQuorum(config, voters), electionEndsAt: sim.Never, random: rng.New(seed, fmt.Sprint("cluster/", clusterIndex+1), "quorum"),
+		quorum: controller.NewQuorum(config, voters), electionEndsAt: sim.Never,
+		random:  rng.New(seed, fmt.Sprint("cluster/", clusterIndex+1), "quorum"),
 		history: History{{timespan.Span{From: -1, To: sim.Never}, first, true, true}},
 	}
 }

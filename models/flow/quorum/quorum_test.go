@@ -27,7 +27,10 @@ producers: [{name: p, topic: t, rate: 1/s, record_size: 1 KB}]
 	first := Simulate(&in).PeriodAt(0).Voter
 	in.Outages = []Outage{
 		{Span: timespan.Span{From: minutes(10), To: minutes(40)}, Voter: first, Kind: scenario.ControllerCrash},
-		{Span: timespan.Span{From: minutes(20), To: minutes(30)}, Voter: (first + 1) % 3, Kind: scenario.ControllerCrash},
+		{
+			Span: timespan.Span{From: minutes(20), To: minutes(30)}, Voter: (first + 1) % 3,
+			Kind: scenario.ControllerCrash,
+		},
 	}
 	h := Simulate(&in)
 	if p := h.PeriodAt(minutes(11)); !p.IsActive || p.Voter == first {

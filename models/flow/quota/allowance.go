@@ -11,11 +11,12 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A Allowance determines how many records per second quotas let a client write or read.
+// An Allowance determines how many records per second quotas let a client write or read.
 type Allowance struct {
-	usages                  []usage
-	competingUsages         [][]usage             // for each entry of usages: other clients that share the quota
-	saturatedPeriodsByQuota [][]unusedQuotaPeriod // for each entry of usages: periods in which the quota is saturated, sorted by time
+	usages          []usage
+	competingUsages [][]usage // for each entry of usages: other clients that share the quota
+	// for each entry of usages: periods in which the quota is saturated, sorted by time
+	saturatedPeriodsByQuota [][]unusedQuotaPeriod
 	// burstWindow is how many seconds' worth of unused quota a client can spend in a burst. A
 	// broker lets a client use the budget of all quota windows at once, and then throttles it until
 	// that burst has left the windows. On average, the client can therefore exceed its quota by
@@ -43,7 +44,9 @@ func (a *Allowance) MinAllowedRate(streams []recordstream.Stream, from, to sim.T
 			}
 		}
 		saturated := a.saturatedPeriodsByQuota[k]
-		if at := sort.Search(len(saturated), func(i int) bool { return saturated[i].To > from }); at < len(saturated) && saturated[at].From < to {
+		if at := sort.Search(len(saturated), func(i int) bool {
+			return saturated[i].To > from
+		}); at < len(saturated) && saturated[at].From < to {
 			if x := saturated[at]; x.From <= from && to <= x.To {
 				left = x.unusedFraction
 			} else {

@@ -62,8 +62,9 @@ func (r *Registry) GroupAllowance(group int) *Allowance {
 // A sharedQuota holds the usages of one quota by all clients, and the periods in which the quota is
 // saturated.
 type sharedQuota struct {
-	usages           []usage
-	saturatedPeriods []timespan.Span // periods in which the clients together exceed the quota; nil if it has only one client
+	usages []usage
+	// periods in which the clients together exceed the quota; nil if it has only one client
+	saturatedPeriods []timespan.Span
 }
 
 func (r *Registry) indexUsagesByQuota(usages [][]usage) map[quotaKey]sharedQuota {
@@ -115,12 +116,17 @@ func (r *Registry) newAllowance(own []usage) *Allowance {
 	a := &Allowance{usages: own, burstWindow: time.Duration(config.QuotaWindows-1) * config.QuotaWindow / 2}
 	for _, c := range own {
 		x := r.shared[c.key]
-		competitors := slices.DeleteFunc(slices.Clone(x.usages), func(other usage) bool { return &other.streamIndexes[0] == &c.streamIndexes[0] })
+		competitors := slices.DeleteFunc(slices.Clone(x.usages), func(other usage) bool {
+			return &other.streamIndexes[0] == &c.streamIndexes[0]
+		})
 		left := make([]unusedQuotaPeriod, len(x.saturatedPeriods))
 		for k, period := range x.saturatedPeriods {
-			left[k] = unusedQuotaPeriod{period, 1 - r.quotaSecondsUsed(competitors, period)/period.To.Sub(period.From).Seconds()}
+			left[k] = unusedQuotaPeriod{
+				period, 1 - r.quotaSecondsUsed(competitors, period)/period.To.Sub(period.From).Seconds(),
+			}
 		}
-		a.competingUsages, a.saturatedPeriodsByQuota = append(a.competingUsages, competitors), append(a.saturatedPeriodsByQuota, left)
+		a.competingUsages, a.saturatedPeriodsByQuota =
+			append(a.competingUsages, competitors), append(a.saturatedPeriodsByQuota, left)
 	}
 	return a
 }

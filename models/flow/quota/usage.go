@@ -35,10 +35,13 @@ type throttledRequestShape struct {
 
 // producerQuotaUsages returns the quotas that apply to a producer in one cluster. The function
 // belongs selects the record streams that the producer writes there.
-func (r *Registry) producerQuotaUsages(x *scenario.Producer, cluster int, belongs func(*recordstream.Stream) bool) []usage {
+func (r *Registry) producerQuotaUsages(
+	x *scenario.Producer, cluster int, belongs func(*recordstream.Stream) bool,
+) []usage {
 	return r.newQuotaUsages(&x.Config.Quota, "producer_byte_rate", x.Config.Quota.Produce, throttledRequestShape{
-		streamIndexes: recordstream.Indexes(r.streams, belongs), cluster: cluster, usesAdaptivePartitioner: x.Keys.Count == 0 && x.Config.AdaptivePartitioner,
-		bytesPerPartition: x.Config.BatchSize, maxRequestBytes: x.Config.MaxRequestSize, clientCount: 1,
+		streamIndexes: recordstream.Indexes(r.streams, belongs), cluster: cluster,
+		usesAdaptivePartitioner: x.Keys.Count == 0 && x.Config.AdaptivePartitioner,
+		bytesPerPartition:       x.Config.BatchSize, maxRequestBytes: x.Config.MaxRequestSize, clientCount: 1,
 	})
 }
 
@@ -47,21 +50,30 @@ func (r *Registry) producerQuotaUsages(x *scenario.Producer, cluster int, belong
 func (r *Registry) groupQuotaUsages(group int) (all []usage) {
 	g := &r.spec.Groups[group]
 	if g.Config.Quota.LimitsConsumers() {
-		h := throttledRequestShape{cluster: g.Cluster, bytesPerPartition: g.Config.PartitionFetchMax, maxRequestBytes: g.Config.FetchMaxBytes, clientCount: max(1, g.Members)}
+		h := throttledRequestShape{
+			cluster: g.Cluster, bytesPerPartition: g.Config.PartitionFetchMax, maxRequestBytes: g.Config.FetchMaxBytes,
+			clientCount: max(1, g.Members),
+		}
 		for _, t := range g.Topics {
-			h.streamIndexes = append(h.streamIndexes, recordstream.Indexes(r.streams, func(s *recordstream.Stream) bool { return s.TopicIndex == t })...)
+			h.streamIndexes = append(h.streamIndexes,
+				recordstream.Indexes(r.streams, func(s *recordstream.Stream) bool { return s.TopicIndex == t })...)
 		}
 		all = r.newQuotaUsages(&g.Config.Quota, "consumer_byte_rate", g.Config.Quota.Fetch, h)
 	}
 	if g.Writer != nil && g.Writer.Config.Quota.LimitsProducers() {
-		all = append(all, r.producerQuotaUsages(g.Writer, r.spec.Topics[g.Writer.Topic].Cluster, func(s *recordstream.Stream) bool { return s.ForwardingGroupIndex == group })...)
+		all = append(all,
+			r.producerQuotaUsages(g.Writer, r.spec.Topics[g.Writer.Topic].Cluster, func(s *recordstream.Stream) bool {
+				return s.ForwardingGroupIndex == group
+			})...)
 	}
 	return all
 }
 
 // newQuotaUsages returns a client's usages of its byte rate quota and its request time quota.
 // Throttled requests grow to their maximum size, so the request time quota also limits bytes.
-func (r *Registry) newQuotaUsages(q *scenario.Quota, name string, bytes unit.ByteRate, h throttledRequestShape) (all []usage) {
+func (r *Registry) newQuotaUsages(
+	q *scenario.Quota, name string, bytes unit.ByteRate, h throttledRequestShape,
+) (all []usage) {
 	busiest, partitions := r.busiestBrokerLoad(&h)
 	if busiest == 0 {
 		return nil
@@ -70,9 +82,15 @@ func (r *Registry) newQuotaUsages(q *scenario.Quota, name string, bytes unit.Byt
 		all = append(all, usage{quotaKey{q.Of, name, h.cluster}, h.streamIndexes, float64(bytes) / busiest, 0})
 	}
 	if q.Request > 0 {
-		size := max(r.streams[h.streamIndexes[0]].MeanRecordBytes, min(h.maxRequestBytes, h.bytesPerPartition*unit.Bytes(max(1, partitions/h.clientCount))))
-		requests := q.Request / 100 / host.RequestThreadTime(r.spec.Clusters[h.cluster].Brokers[0].Hardware, size).Seconds()
-		all = append(all, usage{quotaKey{q.Of, requestPercentageQuota, h.cluster}, h.streamIndexes, requests * float64(size) / busiest, q.Request})
+		size := max(r.streams[h.streamIndexes[0]].MeanRecordBytes,
+			min(h.maxRequestBytes, h.bytesPerPartition*unit.Bytes(max(1, partitions/h.clientCount))))
+		requests := q.Request / 100 / host.RequestThreadTime(r.spec.Clusters[h.cluster].Brokers[0].Hardware,
+			size).Seconds()
+		all = append(all, usage{
+			quotaKey{q.Of, requestPercentageQuota, h.cluster},
+			h.streamIndexes, requests * float64(size) / busiest,
+			q.Request,
+		})
 	}
 	return all
 }

@@ -28,10 +28,12 @@ func (r *Registry) Warnings(client string, a *Allowance) (warnings []diag.Warnin
 		case c.key.settingName == requestPercentageQuota && 100*busy > c.requestPercentageLimit:
 			warnings = append(warnings, diag.RequestQuotaIgnored.Warning(
 				client+" is throttled by request_percentage at peak load until its requests grow larger; "+
-					"the flow model does not count the added latency and lag, so simulate a few minutes with --plane batch"))
+					"the flow model does not count the added latency and lag, so simulate a few minutes with "+
+					"--plane batch"))
 		case hasBrokerFault && peak > c.maxRecordsPerSecond*(brokers-1)/brokers:
 			warnings = append(warnings, diag.QuotaDuringOutage.Warning(
-				client+" reaches its "+c.key.settingName+" while a broker is down, because the quota applies per broker; "+
+				client+" reaches its "+c.key.settingName+
+					" while a broker is down, because the quota applies per broker; "+
 					"the flow model assumes the quota of all brokers, so simulate the fault with --plane batch"))
 		}
 	}

@@ -29,7 +29,9 @@ func (c *CurveBuilder) Add(step timespan.Span, records float64) {
 
 // Curve returns the rate of the steps that have been added.
 func (c *CurveBuilder) Curve() *workload.Curve {
-	return workload.NewCurve(scenario.RateCurve{Shape: scenario.StepRate, Weekend: 1, Points: c.points}, time.Duration(c.end))
+	return workload.NewCurve(scenario.RateCurve{
+		Shape: scenario.StepRate, Weekend: 1, Points: c.points,
+	}, time.Duration(c.end))
 }
 
 // End returns the end of the last step.

@@ -26,7 +26,8 @@ type DelaySample struct {
 // AddRecords adds records whose waiting times are spread evenly between two values.
 func (d *Delay) AddRecords(first, last time.Duration, records float64) {
 	// Round the running total, so that steps with less than one record still add up.
-	backlog.AddUniformDistribution(&d.Latency, first, last, float64(int64(d.DelayedRecords+records+0.5)-int64(d.DelayedRecords+0.5)))
+	backlog.AddUniformDistribution(&d.Latency, first, last,
+		float64(int64(d.DelayedRecords+records+0.5)-int64(d.DelayedRecords+0.5)))
 	d.DelayedRecords += records
 }
 

@@ -61,11 +61,15 @@ type cachedIntegral struct {
 
 // New returns a stream that spreads a fraction of a producer's records over a topic's partitions, by key
 // or evenly. curve is the rate of the whole producer.
-func New(spec *scenario.Spec, producer, topic int, fraction float64, curve *workload.Curve, keyShares *workload.PartitionFractionCache) Stream {
+func New(
+	spec *scenario.Spec, producer, topic int, fraction float64, curve *workload.Curve, keyShares *workload.PartitionFractionCache,
+) Stream {
 	from := &spec.Producers[producer]
 	s := Stream{
-		ProducerIndex: producer, ForwardingGroupIndex: NoIndex, TopicIndex: topic, rateCurve: curve, FractionOfProducerRate: fraction, partitionCount: spec.Topics[topic].Partitions,
-		MeanRecordBytes: CompressedSize(from, &from.Config), Config: &from.Config, TypicalRate: fraction * from.Rate.MeanRate(0, spec.Duration),
+		ProducerIndex: producer, ForwardingGroupIndex: NoIndex, TopicIndex: topic, rateCurve: curve,
+		FractionOfProducerRate: fraction, partitionCount: spec.Topics[topic].Partitions,
+		MeanRecordBytes: CompressedSize(from, &from.Config), Config: &from.Config,
+		TypicalRate: fraction * from.Rate.MeanRate(0, spec.Duration),
 	}
 	if from.Keys.Count > 0 {
 		s.recordFractionByPartition = keyShares.RecordFractionsByPartition(from.Keys, s.partitionCount)
@@ -143,7 +147,8 @@ func (s *Stream) cumulativeRecords(at sim.Time) float64 {
 
 // IsActiveAt reports whether the producer writes to the stream's topic at the given time.
 func (s *Stream) IsActiveAt(at sim.Time) bool {
-	return !s.IsRerouted || slices.ContainsFunc(s.ActivePeriods, func(w timespan.Span) bool { return w.From <= at && at < w.To })
+	return !s.IsRerouted ||
+		slices.ContainsFunc(s.ActivePeriods, func(w timespan.Span) bool { return w.From <= at && at < w.To })
 }
 
 // RateAt returns the record stream's records per second at the given time.
@@ -181,7 +186,8 @@ func (s *Stream) TimeAtRecordCount(partition int, records float64) sim.Time {
 		return sim.Never
 	}
 	for high > low+1 {
-		if middle := low + (high-low)/2; s.RecordFractionOfPartition(partition)*s.RecordsBetween(0, middle) <= records {
+		if middle := low + (high-low)/2; s.RecordFractionOfPartition(partition)*s.RecordsBetween(0,
+			middle) <= records {
 			low = middle
 		} else {
 			high = middle

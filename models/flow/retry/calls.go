@@ -34,7 +34,8 @@ func ExpectedForCalls(f *scenario.ProcessingFailures, failureProbability func(ti
 		r.Abandoned = stillFailing
 		return r
 	}
-	repeats := stillFailing / max(1-failureProbability(elapsed), minCallSuccessProbability) // mean of a geometric distribution
+	// mean of a geometric distribution
+	repeats := stillFailing / max(1-failureProbability(elapsed), minCallSuccessProbability)
 	r.Retries, r.BackoffSeconds = r.Retries+repeats, r.BackoffSeconds+float64(repeats*backoff.Seconds())
 	return r
 }

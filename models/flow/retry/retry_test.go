@@ -19,7 +19,12 @@ func TestNewSchedule(t *testing.T) {
 		lasts    time.Duration
 		want     Schedule // each attempt takes 1 s
 	}{
-		{"skips at once", scenario.ProcessingFailures{Then: scenario.SkipRecord}, s, Schedule{Outcome: scenario.SkipRecord}},
+		{
+			"skips at once",
+			scenario.ProcessingFailures{Then: scenario.SkipRecord},
+			s,
+			Schedule{Outcome: scenario.SkipRecord},
+		},
 		{"succeeds on the first retry", repeats, s, Schedule{1, 2 * s, 0, s, 0}},
 		{"repeats the last backoff", repeats, 15 * s, Schedule{4, 17 * s, 0, 4 * s, 2 * s}},
 		{"never succeeds", repeats, scenario.Forever, Schedule{2, scenario.Forever, 0, 4 * s, 2 * s}},

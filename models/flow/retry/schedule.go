@@ -53,7 +53,8 @@ func NewSchedule(f *scenario.ProcessingFailures, lasts, attemptTime time.Duratio
 // processing.failures. A share group archives the record after its last delivery.
 func ScheduleOf(g *scenario.Group, attemptTime time.Duration) Schedule {
 	s := NewSchedule(g.Processing.Failing, g.Processing.Failing.Lasts, attemptTime)
-	if retries := float64(g.Config.Share.DeliveryLimit - 1); g.IsShareGroup() && (s.Retries > retries || s.Duration == scenario.Forever) {
+	if retries := float64(g.Config.Share.DeliveryLimit - 1); g.IsShareGroup() &&
+		(s.Retries > retries || s.Duration == scenario.Forever) {
 		return Schedule{Retries: retries, Duration: timespan.Scale(attemptTime, retries), Outcome: scenario.SkipRecord}
 	}
 	return s

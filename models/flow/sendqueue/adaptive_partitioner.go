@@ -32,7 +32,8 @@ func (s *Stream) setSettledQueues(step timespan.Span, records float64) {
 		if s.weighsByRecords() {
 			l.settled = l.width * s.settledQueueKgo(max(1, healthy/l.capacityPerWidth()), inflowSoFar)
 		} else {
-			l.settled = l.width * s.settledQueueJava(max(1, healthy/slowest), min(1, l.capacityPerWidth()/healthy), slowWidth, inflowSoFar)
+			l.settled = l.width * s.settledQueueJava(max(1, healthy/slowest), min(1, l.capacityPerWidth()/healthy),
+				slowWidth, inflowSoFar)
 		}
 	}
 }

@@ -102,7 +102,8 @@ func (s *Stream) distribute(step timespan.Span, records float64) {
 	}
 	for i := range s.lanes {
 		l := &s.lanes[i]
-		l.inflow = max(0, l.inflow+moved*(l.spareCapacity(records, sharedQueue)/spare-l.excessInflow(sharedQueue)/excess))
+		l.inflow = max(0,
+			l.inflow+moved*(l.spareCapacity(records, sharedQueue)/spare-l.excessInflow(sharedQueue)/excess))
 	}
 }
 
@@ -152,7 +153,8 @@ func (s *Stream) expiresInFlight(l *writeLane, step timespan.Span, expired float
 	if expired > 0 || l.queued == 0 || l.expiringFor == 0 {
 		return expired > 0
 	}
-	return (c.DeliveryTimeout - step.To.Sub(l.buffered.oldest())).Seconds() < float64(c.MaxInFlight)*s.requestInterval(l, step)
+	return (c.DeliveryTimeout - step.To.Sub(l.buffered.oldest())).Seconds() < float64(c.MaxInFlight)*
+		s.requestInterval(l, step)
 }
 
 // expiryStall returns how long the partitions of a lane whose batches expire in flight go without an
@@ -167,8 +169,10 @@ func (s *Stream) expiryStall(l *writeLane, step timespan.Span, isBufferFull bool
 	if !isBufferFull || l.expiringFor == 0 || l.capacity == 0 {
 		return l.expiringFor
 	}
-	seconds, timeout, inFlight := step.To.Sub(step.From).Seconds(), s.offered.Config.DeliveryTimeout.Seconds(), float64(s.offered.Config.MaxInFlight)
-	perWave, excessRate := max(0, l.queued-l.capacity/seconds*timeout), (float64(s.offeredInStep*l.width)-l.capacity)/seconds
+	seconds, timeout, inFlight := step.To.Sub(step.From).Seconds(), s.offered.Config.DeliveryTimeout.Seconds(),
+		float64(s.offered.Config.MaxInFlight)
+	perWave, excessRate :=
+		max(0, l.queued-l.capacity/seconds*timeout), (float64(s.offeredInStep*l.width)-l.capacity)/seconds
 	if excessRate <= 0 { // The load has fallen, so the earlier steps have the longest stall.
 		return 0
 	}

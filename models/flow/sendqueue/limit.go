@@ -20,11 +20,12 @@ type Limit struct {
 	RecordFraction, MaxRecordsPerSecond float64
 	// FractionOffset places the part within the stream: it covers the fractions from FractionOffset
 	// to FractionOffset + recordFraction. Where simultaneous limits overlap, the tightest applies.
-	FractionOffset   float64
-	BrokerDelay      time.Duration // time that requests wait in the brokers even if the producer has no backlog
-	HasSampledAckGap bool          // the gaps between acknowledgements were sampled, so the backlog does not estimate them
-	HasSampledStalls bool          // the sample also covers the stalls in which batches expire in flight
-	SlowsFetches     bool          // the cause of the limit also slows down the fetches of consumers
+	FractionOffset float64
+	BrokerDelay    time.Duration // time that requests wait in the brokers even if the producer has no backlog
+	// the gaps between acknowledgements were sampled, so the backlog does not estimate them
+	HasSampledAckGap bool
+	HasSampledStalls bool // the sample also covers the stalls in which batches expire in flight
+	SlowsFetches     bool // the cause of the limit also slows down the fetches of consumers
 }
 
 // updateLimits activates and retires write limits at the backlog's current time, and returns when
@@ -67,7 +68,8 @@ func (s *Stream) rebuildLanes(limits []Limit) {
 	edges := []float64{1}
 	for _, l := range limits {
 		if l.StreamIndex == s.index {
-			own, edges = append(own, l), append(edges, min(1, l.FractionOffset), min(1, l.FractionOffset+l.RecordFraction))
+			own, edges = append(own, l),
+				append(edges, min(1, l.FractionOffset), min(1, l.FractionOffset+l.RecordFraction))
 		}
 	}
 	slices.Sort(edges)
@@ -78,12 +80,14 @@ func (s *Stream) rebuildLanes(limits []Limit) {
 		}
 		lane := writeLane{start: start, width: end - start, maxRate: math.Inf(1)}
 		for i := range own {
-			if l, middle := &own[i], (start+end)/2; l.FractionOffset < middle && middle < l.FractionOffset+l.RecordFraction {
+			if l, middle := &own[i], (start+end)/2; l.FractionOffset < middle &&
+				middle < l.FractionOffset+l.RecordFraction {
 				if l.MaxRecordsPerSecond*lane.width/l.RecordFraction < lane.maxRate {
 					lane.hasSampledAckGap, lane.hasSampledStalls = l.HasSampledAckGap, l.HasSampledStalls
 				}
 				lane.slowsFetches = lane.slowsFetches || l.SlowsFetches
-				lane.maxRate, lane.brokerDelay = min(lane.maxRate, l.MaxRecordsPerSecond*lane.width/l.RecordFraction), max(lane.brokerDelay, l.BrokerDelay)
+				lane.maxRate, lane.brokerDelay = min(lane.maxRate, l.MaxRecordsPerSecond*lane.width/l.RecordFraction),
+					max(lane.brokerDelay, l.BrokerDelay)
 			}
 		}
 		for i := range s.lanes {

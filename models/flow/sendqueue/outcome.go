@@ -9,16 +9,21 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// A Outcome holds the effect of a Queue on its producer.
+// An Outcome holds the effect of a Queue on its producer.
 type Outcome struct {
-	OfferedRate                                   *workload.Curve // the application's rate
-	QueuedRecords, DroppedRecords, ExpiredRecords float64         // numbers of records that still wait at the end, were dropped, and have expired
-	CrashedRecords                                float64         // number of records that were waiting when their instance crashed
-	PhantomRecords                                float64         // number of records that were written, but expired before their acknowledgement
-	DelayedRecords                                float64         // number of records that the latency sketch includes
-	OutcomesByTopic                               []TopicOutcome  // indexed like the producer's topics; nil if the backlog does not distinguish them
-	Latency                                       stats.Sketch
-	BacklogTime, ThrottledTime                    time.Duration // how long records queued, and for how much of that time a quota was the cause
+	OfferedRate *workload.Curve // the application's rate
+	// numbers of records that still wait at the end, were dropped, and have expired
+	QueuedRecords, DroppedRecords, ExpiredRecords float64
+	// number of records that were waiting when their instance crashed
+	CrashedRecords float64
+	// number of records that were written, but expired before their acknowledgement
+	PhantomRecords float64
+	DelayedRecords float64 // number of records that the latency sketch includes
+	// indexed like the producer's topics; nil if the backlog does not distinguish them
+	OutcomesByTopic []TopicOutcome
+	Latency         stats.Sketch
+	// how long records queued, and for how much of that time a quota was the cause
+	BacklogTime, ThrottledTime time.Duration
 }
 
 // TopicOutcome counts the records of one topic that a producer client does not get acknowledged.

@@ -47,9 +47,10 @@ type Queue struct {
 }
 
 const (
-	// MinSteps and MaxSteps bound the step length of a Queue to between one
-	// second and one minute in a 24-hour run.
-	MinSteps, MaxSteps = 24 * 60, 24 * 60 * 60
+	// MinSteps limits the step length of a Queue to one minute in a 24-hour run.
+	MinSteps = 24 * 60
+	// MaxSteps keeps the steps of a 24-hour run at least one second long.
+	MaxSteps = 24 * 60 * 60
 	// maxBacklogChangePerStep is the fraction by which a backlog may change in one step.
 	maxBacklogChangePerStep = 0.05
 )
@@ -112,7 +113,8 @@ func (q *Queue) QuotaRate(period timespan.Span) float64 { return q.quota.MaxRate
 func (q *Queue) AddStream(index int, s *recordstream.Stream) {
 	x := Stream{
 		index: index, producer: q.spec, offered: *s, lanes: []writeLane{{width: 1, maxRate: math.Inf(1)}},
-		isAdaptive:      q.spec.Keys.Count == 0 && (q.spec.Config.AdaptivePartitioner || q.spec.Client == scenario.FranzGo || q.spec.Partitioner != scenario.DefaultPartitioner),
+		isAdaptive: q.spec.Keys.Count == 0 && (q.spec.Config.AdaptivePartitioner ||
+			q.spec.Client == scenario.FranzGo || q.spec.Partitioner != scenario.DefaultPartitioner),
 		recordsPerRound: q.recordsPerBatch * float64(s.PartitionCount()*q.spec.Instances),
 	}
 	x.offered.SetAcceptedRate(q.outcome.OfferedRate, nil)
@@ -146,7 +148,8 @@ func (q *Queue) AdvanceTo(end sim.Time, extra []Limit) {
 		q.runStep(step)
 		longest := min(q.longestStep, 4*q.stepLength)
 		if change := math.Abs(q.heldRecords() - before); change > 0 {
-			longest = time.Duration(min(float64(longest), float64(step.To.Sub(step.From))*maxBacklogChangePerStep*before/change))
+			longest = time.Duration(min(float64(longest),
+				float64(step.To.Sub(step.From))*maxBacklogChangePerStep*before/change))
 		}
 		q.stepLength = max(q.shortestStep, longest)
 	}

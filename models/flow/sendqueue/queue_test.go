@@ -17,7 +17,9 @@ import (
 func simulate(limit Limit, deliveryTimeout time.Duration, crashes ...Crash) (*Outcome, float64) {
 	spec := &scenario.Spec{
 		Duration: 100 * time.Second, Topics: []scenario.Topic{{Partitions: 2}},
-		Producers: []scenario.Producer{{Instances: 1, Config: scenario.ProducerConfig{DeliveryTimeout: deliveryTimeout}}},
+		Producers: []scenario.Producer{
+			{Instances: 1, Config: scenario.ProducerConfig{DeliveryTimeout: deliveryTimeout}},
+		},
 	}
 	var rate recordstream.CurveBuilder
 	rate.Add(timespan.Span{To: sim.Time(spec.Duration)}, 10_000)
@@ -52,7 +54,11 @@ func TestQueueAccountsForEveryRecord(t *testing.T) {
 		{"2000 records overflow the buffer", limit(seconds(10, 50), 50), time.Hour, nil, 1000, 0, 0},
 		// The queue reaches the 500 records of the last 5 s after 10 s, and then loses 50 records/s.
 		{"records expire", limit(seconds(10, 50), 50), 5 * time.Second, nil, 0, 1500, 0},
-		{"a crash loses half of 250 records", limit(seconds(10, 20), 50), time.Hour, []Crash{{seconds(15, 16), 0.5}}, 0, 0, 125},
+		{
+			"a crash loses half of 250 records", limit(seconds(10, 20), 50), time.Hour,
+			[]Crash{{seconds(15, 16), 0.5}},
+			0, 0, 125,
+		},
 	} {
 		o, accepted := simulate(c.limit, c.deliveryTimeout, c.crashes...)
 		got := []float64{o.DroppedRecords, o.ExpiredRecords, o.CrashedRecords, accepted}

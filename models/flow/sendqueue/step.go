@@ -36,7 +36,8 @@ func (q *Queue) runStep(step timespan.Span) {
 	for k := range q.streams {
 		accepted += q.acceptRecords(&q.streams[k], step, created)
 	}
-	if isAtQuota := q.quota.EndStep(step, accepted); heldBefore > 0 || q.heldRecords() > 0 || accepted < offered-backlog.Epsilon {
+	if isAtQuota := q.quota.EndStep(step, accepted); heldBefore > 0 || q.heldRecords() > 0 ||
+		accepted < offered-backlog.Epsilon {
 		q.outcome.BacklogTime += step.To.Sub(step.From)
 		if isAtQuota {
 			q.outcome.ThrottledTime += step.To.Sub(step.From)
@@ -72,9 +73,10 @@ func (q *Queue) admitRecords(step timespan.Span, offered float64) (created times
 		q.outcome.DroppedRecords += waiting - admitted - q.blockedRecords
 	} else {
 		q.blockedRecords = waiting - admitted
-		oldest = oldest.Add(time.Millisecond * time.Duration(sort.Search(int(step.To.Sub(oldest)/time.Millisecond), func(i int) bool {
-			return q.offeredRecords(oldest.Add(time.Duration(i)*time.Millisecond), step.To) <= q.blockedRecords
-		})))
+		oldest = oldest.Add(time.Millisecond *
+			time.Duration(sort.Search(int(step.To.Sub(oldest)/time.Millisecond), func(i int) bool {
+				return q.offeredRecords(oldest.Add(time.Duration(i)*time.Millisecond), step.To) <= q.blockedRecords
+			})))
 	}
 	q.blockedSince, created.To = oldest, min(created.To, oldest)
 	return created
@@ -115,7 +117,8 @@ func (q *Queue) acceptRecords(s *Stream, step, created timespan.Span) float64 {
 		}
 		if accepted > 0 && max(before, l.delay) > 0 {
 			s.delay.AddRecords(before, l.delay, accepted)
-			sample.Longest, sample.HasSlowFetches = max(sample.Longest, before, l.delay), sample.HasSlowFetches || l.slowsFetches
+			sample.Longest, sample.HasSlowFetches = max(sample.Longest, before, l.delay), sample.HasSlowFetches ||
+				l.slowsFetches
 		}
 	}
 	if isMeasured {
@@ -132,14 +135,16 @@ func (q *Queue) advanceLane(s *Stream, l *writeLane, step, created timespan.Span
 	q.outcome.ExpiredRecords += expired
 	s.outcomes.Expired += expired
 	if q.spec.Client == scenario.Java && c.Acks != scenario.AcksNone && s.expiresInFlight(l, step, expired) {
-		l.expiringFor, q.outcome.PhantomRecords = l.expiringFor+step.To.Sub(step.From), q.outcome.PhantomRecords+accepted
+		l.expiringFor, q.outcome.PhantomRecords =
+			l.expiringFor+step.To.Sub(step.From), q.outcome.PhantomRecords+accepted
 		s.outcomes.Phantom += accepted
 	} else {
 		l.expiringFor = 0
 	}
 	if l.delay = step.To.Sub(q.blockedSince); l.queued > 0 {
 		inBuffer := min(c.DeliveryTimeout, step.To.Sub(l.buffered.oldest()))
-		l.delay = inBuffer + min(c.MaxBlock, step.To.Sub(l.created.oldest())-inBuffer) // Apply the limits, because cohorts only approximate the times.
+		// Apply the limits, because cohorts only approximate the times.
+		l.delay = inBuffer + min(c.MaxBlock, step.To.Sub(l.created.oldest())-inBuffer)
 	}
 	l.delay = max(l.delay, l.brokerDelay)
 	return accepted

@@ -20,11 +20,12 @@ type Stream struct {
 	share               float64 // fraction of the client's new records that belong to the stream
 	offeredInStep       float64
 	acceptedInStep      float64
-	acceptedSinceCharge float64                   // accepted records that TakeAccepted has not yet returned
-	acceptedRate        recordstream.CurveBuilder // scaled to the whole producer, like the rate curve of a record stream
-	delay               recordstream.Delay
-	longestAckGap       time.Duration
-	outcomes            TopicOutcome
+	acceptedSinceCharge float64 // accepted records that TakeAccepted has not yet returned
+	// scaled to the whole producer, like the rate curve of a record stream
+	acceptedRate  recordstream.CurveBuilder
+	delay         recordstream.Delay
+	longestAckGap time.Duration
+	outcomes      TopicOutcome
 }
 
 // QueuedRecords returns the number of the stream's records in the buffer.

@@ -13,9 +13,10 @@ import (
 // leader.
 type InterimLeaderPeriod struct {
 	timespan.Span
-	Partition                 int32
-	Leader                    kafka.BrokerID
-	EndsWithPreferredElection bool // true if the preferred leader takes over at the end, false if another election does
+	Partition int32
+	Leader    kafka.BrokerID
+	// true if the preferred leader takes over at the end, false if another election does
+	EndsWithPreferredElection bool
 }
 
 // A leaderHistory holds the periods of one run in which partitions are not led by their preferred
@@ -66,7 +67,8 @@ func (c *Topology) AdvanceLeadersTo(at sim.Time) {
 // else its preferred leader.
 func (c *Topology) LeaderAt(p int32, at sim.Time) kafka.BrokerID {
 	if c.interimLeaders.latestPeriodByPartition != nil {
-		if i := c.interimLeaders.latestPeriodByPartition[p]; i > 0 && at < c.interimLeaders.periods[i-1].To && slices.Contains(c.replicasByPartition[p], c.interimLeaders.periods[i-1].Leader) {
+		if i := c.interimLeaders.latestPeriodByPartition[p]; i > 0 && at < c.interimLeaders.periods[i-1].To &&
+			slices.Contains(c.replicasByPartition[p], c.interimLeaders.periods[i-1].Leader) {
 			return c.interimLeaders.periods[i-1].Leader
 		}
 	}
@@ -79,7 +81,10 @@ func (c *Topology) ReplicasLeaderFirst(p int32, at sim.Time) []kafka.BrokerID {
 	if leader == c.replicasByPartition[p][0] {
 		return c.replicasByPartition[p]
 	}
-	all := slices.DeleteFunc(slices.Clone(c.replicasByPartition[p]), func(b kafka.BrokerID) bool { return b == leader })
+	all := slices.DeleteFunc(slices.Clone(c.replicasByPartition[p]), func(b kafka.BrokerID) bool {
+		return b ==
+			leader
+	})
 	return slices.Insert(all, 0, leader)
 }
 

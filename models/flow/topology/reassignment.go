@@ -18,7 +18,9 @@ type Reassignment struct {
 
 // AddedBrokers returns the brokers that receive a new replica.
 func (r *Reassignment) AddedBrokers() []kafka.BrokerID {
-	return slices.DeleteFunc(slices.Clone(r.NewReplicas), func(b kafka.BrokerID) bool { return slices.Contains(r.OldReplicas, b) })
+	return slices.DeleteFunc(slices.Clone(r.NewReplicas), func(b kafka.BrokerID) bool {
+		return slices.Contains(r.OldReplicas, b)
+	})
 }
 
 // SetPlacementToTime applies or reverts reassignments until the replica placement matches the given
@@ -26,11 +28,14 @@ func (r *Reassignment) AddedBrokers() []kafka.BrokerID {
 func (c *Topology) SetPlacementToTime(now sim.Time) {
 	c.SetTopicsToTime(now)
 	before := c.appliedReassignmentCount
-	for ; c.appliedReassignmentCount < len(c.reassignments) && c.reassignments[c.appliedReassignmentCount].CompletedAt <= now; c.appliedReassignmentCount++ {
+	for ; c.appliedReassignmentCount < len(c.reassignments) &&
+		c.reassignments[c.appliedReassignmentCount].CompletedAt <= now; c.appliedReassignmentCount++ {
 		c.replicasByPartition[c.reassignments[c.appliedReassignmentCount].Partition] = c.reassignments[c.appliedReassignmentCount].NewReplicas
 	}
-	for ; c.appliedReassignmentCount > 0 && c.reassignments[c.appliedReassignmentCount-1].CompletedAt > now; c.appliedReassignmentCount-- {
-		c.replicasByPartition[c.reassignments[c.appliedReassignmentCount-1].Partition] = c.reassignments[c.appliedReassignmentCount-1].OldReplicas
+	for ; c.appliedReassignmentCount > 0 &&
+		c.reassignments[c.appliedReassignmentCount-1].CompletedAt > now; c.appliedReassignmentCount-- {
+		c.replicasByPartition[c.reassignments[c.appliedReassignmentCount-
+			1].Partition] = c.reassignments[c.appliedReassignmentCount-1].OldReplicas
 	}
 	if c.appliedReassignmentCount != before {
 		c.indexHostedPartitions()
@@ -54,5 +59,7 @@ func (c *Topology) AddReassignment(r Reassignment) { c.reassignments = append(c.
 
 // SortReassignments sorts the reassignments by completion time, as SetPlacementToTime requires.
 func (c *Topology) SortReassignments() {
-	slices.SortStableFunc(c.reassignments, func(a, b Reassignment) int { return cmp.Compare(a.CompletedAt, b.CompletedAt) })
+	slices.SortStableFunc(c.reassignments, func(a, b Reassignment) int {
+		return cmp.Compare(a.CompletedAt, b.CompletedAt)
+	})
 }

@@ -20,15 +20,17 @@ import (
 // A Topology holds the replica placement of one simulation run. Brokers are numbered consecutively
 // across all clusters of the scenario, so the second cluster's brokers follow the first one's.
 type Topology struct {
-	brokerIDOffsets          []int              // for each cluster of the scenario, the number of brokers in earlier clusters
-	brokers                  []*scenario.Broker // all brokers of the scenario, indexed by broker ID - 1
-	firstPartitionByTopic    []int              // global index of each topic's first partition
-	replicasByPartition      [][]kafka.BrokerID // brokers that host each partition, with the preferred leader first
-	partitionsByBroker       [][]int32          // sorted partitions of each broker, indexed by broker ID - 1
-	interimLeaders           leaderHistory      // periods in which a partition is led by a broker other than its preferred leader
-	reassignments            []Reassignment     // partition reassignments of the run, sorted by completion time
-	appliedReassignmentCount int                // number of reassignments that the current replica placement includes
-	topics                   *TopicHistory      // nil unless a fault changes a topic
+	// for each cluster of the scenario, the number of brokers in earlier clusters
+	brokerIDOffsets       []int
+	brokers               []*scenario.Broker // all brokers of the scenario, indexed by broker ID - 1
+	firstPartitionByTopic []int              // global index of each topic's first partition
+	replicasByPartition   [][]kafka.BrokerID // brokers that host each partition, with the preferred leader first
+	partitionsByBroker    [][]int32          // sorted partitions of each broker, indexed by broker ID - 1
+	// periods in which a partition is led by a broker other than its preferred leader
+	interimLeaders           leaderHistory
+	reassignments            []Reassignment // partition reassignments of the run, sorted by completion time
+	appliedReassignmentCount int            // number of reassignments that the current replica placement includes
+	topics                   *TopicHistory  // nil unless a fault changes a topic
 }
 
 // New assigns the replicas of the partitions that exist at the start of a run to brokers.

@@ -36,7 +36,9 @@ func TestPlacementMovesForwardAndBackInTime(t *testing.T) {
 	c := newTestTopology(t)
 	old := c.Replicas(0)
 	spare := 1 + 2 + 3 - old[0] - old[1]
-	c.AddReassignment(Reassignment{OldReplicas: old, NewReplicas: []kafka.BrokerID{spare, old[0]}, CompletedAt: minutes(10)})
+	c.AddReassignment(Reassignment{
+		OldReplicas: old, NewReplicas: []kafka.BrokerID{spare, old[0]}, CompletedAt: minutes(10),
+	})
 	c.SortReassignments()
 	for _, at := range []int{5, 40, 20, 0} {
 		c.SetPlacementToTime(minutes(at))
