@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 
+	"gonum.org/v1/gonum/floats"
+
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -21,7 +23,7 @@ type Scenario struct {
 	// A producer with several topics is replaced by one producer per topic.
 	BatchYAML string
 	// IsOverloaded is true if the load may not fit even without faults, because a group's full poll takes
-	// longer than its limit.
+	// longer than its limit, or because one member may get the busiest partitions.
 	IsOverloaded bool
 }
 
@@ -158,7 +160,7 @@ func (g *generator) addGroups() {
 func (g *generator) addGroup(name string, topics []topic) {
 	client := pick(g, "java", "java", "librdkafka", "franz-go")
 	protocol := pick(g, "eager", "cooperative", "consumer")
-	members := pick(g, 2, 3, 6) // These divide every partition count, so all members get the same load.
+	members := pick(g, 2, 3, 6) // These divide every partition count, so all members get as many partitions.
 	switch {
 	case client == "java" && g.chance(0.3):
 		protocol, members = "share", pick(g, 3, 6, 12)
@@ -186,10 +188,24 @@ func (g *generator) addGroup(name string, topics []topic) {
 	if 500*seconds > x.pollLimit && g.chance(0.15) {
 		records, g.isOverloaded = 500, true
 	}
+	if protocol == "consumer" && busiestMemberRate(topics, members)*seconds >= 1 {
+		g.isOverloaded = true
+	}
 	x.pollSeconds = float64(records) * seconds
 	g.printf("  - {group: %s, topics: [%s], client: %s, members: %d, protocol: %s, processing: {time: %.3f ms, batch: %d}%s}\n",
 		name, namesOf(topics), client, members, protocol, 1000*seconds, records, g.groupConfig(client, protocol, x.pollLimit))
 	g.groups = append(g.groups, x)
+}
+
+// busiestMemberRate returns the most records per second that the uniform assignor can give to one member.
+// It balances the number of partitions, regardless of their topics.
+func busiestMemberRate(topics []topic, members int) float64 {
+	var rates []float64
+	for _, t := range topics {
+		rates = append(rates, slices.Repeat([]float64{t.rate / float64(t.partitions)}, t.partitions)...)
+	}
+	slices.Sort(rates)
+	return floats.Sum(rates[len(rates)-len(rates)/members:])
 }
 
 func (g *generator) groupConfig(client, protocol string, pollLimit float64) string {

@@ -113,13 +113,15 @@ func (s *study) checkGroupConservation(r report, spec *scenario.Spec, set *resul
 			r.addf("%s lags by %.0f records, but only %.0f were written", l, peak, written)
 		}
 		// The lag includes records that are processed again, and the group continues after the last sample.
+		// A delivered record also counts as lag until its whole poll is processed.
 		lag, sampledAt := s.lastSample(set, "lag.records"+l, spec.Duration+spec.Drain)
 		processedSince := capacity * (1 - float64(sampledAt)/float64(spec.Duration+spec.Drain))
 		repeated, undelivered := slices.Max(s.perRun(set, l, "records.duplicated.consumed")), 0.0
 		for _, t := range g.Topics {
 			undelivered += slices.Max(s.perRun(set, topics[t], "records.in_flight_at_end", "records.lost.skipped"))
 		}
-		if lag > undelivered+processedSince+repeated+negligibleRecords {
+		inPolls := float64(g.Members) * float64(g.Config.MaxPollRecords)
+		if lag > undelivered+processedSince+repeated+max(inPolls, negligibleRecords) {
 			r.addf("%s ends with a lag of %.0f records, but only %.0f are undelivered", l, lag, undelivered)
 		}
 	}
