@@ -236,12 +236,17 @@ func (c *conditions) shareGroupApproximations() []approximation {
 			reason: "The peak lag of an autoscaled share group with long jobs comes from a short sample.",
 		},
 		{
-			applies: hasShareGroup &&
-				slices.ContainsFunc(c.spec.Faults, func(f scenario.Fault) bool {
-					return classify.IsPartitionFault(&f)
-				}),
+			applies: hasShareGroup && (c.hasWriteStall && c.hasLongPolls ||
+				slices.ContainsFunc(c.spec.Faults, func(f scenario.Fault) bool { return classify.IsPartitionFault(&f) })),
 			metrics: []string{"records.duplicated.consumed"}, bias: result.TooHigh, factor: 30,
-			reason: "The records whose locks expire during a network partition are only estimated.",
+			reason: "The records whose locks expire during a network partition or after a write stall are only estimated.",
+		},
+		{
+			applies: has(func(g *scenario.Group) bool {
+				return g.Processing.Time >= classify.LongJob && g.FullPollTime() >= g.Config.Share.LockDuration
+			}),
+			metrics: []string{"records.duplicated.consumed", "lag.time", "lag.records"}, bias: result.TooLow, factor: 20,
+			reason: "A few long jobs in one poll can outlast their locks, and the backlog then keeps growing.",
 		},
 		{
 			applies: hasShareGroup && c.hasBrokerFault,

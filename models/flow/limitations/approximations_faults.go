@@ -87,6 +87,14 @@ func (c *conditions) overlapApproximations() []approximation {
 				"leaders move back and when clients refresh their metadata.",
 		},
 		{
+			applies: c.hasFaultPair(func(first, second *scenario.Fault) bool {
+				return classify.IsPartitionFault(first) && isRollingRestart(second) && c.overlapsNetworkPartition(first, second)
+			}),
+			metrics:    []string{"records.lost.acked", "lag.time", "lag.records"},
+			statistics: []string{"value", "max"}, bias: result.TooLow, factor: 7,
+			reason: "The effects of a rolling restart during a network partition are only estimated.",
+		},
+		{
 			applies: c.hasConsumers && c.hasFaultPair(c.outageOverlaps(func(*scenario.Fault) bool { return true })),
 			bias:    result.TooHigh, factor: 4,
 			metrics: []string{"lag.time"}, statistics: []string{"max"},
@@ -97,7 +105,7 @@ func (c *conditions) overlapApproximations() []approximation {
 			applies: c.hasFaultPair(c.outageOverlaps(classify.IsDegradation)) ||
 				c.hasFaultPair(c.outageOverlaps(isRollingRestart)),
 			metrics: []string{"lag.time", "produce.stall"}, statistics: []string{"value", "max"}, bias: result.TooLow,
-			factor: 6,
+			factor: 7,
 			reason: "A broker outage is sampled separately from a degradation or a rolling restart that overlaps it.",
 		},
 		{

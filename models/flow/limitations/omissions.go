@@ -229,6 +229,13 @@ func (s scopeQuery) consumerOmissions() []omission {
 			"the flow model does not simulate that librdkafka gives up its partitions if its coordinator is silent",
 		},
 		{
+			s.hasGroup(func(g *scenario.Group) bool {
+				return clientrules.Of(g.Client).WaitsForFullBatch && g.FullPollTime() >= g.Config.MaxPollInterval
+			}),
+			[]string{"records.lost.skipped"},
+			"the flow model does not count the records that librdkafka skips when its polls exceed max.poll.interval.ms",
+		},
+		{
 			s.hasGroup(isShareGroupWithQuota),
 			[]string{"records.lost.skipped"},
 			"the flow model does not simulate the deliveries that a share group loses to its quota",
