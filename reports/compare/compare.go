@@ -212,6 +212,10 @@ func (p *resultPair) reasonToSkipMetric(m selectedMetric) (reason string, isObse
 		return "only A has it", false
 	case a.observedRunCount == 0 && b.observedRunCount == 0:
 		return "neither observed it", false
+	case a.observedRunCount == 0 && p.a.FindOmission(m.name) != nil:
+		return "not computed for A", true
+	case b.observedRunCount == 0 && p.b.FindOmission(m.name) != nil:
+		return "not computed for B", true
 	case a.observedRunCount == 0:
 		return fmt.Sprintf("observed in no run of A and in %d of %d of B", b.observedRunCount, p.b.Replications), true
 	case b.observedRunCount == 0:
