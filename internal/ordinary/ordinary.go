@@ -11,8 +11,6 @@ import (
 	"slices"
 	"strings"
 
-	"gonum.org/v1/gonum/floats"
-
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -199,13 +197,16 @@ func (g *generator) addGroup(name string, topics []topic) {
 
 // busiestMemberRate returns the most records per second that the uniform assignor can give to one member.
 // It balances the number of partitions, regardless of their topics.
-func busiestMemberRate(topics []topic, members int) float64 {
+func busiestMemberRate(topics []topic, members int) (rate float64) {
 	var rates []float64
 	for _, t := range topics {
 		rates = append(rates, slices.Repeat([]float64{t.rate / float64(t.partitions)}, t.partitions)...)
 	}
 	slices.Sort(rates)
-	return floats.Sum(rates[len(rates)-len(rates)/members:])
+	for _, r := range rates[len(rates)-len(rates)/members:] {
+		rate += r
+	}
+	return rate
 }
 
 func (g *generator) groupConfig(client, protocol string, pollLimit float64) string {

@@ -85,9 +85,9 @@ func formOf(t *scenario.Target) TargetForm {
 		return AllClients
 	case scenario.TargetRack, scenario.TargetCluster:
 		return FailureDomain
-	default:
-		return NamedTarget
+	case scenario.NoTarget, scenario.TargetBroker, scenario.TargetController, scenario.TargetProducer, scenario.TargetService:
 	}
+	return NamedTarget
 }
 
 // HasScheduledFault reports whether a fault with a fixed time has one of the given kinds.

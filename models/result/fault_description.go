@@ -33,7 +33,7 @@ func (f *Fault) describe(t tense) string {
 	if participle, ok := participleByFaultKind()[f.Kind]; ok {
 		return subject + verb + participle
 	}
-	switch f.Kind {
+	switch f.Kind { //nolint:exhaustive // the other kinds have a participle or no tense
 	case scenario.MachineLoss:
 		if f.TargetForm == FailureDomain || f.TargetForm == AllBrokers {
 			return f.lostPart() + t.goDown
@@ -106,7 +106,7 @@ func (f *Fault) describeNetworkDegradation(t tense) string {
 
 // describeWithoutTense describes the faults whose description is a noun or has only a past tense.
 func (f *Fault) describeWithoutTense(subject string) string {
-	switch f.Kind {
+	switch f.Kind { //nolint:exhaustive // a kind without a description keeps its own words
 	case scenario.RollingRestart:
 		return "a rolling restart of " + subject
 	case scenario.ConsumerHang:

@@ -42,11 +42,8 @@ func (c *Comparison) describeMethodology(p *resultPair) {
 		test, result.FormatCount(c.TestedRowCount, "tested row"), result.FormatPercent(c.SignificanceLevel)))
 }
 
-// addWarnings adds the caveats needed to interpret the rows, such as different models, versions,
-// durations or loads, followed by the warnings of each result.
-func (c *Comparison) addWarnings(p *resultPair, rows []*rowWithSamples) {
-	warnf := func(format string, args ...any) { c.Warnings = append(c.Warnings, fmt.Sprintf(format, args...)) }
-	a, b := p.a, p.b
+// warnOfDifferentMethods warns if two results differ in their origin, model, version or duration.
+func warnOfDifferentMethods(a, b *result.Set, warnf func(format string, args ...any)) {
 	if a.Origin != b.Origin {
 		warnf("A was %s and B was %s; use `kafkasim verify` to check a prediction against a measurement", a.Origin, b.Origin)
 	}
@@ -60,6 +57,14 @@ func (c *Comparison) addWarnings(p *resultPair, rows []*rowWithSamples) {
 		warnf("A covers %s of load and B %s, so their counts and total times are not comparable",
 			result.FormatQuantity(durationA.Seconds(), "s"), result.FormatQuantity(durationB.Seconds(), "s"))
 	}
+}
+
+// addWarnings adds the caveats needed to interpret the rows, such as different models, versions,
+// durations or loads, followed by the warnings of each result.
+func (c *Comparison) addWarnings(p *resultPair, rows []*rowWithSamples) {
+	warnf := func(format string, args ...any) { c.Warnings = append(c.Warnings, fmt.Sprintf(format, args...)) }
+	a, b := p.a, p.b
+	warnOfDifferentMethods(a, b, warnf)
 	x, y := meanRecordsGenerated(a), meanRecordsGenerated(b)
 	onlyOneProduces := (x == 0) != (y == 0)
 	switch {

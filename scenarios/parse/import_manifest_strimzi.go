@@ -388,8 +388,10 @@ func (m *manifestImport) setRackCount(pools []placedNodePool, rack *node) {
 	case i >= 0:
 		m.setKey("racks", pools[i].minZoneCount)
 	case rack != nil && m.scenarioNode.Use("racks") == nil:
-		m.warnings = append(m.warnings, positionedMessage{pos: rack.Position, kind: diag.ZonesNotListed,
-			text: "the manifest is rack-aware but does not list its zones; add their number next to from, such as `racks: 3`"})
+		m.warnings = append(m.warnings, positionedMessage{
+			pos: rack.Position, kind: diag.ZonesNotListed,
+			text: "the manifest is rack-aware but does not list its zones; add their number next to from, such as `racks: 3`",
+		})
 	}
 	for i := range pools {
 		pools[i].racks = nil
