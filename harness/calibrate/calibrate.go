@@ -107,6 +107,7 @@ func Fit(ctx context.Context, measurements []Measurement, o Options) (*Profile, 
 	}
 	directParams := readings.applyToHardware(&p.Hardware)
 	s := newProfileSearch(o, p.Hardware, directParams)
+	s.measurements = measurements
 	for _, m := range measurements {
 		s.specs = append(s.specs, m.Spec.WithHardware(&s.initialHardware))
 		s.repetitionsBySpec = append(s.repetitionsBySpec, m.Results.Replications)
@@ -156,7 +157,7 @@ func (s *hardwareProfileSearch) fitHardwareProfile(ctx context.Context, p *Profi
 	}
 	p.Provenance.SimulationCount = s.simulationCount
 	p.addMetricComparisons(s, before, s.concatLogFitTargetValues(final), stdErrors)
-	p.addMeasurementWarnings()
+	p.addMeasurementWarnings(s.measurements)
 	p.addFitWarnings()
 	return p, nil
 }
@@ -165,7 +166,7 @@ func (s *hardwareProfileSearch) fitHardwareProfile(ctx context.Context, p *Profi
 func newMeasurementInfo(m Measurement) MeasurementInfo {
 	r := MeasurementInfo{
 		Scenario: m.Spec.Name, SpecSHA256: m.Spec.SHA256, Repetitions: m.Results.Replications,
-		Warnings: diag.Texts(m.Results.Warnings), typedWarnings: m.Results.Warnings,
+		Warnings: diag.Texts(m.Results.Warnings),
 	}
 	var text bytes.Buffer
 	if err := m.Results.WriteJSON(&text); err == nil {
@@ -291,13 +292,13 @@ const cpuContentionThreshold = 0.65
 const highCorrelationThreshold = 0.9
 
 // addMeasurementWarnings adds warnings about problems that occurred while the cluster was measured.
-func (p *Profile) addMeasurementWarnings() {
+func (p *Profile) addMeasurementWarnings(measurements []Measurement) {
 	if busy := p.Provenance.Machine.BackgroundCPUUtilization; busy > 1-minIdleFraction {
 		p.Warnings = append(p.Warnings, fmt.Sprintf("other processes used %.0f %% of the CPU when the measurement began, so the profile describes a busy machine", 100*busy))
 	}
-	for _, r := range p.Provenance.Measurements {
+	for _, m := range measurements {
 		var disturbances []string
-		for _, w := range r.typedWarnings {
+		for _, w := range m.Results.Warnings {
 			if w.Kind == diag.MeasurementDisturbed {
 				disturbances = append(disturbances, w.Detail+w.RunCountSuffix)
 			} else {
@@ -306,7 +307,7 @@ func (p *Profile) addMeasurementWarnings() {
 		}
 		if n := len(disturbances); n > 0 {
 			p.Warnings = append(p.Warnings, fmt.Sprintf("the measurement of %s was disturbed, %s%s; stop other work on this machine and calibrate again",
-				r.Scenario, disturbances[0], andMoreSuffix(n-1)))
+				m.Spec.Name, disturbances[0], andMoreSuffix(n-1)))
 		}
 	}
 }

@@ -39,6 +39,7 @@ const (
 // simulations use the same random numbers, so that their differences come only from the hardware
 // parameters.
 type hardwareProfileSearch struct {
+	measurements      []Measurement
 	simulate          SimulateFunc
 	workers           int
 	seed              uint64

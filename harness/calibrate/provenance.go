@@ -8,8 +8,6 @@ import (
 	"strconv"
 	"strings"
 	"time"
-
-	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
 // Provenance records where, how and when a profile was calibrated.
@@ -33,8 +31,6 @@ type MeasurementInfo struct {
 	Repetitions  int      `json:"repetitions"`
 	ResultSHA256 string   `json:"sha256"` // hash of the measured result's JSON
 	Warnings     []string `json:"warnings,omitempty"`
-
-	typedWarnings []diag.Warning // Warnings with their kinds; nil if the profile was read from a file
 }
 
 // Machine describes the computer on which the brokers and clients ran.

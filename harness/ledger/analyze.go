@@ -93,8 +93,8 @@ func (a *runAnalyzer) analyze() (result.Replication, error) {
 		return result.Replication{}, err
 	}
 	counts := a.collectRunCounts()
-	warnings := slices.Concat(a.disturbanceWarnings, a.warnings, counts.UnfinishedActivityWarnings())
 	a.detectDisturbances()
+	warnings := slices.Concat(a.disturbanceWarnings, a.warnings, counts.UnfinishedActivityWarnings())
 	out := result.Replication{
 		Index: a.runObservations.RepetitionIndex, Observations: counts.MetricObservations(), Series: series,
 		Warnings: diag.Texts(warnings), TypedWarnings: warnings,
