@@ -98,13 +98,13 @@ func TestComparisonMatchesGoldenFiles(t *testing.T) {
 func TestShortComparisonHidesNegligibleDifferences(t *testing.T) {
 	t.Parallel()
 	a, _ := resultsForAcksOneAndAcksAll(t)
-	a.Warnings = []diag.Warning{{Text: "a setting has no bearing"}}
+	a.Warnings = []diag.Warning{{Text: "a setting does not affect the results"}}
 	options := render.TerminalOptions{Width: 100, Footer: "--full shows all rows"}
 	same := renderComparison(t, mustCompare(t, a, a, compare.Options{}), options)
 	if !strings.Contains(same, "\nNo metric differs significantly by 2 % or more.\n") || !strings.Contains(same, "\n20 runs of each with the same random numbers") || strings.Contains(same, "truncated") {
 		t.Errorf("the same twice:\n%s", same)
 	}
-	if !strings.Contains(same, "! A and B: a setting has no bearing\n") || !strings.Contains(same, options.Footer) {
+	if !strings.Contains(same, "! A and B: a setting does not affect the results\n") || !strings.Contains(same, options.Footer) {
 		t.Errorf("a warning of both stands there twice, or the way to all rows not at all:\n%s", same)
 	}
 
