@@ -19,6 +19,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/timeseries"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // auditScenarioName is the name of the generated scenario in messages.
@@ -143,7 +144,7 @@ func (s *session) auditInputFromCluster(ctx context.Context, o *auditOptions, ov
 		rate := cmp.Or(options.RecordsPerSecond, draft.AssumedRate)
 		in.setup.IsTrafficAssumed = options.RecordsPerSecond == 0
 		text = bytes.ReplaceAll(text, []byte(describe.RatePlaceholder), fmt.Appendf(nil, "rate: %.2f/s", max(0.01, rate/float64(count))))
-		in.assumptions = append(in.assumptions, fmt.Sprintf("The traffic is assumed to be %s records/s, divided equally among the topics. Set it with --rate, or measure it with --look or --prometheus.", result.FormatRoundedCount(rate)))
+		in.assumptions = append(in.assumptions, fmt.Sprintf("The traffic is assumed to be %s records/s, divided equally among the topics. Set it with --rate, or measure it with --look or --prometheus.", format.RoundedCount(rate)))
 	}
 	in.text = text
 	if in.setup.Spec, err = parseAuditScenario(text, overrides, in.setup.ReadFile); err != nil {
@@ -153,7 +154,7 @@ func (s *session) auditInputFromCluster(ctx context.Context, o *auditOptions, ov
 	for _, w := range spec.Caveats() {
 		in.setup.Notes = append(in.setup.Notes, inventory.Note{Text: w.Text, Kind: w.Kind})
 	}
-	in.summary = strings.Join([]string{draft.DescribeCluster(spec), result.FormatCount(len(spec.Topics), "topic"), result.FormatCount(len(spec.Groups), "consumer group")}, ", ")
+	in.summary = strings.Join([]string{draft.DescribeCluster(spec), format.Count(len(spec.Topics), "topic"), format.Count(len(spec.Groups), "consumer group")}, ", ")
 	if history != nil && o.scenarioPath != "" {
 		err = s.writeFile(history.csvPath, func(w io.Writer) error { _, err := w.Write(cluster.HistoryCSV()); return err })
 	}

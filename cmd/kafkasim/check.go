@@ -14,11 +14,11 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // checkOptions holds the flags of `kafkasim check`.
@@ -127,7 +127,7 @@ func (s *session) runCheck(ctx context.Context, names []string, o *checkOptions)
 	}
 	report := &gate.Report{BaselinePath: o.baselinePath, RequiresRuns: o.requiresRuns}
 	if skippedFiles > 0 {
-		report.Notes = append(report.Notes, result.FormatCount(skippedFiles, "other YAML file")+" skipped (no top-level scenario key)")
+		report.Notes = append(report.Notes, format.Count(skippedFiles, "other YAML file")+" skipped (no top-level scenario key)")
 	}
 	candidates, invalid, problems := parseCheckedScenarios(texts)
 	out, err := s.createCheckOutputs(o)
@@ -148,7 +148,7 @@ func (s *session) runCheck(ctx context.Context, names []string, o *checkOptions)
 	if err != nil {
 		if ctx.Err() != nil && len(report.Scenarios) > 0 { // After an interrupt, report the finished scenarios but do not update the baseline.
 			s.files.setResultPartial(true)
-			report.Notes = append(report.Notes, fmt.Sprintf("Interrupted after checking %d of %s.", len(report.Scenarios), result.FormatCount(len(candidates), "scenario")))
+			report.Notes = append(report.Notes, fmt.Sprintf("Interrupted after checking %d of %s.", len(report.Scenarios), format.Count(len(candidates), "scenario")))
 			return errors.Join(s.writeCheckReport(report, out), err)
 		}
 		return err
@@ -272,7 +272,7 @@ func (s *session) updateBaseline(removed []string, entries []gate.BaselineEntry,
 	for i := range report.Scenarios {
 		report.Scenarios[i].MarkFindingsPreexisting()
 	}
-	note := fmt.Sprintf("Wrote %s with %s. Commit this file.", o.baselinePath, result.FormatCount(len(next.Scenarios), "scenario"))
+	note := fmt.Sprintf("Wrote %s with %s. Commit this file.", o.baselinePath, format.Count(len(next.Scenarios), "scenario"))
 	if len(removed) > 0 {
 		note += " Removed because they were deleted or renamed: " + strings.Join(removed, ", ")
 	}

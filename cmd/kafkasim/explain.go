@@ -10,10 +10,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/reports/replay"
 	"github.com/kafkasim/kafkasim/reports/trace"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // replayOptions holds the flags of `kafkasim run` that replay one replication in detail: --trace,
@@ -104,7 +104,7 @@ func (s *session) writeTrace(eventLog *eventlog.Log, file *outputFile, quiet boo
 	}
 	if !quiet {
 		s.logf("trace of run %d: %s events, %s in %s; open it at ui.perfetto.dev", eventLog.RunIndex+1,
-			result.FormatNumber(float64(events)), result.FormatQuantity(float64(text.Len()), "bytes"), file.displayName)
+			format.Number(float64(events)), format.Bytes(float64(text.Len())), file.displayName)
 		if eventLog.Incomplete {
 			s.logf("the trace is incomplete: the run exceeded the event limit, so the traffic at its end is missing")
 		}

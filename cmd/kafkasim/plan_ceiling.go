@@ -14,6 +14,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/capacity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // defaultCeilingMaxTime replaces the default of --max-time with --ceiling.
@@ -33,7 +34,7 @@ func (s *session) reportCeiling(ctx context.Context, cluster *capacity.Cluster, 
 			p := &spec.Producers[i]
 			bytes += ceiling.PeakRate(spec, p) * float64(p.RecordSize.Mean) * p.Config.CompressionRatio
 		}
-		spec.Name = result.FormatQuantity(result.RoundSignificant(bytes, 3), "bytes/s")
+		spec.Name = format.ByteRate(bytes, 3)
 		set, err := s.simulateForVerdicts(ctx, spec, kafkasim.Options{Plane: model}, s.newProgressDisplay(spec, o.quiet), func(o *models.Options) { o.SamplesPerIncident = simulatedIncidentsPerPlan })
 		return set, cmp.Or(err, ctx.Err())
 	}

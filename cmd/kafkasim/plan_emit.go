@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kafkasim/kafkasim/models/plan"
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/deploy"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // The values of --emit.
@@ -107,7 +107,7 @@ func (s *session) emitDeployment(p *capacityPlanningState, o *planOptions) error
 		names = append(names, f.Name)
 	}
 	if !o.quiet {
-		s.logf("Wrote %s. Before you deploy:", result.JoinWithAnd(names))
+		s.logf("Wrote %s. Before you deploy:", format.List(names))
 		for _, text := range remainingWork {
 			s.logf("- %s", text)
 		}

@@ -12,6 +12,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/draft"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -134,7 +135,7 @@ func (w *planWorkload) assignTopicRates(hasRateFlag bool, o *planOptions) error 
 		likely, w.minLoadFactor, w.maxLoadFactor = middle, float64(low/middle), float64(high/middle)
 	} else {
 		w.assumedLoadNote = fmt.Sprintf("the scenario has no produce rate, so %s is assumed for %s; set the actual rate with --in, as in --in 50MB/s",
-			result.FormatQuantity(result.RoundSignificant(float64(likely), 3), "bytes/s"), result.FormatCount(topics, "topic"))
+			format.ByteRate(float64(likely), 3), format.Count(topics, "topic"))
 	}
 	w.scenarioText.overrides = append(w.scenarioText.overrides, plan.RateOverrides(w.spec, likely, recordSize)...)
 	return nil

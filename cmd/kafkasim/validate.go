@@ -13,10 +13,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kafkasim/kafkasim/models"
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/alerts"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A validationResult is the output of `kafkasim validate --json` for one file.
@@ -197,7 +197,7 @@ func formatTracePeaks(spec *scenario.Spec) string {
 	for i := range spec.Producers {
 		if p := &spec.Producers[i]; p.Rate.Shape == scenario.TraceRate && len(p.Rate.Points) > 0 {
 			peak := slices.MaxFunc(p.Rate.Points, func(a, b scenario.RatePoint) int { return cmp.Compare(a.Rate, b.Rate) })
-			fmt.Fprintf(&lines, "  producer %s: its trace peaks at %s records/s\n", p.Name, result.FormatNumber(result.RoundSignificant(float64(peak.Rate), 3)))
+			fmt.Fprintf(&lines, "  producer %s: its trace peaks at %s records/s\n", p.Name, format.Significant(float64(peak.Rate), 3))
 		}
 	}
 	return lines.String()

@@ -10,6 +10,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A MetricComparison holds the measured value of one statistic, such as a producer's p99 latency,
@@ -34,7 +35,7 @@ func (c *MetricComparison) formatValue(v float64) string {
 	if c.Metric == coresInUseMetric {
 		return fmt.Sprintf("%.3g cores", v)
 	}
-	return formatNanoseconds(1e9 * v)
+	return format.RoundedNanoseconds(1e9 * v)
 }
 
 // A fitTarget is one statistic of a scenario's result that the fit compares between measurement and

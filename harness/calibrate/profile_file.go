@@ -8,10 +8,10 @@ import (
 	"io"
 	"math"
 	"strings"
-	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // calibrationData is the part of a profile file that follows the hardware parameters. It is stored
@@ -196,17 +196,5 @@ func formatParameter(parameter string, value float64) string {
 	if strings.HasSuffix(parameter, "_spread") || parameter == "cpu_idle" || parameter == "cpu_other" {
 		return fmt.Sprintf("%.3g", value)
 	}
-	return formatNanoseconds(value)
-}
-
-// formatNanoseconds formats a duration in nanoseconds with three significant digits.
-func formatNanoseconds(ns float64) string {
-	const roundUpThreshold = 0.9995 // A value that would round up to 1000 of one unit is printed in the next larger unit.
-	switch {
-	case ns >= roundUpThreshold*float64(time.Second):
-		return fmt.Sprintf("%.3g s", ns/1e9)
-	case ns >= roundUpThreshold*float64(time.Millisecond):
-		return fmt.Sprintf("%.3g ms", ns/1e6)
-	}
-	return fmt.Sprintf("%.3g µs", ns/1e3)
+	return format.RoundedNanoseconds(value)
 }

@@ -6,6 +6,8 @@ import (
 	"io"
 	"strings"
 	"unicode/utf8"
+
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // WriteText writes a human-readable report of the calibration: the initial and estimated parameters
@@ -24,7 +26,7 @@ func (p *Profile) WriteText(w io.Writer) error {
 		}
 		before := formatParameter(q.Name, q.InitialValue)
 		if q.InitialValue == 0 {
-			before = "–"
+			before = format.Missing
 		}
 		rows = append(rows, []string{
 			q.Name, before, formatParameter(q.Name, q.Value),
@@ -58,7 +60,7 @@ func (p *Profile) relativeErrorTable() [][]string {
 				row = append(row, p.MetricComparisons[i].formatValue(p.MetricComparisons[i].Measured), fmt.Sprintf("%+.0f %%", 100*p.MetricComparisons[i].RelativeError()))
 				i++
 			} else {
-				row = append(row, "–", "")
+				row = append(row, format.Missing, "")
 			}
 		}
 		rows = append(rows, row)

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // Network interfaces of a pod. Their order is fixed by startSidecar.
@@ -78,7 +80,7 @@ func (c *Cluster) InjectPacketLoss(ctx context.Context, a, b []FaultEndpoint, lo
 	if err != nil {
 		return nil, err
 	}
-	return c.installDropRules(ctx, rules, "-m statistic --mode random --probability "+strconv.FormatFloat(loss, 'f', -1, 64)+" -j DROP")
+	return c.installDropRules(ctx, rules, "-m statistic --mode random --probability "+format.Decimal(loss)+" -j DROP")
 }
 
 // endpointsExcept returns the clients and all nodes that are not in a.

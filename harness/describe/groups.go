@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/writer"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 func (w *scenarioWriter) writeConsumers() {
@@ -83,7 +84,7 @@ func (w *scenarioWriter) consumerGroupYAMLLines(g *Group, topics []string) []str
 		lines = append(lines, "    # The group was not stable. Its state was "+sanitizeLine(g.State)+".")
 	}
 	if lag := describeLag(g); lag != "" {
-		lines = append(lines, "    # "+strings.ToUpper(lag[:1])+lag[1:]+".")
+		lines = append(lines, "    # "+format.Capitalize(lag)+".")
 	}
 	return lines
 }

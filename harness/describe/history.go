@@ -10,10 +10,10 @@ import (
 	"math"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/kafkasim/kafkasim/harness/monitor"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // maxTopicsWithRateSeries is the maximum number of topics whose produce rate in the generated
@@ -95,9 +95,9 @@ func (w *scenarioWriter) rateLineFromHistory(t *Topic) (rate string, hasHistory 
 	case average <= 0:
 		return "", true
 	case slices.Contains(w.busiestTopics(), t.Name):
-		return fmt.Sprintf("rate: {shape: trace, file: %q, column: 'topic=%q'}  # %s on average", w.cluster.MetricHistoryCSVPath, t.Name, formatRate(average)), true
+		return fmt.Sprintf("rate: {shape: trace, file: %q, column: 'topic=%q'}  # %s on average", w.cluster.MetricHistoryCSVPath, t.Name, format.DecimalRate(average)), true
 	default:
-		return "rate: " + formatRate(average) + "         # on average", true
+		return "rate: " + format.DecimalRate(average) + "         # on average", true
 	}
 }
 
@@ -130,19 +130,5 @@ func (w *scenarioWriter) processingTimeYAMLLine(g *Group, topics []string) strin
 		return guess + "; the lag never fell for long enough to estimate it"
 	}
 	return fmt.Sprintf("processing: {time: %s, distribution: exponential}  # estimated from %s of falling lag: %s to %s",
-		formatDuration(estimate.Median), formatDuration(estimate.FallingLagDuration), formatDuration(estimate.P5), formatDuration(estimate.P95))
-}
-
-// formatDuration formats a duration with three significant digits in scenario syntax.
-func formatDuration(d time.Duration) string {
-	units := []struct {
-		name string
-		size time.Duration
-	}{{"h", time.Hour}, {"min", time.Minute}, {"s", time.Second}, {"ms", time.Millisecond}, {"us", time.Microsecond}}
-	for _, u := range units {
-		if d >= u.size {
-			return strings.TrimSpace(strconv.FormatFloat(float64(d)/float64(u.size), 'g', 3, 64) + " " + u.name)
-		}
-	}
-	return "0 s"
+		format.DurationInLargestUnit(estimate.Median), format.DurationInLargestUnit(estimate.FallingLagDuration), format.DurationInLargestUnit(estimate.P5), format.DurationInLargestUnit(estimate.P95))
 }

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // maxListedItems is the maximum number of groups or quotas that one sentence names.
@@ -88,8 +88,5 @@ func formatGroups(quotedNames []string) string {
 // formatList joins items as in "a, b and c". It replaces the items after the first maxListedItems
 // with their count.
 func formatList(items []string) string {
-	if n := len(items); n > maxListedItems {
-		items = append(slices.Clone(items[:maxListedItems]), fmt.Sprintf("%d more", n-maxListedItems))
-	}
-	return result.JoinWithAnd(items)
+	return format.List(format.Abbreviate(items, maxListedItems, maxListedItems))
 }

@@ -10,6 +10,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // fetchClientQuotas reads all client quotas from one broker that supports the request. It does
@@ -77,7 +79,7 @@ func formatQuota(q ClientQuota) string {
 		parts = append(parts, formatEntityPart(part))
 	}
 	for _, v := range q.Values {
-		values = append(values, sanitizeLine(v.Key)+"="+strconv.FormatFloat(v.Value, 'f', -1, 64))
+		values = append(values, sanitizeLine(v.Key)+"="+format.Decimal(v.Value))
 	}
 	return strings.Join(parts, " with ") + " (" + strings.Join(values, ", ") + ")"
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/failure"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/writer"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // RatePlaceholder is written in place of a produce rate that the user must fill in. Until it is
@@ -87,7 +88,7 @@ func (w *scenarioWriter) writeHeader() {
 	w.Lines("scenario: found")
 	w.Linef("description: The cluster at %s.", c.BootstrapAddress)
 	if c.MetricHistory != nil {
-		w.Linef("duration: %s          # the period queried from Prometheus", formatDuration(c.MetricHistory.Duration()))
+		w.Linef("duration: %s          # the period queried from Prometheus", format.DurationInLargestUnit(c.MetricHistory.Duration()))
 	} else {
 		w.Lines("duration: 60 s          # how long the producers write")
 		w.Lines("drain: 30 s             # extra time for records that are still in flight")
@@ -232,7 +233,7 @@ func (w *scenarioWriter) writeExampleFaults() {
 		target = failure.Leader(topics[0].Name)
 	}
 	if history := w.cluster.MetricHistory; history != nil {
-		period = failure.Period{At: failure.Time(formatDuration(history.Duration() / 2)), Duration: "10 min"}
+		period = failure.Period{At: failure.Time(format.DurationInLargestUnit(history.Duration() / 2)), Duration: "10 min"}
 	}
 	w.Lines("", "# Uncomment to inject a fault and set objectives:")
 	w.WithPrefix("# ", func() {

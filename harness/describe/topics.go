@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/writer"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 func (w *scenarioWriter) writeTopics() {
@@ -104,7 +105,7 @@ func (w *scenarioWriter) producerYAMLLines(t *Topic) []string {
 	historyRate, hasHistory := w.rateLineFromHistory(t)
 	switch {
 	case hasHistory && historyRate == "":
-		return []string{fmt.Sprintf("  # No records were written to %s within %s.", t.Name, formatDuration(w.cluster.MetricHistory.Duration()))}
+		return []string{fmt.Sprintf("  # No records were written to %s within %s.", t.Name, format.DurationInLargestUnit(w.cluster.MetricHistory.Duration()))}
 	case hasHistory:
 		rate = historyRate
 	case w.cluster.OffsetSampleInterval > 0:
@@ -115,7 +116,7 @@ func (w *scenarioWriter) producerYAMLLines(t *Topic) []string {
 		case n == 0:
 			return []string{fmt.Sprintf("  # No records were written to %s within %v.", t.Name, w.cluster.OffsetSampleInterval)}
 		}
-		rate = fmt.Sprintf("rate: %s         # %d records in %v", formatRate(float64(n)/w.cluster.OffsetSampleInterval.Seconds()), n, w.cluster.OffsetSampleInterval)
+		rate = fmt.Sprintf("rate: %s         # %d records in %v", format.DecimalRate(float64(n)/w.cluster.OffsetSampleInterval.Seconds()), n, w.cluster.OffsetSampleInterval)
 	}
 	size := "record_size: 1 KiB  # a guess"
 	if bytes, known := meanRecordSize(t); known {
@@ -158,19 +159,4 @@ func meanRecordSize(t *Topic) (bytes int64, known bool) {
 		return 0, false
 	}
 	return bytes / records, true
-}
-
-// formatRate formats a per-second rate with about three significant digits, without dropping digits
-// before the decimal point.
-func formatRate(rate float64) string {
-	switch {
-	case rate >= 100:
-		return fmt.Sprintf("%.0f/s", rate)
-	case rate >= 10:
-		return fmt.Sprintf("%.1f/s", rate)
-	case rate >= 1:
-		return fmt.Sprintf("%.2f/s", rate)
-	default:
-		return fmt.Sprintf("%.4f/s", rate)
-	}
 }

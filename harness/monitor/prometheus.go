@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/timeseries"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // maxResponseBytes limits how much of one response is read.
@@ -48,7 +49,7 @@ func NewPrometheus(address, login, tenant string) (*Prometheus, error) {
 // queryRange evaluates a PromQL query over a time range.
 func (p *Prometheus) queryRange(ctx context.Context, s timeRange, query string) ([]timeseries.Series, error) {
 	form := url.Values{
-		"query": {query}, "step": {strconv.FormatFloat(s.step.Seconds(), 'f', -1, 64)},
+		"query": {query}, "step": {format.Decimal(s.step.Seconds())},
 		"start": {strconv.FormatInt(s.from.Unix(), 10)}, "end": {strconv.FormatInt(s.to.Unix(), 10)},
 	}
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, p.baseURL.JoinPath(queryPath).String(), strings.NewReader(form.Encode()))

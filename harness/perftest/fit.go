@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 const (
@@ -130,7 +131,7 @@ func (c *Calibration) fitMedian(ctx context.Context) error {
 	// A median that grows faster than the delays was matched only by saturating the simulated producer.
 	if err == nil && (exceeds(want, c.After.P50) || exceeds(c.After.P50, want) || want > maxDelayFactor*c.Before.P50) {
 		return fmt.Errorf("the measured median of %s is too far from the %s that the scenario predicts; run the test with a --throughput below the "+
-			"cluster's limit, and with %s", formatLatency(want), formatLatency(c.Before.P50), c.describeSettings())
+			"cluster's limit, and with %s", format.RoundedDuration(want), format.RoundedDuration(c.Before.P50), c.describeSettings())
 	}
 	return err
 }
@@ -150,7 +151,7 @@ func (c *Calibration) fitTail(ctx context.Context) error {
 		return c.After.P99, err
 	})
 	if err == nil && exceeds(want.P99, c.After.P99) {
-		return fmt.Errorf("the measured p99 of %s is too high for a healthy cluster; run the test again with a lower --throughput", formatLatency(want.P99))
+		return fmt.Errorf("the measured p99 of %s is too high for a healthy cluster; run the test again with a lower --throughput", format.RoundedDuration(want.P99))
 	}
 	return err
 }

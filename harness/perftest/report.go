@@ -4,10 +4,9 @@ import (
 	"fmt"
 	"io"
 	"strings"
-	"time"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // WriteProfile writes the fitted profile as a file for the hardware key of a scenario.
@@ -28,10 +27,10 @@ func (c *Calibration) Describe() string {
 	var out strings.Builder
 	fmt.Fprintf(&out, "The profile was fitted to a test with %.0f records/s of %d B.\n", c.Measured.Rate, c.test.Producers[0].RecordSize.Mean)
 	fmt.Fprintf(&out, "It assumes that the test used %s.\n\n", c.describeSettings())
-	const format = "%-18s %10s %10s %10s\n"
-	fmt.Fprintf(&out, format, "Produce latency", "p50", "p99", "p99.9")
+	const rowLayout = "%-18s %10s %10s %10s\n"
+	fmt.Fprintf(&out, rowLayout, "Produce latency", "p50", "p99", "p99.9")
 	row := func(name string, q Quantiles) {
-		fmt.Fprintf(&out, format, name, formatLatency(q.P50), formatLatency(q.P99), formatLatency(q.P999))
+		fmt.Fprintf(&out, rowLayout, name, format.RoundedDuration(q.P50), format.RoundedDuration(q.P99), format.RoundedDuration(q.P999))
 	}
 	row("measured", c.Measured.Latency)
 	row("before the fit", c.Before)
@@ -53,5 +52,3 @@ func (c *Calibration) describeSettings() string {
 	}
 	return fmt.Sprintf("acks=%s linger.ms=%d batch.size=%d", acks, config.Linger.Milliseconds(), config.BatchSize)
 }
-
-func formatLatency(d time.Duration) string { return result.FormatRoundedDuration(d) }

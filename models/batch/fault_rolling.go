@@ -5,10 +5,10 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A rollingRestartState is the progress of a rolling restart.
@@ -36,7 +36,7 @@ func (inj *injector) warnOfUnfinishedRestarts() {
 				noun = "member"
 			}
 			inj.addWarning(diag.RestartIncomplete.Warningf(
-				"rolling_restart (line %d) was not finished when the run ended: %d of %s had restarted", f.Line, done, result.FormatCount(len(a.affectedNodes), noun)))
+				"rolling_restart (line %d) was not finished when the run ended: %d of %s had restarted", f.Line, done, format.Count(len(a.affectedNodes), noun)))
 		}
 	}
 }

@@ -6,8 +6,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka/cleaner"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
-	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -41,7 +41,7 @@ func Limits(spec *scenario.Spec, cluster int) (all []Limit) {
 	mapMiB := min(maxMapMiB, math.Ceil(d.MaxKeys*cleaner.BytesPerKey/c.LoadFactor/float64(unit.MiB)))
 	if keys, buffer := cleaner.MaxKeysPerPass(c), mapMiB*float64(c.Threads)*float64(unit.MiB); d.MaxKeys > float64(keys) && buffer > float64(c.DedupeBuffer) {
 		all = append(all, Limit{
-			fmt.Sprintf("a pass can index only %s of a log's %s changed keys, but rewrites the whole log", quantity.FormatInt(int64(keys)), quantity.FormatInt(int64(d.MaxKeys))),
+			fmt.Sprintf("a pass can index only %s of a log's %s changed keys, but rewrites the whole log", format.Int(int64(keys)), format.Int(int64(d.MaxKeys))),
 			fmt.Sprintf("raise log.cleaner.dedupe.buffer.size to %.0f MiB", buffer/float64(unit.MiB)), "the buffer is part of each broker's heap",
 			[]scenario.ConfigChangeValue{setting("dedupe.buffer.size", buffer)},
 		})

@@ -1,13 +1,13 @@
 package flow
 
 import (
-	"fmt"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // overloadStats counts, for each resource, the brokers whose demand exceeds their capacity once any
@@ -37,7 +37,7 @@ func (o *overloadStats) warnings(newWarning func(brokers int, resource, onset st
 			continue
 		}
 		onset := ""
-		if at := formatRoughTime(time.Duration(x.firstAt)); at != "" {
+		if at := format.CoarseDuration(time.Duration(x.firstAt)); at != "" {
 			onset += ", first about " + at + " into the run"
 		}
 		if x.hadBurstCredit {
@@ -46,21 +46,6 @@ func (o *overloadStats) warnings(newWarning func(brokers int, resource, onset st
 		warnings = append(warnings, newWarning(x.brokers, host.Resource(r).String(), onset))
 	}
 	return warnings
-}
-
-// formatRoughTime formats a time with one or two significant digits, or returns "" if it rounds to 0.
-func formatRoughTime(at time.Duration) string {
-	switch {
-	case at >= 45*time.Minute:
-		return fmt.Sprintf("%g h", at.Round(30*time.Minute).Hours())
-	case at >= 5*time.Minute:
-		return fmt.Sprintf("%g min", at.Round(5*time.Minute).Minutes())
-	case at >= time.Minute:
-		return fmt.Sprintf("%g min", at.Round(time.Minute).Minutes())
-	case at >= 5*time.Second:
-		return fmt.Sprintf("%g s", at.Round(10*time.Second).Seconds())
-	}
-	return ""
 }
 
 // reportOverloads stores which resources the regular traffic overloaded, and warns about them.

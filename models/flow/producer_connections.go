@@ -9,9 +9,9 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/host"
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -80,7 +80,7 @@ func (sm *simulation) limitProducersByRequests() {
 		}
 		sm.warnings = append(sm.warnings, diag.ProducerConnectionLimit.Warningf(
 			"producer %s can send at most about %s with %s, because a broker handles one request per connection at a time; %s",
-			p.Name, result.FormatQuantity(result.RoundSignificant(maxProducerThroughput(sm.spec, p), 2), "bytes/s"), result.FormatCount(p.Instances, "instance"), advice))
+			p.Name, format.ByteRate(maxProducerThroughput(sm.spec, p), 2), format.Count(p.Instances, "instance"), advice))
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // copyLimits records which resources have limited the replicas of a catch-up job.
@@ -87,7 +88,6 @@ func (cs *catchUpSimulator) describeCopyLimit(j *catchUpJob) string {
 	if seconds == 0 {
 		return ""
 	}
-	formatRate := func(rate float64) string { return result.FormatQuantity(result.RoundSignificant(rate, 2), "bytes/s") }
 	cluster := &cs.spec.Clusters[cs.clusterIndex]
 	kind, slots := slices.Index(j.limits.secondsByBudget[:], seconds), ""
 	if isLeaderBudget(kind) && j.limits.idleLeaderSeconds > seconds/2 { // More slots would let more leaders send.
@@ -100,7 +100,7 @@ func (cs *catchUpSimulator) describeCopyLimit(j *catchUpJob) string {
 		return slots + "the disks of the leaders"
 	case destinationBrokerBudget:
 		if rate := cluster.ReReplicationRate(); rate > 0 {
-			return "the brokers that receive the data, whose failure preset allows at most " + formatRate(float64(rate))
+			return "the brokers that receive the data, whose failure preset allows at most " + format.ByteRate(float64(rate), 2)
 		}
 		if h := cluster.Brokers[0].Hardware; h.DiskBurst < h.NetworkBase {
 			return "the disks of the brokers that receive the data"
@@ -115,5 +115,5 @@ func (cs *catchUpSimulator) describeCopyLimit(j *catchUpJob) string {
 	if slices.ContainsFunc(j.moves, func(t partitionMove) bool { return t.StartedAt != j.moves[0].StartedAt }) { // Some moves waited for a slot.
 		setting = fmt.Sprintf("moves_per_broker: %d", *j.fault.Move.MovesPerBroker)
 	}
-	return setting + ", because a replica fetcher copies only about " + formatRate(j.limits.fetcherBytes/seconds)
+	return setting + ", because a replica fetcher copies only about " + format.ByteRate(j.limits.fetcherBytes/seconds, 2)
 }

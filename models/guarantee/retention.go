@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // The kinds of changes to retention. Results do not list them as guarantees, because no level of
@@ -46,9 +46,9 @@ func describeRetentionTime(t *scenario.Topic) string {
 	case d == scenario.Forever:
 		return "without a time limit"
 	case d >= day && d%day == 0:
-		return "for " + result.FormatCount(int(d/day), "day")
+		return "for " + format.Count(int(d/day), "day")
 	default:
-		return "for " + formatDuration(d)
+		return "for " + format.Duration(d)
 	}
 }
 
@@ -56,7 +56,7 @@ func describeRetentionSize(t *scenario.Topic) string {
 	if t.Config.RetentionBytes == scenario.Unbounded {
 		return "without a size limit"
 	}
-	return fmt.Sprintf("up to %s per partition in %s", result.FormatQuantity(float64(t.Config.RetentionBytes), "bytes"), result.FormatCount(t.Partitions, "partition"))
+	return fmt.Sprintf("up to %s per partition in %s", format.Bytes(float64(t.Config.RetentionBytes)), format.Count(t.Partitions, "partition"))
 }
 
 // retentionChanges compares the retention limits of two topics. retention.bytes applies to each

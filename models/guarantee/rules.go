@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // writeGuaranteesFor returns the durability and availability guarantees for writes to a topic with
@@ -43,7 +43,7 @@ func ackedReplicasGuarantee(acks scenario.Acks, t *topicTraits) Guarantee {
 		}
 	}
 	if g.Words = "an acknowledged record may have only 1 replica, and is lost if that broker fails"; g.Level > 1 {
-		g.Words = fmt.Sprintf("an acknowledged record has at least %d replicas, so it survives the permanent loss of %s", g.Level, result.FormatCount(g.Level-1, "broker"))
+		g.Words = fmt.Sprintf("an acknowledged record has at least %d replicas, so it survives the permanent loss of %s", g.Level, format.Count(g.Level-1, "broker"))
 	}
 	return g
 }
@@ -61,7 +61,7 @@ func rackLossGuarantee(acked *Guarantee, t *topicTraits, c *clusterTraits) Guara
 	case len(c.brokersPerRack) == 0:
 		g.Words = noRacksText
 	case g.Level > 0:
-		g.Words = fmt.Sprintf("acknowledged records survive the permanent loss of %s", result.FormatCount(g.Level, "rack"))
+		g.Words = fmt.Sprintf("acknowledged records survive the permanent loss of %s", format.Count(g.Level, "rack"))
 	}
 	return g
 }
@@ -119,20 +119,13 @@ func finishOutageGuarantee(g Guarantee, quorumTolerance int, noun string, c *clu
 	}
 	switch {
 	case g.Level > 0:
-		g.Words = fmt.Sprintf("writes continue while %s down", formatCountWithIsOrAre(g.Level, noun))
+		g.Words = fmt.Sprintf("writes continue while %s down", format.CountIsOrAre(g.Level, noun))
 	case limited:
 		g.Words = fmt.Sprintf("losing a %s may break the controller quorum, which stops leader elections and writes", noun)
 	default:
 		g.Words = fmt.Sprintf("while a %s is down, writes stop on the partitions that have a replica there", noun)
 	}
 	return g
-}
-
-func formatCountWithIsOrAre(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun + " is"
-	}
-	return result.FormatCount(n, noun) + " are"
 }
 
 // powerLossGuarantee returns the guarantee on whether one machine's memory may hold the only
@@ -264,8 +257,8 @@ func commitGuarantee(g *groupTraits) Guarantee {
 		out.Level, out.Words = 0, fmt.Sprintf("records are processed in any order, and a record is skipped after %d deliveries without an acknowledgement", g.deliveryLimit)
 		out.Settings = []string{"protocol=share", fmt.Sprintf("share.delivery.count.limit=%d", g.deliveryLimit)}
 	case g.isStateful:
-		out.Words = fmt.Sprintf(repeats, "checkpoint", formatDuration(g.commitInterval))
-		out.Settings = []string{"checkpoint=" + formatDuration(g.commitInterval)}
+		out.Words = fmt.Sprintf(repeats, "checkpoint", format.Duration(g.commitInterval))
+		out.Settings = []string{"checkpoint=" + format.Duration(g.commitInterval)}
 	case g.delivery == scenario.ExactlyOnce:
 		out.Level, out.Words = 3, "if a consumer crashes, its uncommitted output is discarded and the work is repeated, so no record is skipped or duplicated"
 		out.Settings = []string{"delivery=exactly_once"}
@@ -281,7 +274,7 @@ func commitGuarantee(g *groupTraits) Guarantee {
 		out.Level, out.Words = 2, "if a consumer crashes, the records of its last poll are processed again, and no record is skipped"
 		out.Settings = []string{"commit=after_each_poll"}
 	default:
-		out.Words = fmt.Sprintf(repeats, "commit", formatDuration(g.commitInterval))
+		out.Words = fmt.Sprintf(repeats, "commit", format.Duration(g.commitInterval))
 		out.Settings = []string{"commit=after_processing", fmt.Sprintf("auto.commit.interval.ms=%d", g.commitInterval.Milliseconds())}
 	}
 	return out
@@ -301,7 +294,7 @@ func offsetResetGuarantee(g *groupTraits) Guarantee {
 		reset, out.Words = "none", "without a committed offset, the consumer stops with an error and skips nothing"
 	case g.resetDuration > 0:
 		out.Level, reset = 1, "by_duration"
-		out.Words = fmt.Sprintf("in a partition without a committed offset, records older than %s are skipped", formatDuration(g.resetDuration))
+		out.Words = fmt.Sprintf("in a partition without a committed offset, records older than %s are skipped", format.Duration(g.resetDuration))
 	default:
 		out.Level, reset = 0, "latest"
 		out.Words = "in a partition without a committed offset, such as a new one, existing records are skipped"
@@ -312,8 +305,6 @@ func offsetResetGuarantee(g *groupTraits) Guarantee {
 	}
 	return out
 }
-
-func formatDuration(d time.Duration) string { return result.FormatQuantity(d.Seconds(), "s") }
 
 func acksSetting(acks scenario.Acks) string {
 	switch acks {

@@ -1,10 +1,10 @@
 package plan
 
 import (
-	"fmt"
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -92,15 +92,7 @@ func (d Disk) String() string {
 	if d.Volume != nil {
 		name = d.Volume.Name
 	}
-	return name + " " + FormatDiskSize(float64(d.Size))
-}
-
-// FormatDiskSize formats a size in bytes as GB or TB, with three significant digits.
-func FormatDiskSize(bytes float64) string {
-	if bytes < 0.9995e12 {
-		return fmt.Sprintf("%.3g GB", bytes/1e9)
-	}
-	return fmt.Sprintf("%.3g TB", bytes/1e12)
+	return name + " " + format.DiskSize(float64(d.Size))
 }
 
 // brokerCapacityWithDisk returns the capacity of a broker on this instance type with the given disk.

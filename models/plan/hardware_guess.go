@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -70,13 +71,13 @@ func NewHardwareGuess(spec *scenario.Spec, cluster int, resource string) *result
 		subject = "in cluster " + c.Name + ", " + subject
 	}
 	g.Words = fmt.Sprintf("The scenario names no instance type, so %s one machine with %s, whose %s is too slow for this load. ",
-		subject, result.FormatCount(onDefault[0].Hardware.Cores, "core"), cmp.Or(map[string]string{"cpu": "CPU"}[resource], resource))
+		subject, format.Count(onDefault[0].Hardware.Cores, "core"), cmp.Or(map[string]string{"cpu": "CPU"}[resource], resource))
 	if name := cheapestSufficientType(peakTraffic(spec, cluster), len(c.Brokers)); name != "" {
 		g.Set = c.OverridePath() + ".hardware=" + name
 		g.Words += "Name your hardware, or try a type that fits the load: --set " + g.Set
 	} else {
 		g.Words += "Name your hardware in " + c.OverridePath() + ".hardware. No AWS instance type carries the load with " +
-			result.FormatCount(len(c.Brokers), "broker") + "; `kafkasim plan` finds a cluster that does."
+			format.Count(len(c.Brokers), "broker") + "; `kafkasim plan` finds a cluster that does."
 	}
 	return g
 }

@@ -4,9 +4,9 @@ import (
 	"fmt"
 	"math"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -84,7 +84,7 @@ func QuotaWarnings(spec *scenario.Spec) (warnings []string) {
 		}
 		if most := quota * unit.ByteRate(min(partitions, len(spec.Clusters[0].Brokers))); quota > 0 && peak > most {
 			warnings = append(warnings, fmt.Sprintf("%s is throttled at its peak of %s, because %s allows only %s", client,
-				result.FormatQuantity(result.RoundSignificant(float64(peak), 3), "bytes/s"), name, result.FormatQuantity(result.RoundSignificant(float64(most), 3), "bytes/s")))
+				format.ByteRate(float64(peak), 3), name, format.ByteRate(float64(most), 3)))
 		}
 	}
 	for i := range spec.Producers {

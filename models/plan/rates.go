@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
+	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -44,7 +45,7 @@ func GroupsOverride(spec *scenario.Spec, d Demand, n int) scenario.Override {
 	d.ConsumerGroupsPerByte = float64(n)
 	for i := range n {
 		groups = append(groups, fmt.Sprintf("{group: readers-%d, topics: [%s], members: %d, protocol: cooperative, processing: {time: %s us}}",
-			i+1, strings.Join(topics, ", "), d.ConsumersForPartitions(d.Partitions), formatDecimal(1e6*float64(d.RecordSize)/float64(d.ConsumerThroughput))))
+			i+1, strings.Join(topics, ", "), d.ConsumersForPartitions(d.Partitions), format.DecimalToSixPlaces(1e6*float64(d.RecordSize)/float64(d.ConsumerThroughput))))
 	}
 	return scenario.Override{Path: "consumers", Value: "[" + strings.Join(groups, ", ") + "]"}
 }
@@ -74,14 +75,14 @@ func RateOverrides(spec *scenario.Spec, total unit.ByteRate, record unit.Bytes) 
 		for _, t := range p.TopicIndexes() {
 			rate += megabytesOf(t) / float64(producerCounts[t])
 		}
-		changes = append(changes, scenario.Override{Path: "producers." + p.Name + ".rate", Value: formatDecimal(rate/p.Config.CompressionRatio) + " MB/s"})
+		changes = append(changes, scenario.Override{Path: "producers." + p.Name + ".rate", Value: format.DecimalToSixPlaces(rate/p.Config.CompressionRatio) + " MB/s"})
 	}
 	if len(changes) > 0 {
 		return changes
 	}
 	var list []string
 	for t := range spec.Topics {
-		list = append(list, fmt.Sprintf("{name: %[1]q, topic: %[1]q, rate: %s MB/s, record_size: %d B, client: java}", spec.Topics[t].Name, formatDecimal(megabytesOf(t)), int64(record)))
+		list = append(list, fmt.Sprintf("{name: %[1]q, topic: %[1]q, rate: %s MB/s, record_size: %d B, client: java}", spec.Topics[t].Name, format.DecimalToSixPlaces(megabytesOf(t)), int64(record)))
 	}
 	return []scenario.Override{{Path: "producers", Value: "[" + strings.Join(list, ", ") + "]"}}
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/failure"
 	"github.com/kafkasim/kafkasim/scenarios/writer"
+	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -54,11 +55,11 @@ func (p *Plan) RegionOutageYAML(d Demand) string {
 	w.Lines("producers:")
 	instances := max(3, ceilInt(float64(d.PeakIngress/safePartitionWriteRate)))
 	w.Linef("  - {name: apps, topic: events, cluster: primary, location: primary, instances: %d, rate: %s MB/s, "+
-		"record_size: %d B,", instances, formatDecimal(float64(d.PeakIngress)/1e6), int64(d.RecordSize))
+		"record_size: %d B,", instances, format.DecimalToSixPlaces(float64(d.PeakIngress)/1e6), int64(d.RecordSize))
 	w.Linef("     standby: {topic: events, cluster: standby, after: %g s}}", FailoverDelay.Seconds())
 	w.Lines("consumers:")
 	w.Linef("  - {group: mirror, cluster: primary, topics: [events], members: %d, processing: {time: %s us},",
-		d.mirrorCores(), formatDecimal(1e6*float64(d.RecordSize)/float64(mirrorThroughputPerCore)))
+		d.mirrorCores(), format.DecimalToSixPlaces(1e6*float64(d.RecordSize)/float64(mirrorThroughputPerCore)))
 	w.Lines("     forward: {topic: events, cluster: standby}, config: {receive.buffer.bytes: -1}}")
 	outage := failure.BrokerCrash("cluster primary", failure.Period{At: "40 min", Duration: "5 min"})
 	w.Linef("faults: %s", failure.List(outage))

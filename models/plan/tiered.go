@@ -10,10 +10,10 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka/tiered"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
-	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/writer"
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
+	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -101,7 +101,7 @@ func (d *Demand) SetLocalRetention(local time.Duration) {
 func writeObjectStore(w *writer.Writer, c *scenario.Cluster) {
 	if c != nil && c.Config.Tiered.Enabled && c.ObjectStore != scenario.DefaultObjectStore() {
 		w.Linef("  object_store: {latency: %s, throughput: %s MB/s}",
-			quantity.FormatDuration(c.ObjectStore.Latency), formatDecimal(float64(c.ObjectStore.Throughput)/1e6))
+			format.ExactDuration(c.ObjectStore.Latency), format.DecimalToSixPlaces(float64(c.ObjectStore.Throughput)/1e6))
 	}
 }
 

@@ -34,7 +34,7 @@ func (r Resource) String() string {
 	return [...]string{"network in", "network out", "disk throughput", "cpu", "disk space", "partitions", "ingress quota", "egress quota", "upload rate"}[r]
 }
 
-// Unit returns the unit of the resource's load, in the form that result.FormatQuantity accepts.
+// Unit returns the unit of the resource's load, in the form that format.Quantity accepts.
 func (r Resource) Unit() string {
 	return [...]string{"bytes/s", "bytes/s", "bytes/s", "cores", "bytes", "", "bytes/s", "bytes/s", "bytes/s"}[r]
 }

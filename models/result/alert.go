@@ -6,6 +6,8 @@ import (
 	"math"
 	"slices"
 	"strings"
+
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // An Alert is the outcome of one Prometheus alerting rule for one cluster, topic or consumer group.
@@ -56,7 +58,7 @@ func SummarizeAlertDelays(times []float64) AlertTimes {
 	if n == 0 {
 		return AlertTimes{UnknownFigure(), UnknownFigure()}
 	}
-	return AlertTimes{Figure(RoundSignificant((sorted[(n-1)/2]+sorted[n/2])/2, 9)), Figure(sorted[n-1])}
+	return AlertTimes{Figure(format.RoundSignificant((sorted[(n-1)/2]+sorted[n/2])/2, 9)), Figure(sorted[n-1])}
 }
 
 // RunsWithFaultDetected returns the number of runs in which the alert fired because of an injected

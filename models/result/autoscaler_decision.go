@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A Decision is one scaling decision by the autoscaler of a consumer group. A run records a
@@ -82,20 +83,20 @@ func (d *Decision) DescribeMetric() string {
 	var text string
 	switch d.Metric {
 	case "max_lag":
-		return "a lag of " + FormatNumber(math.Round(d.Saw)) + " records in the worst partition"
+		return "a lag of " + format.WholeNumber(d.Saw) + " records in the worst partition"
 	case "average_lag":
-		return "a lag of " + FormatNumber(math.Round(d.Saw)) + " records per partition on average"
+		return "a lag of " + format.WholeNumber(d.Saw) + " records per partition on average"
 	case "lag", "total_lag":
 		if d.IsCapped {
-			return "a lag of more than " + FormatNumber(math.Round(d.Saw)) + " records"
+			return "a lag of more than " + format.WholeNumber(d.Saw) + " records"
 		}
-		text = "a lag of " + FormatNumber(math.Round(d.Saw)) + " records"
+		text = "a lag of " + format.WholeNumber(d.Saw) + " records"
 	case "lag_time":
-		return "a lag of " + FormatQuantity(d.Saw, "s")
+		return "a lag of " + format.Seconds(d.Saw)
 	case "records_per_second":
-		text = FormatNumber(math.Round(d.Saw)) + " records/s"
+		text = format.WholeNumber(d.Saw) + " records/s"
 	case "cpu":
-		return FormatPercent(math.Round(1000*d.Saw)/1000) + " CPU utilization per " + d.ScalingUnit()
+		return format.Percent(math.Round(1000*d.Saw)/1000) + " CPU utilization per " + d.ScalingUnit()
 	default:
 		return ""
 	}

@@ -1,6 +1,9 @@
 package result
 
-import "github.com/kafkasim/kafkasim/scenarios/diag"
+import (
+	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/sim/format"
+)
 
 // IsCleanerBehind reports whether a broker's log cleaner was busy most of the time, and a large part
 // of the compacted data was still waiting for it at the end. Neither is enough alone: a low dirty
@@ -30,7 +33,7 @@ func (s *Set) tombstoneWarnings() []diag.Warning {
 	if len(groups) == 0 {
 		return nil
 	}
-	return []diag.Warning{diag.TombstonesMissed.Warning(FormatNames("group", groups) + " can miss deletes on a compacted topic, " +
+	return []diag.Warning{diag.TombstonesMissed.Warning(format.Names("group", groups) + " can miss deletes on a compacted topic, " +
 		"because consumer lag or a state restore exceeded delete.retention.ms by up to " +
-		FormatQuantity(RoundSeconds(s.MaxOrZero(MetricTombstoneOverrun)), "s") + "; if producers write tombstones, raise the setting by more than that")}
+		format.RoundedSeconds(s.MaxOrZero(MetricTombstoneOverrun)) + "; if producers write tombstones, raise the setting by more than that")}
 }

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A Guarantee is a durability, availability or ordering property that follows from the settings,
@@ -29,7 +31,7 @@ func (g *Guarantee) DescribeScope() string {
 			subjects[i] = "writes from " + producer + " to " + topic
 		}
 	}
-	return abbreviateList(subjects)
+	return format.CommaList(subjects, 3, 2)
 }
 
 // DescribeSettings returns the settings that the guarantee follows from, separated by commas.
@@ -70,15 +72,6 @@ func (g *Guarantee) Summary() (promise string, holds bool) {
 		return "new partitions are read from the beginning", g.Level > 1
 	}
 	return g.Words, holds
-}
-
-// abbreviateList joins names with commas. It cuts a long list short with "and N more".
-func abbreviateList(names []string) string {
-	const maxShown = 3
-	if len(names) <= maxShown {
-		return strings.Join(names, ", ")
-	}
-	return strings.Join(names[:maxShown-1], ", ") + " and " + FormatNumber(float64(len(names)-maxShown+1)) + " more"
 }
 
 // ProducerAckModes reports whether any producer waits for acknowledgements, and whether any producer does

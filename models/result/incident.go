@@ -3,11 +3,11 @@ package result
 import (
 	"cmp"
 	"fmt"
-	"math"
 	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // An Incident is a fault that was simulated in detail with the batch model. The coarser flow model
@@ -57,13 +57,13 @@ func (i *Incident) describe() string {
 	if i.Words != "" {
 		return i.Words
 	}
-	text := Capitalize(i.What)
+	text := format.Capitalize(i.What)
 	if i.Rate > 0 {
-		text += " at " + FormatNumber(math.Round(i.Rate)) + " records/s per partition"
+		text += " at " + format.WholeNumber(i.Rate) + " records/s per partition"
 	}
 	return fmt.Sprintf("%s. On the affected partitions, writes stall %s and reads stall %s (mean of %s)", text,
 		describeMeanDuration(i.Draws, func(d Draw) time.Duration { return d.Writes }), describeMeanDuration(i.Draws, func(d Draw) time.Duration { return d.Reads }),
-		FormatCount(len(i.Draws), "simulation"))
+		format.Count(len(i.Draws), "simulation"))
 }
 
 // describeMeanDuration describes the mean of an outage duration over all simulations of an
@@ -76,5 +76,5 @@ func describeMeanDuration(draws []Draw, durationOf func(Draw) time.Duration) str
 		}
 		sum += durationOf(d).Seconds()
 	}
-	return "for " + FormatQuantity(RoundSeconds(sum/float64(len(draws))), "s")
+	return "for " + format.RoundedSeconds(sum/float64(len(draws)))
 }

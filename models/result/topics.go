@@ -3,7 +3,6 @@ package result
 import (
 	"cmp"
 	"slices"
-	"strconv"
 	"strings"
 )
 
@@ -39,28 +38,4 @@ func TopicsWithNonzeroMetric(metric string, sets ...*Set) []string {
 	}
 	slices.SortStableFunc(topics, func(a, b string) int { return cmp.Compare(sums[b], sums[a]) })
 	return topics
-}
-
-// FormatNames formats a noun followed by a list of names, as in "topic a", "topics a and b" or
-// "topics a, b, c and 27 others". It returns "" if there are no names.
-func FormatNames(noun string, names []string) string {
-	const maxShown = 3
-	switch n := len(names); {
-	case n == 0:
-		return ""
-	case n == 1:
-		return noun + " " + names[0]
-	case n > maxShown+1:
-		return noun + "s " + strings.Join(names[:maxShown], ", ") + " and " + strconv.Itoa(n-maxShown) + " others"
-	default:
-		return noun + "s " + JoinWithAnd(names)
-	}
-}
-
-// JoinWithAnd joins items as in "a, b and c".
-func JoinWithAnd(items []string) string {
-	if last := len(items) - 1; last > 0 {
-		return strings.Join(items[:last], ", ") + " and " + items[last]
-	}
-	return strings.Join(items, "")
 }

@@ -1,5 +1,7 @@
 package result
 
+import "github.com/kafkasim/kafkasim/sim/format"
+
 // DescribeTruncatedRecords returns text to append to a sentence about lost records. It mentions the
 // records that were truncated from the log but do not count as lost, because every group had
 // already read them. It returns "" if there are none.
@@ -15,9 +17,9 @@ func (s *Set) DescribeTruncatedRecords() string {
 	if !(alreadyRead > 1e-9*truncated.Mean) { // Ignore a tiny difference, because the means of two equal counts may differ by rounding.
 		return ""
 	}
-	text := FormatNumber(alreadyRead) + " acknowledged records"
+	text := format.Number(alreadyRead) + " acknowledged records"
 	if alreadyRead < 1000 {
-		text = FormatNumber(RoundSignificant(alreadyRead, 3)) + " acknowledged records"
+		text = format.Significant(alreadyRead, 3) + " acknowledged records"
 	}
 	if s.Replications > 1 {
 		text += " per run"

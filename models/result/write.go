@@ -2,9 +2,9 @@ package result
 
 import (
 	"fmt"
-	"strconv"
 
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // toJSON converts the results to the structure of a JSON result file.
@@ -90,7 +90,7 @@ func (m *Metric) toJSON() metricJSON {
 		Quantiles: make(map[string]Figure, len(m.Quantiles)),
 	}
 	for _, q := range m.Quantiles {
-		f.Quantiles[strconv.FormatFloat(q.P, 'f', -1, 64)] = Figure(q.Value)
+		f.Quantiles[format.Decimal(q.P)] = Figure(q.Value)
 	}
 	if h := m.Histogram; h != nil {
 		f.Histogram = &histogramJSON{h.Edges, h.Shares}

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/failure"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A standardFault is one of the common failures that every setup is tested against, such as a
@@ -101,7 +101,7 @@ func (fb *faultBuilder) inCluster(faults ...failure.Fault) []failure.Fault {
 func (fb *faultBuilder) twoBrokerCrashFault(duration time.Duration) standardFault {
 	f := standardFault{name: "two-brokers-crash", description: "two brokers crash at once", duration: duration}
 	if n := len(fb.cluster.Brokers); n < 3 {
-		f.skipReason = fmt.Sprintf("the cluster has only %s", result.FormatCount(n, "broker"))
+		f.skipReason = fmt.Sprintf("the cluster has only %s", format.Count(n, "broker"))
 		return f
 	}
 	topic, outage := fb.targetTopic.Name, periodOf(fb.downtime)
@@ -185,7 +185,7 @@ func (fb *faultBuilder) rollingRestartFault() standardFault {
 	f.duration = time.Duration(brokers)*perBroker + recoveryTime
 	if f.duration > maxFaultCaseDuration-faultStart {
 		f.skipReason = fmt.Sprintf("restarting %d brokers takes about %s, but a standard fault may last at most %s",
-			brokers, result.FormatQuantity(f.duration.Seconds(), "s"), result.FormatQuantity(maxFaultCaseDuration.Seconds(), "s"))
+			brokers, format.Duration(f.duration), format.Duration(maxFaultCaseDuration))
 		return f
 	}
 	start := failure.Period{At: failure.WholeSeconds(faultStart)}

@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // DescribeGuaranteeViolation returns a message if the results show lost acknowledged records although the
@@ -17,7 +18,7 @@ func DescribeGuaranteeViolation(spec *scenario.Spec, set *result.Set) string {
 		lost, found := set.Metric("records.lost.acked{producer=" + p.Name + "}")
 		guaranteed := !slices.ContainsFunc(p.TopicIndexes(), func(t int) bool { return !guarantee.PreservesAcked(spec, p, t) })
 		if found && lost.Mean > 0 && guaranteed {
-			return fmt.Sprintf("%s acknowledged records are lost per run, although the settings guarantee no loss", result.FormatNumber(lost.Mean))
+			return fmt.Sprintf("%s acknowledged records are lost per run, although the settings guarantee no loss", format.Number(lost.Mean))
 		}
 	}
 	return ""

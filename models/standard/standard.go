@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -14,6 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/failure"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A FaultCase is the user's scenario with its faults replaced by one standard fault, such as a
@@ -108,7 +108,7 @@ func constantPeakOverrides(spec *scenario.Spec) []scenario.Override {
 	var set []scenario.Override
 	steady := func(path string, rate *scenario.RateCurve) {
 		if rate.Shape != scenario.ConstantRate || len(rate.Bursts) > 0 {
-			set = append(set, scenario.Override{Path: path + ".rate", Value: strconv.FormatFloat(rate.PeakWithoutBursts(), 'f', -1, 64) + "/s"})
+			set = append(set, scenario.Override{Path: path + ".rate", Value: format.Decimal(rate.PeakWithoutBursts()) + "/s"})
 		}
 	}
 	for i := range spec.Producers {

@@ -7,10 +7,10 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/batch"
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -48,7 +48,7 @@ func (l *clusterLayout) replaySpec(x *incident) (spec *scenario.Spec, note strin
 		return nil, ""
 	} else if share < 1 {
 		replay.Producers = scaleLoad(replay.Producers, share)
-		notes = append(notes, "with "+result.FormatPercent(result.RoundSignificant(share, 1))+" of the load")
+		notes = append(notes, "with "+format.SignificantPercent(share, 1)+" of the load")
 	}
 	return &replay, strings.Join(slices.DeleteFunc(notes, func(n string) bool { return n == "" }), ", ")
 }
@@ -100,7 +100,7 @@ func compressFaultTimeline(faults []scenario.Fault) (shortened []scenario.Fault,
 		if original > time.Hour {
 			original = original.Round(time.Hour / 10)
 		}
-		shortenedNote = fmt.Sprintf("lasting %s, shortened to %s", result.FormatQuantity(original.Round(time.Second).Seconds(), "s"), result.FormatQuantity(simulated.Seconds(), "s"))
+		shortenedNote = fmt.Sprintf("lasting %s, shortened to %s", format.Duration(original.Round(time.Second)), format.Duration(simulated))
 	}
 	return shortened, at[last] + replayCooldown, shortenedNote
 }

@@ -3,10 +3,9 @@ package zones
 import (
 	"fmt"
 	"slices"
-	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // maxClientsListed limits the producers and groups that Describe names.
@@ -32,11 +31,7 @@ func describeLostZone(spec *scenario.Spec) string {
 	if len(lost) > maxClientsListed {
 		lost = []string{"the client instances that run in it"}
 	}
-	list := lost[len(lost)-1]
-	if len(lost) > 1 {
-		list = strings.Join(lost[:len(lost)-1], ", ") + " and " + list
-	}
-	text := "a lost zone takes down " + list
+	text := "a lost zone takes down " + format.List(lost)
 	if len(producers) > 0 {
 		text += ". The remaining producer instances take over the traffic"
 	}
@@ -102,7 +97,7 @@ func describeLostPods(spec *scenario.Spec, cluster int, zones []string, pods int
 	case pods == 1:
 		return "the only " + noun
 	case least < most:
-		return fmt.Sprintf("%d or %d of %s", least, most, quantity.FormatCount(pods, noun))
+		return fmt.Sprintf("%d or %d of %s", least, most, format.Count(pods, noun))
 	}
-	return fmt.Sprintf("%d of %s", most, quantity.FormatCount(pods, noun))
+	return fmt.Sprintf("%d of %s", most, format.Count(pods, noun))
 }

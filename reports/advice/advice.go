@@ -14,6 +14,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A Rerunner simulates single runs of a scenario again, to diagnose a result and to test fixes.
@@ -230,7 +231,7 @@ func setRemainingLossCause(effect *result.FixEffect, cause *result.Cause) {
 		if loss := &effect.RemainingLosses[i]; loss.Metric == cause.Metric {
 			loss.Cause = cause.Why
 			if len(cause.Topics) > 0 && len(loss.Topics) > len(cause.Topics) && loss.Cause != "" {
-				loss.Cause = "in " + result.FormatNames("topic", cause.Topics) + ", " + loss.Cause
+				loss.Cause = "in " + format.Names("topic", cause.Topics) + ", " + loss.Cause
 			}
 		}
 	}

@@ -7,12 +7,13 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/explain"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // describeFixEffect describes how a fix changes its metric, as in "writes stall for up to 2 s
 // instead of 9 s". The prediction interval is left to the details of a report.
 func describeFixEffect(e *result.FixEffect) string {
-	runs := result.FormatCount(e.Runs, "test run")
+	runs := format.Count(e.Runs, "test run")
 	if isDurationMetric(e.Metric) {
 		return describeDelayReduction(e) + " (" + runs + ")"
 	}
@@ -22,7 +23,7 @@ func describeFixEffect(e *result.FixEffect) string {
 		counted, none = noun+"s", "there are no "+noun+"s"
 	}
 	if e.Metric == explain.MetricCleanerBacklog {
-		return fmt.Sprintf("the cleaner's backlog falls from %s to %s (%s)", result.FormatRoundedBytes(float64(e.ValueBeforeFix)), result.FormatRoundedBytes(float64(e.ValueAfterFix)), runs)
+		return fmt.Sprintf("the cleaner's backlog falls from %s to %s (%s)", format.RoundedBytes(float64(e.ValueBeforeFix)), format.RoundedBytes(float64(e.ValueAfterFix)), runs)
 	}
 	if e.IsProvenLossless {
 		return none + " (proven for these faults)"
@@ -30,14 +31,14 @@ func describeFixEffect(e *result.FixEffect) string {
 	if e.ValueAfterFix == 0 && e.ValueBeforeFix < 1 { // A fraction of a record per run would only confuse.
 		return none + " in " + runs
 	}
-	before, after := result.FormatRoundedCount(float64(e.ValueBeforeFix)), result.FormatRoundedCount(float64(e.ValueAfterFix))
+	before, after := format.RoundedCount(float64(e.ValueBeforeFix)), format.RoundedCount(float64(e.ValueAfterFix))
 	return fmt.Sprintf("the number of %s falls from %s to %s per run (%s)", counted, before, after, runs)
 }
 
 func describeDelayReduction(e *result.FixEffect) string {
-	before, after := formatDelay(e.ValueBeforeFix), "up to "+formatDelay(e.ValueAfterFix)
+	before, after := format.RoundedSeconds(float64(e.ValueBeforeFix)), "up to "+format.RoundedSeconds(float64(e.ValueAfterFix))
 	if !isLargeEnoughToReport(e.Metric, float64(e.ValueAfterFix)) {
-		after = "less than " + result.FormatQuantity(explain.MinReportedDelay.Seconds(), "s")
+		after = "less than " + format.Duration(explain.MinReportedDelay)
 	}
 	if e.Metric == explain.MetricStall {
 		return "writes stall for " + after + " instead of " + before
@@ -55,33 +56,29 @@ func describePreventedLoss(previous, changed *scenarioWithFixes, metric string) 
 	if isLossMetric(metric) || metric == explain.MetricLossBound || before == 0 || after > before/2 {
 		return ""
 	}
-	return ". Lost records fall from " + result.FormatRoundedCount(before) + " to " + result.FormatRoundedCount(after) + " per run"
+	return ". Lost records fall from " + format.RoundedCount(before) + " to " + format.RoundedCount(after) + " per run"
 }
 
 // describeConsumerHours returns the measured cost of an autoscaler change, to append to its
 // trade-off. It returns "" for less than an hour, or if the cost does not change.
 func describeConsumerHours(previous, changed *scenarioWithFixes) string {
 	hours := func(v *scenarioWithFixes) float64 {
-		return result.RoundSignificant(v.estimateMetric("consumers.time")/time.Hour.Seconds(), 3)
+		return format.RoundSignificant(v.estimateMetric("consumers.time")/time.Hour.Seconds(), 3)
 	}
 	before, after, unit := hours(previous), hours(changed), changed.originalResult.ConsumerHoursUnit()
 	subject := "The consumers then use"
 	if len(previous.appliedFlags) > 0 { // Users know only their current usage, not that of an intermediate step.
-		before = result.RoundSignificant(changed.originalResult.MeanOrZero("consumers.time")/time.Hour.Seconds(), 3)
+		before = format.RoundSignificant(changed.originalResult.MeanOrZero("consumers.time")/time.Hour.Seconds(), 3)
 		subject = "With all changes so far, the consumers use"
 	}
 	if before < 1 || before == after {
 		return ""
 	}
-	text := fmt.Sprintf(". %s %s %s instead of %s", subject, result.FormatNumber(after), unit, result.FormatNumber(before))
+	text := fmt.Sprintf(". %s %s %s instead of %s", subject, format.Number(after), unit, format.Number(before))
 	if after < before {
 		text += ", because a group that catches up sooner also scales down sooner"
 	}
 	return text
-}
-
-func formatDelay(seconds result.Figure) string {
-	return result.FormatQuantity(result.RoundSeconds(float64(seconds)), "s")
 }
 
 // metricNounAndOutcome returns the noun for the things that a metric counts, such as "record", and

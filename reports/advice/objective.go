@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // estimateObjectiveMetric estimates the quantity that the scenario's i-th objective checks. It returns NaN
@@ -113,7 +114,7 @@ func (v *scenarioWithFixes) describeObjectiveOutcome(steps ...result.Fix) string
 			met = append(met, o.Expression)
 		}
 	}
-	return ". The fix meets the " + result.FormatNames("objective", met) + describeStillFailing(failing)
+	return ". The fix meets the " + format.Names("objective", met) + describeStillFailing(failing)
 }
 
 // meetsAllObjectives reports whether the fixed scenario has a value for each objective, and violates none,
@@ -148,7 +149,7 @@ func describeStillFailing(failing []string) string {
 	case 0:
 		return ""
 	case 1:
-		return ". The " + result.FormatNames("objective", failing) + " still fails"
+		return ". The " + format.Names("objective", failing) + " still fails"
 	}
-	return ". The " + result.FormatNames("objective", failing) + " still fail"
+	return ". The " + format.Names("objective", failing) + " still fail"
 }

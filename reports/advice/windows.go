@@ -5,6 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/explain"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 func isWindowMetric(metric string) bool { return slices.Contains(explain.WindowMetrics(), metric) }
@@ -14,10 +15,10 @@ func isWindowMetric(metric string) bool { return slices.Contains(explain.WindowM
 func describeWindowCosts(previous, changed *scenarioWithFixes) (text string) {
 	const minGrowth = 1.05
 	if before, after := previous.estimateMetric("windows.state"), changed.estimateMetric("windows.state"); after > minGrowth*before {
-		text = ". The state grows from " + result.FormatRoundedBytes(before) + " to " + result.FormatRoundedBytes(after)
+		text = ". The state grows from " + format.RoundedBytes(before) + " to " + format.RoundedBytes(after)
 	}
 	if before, after := previous.medianWindowDelay(), changed.medianWindowDelay(); before > 0 && after > minGrowth*before {
-		text += ". Results are final after " + formatDelay(result.Figure(after)) + " instead of " + formatDelay(result.Figure(before))
+		text += ". Results are final after " + format.RoundedSeconds(float64(result.Figure(after))) + " instead of " + format.RoundedSeconds(float64(result.Figure(before)))
 	}
 	return text
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/prometheus/prometheus/promql"
 	"github.com/prometheus/prometheus/promql/parser"
 
-	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // Limits on rule evaluation. They are lower than Prometheus' --query.max-samples of 50 million
@@ -50,10 +50,10 @@ func checkSubquerySizes(expr parser.Expr, span, defaultStep time.Duration) (err 
 		const advice = "shorten the range or use a larger step"
 		if samples := math.Ceil(seconds / step(s)); samples > maxSubquerySamples {
 			err = fmt.Errorf("%w: the subquery over %s needs %s per series, and the limit is %s; %s",
-				errSampleLimit, model.Duration(s.Range), result.FormatNumber(samples), result.FormatNumber(maxSubquerySamples), advice)
+				errSampleLimit, model.Duration(s.Range), format.Number(samples), format.Number(maxSubquerySamples), advice)
 		} else if reads > maxNestedSubqueryReads {
 			err = fmt.Errorf("%w: the nested subqueries read %s per series, and the limit is %s; %s",
-				errSampleLimit, result.FormatNumber(reads), result.FormatNumber(maxNestedSubqueryReads), advice)
+				errSampleLimit, format.Number(reads), format.Number(maxNestedSubqueryReads), advice)
 		}
 		return err
 	})
@@ -70,7 +70,7 @@ func (qe *queryEngine) executeWithSampleLimits(ctx context.Context, q promql.Que
 	r := q.Exec(ctx)
 	if _, ok := errors.AsType[promql.ErrTooManySamples](r.Err); ok {
 		r.Err = fmt.Errorf("%w: one evaluation loads more than the limit of %s; select fewer series, shorten the range or use a larger step",
-			errSampleLimit, result.FormatNumber(maxQuerySamples))
+			errSampleLimit, format.Number(maxQuerySamples))
 	}
 	return r
 }
@@ -81,5 +81,5 @@ func (s *seriesStore) checkWriteLimit() error {
 		return nil
 	}
 	return fmt.Errorf("%w: the rules write more than the limit of %s in a run; record fewer series or simulate a shorter time",
-		errSampleLimit, result.FormatNumber(maxWrittenSamples))
+		errSampleLimit, format.Number(maxWrittenSamples))
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/inventory"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A Severity ranks findings.
@@ -182,9 +183,9 @@ func (f *Finding) title() string {
 	if f.noun == "" {
 		return f.statement
 	}
-	subject, verb := result.FormatNames(f.noun, f.Subjects), "has"
+	subject, verb := format.Names(f.noun, f.Subjects), "has"
 	if len(f.Subjects) > 1 {
 		verb = "have"
 	}
-	return result.Capitalize(subject) + " " + verb + " " + f.statement
+	return format.Capitalize(subject) + " " + verb + " " + f.statement
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/failure"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // An experiment simulates one failure with the user's settings, and again with a fix.
@@ -157,7 +158,7 @@ func (l *laboratory) test(ctx context.Context, f *Finding) error {
 		if err != nil {
 			return err
 		}
-		r.evidence = fmt.Sprintf("If %s, %s (simulated for topic %s at %s records/s).", e.incident.description, before, e.before.topic.Name, result.FormatRoundedCount(e.before.recordsPerSecond))
+		r.evidence = fmt.Sprintf("If %s, %s (simulated for topic %s at %s records/s).", e.incident.description, before, e.before.topic.Name, format.RoundedCount(e.before.recordsPerSecond))
 		r.effect = " With this fix, " + after + "."
 		l.results[key] = r
 	}
@@ -179,7 +180,7 @@ func (l *laboratory) runTrial(ctx context.Context, f *Finding, t *trial) (string
 		return t.describe(set), nil
 	}
 	if t.hasGroup {
-		return "a group commits no offsets for up to " + formatSeconds(highest(set, "lag.committed")/t.simulatedRate()), nil
+		return "a group commits no offsets for up to " + format.RoundedSeconds(highest(set, "lag.committed")/t.simulatedRate()), nil
 	}
 	o := outcomeOf(set, t.recordsPerSecond/t.simulatedRate())
 	return o.describe(), nil

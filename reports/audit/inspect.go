@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/configfile"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // An inspector applies the rules to a setup. It needs no simulation.
@@ -141,7 +142,7 @@ func (in *inspector) collectUndecided() {
 		first := byKey[key][0]
 		text := fmt.Sprintf("The value of %s is a guess, because %s. Supply it with --set %s=VALUE.", key, first.Reason, result.ShellQuote(first.Path))
 		if n := len(byKey[key]) - 1; n > 0 {
-			text += fmt.Sprintf(" %s is also guessed in %s, which the scenario from --write marks.", key, result.FormatCount(n, "other place"))
+			text += fmt.Sprintf(" %s is also guessed in %s, which the scenario from --write marks.", key, format.Count(n, "other place"))
 		}
 		in.undecided = append(in.undecided, text)
 	}

@@ -5,8 +5,8 @@ import (
 	"math"
 	"slices"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // The usual durable setup, with which writes continue while one replica is down (Kafka's
@@ -108,7 +108,7 @@ func (in *inspector) makeDurable(f *Finding, owner string, base trial) (fixed tr
 	if fixed.minISR != base.minISR {
 		steps, f.changes = append(steps, fmt.Sprintf("set min.insync.replicas=%d", fixed.minISR)), append(f.changes, in.newChange(owner, minISRSetting, fixed.minISR))
 	}
-	f.Fix = result.Capitalize(result.JoinWithAnd(steps)) + "."
+	f.Fix = format.Capitalize(format.List(steps)) + "."
 	switch {
 	case fixed.brokers > base.brokers:
 		f.changes = nil // The new values would be invalid until the brokers exist.
@@ -163,7 +163,7 @@ func (in *inspector) checkQuorum() {
 		f.statement, f.experiment = "One zone takes the controller quorum down with it", &experiment{zoneLoss(c.VoterRacks()[i]), base, fixed}
 	case voters < 3:
 		f.Severity, f.experiment = Warning, &experiment{controllerAndBrokerCrash(), base, fixed}
-		f.statement = fmt.Sprintf("The cluster has only %s, so no leader can be elected while one is down", result.FormatCount(voters, "controller"))
+		f.statement = fmt.Sprintf("The cluster has only %s, so no leader can be elected while one is down", format.Count(voters, "controller"))
 	default:
 		return
 	}
@@ -214,7 +214,7 @@ func (in *inspector) checkGroups() {
 		if g.Members > partitions && !g.IsShareGroup() && !isGuess {
 			in.add(Finding{
 				Severity: Info, Rule: "idle-consumers", noun: "group", statement: "more consumers than partitions",
-				Evidence: fmt.Sprintf("%d consumers share %s, so %d get none.", g.Members, result.FormatCount(partitions, "partition"), g.Members-partitions),
+				Evidence: fmt.Sprintf("%d consumers share %s, so %d get none.", g.Members, format.Count(partitions, "partition"), g.Members-partitions),
 				Fix:      "Run fewer consumers, or add partitions.",
 			}, g.Name, owner, "members")
 		}

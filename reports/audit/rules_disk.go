@@ -5,8 +5,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/compaction"
 	"github.com/kafkasim/kafkasim/models/kafka/tiered"
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // DiskSpaceRule is the rule for disks that fill up without any failure.
@@ -23,7 +23,7 @@ func (r *Report) checkDiskSpace(s *Setup) {
 		}
 		r.addClusterFinding(s, Finding{
 			Severity: Warning, Rule: DiskSpaceRule, statement: "The disks may fill up without any failure",
-			Evidence: result.Capitalize(text) + ".",
+			Evidence: format.Capitalize(text) + ".",
 			Fix: "First check each topic's traffic, because --rate divides the total equally. " +
 				"Save the scenario with --write, correct its rates, and run `kafkasim plan --cluster FILE`.",
 		})

@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/configfile"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // checkOffsetStores finds librdkafka groups that commit records before they are processed. There
@@ -55,7 +56,7 @@ func (in *inspector) newLibrdkafkaChange(owner, setting, value string) []change 
 func dotNetName(setting string) string {
 	words := strings.Split(setting, ".")
 	for i := range words {
-		words[i] = result.Capitalize(words[i])
+		words[i] = format.Capitalize(words[i])
 	}
 	return strings.Join(words, "")
 }

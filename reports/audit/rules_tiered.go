@@ -7,9 +7,9 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow"
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // checkTieredStorage finds a topic that is stored twice, because it is tiered but keeps its whole log
@@ -54,15 +54,15 @@ func (r *Report) checkObjectStoreOutage(ctx context.Context, s *Setup) error {
 	if used, _, err = s.simulateObjectStoreOutage(ctx, s.diskOverride(unlimitedGB)); err != nil {
 		return err
 	}
-	advisedGB := math.Ceil(result.RoundSignificant(used*unlimitedGB/advisedDiskUsage, 2))
+	advisedGB := math.Ceil(format.RoundSignificant(used*unlimitedGB/advisedDiskUsage, 2))
 	if used, _, err = s.simulateObjectStoreOutage(ctx, s.diskOverride(advisedGB)); err != nil {
 		return err
 	}
-	outage := formatSeconds(objectStoreOutage.Seconds())
+	outage := format.RoundedSeconds(objectStoreOutage.Seconds())
 	r.addClusterFinding(s, Finding{
 		Severity: Warning, Rule: "object-store-outage", statement: "The disks fill up in less than " + outage + " if the object store is down",
-		Evidence: fmt.Sprintf("Brokers keep each segment until it is uploaded. The first disk is full after %s, and its broker stops (simulated with all topics at their full retention).", result.FormatRoundedDuration(fullAfter)),
-		Fix:      fmt.Sprintf("Use disks of %s GB. With this fix, an outage of %s fills %.0f %% of the fullest disk.", result.FormatRoundedCount(advisedGB), outage, 100*used),
+		Evidence: fmt.Sprintf("Brokers keep each segment until it is uploaded. The first disk is full after %s, and its broker stops (simulated with all topics at their full retention).", format.RoundedDuration(fullAfter)),
+		Fix:      fmt.Sprintf("Use disks of %s GB. With this fix, an outage of %s fills %.0f %% of the fullest disk.", format.RoundedCount(advisedGB), outage, 100*used),
 	})
 	return nil
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/standard"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // An Outcome is what one failure does to the whole setup, as a mean per run for records and as a
@@ -47,11 +48,7 @@ func outcomeOf(set *result.Set, scale float64) Outcome {
 
 // highest returns the highest value of a metric in any run, rounded for the JSON output.
 func highest(set *result.Set, name string) float64 {
-	return result.RoundSignificant(set.MaxOrZero(name), 4)
-}
-
-func formatSeconds(seconds float64) string {
-	return result.FormatQuantity(result.RoundSeconds(seconds), "s")
+	return format.RoundSignificant(set.MaxOrZero(name), 4)
 }
 
 // describe returns the loss and the stall as a clause.
@@ -60,7 +57,7 @@ func (o *Outcome) describe() string {
 		if n < 1.5 {
 			return "about 1 " + singular
 		}
-		return "about " + result.FormatRoundedCount(math.Round(result.RoundSignificant(n, 2))) + " " + plural
+		return "about " + format.RoundedCount(math.Round(format.RoundSignificant(n, 2))) + " " + plural
 	}
 	var clauses []string
 	if o.LostRecords > 0 {
@@ -73,9 +70,9 @@ func (o *Outcome) describe() string {
 		clauses = []string{"nothing is lost"}
 	}
 	if o.StallSeconds >= 1 {
-		clauses = append(clauses, "writes stall for up to "+formatSeconds(o.StallSeconds))
+		clauses = append(clauses, "writes stall for up to "+format.RoundedSeconds(o.StallSeconds))
 	}
-	return result.JoinWithAnd(clauses)
+	return format.List(clauses)
 }
 
 // runStandardFailures simulates the whole setup with each ordinary failure.
@@ -99,7 +96,7 @@ func (r *Report) runStandardFailures(ctx context.Context, l *laboratory) error {
 		r.Failures = append(r.Failures, o)
 		r.addUnexplainedLoss(&o, l.setup)
 		if c.Name == "broker-crash" {
-			r.Assumptions = append(r.Assumptions, "In the table, a failed broker or zone is back after "+formatSeconds(c.Spec.Faults[0].Duration.Seconds())+
+			r.Assumptions = append(r.Assumptions, "In the table, a failed broker or zone is back after "+format.RoundedSeconds(c.Spec.Faults[0].Duration.Seconds())+
 				". A longer outage can cause longer stalls and more alerts.")
 			r.noteBlindAlerts(set)
 		}

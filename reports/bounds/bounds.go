@@ -10,9 +10,9 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/plan"
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A Report holds the bounds of one scenario. Its JSON is the output of `kafkasim bounds --json`.
@@ -96,7 +96,7 @@ func writeBoundTerm(out *bytes.Buffer, t *guarantee.Term, unit string, width int
 		name += ", " + t.Of
 	}
 	if t.Fault != nil {
-		name += fmt.Sprintf(", %s at %s", t.Fault.Kind, result.FormatQuantity(t.Fault.At, "s"))
+		name += fmt.Sprintf(", %s at %s", t.Fault.Kind, format.Seconds(t.Fault.At))
 	}
 	value := formatValueWithUnit(t.Result, unit)
 	if t.None != "" {
@@ -124,9 +124,9 @@ func formatValueWithUnit(value float64, unit string) string {
 		if value == 1 {
 			return "1 record"
 		}
-		return result.FormatNumber(value) + " records"
+		return format.Number(value) + " records"
 	case "1/s":
-		return result.FormatNumber(value) + "/s"
+		return format.Number(value) + "/s"
 	}
-	return result.FormatQuantity(value, unit)
+	return format.Quantity(value, unit)
 }

@@ -6,11 +6,11 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/plan"
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/audit"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/hardware"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -48,7 +48,7 @@ func NewBill(c *plan.Catalogue, spec *scenario.Spec, req *plan.SizingRequest, di
 		c.Title, formatLoad(d.PeakIngress, d.MeanToPeakRatio), formatLoad(d.PeakIngress, d.MeanToPeakRatio*d.ConsumerGroupsPerByte)))
 	if HasGuessedConsumers(spec) {
 		b.DropResizingAdvice("the consumers are only assumed")
-		assume(true, "Each further group that reads all topics adds "+formatPrice(c, c.TransferCostPerGroup(*d))+". To price your own groups, run `kafkasim plan --cluster FILE --groups N`.")
+		assume(true, "Each further group that reads all topics adds "+format.Money(c.TransferCostPerGroup(*d), c.Currency)+". To price your own groups, run `kafkasim plan --cluster FILE --groups N`.")
 	}
 	assume(c.FindInstanceType(cluster.Brokers[0].Hardware) == nil, "The instance type is unknown, so the brokers are priced as "+b.today.Machine.Name+", the cheapest type that can carry the load.")
 	assume(diskSize == 0 && b.today.Disk.Volume != nil, "The disk size is unknown, so each broker is priced with the "+describeDisk(b.today.Disk)+" that it needs.")
@@ -71,7 +71,9 @@ func HasGuessedConsumers(spec *scenario.Spec) bool {
 	return len(spec.Groups) == 1 && slices.ContainsFunc(spec.Guesses, func(g scenario.Guess) bool { return g.Key() == "group" })
 }
 
-func (b *Bill) formatTotal() string { return formatPrice(b.today.Catalogue, b.today.Cost.Total()) }
+func (b *Bill) formatTotal() string {
+	return format.Money(b.today.Cost.Total(), b.today.Catalogue.Currency)
+}
 
 func (b *Bill) sections() []render.CapacitySection {
 	cost := render.CapacitySection{Title: "Cost", Notes: b.assumptions, Table: append([][]string{{"", "per month"}, {"total", b.formatTotal()}}, costRows([]plan.Plan{*b.today})...)}
@@ -106,11 +108,11 @@ func (b *Bill) AuditCost() *audit.Cost {
 	var items []string
 	for _, l := range b.today.Cost.Lines {
 		if l.Price >= 0.5 {
-			items = append(items, formatPrice(c, l.Price)+" for "+l.Item)
+			items = append(items, format.Money(l.Price, c.Currency)+" for "+l.Item)
 		}
 	}
 	cost := &audit.Cost{Provider: c.Provider, MonthlyPrice: b.today.Cost.Total(), Assumptions: b.assumptions}
-	cost.Summary = fmt.Sprintf("The cluster costs %s per month: %s.", b.formatTotal(), result.JoinWithAnd(items))
+	cost.Summary = fmt.Sprintf("The cluster costs %s per month: %s.", b.formatTotal(), format.List(items))
 	for _, step := range stepsSection("", &b.request, b.savings).Steps {
 		cost.Savings = append(cost.Savings, step.Label+" per month: "+step.Text)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // CeilingJSON is the highest peak load of all producers. Bytes are counted after compression.
@@ -31,7 +32,7 @@ func (c *Cluster) ReportOnCeiling(found ceiling.Result) (*render.CapacityReport,
 		x.RecordsPerSecond += records
 		x.BytesPerSecond += records * float64(p.RecordSize.Mean) * p.Config.CompressionRatio
 	}
-	bytes, records := render.FormatEstimate(x.BytesPerSecond, "bytes/s"), render.FormatEstimate(x.RecordsPerSecond, "records")
+	bytes, records := format.ApproximateQuantity(x.BytesPerSecond, "bytes/s"), format.ApproximateQuantity(x.RecordsPerSecond, "records")
 	r := &render.CapacityReport{
 		Title: "Ceiling of " + c.Spec.Name, Verdict: result.Pass, Caveats: inputWarnings(c.Spec, c.LoadAssumption), ScenarioYAML: string(c.ScenarioSource),
 		Headline: fmt.Sprintf("The ceiling is %s (%s records/s), limited by %s.", bytes, records, x.LimitedBy), Details: x.Evidence,
@@ -50,9 +51,9 @@ func (c *Cluster) ReportOnCeiling(found ceiling.Result) (*render.CapacityReport,
 		r.Verdict, r.Headline = result.Fail, "No load passes: even a light load fails because of "+x.LimitedBy+"."
 		r.Details += " Use `kafkasim run` to find the cause."
 	case found.Factor < 1:
-		r.Verdict, r.Details = result.Fail, r.Details+" The ceiling is only "+formatWholePercent(found.Factor)+" of the scenario's peak load."
+		r.Verdict, r.Details = result.Fail, r.Details+" The ceiling is only "+format.WholePercent(found.Factor)+" of the scenario's peak load."
 	default:
-		r.Details += " The ceiling is " + result.FormatNumber(result.RoundSignificant(found.Factor, 2)) + " times the scenario's peak load."
+		r.Details += " The ceiling is " + format.Significant(found.Factor, 2) + " times the scenario's peak load."
 	}
 	if len(c.Spec.Faults) > 0 && !found.TestsScenario {
 		const warning = "The scenario's faults were not tested; add an objective that must hold during them."
@@ -67,7 +68,7 @@ func (c *Cluster) ReportOnCeiling(found ceiling.Result) (*render.CapacityReport,
 }
 
 func describeCeilingSearch(found *ceiling.Result) []string {
-	notes := []string{"All producers were scaled together, to find the highest load with no growing backlog. The search stops within " + formatWholePercent(ceiling.Precision) + ". Bytes are counted after compression."}
+	notes := []string{"All producers were scaled together, to find the highest load with no growing backlog. The search stops within " + format.WholePercent(ceiling.Precision) + ". Bytes are counted after compression."}
 	if !found.IsFound || found.Factor == 0 {
 		return notes
 	}
@@ -77,7 +78,7 @@ func describeCeilingSearch(found *ceiling.Result) []string {
 	}
 	for i := range found.Objectives.Results {
 		o := &found.Objectives.Results[i]
-		notes = append(notes, fmt.Sprintf("The objective %s was tested %s. At the ceiling, the value is %s.", o.Expression, scope, render.FormatEstimate(o.Observed, o.Unit)))
+		notes = append(notes, fmt.Sprintf("The objective %s was tested %s. At the ceiling, the value is %s.", o.Expression, scope, format.ApproximateQuantity(o.Observed, o.Unit)))
 	}
 	return append(notes, "A real ceiling can differ by a factor of two (docs/benchmarks.md), so confirm it with a load test.",
 		"The ceiling leaves no headroom. For the load that the brokers can carry during failures, remove --ceiling.")

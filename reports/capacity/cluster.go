@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A Cluster is the existing cluster of a scenario, with the load on it.
@@ -74,7 +75,7 @@ func (c *Cluster) newReport(spec *scenario.Spec, d *plan.Demand, usages []plan.R
 			{Label: "Brokers", Value: strconv.Itoa(c.brokerCount()), Note: c.hardware().Name},
 			{Label: "Peak load", Value: formatLoad(d.PeakIngress, 1)},
 			{Label: "Capacity", Value: formatLoad(d.PeakIngress, bottleneck.SafeGrowthFactor()), Note: "with headroom"},
-			{Label: "Bottleneck", Value: bottleneck.Resource.Label(), Note: formatWholePercent(bottleneck.Utilization()) + " used, limit " + formatWholePercent(bottleneck.MaxUtilization)},
+			{Label: "Bottleneck", Value: bottleneck.Resource.Label(), Note: format.WholePercent(bottleneck.Utilization()) + " used, limit " + format.WholePercent(bottleneck.MaxUtilization)},
 		},
 	}
 }
@@ -88,19 +89,19 @@ func (c *Cluster) setVerdict(r *render.CapacityReport, usages []plan.ResourceUsa
 		failure, warning := describeToleratedFailure(c.Spec, d.ToleratedFailure)
 		r.Verdict, r.Headline = result.Pass, fmt.Sprintf("%s can carry %s%s.", brokers, capacity, failure)
 		r.Details = warning + fmt.Sprintf("The load is %s. If it grows by %s per month, the capacity lasts %s. The bottleneck is %s.",
-			load, result.FormatPercent(growth), formatTimeToGrow(u.SafeGrowthFactor(), growth), describeBottleneck(&u))
+			load, format.Percent(growth), formatTimeToGrow(u.SafeGrowthFactor(), growth), describeBottleneck(&u))
 		r.Details += c.describeClientLimit(u.SafeGrowthFactor())
 	} else {
 		r.Verdict, r.Headline = result.Fail, fmt.Sprintf("The cluster is too small: %s can carry only %s.", brokers, capacity)
 		r.Details = "The load is " + load + "."
-		r.Cause = asSentence(fmt.Sprintf("%s is at %s, and the limit is %s", describeBottleneck(&u), formatWholePercent(u.Utilization()), formatWholePercent(u.MaxUtilization)))
-		r.Fix = "Add " + result.FormatCount(plan.MissingBrokers(u.Load*float64(n), u.Capacity, u.MaxUtilization, n), "broker") + "."
+		r.Cause = format.Sentence(fmt.Sprintf("%s is at %s, and the limit is %s", describeBottleneck(&u), format.WholePercent(u.Utilization()), format.WholePercent(u.MaxUtilization)))
+		r.Fix = "Add " + format.Count(plan.MissingBrokers(u.Load*float64(n), u.Capacity, u.MaxUtilization, n), "broker") + "."
 		if u.Resource == plan.DiskSpace { // Adding brokers is the most expensive way to get disk space.
 			const spare = 1.1 // The advice must still hold after rounding and a little growth.
 			r.Cause = fmt.Sprintf("Each broker stores %s and needs a disk of %s%s. That size keeps 20 %% free.",
-				plan.FormatDiskSize(float64(d.RetainedBytes)*d.ReplicationFactor/float64(n)), plan.FormatDiskSize(d.RequiredDiskSize(n)), describeRoomForLostBroker(d, n))
+				format.DiskSize(float64(d.RetainedBytes)*d.ReplicationFactor/float64(n)), format.DiskSize(d.RequiredDiskSize(n)), describeRoomForLostBroker(d, n))
 			r.Fix = fmt.Sprintf("Enlarge each broker's disk from %s to %s, or cut retention to %s of its current size. Either leaves 10 %% for growth.",
-				plan.FormatDiskSize(u.Capacity), plan.FormatDiskSize(spare*d.RequiredDiskSize(n)), render.FormatEstimate(result.RoundSignificant(u.SafeGrowthFactor()/spare, 2), "ratio"))
+				format.DiskSize(u.Capacity), format.DiskSize(spare*d.RequiredDiskSize(n)), format.ApproximateQuantity(format.RoundSignificant(u.SafeGrowthFactor()/spare, 2), "ratio"))
 		}
 	}
 	if first := plan.FirstToReachLimit(usages); r.Verdict == result.Pass && first.State.IsRecovery() && first.FractionOfAllowedLoad() > 1 {
@@ -126,7 +127,7 @@ func (c *Cluster) moreBrokersSection(usages []plan.ResourceUsage) render.Capacit
 	isStalled := false
 	for _, added := range []int{max(1, d.Zones), 2 * max(1, d.Zones)} {
 		factor := plan.FirstToExceedMaxUtilization(d.ResourceUsages(b, n+added)).SafeGrowthFactor()
-		gain, lasts, duration, throttle := "–", "too small", "–", "–"
+		gain, lasts, duration, throttle := format.Missing, "too small", format.Missing, format.Missing
 		if current > 0 { // The factor is 0 if the disks cannot even hold the active log segments.
 			gain = fmt.Sprintf("%+.0f %%", 100*(factor/current-1))
 		}
@@ -134,11 +135,11 @@ func (c *Cluster) moreBrokersSection(usages []plan.ResourceUsage) render.Capacit
 			lasts = formatTimeToGrow(factor, c.PlanningRequest.MonthlyGrowth)
 		}
 		if m := d.EstimateScaleOut(b, n, added); m.Duration != scenario.Forever {
-			duration, throttle = result.FormatRoundedDuration(m.Duration), formatThrottle(m)
+			duration, throttle = format.RoundedDuration(m.Duration), formatThrottle(m)
 		} else {
 			isStalled = true
 		}
-		s.Table = append(s.Table, []string{result.FormatCount(n+added, "broker"), formatLoad(d.PeakIngress, factor), gain, lasts, duration, throttle})
+		s.Table = append(s.Table, []string{format.Count(n+added, "broker"), formatLoad(d.PeakIngress, factor), gain, lasts, duration, throttle})
 	}
 	if b.HasManagedStorage { // Omit the reassignment, because the brokers have no data to move.
 		for i := range s.Table {
@@ -151,7 +152,7 @@ func (c *Cluster) moreBrokersSection(usages []plan.ResourceUsage) render.Capacit
 	}
 	addBrokerReplacementNote(&s, d.EstimateBrokerReplacement(b, n), d)
 	if !isStalled && d.MaxRereplicationTime > 0 && d.ToleratedFailure != plan.Healthy {
-		addNotef(&s, "These throttles include live replica traffic and use all spare bandwidth. The utilization table instead spreads re-replication over %s.", result.FormatRoundedDuration(d.MaxRereplicationTime))
+		addNotef(&s, "These throttles include live replica traffic and use all spare bandwidth. The utilization table instead spreads re-replication over %s.", format.RoundedDuration(d.MaxRereplicationTime))
 	}
 	return s
 }
@@ -164,7 +165,7 @@ func (c *Cluster) burstSection() render.CapacitySection {
 			addNotef(&s, "At peak load, %s exceeds even its burst rate.", x.Resource.Label())
 			continue
 		}
-		addNotef(&s, "At peak load, %s runs out of burst credits after %s and drops to %s.", x.Resource.Label(), result.FormatRoundedDuration(x.BurstDuration), formatLoad(x.SustainedRate, 1))
+		addNotef(&s, "At peak load, %s runs out of burst credits after %s and drops to %s.", x.Resource.Label(), format.RoundedDuration(x.BurstDuration), formatLoad(x.SustainedRate, 1))
 	}
 	return s
 }
@@ -175,9 +176,9 @@ func (c *Cluster) diskSection() render.CapacitySection {
 		return s
 	}
 	addNotef(&s, "Each broker stores %s and needs a disk of %s%s. The disk also has room for one open log segment per replica, and 20 %% stays free.",
-		plan.FormatDiskSize(float64(d.RetainedBytes)*d.ReplicationFactor/float64(n)), plan.FormatDiskSize(d.RequiredDiskSize(n)), describeRoomForLostBroker(d, n))
+		format.DiskSize(float64(d.RetainedBytes)*d.ReplicationFactor/float64(n)), format.DiskSize(d.RequiredDiskSize(n)), describeRoomForLostBroker(d, n))
 	if size := cmp.Or(float64(c.BrokerCapacity.DiskSize), d.RequiredDiskSize(n)); d.TieredBytes > 0 {
-		addNotef(&s, "At peak load, a disk of %s is full after an object store outage of %s.", plan.FormatDiskSize(size), result.FormatRoundedDuration(d.LongestObjectStoreOutage(n, size)))
+		addNotef(&s, "At peak load, a disk of %s is full after an object store outage of %s.", format.DiskSize(size), format.RoundedDuration(d.LongestObjectStoreOutage(n, size)))
 	}
 	return s
 }
@@ -186,7 +187,7 @@ func (c *Cluster) diskSection() render.CapacitySection {
 // catalogue has none.
 func localDiskHint(h *scenario.Hardware) string {
 	if size := h.LocalDiskSize(); size > 0 {
-		return fmt.Sprintf(" (%s comes with %s)", h.InstanceType(), plan.FormatDiskSize(float64(size)))
+		return fmt.Sprintf(" (%s comes with %s)", h.InstanceType(), format.DiskSize(float64(size)))
 	}
 	return ""
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/render"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 const monthsPerYear = 12
@@ -59,7 +60,7 @@ func (p *Planner) decisionFigures() []render.CapacityFigure {
 		standby = "included"
 	}
 	return append(figures,
-		render.CapacityFigure{Label: "Replicas", Value: result.FormatNumber(result.RoundSignificant(p.Request.Demand.ReplicationFactor, 2))},
+		render.CapacityFigure{Label: "Replicas", Value: format.Significant(p.Request.Demand.ReplicationFactor, 2)},
 		render.CapacityFigure{Label: "Standby", Value: standby})
 }
 
@@ -70,12 +71,12 @@ func (p *Planner) describeGrowthCost() string {
 		return text
 	}
 	limit := p.BestPlan().FirstToReachLimit(&peak)
-	text += fmt.Sprintf(" If the load grows by %s per month, you need more or larger brokers in %s.", result.FormatPercent(growth), formatTimeToGrow(limit.SafeGrowthFactor(), growth))
+	text += fmt.Sprintf(" If the load grows by %s per month, you need more or larger brokers in %s.", format.Percent(growth), formatTimeToGrow(limit.SafeGrowthFactor(), growth))
 	factor := math.Pow(1+growth, monthsPerYear)
 	later := peak.Scaled(factor)
 	later.SimulatedConsumers = peak.SimulatedConsumers * factor
 	if x := p.InstanceCatalogue.BestPlan(&later); x != nil {
-		text += fmt.Sprintf(" After a year, the bill would be about %s per month.", p.formatPrice(result.RoundSignificant(x.Cost.Total(), 2)))
+		text += fmt.Sprintf(" After a year, the bill would be about %s per month.", p.formatPrice(format.RoundSignificant(x.Cost.Total(), 2)))
 	}
 	return text
 }
@@ -93,7 +94,7 @@ func (p *Planner) decideProvider() string {
 	if len(others) == 0 {
 		return ""
 	}
-	text := fmt.Sprintf("Use %s. %s", p.InstanceCatalogue.Title, asSentence(result.JoinWithAnd(others)))
+	text := fmt.Sprintf("Use %s. %s", p.InstanceCatalogue.Title, format.Sentence(format.List(others)))
 	for _, x := range p.comparedPlanners() {
 		if x.InstanceCatalogue.Managed != nil {
 			continue
@@ -139,7 +140,7 @@ func (p *Planner) describeTwoZones() string {
 	d.Zones, d.ReplicationFactor, d.MinBrokers = 2, 2, 0
 	if x := p.BestPlan().ResizedFor(&d); x != nil && three != nil && x.Catalogue.Managed != nil && x.Cost.Total() < three.Cost.Total() {
 		return fmt.Sprintf(" A cluster in two zones would save about %s per month (not simulated), but a zone outage would leave a single copy of the data.",
-			p.formatPrice(result.RoundSignificant(three.Cost.Total()-x.Cost.Total(), 2)))
+			p.formatPrice(format.RoundSignificant(three.Cost.Total()-x.Cost.Total(), 2)))
 	}
 	return ""
 }
@@ -176,12 +177,12 @@ func (d *Durability) describeLoss() string {
 	case d.LostRecords < 1.5:
 		return "lose up to one record per year on average"
 	}
-	return fmt.Sprintf("lose about %s records per year (1 in %s)", d.formatLostRecords(), render.FormatEstimate(math.Pow(10, float64(d.Nines)), "records"))
+	return fmt.Sprintf("lose about %s records per year (1 in %s)", d.formatLostRecords(), format.ApproximateQuantity(math.Pow(10, float64(d.Nines)), "records"))
 }
 
 func (p *Planner) decideStandby(o *SafetyOption) string {
 	price := math.Abs(p.extraCostOf(o))
-	rule := " It pays off only if region outages cost you over " + p.formatPrice(result.RoundSignificant(monthsPerYear*price, 3)) + " per year on average."
+	rule := " It pays off only if region outages cost you over " + p.formatPrice(format.RoundSignificant(monthsPerYear*price, 3)) + " per year on average."
 	if o.isSafer {
 		return "Skip the standby. A second cluster in another region would add " + p.formatPrice(price) + " per month." + rule
 	}
@@ -220,7 +221,7 @@ func joinSavingNames(steps []plan.SavingStep) string {
 	for i := range steps {
 		names = append(names, steps[i].Kind.Label())
 	}
-	return result.JoinWithAnd(names)
+	return format.List(names)
 }
 
 // describeZoneOutage returns a sentence, after a space, if the plan survived a simulated zone outage

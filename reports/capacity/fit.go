@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // ReportOnAddedLoad reports whether the cluster can sustain additional load, which is described in
@@ -41,7 +42,7 @@ func (c *Cluster) ReportOnAddedLoad(name string, spec *scenario.Spec, after *pla
 func setAddedLoadVerdict(r *render.CapacityReport, fit *plan.WorkloadCapacityCheck, brokers, added string) {
 	was, u := &fit.BottleneckBefore, &fit.BottleneckAfter
 	r.Details = fmt.Sprintf("The bottleneck is %s, which goes from %s to %s. The limit is %s.", describeBottleneck(u),
-		formatWholePercent(was.Load/u.Capacity), formatWholePercent(u.Utilization()), formatWholePercent(u.MaxUtilization))
+		format.WholePercent(was.Load/u.Capacity), format.WholePercent(u.Utilization()), format.WholePercent(u.MaxUtilization))
 	if fit.Fits {
 		r.Verdict, r.Headline = result.Pass, fmt.Sprintf("Yes: %s can also carry %s.", brokers, added)
 		return
@@ -52,7 +53,7 @@ func setAddedLoadVerdict(r *render.CapacityReport, fit *plan.WorkloadCapacityChe
 	}
 	r.Fix = "More brokers of this type do not help. Run `kafkasim plan` to find another instance type."
 	if fit.MissingBrokers > 0 {
-		r.Fix = "Add " + result.FormatCount(fit.MissingBrokers, "broker") + "."
+		r.Fix = "Add " + format.Count(fit.MissingBrokers, "broker") + "."
 	}
 }
 
@@ -63,19 +64,19 @@ func (c *Cluster) headroomSection(fit *plan.WorkloadCapacityCheck, after *plan.D
 	switch {
 	case math.IsInf(fit.MaxWorkloadMultiple, 1):
 	case fit.Fits:
-		addNotef(&s, "The cluster has room for %s times the added load.", formatMultiple(fit.MaxWorkloadMultiple))
+		addNotef(&s, "The cluster has room for %s times the added load.", format.NumberRoundedDown(fit.MaxWorkloadMultiple))
 	case fit.MaxWorkloadMultiple > 0:
-		addNotef(&s, "The cluster has room for only %s of the added load.", formatWholePercent(math.Floor(100*fit.MaxWorkloadMultiple)/100))
+		addNotef(&s, "The cluster has room for only %s of the added load.", format.WholePercent(math.Floor(100*fit.MaxWorkloadMultiple)/100))
 	}
 	if room := fit.MaxWorkloadMultipleForRecovery; fit.Fits && room >= 1 && room < fit.MaxWorkloadMultiple { // Below 1, the utilization section reports the slow recovery.
-		addNotef(&s, "Above %s times the added load, %s is saturated, so recovery takes longer than its target.", formatMultiple(room), describeBottleneck(&fit.RecoveryBottleneck))
+		addNotef(&s, "Above %s times the added load, %s is saturated, so recovery takes longer than its target.", format.NumberRoundedDown(room), describeBottleneck(&fit.RecoveryBottleneck))
 	}
 	for _, warning := range plan.QuotaWarnings(spec) {
-		s.Notes = append(s.Notes, asSentence(warning))
+		s.Notes = append(s.Notes, format.Sentence(warning))
 	}
 	if n := c.brokerCount(); c.BrokerCapacity.DiskSize == 0 {
 		addNotef(&s, "Each broker needs %s of disk space instead of %s. To check whether it has enough, set the disk size with --disk.",
-			plan.FormatDiskSize(after.RequiredDiskSize(n)), plan.FormatDiskSize(before.RequiredDiskSize(n)))
+			format.DiskSize(after.RequiredDiskSize(n)), format.DiskSize(before.RequiredDiskSize(n)))
 	}
 	return s
 }

@@ -5,34 +5,18 @@ import (
 	"math"
 	"slices"
 	"strings"
-	"unicode"
-	"unicode/utf8"
 
 	"github.com/kafkasim/kafkasim/models/plan"
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
 // formatLoad formats a multiple of a rate with three significant digits. Two would hide the
 // difference between a load and a capacity that is slightly higher.
 func formatLoad(rate unit.ByteRate, factor float64) string {
-	return result.FormatQuantity(result.RoundSignificant(float64(rate)*factor, 3), "bytes/s")
-}
-
-// formatMultiple formats how many times a load fits. It rounds down to two significant digits, or
-// to one decimal below 1, so that it never overstates the headroom.
-func formatMultiple(factor float64) string {
-	step := math.Pow(10, math.Floor(math.Log10(max(factor, 1)))-1)
-	return result.FormatNumber(math.Floor(factor/step+1e-9) * step)
-}
-
-func formatWholePercent(fraction float64) string {
-	if math.IsNaN(fraction) {
-		return "–"
-	}
-	return result.FormatNumber(math.Round(100*fraction)) + " %"
+	return format.ByteRate(float64(rate)*factor, 3)
 }
 
 // formatTimeToGrow formats how long a load takes to grow by a factor above 1.
@@ -41,27 +25,15 @@ func formatTimeToGrow(factor, monthlyGrowth float64) string {
 	case months < 0.95:
 		return "less than a month"
 	case months <= 24:
-		return result.FormatCount(int(math.Round(months)), "month")
+		return format.Count(int(math.Round(months)), "month")
 	case months <= 120:
-		return result.FormatCount(int(math.Round(months/12)), "year")
+		return format.Count(int(math.Round(months/12)), "year")
 	}
 	return "over 10 years"
 }
 
-func (p *Planner) formatPrice(price float64) string { return formatPrice(p.InstanceCatalogue, price) }
-
-func formatPrice(c *plan.Catalogue, price float64) string {
-	amount := result.FormatNumber(math.Round(price))
-	if c.Currency == "USD" {
-		return "$" + amount
-	}
-	return amount + " " + c.Currency
-}
-
-// asSentence capitalizes a non-empty message and ends it with a full stop.
-func asSentence(message string) string {
-	first, size := utf8.DecodeRuneInString(message)
-	return string(unicode.ToUpper(first)) + strings.TrimSuffix(message[size:], ".") + "."
+func (p *Planner) formatPrice(price float64) string {
+	return format.Money(price, p.InstanceCatalogue.Currency)
 }
 
 func addNotef(s *render.CapacitySection, format string, args ...any) {
@@ -71,9 +43,9 @@ func addNotef(s *render.CapacitySection, format string, args ...any) {
 // describeBrokers describes a number of brokers, as in "9 m7g.xlarge brokers".
 func describeBrokers(n int, hardware string) string {
 	if profile, isModified := strings.CutSuffix(hardware, ", changed"); isModified {
-		return result.FormatCount(n, "broker") + " (based on " + profile + ")"
+		return format.Count(n, "broker") + " (based on " + profile + ")"
 	}
-	return result.FormatCount(n, hardware+" broker")
+	return format.Count(n, hardware+" broker")
 }
 
 // describeCluster describes a planned cluster, as in "9 m7g.xlarge with 8 TB of gp3 each".
@@ -90,9 +62,9 @@ func describeDisk(d plan.Disk) string {
 		return d.String()
 	}
 	if d.Volume == nil {
-		return plan.FormatDiskSize(float64(d.Size)) + " local"
+		return format.DiskSize(float64(d.Size)) + " local"
 	}
-	return plan.FormatDiskSize(float64(d.Size)) + " of " + d.Volume.Name
+	return format.DiskSize(float64(d.Size)) + " of " + d.Volume.Name
 }
 
 // describeToleratedFailure returns a clause such as ", even with a zone down". If a topic of the scenario
@@ -113,7 +85,7 @@ func describeToleratedFailure(spec *scenario.Spec, s plan.ClusterState) (clause,
 		}
 	}
 	if len(topics) > 0 {
-		return "", "With " + s.Label() + ", writes to " + result.FormatNames("topic", topics) + " stop. To prevent that, raise the replication factor above min.insync.replicas. "
+		return "", "With " + s.Label() + ", writes to " + format.Names("topic", topics) + " stop. To prevent that, raise the replication factor above min.insync.replicas. "
 	}
 	return ", even with " + s.Label(), ""
 }
@@ -134,7 +106,7 @@ func describeBottleneck(u *plan.ResourceUsage) string {
 
 // describeReassignment describes the duration and the throttle of a reassignment.
 func describeReassignment(m plan.ReassignmentEstimate) string {
-	return fmt.Sprintf("%s at peak load, with a throttle of %s", result.FormatRoundedDuration(m.Duration), formatThrottle(m))
+	return fmt.Sprintf("%s at peak load, with a throttle of %s", format.RoundedDuration(m.Duration), formatThrottle(m))
 }
 
 // formatThrottle keeps three digits, because users copy the throttle into their configuration.

@@ -5,10 +5,6 @@ import "testing"
 func TestFiguresAreRoundedForPeople(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ got, want string }{
-		{formatMultiple(4272.46), "4,200"},
-		{formatMultiple(16.97), "16"},
-		{formatMultiple(3), "3"},
-		{formatMultiple(1.29), "1.2"},
 		{formatLoad(30e6, 1.1573), "34.7 MB/s"},
 		{formatTimeToGrow(1.01, 0.05), "less than a month"},
 		{formatTimeToGrow(1.05, 0.05), "1 month"},

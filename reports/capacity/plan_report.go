@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // Report returns the report on the recommended clusters and on their simulations so far.
@@ -49,7 +50,7 @@ func inputWarnings(spec *scenario.Spec, loadAssumption string) (warnings []strin
 		}
 	}
 	if loadAssumption != "" {
-		warnings = append(slices.Clip(warnings), asSentence(loadAssumption))
+		warnings = append(slices.Clip(warnings), format.Sentence(loadAssumption))
 	}
 	return warnings
 }
@@ -130,7 +131,7 @@ func (p *Planner) describeHeadroom() string {
 		return fmt.Sprintf("%sThere is no room to grow%s, because %s is at its limit. To leave room, plan for a higher load.", disk, caveat, describeBottleneck(&limit))
 	}
 	return fmt.Sprintf("%s can safely carry up to %s. At %s monthly growth, the load reaches that in %s.",
-		disk+subject, formatLoad(peak.PeakIngress, factor), result.FormatPercent(growth), formatTimeToGrow(factor, growth))
+		disk+subject, formatLoad(peak.PeakIngress, factor), format.Percent(growth), formatTimeToGrow(factor, growth))
 }
 
 // describeRoomForLostBroker returns a clause to append to a disk size, or "" if the size has no such room.

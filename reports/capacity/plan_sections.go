@@ -8,9 +8,9 @@ import (
 	"strconv"
 
 	"github.com/kafkasim/kafkasim/models/plan"
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // tableRow returns a row with a name and one cell for each item.
@@ -64,7 +64,7 @@ func (p *Planner) explainBrokerCount() string {
 	case len(p.SimulationOutcomes) > 0 && len(p.SimulationOutcomes[0].EarlierFailures) > 0:
 		return fmt.Sprintf("Smaller %s clusters failed the simulation.", best.Machine.Name)
 	case best.Brokers == d.MinBalancedBrokers():
-		return fmt.Sprintf("A cluster with %s in %s needs at least %s.", result.FormatCount(d.MinBrokersForReplicas(), "replica"), result.FormatCount(d.Zones, "zone"), result.FormatCount(best.Brokers, "broker"))
+		return fmt.Sprintf("A cluster with %s in %s needs at least %s.", format.Count(d.MinBrokersForReplicas(), "replica"), format.Count(d.Zones, "zone"), format.Count(best.Brokers, "broker"))
 	}
 	if smaller := d.PreviousBalancedBrokerCount(best.Brokers); smaller < best.Brokers-d.Zones {
 		return fmt.Sprintf("With %s, %s would exceed its limit. A count of %d is skipped, because Kafka's default placement would leave some brokers without leaders.",
@@ -143,7 +143,7 @@ func (p *Planner) growthSection() render.CapacitySection {
 	}
 	limits = append(limits, limit{a.LoadFactorAtSaturation, "The cluster is overloaded. The bottleneck is " + describeBottleneck(&a.Bottleneck) + "."})
 	slices.SortStableFunc(limits, func(a, b limit) int { return cmp.Compare(a.factor, b.factor) })
-	s := render.CapacitySection{Title: "If the load grows by " + result.FormatPercent(p.Request.MonthlyGrowth) + " per month", IsDetail: true}
+	s := render.CapacitySection{Title: "If the load grows by " + format.Percent(p.Request.MonthlyGrowth) + " per month", IsDetail: true}
 	for _, l := range limits {
 		s.Steps = append(s.Steps, render.CapacityStep{Label: formatLoad(peak.PeakIngress, l.factor) + " in " + formatTimeToGrow(l.factor, p.Request.MonthlyGrowth), Text: l.text})
 	}
@@ -164,7 +164,7 @@ func (p *Planner) operationsSection() render.CapacitySection {
 	}
 	addBrokerReplacementNote(&s, a.BrokerReplacement, &p.Request.Demand)
 	if a.ResyncTime > 0 && a.ResyncTime != scenario.Forever {
-		addNotef(&s, "After an hour with %s, the replicas need %s to catch up.", p.Request.Demand.ToleratedFailure.Label(), result.FormatRoundedDuration(a.ResyncTime))
+		addNotef(&s, "After an hour with %s, the replicas need %s to catch up.", p.Request.Demand.ToleratedFailure.Label(), format.RoundedDuration(a.ResyncTime))
 	}
 	return s
 }
@@ -184,7 +184,7 @@ func (p *Planner) otherInstanceTypesSection() render.CapacitySection {
 	a, extraCosts := &p.Recommendation, []float64(nil)
 	s := render.CapacitySection{Title: "Instance types", Table: [][]string{{"", "brokers", "cost", "bottleneck"}}}
 	if len(a.Plans) > 0 {
-		s.Title, s.IsDetail, s.Table[0][3] = "Other instance types", true, "with only "+result.FormatCount(a.Plans[0].Brokers, "broker")
+		s.Title, s.IsDetail, s.Table[0][3] = "Other instance types", true, "with only "+format.Count(a.Plans[0].Brokers, "broker")
 	}
 	for i := range a.Alternatives {
 		x, bottleneck := &a.Alternatives[i].Plan, &a.Alternatives[i].BottleneckAtBestPlanSize
@@ -193,13 +193,13 @@ func (p *Planner) otherInstanceTypesSection() render.CapacitySection {
 			extraCosts = append(extraCosts, extra)
 			continue
 		}
-		s.Table = append(s.Table, []string{x.Machine.Name, strconv.Itoa(x.Brokers), fmt.Sprintf("%+.0f %%", 100*extra), describeUtilization(bottleneck) + " (limit " + formatWholePercent(bottleneck.MaxUtilization) + ")"})
+		s.Table = append(s.Table, []string{x.Machine.Name, strconv.Itoa(x.Brokers), fmt.Sprintf("%+.0f %%", 100*extra), describeUtilization(bottleneck) + " (limit " + format.WholePercent(bottleneck.MaxUtilization) + ")"})
 	}
 	for _, r := range a.Rejected {
 		s.Table = append(s.Table, []string{r.Machine.Name, "over " + strconv.Itoa(r.Brokers), "", describeUtilization(&r.Bottleneck) + " even with " + strconv.Itoa(r.Brokers)})
 	}
 	if len(extraCosts) > 0 {
-		addNotef(&s, "%s would also work, for up to %s more.", result.FormatCount(len(extraCosts), "other instance type"), formatWholePercent(slices.Max(extraCosts)))
+		addNotef(&s, "%s would also work, for up to %s more.", format.Count(len(extraCosts), "other instance type"), format.WholePercent(slices.Max(extraCosts)))
 	}
 	return s
 }
@@ -207,7 +207,7 @@ func (p *Planner) otherInstanceTypesSection() render.CapacitySection {
 // describeUtilization describes a usage, as in "disk space at 130 %". It rounds up, so that a usage
 // above its limit never appears to equal it.
 func describeUtilization(u *plan.ResourceUsage) string {
-	return u.Resource.Label() + " at " + result.FormatNumber(math.Ceil(100*u.Utilization())) + " %"
+	return u.Resource.Label() + " at " + format.Number(math.Ceil(100*u.Utilization())) + " %"
 }
 
 // awsGuidanceSection returns the broker counts that AWS recommends for the same instance type, and
@@ -217,7 +217,7 @@ func (p *Planner) awsGuidanceSection() render.CapacitySection {
 	if a.Plans[0].Machine.MSK == nil {
 		return s
 	}
-	addNotef(&s, "The AWS sizing guide (2022) gives %s, with no headroom, no allowance for failures and no check of disk space.", result.FormatCount(a.AWSGuideBrokers, "broker"))
+	addNotef(&s, "The AWS sizing guide (2022) gives %s, with no headroom, no allowance for failures and no check of disk space.", format.Count(a.AWSGuideBrokers, "broker"))
 	if a.MSKScriptBrokers > 0 {
 		addNotef(&s, "The MSK sizing script (2026) gives %d, for 50 %% utilization during a simultaneous zone outage, reassignment and consumer catch-up.", a.MSKScriptBrokers)
 	}
@@ -248,10 +248,10 @@ func (p *Planner) assumptionsSection() render.CapacitySection {
 	}
 	if d.ConsumerGroupsPerByte > 0 {
 		addNotef(&s, "Each consumer processes %s (--member). After an outage of %s, all consumers must catch up within %s (--catch-up).",
-			formatLoad(d.ConsumerThroughput, 1), result.FormatRoundedDuration(d.ToleratedConsumerOutage), result.FormatRoundedDuration(d.MaxCatchUpTime))
+			formatLoad(d.ConsumerThroughput, 1), format.RoundedDuration(d.ToleratedConsumerOutage), format.RoundedDuration(d.MaxCatchUpTime))
 	}
 	if d.ToleratedFailure != plan.Healthy && d.MaxRereplicationTime > 0 && !p.InstanceCatalogue.HasManagedStorage() {
-		addNotef(&s, "A lost disk must be re-replicated within %s (--refill).", result.FormatRoundedDuration(d.MaxRereplicationTime))
+		addNotef(&s, "A lost disk must be re-replicated within %s (--refill).", format.RoundedDuration(d.MaxRereplicationTime))
 	}
 	if len(p.Recommendation.Plans) > 0 {
 		s.Notes = append(s.Notes, p.describeCPUUncertainty())
@@ -278,5 +278,5 @@ func (p *Planner) describeCPUUncertainty() string {
 		text = ", which exceeds the capacity"
 	}
 	return fmt.Sprintf("A broker uses %s of CPU time per MB transferred. Real brokers have needed up to %s. In that case, %s would be at %s%s.",
-		result.FormatRoundedDuration(usual), result.FormatRoundedDuration(b.CPUPerMB), describeBottleneck(&highest), formatWholePercent(highest.Utilization()), text)
+		format.RoundedDuration(usual), format.RoundedDuration(b.CPUPerMB), describeBottleneck(&highest), format.WholePercent(highest.Utilization()), text)
 }

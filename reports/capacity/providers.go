@@ -8,9 +8,9 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/plan/proof"
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/reports/render"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A planStatus is the evidence for a provider's best plan. Lower values are preferred.
@@ -112,7 +112,7 @@ func (p *Planner) detailSections() []render.CapacitySection {
 }
 
 func billsSection(title string, headers []string, plans []plan.Plan) render.CapacitySection {
-	total := tableRow("total", plans, func(x *plan.Plan) string { return formatPrice(x.Catalogue, x.Cost.Total()) })
+	total := tableRow("total", plans, func(x *plan.Plan) string { return format.Money(x.Cost.Total(), x.Catalogue.Currency) })
 	return render.CapacitySection{Title: title, IsDetail: true, IsWide: true, Table: append([][]string{headers, total}, costRows(plans)...)}
 }
 
@@ -139,7 +139,7 @@ func (p *Planner) providersSection() render.CapacitySection {
 			addNotef(&s, "%s was enlarged, because a smaller cluster failed the simulation.", c.Title)
 		}
 		if x.NotSimulatedReason != "" {
-			s.Notes = append(s.Notes, asSentence(x.NotSimulatedReason))
+			s.Notes = append(s.Notes, format.Sentence(x.NotSimulatedReason))
 		}
 		if c.Managed != nil && x != p {
 			s.Notes = append(s.Notes, c.Managed.Internals)
@@ -158,11 +158,11 @@ func (p *Planner) describeWorkload() string {
 	if p.Spec != nil {
 		return load + ", with the topics and clients of " + p.Spec.Name + "."
 	}
-	text := fmt.Sprintf("%s, with %s and %s of retention.", load, result.FormatCount(int(d.ConsumerGroupsPerByte), "consumer group"), result.FormatRoundedDuration(p.DailyLoad.Retention))
+	text := fmt.Sprintf("%s, with %s and %s of retention.", load, format.Count(int(d.ConsumerGroupsPerByte), "consumer group"), format.RoundedDuration(p.DailyLoad.Retention))
 	if p.isDecisionPage {
 		return text
 	}
-	return fmt.Sprintf("%s The plans use acks=all and %s in %s.", text, result.FormatCount(int(d.ReplicationFactor), "replica"), result.FormatCount(d.Zones, "zone"))
+	return fmt.Sprintf("%s The plans use acks=all and %s in %s.", text, format.Count(int(d.ReplicationFactor), "replica"), format.Count(d.Zones, "zone"))
 }
 
 // A costCategory groups the items of a bill for a chart.
@@ -192,7 +192,7 @@ func costRows(plans []plan.Plan) (rows [][]string) {
 	for _, category := range costCategories() {
 		for _, item := range category.items {
 			if hasCostItem(plans, item) {
-				rows = append(rows, tableRow("  "+item, plans, func(x *plan.Plan) string { return formatPrice(x.Catalogue, x.Cost.PriceOf(item)) }))
+				rows = append(rows, tableRow("  "+item, plans, func(x *plan.Plan) string { return format.Money(x.Cost.PriceOf(item), x.Catalogue.Currency) }))
 			}
 		}
 	}
@@ -202,7 +202,7 @@ func costRows(plans []plan.Plan) (rows [][]string) {
 func costChart(plans []plan.Plan) *plot.StackedBarChart {
 	chart := &plot.StackedBarChart{Title: "Cost per month"}
 	bar := func(price float64) plot.Bar {
-		return plot.Bar{Value: price, Label: formatPrice(plans[0].Catalogue, price)}
+		return plot.Bar{Value: price, Label: format.Money(price, plans[0].Catalogue.Currency)}
 	}
 	for i := range plans {
 		chart.Rows = append(chart.Rows, plot.StackedBar{BarRow: plot.BarRow{Name: plans[i].Catalogue.Title}, Total: bar(plans[i].Cost.Total())})
@@ -253,13 +253,13 @@ func describePrices(catalogues ...*plan.Catalogue) []string {
 			caveats = append(caveats, c.Unconfirmed)
 		}
 	}
-	text := fmt.Sprintf("These are list prices in %s. The oldest price is from %s. Other regions may cost more. A month has 30 days.", result.JoinWithAnd(slices.Compact(slices.Sorted(slices.Values(regions)))), slices.Min(dates))
+	text := fmt.Sprintf("These are list prices in %s. The oldest price is from %s. Other regions may cost more. A month has 30 days.", format.List(slices.Compact(slices.Sorted(slices.Values(regions)))), slices.Min(dates))
 	discounts := catalogues[0].Discounts
 	if discounts.Commitment > 0 {
-		text += " A commitment takes " + result.FormatPercent(discounts.Commitment) + " off instances, except the brokers of a managed service."
+		text += " A commitment takes " + format.Percent(discounts.Commitment) + " off instances, except the brokers of a managed service."
 	}
 	if discounts.Negotiated > 0 {
-		text += " A discount takes " + result.FormatPercent(discounts.Negotiated) + " off the whole bill."
+		text += " A discount takes " + format.Percent(discounts.Negotiated) + " off the whole bill."
 	}
 	return append([]string{text}, caveats...)
 }

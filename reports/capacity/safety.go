@@ -13,6 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/failure"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A SafetyOption is the recommended plan, or a variant with one safety decision changed. Its price and
@@ -79,7 +80,7 @@ func (p *Planner) PlanSafetyOptions(varySettings bool) error {
 		acks, overrides := otherAcks(spec)
 		p.addSafetyOption(&SafetyOption{Name: "acks=" + acks, choice: acksChoice, plannedName: "acks=all, which waits for the replicas", isSafer: acks == "all", overrides: overrides}, keep)
 		current := int(math.Round(planned.ReplicationFactor))
-		replicas, o := 3, &SafetyOption{Name: "three replicas", choice: replicasChoice, plannedName: result.FormatCount(current, "replica"), isSafer: current < 3}
+		replicas, o := 3, &SafetyOption{Name: "three replicas", choice: replicasChoice, plannedName: format.Count(current, "replica"), isSafer: current < 3}
 		if current == 3 {
 			replicas, o.Name, o.plannedName = 2, "two replicas", o.Name
 		}

@@ -8,9 +8,8 @@ import (
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/render"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
-
-const unknownCell = "–"
 
 // safetySection shows the price, durability, RPO and RTO of the safety options side by side.
 func (p *Planner) safetySection() render.CapacitySection {
@@ -40,7 +39,7 @@ func (p *Planner) safetySection() render.CapacitySection {
 	addNotef(&s, "RPO is the acknowledged data that is lost if the zone or region never returns. RTO is the time until writes resume.")
 	if o := &options[len(options)-1]; o.choice == standbyChoice {
 		s.Notes = append(s.Notes, p.describeStandbyCost(o))
-		addNotef(&s, "The standby's RTO is an assumption: producers switch regions after %s. Writes during that time may fail, and are not counted in the RPO.", result.FormatRoundedDuration(plan.FailoverDelay))
+		addNotef(&s, "The standby's RTO is an assumption: producers switch regions after %s. Writes during that time may fail, and are not counted in the RPO.", format.RoundedDuration(plan.FailoverDelay))
 	}
 	for i := range options {
 		if note := "Some figures are missing: " + options[i].Problem + "."; options[i].Problem != "" && !slices.Contains(s.Notes, note) {
@@ -105,7 +104,7 @@ func (p *Planner) safetyMethodSection() render.CapacitySection {
 		addNotef(&s, "More replicas or acknowledgements do not protect against an operator who wipes all replicas.")
 	}
 	addNotef(&s, "The round trip to the standby region takes %s, and transfer to it costs %g %s per GiB.",
-		result.FormatRoundedDuration(plan.StandbyRTT), p.InstanceCatalogue.RegionTransferPrice, p.InstanceCatalogue.Currency)
+		format.RoundedDuration(plan.StandbyRTT), p.InstanceCatalogue.RegionTransferPrice, p.InstanceCatalogue.Currency)
 	return s
 }
 
@@ -121,14 +120,14 @@ func (d *Durability) formatLostRecords() string {
 	if d.IsLowerBound {
 		return "0"
 	}
-	return render.FormatEstimate(float64(d.LostRecords), "records")
+	return format.ApproximateQuantity(float64(d.LostRecords), "records")
 }
 
 func durabilityRows(options []SafetyOption) [][]string {
 	row := func(name string, cell func(*Durability) string) []string {
 		return tableRow(name, options, func(o *SafetyOption) string {
 			if o.Durability == nil {
-				return unknownCell
+				return format.Missing
 			}
 			return cell(o.Durability)
 		})
@@ -136,14 +135,14 @@ func durabilityRows(options []SafetyOption) [][]string {
 	return [][]string{
 		row("records lost per year", (*Durability).formatLostRecords),
 		row("durability (nines)", func(d *Durability) string { return formatNines(d.Nines, d.IsLowerBound) }),
-		row("downtime per year", func(d *Durability) string { return render.FormatEstimate(float64(d.UnavailableSeconds), "s") }),
+		row("downtime per year", func(d *Durability) string { return format.ApproximateQuantity(float64(d.UnavailableSeconds), "s") }),
 	}
 }
 
 func formatNines(nines result.Figure, isLowerBound bool) string {
 	switch {
 	case math.IsNaN(float64(nines)):
-		return unknownCell
+		return format.Missing
 	case isLowerBound:
 		return "no loss"
 	}
@@ -153,11 +152,11 @@ func formatNines(nines result.Figure, isLowerBound bool) string {
 func (r *Recovery) formatRPO() string {
 	switch {
 	case r == nil:
-		return unknownCell
+		return format.Missing
 	case r.RPORecords == 0:
 		return "0"
 	case r.RPORecords > 0:
-		return render.FormatEstimate(float64(r.RPORecords), "records") + " records"
+		return format.ApproximateQuantity(float64(r.RPORecords), "records") + " records"
 	}
 	return "all data"
 }
@@ -165,9 +164,9 @@ func (r *Recovery) formatRPO() string {
 func (r *Recovery) formatRTO() string {
 	switch {
 	case r == nil:
-		return unknownCell
+		return format.Missing
 	case !r.Survives:
 		return "until fixed"
 	}
-	return render.FormatEstimate(float64(r.RTOSeconds), "s")
+	return format.ApproximateQuantity(float64(r.RTOSeconds), "s")
 }

@@ -6,8 +6,8 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/plan"
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/render"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // describeSaving returns an instruction for the last of the steps, and its drawback, as sentences.
@@ -18,7 +18,7 @@ func describeSaving(req *plan.SizingRequest, steps []plan.SavingStep) (action, d
 		action += " First set " + settings + ", or the busiest replica fetcher may not keep up."
 	}
 	if bytes := steps[len(steps)-1].LocalDiskBytes; bytes > 0 {
-		drawback += " Local disks are lost with their instance, so each replaced broker must copy " + plan.FormatDiskSize(bytes) + "."
+		drawback += " Local disks are lost with their instance, so each replaced broker must copy " + format.DiskSize(bytes) + "."
 	}
 	return action, drawback
 }
@@ -42,7 +42,7 @@ func describeSavingKind(req *plan.SizingRequest, steps []plan.SavingStep) (actio
 		if step.Plan.Catalogue.Managed == nil {
 			drawback += " The brokers need a storage plugin."
 		}
-		return fmt.Sprintf("Move records to tiered storage after %s.%s", result.FormatRoundedDuration(req.Demand.SuggestedLocalRetention()), outcome), drawback
+		return fmt.Sprintf("Move records to tiered storage after %s.%s", format.RoundedDuration(req.Demand.SuggestedLocalRetention()), outcome), drawback
 	case plan.Resizing:
 		return "Resize the cluster to " + cluster + ".", "The data must be moved, and there may be less room to grow."
 	case plan.ChangingProvider:
@@ -60,7 +60,7 @@ func stepsSection(title string, req *plan.SizingRequest, steps []plan.SavingStep
 		return s
 	}
 	c := steps[0].Plan.Catalogue
-	s.Title = fmt.Sprintf("%s: from %s to %s per month", title, formatPrice(c, steps[0].Plan.Cost.Total()+steps[0].Saving), formatPrice(c, steps[len(steps)-1].Plan.Cost.Total()))
+	s.Title = fmt.Sprintf("%s: from %s to %s per month", title, format.Money(steps[0].Plan.Cost.Total()+steps[0].Saving, c.Currency), format.Money(steps[len(steps)-1].Plan.Cost.Total(), c.Currency))
 	for i := range steps {
 		action, drawback := describeSaving(req, steps[:i+1])
 		after := steps[i].Plan.Cost.Total()
@@ -69,7 +69,7 @@ func stepsSection(title string, req *plan.SizingRequest, steps []plan.SavingStep
 		if saving < 0 { // A simulated autoscaler can cost more than a fixed group.
 			label = "Pay "
 		}
-		s.Steps = append(s.Steps, render.CapacityStep{Label: label + formatPrice(c, math.Abs(saving)), Text: action + " Drawback: " + drawback})
+		s.Steps = append(s.Steps, render.CapacityStep{Label: label + format.Money(math.Abs(saving), c.Currency), Text: action + " Drawback: " + drawback})
 	}
 	return s
 }

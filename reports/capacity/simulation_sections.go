@@ -12,6 +12,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // simulationSection returns the section that compares planned values with simulated ones.
@@ -23,7 +24,7 @@ func (p *Planner) simulationSection() render.CapacitySection {
 		s.Charts = p.simulationCharts
 	}
 	if p.NotSimulatedReason != "" {
-		s.Notes = append(s.Notes, asSentence(p.NotSimulatedReason))
+		s.Notes = append(s.Notes, format.Sentence(p.NotSimulatedReason))
 	}
 	return s
 }
@@ -84,7 +85,7 @@ func (p *Planner) addSimulationNotes(s *render.CapacitySection) {
 	}
 	for _, expression := range objectiveExpressions(p.userObjectives(best), result.Inconclusive) {
 		if len(p.GuessesThatPreventProof()) == 0 {
-			addNotef(s, "%s is inconclusive after %s. `kafkasim check %s` adds runs until there is a verdict.", expression, result.FormatCount(best.Results.Replications, "run"), result.ShellQuote(p.OutputPath))
+			addNotef(s, "%s is inconclusive after %s. `kafkasim check %s` adds runs until there is a verdict.", expression, format.Count(best.Results.Replications, "run"), result.ShellQuote(p.OutputPath))
 		}
 	}
 }
@@ -112,12 +113,12 @@ func (p *Planner) addMetricRows(addRow func(string, func(*proof.PlanVerification
 	addRow("acknowledged records lost", func(x *proof.PlanVerification) string { return formatWorstValue(x, "records.lost.acked") })
 	addRow("longest write stall", func(x *proof.PlanVerification) string { return formatWorstValue(x, "produce.stall") })
 	if p.Spec == nil && d.ToleratedFailure != plan.Healthy {
-		addRow("network out, "+d.ToleratedFailure.Label(), func(x *proof.PlanVerification) string { return formatWholePercent(x.SimulatedEgressUtilization(&d)) })
-		addRow("  planned", func(x *proof.PlanVerification) string { return formatWholePercent(x.PlannedEgressUtilization(&d)) })
-		addRow("replica catch-up time", func(x *proof.PlanVerification) string { return render.FormatEstimate(x.ResyncSeconds(&d), "s") })
+		addRow("network out, "+d.ToleratedFailure.Label(), func(x *proof.PlanVerification) string { return format.WholePercent(x.SimulatedEgressUtilization(&d)) })
+		addRow("  planned", func(x *proof.PlanVerification) string { return format.WholePercent(x.PlannedEgressUtilization(&d)) })
+		addRow("replica catch-up time", func(x *proof.PlanVerification) string { return format.ApproximateQuantity(x.ResyncSeconds(&d), "s") })
 		addRow("  planned", func(x *proof.PlanVerification) string {
 			b := x.Plan.BrokerCapacity()
-			return result.FormatRoundedDuration(d.ResyncTime(&b, x.Plan.Brokers, d.ToleratedFailure, plan.ZoneOutageDuration))
+			return format.RoundedDuration(d.ResyncTime(&b, x.Plan.Brokers, d.ToleratedFailure, plan.ZoneOutageDuration))
 		})
 	}
 	if d.ConsumerGroupsPerByte == 0 {
@@ -128,7 +129,7 @@ func (p *Planner) addMetricRows(addRow func(string, func(*proof.PlanVerification
 		length = p.Spec.Duration
 	} else {
 		addRow("consumer catch-up time", func(x *proof.PlanVerification) string { return formatWorstValue(x, "lag.drain") })
-		addRow("  planned", func(*proof.PlanVerification) string { return result.FormatRoundedDuration(d.MaxCatchUpTime) })
+		addRow("  planned", func(*proof.PlanVerification) string { return format.RoundedDuration(d.MaxCatchUpTime) })
 	}
 	addRow("consumer cost per month", func(x *proof.PlanVerification) string {
 		return p.formatPrice(x.MonthlyConsumerCost(p.InstanceCatalogue.ConsumerHourlyPrice(), length))
@@ -163,13 +164,13 @@ func verdictLabel(v result.Verdict) string {
 func formatWorstValue(x *proof.PlanVerification, metric string) string {
 	m, found := x.Results.Metric(metric)
 	if !found {
-		return "–"
+		return format.Missing
 	}
 	values := result.DropNaN(m.PerRunValues("value"))
 	if len(values) == 0 {
-		return "–"
+		return format.Missing
 	}
-	return render.FormatEstimate(slices.Max(values), m.Unit)
+	return format.ApproximateQuantity(slices.Max(values), m.Unit)
 }
 
 // durabilitySection returns the section with the yearly model's verdicts or, if that model was not
@@ -178,9 +179,9 @@ func (p *Planner) durabilitySection() render.CapacitySection {
 	s := render.CapacitySection{Title: "Durability over a year"}
 	for i := range p.DurabilityVerdicts {
 		o := &p.DurabilityVerdicts[i]
-		estimate := result.FormatInterval(o.CI95, o.Unit)
+		estimate := format.Interval(o.CI95.Low, o.CI95.High, o.Unit)
 		if !math.IsNaN(o.CI95.High) { // Show the observed value only if the confidence interval has an upper end.
-			estimate = result.FormatQuantity(o.Observed, o.Unit) + " (" + estimate + ")"
+			estimate = format.Quantity(o.Observed, o.Unit) + " (" + estimate + ")"
 		}
 		addNotef(&s, "%s: %s, with an estimate of %s.", o.Expression, verdictLabel(o.Verdict), estimate)
 	}

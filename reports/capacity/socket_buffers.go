@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -30,7 +31,7 @@ func addSocketLimit(r *render.CapacityReport, spec *scenario.Spec, d *plan.Deman
 	if l.BytesPerSecond == 0 || 1/used >= max(1, plan.FirstToExceedMaxUtilization(usages).SafeGrowthFactor()) {
 		return
 	}
-	capacity := formatLoad(unit.ByteRate(result.RoundSignificant(float64(d.PeakIngress)/used, 2)), 1)
+	capacity := formatLoad(unit.ByteRate(format.RoundSignificant(float64(d.PeakIngress)/used, 2)), 1)
 	fix := "Spread the load over more partitions and connections."
 	if settings := spec.DescribeAutotuning(&l); settings != "" {
 		fix = "Set " + settings + "."
@@ -45,13 +46,13 @@ func addSocketLimit(r *render.CapacityReport, spec *scenario.Spec, d *plan.Deman
 	r.Details = fmt.Sprintf("The load is %s. Without that limit: %s", formatLoad(d.PeakIngress, 1), r.Headline)
 	r.Headline, r.Fix = "Socket buffers limit the cluster to about "+capacity+".", fix
 	r.Cause = fmt.Sprintf("The busiest connection of %s needs about %s. At a round-trip time of %s, it sustains about %s.",
-		l.Owner(), formatLoad(unit.ByteRate(l.BytesPerSecond), 1), result.FormatRoundedDuration(l.RTT), formatLoad(unit.ByteRate(l.Limit()), scenario.SaturatedConnectionUtilization))
+		l.Owner(), formatLoad(unit.ByteRate(l.BytesPerSecond), 1), format.RoundedDuration(l.RTT), formatLoad(unit.ByteRate(l.Limit()), scenario.SaturatedConnectionUtilization))
 	for i := range r.KeyFigures {
 		switch f := &r.KeyFigures[i]; f.Label {
 		case "Capacity":
 			f.Value, f.Note = capacity, "without headroom"
 		case "Bottleneck":
-			f.Value, f.Note = "socket buffers", formatWholePercent(used)+" used"
+			f.Value, f.Note = "socket buffers", format.WholePercent(used)+" used"
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -24,7 +25,7 @@ func addUploads(r *render.CapacityReport, spec *scenario.Spec, usages []plan.Res
 	s := render.CapacitySection{Title: "Tiered storage"}
 	addNotef(&s, "Each broker uploads %s on average, and can upload %s (%s).", formatLoad(unit.ByteRate(d.BytesPerSecond), 1), formatLoad(unit.ByteRate(limit), 1), setting)
 	for _, warning := range diag.Texts(tiered.QuotaWarnings(spec)) {
-		addNotef(&s, "%s", asSentence(warning))
+		addNotef(&s, "%s", format.Sentence(warning))
 	}
 	reason, fix := d.Overload()
 	if u := plan.FirstToExceedMaxUtilization(usages); u.Resource == plan.Uploads && u.FractionOfAllowedLoad() > 1 {
@@ -36,7 +37,7 @@ func addUploads(r *render.CapacityReport, spec *scenario.Spec, usages []plan.Res
 	}
 	if reason != "" && r.Verdict == result.Pass {
 		r.Verdict, r.Headline, r.Details = result.Fail, "Uploads to the object store cannot keep up, so the disks fill up.", "Without that limit: "+r.Headline
-		r.Cause, r.Fix = asSentence(reason), asSentence(fix)
+		r.Cause, r.Fix = format.Sentence(reason), format.Sentence(fix)
 	} else if reason != "" {
 		r.Details += " The disks fill up even without a failure, because " + reason + "."
 	}

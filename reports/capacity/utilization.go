@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/plan"
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/reports/render"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // utilizationSection returns a table of a broker's utilization at peak load, with one column per
@@ -17,7 +17,7 @@ func utilizationSection(title string, usages []plan.ResourceUsage) render.Capaci
 	if quotas := quotaUsages(usages); len(quotas) > 0 {
 		s := render.CapacitySection{Title: title, Table: [][]string{{"", "per broker", "used", "limit"}}}
 		for _, u := range quotas {
-			s.Table = append(s.Table, []string{u.Resource.Label(), formatCapacity(u), formatWholePercent(u.Utilization()), formatWholePercent(u.MaxUtilization)})
+			s.Table = append(s.Table, []string{u.Resource.Label(), formatCapacity(u), format.WholePercent(u.Utilization()), format.WholePercent(u.MaxUtilization)})
 		}
 		return s
 	}
@@ -34,13 +34,13 @@ func utilizationSection(title string, usages []plan.ResourceUsage) render.Capaci
 		row("sustained capacity", states[0], formatCapacity),
 	}}
 	for i, state := range states {
-		s.Table = append(s.Table, row(state[0].State.Label(), state, func(u plan.ResourceUsage) string { return formatWholePercent(u.Utilization()) }))
+		s.Table = append(s.Table, row(state[0].State.Label(), state, func(u plan.ResourceUsage) string { return format.WholePercent(u.Utilization()) }))
 		if i+1 == len(states) || !slices.EqualFunc(state, states[i+1], func(a, b plan.ResourceUsage) bool { return a.MaxUtilization == b.MaxUtilization }) {
 			name := "  limit"
 			if state[0].State.IsRecovery() {
 				name = "  limit during recovery"
 			}
-			s.Table = append(s.Table, row(name, state, func(u plan.ResourceUsage) string { return formatWholePercent(u.MaxUtilization) }))
+			s.Table = append(s.Table, row(name, state, func(u plan.ResourceUsage) string { return format.WholePercent(u.MaxUtilization) }))
 		}
 	}
 	if slices.ContainsFunc(usages, func(u plan.ResourceUsage) bool { return u.State == plan.ZoneLost }) {
@@ -52,7 +52,7 @@ func utilizationSection(title string, usages []plan.ResourceUsage) render.Capaci
 	}
 	addNotef(&s, "Recovery may use a broker's full capacity, because it is temporary.")
 	if u := plan.UsageClosestToLimit(recoveries); u.FractionOfAllowedLoad() > 1 {
-		addNotef(&s, "Recovery takes longer than its target, because %s would be at %s.", describeBottleneck(&u), formatWholePercent(u.Utilization()))
+		addNotef(&s, "Recovery takes longer than its target, because %s would be at %s.", describeBottleneck(&u), format.WholePercent(u.Utilization()))
 	}
 	return s
 }
@@ -75,11 +75,11 @@ func usagesByState(usages []plan.ResourceUsage) [][]plan.ResourceUsage {
 func formatCapacity(u plan.ResourceUsage) string {
 	if u.Resource == plan.CPU {
 		if u.Capacity != math.Floor(u.Capacity) { // The brokers share the cores of one machine.
-			return result.FormatNumber(result.RoundSignificant(u.Capacity, 2)) + " cores"
+			return format.Significant(u.Capacity, 2) + " cores"
 		}
-		return result.FormatCount(int(u.Capacity), "core")
+		return format.Count(int(u.Capacity), "core")
 	}
-	return result.FormatQuantity(result.RoundSignificant(u.Capacity, 3), u.Resource.Unit())
+	return format.SignificantQuantity(u.Capacity, u.Resource.Unit(), 3)
 }
 
 // A chartColumn is one load in a utilizationChart.
@@ -96,13 +96,13 @@ func utilizationChart(toleratedFailure plan.ClusterState, columns ...chartColumn
 		chart.Caption = "The worst case, including " + toleratedFailure.Label() + "."
 	}
 	for _, u := range worstUsageByResource(columns[len(columns)-1].usages) {
-		chart.Rows = append(chart.Rows, plot.BarRow{Name: u.Resource.Label() + " (limit " + formatWholePercent(u.MaxUtilization) + ")"})
+		chart.Rows = append(chart.Rows, plot.BarRow{Name: u.Resource.Label() + " (limit " + format.WholePercent(u.MaxUtilization) + ")"})
 		scale = max(scale, u.Utilization())
 	}
 	for _, column := range columns {
 		bars := plot.BarColumn{Title: column.title, FullScale: scale}
 		for _, u := range worstUsageByResource(column.usages) {
-			bars.Bars = append(bars.Bars, plot.Bar{Value: u.Utilization(), Label: formatWholePercent(u.Utilization())})
+			bars.Bars = append(bars.Bars, plot.Bar{Value: u.Utilization(), Label: format.WholePercent(u.Utilization())})
 		}
 		chart.Columns = append(chart.Columns, bars)
 	}

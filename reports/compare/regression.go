@@ -5,8 +5,8 @@ import (
 	"math"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // computeGeometricMeans computes the geometric mean of B/A for each category of rows, as benchstat
@@ -62,7 +62,7 @@ func (c *Comparison) checkRegressions(rows []*rowWithSamples, percent float64) {
 	}
 	limit := ""
 	if percent > 0 {
-		limit = fmt.Sprintf(" by more than %s %%", result.FormatNumber(percent))
+		limit = fmt.Sprintf(" by more than %s %%", format.Number(percent))
 	}
 	switch {
 	case c.HardwareGuess != nil:

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -40,7 +40,7 @@ func (c *Comparison) testTotalLoss(rows []*rowWithSamples) {
 	total.setVerdict(c.SignificanceLevel)
 	c.TotalLoss = &total.Row
 	c.Methodology = append(c.Methodology, fmt.Sprintf("The runs are too few for that test, so the total of lost records is tested on its own (Mann-Whitney test, p = %s).",
-		result.FormatNumber(result.RoundSignificant(float64(total.PValue), 2))))
+		format.Significant(float64(total.PValue), 2)))
 }
 
 // lossMetricFamily is the common prefix of the metrics that count lost records.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -39,7 +40,7 @@ func (c *Comparison) describeMethodology(p *resultPair) {
 		return
 	}
 	c.Methodology = append(c.Methodology, fmt.Sprintf("%s; p is adjusted for %s (Holm); ~ marks a difference that is not significant at %s.",
-		test, result.FormatCount(c.TestedRowCount, "tested row"), result.FormatPercent(c.SignificanceLevel)))
+		test, format.Count(c.TestedRowCount, "tested row"), format.Percent(c.SignificanceLevel)))
 }
 
 // warnOfDifferentMethods warns if two results differ in their origin, model, version or duration.
@@ -55,7 +56,7 @@ func warnOfDifferentMethods(a, b *result.Set, warnf func(format string, args ...
 	}
 	if durationA, durationB := a.About.Duration, b.About.Duration; durationA > 0 && durationB > 0 && durationA != durationB {
 		warnf("A covers %s of load and B %s, so their counts and total times are not comparable",
-			result.FormatQuantity(durationA.Seconds(), "s"), result.FormatQuantity(durationB.Seconds(), "s"))
+			format.Duration(durationA), format.Duration(durationB))
 	}
 }
 
@@ -74,14 +75,14 @@ func (c *Comparison) addWarnings(p *resultPair, rows []*rowWithSamples) {
 		warnf("B writes nothing to Kafka, so only A has Kafka metrics")
 	case math.Abs(x-y) > 0.01*max(x, y):
 		warnf("A produced %s records per run and B %s, which affects record counts and every metric that depends on the load",
-			result.FormatNumber(x), result.FormatNumber(y))
+			format.Number(x), format.Number(y))
 	}
 	for _, side := range []struct {
 		name string
 		set  *result.Set
 	}{{"A", a}, {"B", b}} {
 		if side.set.Partial {
-			warnf("%s is incomplete: it was stopped after %s", side.name, result.FormatCount(side.set.Replications, "run"))
+			warnf("%s is incomplete: it was stopped after %s", side.name, format.Count(side.set.Replications, "run"))
 		}
 	}
 	if c.RunsNeeded > 0 {
@@ -153,7 +154,7 @@ func (c *Comparison) TooFewRunsWarning() string {
 	if c.TotalLoss != nil {
 		subject = "no difference other than the total loss"
 	}
-	return fmt.Sprintf("%s can be confirmed with only %s; use --runs %d or more", subject, result.FormatCount(min(c.A.Replications, c.B.Replications), "run"), c.RunsNeeded)
+	return fmt.Sprintf("%s can be confirmed with only %s; use --runs %d or more", subject, format.Count(min(c.A.Replications, c.B.Replications), "run"), c.RunsNeeded)
 }
 
 // minPValueFor returns the smallest p-value attainable with n replications of each result.
@@ -196,9 +197,9 @@ func relayResultWarnings(warnf func(string, ...any), side string, warnings []dia
 		}
 	}
 	if otherCount > maxShown {
-		warnf("%s: %s more in its result file", side, result.FormatCount(otherCount-maxShown, "warning"))
+		warnf("%s: %s more in its result file", side, format.Count(otherCount-maxShown, "warning"))
 	}
 	if disturbed > 0 {
-		warnf("%s: %s of %d runs were disturbed by an outside cause, but are included", side, result.FormatNumber(float64(disturbed)), repetitions)
+		warnf("%s: %s of %d runs were disturbed by an outside cause, but are included", side, format.Number(float64(disturbed)), repetitions)
 	}
 }

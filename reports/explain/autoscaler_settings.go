@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // blameAutoscalerSettings extends the explanation of a lag with the HPA settings that delayed the
@@ -68,7 +69,7 @@ func (p *lagPeak) describeSlowScaleUp(decisions []result.Decision) string {
 	case policy+window < max(time.Minute, p.peakLag/10):
 		return ""
 	case policy < window:
-		text = "The scaleUp stabilization window delays each step by " + formatDuration(behavior.Up.Window)
+		text = "The scaleUp stabilization window delays each step by " + format.Duration(behavior.Up.Window)
 	case behavior.Up.Select == autoscale.SelectDisabled:
 		return "The scaleUp policy is disabled"
 	default:
@@ -76,7 +77,7 @@ func (p *lagPeak) describeSlowScaleUp(decisions []result.Decision) string {
 	}
 	if largest.To > 0 {
 		text += fmt.Sprintf(". Lag began to build at %s, but the group reached %s only at %s",
-			formatTimeInRun(p.runDiagnoser.spec, p.startTime), pluralize(largest.To, "pod"), formatTimeInRun(p.runDiagnoser.spec, largest.At))
+			formatTimeInRun(p.runDiagnoser.spec, p.startTime), format.Count(largest.To, "pod"), formatTimeInRun(p.runDiagnoser.spec, largest.At))
 	}
 	return text
 }
@@ -88,11 +89,11 @@ func describeScalingPolicies(rules *autoscale.ScalingRules) string {
 	}
 	var steps []string
 	for _, p := range rules.Policies {
-		step := pluralize(p.Members, "pod")
+		step := format.Count(p.Members, "pod")
 		if p.Share > 0 {
-			step = result.FormatNumber(100*p.Share) + " %"
+			step = format.Number(100*p.Share) + " %"
 		}
-		steps = append(steps, step+" every "+formatDuration(p.Period))
+		steps = append(steps, step+" every "+format.Duration(p.Period))
 	}
 	return strings.Join(steps, " or ")
 }
@@ -150,7 +151,7 @@ func suggestLowerLagThreshold(fc *fixContext) []Fix {
 	const minThresholdTime = 2 * time.Second
 	g, a := fc.group, fc.group.Autoscaler
 	current := int64(a.Parameters["lag_threshold"])
-	lower := result.RoundUpToTwoDigits(current / 5)
+	lower := format.RoundUpToTwoDigits(current / 5)
 	if a.Kind != "keda" || a.Metric != "lag" || float64(lower) < minThresholdTime.Seconds()*consumerThroughput(g)*float64(g.ConsumersPerPod()) {
 		return nil
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // blameConsumerRetryBackoff attributes a record's wait to consumers that slept between retries of failed
@@ -32,9 +33,9 @@ func (ex *explainer) blameConsumerRetryBackoff(w *recordWait, group int32) bool 
 	}
 	ex.addProcessingFailureSteps(first)
 	longest := slices.Max(g.Processing.Failing.Pauses)
-	ex.explanation.RootCause = fmt.Sprintf("consumers of %s slept for up to %s before each retry of a failed record. Meanwhile they read none of their partitions", g.Name, formatDuration(longest))
+	ex.explanation.RootCause = fmt.Sprintf("consumers of %s slept for up to %s before each retry of a failed record. Meanwhile they read none of their partitions", g.Name, format.Duration(longest))
 	if longest >= g.Config.MaxPollInterval {
-		ex.explanation.RootCause += fmt.Sprintf(". They left the group after max.poll.interval.ms (%s)", formatDuration(g.Config.MaxPollInterval))
+		ex.explanation.RootCause += fmt.Sprintf(". They left the group after max.poll.interval.ms (%s)", format.Duration(g.Config.MaxPollInterval))
 	}
 	return true
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // blameProduceStall determines why a partition accepted no writes from a producer between from and
@@ -54,7 +55,7 @@ func (ex *explainer) blameProduceStall(p int32, producer *scenario.Producer, fro
 	}
 	ex.markBlamedFaults(p, from, to)
 	if causes.timeWithoutController > 0 && failureMode != failureModeLoad && failureMode != "slow" {
-		ex.addKafkaRule("While no controller is active (for "+formatRoundedDuration(causes.timeWithoutController)+" of the time that these writes waited), brokers are not fenced or unfenced, leaders are not elected and ISRs cannot change.",
+		ex.addKafkaRule("While no controller is active (for "+format.RoundedDuration(causes.timeWithoutController)+" of the time that these writes waited), brokers are not fenced or unfenced, leaders are not elected and ISRs cannot change.",
 			"raft/.../KafkaRaftClient.java; metadata/.../controller/QuorumController.java")
 		ex.addCommonFixes(nil, suggestMoreControllers)
 	}
@@ -311,7 +312,7 @@ func (ex *explainer) hasUnfencedReplicaOutsideISR(p int32, from, to time.Duratio
 }
 
 func (ex *explainer) blameRejoinedBroker() string {
-	ex.addKafkaRule("A broker that rejoins without a restart counts as caught up for replica.lag.time.max.ms ("+formatDuration(ex.brokerConfig().ReplicaLagTimeMax)+
+	ex.addKafkaRule("A broker that rejoins without a restart counts as caught up for replica.lag.time.max.ms ("+format.Duration(ex.brokerConfig().ReplicaLagTimeMax)+
 		"), even before it fetches. The high watermark waits for it, although it is not yet in the ISR.",
 		"core/.../cluster/Partition.scala, maybeIncrementLeaderHW and isReplicaIsrEligible")
 	ex.suggestShorterReplicaLagTime()
@@ -320,7 +321,7 @@ func (ex *explainer) blameRejoinedBroker() string {
 
 func (ex *explainer) suggestShorterReplicaLagTime() {
 	current := ex.brokerConfig().ReplicaLagTimeMax
-	ex.addFix(fmt.Sprintf("lower replica.lag.time.max.ms from %s: a follower that stops fetching leaves the ISR sooner", formatDuration(current)),
+	ex.addFix(fmt.Sprintf("lower replica.lag.time.max.ms from %s: a follower that stops fetching leaves the ISR sooner", format.Duration(current)),
 		"slow followers drop out of the ISR more often", ex.brokerConfigOverride("replica.lag.time.max.ms", current/2))
 }
 
@@ -391,7 +392,7 @@ func (ex *explainer) suggestProducerRequestTimeout(producer *scenario.Producer, 
 	if producer.Client == scenario.Librdkafka {
 		return
 	}
-	ex.addFix(fmt.Sprintf("lower the producer's request timeout from %s: set %s", formatDuration(producer.Config.RequestTimeout+producer.Config.RequestOverhead), setting),
+	ex.addFix(fmt.Sprintf("lower the producer's request timeout from %s: set %s", format.Duration(producer.Config.RequestTimeout+producer.Config.RequestOverhead), setting),
 		"slow requests time out and are retried, which can cause duplicates without idempotence",
 		requestTimeoutOverride(producer, shorter))
 }
@@ -428,7 +429,7 @@ func (ex *explainer) blameStoppedLeader(producer *scenario.Producer) string {
 // client discovers a new leader.
 func (ex *explainer) addMetadataRefreshRule(producer *scenario.Producer) {
 	if producer.Client == scenario.FranzGo {
-		ex.addKafkaRule("franz-go refreshes its metadata when a produce request fails, but at most once per metadata_min_age ("+formatDuration(producer.Config.MetadataMinAge)+").",
+		ex.addKafkaRule("franz-go refreshes its metadata when a produce request fails, but at most once per metadata_min_age ("+format.Duration(producer.Config.MetadataMinAge)+").",
 			"pkg/kgo/metadata.go of franz-go")
 		return
 	}
@@ -436,13 +437,13 @@ func (ex *explainer) addMetadataRefreshRule(producer *scenario.Producer) {
 		ex.addKafkaRule("librdkafka refreshes its metadata when a connection fails, and then once per second while a leader is unreachable.", "src/rdkafka_topic.c of librdkafka, rd_kafka_topic_scan_all")
 		return
 	}
-	ex.addKafkaRule("The Java client refreshes its metadata when a request fails, after a backoff of at least retry.backoff.ms ("+formatDuration(producer.Config.RetryBackoff)+").",
+	ex.addKafkaRule("The Java client refreshes its metadata when a request fails, after a backoff of at least retry.backoff.ms ("+format.Duration(producer.Config.RetryBackoff)+").",
 		"clients/.../producer/internals/Sender.java")
 }
 
 func (ex *explainer) suggestFasterMetadataRefresh(producer *scenario.Producer) {
 	if producer.Client == scenario.FranzGo && producer.Config.MetadataMinAge > 250*time.Millisecond {
-		ex.addFix(fmt.Sprintf("lower client_options.metadata_min_age from %s", formatDuration(producer.Config.MetadataMinAge)),
+		ex.addFix(fmt.Sprintf("lower client_options.metadata_min_age from %s", format.Duration(producer.Config.MetadataMinAge)),
 			"more metadata requests during an outage",
 			franzGoOptionOverride(producer, "metadata_min_age", 250*time.Millisecond))
 	}
@@ -470,7 +471,7 @@ func (ex *explainer) blameUnreachableLeader(producer *scenario.Producer, causes 
 		"clients/.../NetworkClient.java; the kernel's TCP retransmissions")
 	timeout := producer.Config.RequestTimeout + producer.Config.RequestOverhead
 	if shorter := producer.Config.RequestTimeout / 2; causes.timeLeaderUnreachable < timeout && ex.explanation.Metric != eventlog.LostExpired.MetricName() {
-		ex.addFix(fmt.Sprintf("lower the producer's request timeout from %s: it is longer than the network outage", formatDuration(timeout)),
+		ex.addFix(fmt.Sprintf("lower the producer's request timeout from %s: it is longer than the network outage", format.Duration(timeout)),
 			"slow requests time out and are retried, which can cause duplicates without idempotence", requestTimeoutOverride(producer, shorter))
 	}
 	if ex.explanation.Metric != MetricStall && producer.Keys.Count == 0 && producer.Partitioner != scenario.AvoidUnavailable {
@@ -483,8 +484,8 @@ func (ex *explainer) blameUnreachableLeader(producer *scenario.Producer, causes 
 func (ex *explainer) blameLeaderChange(isAcksAll bool) {
 	if isAcksAll {
 		ex.addKafkaRule("A follower that fetches before the new leader has processed its election gets UNKNOWN_LEADER_EPOCH, and backs off for replica.fetch.backoff.ms ("+
-			formatDuration(ex.brokerConfig().ReplicaFetchBackoff)+"). Writes with acks=all wait for that follower.", "core/.../server/AbstractFetcherThread.scala, delayPartitions")
-		ex.addFix(fmt.Sprintf("lower replica.fetch.backoff.ms from %s", formatDuration(ex.brokerConfig().ReplicaFetchBackoff)), "followers retry failed fetches more often",
+			format.Duration(ex.brokerConfig().ReplicaFetchBackoff)+"). Writes with acks=all wait for that follower.", "core/.../server/AbstractFetcherThread.scala, delayPartitions")
+		ex.addFix(fmt.Sprintf("lower replica.fetch.backoff.ms from %s", format.Duration(ex.brokerConfig().ReplicaFetchBackoff)), "followers retry failed fetches more often",
 			ex.brokerConfigOverride("replica.fetch.backoff.ms", ex.brokerConfig().ReplicaFetchBackoff/10))
 		return
 	}
@@ -506,8 +507,8 @@ func (ex *explainer) blameProducerQueueing(producer *scenario.Producer, waited t
 	ex.addKafkaRule("Even in a healthy cluster, batches wait in the producer for linger.ms, for earlier batches or for a retry backoff.",
 		"clients/.../producer/internals/RecordAccumulator.java")
 	if linger := producer.Config.Linger; linger > waited/2 {
-		ex.explanation.RootCause = fmt.Sprintf("producer %s holds each batch for linger.ms (%s)", producer.Name, formatDuration(linger))
-		ex.addFix(fmt.Sprintf("lower linger.ms from %s", formatDuration(linger)), "smaller batches and more requests", producerConfigOverride(producer, "linger.ms", linger/4))
+		ex.explanation.RootCause = fmt.Sprintf("producer %s holds each batch for linger.ms (%s)", producer.Name, format.Duration(linger))
+		ex.addFix(fmt.Sprintf("lower linger.ms from %s", format.Duration(linger)), "smaller batches and more requests", producerConfigOverride(producer, "linger.ms", linger/4))
 	} else {
 		ex.suggestLargerBatches(producer)
 	}

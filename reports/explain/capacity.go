@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // Failure modes in which a consumer group lags because it cannot process records as fast as they
@@ -162,7 +163,7 @@ func (load *consumerGroupLoad) findBottleneck(consumers int, peak, lag time.Dura
 	busiest := load.worstOverload(perConsumer, peak, func(int) float64 { return float64(busiestPartitions) / float64(load.partitionCount) })
 	if o := load.worstOverload(float64(active)*consumerThroughput(g), peak, func(int) float64 { return 1 }); explains(o) {
 		failureMode, limit := load.describeGroupSizeLimit(consumers)
-		why = fmt.Sprintf("%s. %s, records arrive at %s but %s only %s", limit, load.formatPeriod(o), formatRate(o.arrivalsPerSecond), formatConsumerCapacityPrefix(active), formatRate(o.capacityPerSecond))
+		why = fmt.Sprintf("%s. %s, records arrive at %s but %s only %s", limit, load.formatPeriod(o), format.RoundedRate(o.arrivalsPerSecond), formatConsumerCapacityPrefix(active), format.RoundedRate(o.capacityPerSecond))
 		if busiest.lag > o.lag+o.lag/10 {
 			why += fmt.Sprintf(". The %d partitions do not divide evenly, so the consumers with %d partitions fall further behind", load.partitionCount, busiestPartitions)
 		}
@@ -174,7 +175,7 @@ func (load *consumerGroupLoad) findBottleneck(consumers int, peak, lag time.Dura
 			return failureMode, fmt.Sprintf("%s. They share %d partitions, so some consumers get %d partitions. %s", limit, load.partitionCount, busiestPartitions, rates)
 		}
 		return failureModeUnevenAssignment, fmt.Sprintf("%s has %s for %d partitions, so some consumers get %d partitions. %s",
-			g.Name, pluralize(active, "consumer"), load.partitionCount, busiestPartitions, rates)
+			g.Name, format.Count(active, "consumer"), load.partitionCount, busiestPartitions, rates)
 	}
 	hot := load.hottestPartition()
 	if hot == nil {
@@ -189,9 +190,9 @@ func (load *consumerGroupLoad) findBottleneck(consumers int, peak, lag time.Dura
 	}
 	if load.isNearAverage(hot) {
 		failureMode, limit := load.describeGroupSizeLimit(consumers)
-		return failureMode, fmt.Sprintf("%s. %s, the busiest consumer receives %s but handles only %s", limit, load.formatPeriod(o), formatRate(o.arrivalsPerSecond), formatRate(perConsumer))
+		return failureMode, fmt.Sprintf("%s. %s, the busiest consumer receives %s but handles only %s", limit, load.formatPeriod(o), format.RoundedRate(o.arrivalsPerSecond), format.RoundedRate(perConsumer))
 	}
-	return failureModeHotPartition, fmt.Sprintf("%s. %s, its consumer receives %s but handles only %s", load.describeHotPartition(hot), load.formatPeriod(o), formatRate(o.arrivalsPerSecond), formatRate(perConsumer))
+	return failureModeHotPartition, fmt.Sprintf("%s. %s, its consumer receives %s but handles only %s", load.describeHotPartition(hot), load.formatPeriod(o), format.RoundedRate(o.arrivalsPerSecond), format.RoundedRate(perConsumer))
 }
 
 // formatRecordRate formats the rate of one consumer, as in "71 records/s".
@@ -199,7 +200,7 @@ func formatRecordRate(rate float64) string {
 	if rate >= 10 {
 		rate = math.Round(rate)
 	}
-	return strings.Replace(formatRate(rate), "/s", " records/s", 1)
+	return strings.Replace(format.RoundedRate(rate), "/s", " records/s", 1)
 }
 
 // describeBusiestConsumer returns a sentence that compares the traffic of the given number of
@@ -212,7 +213,7 @@ func (load *consumerGroupLoad) describeBusiestConsumer(busiest overloadPeriod, p
 func (load *consumerGroupLoad) describeHotPartition(hot *hotPartition) string {
 	topic := &load.spec.Topics[hot.topicIndex]
 	return fmt.Sprintf("the keys of producer %s send %s of the records to one hot partition, %s-%d",
-		hot.keyedProducer.Name, result.FormatPercent(result.RoundSignificant(hot.fractionOfTopicRecords, 2)), topic.Name, hot.partition)
+		hot.keyedProducer.Name, format.SignificantPercent(hot.fractionOfTopicRecords, 2), topic.Name, hot.partition)
 }
 
 // describeGroupSizeLimit returns what keeps the consumer group from growing beyond the given number
@@ -221,9 +222,9 @@ func (load *consumerGroupLoad) describeGroupSizeLimit(consumers int) (failureMod
 	g := load.group
 	switch hasAllPartitions := consumers >= load.partitionCount && !g.IsShareGroup(); {
 	case hasAllPartitions && g.Autoscaler != nil && consumers >= g.MaxMembers():
-		return failureModeTooFewPartitions, fmt.Sprintf("%s reached its autoscaler's maximum, and has a consumer for each of its %s", g.Name, pluralize(load.partitionCount, "partition"))
+		return failureModeTooFewPartitions, fmt.Sprintf("%s reached its autoscaler's maximum, and has a consumer for each of its %s", g.Name, format.Count(load.partitionCount, "partition"))
 	case hasAllPartitions:
-		return failureModeTooFewPartitions, fmt.Sprintf("%s cannot use more consumers than its %s", g.Name, pluralize(load.partitionCount, "partition"))
+		return failureModeTooFewPartitions, fmt.Sprintf("%s cannot use more consumers than its %s", g.Name, format.Count(load.partitionCount, "partition"))
 	case g.Autoscaler == nil:
 		return failureModeTooFewMembers, g.Name + " has too few consumers"
 	case consumers >= g.MaxMembers():
@@ -243,7 +244,7 @@ func formatConsumerCapacityPrefix(consumers int) string {
 	if consumers == 1 {
 		return "1 consumer handles"
 	}
-	return pluralize(consumers, "consumer") + " handle"
+	return format.Count(consumers, "consumer") + " handle"
 }
 
 // consumerThroughput returns how many records one consumer of a group can process per second.

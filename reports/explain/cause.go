@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // Cause is like Explain, but returns the explanation as a result.Cause, the type that is stored
@@ -145,7 +146,7 @@ func describeNodeFailures(s *eventlog.Log, node int32) string {
 		case eventlog.Exited, eventlog.Started, eventlog.Serving, eventlog.Resumed:
 			continue
 		}
-		all = append(all, event+" at "+formatDuration(l.At))
+		all = append(all, event+" at "+format.Duration(l.At))
 	}
 	for i := range s.Faults {
 		f := &s.Faults[i]
@@ -155,17 +156,17 @@ func describeNodeFailures(s *eventlog.Log, node int32) string {
 		switch s.Spec.Faults[f.ScenarioFaultIndex].Kind { //nolint:exhaustive // other faults show up as changes in the state of a process
 		case scenario.NetworkPartition:
 			if isNodeIsolatedByFault(s, f, node) {
-				all = append(all, "cut off at "+formatDuration(f.At))
+				all = append(all, "cut off at "+format.Duration(f.At))
 			}
 		case scenario.SlowDisk:
 			if f.Node == node {
-				all = append(all, "slow disk from "+formatDuration(f.At))
+				all = append(all, "slow disk from "+format.Duration(f.At))
 			}
 		}
 	}
 	const maxListed = 2
 	if len(all) > maxListed {
-		return strings.Join(all[:maxListed], ", ") + " and " + pluralize(len(all)-maxListed, "more time")
+		return strings.Join(all[:maxListed], ", ") + " and " + format.Count(len(all)-maxListed, "more time")
 	}
 	return strings.Join(all, ", ")
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // failureModeConsumerNetwork is the failure mode of lag caused by an injected network fault that
@@ -116,11 +117,11 @@ func (ex *explainer) blameCutOffConsumer(w *recordWait, member, leader int32, ow
 	g := &ex.Spec.Groups[ex.Members[member].Group]
 	if owners[len(owners)-1].memberIndex != member {
 		ex.explanation.RootCause = fmt.Sprintf("%s was cut off from the brokers. Its partitions moved to other members only after session.timeout.ms (%s)",
-			ex.MemberName(member), formatDuration(g.Config.SessionTimeout))
+			ex.MemberName(member), format.Duration(g.Config.SessionTimeout))
 		return "silent member"
 	}
 	ex.explanation.RootCause = fmt.Sprintf("%s was cut off from %s, the leader of %s, for %s", ex.MemberName(member), ex.NodeName(leader),
-		ex.Partitions[w.partitionIndex].Name, formatDuration(ex.networkPartitionDuration(leader, ex.MemberNode(member), w.from, w.to)))
+		ex.Partitions[w.partitionIndex].Name, format.Duration(ex.networkPartitionDuration(leader, ex.MemberNode(member), w.from, w.to)))
 	ex.addKafkaRule("A consumer keeps its partitions as long as its heartbeats reach the group coordinator, even if it cannot fetch from their leaders.",
 		"clients/.../consumer/internals/AbstractCoordinator.java")
 	return failureModeConsumerNetwork

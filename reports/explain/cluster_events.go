@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A timeWindow is the half-open interval (from, to].
@@ -57,7 +58,7 @@ func (ex *explainer) addControllerSteps(p int32, w timeWindow) {
 	for i := range ex.Fencings {
 		if f := &ex.Fencings[i]; w.contains(f.At) && ex.isReplicaOrController(p, f.Broker) {
 			ex.addBackgroundStep(f.At, "the controller fences broker %d: its last heartbeat was at %s, and broker.session.timeout.ms (%s) has expired",
-				f.Broker+1, formatSeconds(max(0, f.LastHeartbeat)), formatDuration(ex.brokerConfig().SessionTimeout))
+				f.Broker+1, format.DurationInSeconds(max(0, f.LastHeartbeat), 3), format.Duration(ex.brokerConfig().SessionTimeout))
 		}
 	}
 	for i := range ex.BrokerRegistrationChanges {
@@ -95,9 +96,9 @@ func (ex *explainer) addLeadershipSteps(p int32, w timeWindow) {
 		switch {
 		case !w.contains(r.At):
 		case r.IsLeader && ex.wasLeaderInSameEpoch(i):
-			ex.addBackgroundStep(r.At, "broker %d is back, and is still registered as the leader of %s (leader epoch %d); its log ends at offset %s", r.Broker+1, name, r.LeaderEpoch, formatCount(r.LogEndOffset))
+			ex.addBackgroundStep(r.At, "broker %d is back, and is still registered as the leader of %s (leader epoch %d); its log ends at offset %s", r.Broker+1, name, r.LeaderEpoch, format.Int(r.LogEndOffset))
 		case r.IsLeader:
-			ex.addBackgroundStep(r.At, "broker %d takes over as the leader of %s; its log ends at offset %s", r.Broker+1, name, formatCount(r.LogEndOffset))
+			ex.addBackgroundStep(r.At, "broker %d takes over as the leader of %s; its log ends at offset %s", r.Broker+1, name, format.Int(r.LogEndOffset))
 		case led[r.Broker]:
 			ex.addBackgroundStep(r.At, "broker %d steps down as the leader of %s", r.Broker+1, name)
 		}
@@ -131,13 +132,13 @@ func (ex *explainer) describeTruncation(c *eventlog.Truncation, offset int64) st
 	includesRecord := offset >= c.FromOffset && offset < c.ToOffset
 	switch {
 	case c.ToOffset-c.FromOffset == 1 && includesRecord:
-		return fmt.Sprintf("this record, at offset %s of %s", formatCount(offset), name)
+		return fmt.Sprintf("this record, at offset %s of %s", format.Int(offset), name)
 	case c.ToOffset-c.FromOffset == 1:
-		return fmt.Sprintf("the record at offset %s of %s", formatCount(c.FromOffset), name)
+		return fmt.Sprintf("the record at offset %s of %s", format.Int(c.FromOffset), name)
 	case includesRecord:
-		return fmt.Sprintf("%s of %s (offsets %s to %s), including this one", pluralize(c.ToOffset-c.FromOffset, "record"), name, formatCount(c.FromOffset), formatCount(c.ToOffset-1))
+		return fmt.Sprintf("%s of %s (offsets %s to %s), including this one", format.Count(c.ToOffset-c.FromOffset, "record"), name, format.Int(c.FromOffset), format.Int(c.ToOffset-1))
 	}
-	return fmt.Sprintf("%s of %s (offsets %s to %s)", pluralize(c.ToOffset-c.FromOffset, "record"), name, formatCount(c.FromOffset), formatCount(c.ToOffset-1))
+	return fmt.Sprintf("%s of %s (offsets %s to %s)", format.Count(c.ToOffset-c.FromOffset, "record"), name, format.Int(c.FromOffset), format.Int(c.ToOffset-1))
 }
 
 // wasLeaderInSameEpoch reports whether the broker in RoleChanges[i] had already led the partition
@@ -343,7 +344,7 @@ func (ex *explainer) describeFaultEvent(f *eventlog.Fault) string {
 	case scenario.NetworkPartition:
 		return name + ": network partition between " + ex.describeFaultSides(spec)
 	case scenario.NetworkDelay:
-		return fmt.Sprintf("%s: messages between %s are delayed by %s", name, ex.describeFaultSides(spec), formatDuration(spec.Delay))
+		return fmt.Sprintf("%s: messages between %s are delayed by %s", name, ex.describeFaultSides(spec), format.Duration(spec.Delay))
 	case scenario.NetworkLoss:
 		return fmt.Sprintf("%s: %g %% of the packets between %s are lost", name, 100*spec.Loss, ex.describeFaultSides(spec))
 	case scenario.SlowDisk:

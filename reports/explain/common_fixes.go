@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A fixContext holds the scenario, the cluster and the consumer group for which fixes are
@@ -273,7 +274,7 @@ func suggestShorterRequestTimeout(fc *fixContext) []Fix {
 			continue
 		}
 		fixes = append(fixes, Fix{
-			Description: fmt.Sprintf("lower the request timeout from %[3]s to %[1]s for producer %[2]s: it stops waiting for an unresponsive broker sooner", formatDuration(shorter), p.Name, formatDuration(current)),
+			Description: fmt.Sprintf("lower the request timeout from %[3]s to %[1]s for producer %[2]s: it stops waiting for an unresponsive broker sooner", format.Duration(shorter), p.Name, format.Duration(current)),
 			TradeOff:    "slow requests time out and are retried, which can cause duplicates without idempotence",
 			Overrides:   []scenario.Override{requestTimeoutOverride(p, shorter)},
 		})
@@ -339,8 +340,8 @@ func suggestShorterBrokerSession(fc *fixContext) []Fix {
 		return nil
 	}
 	return []Fix{{
-		Description: fmt.Sprintf("lower broker.session.timeout.ms from %[2]s to %[1]s: a dead broker is fenced sooner", formatDuration(shorter), formatDuration(current)),
-		TradeOff:    "a broker that pauses for " + formatDuration(shorter) + " (GC, a slow disk) is fenced and loses leadership",
+		Description: fmt.Sprintf("lower broker.session.timeout.ms from %[2]s to %[1]s: a dead broker is fenced sooner", format.Duration(shorter), format.Duration(current)),
+		TradeOff:    "a broker that pauses for " + format.Duration(shorter) + " (GC, a slow disk) is fenced and loses leadership",
 		Overrides:   fc.clusterOverrides("config.broker.session.timeout.ms", shorter),
 	}}
 }
@@ -370,8 +371,8 @@ func suggestShorterConsumerSession(fc *fixContext) []Fix {
 		return nil
 	}
 	return []Fix{{
-		Description: fmt.Sprintf("lower session.timeout.ms from %[3]s to %[1]s for %[2]s: the partitions of a dead consumer are reassigned sooner", formatDuration(shorter), fc.group.Name, formatDuration(current)),
-		TradeOff:    "a consumer that pauses for " + formatDuration(shorter) + " loses its partitions, and records are processed again",
+		Description: fmt.Sprintf("lower session.timeout.ms from %[3]s to %[1]s for %[2]s: the partitions of a dead consumer are reassigned sooner", format.Duration(shorter), fc.group.Name, format.Duration(current)),
+		TradeOff:    "a consumer that pauses for " + format.Duration(shorter) + " loses its partitions, and records are processed again",
 		Overrides:   []scenario.Override{consumerConfigOverride(fc.group, "session.timeout.ms", shorter)},
 	}}
 }
@@ -384,7 +385,7 @@ func suggestShorterMetadataAge(fc *fixContext) []Fix {
 		return nil
 	}
 	return []Fix{{
-		Description: fmt.Sprintf("lower client_options.metadata_min_age from %[3]s to %[1]s for %[2]s: its consumers find a new leader sooner", formatDuration(shortMetadataAge), fc.group.Name, formatDuration(fc.group.Config.MetadataMinAge)),
+		Description: fmt.Sprintf("lower client_options.metadata_min_age from %[3]s to %[1]s for %[2]s: its consumers find a new leader sooner", format.Duration(shortMetadataAge), fc.group.Name, format.Duration(fc.group.Config.MetadataMinAge)),
 		TradeOff:    "more metadata requests during an outage",
 		Overrides:   fc.groupOverrides("client_options.metadata_min_age", "250 ms"),
 	}}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // serviceOverride returns a scenario override that sets a key of a service.
@@ -53,7 +54,7 @@ func suggestShorterCallTimeout(fc *fixContext) []Fix {
 			overrides = append(overrides, serviceOverride(service, "retries", 1))
 		}
 		fixes = append(fixes, Fix{
-			Description: fmt.Sprintf("set a timeout of %s for the calls of %s instead of %s: it tries the next instance sooner", formatDuration(shorter), service.Name, formatTimeout(service.Timeout)),
+			Description: fmt.Sprintf("set a timeout of %s for the calls of %s instead of %s: it tries the next instance sooner", format.Duration(shorter), service.Name, formatTimeout(service.Timeout)),
 			TradeOff:    "retries add load, which can keep an overloaded service from recovering", Overrides: overrides,
 		})
 	}
@@ -140,7 +141,7 @@ func suggestLongerCallerTimeout(fc *fixContext) (fixes []Fix) {
 		q := &fc.spec.Requests[i]
 		if longer := (2 * p99[q.To]).Round(10 * time.Millisecond); longer > q.Timeout {
 			fixes = append(fixes, Fix{
-				Description: fmt.Sprintf("set a timeout of %s for the requests of %s instead of %s", formatDuration(longer), q.Name, formatDuration(q.Timeout)),
+				Description: fmt.Sprintf("set a timeout of %s for the requests of %s instead of %s", format.Duration(longer), q.Name, format.Duration(q.Timeout)),
 				TradeOff:    "callers wait longer for a response that may never come",
 				Overrides:   []scenario.Override{{Path: "requests." + q.Name + ".timeout", Value: fmt.Sprintf("%dms", longer.Milliseconds())}},
 			})
@@ -174,7 +175,7 @@ func suggestLargerRetryBuffer(fc *fixContext) []Fix {
 		q := &requests[i]
 		size := growthFactor * max(1, q.Buffer)
 		fixes[i] = Fix{
-			Description: fmt.Sprintf("buffer %s requests of %s for retry instead of %s", formatCount(size), q.Name, formatCount(q.Buffer)),
+			Description: fmt.Sprintf("buffer %s requests of %s for retry instead of %s", format.Int(size), q.Name, format.Int(q.Buffer)),
 			TradeOff:    "more memory, and a burst of retries when the services recover",
 			Overrides:   []scenario.Override{{Path: "requests." + q.Name + ".buffer", Value: fmt.Sprint(size)}},
 		}

@@ -6,9 +6,9 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/compaction"
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -31,12 +31,12 @@ func (rd *runDiagnoser) explainSupersededRecords() *Explanation {
 	if lag := rd.diagnose(MetricLag); lag != nil && lag.FailureMode != failureModeUnknown {
 		e = lag
 	}
-	e.Title = result.FormatNumber(rd.metricValue(MetricSuperseded)) + " records were superseded before a group read them."
+	e.Title = format.Number(rd.metricValue(MetricSuperseded)) + " records were superseded before a group read them."
 	e.RootCause += ". Compaction then removed unread records whose keys had newer values"
 	e.Rules = append(e.Rules, cleanerRule())
 	const margin = 4 // The lag grows once the group has to process every record.
 	protection := (margin*rd.metricDuration(MetricLag) + time.Minute).Truncate(time.Minute)
-	fix := Fix{Description: "set min.compaction.lag.ms to " + formatRoundedDuration(protection), TradeOff: "larger logs, and consumers take longer to catch up"}
+	fix := Fix{Description: "set min.compaction.lag.ms to " + format.RoundedDuration(protection), TradeOff: "larger logs, and consumers take longer to catch up"}
 	for i := range rd.spec.Topics {
 		if t := &rd.spec.Topics[i]; rd.metricValue(rd.topicMetricName(MetricSuperseded, t)) > 0 && protection <= t.Config.Compaction.MaxLag {
 			fix.Overrides = append(fix.Overrides, topicConfigOverride(t, "min.compaction.lag.ms", protection))
@@ -134,7 +134,7 @@ func (p *lagPeak) mentionStateRestore(e *Explanation) {
 	if pause := p.metricDuration("rebalance.pause{group=" + g.Name + "}"); 2*pause >= p.peakLag && 2*pause > 3*g.Config.SessionTimeout {
 		spec := p.runDiagnoser.spec
 		e.RootCause += fmt.Sprintf(". Partitions paused for up to %s, until new owners had restored their state from topic %s (about %s in total)",
-			formatRoundedDuration(pause), spec.Topics[*g.State.Changelog].Name, result.FormatRoundedBytes(spec.StateBytes(g.State, p.peakTime)))
+			format.RoundedDuration(pause), spec.Topics[*g.State.Changelog].Name, format.RoundedBytes(spec.StateBytes(g.State, p.peakTime)))
 	}
 }
 

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // recordOffset returns a record's offset in the last append of its batch, or -1 if it was never
@@ -63,7 +63,7 @@ func (ex *explainer) addConsumerGroupSteps(group, p int32, from, to time.Duratio
 	}
 	for i := range ex.ConsumerPositionChanges {
 		if x := &ex.ConsumerPositionChanges[i]; w.contains(x.At) && x.Partition == p && ex.Members[x.Member].Group == group {
-			ex.addBackgroundStep(x.At, "%s starts reading %s at offset %s: %s", ex.MemberName(x.Member), ex.Partitions[p].Name, formatCount(x.Offset), describePositionSource(x.Source))
+			ex.addBackgroundStep(x.At, "%s starts reading %s at offset %s: %s", ex.MemberName(x.Member), ex.Partitions[p].Name, format.Int(x.Offset), describePositionSource(x.Source))
 		}
 	}
 }
@@ -123,7 +123,7 @@ func (ex *explainer) addOffsetCommitSteps(group, p int32, until time.Duration) (
 		}
 	}
 	if last != nil {
-		ex.addTimelineStep(last.At, "%[3]s commits offset %[2]s of %[1]s", ex.Partitions[p].Name, formatCount(last.Offset), ex.MemberName(last.Member))
+		ex.addTimelineStep(last.At, "%[3]s commits offset %[2]s of %[1]s", ex.Partitions[p].Name, format.Int(last.Offset), ex.MemberName(last.Member))
 		offset, found = last.Offset, true
 	}
 	failed := 0
@@ -132,7 +132,7 @@ func (ex *explainer) addOffsetCommitSteps(group, p int32, until time.Duration) (
 		if c.Group == group && c.Partition == p && c.At <= until && (last == nil || c.At > last.At) && c.Error != "" {
 			failed++
 			if failed <= 2 {
-				ex.addTimelineStep(c.At, "a commit of offset %s fails: %s", formatCount(c.Offset), c.Error)
+				ex.addTimelineStep(c.At, "a commit of offset %s fails: %s", format.Int(c.Offset), c.Error)
 			}
 		}
 	}
@@ -165,7 +165,7 @@ func (ex *explainer) explainRetentionLoss(id int32) {
 		spec := &ex.Spec.Groups[group]
 		ex.explanation.Group = spec.Name
 		position := ex.consumerPositionAt(group, p, at)
-		ex.addTimelineStep(at, "group %s has not read it: it is at offset %s of %s, and the record is at %s", spec.Name, formatCount(position), ex.Partitions[p].Name, formatCount(ex.recordOffset(id)))
+		ex.addTimelineStep(at, "group %s has not read it: it is at offset %s of %s, and the record is at %s", spec.Name, format.Int(position), ex.Partitions[p].Name, format.Int(ex.recordOffset(id)))
 		ex.addConsumerGroupSteps(group, p, r.At-30*time.Second, at)
 	}
 	ex.addClusterSteps(p, r.At-ex.timelineLookbackDuration(p, r.At), at, -1)
@@ -199,11 +199,11 @@ func longerRetentionOverrides(topic *scenario.Topic) []scenario.Override {
 func describeRetention(c *scenario.TopicConfig) string {
 	switch {
 	case c.RetentionTime != scenario.Forever && c.RetentionBytes != scenario.Unbounded:
-		return fmt.Sprintf("retention.ms %s, retention.bytes %s", formatDuration(c.RetentionTime), result.FormatQuantity(float64(c.RetentionBytes), "bytes"))
+		return fmt.Sprintf("retention.ms %s, retention.bytes %s", format.Duration(c.RetentionTime), format.Bytes(float64(c.RetentionBytes)))
 	case c.RetentionBytes != scenario.Unbounded:
-		return "retention.bytes " + result.FormatQuantity(float64(c.RetentionBytes), "bytes")
+		return "retention.bytes " + format.Bytes(float64(c.RetentionBytes))
 	case c.RetentionTime != scenario.Forever:
-		return "retention.ms " + formatDuration(c.RetentionTime)
+		return "retention.ms " + format.Duration(c.RetentionTime)
 	}
 	return "no limit"
 }
@@ -249,7 +249,7 @@ func (ex *explainer) explainSkippedRecord(id int32) {
 		until = max(until, skip.At)
 	}
 	if early := ex.findCommitPastOffset(group, p, offset, until); early != nil {
-		ex.addTimelineStep(early.At, "%[3]s commits offset %[2]s of %[1]s, which is past the record", ex.Partitions[p].Name, formatCount(early.Offset), ex.MemberName(early.Member))
+		ex.addTimelineStep(early.At, "%[3]s commits offset %[2]s of %[1]s, which is past the record", ex.Partitions[p].Name, format.Int(early.Offset), ex.MemberName(early.Member))
 	}
 	ex.addConsumerGroupSteps(group, p, from-time.Second, until)
 	if delivery == nil {
@@ -370,20 +370,20 @@ func (ex *explainer) explainDuplicateProcessing() bool {
 	if firstRead == nil {
 		return false
 	}
-	ex.explanation.Title = fmt.Sprintf("%s was processed twice by group %s: %s processed again in this %s.", capitalize(ex.recordName(id)), spec.Name, formatRecordCountPhrase(n), ex.runNoun())
+	ex.explanation.Title = fmt.Sprintf("%s was processed twice by group %s: %s processed again in this %s.", format.Capitalize(ex.recordName(id)), spec.Name, formatRecordCountPhrase(n), ex.runNoun())
 	ex.addTimelineStep(ex.Records[id].At, "the application produces %s", ex.recordName(id))
 	ex.addAppendSteps(ex.leaderAppendsOfBatch(ex.Records[id].Batch), ex.Records[id].IndexInBatch)
-	ex.addTimelineStep(firstRead.At, "processed by %s: offset %s of %s", ex.MemberName(firstRead.Member), formatCount(firstRead.Offset), ex.Partitions[p].Name)
+	ex.addTimelineStep(firstRead.At, "processed by %s: offset %s of %s", ex.MemberName(firstRead.Member), format.Int(firstRead.Offset), ex.Partitions[p].Name)
 	from := firstRead.At - time.Second
 	if overduePoll := ex.findOverduePoll(firstRead, reread, &spec.Config); overduePoll != nil {
 		from = min(from, overduePoll.At-time.Second)
-		ex.addTimelineStep(overduePoll.At, "%s polls %s", ex.MemberName(overduePoll.Member), pluralize(ex.polledRecordCount(overduePoll), "record"))
+		ex.addTimelineStep(overduePoll.At, "%s polls %s", ex.MemberName(overduePoll.Member), format.Count(ex.polledRecordCount(overduePoll), "record"))
 		ex.addTimelineStep(overduePoll.At+spec.Config.MaxPollInterval, "max.poll.interval.ms (%s) expires before the next poll, so %s leaves the group",
-			formatDuration(spec.Config.MaxPollInterval), ex.MemberName(overduePoll.Member))
+			format.Duration(spec.Config.MaxPollInterval), ex.MemberName(overduePoll.Member))
 	}
 	begin := ex.rereadStartTime(reread, firstRead.At)
 	committed, hasCommit := ex.addOffsetCommitSteps(group, p, begin)
-	ex.addTimelineStep(reread.At, "processed again, by %s, at offset %s", ex.MemberName(reread.Member), formatCount(reread.Offset))
+	ex.addTimelineStep(reread.At, "processed again, by %s, at offset %s", ex.MemberName(reread.Member), format.Int(reread.Offset))
 	ex.addConsumerGroupSteps(group, p, from, reread.At)
 	ex.blameDuplicateProcessing(reread, firstRead, spec, committed, hasCommit)
 	return true
@@ -422,12 +422,12 @@ func (ex *explainer) blameDuplicateProcessing(reread, firstRead *eventlog.Proces
 	ex.blameRedelivery(firstRead, reread, spec)
 	where := "none had been committed yet"
 	if hasCommit {
-		where = "here " + formatCount(committed)
+		where = "here " + format.Int(committed)
 	}
 	ex.addKafkaRule("A partition's new owner resumes at the group's committed offset ("+where+"), so everything processed since that commit is delivered again. Kafka guarantees at-least-once delivery.", "clients/.../consumer/internals/ConsumerCoordinator.java; group-coordinator/.../OffsetMetadataManager.java")
 	switch spec.Commit {
 	case scenario.CommitAfterProcessing:
-		ex.addFix(fmt.Sprintf("commit after each poll, or lower auto.commit.interval.ms from %s", formatDuration(spec.Config.AutoCommitInterval)),
+		ex.addFix(fmt.Sprintf("commit after each poll, or lower auto.commit.interval.ms from %s", format.Duration(spec.Config.AutoCommitInterval)),
 			"more writes to __consumer_offsets, and after_each_poll waits for each commit",
 			scenario.Override{Path: "consumers." + spec.Name + ".commit", Value: "after_each_poll"})
 	case scenario.CommitAfterEachPoll:

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A ReplayFunc simulates one run again and returns its event log. The flow model has no event log
@@ -215,15 +216,15 @@ func (rd *runDiagnoser) unknownExplanation(metric, ruledOut string) *Explanation
 
 // titleForMetric returns a sentence that states the value of a metric in the run.
 func (rd *runDiagnoser) titleForMetric(metric string) string {
-	records := result.FormatNumber(math.Round(rd.metricValue(metric))) + " records were"
+	records := format.WholeNumber(rd.metricValue(metric)) + " records were"
 	if math.Round(rd.metricValue(metric)) == 1 {
 		records = "1 record was"
 	}
 	switch metric {
 	case MetricStall:
-		return fmt.Sprintf("Writes to a partition stalled for up to %s.", formatRoundedDuration(rd.metricDuration(metric)))
+		return fmt.Sprintf("Writes to a partition stalled for up to %s.", format.RoundedDuration(rd.metricDuration(metric)))
 	case MetricLag:
-		return fmt.Sprintf("Consumers lagged by up to %s.", formatRoundedDuration(rd.metricDuration(metric)))
+		return fmt.Sprintf("Consumers lagged by up to %s.", format.RoundedDuration(rd.metricDuration(metric)))
 	case MetricDuplicatedProduced:
 		return records + " written twice."
 	case MetricDuplicatedConsumed:
@@ -306,14 +307,4 @@ func (rd *runDiagnoser) describeSaturatedBrokerResource() string {
 		return fmt.Sprintf("the brokers could not keep up with the load: the %s of a broker was saturated", strings.Replace(*r, "cpu", "CPU", 1))
 	}
 	return ""
-}
-
-// formatRoundedDuration formats a duration with three significant digits, as the summary does.
-func formatRoundedDuration(d time.Duration) string {
-	return result.FormatRoundedDuration(d)
-}
-
-// formatRate formats a rate in records per second with at most three significant digits.
-func formatRate(rate float64) string {
-	return result.FormatNumber(result.RoundSignificant(rate, 3)) + "/s"
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // diagnoseFlowModel explains a metric of a flow model run. An event log exists only for broker
@@ -119,7 +120,7 @@ func (rd *runDiagnoser) blameLongestStall(metric string) *Explanation {
 		if f := rd.lastFaultBeforeAckRateDrop(faults); f != nil && (explanation == nil || f != faults[0]) {
 			return &Explanation{
 				Title: rd.titleForMetric(metric), FailureMode: "fault",
-				RootCause: fmt.Sprintf("writes stalled for up to %s after %s", formatRoundedDuration(stall), describeFaultWithTime(rd.spec, f)),
+				RootCause: fmt.Sprintf("writes stalled for up to %s after %s", format.RoundedDuration(stall), describeFaultWithTime(rd.spec, f)),
 			}
 		}
 	}
@@ -236,8 +237,8 @@ func (rd *runDiagnoser) blameReReplication(metric string) *Explanation {
 		return nil
 	}
 	explanation := &Explanation{
-		Title: fmt.Sprintf("Acknowledgements took up to %s.", formatRoundedDuration(latency)), FailureMode: failureModeReReplication,
-		RootCause: fmt.Sprintf("live records waited behind re-replication traffic after %s, which raised produce latency to %s", cause, formatRoundedDuration(latency)),
+		Title: fmt.Sprintf("Acknowledgements took up to %s.", format.RoundedDuration(latency)), FailureMode: failureModeReReplication,
+		RootCause: fmt.Sprintf("live records waited behind re-replication traffic after %s, which raised produce latency to %s", cause, format.RoundedDuration(latency)),
 	}
 	explanation.Rules = []KafkaRule{sharedReplicaFetcherRule()}
 	return explanation
@@ -313,7 +314,7 @@ func (rd *runDiagnoser) explainReprocessedRecords() *Explanation {
 		return rd.unknownExplanation(MetricDuplicatedConsumed, g.Name+" did not rebalance, and none of its consumers failed")
 	}
 	explanation := &Explanation{
-		Title:       fmt.Sprintf("Group %s processed %s twice, with %s.", g.Name, pluralize(int64(rd.metricValue(MetricDuplicatedConsumed+"{group="+g.Name+"}")), "record"), pluralize(rebalances, "rebalance")),
+		Title:       fmt.Sprintf("Group %s processed %s twice, with %s.", g.Name, format.Count(int64(rd.metricValue(MetricDuplicatedConsumed+"{group="+g.Name+"}")), "record"), format.Count(rebalances, "rebalance")),
 		FailureMode: "redelivered", Group: g.Name,
 		RootCause: "group " + g.Name + " rebalanced, and the new owners of its partitions resumed at the last committed offset",
 	}

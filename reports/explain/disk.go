@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -224,7 +225,7 @@ func (u *brokerDiskUsageEstimate) suggestSmallerRetention() []Fix {
 	}
 	return []Fix{{
 		Description: describeRetentionFix(setting, topicOverrides, brokerOverrides),
-		TradeOff:    fmt.Sprintf("logs hold less than %s of traffic, and a consumer that lags further %s", formatRoundedDuration(secondsToDuration(retainedSeconds)), effect),
+		TradeOff:    fmt.Sprintf("logs hold less than %s of traffic, and a consumer that lags further %s", format.RoundedDuration(secondsToDuration(retainedSeconds)), effect),
 		Overrides:   append(topicOverrides, brokerOverrides...),
 	}}
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // explainDuplicateWrite explains the first record that appears more than once in the final log. It
@@ -33,7 +34,7 @@ func (ex *explainer) explainDuplicateWrite() bool {
 		until = end.At
 	}
 	ex.explanation.Title = fmt.Sprintf("%s appears in the log %s times: %s written more than once in this %s.",
-		capitalize(ex.recordName(id)), formatCount(ex.Batches[r.Batch].OccurrencesInFinalLog), formatRecordCountPhrase(n), ex.runNoun())
+		format.Capitalize(ex.recordName(id)), format.Int(ex.Batches[r.Batch].OccurrencesInFinalLog), formatRecordCountPhrase(n), ex.runNoun())
 	ex.addTimelineStep(r.At, "the application produces %s", ex.recordName(id))
 	ex.addSendSteps(r.Batch, until)
 	appends := ex.leaderAppendsOfBatch(r.Batch)
@@ -68,7 +69,7 @@ func (ex *explainer) suggestIdempotence(id int32) {
 	ex.addFix("set enable.idempotence=true and acks=all: the leader recognizes a retried batch by its sequence number and discards it",
 		tradeOff+"; each acknowledgement also waits for the whole ISR", append(ex.acksAllOverrides(producer), enable)...)
 	if wait := ex.timeUntilBrokerResumed(ex.Records[id].Batch); wait > 0 {
-		ex.addFix(fmt.Sprintf("raise the request timeout from %s, so that slow requests are not retried", formatDuration(producer.Config.RequestTimeout+producer.Config.RequestOverhead)),
+		ex.addFix(fmt.Sprintf("raise the request timeout from %s, so that slow requests are not retried", format.Duration(producer.Config.RequestTimeout+producer.Config.RequestOverhead)),
 			"the producer takes longer to detect an unresponsive broker", requestTimeoutOverride(producer, roundUpTimeout(2*wait)))
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // Names of the metrics that can be explained in addition to the loss metrics.
@@ -226,18 +227,7 @@ func (ex *explainer) recordName(id int32) string {
 			number++
 		}
 	}
-	return fmt.Sprintf("record %s of %s", formatCount(number), ex.ProducerName(ex.Records[id].Producer))
-}
-
-// formatCount formats an integer for display.
-func formatCount[N int | int32 | int64](n N) string { return result.FormatNumber(float64(n)) }
-
-// pluralize formats a count followed by a noun, as in "1 record" or "3 records".
-func pluralize[N int | int32 | int64](n N, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return formatCount(n) + " " + noun + "s"
+	return fmt.Sprintf("record %s of %s", format.Int(number), ex.ProducerName(ex.Records[id].Producer))
 }
 
 // formatRecordCountPhrase returns "the first of n records that were", or "the only one that was" if
@@ -246,23 +236,17 @@ func formatRecordCountPhrase[N int | int64](n N) string {
 	if n == 1 {
 		return "the only one that was"
 	}
-	return "the first of " + pluralize(n, "record") + " that were"
+	return "the first of " + format.Count(n, "record") + " that were"
 }
-
-// formatDuration formats a duration in a suitable unit.
-func formatDuration(d time.Duration) string { return result.FormatQuantity(d.Seconds(), "s") }
 
 // formatTimestamp formats the time of a step, as hh:mm:ss if UsesClockTime is set and otherwise in
 // seconds with microsecond precision.
 func (e *Explanation) formatTimestamp(at time.Duration) string {
 	if e.UsesClockTime {
-		return result.FormatTimestamp(at)
+		return format.Timestamp(at)
 	}
-	return fmt.Sprintf("%.6f s", at.Seconds())
+	return format.DurationInSeconds(at, 6)
 }
-
-// formatSeconds formats a time for use in a sentence, in seconds with millisecond precision.
-func formatSeconds(at time.Duration) string { return fmt.Sprintf("%.3f s", at.Seconds()) }
 
 // formatTimeInRun formats a time within a run for use in a sentence, as a time of day if the
 // scenario's traffic has timestamps.

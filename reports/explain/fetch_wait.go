@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // failureModeFetchWait is the failure mode of lag caused by brokers that delay fetch responses
@@ -23,7 +24,7 @@ func describeFetchWaitLag(spec *scenario.Spec, g *scenario.Group, members int, l
 		return ""
 	}
 	why := fmt.Sprintf("brokers hold each fetch of %s for up to %s (fetch.max.wait.ms) while they wait for %s bytes (fetch.min.bytes)",
-		g.Name, formatDuration(g.Config.FetchMaxWait), formatCount(int64(g.Config.FetchMinBytes)))
+		g.Name, format.Duration(g.Config.FetchMaxWait), format.Int(int64(g.Config.FetchMinBytes)))
 	if w.LimitsThroughput {
 		why += ". More data arrives in that time than max.partition.fetch.bytes allows"
 	}
@@ -49,7 +50,7 @@ func suggestShorterFetchWait(fc *fixContext) []Fix {
 		return nil
 	}
 	return []Fix{{
-		Description: fmt.Sprintf("lower %[4]s from %[3]s to %[1]s for %[2]s", formatDuration(defaultFetchWait), fc.group.Name, formatDuration(fc.group.Config.FetchMaxWait), consumerSettingName(fc.group, "fetch.max.wait.ms")),
+		Description: fmt.Sprintf("lower %[4]s from %[3]s to %[1]s for %[2]s", format.Duration(defaultFetchWait), fc.group.Name, format.Duration(fc.group.Config.FetchMaxWait), consumerSettingName(fc.group, "fetch.max.wait.ms")),
 		TradeOff:    "more fetch requests, each with fewer records",
 		Overrides:   []scenario.Override{consumerConfigOverride(fc.group, "fetch.max.wait.ms", defaultFetchWait)},
 	}}

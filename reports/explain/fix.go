@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A Fix is a change that would have prevented or reduced a problem, together with its trade-off.
@@ -97,7 +97,7 @@ func formatSettingValue(value any) string {
 
 // roundUpTimeout rounds a suggested timeout up to two significant digits of milliseconds.
 func roundUpTimeout(d time.Duration) time.Duration {
-	return min(maxKafkaTimeout, time.Duration(result.RoundUpToTwoDigits(min(d, maxKafkaTimeout).Milliseconds()))*time.Millisecond)
+	return min(maxKafkaTimeout, time.Duration(format.RoundUpToTwoDigits(min(d, maxKafkaTimeout).Milliseconds()))*time.Millisecond)
 }
 
 // requestTimeoutOverride returns the override that sets a producer's request timeout in its client

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // explainFlowProducerCrash explains the records that the flow model lost to producer crashes.
@@ -135,7 +136,7 @@ func (p *lagPeak) blameClientOrTopicFault() *Explanation {
 		switch {
 		case f.Kind == scenario.AddPartitions && p.targetsGroup(f, g) && from-f.At <= g.Config.MetadataMaxAge && !g.Protocol.IsBrokerAssigned():
 			return p.newLagExplanation("fault", fmt.Sprintf("records waited in the partitions added at %s until %s refreshed its metadata (metadata.max.age.ms is %s)",
-				formatTimeInRun(spec, f.At), g.Name, formatDuration(g.Config.MetadataMaxAge)))
+				formatTimeInRun(spec, f.At), g.Name, format.Duration(g.Config.MetadataMaxAge)))
 		case producer != nil && f.At >= from && producer.Config.Transactional && g.Config.ReadCommitted &&
 			slices.ContainsFunc(producer.TopicIndexes(), func(t int) bool { return slices.Contains(g.Topics, t) }):
 			return p.newLagExplanation("fault", fmt.Sprintf("producer %s crashed at %s with an open transaction, which blocked %s (read_committed) until it was aborted",

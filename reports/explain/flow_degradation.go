@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // isDegradation reports whether a fault slows down a network, a disk or a CPU without stopping it.
@@ -57,7 +58,7 @@ func (rd *runDiagnoser) blameDegradation(metric string) *Explanation {
 	}
 	return &Explanation{
 		Title: rd.titleForMetric(metric), FailureMode: "fault",
-		RootCause: why + ", so writes waited up to " + formatRoundedDuration(rd.metricDuration("produce.latency")),
+		RootCause: why + ", so writes waited up to " + format.RoundedDuration(rd.metricDuration("produce.latency")),
 	}
 }
 

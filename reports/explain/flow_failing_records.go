@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // blockingTime returns about how long a failing record blocks a group, or 0 if it does not.
@@ -63,7 +64,7 @@ func (p *lagPeak) blameFailingRecords() *Explanation {
 	if blocked == 0 || g.IsShareGroup() || p.metricValue("records.retried") == 0 {
 		return nil
 	}
-	what, howLong := "its partition", "for about "+formatRoundedDuration(blocked)
+	what, howLong := "its partition", "for about "+format.RoundedDuration(blocked)
 	if f.BackoffBlocksConsumer() {
 		what = "its consumer"
 	}
@@ -83,7 +84,7 @@ func (p *lagPeak) blameUnreadableGroup() *Explanation {
 		return p.newLagExplanation("never read", p.group.Name+" has no committed offsets, and auto.offset.reset is none")
 	case p.group.Client == scenario.Java && c.FetchMinBytes > 1 && c.FetchMaxWait >= c.RequestTimeout && p.peakLag >= c.RequestTimeout:
 		return p.newLagExplanation(failureModeFetchWait, fmt.Sprintf("fetches of %s time out after %s (request.timeout.ms) while brokers wait for fetch.min.bytes",
-			p.group.Name, formatDuration(c.RequestTimeout)))
+			p.group.Name, format.Duration(c.RequestTimeout)))
 	}
 	return nil
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A lagPeak is the worst lag of a group in a run of the flow model.
@@ -70,7 +71,7 @@ func (rd *runDiagnoser) explainFlowLag() *Explanation {
 	}
 	explanation := p.findCause()
 	p.blameAutoscalerSettings(explanation)
-	explanation.Title, explanation.Group = fmt.Sprintf("Group %s lagged by up to %s.", g.Name, formatRoundedDuration(p.peakLag)), g.Name
+	explanation.Title, explanation.Group = fmt.Sprintf("Group %s lagged by up to %s.", g.Name, format.RoundedDuration(p.peakLag)), g.Name
 	return explanation
 }
 
@@ -273,7 +274,7 @@ func (p *lagPeak) slowedCapacitySuffix(f *scenario.Fault) string {
 	if arrivals <= capacity {
 		return ""
 	}
-	return fmt.Sprintf(". Records arrive at %s but %s only %s", formatRate(arrivals), formatConsumerCapacityPrefix(active), formatRate(capacity))
+	return fmt.Sprintf(". Records arrive at %s but %s only %s", format.RoundedRate(arrivals), formatConsumerCapacityPrefix(active), format.RoundedRate(capacity))
 }
 
 // targetsUpstreamGroup reports whether a fault targets a group that forwards records to the lagging
@@ -329,7 +330,7 @@ func (p *lagPeak) blameAutoscalerDecision() *Explanation {
 	since := formatTimeInRun(p.runDiagnoser.spec, p.startTime)
 	switch {
 	case waitedForNodes(set, g):
-		return p.newLagExplanation("nodes", fmt.Sprintf("%s fell behind at %s, and new members waited for nodes, which take %s to start", g.Name, since, formatDuration(g.Nodes.Start)))
+		return p.newLagExplanation("nodes", fmt.Sprintf("%s fell behind at %s, and new members waited for nodes, which take %s to start", g.Name, since, format.Duration(g.Nodes.Start)))
 	case shrunk != nil && p.consumerCountBeforeLag >= g.ActiveMembers(g.MaxMembers(), p.partitionCount):
 		if slices.ContainsFunc(set.Decisions, func(d result.Decision) bool {
 			return d.Group == g.Name && d.To < d.From && d.At > p.startTime && d.At < p.peakTime
@@ -343,7 +344,7 @@ func (p *lagPeak) blameAutoscalerDecision() *Explanation {
 			tolerance = a.Behavior.Up.Tolerance
 		}
 		return p.newLagExplanation(failureModeAutoscalerTolerance, fmt.Sprintf("KEDA kept %s at %s for %s, because the HPA ignores changes within its tolerance of %s",
-			g.Name, g.FormatPodCount(g.PodCountForConsumers(p.maxConsumerCount)), pluralize(p.partitionCount, "partition"), result.FormatPercent(tolerance)))
+			g.Name, g.FormatPodCount(g.PodCountForConsumers(p.maxConsumerCount)), format.Count(p.partitionCount, "partition"), format.Percent(tolerance)))
 	case p.consumerCountBeforeLag < p.group.ActiveMembers(p.maxConsumerCount, p.partitionCount) && p.wasUnderprovisioned():
 		why := fmt.Sprintf("%s had %s when it fell behind at %s, and its autoscaler scaled up too late", g.Name, size, since)
 		switch failureMode, limit := p.findBottleneck(p.maxConsumerCount, p.peakTime, p.peakLag/5); failureMode { // Check whether the group was overloaded even at its largest size.
@@ -408,7 +409,7 @@ func (p *lagPeak) blameRebalance() *Explanation {
 	if 2*pause < p.peakLag {
 		return nil
 	}
-	why := fmt.Sprintf("partitions had no consumer for up to %s while %s rebalanced", formatRoundedDuration(pause), p.group.Name)
+	why := fmt.Sprintf("partitions had no consumer for up to %s while %s rebalanced", format.RoundedDuration(pause), p.group.Name)
 	if triggers := p.rebalanceTriggers(p.group); len(triggers) > 0 {
 		why = strings.Join(triggers, " and ") + ". As a result, " + why
 	}
@@ -429,7 +430,7 @@ func (p *lagPeak) blameLowHeadroom() *Explanation {
 	from := max(0, p.startTime-p.results.Grid.Step)
 	rate, perConsumer := p.arrivalRate(from, max(from+p.results.Grid.Step, min(p.peakTime, p.runDiagnoser.spec.Duration))), consumerThroughput(g)
 	if capacity := float64(active) * perConsumer; rate >= busyThreshold*capacity && active > 0 {
-		return p.newLagExplanation(failureModeTooFewMembers, fmt.Sprintf("%s runs close to its capacity: records arrive at %s and %s %s", g.Name, formatRate(rate), formatConsumerCapacityPrefix(active), formatRate(capacity)))
+		return p.newLagExplanation(failureModeTooFewMembers, fmt.Sprintf("%s runs close to its capacity: records arrive at %s and %s %s", g.Name, format.RoundedRate(rate), formatConsumerCapacityPrefix(active), format.RoundedRate(capacity)))
 	}
 	// Check the busiest partition again, assuming this time that its consumer's other partitions
 	// are equally busy. findBottleneck assumed that they have average load.

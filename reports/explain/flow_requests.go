@@ -5,6 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // explainUnansweredRequestsInFlowModel finds the period of a flow model run with the most unanswered requests,
@@ -32,11 +33,11 @@ func explainUnansweredRequestsInFlowModel(set *result.Set, spec *scenario.Spec) 
 	if missing(worst) > clearMajority*total.Mean[worst] {
 		subject = "most requests"
 	}
-	title = fmt.Sprintf("%s failed from about %s.", result.Capitalize(subject), formatTimeInRun(spec, since))
+	title = fmt.Sprintf("%s failed from about %s.", format.Capitalize(subject), formatTimeInRun(spec, since))
 	for i := range spec.Faults {
 		if f := &spec.Faults[i]; f.Process == nil && f.Kind != scenario.ServiceWrong && f.At <= set.Grid.At(first) && f.Duration >= since-set.Grid.Step-f.At {
 			return title, fmt.Sprintf("%s failed after %s at %s", subject, result.NewFault(spec, f).Describe(), formatTimeInRun(spec, f.At))
 		}
 	}
-	return title, fmt.Sprintf("%s failed from about %s, when the load was %s requests/s", subject, formatTimeInRun(spec, since), result.FormatNumber(result.RoundSignificant(total.Mean[first], 2)))
+	return title, fmt.Sprintf("%s failed from about %s, when the load was %s requests/s", subject, formatTimeInRun(spec, since), format.Significant(total.Mean[first], 2))
 }

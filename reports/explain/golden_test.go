@@ -13,6 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // maxRunsToSearch is the maximum number of runs that a test simulates while looking for the
@@ -95,7 +96,7 @@ func renderExplanation(t *testing.T, spec *scenario.Spec, metric, failureMode st
 			continue
 		}
 		var text strings.Builder
-		fmt.Fprintf(&text, "replication %d: %s = %s\n\n", n+1, metric, result.FormatNumber(observedMetricValue(t, rep, metric)))
+		fmt.Fprintf(&text, "replication %d: %s = %s\n\n", n+1, metric, format.Number(observedMetricValue(t, rep, metric)))
 		if err := explain.Write(&text, &explanation, 100); err != nil {
 			t.Fatal(err)
 		}

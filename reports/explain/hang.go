@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 const failureModeHungConsumer = "hung consumer"
@@ -25,9 +26,9 @@ func (ex *explainer) blameHungConsumer(w *recordWait, owners []partitionOwnershi
 		}
 		limit := "franz-go has no max.poll.interval.ms that would release its partitions"
 		if g.Client != scenario.FranzGo {
-			limit = "it could keep its partitions for up to max.poll.interval.ms (" + formatDuration(g.Config.MaxPollInterval) + ")"
+			limit = "it could keep its partitions for up to max.poll.interval.ms (" + format.Duration(g.Config.MaxPollInterval) + ")"
 		}
-		ex.explanation.RootCause = fmt.Sprintf("%s hung at %s but kept sending heartbeats, and %s", ex.NodeName(f.Node), formatDuration(f.At), limit)
+		ex.explanation.RootCause = fmt.Sprintf("%s hung at %s but kept sending heartbeats, and %s", ex.NodeName(f.Node), format.Duration(f.At), limit)
 		return true
 	}
 	return false
@@ -49,7 +50,7 @@ func suggestShorterPollInterval(fc *fixContext) []Fix {
 		return nil
 	}
 	return []Fix{{
-		Description: fmt.Sprintf("lower max.poll.interval.ms from %[3]s to %[1]s for %[2]s: the partitions of a hung consumer are reassigned sooner", formatDuration(shorter), g.Name, formatDuration(g.Config.MaxPollInterval)),
+		Description: fmt.Sprintf("lower max.poll.interval.ms from %[3]s to %[1]s for %[2]s: the partitions of a hung consumer are reassigned sooner", format.Duration(shorter), g.Name, format.Duration(g.Config.MaxPollInterval)),
 		TradeOff:    "a consumer that needs longer for one poll loses its partitions, and its records are processed again",
 		Overrides:   []scenario.Override{consumerConfigOverride(g, "max.poll.interval.ms", shorter)},
 	}}

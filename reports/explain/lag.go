@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // MetricLag names the metric of consumer lag, measured as time.
@@ -33,7 +33,7 @@ func (ex *explainer) explainLag() bool {
 	}
 	group := ex.laggingGroupOf(&w)
 	g, name := &ex.Spec.Groups[group], ex.Partitions[w.partitionIndex].Name
-	ex.explanation.Title = fmt.Sprintf("Group %s lagged most on %s: a record produced at %s waited for %s.", g.Name, name, formatSeconds(ex.Records[w.recordID].At), formatRoundedDuration(w.to-w.from))
+	ex.explanation.Title = fmt.Sprintf("Group %s lagged most on %s: a record produced at %s waited for %s.", g.Name, name, format.DurationInSeconds(ex.Records[w.recordID].At, 3), format.RoundedDuration(w.to-w.from))
 	ex.explanation.Group, ex.explanation.stallOrLagDuration = g.Name, w.to-w.from
 	ex.addTimelineStep(w.from, "%s is written to %s", ex.recordName(w.recordID), name)
 	if w.memberIndex >= 0 {
@@ -151,7 +151,7 @@ func (ex *explainer) blameLag(w *recordWait, group int32) string {
 	}
 	switch {
 	case owner < 0 && len(ex.partitionsPerMember(group, w.to)) == 0:
-		ex.explanation.RootCause = fmt.Sprintf("%s had no consumers for %s", g.Name, formatRoundedDuration(unowned))
+		ex.explanation.RootCause = fmt.Sprintf("%s had no consumers for %s", g.Name, format.RoundedDuration(unowned))
 		return "no member"
 	case busy <= busyThreshold && longest < (w.to-w.from)/2 && ex.wasThrottled(&g.Config.Quota, w.from, w.to):
 		return ex.blameQuota("group "+g.Name, &g.Config.Quota)
@@ -162,17 +162,17 @@ func (ex *explainer) blameLag(w *recordWait, group int32) string {
 	case longest == causes.timeBelowMinISR:
 		return ex.blameStuckHighWatermark(w, &causes)
 	case longest == leaderOutage:
-		ex.explanation.RootCause = fmt.Sprintf("%s had no responsive leader for %s, so consumers could not fetch from it", ex.Partitions[w.partitionIndex].Name, formatRoundedDuration(leaderOutage))
+		ex.explanation.RootCause = fmt.Sprintf("%s had no responsive leader for %s, so consumers could not fetch from it", ex.Partitions[w.partitionIndex].Name, format.RoundedDuration(leaderOutage))
 		return "no leader to read from"
 	case longest == causes.timeFollowerStalled():
-		ex.explanation.RootCause = fmt.Sprintf("an in-sync replica of %s did not respond for %s, which held back the high watermark", ex.Partitions[w.partitionIndex].Name, formatRoundedDuration(causes.timeFollowerStalled()))
+		ex.explanation.RootCause = fmt.Sprintf("an in-sync replica of %s did not respond for %s, which held back the high watermark", ex.Partitions[w.partitionIndex].Name, format.RoundedDuration(causes.timeFollowerStalled()))
 		return "silent replica"
 	case longest == ownerDowntime:
 		ex.explanation.RootCause = fmt.Sprintf("%s went down or was paused, and its records waited %s. Its partitions are reassigned only after session.timeout.ms (%s)",
-			ex.MemberName(downOwner), formatRoundedDuration(ownerDowntime), formatDuration(g.Config.SessionTimeout))
+			ex.MemberName(downOwner), format.RoundedDuration(ownerDowntime), format.Duration(g.Config.SessionTimeout))
 		return "silent member"
 	}
-	ex.explanation.RootCause = fmt.Sprintf("%s had no consumer in %s for %s while the group rebalanced", ex.Partitions[w.partitionIndex].Name, g.Name, formatRoundedDuration(unowned))
+	ex.explanation.RootCause = fmt.Sprintf("%s had no consumer in %s for %s while the group rebalanced", ex.Partitions[w.partitionIndex].Name, g.Name, format.RoundedDuration(unowned))
 	return "rebalance"
 }
 
@@ -197,7 +197,7 @@ func (ex *explainer) blameCoordinatorOutage(w *recordWait, group int32) string {
 	if ex.Spec.Clusters[g.Cluster].Config.OffsetsReplicationFactor == 1 {
 		consequence = "no other broker had a replica of its offsets"
 	}
-	ex.explanation.RootCause = fmt.Sprintf("the coordinator of %s was down for %s, and %s", g.Name, formatRoundedDuration(ex.coordinatorDowntime(w, group)), consequence)
+	ex.explanation.RootCause = fmt.Sprintf("the coordinator of %s was down for %s, and %s", g.Name, format.RoundedDuration(ex.coordinatorDowntime(w, group)), consequence)
 	return "no coordinator"
 }
 
@@ -208,7 +208,7 @@ func (ex *explainer) blameStuckHighWatermark(w *recordWait, causes *stallCauseDu
 		ex.explanation.RootCause = describeNoSpareReplica(topic, readsBlockedText)
 		return failureModeUnderMinISR
 	}
-	ex.explanation.RootCause = fmt.Sprintf("the ISR of %s was below min.insync.replicas for %s, which held back the high watermark", ex.Partitions[w.partitionIndex].Name, formatRoundedDuration(causes.timeBelowMinISR))
+	ex.explanation.RootCause = fmt.Sprintf("the ISR of %s was below min.insync.replicas for %s, which held back the high watermark", ex.Partitions[w.partitionIndex].Name, format.RoundedDuration(causes.timeBelowMinISR))
 	return failureModeUnderMinISR
 }
 
@@ -367,7 +367,7 @@ func (ex *explainer) blameSlowConsumer(w *recordWait, group, owner int32, busy f
 	g := &ex.Spec.Groups[group]
 	for i := range ex.Faults {
 		if f := &ex.Faults[i]; f.IsStart && f.At < w.to && slowsProcessing(&ex.Spec.Faults[f.ScenarioFaultIndex], group) && !ex.hasFaultEnded(i, w.from) {
-			ex.explanation.RootCause = fmt.Sprintf("starting at %s, %s took %s times as long to process a record", formatDuration(f.At), g.Name, result.FormatNumber(ex.Spec.Faults[f.ScenarioFaultIndex].Factor))
+			ex.explanation.RootCause = fmt.Sprintf("starting at %s, %s took %s times as long to process a record", format.Duration(f.At), g.Name, format.Number(ex.Spec.Faults[f.ScenarioFaultIndex].Factor))
 			return "slow processing"
 		}
 	}
@@ -415,7 +415,7 @@ func (ex *explainer) blameConsumerCapacity(w *recordWait, group, owner int32) st
 		ex.explanation.RootCause = fmt.Sprintf("%s had %s, too few for the load, and its autoscaler scaled up too late", g.Name, g.FormatPodCount(g.PodCountForConsumers(before)))
 		return failureModeScaledLate
 	}
-	ex.explanation.RootCause = fmt.Sprintf("%s was busy with a backlog. A record takes %s, and %s %s", g.Name, formatDuration(g.Processing.TotalTimePerRecord()), formatConsumerCapacityPrefix(members), formatRate(float64(members)*consumerThroughput(g)))
+	ex.explanation.RootCause = fmt.Sprintf("%s was busy with a backlog. A record takes %s, and %s %s", g.Name, format.Duration(g.Processing.TotalTimePerRecord()), formatConsumerCapacityPrefix(members), format.RoundedRate(float64(members)*consumerThroughput(g)))
 	if members >= d.partitionCount {
 		return failureModeTooFewPartitions
 	}

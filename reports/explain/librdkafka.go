@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // failureModeOffsetStore is the failure mode in which librdkafka commits records in progress.
@@ -43,7 +43,7 @@ func hasLongSocketTimeout(p *scenario.Producer) bool {
 func shorterSocketTimeoutFix(p *scenario.Producer) Fix {
 	return Fix{
 		Description: fmt.Sprintf("lower socket.timeout.ms from %s to %s for producer %s: it stops waiting for an unresponsive broker sooner",
-			formatDuration(requestTimeoutSetting(p)), formatDuration(kafkaconfig.AdvisedSocketTimeout), p.Name),
+			format.Duration(requestTimeoutSetting(p)), format.Duration(kafkaconfig.AdvisedSocketTimeout), p.Name),
 		TradeOff:  "slow requests time out and are retried, which can cause duplicates without idempotence",
 		Overrides: []scenario.Override{requestTimeoutOverride(p, kafkaconfig.AdvisedSocketTimeout)},
 	}
@@ -73,7 +73,7 @@ func acksAllTradeOff(p *scenario.Producer) string {
 func (ex *explainer) blameOffsetStore(g *scenario.Group) {
 	ex.explanation.FailureMode, ex.explanation.RootCause = failureModeOffsetStore, offsetStoreCause
 	ex.addKafkaRule("With enable.auto.offset.store=true, librdkafka stores an offset when the application receives the record. A background timer commits it within "+
-		formatDuration(g.Config.AutoCommitInterval)+", even if the record is still being processed.", "src/rdkafka_op.c of librdkafka, rd_kafka_fetch_op_app_prepare")
+		format.Duration(g.Config.AutoCommitInterval)+", even if the record is still being processed.", "src/rdkafka_op.c of librdkafka, rd_kafka_fetch_op_app_prepare")
 	ex.addCommonFixes(g, suggestManualOffsetStore)
 }
 
@@ -107,7 +107,7 @@ func suggestShorterQueueBackoff(fc *fixContext) []Fix {
 		return nil
 	}
 	return []Fix{{
-		Description: fmt.Sprintf("lower fetch.queue.backoff.ms from %s to %s for %s: its prefetch queue runs empty while fetching is paused", formatDuration(c.QueueBackoff), formatDuration(shorter), fc.group.Name),
+		Description: fmt.Sprintf("lower fetch.queue.backoff.ms from %s to %s for %s: its prefetch queue runs empty while fetching is paused", format.Duration(c.QueueBackoff), format.Duration(shorter), fc.group.Name),
 		TradeOff:    "slightly more CPU time while the queue is full",
 		Overrides:   []scenario.Override{consumerConfigOverride(fc.group, "fetch.queue.backoff.ms", shorter)},
 	}}
@@ -135,16 +135,16 @@ func queueCapacity(p *scenario.Producer) int64 {
 
 // largerQueueFix returns the fix that makes a librdkafka producer's queue hold the given number of records.
 func largerQueueFix(p *scenario.Producer, records int64) Fix {
-	records = result.RoundUpToTwoDigits(records)
+	records = format.RoundUpToTwoDigits(records)
 	fix := Fix{
-		Description: fmt.Sprintf("let the queue of producer %s hold %s records instead of %s", p.Name, formatCount(records), formatCount(queueCapacity(p))),
+		Description: fmt.Sprintf("let the queue of producer %s hold %s records instead of %s", p.Name, format.Int(records), format.Int(queueCapacity(p))),
 		TradeOff:    "more memory per instance, and more records to lose if the producer crashes",
 	}
 	if records > p.Config.BufferRecords {
 		fix.Overrides = append(fix.Overrides, producerConfigOverride(p, "queue.buffering.max.messages", records))
 	}
 	if bytes := records * int64(p.RecordSize.Mean); bytes > p.Config.BufferMemory {
-		fix.Overrides = append(fix.Overrides, producerConfigOverride(p, "queue.buffering.max.kbytes", result.RoundUpToTwoDigits(bytes>>10+1)))
+		fix.Overrides = append(fix.Overrides, producerConfigOverride(p, "queue.buffering.max.kbytes", format.RoundUpToTwoDigits(bytes>>10+1)))
 	}
 	return fix
 }

@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -31,7 +31,7 @@ func (p *lagPeak) blameLinkThroughput() *Explanation {
 	}
 	return &Explanation{FailureMode: failureModeLink, RootCause: fmt.Sprintf(
 		"%s can fetch only %s/s of %s/s across the link, because a connection carries %s per round trip of %s, and the group has only %s to the brokers",
-		g.Name, formatBytes(int64(limit)), formatBytes(int64(offered)), formatBytes(int64(limit*rtt.Seconds()/float64(connections)+0.5)), formatDuration(rtt), result.FormatCount(connections, "connection"))}
+		g.Name, formatBytes(int64(limit)), formatBytes(int64(offered)), formatBytes(int64(limit*rtt.Seconds()/float64(connections)+0.5)), format.Duration(rtt), format.Count(connections, "connection"))}
 }
 
 const failureModeLink = "link"
@@ -52,7 +52,7 @@ func (rd *runDiagnoser) blameRemotePublishing(metric string) *Explanation {
 	each, leaders, setting := spec.ProducerThroughputPerLeader(p, p.Location, topic)
 	if limit, offered := each*float64(leaders*p.Instances), meanByteRate(spec, p); offered > limit {
 		explanation.RootCause = fmt.Sprintf("producer %s can send only %s/s of %s/s across the link, because %s limit the data in flight during a round trip of %s",
-			p.Name, formatBytes(int64(limit)), formatBytes(int64(offered)), setting, formatDuration(spec.RoundTripTime(p.Location, topic.Cluster)))
+			p.Name, formatBytes(int64(limit)), formatBytes(int64(offered)), setting, format.Duration(spec.RoundTripTime(p.Location, topic.Cluster)))
 		return explanation
 	}
 	if linkOutageOf(spec, p) == nil {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // explainLoss explains the first record with the given loss outcome. It returns false if there is
@@ -16,7 +17,7 @@ func (ex *explainer) explainLoss(outcome eventlog.RecordOutcome) bool {
 	if id < 0 {
 		return false
 	}
-	subject := capitalize(ex.recordName(id))
+	subject := format.Capitalize(ex.recordName(id))
 	title := func(what string) {
 		ex.explanation.Title = fmt.Sprintf("%s %s: %s.", subject, what, formatRecordCountPhrase(n)+" lost in this way")
 	}
@@ -68,14 +69,6 @@ func (ex *explainer) explainLoss(outcome eventlog.RecordOutcome) bool {
 	case eventlog.OutcomeUndetermined, eventlog.Delivered, eventlog.InFlight:
 	}
 	return true
-}
-
-// capitalize converts a leading ASCII letter to upper case.
-func capitalize(s string) string {
-	if s == "" || s[0] < 'a' || s[0] > 'z' {
-		return s
-	}
-	return string(s[0]-'a'+'A') + s[1:]
 }
 
 // explainAckedRecordLoss explains how an acknowledged record was lost.
@@ -199,7 +192,7 @@ func (ex *explainer) addFollowerProgressSteps(p int32, a *eventlog.LeaderAppend,
 		if copied >= 0 {
 			ex.addTimelineStep(changes[copied].at, "broker %d replicates it", b+1)
 		} else if last := ex.lastFollowerFetch(p, b, decided); last != nil && last.EndOffset <= a.BaseOffset {
-			ex.addTimelineStep(last.At, "broker %d replicates %s up to offset %s, its last fetch before this record", b+1, ex.Partitions[p].Name, formatCount(last.EndOffset))
+			ex.addTimelineStep(last.At, "broker %d replicates %s up to offset %s, its last fetch before this record", b+1, ex.Partitions[p].Name, format.Int(last.EndOffset))
 		}
 	}
 }
@@ -229,7 +222,7 @@ func (ex *explainer) blameUnreplicatedTail(role *eventlog.ReplicaRoleChange, cha
 	ex.explanation.FailureMode = "crash tail"
 	if last := ex.lastAppendTime(a); last-a.At > time.Second {
 		ex.explanation.FailureMode = "lagging follower"
-		ex.addTimelineStep(last, "broker %d makes its last append; broker %d is still in the ISR, but is %s behind", a.Broker+1, role.Broker+1, formatDuration(last-a.At))
+		ex.addTimelineStep(last, "broker %d makes its last append; broker %d is still in the ISR, but is %s behind", a.Broker+1, role.Broker+1, format.Duration(last-a.At))
 	}
 	for _, b := range ex.Partitions[a.Partition].Replicas {
 		if b != a.Broker && b != role.Broker && brokerHadBatch(changes, b, role.At) {
@@ -259,7 +252,7 @@ func (ex *explainer) blamePlannedLeaderChange(a *eventlog.LeaderAppend, role *ev
 // had been elected.
 func (ex *explainer) addStaleLeaderStep(a *eventlog.LeaderAppend, role *eventlog.ReplicaRoleChange, change *eventlog.PartitionChange) {
 	if a.At > change.At {
-		ex.addTimelineStep(a.At, "broker %d has already been the leader for %s, but broker %d has stale metadata", role.Broker+1, formatDuration(a.At-change.At), a.Broker+1)
+		ex.addTimelineStep(a.At, "broker %d has already been the leader for %s, but broker %d has stale metadata", role.Broker+1, format.Duration(a.At-change.At), a.Broker+1)
 	}
 }
 
@@ -314,7 +307,7 @@ func (ex *explainer) blameUncleanElection(p int32, role *eventlog.ReplicaRoleCha
 		return l.At > role.At && l.Kind == eventlog.Serving && l.Node < ex.BrokerCount && ex.Partitions[p].ReplicaSetContains(change.Before.ISR, l.Node) && brokerHadBatch(changes, l.Node, role.At)
 	})
 	if back >= 0 {
-		tradeOff += fmt.Sprintf("broker %d returned with the record %s later", ex.ProcessEvents[back].Node+1, formatDuration(ex.ProcessEvents[back].At-change.At))
+		tradeOff += fmt.Sprintf("broker %d returned with the record %s later", ex.ProcessEvents[back].Node+1, format.Duration(ex.ProcessEvents[back].At-change.At))
 	} else {
 		tradeOff += "no broker with the record returned"
 	}
@@ -356,7 +349,7 @@ func (ex *explainer) suggestDurabilityFixes(producer *scenario.Producer) {
 	topic := &ex.Spec.Topics[producer.Topic]
 	hardware := ex.Spec.Clusters[0].Brokers[0].Hardware
 	ex.addFix("set flush.messages=1: every append is flushed to disk before it is acknowledged",
-		fmt.Sprintf("an fsync per append on every replica, which takes %s (median) to %s (p99) on this hardware", formatDuration(hardware.Fsync.Median), formatDuration(hardware.Fsync.P99)),
+		fmt.Sprintf("an fsync per append on every replica, which takes %s (median) to %s (p99) on this hardware", format.Duration(hardware.Fsync.Median), format.Duration(hardware.Fsync.P99)),
 		topicConfigOverride(topic, "flush.messages", 1))
 	ex.addFix("raise replication_factor and min.insync.replicas, with replicas in separate racks: min.insync.replicas must exceed the number of brokers that can fail together",
 		"each extra replica adds a full copy of the topic's traffic and disk usage", ex.durabilityOverrides(topic)...)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // describeForwardingStop describes why a consumer group that forwards records to another topic
@@ -55,7 +56,7 @@ func (ex *explainer) blameBlockedForwarding(w *recordWait, g *scenario.Group, lo
 		b := ex.measureStallCauses(int32(p), w.from, w.to)
 		if outage := max(b.timeLeaderless, b.timeLeaderCrashed, b.timeLeaderPaused, b.timeLeaderUnreachable, b.timeBelowMinISR, b.timeFollowerStalled()); outage > longestOtherCause {
 			longestOtherCause, failureMode, blockedPartition = outage, "not written", int32(p)
-			ex.explanation.RootCause = fmt.Sprintf("%s accepted no writes for %s, and %s stops reading while its producer's buffer is full", ex.Partitions[p].Name, formatRoundedDuration(outage), g.Name)
+			ex.explanation.RootCause = fmt.Sprintf("%s accepted no writes for %s, and %s stops reading while its producer's buffer is full", ex.Partitions[p].Name, format.RoundedDuration(outage), g.Name)
 		}
 	}
 	if failureMode != "" {

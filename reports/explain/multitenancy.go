@@ -3,12 +3,12 @@ package explain
 import (
 	"fmt"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // failureModeQuota is the failure mode of a delay caused by brokers throttling a client.
@@ -65,7 +65,7 @@ func (ex *explainer) explainThrottledRecord(longestWait time.Duration) bool {
 	if !ex.wasThrottled(&producer.Config.Quota, r.At, r.At+longestWait) {
 		return false
 	}
-	ex.explanation.Title = fmt.Sprintf("Records reached consumers late: one produced at %s waited in its producer for %s.", formatSeconds(r.At), formatDuration(longestWait))
+	ex.explanation.Title = fmt.Sprintf("Records reached consumers late: one produced at %s waited in its producer for %s.", format.DurationInSeconds(r.At, 3), format.Duration(longestWait))
 	ex.addTimelineStep(r.At, "the application produces %s", ex.recordName(oldest))
 	ex.addTimelineStep(r.At+longestWait, "it is written to %s", ex.Partitions[ex.Batches[r.Batch].Partition].Name)
 	ex.explanation.stallOrLagDuration, ex.explanation.FailureMode = longestWait, ex.blameQuota("producer "+producer.Name, &producer.Config.Quota)
@@ -125,7 +125,7 @@ func suggestDoubledQuota(q *scenario.Quota) []Fix {
 		value float64
 	}{{"producer_byte_rate", float64(q.Produce)}, {"consumer_byte_rate", float64(q.Fetch)}, {"request_percentage", q.Request}} {
 		if limit.value > 0 {
-			fix.Overrides = append(fix.Overrides, scenario.Override{Path: list + name + ".config." + limit.name, Value: strconv.FormatFloat(2*limit.value, 'f', -1, 64)})
+			fix.Overrides = append(fix.Overrides, scenario.Override{Path: list + name + ".config." + limit.name, Value: format.Decimal(2 * limit.value)})
 		}
 	}
 	if len(fix.Overrides) == 0 {
@@ -151,7 +151,7 @@ func suggestSpareNodes(fc *fixContext) (all []Fix) {
 	}
 	for _, spare := range []int{n.Spare + 1, 4 * (n.Spare + 1)} {
 		all = append(all, Fix{
-			Description: fmt.Sprintf("keep %s for %s instead of %d", pluralize(spare, "spare node"), g.Name, n.Spare),
+			Description: fmt.Sprintf("keep %s for %s instead of %d", format.Count(spare, "spare node"), g.Name, n.Spare),
 			TradeOff:    "idle nodes to pay for around the clock", Overrides: fc.groupOverrides("nodes.spare", spare),
 		})
 	}

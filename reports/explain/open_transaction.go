@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // failureModeOpenTransaction is the failure mode of lag caused by a transaction that is neither
@@ -37,8 +38,8 @@ func (ex *explainer) blameOpenTransaction(w *recordWait, g *scenario.Group) bool
 			continue
 		}
 		ex.addClientProcessSteps(node, timeWindow{w.from - producer.Config.TransactionTimeout, w.to})
-		limit := fmt.Sprintf("transaction.timeout.ms (%s)", formatDuration(producer.Config.TransactionTimeout))
-		end := "for " + formatRoundedDuration(w.to-w.from) + "; the coordinator aborts it only after " + limit
+		limit := fmt.Sprintf("transaction.timeout.ms (%s)", format.Duration(producer.Config.TransactionTimeout))
+		end := "for " + format.RoundedDuration(w.to-w.from) + "; the coordinator aborts it only after " + limit
 		if timeout >= 0 {
 			ex.addTimelineStep(ex.TransactionTimeouts[timeout].At, "the coordinator aborts the open transaction of %s", ex.NodeName(node))
 			end = "until " + limit + " expired"
@@ -116,8 +117,8 @@ func suggestShorterTransactionTimeout(p *scenario.Producer) []Fix {
 		return nil
 	}
 	return []Fix{{
-		Description: fmt.Sprintf("lower transaction.timeout.ms from %[3]s to %[1]s for %[2]s: an abandoned transaction is aborted sooner", formatDuration(shorter), p.Name, formatDuration(p.Config.TransactionTimeout)),
-		TradeOff:    "a healthy transaction that takes longer than " + formatDuration(shorter) + " is aborted too",
+		Description: fmt.Sprintf("lower transaction.timeout.ms from %[3]s to %[1]s for %[2]s: an abandoned transaction is aborted sooner", format.Duration(shorter), p.Name, format.Duration(p.Config.TransactionTimeout)),
+		TradeOff:    "a healthy transaction that takes longer than " + format.Duration(shorter) + " is aborted too",
 		Overrides:   []scenario.Override{producerConfigOverride(p, "transaction.timeout.ms", shorter)},
 	}}
 }
@@ -126,11 +127,11 @@ func suggestShorterTransactionTimeout(p *scenario.Producer) []Fix {
 // which keeps each transaction open for a long time.
 func (e *Explanation) blameCommitInterval(g *scenario.Group, p *scenario.Producer) {
 	e.FailureMode = failureModeOpenTransaction
-	e.RootCause = fmt.Sprintf("%s keeps each transaction open for %s, and %s reads only committed records", p.Name, formatDuration(p.CommitEvery), g.Name)
+	e.RootCause = fmt.Sprintf("%s keeps each transaction open for %s, and %s reads only committed records", p.Name, format.Duration(p.CommitEvery), g.Name)
 	e.Rules = append(e.Rules, lastStableOffsetRule())
 	shorter := max(time.Millisecond, p.CommitEvery/10)
 	e.Fixes = append(e.Fixes, Fix{
-		Description: fmt.Sprintf("commit transactions every %s for %s instead of every %s", formatDuration(shorter), p.Name, formatDuration(p.CommitEvery)),
+		Description: fmt.Sprintf("commit transactions every %s for %s instead of every %s", format.Duration(shorter), p.Name, format.Duration(p.CommitEvery)),
 		TradeOff:    "more requests to the transaction coordinator",
 		Overrides:   []scenario.Override{{Path: "producers." + p.Name + ".transactions.every", Value: formatSettingValue(shorter) + " ms"}},
 	})

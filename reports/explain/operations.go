@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -94,7 +95,7 @@ func (ex *explainer) blameClusterFailover(group *scenario.Group, from, to time.D
 		overrides := []scenario.Override{
 			{Path: fmt.Sprintf("faults.%d.offsets", x.ScenarioFaultIndex), Value: "translated"}, {Path: fmt.Sprintf("faults.%d.duration", x.ScenarioFaultIndex), Value: fmt.Sprintf("%.0fs", 2*f.Switch.Every.Seconds())},
 		}
-		ex.addFix(fmt.Sprintf("use translated offsets, and wait %s between stopping the group and starting it on the other cluster", formatDuration(2*f.Switch.Every)), "the wait adds to the group's lag", overrides...)
+		ex.addFix(fmt.Sprintf("use translated offsets, and wait %s between stopping the group and starting it on the other cluster", format.Duration(2*f.Switch.Every)), "the wait adds to the group's lag", overrides...)
 		return true
 	}
 	return false

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // findOversizedBatch checks whether a batch failed at the given time because of a MESSAGE_TOO_LARGE
@@ -27,7 +28,7 @@ func (ex *explainer) findOversizedBatch(batch int32, at time.Duration) *eventlog
 func (ex *explainer) explainOversizedBatch(at time.Duration, rejected *eventlog.Batch, producer *scenario.Producer) {
 	ex.explanation.FailureMode = "too large"
 	topic := &ex.Spec.Topics[producer.Topic]
-	size := fmt.Sprintf("%s bytes, but topic %s accepts at most %s", formatCount(int64(rejected.Bytes)), topic.Name, formatCount(int64(topic.Config.MaxMessageBytes)))
+	size := fmt.Sprintf("%s bytes, but topic %s accepts at most %s", format.Int(int64(rejected.Bytes)), topic.Name, format.Int(int64(topic.Config.MaxMessageBytes)))
 	largest := producer.Config.BatchSize
 	switch producer.Client {
 	case scenario.Librdkafka:
@@ -45,7 +46,7 @@ func (ex *explainer) explainOversizedBatch(at time.Duration, rejected *eventlog.
 		ex.addKafkaRule("A broker rejects a batch that exceeds max.message.bytes after compression. The Java client splits a batch of several records, but a single record fails.",
 			"storage/.../log/UnifiedLog.java, analyzeAndValidateRecords; clients/.../producer/internals/Sender.java, completeBatch")
 	}
-	ex.addFix(fmt.Sprintf("raise max.message.bytes of topic %s to match the producer: %s bytes", topic.Name, formatCount(int64(largest))),
+	ex.addFix(fmt.Sprintf("raise max.message.bytes of topic %s to match the producer: %s bytes", topic.Name, format.Int(int64(largest))),
 		"larger batches use more memory in brokers and consumers, and delay other requests",
 		scenario.Override{Path: "topics." + topic.Name + ".config.max.message.bytes", Value: formatSettingValue(int64(largest))})
 }

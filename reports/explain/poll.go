@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // findPollThatDelivered returns the poll that delivered a processed record to its consumer, or nil.
@@ -50,14 +51,14 @@ func (ex *explainer) blameOverduePoll(poll *eventlog.Poll, spec *scenario.Group)
 	took := ex.pollProcessingTime(poll)
 	n := ex.polledRecordCount(poll)
 	limit := spec.Config.MaxPollInterval
-	ex.addKafkaRule("A consumer that does not poll again within max.poll.interval.ms ("+formatDuration(limit)+") leaves its group, even if its heartbeats are on time. Its partitions are reassigned, its commit fails, and the records are delivered again.",
+	ex.addKafkaRule("A consumer that does not poll again within max.poll.interval.ms ("+format.Duration(limit)+") leaves its group, even if its heartbeats are on time. Its partitions are reassigned, its commit fails, and the records are delivered again.",
 		"clients/.../consumer/internals/AbstractCoordinator.java, HeartbeatThread")
 	const safetyFactor = 2 // margin for the suggested poll settings, because processing times vary
-	ex.addFix(fmt.Sprintf("raise max.poll.interval.ms from %s: this poll of %s took %s", formatDuration(limit), pluralize(n, "record"), formatRoundedDuration(took)),
+	ex.addFix(fmt.Sprintf("raise max.poll.interval.ms from %s: this poll of %s took %s", format.Duration(limit), format.Count(n, "record"), format.RoundedDuration(took)),
 		"a hung consumer keeps its partitions longer, and rebalances wait longer for busy consumers",
 		consumerConfigOverride(spec, "max.poll.interval.ms", (safetyFactor*took).Round(time.Second)))
 	if fit := int64(float64(n) * limit.Seconds() / took.Seconds() / safetyFactor); fit > 0 {
-		ex.addFix(fmt.Sprintf("lower %s from %s: smaller polls finish in time", consumerSettingName(spec, "max.poll.records"), formatCount(n)), "more polls and commits",
+		ex.addFix(fmt.Sprintf("lower %s from %s: smaller polls finish in time", consumerSettingName(spec, "max.poll.records"), format.Int(n)), "more polls and commits",
 			consumerConfigOverride(spec, "max.poll.records", fit))
 	}
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // findProcessingFailure returns a group's failure to process a record, or nil if there was none.
@@ -20,9 +21,9 @@ func (ex *explainer) findProcessingFailure(record, group int32) *eventlog.Proces
 
 // addProcessingFailureSteps adds the first and the last failed attempt to process a record.
 func (ex *explainer) addProcessingFailureSteps(f *eventlog.ProcessingFailure) {
-	ex.addTimelineStep(f.FirstAttemptAt, "%s fails to process %s, offset %s of %s", ex.MemberName(f.Member), ex.recordName(f.Record), formatCount(f.Offset), ex.Partitions[f.Partition].Name)
+	ex.addTimelineStep(f.FirstAttemptAt, "%s fails to process %s, offset %s of %s", ex.MemberName(f.Member), ex.recordName(f.Record), format.Int(f.Offset), ex.Partitions[f.Partition].Name)
 	if f.Attempts > 1 {
-		ex.addTimelineStep(f.LastAttemptAt, "the last of %s attempts fails", formatCount(f.Attempts))
+		ex.addTimelineStep(f.LastAttemptAt, "the last of %s attempts fails", format.Int(f.Attempts))
 	}
 }
 
@@ -58,11 +59,11 @@ func (ex *explainer) blameProcessingFailures(w *recordWait, group int32) string 
 	name, record := ex.Partitions[w.partitionIndex].Name, ex.recordName(longest.Record)
 	switch {
 	case w.memberIndex < 0 && ex.isFailingAtEnd(longest):
-		ex.explanation.RootCause = fmt.Sprintf("%s has been blocked since %s, because processing of %s keeps failing", name, formatDuration(longest.FirstAttemptAt), record)
+		ex.explanation.RootCause = fmt.Sprintf("%s has been blocked since %s, because processing of %s keeps failing", name, format.Duration(longest.FirstAttemptAt), record)
 	case maxOverlap > blocked*3/4:
-		ex.explanation.RootCause = fmt.Sprintf("%s was blocked for %s, because processing of %s kept failing", name, formatDuration(longest.LastAttemptAt-longest.FirstAttemptAt), record)
+		ex.explanation.RootCause = fmt.Sprintf("%s was blocked for %s, because processing of %s kept failing", name, format.Duration(longest.LastAttemptAt-longest.FirstAttemptAt), record)
 	default:
-		ex.explanation.RootCause = fmt.Sprintf("%s was blocked by a series of failing records for %s in total", name, formatRoundedDuration(blocked))
+		ex.explanation.RootCause = fmt.Sprintf("%s was blocked by a series of failing records for %s in total", name, format.RoundedDuration(blocked))
 	}
 	return "failing record"
 }
@@ -85,7 +86,7 @@ func (ex *explainer) blameProcessingRetries(group int32) string {
 	if attempts < reads/maxProcessedRecordsPerFailure || attempts < 2*records {
 		return ""
 	}
-	ex.explanation.RootCause = fmt.Sprintf("%s made %s failed attempts to process %s, which left no time for other records", ex.Spec.Groups[group].Name, formatCount(attempts), pluralize(records, "record"))
+	ex.explanation.RootCause = fmt.Sprintf("%s made %s failed attempts to process %s, which left no time for other records", ex.Spec.Groups[group].Name, format.Int(attempts), format.Count(records, "record"))
 	return "retries"
 }
 
@@ -148,7 +149,7 @@ func suggestFewerProcessingRetries(fc *fixContext) []Fix {
 		return nil
 	}
 	return []Fix{{
-		Description: fmt.Sprintf("make %s retry once after %s instead of %d times: the failure has cleared by then", fc.group.Name, formatDuration(f.Lasts), len(f.Pauses)),
+		Description: fmt.Sprintf("make %s retry once after %s instead of %d times: the failure has cleared by then", fc.group.Name, format.Duration(f.Lasts), len(f.Pauses)),
 		TradeOff:    "records that could succeed sooner wait for the full delay",
 		Overrides:   fc.groupOverrides("processing.retries.after", fmt.Sprintf("[%gs]", f.Lasts.Seconds())),
 	}}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // MetricProduceLatency is explained only if an objective on it fails in a scenario without faults.
@@ -102,7 +103,7 @@ func estimateLingerTime(spec *scenario.Spec, p *scenario.Producer) latencyPart {
 	bytesPerSecond := max(1, p.Rate.MeanRate(0, spec.Duration)*float64(p.RecordSize.Mean)*p.Config.CompressionRatio)
 	return latencyPart{
 		min(p.Config.Linger.Seconds(), float64(openBatches)*float64(p.Config.BatchSize)/bytesPerSecond),
-		fmt.Sprintf("producer %s waits up to %s to fill each batch (%s)", p.Name, formatRoundedDuration(p.Config.Linger), producerSettingName(p, "linger.ms")),
+		fmt.Sprintf("producer %s waits up to %s to fill each batch (%s)", p.Name, format.RoundedDuration(p.Config.Linger), producerSettingName(p, "linger.ms")),
 	}
 }
 
@@ -114,9 +115,9 @@ func estimateRoundTripTime(spec *scenario.Spec, p *scenario.Producer) latencyPar
 	cluster := &spec.Clusters[topic.Cluster]
 	rtt := cluster.MedianRTT()
 	if p.Config.Acks != scenario.AcksAll || topic.ReplicationFactor == 1 {
-		return latencyPart{rtt.Seconds(), fmt.Sprintf("a round trip from producer %s to a broker takes %s", p.Name, formatRoundedDuration(rtt))}
+		return latencyPart{rtt.Seconds(), fmt.Sprintf("a round trip from producer %s to a broker takes %s", p.Name, format.RoundedDuration(rtt))}
 	}
-	why := fmt.Sprintf("with acks=all, a request of producer %s takes up to 3 round trips of %s", p.Name, formatRoundedDuration(rtt))
+	why := fmt.Sprintf("with acks=all, a request of producer %s takes up to 3 round trips of %s", p.Name, format.RoundedDuration(rtt))
 	held, connections := 2*rtt, p.Instances
 	if p.Keys.Count > 0 {
 		connections *= min(topic.Partitions, len(cluster.Brokers))
@@ -126,7 +127,7 @@ func estimateRoundTripTime(spec *scenario.Spec, p *scenario.Producer) latencyPar
 		const maxIdempotentRequests = 5 // librdkafka's default limit of a million requests would explain any latency
 		held *= time.Duration(min(n, maxIdempotentRequests))
 		why += fmt.Sprintf(". Requests also queue, because a broker handles one per connection at a time and the producer sends up to %s (%s)",
-			formatCount(int64(n)), producerSettingName(p, "max.in.flight.requests.per.connection"))
+			format.Int(int64(n)), producerSettingName(p, "max.in.flight.requests.per.connection"))
 	}
 	return latencyPart{(rtt + held).Seconds(), why}
 }
@@ -136,6 +137,6 @@ func estimateWriteStallTime(spec *scenario.Spec, p *scenario.Producer, unexplain
 	stall := spec.Clusters[spec.Topics[p.Topic].Cluster].Brokers[0].Hardware.WriteStall
 	return latencyPart{
 		min(unexplained, max(stall.Median, stall.P99).Seconds()),
-		fmt.Sprintf("each broker's appends stall every %s, for a median of %s (write_stall in the hardware profile)", formatRoundedDuration(scenario.WriteStallPeriod), formatRoundedDuration(stall.Median)),
+		fmt.Sprintf("each broker's appends stall every %s, for a median of %s (write_stall in the hardware profile)", format.RoundedDuration(scenario.WriteStallPeriod), format.RoundedDuration(stall.Median)),
 	}
 }

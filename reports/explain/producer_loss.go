@@ -7,9 +7,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // findRecordDrop returns the event in which the producer dropped a record, if there is one.
@@ -53,7 +53,7 @@ func (ex *explainer) explainBufferLoss(id int32) {
 	producer := ex.producerOf(id)
 	c := &producer.Config
 	wait := drop.At - ex.Records[id].At
-	held := fmt.Sprintf("the producer has buffered %s (%s)", pluralize(drop.BufferedRecords, "record"), result.FormatQuantity(float64(drop.BufferedBytes), "bytes"))
+	held := fmt.Sprintf("the producer has buffered %s (%s)", format.Count(drop.BufferedRecords, "record"), format.Bytes(float64(drop.BufferedBytes)))
 	switch {
 	case drop.Reason == eventlog.NoMetadata:
 		ex.addTimelineStep(drop.At, "dropped: the producer received no metadata within max.block.ms (%s)", formatTimeout(c.MaxBlock))
@@ -62,7 +62,7 @@ func (ex *explainer) explainBufferLoss(id int32) {
 			return
 		}
 	case wait > 0:
-		ex.addTimelineStep(drop.At, "dropped after the buffer stayed full for %s (max.block.ms); %s", formatDuration(wait), held)
+		ex.addTimelineStep(drop.At, "dropped after the buffer stayed full for %s (max.block.ms); %s", format.Duration(wait), held)
 	default:
 		ex.addTimelineStep(drop.At, "dropped immediately, because the buffer is full and the application does not block; %s", held)
 	}
@@ -116,14 +116,14 @@ func formatLimit(n int64) string {
 	if n == scenario.Unbounded {
 		return "no limit"
 	}
-	return formatCount(n)
+	return format.Int(n)
 }
 
 func formatBytes(n int64) string {
 	if n == scenario.Unbounded {
 		return "no limit"
 	}
-	return result.FormatQuantity(float64(n), "bytes")
+	return format.Bytes(float64(n))
 }
 
 // suggestBufferFixes suggests a buffer large enough for all dropped records, and a longer
@@ -138,15 +138,15 @@ func (ex *explainer) suggestBufferFixes(drop *eventlog.DroppedRecord) {
 	oldest, found := ex.oldestPendingRecord(drop.Producer, at)
 	if n := int64(ex.countBufferDrops(drop.Producer)); drop.Reason == eventlog.BufferFull {
 		size := n * int64(producer.RecordSize.Mean)
-		name, override := "buffer.memory", producerConfigOverride(producer, "buffer.memory", result.RoundUpToTwoDigits(producer.Config.BufferMemory+2*size))
+		name, override := "buffer.memory", producerConfigOverride(producer, "buffer.memory", format.RoundUpToTwoDigits(producer.Config.BufferMemory+2*size))
 		if producer.Client == scenario.FranzGo {
-			name, override = "max_buffered_records", franzGoOptionOverride(producer, "max_buffered_records", result.RoundUpToTwoDigits(producer.Config.BufferRecords+2*n))
+			name, override = "max_buffered_records", franzGoOptionOverride(producer, "max_buffered_records", format.RoundUpToTwoDigits(producer.Config.BufferRecords+2*n))
 		}
-		ex.addFix(fmt.Sprintf("raise %s: this instance dropped %s, about %s", name, pluralize(n, "record"), result.FormatQuantity(float64(size), "bytes")),
+		ex.addFix(fmt.Sprintf("raise %s: this instance dropped %s, about %s", name, format.Count(n, "record"), format.Bytes(float64(size))),
 			"more memory per instance, and more records to lose if the producer crashes", override)
 	}
 	if found && producer.Config.MaxBlock != scenario.Forever {
-		ex.addFix(fmt.Sprintf("raise max.block.ms from %s: the oldest record had waited for %s", formatTimeout(producer.Config.MaxBlock), formatDuration(at-ex.Records[oldest].At)),
+		ex.addFix(fmt.Sprintf("raise max.block.ms from %s: the oldest record had waited for %s", formatTimeout(producer.Config.MaxBlock), format.Duration(at-ex.Records[oldest].At)),
 			"the application blocks for longer", producerConfigOverride(producer, "max.block.ms", roundUpTimeout((at-ex.Records[oldest].At)*2)))
 	}
 }
@@ -206,7 +206,7 @@ func (ex *explainer) explainExpiredRecord(id int32) {
 	}
 	switch end.Outcome { //nolint:exhaustive // only outcomes of failed batches reach this switch
 	case eventlog.DeliveryTimeoutExpired:
-		ex.addTimelineStep(end.At, "it expires %s after it was produced (%s is %s)", formatDuration(end.At-r.At), setting, formatTimeout(c.DeliveryTimeout))
+		ex.addTimelineStep(end.At, "it expires %s after it was produced (%s is %s)", format.Duration(end.At-r.At), setting, formatTimeout(c.DeliveryTimeout))
 		ex.addExpiryRule(producer, setting)
 		ex.explanation.FailureMode = ex.blameBatchDelay(r.Batch, r.At, end.At)
 		if ex.explanation.FailureMode != failureModeOutOfOrder {
@@ -338,6 +338,6 @@ func (ex *explainer) suggestUnsentRecordFixes(producer *scenario.Producer) {
 	if ex.explanation.FailureMode == "no process" {
 		return
 	}
-	ex.addFix(fmt.Sprintf("lower linger.ms from %s: fewer records are buffered when the producer crashes", formatDuration(producer.Config.Linger)), "smaller batches and more requests",
+	ex.addFix(fmt.Sprintf("lower linger.ms from %s: fewer records are buffered when the producer crashes", format.Duration(producer.Config.Linger)), "smaller batches and more requests",
 		producerConfigOverride(producer, "linger.ms", 0))
 }

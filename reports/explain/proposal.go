@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // AffectedResources names the producers, topics and groups in which a problem occurs, the worst first.
@@ -112,7 +113,7 @@ func (p *FixProposal) MergedFix() result.Fix {
 		}
 	}
 	if topics := topicsWithChangedReplicationFactor(fix.Overrides); len(topics) > 0 && !strings.Contains(headline, "replication_factor") && p.resourceKind == resourceKindProducer {
-		headline = "raise the replication factor of " + result.FormatNames(resourceKindTopic, topics) + ", and " + headline
+		headline = "raise the replication factor of " + format.Names(resourceKindTopic, topics) + ", and " + headline
 		fix.TradeOff += "; each extra replica adds a full copy of the topic's traffic and disk usage"
 	}
 	fix.Setting = headline + explanation
@@ -120,7 +121,7 @@ func (p *FixProposal) MergedFix() result.Fix {
 }
 
 func (p *FixProposal) formatResourceNames(names []string) string {
-	return result.FormatNames(p.resourceKind, slices.Sorted(slices.Values(names)))
+	return format.Names(p.resourceKind, slices.Sorted(slices.Values(names)))
 }
 
 // topicsWithChangedReplicationFactor returns the topics whose replication factor the flags set.

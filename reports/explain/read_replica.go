@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // failureModeReadReplica is the failure mode of lag in a group that fetches from a failed or lagging
@@ -17,7 +18,7 @@ const failureModeReadReplica = "read replica"
 
 // describeReturnToLeader states when a group's consumers give up on a follower.
 func describeReturnToLeader(g *scenario.Group) string {
-	lease := formatRoundedDuration(g.ReadReplicaLease())
+	lease := format.RoundedDuration(g.ReadReplicaLease())
 	switch g.Client {
 	case scenario.FranzGo:
 		return "franz-go checks with the leader only every " + lease

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // cooperativeDuplicatesCause describes why a cooperative rebalance causes duplicates and an eager
@@ -55,7 +56,7 @@ func (ex *explainer) blameRedelivery(firstRead, reread *eventlog.ProcessedRecord
 		ex.explanation.RootCause = formatUnknownCause(fmt.Sprintf("%s read %s again although it kept the partition", ex.MemberName(reread.Member), name))
 		for i := range ex.ConsumerPositionChanges {
 			if x := &ex.ConsumerPositionChanges[i]; x.Member == reread.Member && x.Partition == reread.Partition && x.At > firstRead.At && x.At <= reread.At {
-				ex.explanation.RootCause = fmt.Sprintf("%s went back to offset %s of %s: %s", ex.MemberName(x.Member), formatCount(x.Offset), name, describePositionSource(x.Source))
+				ex.explanation.RootCause = fmt.Sprintf("%s went back to offset %s of %s: %s", ex.MemberName(x.Member), format.Int(x.Offset), name, describePositionSource(x.Source))
 			}
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // producerOf returns the specification of a record's producer.
@@ -33,7 +34,7 @@ func (ex *explainer) addSendSteps(batch int32, until time.Duration) int {
 		if i >= maxListedSendAttempts && i < len(sends)-1 {
 			continue
 		}
-		text := fmt.Sprintf("the record is sent to broker %d, in a batch of %s for %s", s.Broker+1, pluralize(b.RecordCount, "record"), ex.Partitions[b.Partition].Name)
+		text := fmt.Sprintf("the record is sent to broker %d, in a batch of %s for %s", s.Broker+1, format.Count(b.RecordCount, "record"), ex.Partitions[b.Partition].Name)
 		if i > 0 {
 			text = fmt.Sprintf("the record is sent again, to broker %d", s.Broker+1)
 		}
@@ -71,7 +72,7 @@ func (ex *explainer) addSendFailureStep(s *eventlog.BatchSend, next time.Duratio
 		}
 		if d.TimedOut {
 			c := &ex.Spec.Producers[ex.Producers[s.Producer].ScenarioProducerIndex].Config
-			ex.addTimelineStep(d.At, "the request to broker %d times out after %s, and the producer closes the connection", d.Broker+1, formatDuration(c.RequestTimeout+c.RequestOverhead))
+			ex.addTimelineStep(d.At, "the request to broker %d times out after %s, and the producer closes the connection", d.Broker+1, format.Duration(c.RequestTimeout+c.RequestOverhead))
 		} else {
 			ex.addTimelineStep(d.At, "broker %d closes the connection without responding", d.Broker+1)
 		}
@@ -109,7 +110,7 @@ func (ex *explainer) addAppendSteps(appends []eventlog.LeaderAppend, index int32
 			again = " a second time"
 		}
 		ex.addTimelineStep(a.At, "the record is appended%s to %s at offset %s by its leader, broker %d (leader epoch %d)", again, ex.Partitions[a.Partition].Name,
-			formatCount(a.BaseOffset+int64(index)), a.Broker+1, a.LeaderEpoch)
+			format.Int(a.BaseOffset+int64(index)), a.Broker+1, a.LeaderEpoch)
 	}
 }
 

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // MetricWrongResults names the metric of wrong results that reached users.
@@ -71,12 +71,12 @@ func (rd *runDiagnoser) describeValidator(q *scenario.RequestSource, faultStart 
 	if r.ShareAt(faultStart) == 1 {
 		return "All users are already on the new path, so the validator has no results to compare"
 	}
-	why := fmt.Sprintf("The validator compares %s of the requests and waits for mismatch number %d", result.FormatPercent(compared), r.Validator.Mismatches)
+	why := fmt.Sprintf("The validator compares %s of the requests and waits for mismatch number %d", format.Percent(compared), r.Validator.Mismatches)
 	switch {
 	case rd.metricValue("rollout.alarms{caller="+q.Name+"}") == 0:
 		return why + ", which it never sees"
 	case r.RollbackAfter > 0:
-		return why + ", and the rollback takes another " + formatDuration(r.RollbackAfter)
+		return why + ", and the rollback takes another " + format.Duration(r.RollbackAfter)
 	}
 	return why
 }
@@ -96,19 +96,19 @@ func (rd *runDiagnoser) suggestSaferRollout(q *scenario.RequestSource) (fixes []
 	}
 	if r.Validator.Sample < 1 {
 		fixes = append(fixes, Fix{
-			Description: "validate all shadow requests to " + newPath + " instead of " + result.FormatPercent(r.Validator.Sample),
+			Description: "validate all shadow requests to " + newPath + " instead of " + format.Percent(r.Validator.Sample),
 			TradeOff:    "more work for the validator", Overrides: []scenario.Override{set("validator.sample", "100%")},
 		})
 	}
 	if r.Shadow < 1 {
 		fixes = append(fixes, Fix{
-			Description: "copy all requests to " + newPath + " as shadow traffic instead of " + result.FormatPercent(r.Shadow),
+			Description: "copy all requests to " + newPath + " as shadow traffic instead of " + format.Percent(r.Shadow),
 			TradeOff:    "the new path must handle the full load from the start", Overrides: []scenario.Override{set("shadow", "100%")},
 		})
 	}
 	if r.RollbackAfter > 2*automaticRollback {
 		fixes = append(fixes, Fix{
-			Description: fmt.Sprintf("roll back automatically, %s after the alarm instead of %s", formatDuration(automaticRollback), formatDuration(r.RollbackAfter)),
+			Description: fmt.Sprintf("roll back automatically, %s after the alarm instead of %s", format.Duration(automaticRollback), format.Duration(r.RollbackAfter)),
 			TradeOff:    "a false alarm also ends the rollout", Overrides: []scenario.Override{set("rollback_after", automaticRollback.String())},
 		})
 	}

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // medianAndP99 sorts delays and returns their median and 99th percentile. It returns false if there
@@ -26,7 +26,7 @@ func medianAndP99(delays []time.Duration) (median, p99 time.Duration, ok bool) {
 func (ex *explainer) formatFencingDelay() string {
 	c := ex.brokerConfig()
 	low, high := c.SessionTimeout-c.HeartbeatInterval, c.SessionTimeout+c.SessionTimeout/8
-	return fmt.Sprintf("%s to %s", result.FormatRoundedDuration(max(0, low)), result.FormatRoundedDuration(high))
+	return fmt.Sprintf("%s to %s", format.RoundedDuration(max(0, low)), format.RoundedDuration(high))
 }
 
 // addAcksOneRule adds to the explanation the Kafka rule that describes acks=1, if the producer uses
@@ -42,7 +42,7 @@ func (ex *explainer) addAcksOneRule(acks scenario.Acks) {
 // addElectionRule adds the rule by which the controller chooses a leader.
 func (ex *explainer) addElectionRule() {
 	ex.addKafkaRule("The controller elects the first replica in the assignment that is in the ISR (or in the ELR, if the ISR is empty), unfenced and "+
-		"not shutting down. It does not compare log lengths, and an ISR member can lag by up to replica.lag.time.max.ms ("+formatDuration(ex.brokerConfig().ReplicaLagTimeMax)+").",
+		"not shutting down. It does not compare log lengths, and an ISR member can lag by up to replica.lag.time.max.ms ("+format.Duration(ex.brokerConfig().ReplicaLagTimeMax)+").",
 		"metadata/.../controller/PartitionChangeBuilder.java, electAnyLeader; core/.../cluster/Partition.scala, getOutOfSyncReplicas")
 }
 
@@ -70,7 +70,7 @@ func (ex *explainer) addAcksAllRule() {
 func (ex *explainer) suggestAcksAllWithLatency(producer *scenario.Producer) {
 	tradeOff := acksAllTradeOff(producer)
 	if median, p99, ok := ex.replicationDelay(); ok {
-		tradeOff += fmt.Sprintf(" (median +%s, p99 +%s)", formatRoundedDuration(median), formatRoundedDuration(p99))
+		tradeOff += fmt.Sprintf(" (median +%s, p99 +%s)", format.RoundedDuration(median), format.RoundedDuration(p99))
 	}
 	tradeOff += ", and an unresponsive replica stalls writes for " + ex.formatFencingDelay()
 	if ex.Spec.Topics[producer.Topic].ReplicationFactor < safeReplicationFactor {
@@ -95,7 +95,7 @@ func (ex *explainer) suggestAckedLossFixes(producer *scenario.Producer) {
 func (ex *explainer) suggestFasterFencing() {
 	if _, isWorthwhile := shorterBrokerSessionTimeout(ex.brokerConfig()); !isWorthwhile {
 		ex.addManualFix(fmt.Sprintf("keep broker.session.timeout.ms at %s: heartbeats are %s apart, so a shorter timeout would fence healthy brokers",
-			formatDuration(ex.brokerConfig().SessionTimeout), formatDuration(ex.brokerConfig().HeartbeatInterval)), "failover does not get any faster")
+			format.Duration(ex.brokerConfig().SessionTimeout), format.Duration(ex.brokerConfig().HeartbeatInterval)), "failover does not get any faster")
 	}
 	ex.addCommonFixes(nil, suggestShorterBrokerSession)
 }
@@ -113,5 +113,5 @@ func formatTimeout(d time.Duration) string {
 	if d == scenario.Forever {
 		return "no limit"
 	}
-	return formatDuration(d)
+	return format.Duration(d)
 }

@@ -6,9 +6,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // introduceSample separates the figures of the run from those of a sampled incident that began at the
@@ -25,7 +25,7 @@ func (rd *runDiagnoser) introduceSample(e *Explanation, start time.Duration) {
 	}
 	when := formatTimeInRun(rd.spec, start)
 	if len(triggers) > 0 {
-		when += " (" + result.JoinWithAnd(triggers) + ")"
+		when += " (" + format.List(triggers) + ")"
 	}
 	e.timelineIntro = fmt.Sprintf("The timeline is a sample of the incident at %s, simulated on a small copy of the cluster. "+
 		"The copy has its own brokers, partitions and clock, so its names and times differ from those in your scenario. "+

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // AutoscalerPseudoMetric is used in place of a metric name to request an explanation of autoscaler
@@ -31,14 +31,14 @@ func AutoscalerDecisions(set *result.Set, lag *Explanation) (Explanation, bool) 
 		return Explanation{}, false
 	}
 	ex := explainer{explanation: Explanation{Metric: AutoscalerPseudoMetric, UsesClockTime: set.About.Duration >= time.Hour}}
-	when := formatDuration(at)
+	when := format.Duration(at)
 	if ex.explanation.UsesClockTime {
 		when = ex.explanation.formatTimestamp(at)
 	}
 	if m, found := set.Metric("lag.time{group=" + group + "}"); found { // Also use the metric's maximum, because the time series misses peaks between its sampling points.
 		lagSeconds = max(lagSeconds, set.EstimateMax(m).Value)
 	}
-	ex.explanation.Title = fmt.Sprintf("The lag of group %s peaked at %s at %s.", group, result.FormatQuantity(result.RoundSeconds(lagSeconds), "s"), when)
+	ex.explanation.Title = fmt.Sprintf("The lag of group %s peaked at %s at %s.", group, format.RoundedSeconds(lagSeconds), when)
 	ex.explanation.timelineIntro = "These are the autoscaler's last decisions before the peak, and its first ones after it:"
 	if lagSeconds < MinReportedDelay.Seconds() {
 		ex.explanation.Title = fmt.Sprintf("The lag of group %s stayed below 1 s.", group)
@@ -108,10 +108,10 @@ func (ex *explainer) autoscalerDecisionsAround(set *result.Set, group string, at
 
 // describeAutoscalerDecision describes what an autoscaler did, and then why.
 func describeAutoscalerDecision(d *result.Decision) string {
-	size := func(n int) string { return pluralize(n, d.ScalingUnit()) }
+	size := func(n int) string { return format.Count(n, d.ScalingUnit()) }
 	action := "stayed at " + size(d.To)
 	if d.From != d.To {
-		action = fmt.Sprintf("scaled from %s to %s", formatCount(d.From), size(d.To))
+		action = fmt.Sprintf("scaled from %s to %s", format.Int(d.From), size(d.To))
 	}
 	metric := d.DescribeMetric()
 	switch {
@@ -122,10 +122,10 @@ func describeAutoscalerDecision(d *result.Decision) string {
 	}
 	reason := "The desired size is " + size(d.Wanted)
 	if metric != "" {
-		reason = strings.ToUpper(metric[:1]) + metric[1:] + " calls for " + size(d.Wanted)
+		reason = format.Capitalize(metric) + " calls for " + size(d.Wanted)
 	}
 	if d.IsCapped {
-		reason = result.Capitalize(metric) + " calls for more " + d.ScalingUnit() + "s"
+		reason = format.Capitalize(metric) + " calls for more " + d.ScalingUnit() + "s"
 	}
 	if limit := describeScalingLimit(d); limit != "" {
 		reason += ", but " + limit
@@ -143,10 +143,10 @@ func describeScalingLimit(d *result.Decision) string {
 	return map[string]string{
 		"tolerance":               "the autoscaler ignores such a small deviation from its target",
 		"cool-down":               "the cooldown has not expired",
-		"stabilization":           "the stabilization window applies the " + extreme + " recent recommendation, which is " + formatCount(d.To),
+		"stabilization":           "the stabilization window applies the " + extreme + " recent recommendation, which is " + format.Int(d.To),
 		"policy":                  "the " + direction + " policy limits each step",
-		"minimum":                 formatCount(d.To) + " is the minimum",
-		"maximum":                 formatCount(d.To) + " is the maximum",
+		"minimum":                 format.Int(d.To) + " is the minimum",
+		"maximum":                 format.Int(d.To) + " is the maximum",
 		"partitions":              "KEDA stops at the partition count",
 		"tolerance of KEDA's HPA": "KEDA stops at the partition count, and the HPA ignores a change this small",
 		"waiting":                 "the autoscaler waits for more data points or for consumers to start",

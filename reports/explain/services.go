@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // UnansweredRequestMetrics returns the names of the metrics that count service requests without a
@@ -33,8 +34,8 @@ func (ex *explainer) explainUnansweredRequests() {
 		return
 	}
 	ex.explanation.FailureMode = "blocked service"
-	ex.explanation.Title = fmt.Sprintf("%s had no free thread from %s to %s.", ex.serviceName(saturation.Service), formatSeconds(saturation.From), formatSeconds(saturation.To))
-	ex.explanation.RootCause = fmt.Sprintf("%s ran out of threads at %s", ex.serviceName(saturation.Service), formatDuration(saturation.From.Round(time.Second/10)))
+	ex.explanation.Title = fmt.Sprintf("%s had no free thread from %s to %s.", ex.serviceName(saturation.Service), format.DurationInSeconds(saturation.From, 3), format.DurationInSeconds(saturation.To, 3))
+	ex.explanation.RootCause = fmt.Sprintf("%s ran out of threads at %s", ex.serviceName(saturation.Service), format.Duration(saturation.From.Round(time.Second/10)))
 	link := ". Its threads waited for "
 	seen, last := map[int32]bool{}, saturation.Service
 	for current := saturation; current != nil && !seen[current.Service]; link = ", whose threads waited for " {
@@ -78,14 +79,14 @@ func (ex *explainer) blameCalledServices(w *recordWait, g *scenario.Group) strin
 	for i := range ex.Spec.Faults {
 		if f := &ex.Spec.Faults[i]; affectsCalledService(calls, f, w.from, w.to) {
 			ex.addTimelineStep(f.At, "%s %s", ex.Spec.DescribeTarget(&f.Target), describeServiceFault(f))
-			ex.explanation.RootCause = fmt.Sprintf("%s waited for the services that it calls: %s at %s", g.Name, result.NewFault(ex.Spec, f).Describe(), formatDuration(f.At))
+			ex.explanation.RootCause = fmt.Sprintf("%s waited for the services that it calls: %s at %s", g.Name, result.NewFault(ex.Spec, f).Describe(), format.Duration(f.At))
 			return "blocked service"
 		}
 	}
 	for i := range ex.ServiceSaturations {
 		if j := &ex.ServiceSaturations[i]; calls[j.Service] > 0 && 2*(min(j.To, w.to)-max(j.From, w.from)) > w.to-w.from {
 			ex.addTimelineStep(j.From, "%s runs out of threads", ex.serviceName(j.Service))
-			ex.explanation.RootCause = fmt.Sprintf("%s waited for %s, which ran out of threads at %s", g.Name, ex.serviceName(j.Service), formatDuration(j.From.Round(time.Second/10)))
+			ex.explanation.RootCause = fmt.Sprintf("%s waited for %s, which ran out of threads at %s", g.Name, ex.serviceName(j.Service), format.Duration(j.From.Round(time.Second/10)))
 			return "blocked service"
 		}
 	}
@@ -150,7 +151,7 @@ func (ex *explainer) addServiceFaultSteps(from, until time.Duration) string {
 			continue
 		}
 		ex.addTimelineStep(f.At, "%s %s", ex.Spec.DescribeTarget(&f.Target), describeServiceFault(f))
-		descriptions = append(descriptions, result.NewFault(ex.Spec, f).Describe()+" from "+formatDuration(f.At)+" on")
+		descriptions = append(descriptions, result.NewFault(ex.Spec, f).Describe()+" from "+format.Duration(f.At)+" on")
 	}
 	return strings.Join(descriptions, ", ")
 }
@@ -159,11 +160,11 @@ func (ex *explainer) addServiceFaultSteps(from, until time.Duration) string {
 func describeServiceFault(f *scenario.Fault) string {
 	switch f.Kind { //nolint:exhaustive // the only other service fault is a crash
 	case scenario.ServiceSlow:
-		return "takes " + formatCount(int64(f.Factor)) + " times as long"
+		return "takes " + format.Int(int64(f.Factor)) + " times as long"
 	case scenario.ServiceWrong:
-		return "returns wrong results for " + result.FormatPercent(f.Share) + " of its calls"
+		return "returns wrong results for " + format.Percent(f.Share) + " of its calls"
 	case scenario.ServiceErrors:
-		return "fails " + result.FormatPercent(f.Share) + " of its calls"
+		return "fails " + format.Percent(f.Share) + " of its calls"
 	}
 	return "crashes, losing the calls in progress"
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // Failure modes of share groups. In all models they are inferred from the scenario and the run's
@@ -131,7 +132,7 @@ func (rd *runDiagnoser) blameSlowSharePolls(g *scenario.Group) *Explanation {
 		return nil
 	}
 	why := fmt.Sprintf("a consumer of %s acquires up to %s and needs %s for them. Their locks expire after %s, so they are delivered again",
-		g.Name, pluralize(records, "record"), formatRoundedDuration(took), formatDuration(lock))
+		g.Name, format.Count(records, "record"), format.RoundedDuration(took), format.Duration(lock))
 	return newShareExplanation(g, failureModeLockExpired, why, suggestSmallerSharePolls(newFixContext(rd.spec, g)))
 }
 
@@ -145,7 +146,7 @@ func (p *lagPeak) blameShareGroup() *Explanation {
 		return explanation
 	}
 	if p.metricValue("throttled.time{group="+g.Name+"}") > 0 && p.results.Plane == "batch" {
-		why := fmt.Sprintf("%s exceeded its quota, and the records of each throttled fetch stayed locked for %s", g.Name, formatDuration(g.Config.Share.LockDuration))
+		why := fmt.Sprintf("%s exceeded its quota, and the records of each throttled fetch stayed locked for %s", g.Name, format.Duration(g.Config.Share.LockDuration))
 		return newShareExplanation(g, failureModeQuota, why, suggestLargerQuotas(fc))
 	}
 	window := g.Config.Share.MaxRecordLocks
@@ -153,7 +154,7 @@ func (p *lagPeak) blameShareGroup() *Explanation {
 	capacity := float64(polls*p.partitionCount) * consumerThroughput(g)
 	if polls*p.partitionCount < p.maxConsumerCount && p.arrivalRate(p.startTime, min(p.peakTime, fc.spec.Duration)) > capacity {
 		why := fmt.Sprintf("with a backlog, only %d of the %d consumers of %s get records, and they handle %s. A partition's window of %s holds %s of %d",
-			polls*p.partitionCount, p.maxConsumerCount, g.Name, formatRate(capacity), pluralize(window, "record"), pluralize(polls, "poll"), g.Config.MaxPollRecords)
+			polls*p.partitionCount, p.maxConsumerCount, g.Name, format.RoundedRate(capacity), format.Count(window, "record"), format.Count(polls, "poll"), g.Config.MaxPollRecords)
 		if held := p.blameHeldLocks(); held != nil {
 			why = held.RootCause + ". Then, " + why
 		}
@@ -182,7 +183,7 @@ func (p *lagPeak) blameHeldLocks() *Explanation {
 		return nil
 	}
 	why := fmt.Sprintf("after %s, the fetched records stayed locked for %s. Meanwhile, their partition could deliver only %s more",
-		describeFaultWithTime(fc.spec, f), formatDuration(min(f.Duration, g.Config.Share.LockDuration)), formatCount(int64(g.Config.Share.MaxRecordLocks)))
+		describeFaultWithTime(fc.spec, f), format.Duration(min(f.Duration, g.Config.Share.LockDuration)), format.Int(int64(g.Config.Share.MaxRecordLocks)))
 	return newShareExplanation(g, failureModeWindowFull, why, suggestShorterLocks(fc), suggestLargerShareWindow(fc))
 }
 
@@ -193,7 +194,7 @@ func (p *lagPeak) blameOnlyConsumer() *Explanation {
 	if f == nil || !p.coincidesWithLag(f) || p.consumerCountBeforeLag > p.partitionCount || f.Target.Node == 0 {
 		return nil
 	}
-	why := fmt.Sprintf("after %s, its partitions had no other consumer. They are reassigned only after share.session.timeout.ms (%s)", describeFaultWithTime(fc.spec, f), formatDuration(g.Config.SessionTimeout))
+	why := fmt.Sprintf("after %s, its partitions had no other consumer. They are reassigned only after share.session.timeout.ms (%s)", describeFaultWithTime(fc.spec, f), format.Duration(g.Config.SessionTimeout))
 	return &Explanation{FailureMode: "silent member", RootCause: why, Fixes: suggestMoreGroupMembers(fc)}
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // suggestSmallerSharePolls suggests polls that take at most a tenth of the lock duration, and of
@@ -45,7 +46,7 @@ func suggestShorterLocks(fc *fixContext) []Fix {
 		return nil
 	}
 	return []Fix{{
-		Description: fmt.Sprintf("lower %s to %s for %s: the records of a stuck consumer are delivered again sooner", name, formatDuration(shortest), fc.group.Name),
+		Description: fmt.Sprintf("lower %s to %s for %s: the records of a stuck consumer are delivered again sooner", name, format.Duration(shortest), fc.group.Name),
 		TradeOff:    "a poll that takes longer is processed twice", Overrides: fc.groupOverrides("config."+name, shortest),
 	}}
 }
@@ -101,7 +102,7 @@ func suggestShareGroup(fc *fixContext) []Fix {
 		overrides = append(overrides, polls.Overrides...)
 	}
 	return []Fix{{
-		Description: fmt.Sprintf("run %s as a share group of %s: several consumers can then read each partition", g.Name, pluralize(g.MaxMembers(), "consumer")),
+		Description: fmt.Sprintf("run %s as a share group of %s: several consumers can then read each partition", g.Name, format.Count(g.MaxMembers(), "consumer")),
 		TradeOff:    "records are processed out of order, even within a key, and a record that keeps failing is skipped. The application must use KafkaShareConsumer",
 		Overrides:   overrides, StartsShareGroup: true,
 	}}

@@ -5,9 +5,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 const failureModeSocketBuffers = "socket buffers"
@@ -74,8 +74,8 @@ func (rd *runDiagnoser) blameSocketBuffers(metric string, e *Explanation) {
 		return
 	}
 	e.FailureMode, e.Fixes = failureModeSocketBuffers, suggestAutotunedBuffers(newFixContext(rd.spec, nil))
-	e.RootCause = fmt.Sprintf("the socket buffers of %s are too small. A connection needs %s MB/s, but carries only %s per round trip of %s",
-		l.Owner(), result.FormatNumber(result.RoundSignificant(l.BytesPerSecond/1e6, 2)), formatBytes(int64(l.Window)), formatRoundedDuration(l.RTT))
+	e.RootCause = fmt.Sprintf("the socket buffers of %s are too small. A connection needs %s, but carries only %s per round trip of %s",
+		l.Owner(), format.ByteRateInMB(l.BytesPerSecond), formatBytes(int64(l.Window)), format.RoundedDuration(l.RTT))
 	if l.Utilization() < 1 {
 		e.RootCause += ", and is idle while a request is handled"
 	}

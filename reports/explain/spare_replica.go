@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // hasNoSpareReplica reports whether the loss of any one replica stops a partition of the topic.
@@ -35,10 +36,10 @@ func (e *Explanation) DescribeTopicsWithSameCause(spec *scenario.Spec, set *resu
 	}
 	text := ""
 	if len(same) > 0 {
-		text = ". The same is true of " + result.FormatNames(resourceKindTopic, same)
+		text = ". The same is true of " + format.Names(resourceKindTopic, same)
 	}
 	if len(unreplicated) > 0 {
-		text += ". There is only one replica of " + result.FormatNames(resourceKindTopic, unreplicated)
+		text += ". There is only one replica of " + format.Names(resourceKindTopic, unreplicated)
 	}
 	return text
 }
@@ -71,10 +72,10 @@ func (e *fixExtender) proposeSpareReplicas(diagnosed []result.Fix) []FixProposal
 	if len(lowered) == 0 {
 		return nil
 	}
-	steps := []string{"lower min.insync.replicas of " + result.FormatNames(resourceKindTopic, lowered) + " by 1"}
-	tradeOff := "writes to " + result.FormatNames(resourceKindTopic, lowered) + " can be acknowledged with fewer replicas, so they are less durable"
+	steps := []string{"lower min.insync.replicas of " + format.Names(resourceKindTopic, lowered) + " by 1"}
+	tradeOff := "writes to " + format.Names(resourceKindTopic, lowered) + " can be acknowledged with fewer replicas, so they are less durable"
 	if len(raised) > 0 {
-		steps = slices.Insert(steps, 0, fmt.Sprintf("raise replication_factor of %s to %d", result.FormatNames(resourceKindTopic, raised), safeReplicationFactor))
+		steps = slices.Insert(steps, 0, fmt.Sprintf("raise replication_factor of %s to %d", format.Names(resourceKindTopic, raised), safeReplicationFactor))
 		tradeOff += "; each extra replica adds a full copy of the topic's traffic and disk usage"
 	}
 	return []FixProposal{{

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // explainStall explains the longest period in which a partition acknowledged nothing although
@@ -25,12 +26,12 @@ func (ex *explainer) explainStall() bool {
 	ex.explanation.stallOrLagDuration = longest
 	name := ex.Partitions[p].Name
 	ex.explanation.Title = fmt.Sprintf("Writes to %s stalled for %s (from %s to %s), the longest stall of this %s.",
-		name, formatDuration(longest), formatSeconds(s.From), formatSeconds(s.To), ex.runNoun())
+		name, format.Duration(longest), format.DurationInSeconds(s.From, 3), format.DurationInSeconds(s.To, 3), ex.runNoun())
 	id, waitingCount := ex.recordsWaitingAtStallEnd(p, s)
 	ex.addStallStartStep(p, s)
 	if id >= 0 {
 		r := &ex.Records[id]
-		which := "the oldest of " + pluralize(waitingCount, "record") + " that wait"
+		which := "the oldest of " + format.Count(waitingCount, "record") + " that wait"
 		if waitingCount == 1 {
 			which = "the only record that waits"
 		}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -23,9 +24,9 @@ func describeStateTransferLag(set *result.Set, spec *scenario.Spec, g *scenario.
 	}
 	switch paused := pause >= lag/2; { // Treat the rebalance pause as the main cause if it lasted for at least half of the lag.
 	case paused && pause > 1.5*g.Config.SessionTimeout.Seconds(): // Blame state restoration, because the pause was too long for a rebalance alone.
-		return fmt.Sprintf("after %s was rescaled, partitions waited up to %s for their new owners to restore the state", g.Name, result.FormatQuantity(result.RoundSeconds(pause), "s"))
+		return fmt.Sprintf("after %s was rescaled, partitions waited up to %s for their new owners to restore the state", g.Name, format.RoundedSeconds(pause))
 	case paused:
-		return fmt.Sprintf("after %s was rescaled, partitions paused for up to %s while rebalances moved them", g.Name, result.FormatQuantity(result.RoundSeconds(pause), "s"))
+		return fmt.Sprintf("after %s was rescaled, partitions paused for up to %s while rebalances moved them", g.Name, format.RoundedSeconds(pause))
 	case g.UsesWarmupReplicas():
 		return describeWarmupLag(set, spec, g, at)
 	}
@@ -51,7 +52,7 @@ func describeWarmupLag(set *result.Set, spec *scenario.Spec, g *scenario.Group, 
 			break // Do not blame the warm-up, because the group would be too small even after all tasks have moved.
 		}
 		return fmt.Sprintf("%s was scaled to %s at %s, but Kafka Streams moves a task only after it has warmed up. It warms up %d at a time (max.warmup.replicas) and checks them every %s (probing.rebalance.interval.ms)",
-			g.Name, g.FormatPodCount(d.To), formatTimeInRun(spec, d.At), c.MaxWarmups, formatDuration(c.ProbingInterval))
+			g.Name, g.FormatPodCount(d.To), formatTimeInRun(spec, d.At), c.MaxWarmups, format.Duration(c.ProbingInterval))
 	}
 	return ""
 }

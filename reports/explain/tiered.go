@@ -7,9 +7,9 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/kafka/tiered"
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -41,14 +41,14 @@ func (e *Explanation) blameUploads(u *brokerDiskUsageEstimate, cluster int, at t
 		gib := int64(math.Ceil(needed / maxUsage / float64(unit.GiB)))
 		if reason = "the object store was down"; f.Process == nil {
 			advice = fmt.Sprintf(". The disk lasted for %s without uploads. The whole outage needs about %s per broker, or disks of %s with 20 %% free",
-				result.FormatRoundedDuration(at-f.At), result.FormatRoundedBytes(needed), result.FormatRoundedBytes(needed/maxUsage))
+				format.RoundedDuration(at-f.At), format.RoundedBytes(needed), format.RoundedBytes(needed/maxUsage))
 		}
 		e.Fixes = []Fix{{
-			Description: "use disks of " + result.FormatRoundedBytes(float64(gib*int64(unit.GiB))),
+			Description: "use disks of " + format.RoundedBytes(float64(gib*int64(unit.GiB))),
 			TradeOff:    "more storage to pay for", Overrides: []scenario.Override{clusterOverride(u.cluster, "hardware.disk", fmt.Sprintf("%dGiB", gib))},
 		}}
 	case uploads.Quota > 1:
-		reason, e.Fixes = "the upload quota was below the write rate", raise(tiered.UploadQuotaSetting, int64(result.RoundSignificant(3*uploads.BytesPerSecond, 2)))
+		reason, e.Fixes = "the upload quota was below the write rate", raise(tiered.UploadQuotaSetting, int64(format.RoundSignificant(3*uploads.BytesPerSecond, 2)))
 	case uploads.Connection > 1:
 		reason, e.Fixes = "a partition received more than one connection can upload", []Fix{{Description: "add partitions to the tiered topics", TradeOff: "keys move to other partitions"}}
 	case uploads.Threads > 1:
@@ -128,7 +128,7 @@ func (rd *runDiagnoser) addRemoteReadCause(e *Explanation) {
 	case read == 0:
 		return
 	default:
-		e.RootCause += fmt.Sprintf(". The group then had to read %s from the object store", result.FormatRoundedBytes(read))
+		e.RootCause += fmt.Sprintf(". The group then had to read %s from the object store", format.RoundedBytes(read))
 		limit := remoteReadLimit(rd.spec, g)
 		if !g.IsShareGroup() {
 			e.RootCause += ", limited mainly by " + limit + rd.describeCatchUp(g, lag)
@@ -202,7 +202,7 @@ func (rd *runDiagnoser) describeCatchUp(g *scenario.Group, lag time.Duration) st
 	for _, t := range g.Topics {
 		bytes += bytesIntoTopic(rd.spec, t, max(0, peak-lag), min(end, rd.spec.Duration))
 	}
-	return fmt.Sprintf(". Catching up took %s at about %s", result.FormatRoundedDuration(end-peak), result.FormatQuantity(result.RoundSignificant(bytes/(end-peak).Seconds(), 2), "bytes/s"))
+	return fmt.Sprintf(". Catching up took %s at about %s", format.RoundedDuration(end-peak), format.ByteRate(bytes/(end-peak).Seconds(), 2))
 }
 
 // longerLocalRetention returns overrides for the group's tiered topics whose local logs hold less than lag.

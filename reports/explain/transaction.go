@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // wasAborted reports whether a record was part of an aborted transaction.
@@ -22,7 +23,7 @@ func (ex *explainer) explainAbandonedTransaction(r *eventlog.Record, died time.D
 	ex.addAppendSteps(ex.leaderAppendsOfBatch(r.Batch), r.IndexInBatch)
 	ex.addTimelineStep(died, "its transaction is left open")
 	config := &ex.Spec.Producers[ex.Producers[r.Producer].ScenarioProducerIndex].Config
-	ex.addKafkaRule("The coordinator aborts an open transaction after transaction.timeout.ms ("+formatDuration(config.TransactionTimeout)+
+	ex.addKafkaRule("The coordinator aborts an open transaction after transaction.timeout.ms ("+format.Duration(config.TransactionTimeout)+
 		"), or when a new producer starts with the same transactional.id. Until then, consumers with isolation.level=read_committed cannot read past its first record. They never receive the aborted records.",
 		"core/.../coordinator/transaction/TransactionCoordinator.scala; storage/.../log/UnifiedLog.java, lastStableOffset")
 	ex.addManualFix("make the application resend uncommitted records after a restart", "the application has to keep its input until the commit")
@@ -75,18 +76,18 @@ func (ex *explainer) explainTransactionTimeout(r *eventlog.Record) {
 	timeout := producer.Config.TransactionTimeout
 	ex.addSendSteps(r.Batch, ex.EndTime)
 	ex.addAppendSteps(ex.leaderAppendsOfBatch(r.Batch), r.IndexInBatch)
-	ex.addTimelineStep(aborted, "the coordinator aborts the transaction, which has been open for longer than transaction.timeout.ms (%s)", formatDuration(timeout))
+	ex.addTimelineStep(aborted, "the coordinator aborts the transaction, which has been open for longer than transaction.timeout.ms (%s)", format.Duration(timeout))
 	ex.addKafkaRule("The coordinator aborts a transaction that exceeds transaction.timeout.ms and fences its producer. Consumers with isolation.level=read_committed skip its records.",
 		"core/.../coordinator/transaction/TransactionCoordinator.scala, abortTimedOutTransactions")
 	if producer.CommitEvery >= timeout {
 		ex.explanation.RootCause = describeInfrequentCommits("the producer", producer)
-		ex.addFix(fmt.Sprintf("commit more often than every %s", formatDuration(producer.CommitEvery)), "more requests to the transaction coordinator",
+		ex.addFix(fmt.Sprintf("commit more often than every %s", format.Duration(producer.CommitEvery)), "more requests to the transaction coordinator",
 			scenario.Override{Path: "producers." + producer.Name + ".transactions.every", Value: fmt.Sprintf("%d ms", max(1, timeout.Milliseconds()/2))})
 	} else {
 		ex.addClusterSteps(ex.Batches[r.Batch].Partition, aborted-timeout-ex.brokerConfig().TransactionCheckInterval, aborted, -1)
 	}
 	if longer := min(4*max(timeout, producer.CommitEvery), ex.brokerConfig().TransactionTimeoutMax); longer > max(timeout, producer.CommitEvery) {
-		ex.addFix(fmt.Sprintf("raise transaction.timeout.ms from %s", formatDuration(timeout)), "read_committed consumers wait longer after a producer crashes",
+		ex.addFix(fmt.Sprintf("raise transaction.timeout.ms from %s", format.Duration(timeout)), "read_committed consumers wait longer after a producer crashes",
 			producerConfigOverride(producer, "transaction.timeout.ms", longer))
 	}
 	ex.addManualFix("make the application resend the records of an aborted transaction", "the application has to keep its input until the commit")
@@ -95,7 +96,7 @@ func (ex *explainer) explainTransactionTimeout(r *eventlog.Record) {
 // describeInfrequentCommits explains why the transactions of a producer time out.
 func describeInfrequentCommits(clientName string, p *scenario.Producer) string {
 	return fmt.Sprintf("%s commits every %s, but the coordinator aborts a transaction after transaction.timeout.ms (%s)",
-		clientName, formatDuration(p.CommitEvery), formatDuration(p.Config.TransactionTimeout))
+		clientName, format.Duration(p.CommitEvery), format.Duration(p.Config.TransactionTimeout))
 }
 
 // describeTransactionTimeouts describes the first producer or forwarding consumer group that

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 const failureModeTransactionCoordinator = "transaction coordinator"
@@ -61,7 +62,7 @@ func (ex *explainer) blameTransactionCoordinator(p int32, causes *stallCauseDura
 	if causes.timeWithoutController > (to-from)/2 {
 		reason += ", and no controller was active"
 	}
-	ex.explanation.RootCause = fmt.Sprintf("the transaction coordinator was unavailable for %s: %s %s", formatDuration(causes.longest()), ex.Partitions[p].Name, reason)
+	ex.explanation.RootCause = fmt.Sprintf("the transaction coordinator was unavailable for %s: %s %s", format.Duration(causes.longest()), ex.Partitions[p].Name, reason)
 	ex.markBlamedFaults(p, from, to)
 	return failureModeTransactionCoordinator
 }

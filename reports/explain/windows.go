@@ -5,8 +5,8 @@ import (
 	"math"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // Names of the metrics that count incorrect window results. They are explained from a run's metrics.
@@ -48,10 +48,10 @@ func (rd *runDiagnoser) explainWindows(metric string) *Explanation {
 	case duplicated >= max(late, lost):
 		e.RootCause = "records were counted twice, because the window state already contained them when they were processed again" + rd.describeUnderlyingCause(rd.largerDuplicateMetric(g))
 		if value(MetricDuplicatedConsumed) > 0 && canReplayClosedWindows(g) {
-			e.RootCause += fmt.Sprintf(". The group commits only every %s, so older records also reached closed windows and were emitted as results of their own", formatRoundedDuration(replayPeriod(g)))
+			e.RootCause += fmt.Sprintf(". The group commits only every %s, so older records also reached closed windows and were emitted as results of their own", format.RoundedDuration(replayPeriod(g)))
 		}
 	case late >= lost:
-		e.RootCause = fmt.Sprintf("newer records advanced stream time, so delayed records arrived after the grace period of %s and were dropped", formatRoundedDuration(g.Windows.Grace)) + rd.describeCauseOfDelay()
+		e.RootCause = fmt.Sprintf("newer records advanced stream time, so delayed records arrived after the grace period of %s and were dropped", format.RoundedDuration(g.Windows.Grace)) + rd.describeCauseOfDelay()
 	case rd.metricValue("sessions.split") > lostRecords:
 		e.RootCause = "sessions changed region, and " + g.Name + " receives only the events of one region"
 	default:
@@ -87,7 +87,7 @@ func suggestDeduplication(fc *fixContext, g *scenario.Group) []Fix {
 	}
 	if canReplayClosedWindows(g) {
 		grace := graceCovering(replayPeriod(g) - g.Windows.Gap)
-		fix.Description = fmt.Sprintf("deduplicate records in %s, with a grace period of %s: windows stay open until their records are committed", g.Name, formatRoundedDuration(grace))
+		fix.Description = fmt.Sprintf("deduplicate records in %s, with a grace period of %s: windows stay open until their records are committed", g.Name, format.RoundedDuration(grace))
 		fix.Overrides = append(fix.Overrides, graceOverrides(fc, grace)...)
 	} else if g.Windows.Deduplicate {
 		return nil
@@ -104,7 +104,7 @@ func titleForWindows(metric string, count float64) string {
 	if math.Round(count) == 1 {
 		return "1 window result was " + outcome + "."
 	}
-	return result.FormatNumber(math.Round(count)) + " window results were " + outcome + "."
+	return format.WholeNumber(count) + " window results were " + outcome + "."
 }
 
 // largerDuplicateMetric returns the metric that accounts for most of a group's duplicates. Records
@@ -121,20 +121,20 @@ func (rd *runDiagnoser) describeCauseOfDelay() string {
 	for i := range rd.spec.Groups {
 		g := &rd.spec.Groups[i]
 		if lag := rd.metricDuration(MetricLag + "{group=" + g.Name + "}"); g.Forward != nil && g.Windows == nil && lag > max(MinReportedDelay, 2*rd.metricDuration(MetricStall)) {
-			return ". Group " + g.Name + " forwarded them up to " + formatRoundedDuration(lag) + " late"
+			return ". Group " + g.Name + " forwarded them up to " + format.RoundedDuration(lag) + " late"
 		}
 	}
 	if rd.metricDuration(MetricStall) < MinReportedDelay {
 		return ""
 	}
-	return ". Writes stalled for up to " + formatRoundedDuration(rd.metricDuration(MetricStall))
+	return ". Writes stalled for up to " + format.RoundedDuration(rd.metricDuration(MetricStall))
 }
 
 // describeUnderlyingCause returns a sentence with the root cause of another metric, or "".
 func (rd *runDiagnoser) describeUnderlyingCause(metric string) string {
 	if rd.metricValue(metric) > 0 {
 		if e := rd.diagnose(metric); e.HasCause() {
-			return ". " + result.Capitalize(e.RootCause)
+			return ". " + format.Capitalize(e.RootCause)
 		}
 	}
 	return ""
@@ -150,7 +150,7 @@ func (rd *runDiagnoser) suggestWindowFixes(g *scenario.Group, lossMetric string)
 	delay := secondsToDuration(max(maxOverRuns(rd.results, MetricStall), maxOverRuns(rd.results, MetricLag)))
 	if grace := graceCovering(delay); grace > g.Windows.Grace && maxOverRuns(rd.results, "records.late") > 0 {
 		fixes = append(fixes, Fix{
-			Description: fmt.Sprintf("raise the grace period of %s to %s: delayed records still count", g.Name, formatRoundedDuration(grace)),
+			Description: fmt.Sprintf("raise the grace period of %s to %s: delayed records still count", g.Name, format.RoundedDuration(grace)),
 			TradeOff:    "every result is final later, and windows stay in the state for longer", Overrides: graceOverrides(fc, grace),
 		})
 	}

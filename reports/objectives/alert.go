@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // evaluateAlert evaluates the objectives alert(NAME) < TIME and alert(NAME) == none. Like max(),
@@ -39,7 +40,7 @@ func (ev *objectiveEvaluator) evaluateAlert() objectiveOutcome {
 	case !o.Never:
 		return ev.evaluateAlertDelay(&a)
 	case a.Fired > 0:
-		return objectiveOutcome{verdict: result.Fail, reason: fmt.Sprintf("it fired in %d of %s", a.Fired, result.FormatCount(a.Runs, "run"))}
+		return objectiveOutcome{verdict: result.Fail, reason: fmt.Sprintf("it fired in %d of %s", a.Fired, format.Count(a.Runs, "run"))}
 	case rule.Error != "":
 		return objectiveOutcome{reason: "the rule cannot be evaluated: " + rule.Error}
 	}
@@ -65,7 +66,7 @@ func (ev *objectiveEvaluator) evaluateAlertDelay(a *result.Alert) objectiveOutco
 		}
 	}
 	e := result.Estimate{Value: float64(a.After.Max), CI95: result.UnknownInterval(), RunCount: a.Faulted}
-	runs := result.FormatCount(a.Faulted, "run")
+	runs := format.Count(a.Faulted, "run")
 	switch missed := a.Faulted - a.RunsWithFaultDetected() - pending; {
 	case missed > 0 && (a.False > 0 || a.DescribeProblemsWithoutFault() != ""):
 		return objectiveOutcome{verdict: result.Fail, estimate: e, reason: fmt.Sprintf("the fault did not trigger it in %d of %s; %s", missed, runs, describeUnrelatedAlertFiring(a))}

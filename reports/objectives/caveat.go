@@ -1,12 +1,12 @@
 package objectives
 
 import (
-	"math"
 	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // These constants bound by how much the latencies of published benchmarks exceed their predictions
@@ -44,14 +44,8 @@ func addLatencyCaveat(r *result.ObjectiveResult, o *scenario.Objective, set *res
 	}
 	isTypical := slices.Contains(closestStatistics(o, result.Distribution), "p50")
 	if highest := HighestRealLatency(set, r.Observed, !isTypical); highest > o.Value {
-		r.Caveat = "a real cluster may reach " + result.FormatQuantity(roundUp(highest), "s") + ". Measure yours with kafkasim calibrate --perf-test"
+		r.Caveat = "a real cluster may reach " + format.Seconds(format.RoundUpSignificant(highest, 2)) + ". Measure yours with kafkasim calibrate --perf-test"
 	}
-}
-
-// roundUp rounds a positive number up to two significant digits.
-func roundUp(x float64) float64 {
-	step := math.Pow(10, math.Floor(math.Log10(x))-1)
-	return math.Ceil(x/step) * step
 }
 
 func hasUncalibratedBroker(c scenario.Cluster) bool {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // An objectiveEvaluator holds one objective and the results that it is evaluated against.
@@ -91,7 +92,7 @@ func (ev *objectiveEvaluator) evaluateCountInEveryRun(e result.Estimate, require
 	if values[worst] < required {
 		reason, basis = "missed", result.ByRuns
 	}
-	reason += fmt.Sprintf(" in %d of %s; run %d had %s", exceptions, result.FormatCount(e.RunCount, "run"), worst+1, ev.formatValue(values[worst]))
+	reason += fmt.Sprintf(" in %d of %s; run %d had %s", exceptions, format.Count(e.RunCount, "run"), worst+1, ev.formatValue(values[worst]))
 	if ev.metric.Unit == "records" && strings.HasPrefix(ev.metric.Name, "records.lost") {
 		reason += " lost " + map[bool]string{true: "record", false: "records"}[values[worst] == 1]
 	}
@@ -103,10 +104,10 @@ func (ev *objectiveEvaluator) evaluateCountInEveryRun(e result.Estimate, require
 func (ev *objectiveEvaluator) outcomeIfHeldInEveryRun(e result.Estimate, minRuns int) objectiveOutcome {
 	out := objectiveOutcome{
 		verdict: result.Pass, estimate: e, basis: result.ByRuns,
-		reason: fmt.Sprintf("held in %d of %s", e.RunCount, result.FormatCount(e.RunCount, "run")),
+		reason: fmt.Sprintf("held in %d of %s", e.RunCount, format.Count(e.RunCount, "run")),
 	}
 	if unobserved := ev.results.Replications - e.RunCount; unobserved > 0 {
-		out.reason += fmt.Sprintf("; %s had no value", result.FormatCount(unobserved, "other"))
+		out.reason += fmt.Sprintf("; %s had no value", format.Count(unobserved, "other"))
 	}
 	if e.RunCount < minRuns && !ev.ignoreMinRunCount {
 		out.markNeedsExactRunCount(minRuns)
@@ -119,7 +120,7 @@ func (ev *objectiveEvaluator) evaluateIdenticalRuns(e result.Estimate) objective
 	if satisfiesLimit(e.Value, ev.objective.Op, ev.objective.Value) {
 		return ev.outcomeIfHeldInEveryRun(e, result.MinRunsForQuantileInterval)
 	}
-	out := objectiveOutcome{verdict: result.Fail, estimate: e, reason: "the same in " + result.FormatCount(e.RunCount, "run")}
+	out := objectiveOutcome{verdict: result.Fail, estimate: e, reason: "the same in " + format.Count(e.RunCount, "run")}
 	if e.RunCount < result.MinRunsForQuantileInterval {
 		out.markNeedsExactRunCount(result.MinRunsForQuantileInterval)
 	}
@@ -145,7 +146,7 @@ func (ev *objectiveEvaluator) evaluateMaxOrMin(e result.Estimate, isMax bool) ob
 	case satisfiesLimit(e.Value, op, limit):
 		return ev.outcomeIfHeldInEveryRun(e, result.MinRunsForQuantileInterval)
 	}
-	out := objectiveOutcome{verdict: result.Fail, estimate: e, reason: "reached in none of " + result.FormatCount(e.RunCount, "run")}
+	out := objectiveOutcome{verdict: result.Fail, estimate: e, reason: "reached in none of " + format.Count(e.RunCount, "run")}
 	if e.RunCount < result.MinRunsForQuantileInterval {
 		out.markNeedsExactRunCount(result.MinRunsForQuantileInterval)
 	}
@@ -193,7 +194,7 @@ func (ev *objectiveEvaluator) describeDecidingRuns(e result.Estimate, isMax bool
 	if runs == 0 { // Omit the run count, which is unknown because a distribution's per-run minimums are not stored.
 		return verb + " in at least one run", basis
 	}
-	return fmt.Sprintf("%s in %d of %s", verb, runs, result.FormatCount(e.RunCount, "run")), basis
+	return fmt.Sprintf("%s in %d of %s", verb, runs, format.Count(e.RunCount, "run")), basis
 }
 
 // evaluateQuantile evaluates an objective on the q-quantile.
@@ -211,7 +212,7 @@ func (ev *objectiveEvaluator) evaluateQuantile(q float64) objectiveOutcome {
 		return ev.evaluateByConfidenceInterval(e, result.MinRunsForQuantileInterval)
 	}
 	if minRuns := ev.minRunsForQuantile(e, q); minRuns > e.RunCount {
-		out := objectiveOutcome{estimate: e, reason: result.FormatCount(e.RunCount, "run") + " cannot estimate such an extreme quantile"}
+		out := objectiveOutcome{estimate: e, reason: format.Count(e.RunCount, "run") + " cannot estimate such an extreme quantile"}
 		out.markNeedsMinRunCount(minRuns)
 		return out
 	}
@@ -230,7 +231,7 @@ func (ev *objectiveEvaluator) evaluateProbability() objectiveOutcome {
 	}
 	out := objectiveOutcome{
 		verdict: intervalVerdict(e.CI95, o.Op, o.Value), estimate: e,
-		reason: fmt.Sprintf("seen in %.0f of %s", e.Value*float64(e.RunCount), result.FormatCount(e.RunCount, "run")),
+		reason: fmt.Sprintf("seen in %.0f of %s", e.Value*float64(e.RunCount), format.Count(e.RunCount, "run")),
 	}
 	if out.verdict == result.Inconclusive {
 		out.markNeedsEstimatedRunCount(runsNeededForProbability(e, o.Value))
@@ -251,7 +252,7 @@ func (ev *objectiveEvaluator) isExpectedYearlyLoss() bool {
 func (ev *objectiveEvaluator) evaluateByConfidenceInterval(e result.Estimate, minRuns int) objectiveOutcome {
 	out := objectiveOutcome{estimate: e}
 	if !e.CI95.Known() {
-		out.reason = result.FormatCount(e.RunCount, "run") + " cannot give a confidence interval"
+		out.reason = format.Count(e.RunCount, "run") + " cannot give a confidence interval"
 		out.markNeedsMinRunCount(minRuns)
 		return out
 	}
@@ -260,17 +261,17 @@ func (ev *objectiveEvaluator) evaluateByConfidenceInterval(e result.Estimate, mi
 	case out.verdict == result.Inconclusive && ev.isExpectedYearlyLoss():
 		out.reason = "too few incidents were simulated to decide. To simulate more, add a `precision` key to the scenario"
 	case out.verdict == result.Inconclusive && ev.usesZeroObservedLossBound():
-		out.reason = fmt.Sprintf("no loss in %s, but a rare loss is not ruled out", result.FormatCount(e.RunCount, "run"))
+		out.reason = fmt.Sprintf("no loss in %s, but a rare loss is not ruled out", format.Count(e.RunCount, "run"))
 		out.markNeedsEstimatedRunCount(ev.estimateRunsNeeded(e))
 	case out.verdict == result.Inconclusive:
-		out.reason = fmt.Sprintf("after %s, the true value may be above or below %s", result.FormatCount(e.RunCount, "run"), ev.formatValue(ev.objective.Value))
+		out.reason = fmt.Sprintf("after %s, the true value may be above or below %s", format.Count(e.RunCount, "run"), ev.formatValue(ev.objective.Value))
 		out.markNeedsEstimatedRunCount(ev.estimateRunsNeeded(e))
 	case e.RunCount < ev.results.Replications:
-		out.reason = fmt.Sprintf("%d of %s had a value", e.RunCount, result.FormatCount(ev.results.Replications, "run"))
+		out.reason = fmt.Sprintf("%d of %s had a value", e.RunCount, format.Count(ev.results.Replications, "run"))
 	}
 	return out
 }
 
 func (ev *objectiveEvaluator) formatValue(v float64) string {
-	return result.FormatQuantity(v, ev.metric.Unit)
+	return format.Quantity(v, ev.metric.Unit)
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // infiniteRunsNeeded is the run count that is returned when no number of runs is certain to make an
@@ -115,14 +116,14 @@ const minRunsWithoutViolation = 29
 // it.
 func (out *objectiveOutcome) markNeedsExactRunCount(runs int) {
 	out.verdict, out.runsNeeded = result.Inconclusive, runs
-	out.reason += "; it takes " + result.FormatCount(runs, "run") + " to decide"
+	out.reason += "; it takes " + format.Count(runs, "run") + " to decide"
 }
 
 // markNeedsMinRunCount marks an outcome as inconclusive and states the minimum number of runs that
 // could settle it.
 func (out *objectiveOutcome) markNeedsMinRunCount(runs int) {
 	out.verdict, out.runsNeeded = result.Inconclusive, runs
-	out.reason += "; at least " + result.FormatCount(runs, "run") + " are needed"
+	out.reason += "; at least " + format.Count(runs, "run") + " are needed"
 }
 
 // markNeedsEstimatedRunCount marks an outcome as inconclusive and states the estimated number of runs that
@@ -134,7 +135,7 @@ func (out *objectiveOutcome) markNeedsEstimatedRunCount(runs int) {
 		return
 	}
 	out.runsNeeded = max(runs, out.estimate.RunCount+1)
-	out.reason += "; it takes about " + result.FormatCount(result.RoundUpToTwoDigits(out.runsNeeded), "run") + " to decide"
+	out.reason += "; it takes about " + format.Count(format.RoundUpToTwoDigits(out.runsNeeded), "run") + " to decide"
 }
 
 // totalRunsNeeded returns how many runs must be simulated in total to reach a verdict. Only some

@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 const metricUnderReplicatedTime = "under_replicated.time"
@@ -23,9 +24,9 @@ func (ev *objectiveEvaluator) adjustForUnfinishedRuns(out objectiveOutcome) obje
 	upper := plain && (o.Op == scenario.OpLess || o.Op == scenario.OpLessEqual)
 	lower := plain && (o.Op == scenario.OpGreater || o.Op == scenario.OpGreaterEqual)
 	decides := o.Aggregate == scenario.AggregateMax || u.Runs == ev.results.Replications && ev.metric.Kind != result.Distribution
-	reason := fmt.Sprintf("unfinished after %s in %d of %s", ev.formatValue(u.MinElapsedSeconds), u.Runs, result.FormatCount(ev.results.Replications, "run"))
+	reason := fmt.Sprintf("unfinished after %s in %d of %s", ev.formatValue(u.MinElapsedSeconds), u.Runs, format.Count(ev.results.Replications, "run"))
 	if strings.HasPrefix(ev.metric.Name, metricUnderReplicatedTime) { // Use other wording, because this metric is a sum over partitions and not an elapsed time.
-		reason = fmt.Sprintf("at least %s, with replicas still out of sync at the end of %d of %s", ev.formatValue(u.MinElapsedSeconds), u.Runs, result.FormatCount(ev.results.Replications, "run"))
+		reason = fmt.Sprintf("at least %s, with replicas still out of sync at the end of %d of %s", ev.formatValue(u.MinElapsedSeconds), u.Runs, format.Count(ev.results.Replications, "run"))
 	}
 	switch {
 	case out.verdict == result.Fail && !lower, out.verdict == result.Pass && lower:

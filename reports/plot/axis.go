@@ -7,7 +7,7 @@ import (
 
 	"gonum.org/v1/plot"
 
-	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A displayUnit is the unit in which an axis shows its values.
@@ -68,7 +68,7 @@ const narrowPanelTickCount = 3
 // Ticks implements plot.Ticker. Ticks are spaced by 1, 2 or 5 times a power of ten.
 func (t linearTicks) Ticks(low, high float64) []plot.Tick {
 	if !(high > low) || math.IsInf(high-low, 0) {
-		return []plot.Tick{{Value: low, Label: result.FormatNumber(low)}}
+		return []plot.Tick{{Value: low, Label: format.Number(low)}}
 	}
 	wanted := t.targetIntervalCount
 	if wanted == 0 {
@@ -91,7 +91,7 @@ func (t linearTicks) Ticks(low, high float64) []plot.Tick {
 // tickLabel formats a tick value with the given number of decimals.
 func tickLabel(v float64, digits int) string {
 	if digits == 0 {
-		return result.FormatNumber(math.Round(v))
+		return format.WholeNumber(v)
 	}
 	return strconv.FormatFloat(v, 'f', digits, 64)
 }
@@ -110,7 +110,7 @@ func (hourTicks) Ticks(low, high float64) []plot.Tick {
 	}
 	var ticks []plot.Tick
 	for at := math.Ceil(low/step-1e-9) * step; at <= high+1e-9*step; at += step {
-		ticks = append(ticks, plot.Tick{Value: at, Label: result.FormatNumber(at/3600 + 0)})
+		ticks = append(ticks, plot.Tick{Value: at, Label: format.Number(at/3600 + 0)})
 	}
 	return ticks
 }
@@ -132,7 +132,7 @@ func (t logTicks) Ticks(low, high float64) []plot.Tick {
 			}
 			tick := plot.Tick{Value: v}
 			if factor == 1 || decades < 2 {
-				tick.Label = result.FormatQuantity(v, t.unit)
+				tick.Label = format.Quantity(v, t.unit)
 			}
 			ticks = append(ticks, tick)
 		}

@@ -13,6 +13,7 @@ import (
 	"gonum.org/v1/plot/vg/draw"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A timeChart plots several time series in one figure, with markers for faults and other events.
@@ -44,18 +45,18 @@ type timeAxis struct {
 // timeAxisOf returns an axis that shows times in the same way as the text of a report.
 func timeAxisOf(clock result.Clock) timeAxis {
 	const minClockAxisLength = 2 * time.Minute // A shorter run would have fewer than two ticks.
-	format := func(at float64) string { return clock.Format(secondsToDuration(at)) }
+	label := func(at float64) string { return clock.Format(secondsToDuration(at)) }
 	switch {
 	case clock.HasTimeOfDay && clock.RunLength >= minClockAxisLength:
-		return timeAxis{"time of day", timeOfDayTicks{clock.StartTimeOfDay}, format}
+		return timeAxis{"time of day", timeOfDayTicks{clock.StartTimeOfDay}, label}
 	case clock.RunLength > 24*time.Hour:
-		return timeAxis{"time since start [h]", hourTicks{}, format}
+		return timeAxis{"time since start [h]", hourTicks{}, label}
 	case clock.RunLength >= time.Hour:
-		return timeAxis{"time since start [hh:mm]", timeOfDayTicks{}, format}
-	case clock.RunLength >= result.MinRunLengthInMinutes:
-		return timeAxis{"time since start [min]", minuteTicks{}, format}
+		return timeAxis{"time since start [hh:mm]", timeOfDayTicks{}, label}
+	case clock.RunLength >= format.MinRunLengthInMinutes:
+		return timeAxis{"time since start [min]", minuteTicks{}, label}
 	}
-	return timeAxis{"time since start [s]", linearTicks{}, func(at float64) string { return result.FormatTimeInRun(secondsToDuration(at), 0) }}
+	return timeAxis{"time since start [s]", linearTicks{}, func(at float64) string { return format.TimeInRun(secondsToDuration(at), 0) }}
 }
 
 // A chartLine is one time series in a chart, with its label and style.
@@ -195,9 +196,9 @@ func (ch *timeChart) tooltipText(i int, at, step float64) string {
 		if i >= len(l.meanValues) || math.IsNaN(l.meanValues[i]) {
 			continue
 		}
-		text := l.label + " " + formatQuantity(l.meanValues[i], ch.unit)
+		text := l.label + " " + formatChartValue(l.meanValues[i], ch.unit)
 		if l.minValues[i] < l.maxValues[i] {
-			text += " (" + result.FormatInterval(result.Interval{Low: l.minValues[i], High: l.maxValues[i]}, ch.unit) + ")"
+			text += " (" + format.Interval(l.minValues[i], l.maxValues[i], ch.unit) + ")"
 		}
 		lines = append(lines, text)
 	}
@@ -212,12 +213,12 @@ func (ch *timeChart) tooltipText(i int, at, step float64) string {
 	return strings.Join(lines, "\n")
 }
 
-// formatQuantity formats a value with its unit, shortening "records/s" to "/s".
-func formatQuantity(v float64, unit string) string {
+// formatChartValue formats a value with its unit, shortening "records/s" to "/s".
+func formatChartValue(v float64, unit string) string {
 	if unit == "records/s" {
-		return result.FormatNumber(v) + "/s"
+		return format.Number(v) + "/s"
 	}
-	return result.FormatQuantity(v, unit)
+	return format.Quantity(v, unit)
 }
 
 // drawLabel draws text on a translucent background, so that it stays legible on top of lines.

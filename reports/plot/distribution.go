@@ -13,6 +13,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // lengthFromPoints converts a number of typographic points to a vg.Length.
@@ -64,12 +65,12 @@ func distributionOverRuns(values []float64, m *result.Metric) *distribution {
 // addLimitLines adds limit lines for the metric's theoretical bound and for its objectives.
 func (d *distribution) addLimitLines(set *result.Set, m *result.Metric) {
 	if bound := theoreticalBound(set, m); bound > 0 {
-		d.limitLines = append(d.limitLines, limitLine{bound, "bound " + result.FormatQuantity(bound, m.Unit)})
+		d.limitLines = append(d.limitLines, limitLine{bound, "bound " + format.Quantity(bound, m.Unit)})
 	}
 	for i := range set.Objectives {
 		o := &set.Objectives[i]
 		if o.Metric == m.Name && !math.IsNaN(o.Limit) && o.Limit > 0 {
-			d.limitLines = append(d.limitLines, limitLine{o.Limit, "objective " + result.FormatQuantity(o.Limit, m.Unit)})
+			d.limitLines = append(d.limitLines, limitLine{o.Limit, "objective " + format.Quantity(o.Limit, m.Unit)})
 		}
 	}
 }
@@ -148,9 +149,9 @@ func (z logTicksWithZero) Ticks(low, high float64) []plot.Tick {
 }
 
 func (d *distribution) toFigure(set *result.Set, m *result.Metric) *Figure {
-	description := "all observations in " + result.FormatCount(set.Replications, runNoun(set))
+	description := "all observations in " + format.Count(set.Replications, runNoun(set))
 	if d.sortedValuesPerRun != nil {
-		description = "one value per " + runNoun(set) + ", " + result.FormatCount(len(d.sortedValuesPerRun), runNoun(set))
+		description = "one value per " + runNoun(set) + ", " + format.Count(len(d.sortedValuesPerRun), runNoun(set))
 	}
 	a := d.buildAxis()
 	histogram, cdf := d.histogramPanel(&a), d.cdfPanel(&a)
@@ -240,7 +241,7 @@ func (d *distribution) cdfPanel(a *valueAxis) *plot.Plot {
 	p.Add(&plotter.Line{XYs: line, LineStyle: draw.LineStyle{Color: blue(), Width: 1.6}})
 	for i, q := range d.markedQuantiles() {
 		p.Add(&verticalLine{
-			x: a.coordinateOf(q.Value), label: percentileName(q.P) + " " + result.FormatQuantity(q.Value, d.unit), labelRow: i - len(d.markedQuantiles()),
+			x: a.coordinateOf(q.Value), label: percentileName(q.P) + " " + format.Quantity(q.Value, d.unit), labelRow: i - len(d.markedQuantiles()),
 			style: draw.LineStyle{Color: mutedColour(), Width: 0.8, Dashes: []vg.Length{2, 2}},
 		})
 	}
@@ -293,13 +294,13 @@ func (d *distribution) tooltips(a *valueAxis, p *plot.Plot, above, below draw.Ca
 			middle := (box.Min.X + box.Max.X) / 2
 			box.Min.X, box.Max.X = middle-1.5, middle+1.5
 		}
-		span := result.FormatInterval(result.Interval{Low: low, High: high}, d.unit)
+		span := format.Interval(low, high, d.unit)
 		if a.zeroPosition > 0 && i == 0 {
 			span, high = "exactly 0", 0
 		}
 		text := []string{
-			span + ": " + result.FormatPercent(share),
-			"at most " + result.FormatQuantity(high, d.unit) + ": " + result.FormatPercent(min(sum, 1)),
+			span + ": " + format.Percent(share),
+			"at most " + format.Quantity(high, d.unit) + ": " + format.Percent(min(sum, 1)),
 		}
 		out = append(out, tooltip{box, strings.Join(text, "\n")})
 	}

@@ -9,6 +9,7 @@ import (
 	"gonum.org/v1/plot/vg"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A lead chart is the chart on the first screen of a result's report. It shows only the series that
@@ -57,7 +58,7 @@ func shortfallChart(set *result.Set, title, unit, recoveryLabel string, minFullR
 	ch.yLimit = 1.6 * maxOrZero(offered.meanValues) // Cut off the spike after a stall, because it would flatten the shortfall.
 	f := ch.toLeadFigure(set, title)
 	if peak := maxOrZero(served.meanValues); f != nil && peak > ch.yLimit*yAxisHeadroomFactor {
-		f.HTMLCaption = "After the stall, the rate briefly reaches " + formatQuantity(result.RoundSignificant(peak, 2), unit) + ", which is above the top of the chart."
+		f.HTMLCaption = "After the stall, the rate briefly reaches " + formatChartValue(format.RoundSignificant(peak, 2), unit) + ", which is above the top of the chart."
 	}
 	return f
 }
@@ -138,7 +139,7 @@ func LagLeadChart(set *result.Set, label string) *Figure {
 	}
 	f := ch.toLeadFigure(set, "Consumer lag (age of the oldest unprocessed record)")
 	if worst := set.MaxOrZero(name); f != nil && set.Replications > 1 && worst > 1.2*peak {
-		f.HTMLCaption = "The line is the average of all runs. The worst run reached " + formatQuantity(result.RoundSeconds(worst), "s") + "."
+		f.HTMLCaption = "The line is the average of all runs. The worst run reached " + formatChartValue(format.RoundSeconds(worst), "s") + "."
 	}
 	return f
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/verify"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // VerificationFigures returns all figures that compare a scenario's predictions with measurements
@@ -53,7 +54,7 @@ func MetricFigure(s *verify.ScenarioResult, rows []verify.MetricRow) *Figure {
 	f := &Figure{
 		Name: first.Metric, Title: first.Metric,
 		Subtitle: fmt.Sprintf("%s; %s predicted, %s measured", s.Name,
-			result.FormatCount(first.PredictedValueCount, "run"), result.FormatCount(repetitions, "repetition")),
+			format.Count(first.PredictedValueCount, "run"), format.Count(repetitions, "repetition")),
 		width: figureWidth, height: 270,
 		legendEntries: []legendEntry{
 			lineLegend("predicted", blue()), areaLegend("95 % interval for one repetition", translucentBlue()), dotLegend("measured", measuredDotStyle()),

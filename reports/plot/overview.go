@@ -8,8 +8,8 @@ import (
 	"gonum.org/v1/plot/vg"
 	"gonum.org/v1/plot/vg/draw"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/verify"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // VerificationOverviewFigure plots the measured values of each metric that counts toward the
@@ -132,7 +132,7 @@ func (o *overviewChart) drawRow(c draw.Canvas, r *verify.MetricRow, x func(float
 
 // formatIntervalAndMedian formats a row's prediction interval and measured median.
 func formatIntervalAndMedian(r *verify.MetricRow) string {
-	return r.FormatInterval() + " → " + result.FormatQuantity(float64(r.MeasuredMedian), r.Unit)
+	return r.FormatInterval() + " → " + format.Quantity(float64(r.MeasuredMedian), r.Unit)
 }
 
 // A rangeBand fills the area between a lower and an upper line that share their x values.

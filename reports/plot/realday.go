@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare/realday"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // SimulatedVsMeasuredDayFigures returns one figure for each compared time series. Each figure
@@ -70,9 +71,9 @@ func (t timeOfDayTicks) Ticks(low, high float64) []plot.Tick {
 	step := time.Duration(minutes) * time.Minute
 	var ticks []plot.Tick
 	for at := (from + step - 1).Truncate(step); at <= to; at += step {
-		label := realday.FormatTimeOfDay(at)
+		label := format.TimeOfDay(at)
 		if !spansDays && at > 24*time.Hour {
-			label = realday.FormatTimeOfDay(at % (24 * time.Hour))
+			label = format.TimeOfDay(at % (24 * time.Hour))
 		}
 		ticks = append(ticks, plot.Tick{Value: (at - t.startTimeOfDay).Seconds(), Label: label})
 	}

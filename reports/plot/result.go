@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // timeChartHeight is the height of a time chart including its title, in points. Marker labels
@@ -112,7 +113,7 @@ func (b *timeChartBuilder) addChartByLabel(base, key, name, title, unit string) 
 	}
 	f := b.addChart(name, title, unit, lines...)
 	if f != nil && len(lines) < len(all) {
-		note := fmt.Sprintf("top %d of %s", len(lines), result.FormatCount(len(all), key))
+		note := fmt.Sprintf("top %d of %s", len(lines), format.Count(len(all), key))
 		f.Subtitle, f.HTMLCaption = f.Subtitle+"; "+note, note
 	}
 	if f != nil && len(lines) > 1 && b.set.Replications > 1 { // Several lines have no band that would show the worst run.
@@ -170,7 +171,7 @@ func seriesWithHighestPeaks(all []*result.SeriesSummary) []*result.SeriesSummary
 
 // subtitleOf returns a figure subtitle with the result's scenario, number of runs and origin.
 func subtitleOf(set *result.Set) string {
-	return fmt.Sprintf("%s; mean of %s, %s", set.Scenario, result.FormatCount(set.Replications, runNoun(set)), set.Origin)
+	return fmt.Sprintf("%s; mean of %s, %s", set.Scenario, format.Count(set.Replications, runNoun(set)), set.Origin)
 }
 
 // runNoun returns the word that captions use for one run: "repetition" for a measured result and

@@ -8,13 +8,14 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/alerts/quality"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // WriteAlertQuality writes an assessment of alert rules as text: the verdict, the problems of the
 // rules, a list of failures, and a table of detection times by rule and failure. It fails only if
 // writing to w fails.
 func WriteAlertQuality(w io.Writer, q *quality.Quality, options TerminalOptions) error {
-	d := &document{title: q.Scenario, verdict: verdict{headline: result.Capitalize(SummarizeAlertQuality(q)), style: styleSuccess}}
+	d := &document{title: q.Scenario, verdict: verdict{headline: format.Capitalize(SummarizeAlertQuality(q)), style: styleSuccess}}
 	var undetected []string
 	for i := range q.Failures {
 		if f := &q.Failures[i]; f.IsSignificant && !f.DetectedInTime {
@@ -44,7 +45,7 @@ func summarizeAlertRules(q *quality.Quality, showsEachRule bool) (lines summaryL
 	}
 	add("Why", styleWarning, q.Limitations...)
 	for _, names := range q.RedundantRules {
-		add("Redundant", styleNormal, result.JoinWithAnd(names))
+		add("Redundant", styleNormal, format.List(names))
 	}
 	var rules []result.Alert
 	var neverFired []string
@@ -56,7 +57,7 @@ func summarizeAlertRules(q *quality.Quality, showsEachRule bool) (lines summaryL
 			neverFired = append(neverFired, r.Name)
 		}
 	}
-	add("Never fired", styleNormal, result.JoinWithAnd(neverFired))
+	add("Never fired", styleNormal, format.List(neverFired))
 	if showsEachRule {
 		add("Warning", styleWarning, describeUnevaluatedRules(rules)...)
 	} else {
@@ -78,11 +79,11 @@ func SummarizeAlertQuality(q *quality.Quality) string {
 			}
 		}
 	}
-	falseAlarmText := "no false alarms in " + result.FormatCount(q.HealthyDayCount, "healthy day")
+	falseAlarmText := "no false alarms in " + format.Count(q.HealthyDayCount, "healthy day")
 	if n := q.FalseAlarmsPerMonth(); n > 0 {
-		falseAlarmText = fmt.Sprintf("%s per month (estimated from %s)", result.FormatCount(int(math.Ceil(n)), "false alarm"), result.FormatCount(q.HealthyDayCount, "healthy day"))
+		falseAlarmText = fmt.Sprintf("%s per month (estimated from %s)", format.Count(int(math.Ceil(n)), "false alarm"), format.Count(q.HealthyDayCount, "healthy day"))
 	}
-	return fmt.Sprintf("the rules detect %d of %s within %s, with %s.", detected, result.FormatCount(significant, "serious failure"), formatMinutesSeconds(q.DetectionDeadline), falseAlarmText)
+	return fmt.Sprintf("the rules detect %d of %s within %s, with %s.", detected, format.Count(significant, "serious failure"), format.MinutesAndSeconds(q.DetectionDeadline), falseAlarmText)
 }
 
 // failureColumnLetter returns the letter (A, B, ...) that identifies the simulated failure with the
@@ -95,7 +96,7 @@ func simulatedFailureBlocks(q *quality.Quality) (blocks []block) {
 		f := &q.Failures[i]
 		text, s := "no alert", styleNormal
 		if f.EarliestDetection.FiredRunCount > 0 {
-			text = f.EarliestDetection.Rule + " after " + formatMinutesSeconds(float64(f.EarliestDetection.TimeToFire.P50))
+			text = f.EarliestDetection.Rule + " after " + format.MinutesAndSeconds(float64(f.EarliestDetection.TimeToFire.P50))
 		}
 		if f.EarliestDetection.FiredRunCount > 0 && f.EarliestDetection.FiredRunCount < f.RunCount {
 			text += fmt.Sprintf(", in %d of %d runs", f.EarliestDetection.FiredRunCount, f.RunCount)
@@ -124,7 +125,7 @@ func detectionMatrixBlocks(q *quality.Quality) []block {
 	}
 	hasPartialDetection := false
 	for i, r := range q.Rules {
-		x := tableRow{name: r.Name, cells: []string{result.FormatNumber(math.Ceil(r.FalseAlarmsPerMonth))}}
+		x := tableRow{name: r.Name, cells: []string{format.Number(math.Ceil(r.FalseAlarmsPerMonth))}}
 		if r.AlwaysFires {
 			x.cells[0] = "always"
 		}
@@ -144,7 +145,7 @@ func detectionMatrixBlocks(q *quality.Quality) []block {
 
 func formatDetectionTime(t *quality.Detection, runs int) string {
 	if t.FiredRunCount == 0 {
-		return missingValuePlaceholder
+		return format.Missing
 	}
 	s := int(math.Round(float64(t.TimeToFire.P50)))
 	text := fmt.Sprintf("%d:%02d", s/60, s%60)

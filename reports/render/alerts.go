@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // maxSummaryAlerts is the number of alerts that get their own line in a report's summary.
@@ -105,34 +106,20 @@ func describeTriggeringFault(about *result.About, detailed bool) string {
 	return "the fault"
 }
 
-// formatMinutesSeconds formats a duration in seconds as, for example, "2 min 15 s".
-func formatMinutesSeconds(seconds float64) string {
-	switch s := int(math.Round(seconds)); {
-	case math.IsNaN(seconds) || s >= 600:
-		return formatRounded(math.Round(seconds/60)*60, "s")
-	case s < 60:
-		return fmt.Sprintf("%d s", s)
-	case s%60 == 0:
-		return fmt.Sprintf("%d min", s/60)
-	default:
-		return fmt.Sprintf("%d min %d s", s/60, s%60)
-	}
-}
-
 // describeFaultDetection describes how long after the injected fault an alert fired or, if it is
 // still pending, would fire. It returns "" if the fault did not trigger the alert.
 func describeFaultDetection(a *result.Alert, cause string) string {
 	if n := a.RunsWithFaultDetected(); n > 0 {
-		text := "fired " + formatMinutesSeconds(float64(a.After.P50)) + " after " + cause
+		text := "fired " + format.MinutesAndSeconds(float64(a.After.P50)) + " after " + cause
 		if n < a.Faulted {
-			text += fmt.Sprintf(", in %d of %s", n, result.FormatCount(a.Faulted, "run"))
-		} else if latest := formatMinutesSeconds(float64(a.After.Max)); latest != formatMinutesSeconds(float64(a.After.P50)) {
+			text += fmt.Sprintf(", in %d of %s", n, format.Count(a.Faulted, "run"))
+		} else if latest := format.MinutesAndSeconds(float64(a.After.Max)); latest != format.MinutesAndSeconds(float64(a.After.P50)) {
 			text += " (at most " + latest + ")"
 		}
 		return buildAlertSentence(a, result.CausedByFault, text, maxAlertInstancesInSummary)
 	}
 	if due := result.SummarizeAlertDelays(a.Due); due.P50.Known() {
-		text := "was still pending when the load ended; it would fire " + formatMinutesSeconds(float64(due.P50)) + " after " + cause + " if the problem persisted"
+		text := "was still pending when the load ended; it would fire " + format.MinutesAndSeconds(float64(due.P50)) + " after " + cause + " if the problem persisted"
 		return buildAlertSentence(a, result.PendingAfterFault, text, maxAlertInstancesInSummary)
 	}
 	return ""
@@ -164,7 +151,7 @@ func describeFalseAlarms(a *result.Alert, limit int) (sentences []string) {
 	}
 	switch {
 	case a.False > 0 && len(sentences) == 0:
-		text := fmt.Sprintf("fired %s in %s while nothing was broken", formatOccurrenceCount(a.False), result.FormatCount(a.Runs, "run"))
+		text := fmt.Sprintf("fired %s in %s while nothing was broken", format.Times(a.False), format.Count(a.Runs, "run"))
 		sentences = append(sentences, buildAlertSentence(a, result.FiredWhileHealthy, text, limit))
 	case len(a.InstanceNames(result.FiredWhileHealthy)) > 0:
 		sentences = append(sentences, buildAlertSentence(a, result.FiredWhileHealthy, "fired while nothing was broken", limit))
@@ -191,13 +178,6 @@ func describeAlertInstances(alerts []result.Alert) (sentences []string) {
 	return sentences
 }
 
-func formatOccurrenceCount(n int) string {
-	if n == 1 {
-		return "once"
-	}
-	return result.FormatNumber(float64(n)) + " times"
-}
-
 // describeUndetectedProblem describes a problem that should have triggered an alert rule that never
 // fired. It considers consumer lag if forConsumerGroups is set, and otherwise lost records and
 // stalled writes. It returns "" if there was no significant problem.
@@ -206,7 +186,7 @@ func describeUndetectedProblem(set *result.Set, forConsumerGroups bool) string {
 	if groups := set.LabelledMetrics("lag.time"); forConsumerGroups && len(groups) > 0 && set.MaxOrZero("lag.time") >= pagingThresholdSeconds {
 		worst := slices.MaxFunc(groups, func(a, b result.Metric) int { return cmp.Compare(set.EstimateMax(&a).Value, set.EstimateMax(&b).Value) })
 		_, group, _ := strings.Cut(strings.TrimSuffix(worst.Name, "}"), "group=")
-		return group + " was " + formatMinutesSeconds(set.MaxOrZero(worst.Name)) + " behind"
+		return group + " was " + format.MinutesAndSeconds(set.MaxOrZero(worst.Name)) + " behind"
 	}
 	if forConsumerGroups || slices.ContainsFunc(set.Alerts, func(a result.Alert) bool { return !a.Blind && a.RunsWithFaultDetected() > 0 }) {
 		return ""
@@ -215,7 +195,7 @@ func describeUndetectedProblem(set *result.Set, forConsumerGroups bool) string {
 		return "records were lost"
 	}
 	if stall := set.MaxOrZero("produce.stall"); stall >= pagingThresholdSeconds {
-		return "writes stalled for " + formatMinutesSeconds(stall)
+		return "writes stalled for " + format.MinutesAndSeconds(stall)
 	}
 	return ""
 }
@@ -231,10 +211,7 @@ func joinRuleNames(alerts []result.Alert) string {
 // joinWithLimit joins items as in "a, b and c". If there are more than limit items, the last entry
 // is a count of the omitted items, as in "a, b and 3 more".
 func joinWithLimit(items []string, limit int) string {
-	if len(items) > limit {
-		items = append(slices.Clone(items[:limit-1]), fmt.Sprintf("%d more", len(items)-limit+1))
-	}
-	return result.JoinWithAnd(items)
+	return format.List(format.Abbreviate(items, limit, limit-1))
 }
 
 // summarizeUnevaluatedRules briefly lists the alert rules that failed to evaluate or that have a
@@ -307,12 +284,12 @@ func alertsTable(alerts []result.Alert) *table {
 	t := &table{title: "rule", headers: []columnHeader{{"runs fired", 0}, {"median delay", 0}, {"max delay", 1}, {"false alarms", 0}}, hasTwoLineHeaders: true}
 	for i := range alerts {
 		if a := &alerts[i]; !a.Blind {
-			after := formatMinutesSeconds(float64(a.After.P50))
+			after := format.MinutesAndSeconds(float64(a.After.P50))
 			if a.RunsWithFaultDetected() == 0 && len(result.DropNaN(a.Due)) > 0 {
 				after = "pending"
 			}
 			t.rows = append(t.rows, tableRow{name: a.Title(), cells: []string{
-				fmt.Sprintf("%d of %d", a.Fired, a.Runs), after, formatMinutesSeconds(float64(a.After.Max)), result.FormatNumber(float64(a.False)),
+				fmt.Sprintf("%d of %d", a.Fired, a.Runs), after, format.MinutesAndSeconds(float64(a.After.Max)), format.Number(float64(a.False)),
 			}})
 		}
 	}
@@ -358,7 +335,7 @@ func formatAlertOutcome(a *result.Alert) string {
 	case a.Error != "" && a.Fired == 0:
 		return "error"
 	case n > 0:
-		if text = formatMinutesSeconds(float64(a.After.P50)); n < a.Faulted {
+		if text = format.MinutesAndSeconds(float64(a.After.P50)); n < a.Faulted {
 			text += fmt.Sprintf(" in %d of %d", n, a.Faulted)
 		}
 	case a.DescribeProblemsWithoutFault() != "":

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // approximationSection lists the incidents that the batch model simulated on behalf of the flow
@@ -85,5 +86,5 @@ func describeApproximations(set *result.Set) string {
 	if len(names) == 0 {
 		return ""
 	}
-	return "The figures for " + result.JoinWithAnd(names) + " are approximate."
+	return "The figures for " + format.List(names) + " are approximate."
 }

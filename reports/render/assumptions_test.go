@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // resultWithMetrics returns a single-run result with the given metrics, which must be sorted by
@@ -109,7 +110,7 @@ func TestSummaryReportsLeaderImbalance(t *testing.T) {
 	} {
 		set := resultWithMetrics()
 		for b, n := range leaders {
-			set.Series = append(set.Series, timeSeriesOf("leaders{broker="+result.FormatNumber(float64(b+1))+"}", n))
+			set.Series = append(set.Series, timeSeriesOf("leaders{broker="+format.Number(float64(b+1))+"}", n))
 		}
 		if got, _, _ := strings.Cut(summaryText(summarizeLeaderImbalance(set)), ";"); got != want {
 			t.Errorf("%v: %q, want %q", leaders, got, want)

@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/audit"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // WriteAudit writes the result of `kafkasim audit` as text.
@@ -75,11 +75,11 @@ func auditVerdict(r *audit.Report, groups []audit.Group) verdict {
 	count := func(s audit.Severity) int { return countBySeverity(groups, s) }
 	details := ""
 	if n := count(audit.Warning); n > 0 {
-		details = "The audit also has " + result.FormatCount(n, "warning") + "."
+		details = "The audit also has " + format.Count(n, "warning") + "."
 	}
 	switch {
 	case count(audit.Critical) > 0:
-		return verdict{headline: "One ordinary failure can lose records or stop writes: " + result.FormatCount(count(audit.Critical), "critical finding") + ".", details: details, style: styleError}
+		return verdict{headline: "One ordinary failure can lose records or stop writes: " + format.Count(count(audit.Critical), "critical finding") + ".", details: details, style: styleError}
 	case len(r.Undecided) > 0:
 		return verdict{headline: "The audit is inconclusive: there is no critical finding, but some settings are unknown.", details: details, style: styleWarning}
 	case slices.ContainsFunc(r.Findings, func(f audit.Finding) bool { return f.Rule == audit.DiskSpaceRule }):
@@ -93,7 +93,7 @@ func auditVerdict(r *audit.Report, groups []audit.Group) verdict {
 		}
 	}
 	if longest.Failure != "" {
-		headline := "No ordinary failure loses acknowledged records, but writes can stall for " + formatApproximate(longest.StallSeconds, "s") + " (" + longest.Failure + ")."
+		headline := "No ordinary failure loses acknowledged records, but writes can stall for " + format.ApproximateQuantity(longest.StallSeconds, "s") + " (" + longest.Failure + ")."
 		const hint = "To find the cause, save the scenario with --write, and run `kafkasim check FILE --faults standard`."
 		return verdict{headline: headline, details: hint + prefixIfAny(" ", details), style: styleWarning}
 	}
@@ -103,7 +103,7 @@ func auditVerdict(r *audit.Report, groups []audit.Group) verdict {
 func findingLines(g audit.Group) summaryList {
 	first := g.Findings[0]
 	titleStyle := map[audit.Severity]style{audit.Critical: styleError, audit.Warning: styleWarning}[first.Severity]
-	lines := summaryList{{result.Capitalize(string(first.Severity)), g.Title, titleStyle}}
+	lines := summaryList{{format.Capitalize(string(first.Severity)), g.Title, titleStyle}}
 	var locations, commands []string
 	for _, f := range g.Findings {
 		if commands = append(commands, f.Commands...); f.File != "" {
@@ -124,7 +124,7 @@ func failureTable(outcomes []audit.Outcome) *table {
 	t := &table{title: "failure", headers: []columnHeader{{"lost", 0}, {"failed sends", 1}, {"write stall", 0}, {"lag", 2}}}
 	for _, o := range outcomes {
 		t.rows = append(t.rows, tableRow{name: o.Failure, cells: []string{
-			formatApproximate(o.LostRecords, "records"), formatApproximate(o.FailedSends, "records"), formatApproximate(o.StallSeconds, "s"), formatApproximate(o.LagSeconds, "s"),
+			format.ApproximateQuantity(o.LostRecords, "records"), format.ApproximateQuantity(o.FailedSends, "records"), format.ApproximateQuantity(o.StallSeconds, "s"), format.ApproximateQuantity(o.LagSeconds, "s"),
 		}})
 	}
 	return t
@@ -134,7 +134,7 @@ func failureTable(outcomes []audit.Outcome) *table {
 func failureAlerts(outcomes []audit.Outcome) (list bulletList) {
 	for _, o := range outcomes {
 		if o.HasRules {
-			list = append(list, bullet{text: result.Capitalize(o.Failure) + ". Alerts that fire: " + cmp.Or(strings.Join(o.Alerts, ", "), "none")})
+			list = append(list, bullet{text: format.Capitalize(o.Failure) + ". Alerts that fire: " + cmp.Or(strings.Join(o.Alerts, ", "), "none")})
 		}
 	}
 	return list

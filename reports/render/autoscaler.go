@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // maxListedScalingDecisions is the number of autoscaler decisions that a report lists for each consumer
@@ -56,7 +57,7 @@ func summarizeAutoscalers(set *result.Set) []summaryLine {
 			_, n := scalingDecisionsOfGroup(set, group)
 			changes += n
 		}
-		return []summaryLine{{label: "Scaling", text: fmt.Sprintf("%d groups were resized %s", len(groups), formatOccurrenceCount(changes)+whichRun)}}
+		return []summaryLine{{label: "Scaling", text: fmt.Sprintf("%d groups were resized %s", len(groups), format.Times(changes)+whichRun)}}
 	}
 	var all []summaryLine
 	for _, group := range groups {
@@ -70,7 +71,7 @@ func summarizeAutoscalers(set *result.Set) []summaryLine {
 			least, most = min(least, decisions[i].To), max(most, decisions[i].To)
 		}
 		all = append(all, summaryLine{label: "Scaling", text: fmt.Sprintf("%s was resized %s, between %s and %s",
-			group, formatOccurrenceCount(changes)+whichRun, result.FormatNumber(float64(least)), decisions[0].DescribeGroupSize(most))})
+			group, format.Times(changes)+whichRun, format.Number(float64(least)), decisions[0].DescribeGroupSize(most))})
 		if n := set.MeanOrZero("rebalances"); n > 0 && n < 0.9*float64(changes) {
 			all[len(all)-1].text += ". Changes in quick succession can share a rebalance"
 		}
@@ -104,13 +105,13 @@ func scalingDecisionBlocks(set *result.Set, group string) []block {
 	for i := range shown {
 		d := &shown[i]
 		r := tableRow{name: formatTimestamp(d.At, set.About.Clock()), cells: []string{
-			fmt.Sprintf("%d → %d", d.From, d.To), d.DescribeMetric(), result.FormatNumber(float64(d.Wanted)),
+			fmt.Sprintf("%d → %d", d.From, d.To), d.DescribeMetric(), format.Number(float64(d.Wanted)),
 		}}
 		if anyLimited {
 			r.cells = append(r.cells, d.DescribeScalingLimit())
 		}
 		if d.From == d.To {
-			r.cells[0] = result.FormatNumber(float64(d.To))
+			r.cells[0] = format.Number(float64(d.To))
 		}
 		t.rows = append(t.rows, r)
 	}
@@ -139,16 +140,16 @@ func describeListedDecisions(set *result.Set, all, shown []result.Decision, chan
 	}
 	text := fmt.Sprintf("The table shows the %d largest changes", len(shown))
 	if omittedChanges == 0 {
-		text = fmt.Sprintf("The table shows %s and the most strongly limited decisions", result.FormatCount(changes, "change"))
+		text = fmt.Sprintf("The table shows %s and the most strongly limited decisions", format.Count(changes, "change"))
 	}
 	var out []string
 	if omittedChanges > 0 {
-		out = append(out, result.FormatCount(omittedChanges, "more change"))
+		out = append(out, format.Count(omittedChanges, "more change"))
 	}
 	if omitted > omittedChanges {
-		out = append(out, result.FormatCount(omitted-omittedChanges, "decision")+" that changed nothing")
+		out = append(out, format.Count(omitted-omittedChanges, "decision")+" that changed nothing")
 	}
-	return text + where + " It omits " + result.JoinWithAnd(out) + "."
+	return text + where + " It omits " + format.List(out) + "."
 }
 
 // describeBlockedScalingReasons counts the reasons that prevented an autoscaler from resizing a group, most
@@ -168,7 +169,7 @@ func describeBlockedScalingReasons(all []result.Decision) string {
 	}
 	slices.SortStableFunc(reasons, func(a, b string) int { return cmp.Compare(counts[b], counts[a]) })
 	for i, r := range reasons {
-		reasons[i] = fmt.Sprintf("%s (%s)", r, formatOccurrenceCount(counts[r]))
+		reasons[i] = fmt.Sprintf("%s (%s)", r, format.Times(counts[r]))
 	}
 	return "Reasons why the group kept its size: " + strings.Join(reasons, "; ") + "."
 }
@@ -204,11 +205,11 @@ func absDiff(a, b int) int { return max(a-b, b-a) }
 // or lasts an hour or more, and otherwise in seconds.
 func formatTimestamp(at time.Duration, clock result.Clock) string {
 	if clock.RunLength < time.Hour && !clock.HasTimeOfDay {
-		return fmt.Sprintf("%.1f s", at.Seconds())
+		return format.DurationInSeconds(at, 1)
 	}
 	at += clock.StartTimeOfDay
 	if clock.HasTimeOfDay && clock.RunLength <= 24*time.Hour {
 		at %= 24 * time.Hour
 	}
-	return result.FormatTimestamp(at)
+	return format.Timestamp(at)
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // rootCauseBlocks returns a diagram of the cluster that marks the failed machines, and a timeline of
@@ -16,7 +17,7 @@ func rootCauseBlocks(set *result.Set) []block {
 	if c == nil {
 		return nil
 	}
-	where := fmt.Sprintf("In run %s of %s", result.FormatNumber(float64(c.Run)), result.FormatNumber(float64(set.Replications)))
+	where := fmt.Sprintf("In run %s of %s", format.Number(float64(c.Run)), format.Number(float64(set.Replications)))
 	if set.Plane == "years" { // For the yearly model, name the incident instead of a run number.
 		where = c.Where
 	} else if c.Where != "" {
@@ -24,7 +25,7 @@ func rootCauseBlocks(set *result.Set) []block {
 	}
 	var steps timeline
 	for _, m := range c.Steps {
-		steps = append(steps, timelineEvent{formatElapsedSeconds(m.At), m.Words})
+		steps = append(steps, timelineEvent{format.DurationInSeconds(m.At, 3), m.Words})
 		if clock := set.About.Clock(); c.Where == "" && clock.RunLength >= time.Hour { // The times of a separately simulated incident are not times of the run.
 			steps[len(steps)-1].timestamp = formatTimestamp(m.At, clock)
 		}
@@ -70,11 +71,8 @@ func describePredictionInterval(e *result.FixEffect) string {
 	}
 	subject := cmp.Or(map[string]string{"produce.stall": "the longest stall", "lag.time": "the peak lag"}[e.Metric], e.Metric)
 	return fmt.Sprintf(". If you apply the fix and run again, %s should be between %s and %s (95 %% interval)",
-		subject, formatApproximate(float64(e.PredictionInterval[0]), unit), formatApproximate(float64(e.PredictionInterval[1]), unit))
+		subject, format.ApproximateQuantity(float64(e.PredictionInterval[0]), unit), format.ApproximateQuantity(float64(e.PredictionInterval[1]), unit))
 }
-
-// formatElapsedSeconds formats a time since the start of a run, to the millisecond.
-func formatElapsedSeconds(at time.Duration) string { return fmt.Sprintf("%.3f s", at.Seconds()) }
 
 // groupMachinesByRack groups machines by rack, in order of first appearance.
 func groupMachinesByRack(machines []result.Machine) rackDiagram {

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // WriteCheckReport writes the result of `kafkasim check` as text: the verdict, and one line per
@@ -31,7 +31,7 @@ func WriteCheckMarkdown(w io.Writer, r *gate.Report) error {
 	for i := range outcomes {
 		entrySize := len(outcomes[i].markdown()) + 1
 		if size+entrySize > maxJobSummaryBytes {
-			shortened.Notes = []string{result.FormatCount(len(outcomes)-i, "scenario") + " left out: the summary would be too long."}
+			shortened.Notes = []string{format.Count(len(outcomes)-i, "scenario") + " left out: the summary would be too long."}
 			outcomes = outcomes[:i]
 			break
 		}
@@ -59,7 +59,7 @@ func checkVerdict(r *gate.Report) verdict {
 		if n > 1 {
 			singular = plural
 		}
-		return fmt.Sprintf("%d of %s %s.", n, result.FormatCount(len(r.Scenarios), "scenario"), singular)
+		return fmt.Sprintf("%d of %s %s.", n, format.Count(len(r.Scenarios), "scenario"), singular)
 	}
 	v := verdict{headline: "The check passes.", style: styleSuccess}
 	switch {
@@ -75,7 +75,7 @@ func checkVerdict(r *gate.Report) verdict {
 		v = verdict{headline: "The check is inconclusive: " + count(gate.StateInconclusive, "has no verdict yet", "have no verdict yet"), style: styleWarning}
 	}
 	if len(r.Scenarios) > 1 {
-		v.details = result.FormatCount(len(r.Scenarios), "scenario") + ": " + formatScenarioCountsByState(r) + "."
+		v.details = format.Count(len(r.Scenarios), "scenario") + ": " + formatScenarioCountsByState(r) + "."
 	}
 	warnings := 0
 	for i := range r.Scenarios {
@@ -138,10 +138,10 @@ func describeCheckedScenario(c *gate.ScenarioReport) string {
 	}
 	var parts []string
 	if c.TotalObjectiveCount > 0 {
-		parts = append(parts, fmt.Sprintf("%d of %s met", c.PassedObjectiveCount, result.FormatCount(c.TotalObjectiveCount, "objective")))
+		parts = append(parts, fmt.Sprintf("%d of %s met", c.PassedObjectiveCount, format.Count(c.TotalObjectiveCount, "objective")))
 	}
 	if c.RunCount > 0 {
-		parts = append(parts, result.FormatCount(c.RunCount, "run"))
+		parts = append(parts, format.Count(c.RunCount, "run"))
 	}
 	if c.IsUnchanged {
 		parts = append(parts, "unchanged")

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // summarizeCompaction returns summary lines on the size of compacted topics, the load of the log
@@ -13,7 +14,7 @@ func summarizeCompaction(set *result.Set) (lines []summaryLine) {
 	if size == 0 {
 		return nil
 	}
-	line := summaryLine{label: "Compaction", text: "compacted topics hold " + formatApproximate(size, "bytes") + " on all replicas"}
+	line := summaryLine{label: "Compaction", text: "compacted topics hold " + format.ApproximateQuantity(size, "bytes") + " on all replicas"}
 	busy := set.MeanOrZero("cleaner.utilization")
 	switch passes, found := set.Metric("cleaner.passes"); {
 	case found && passes.Mean == 0:
@@ -24,11 +25,11 @@ func summarizeCompaction(set *result.Set) (lines []summaryLine) {
 		line.text += "; the log cleaners were almost idle"
 	}
 	if set.IsCleanerBehind() {
-		line.text, line.style = line.text+", and "+formatApproximate(set.MeanOrZero("compaction.backlog"), "bytes")+" were waiting at the end", styleWarning
+		line.text, line.style = line.text+", and "+format.ApproximateQuantity(set.MeanOrZero("compaction.backlog"), "bytes")+" were waiting at the end", styleWarning
 	}
 	lines = append(lines, line)
 	if n := set.MeanOrZero("records.superseded"); n >= 1 {
-		lines = append(lines, summaryLine{label: "Superseded", text: formatRounded(n, "records") + " records" + perRunSuffix(set) + " were replaced by newer values before a group read them"})
+		lines = append(lines, summaryLine{label: "Superseded", text: format.RoundedQuantity(n, "records") + " records" + perRunSuffix(set) + " were replaced by newer values before a group read them"})
 	}
 	return lines
 }
@@ -36,14 +37,14 @@ func summarizeCompaction(set *result.Set) (lines []summaryLine) {
 // compactionFindings reports a log cleaner that is behind, and the records and deletes that groups miss.
 func compactionFindings(set *result.Set) (all []finding) {
 	if set.IsCleanerBehind() {
-		backlog := formatApproximate(set.MeanOrZero("compaction.backlog"), "bytes")
+		backlog := format.ApproximateQuantity(set.MeanOrZero("compaction.backlog"), "bytes")
 		all = append(all, finding{
 			clause: "the log cleaner falls " + backlog + " behind", metrics: []string{"compaction.backlog", "compaction.size", "cleaner.utilization"}, style: styleWarning,
 			figures: []keyFigure{{label: "Cleaner backlog", value: backlog, style: styleWarning}},
 		})
 	}
 	if n := set.MeanOrZero("records.superseded"); n >= 1 {
-		count := formatApproximate(n, "records")
+		count := format.ApproximateQuantity(n, "records")
 		all = append(all, finding{
 			clause: "compaction removes about " + count + " records before they are read", metrics: []string{"records.superseded"},
 			figures: []keyFigure{{label: "Superseded records", value: count}},
@@ -52,7 +53,7 @@ func compactionFindings(set *result.Set) (all []finding) {
 	if overrun := set.MaxOrZero(result.MetricTombstoneOverrun); overrun > 0 {
 		all = append(all, finding{
 			clause: "a slow group can miss deletes", metrics: []string{result.MetricTombstoneOverrun}, style: styleWarning,
-			figures: []keyFigure{{label: "Lag beyond tombstone retention", value: formatApproximate(overrun, "s"), style: styleWarning}},
+			figures: []keyFigure{{label: "Lag beyond tombstone retention", value: format.ApproximateQuantity(overrun, "s"), style: styleWarning}},
 		})
 	}
 	return all

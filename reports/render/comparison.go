@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/reports/plot"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // WriteComparison writes a comparison of result B with result A as text: which is better, the two
@@ -114,7 +115,7 @@ func summarizeChangedSettings(c *compare.Comparison) (lines summaryList) {
 				names = append(names, name)
 			}
 		}
-		return summaryList{{label: "Changes", text: result.FormatCount(n, "setting") + " differ, including " + result.JoinWithAnd(names)}}
+		return summaryList{{label: "Changes", text: format.Count(n, "setting") + " differ, including " + format.List(names)}}
 	}
 	for _, s := range c.ChangedSettings {
 		lines = append(lines, summaryLine{label: "Changes", text: s.Name + ": " + cmp.Or(s.A, "not set") + " → " + cmp.Or(s.B, "not set")})
@@ -139,7 +140,7 @@ func comparedResultName(s, other *compare.ResultDescription) string {
 // comparedResultMetadata returns the origin (simulated or measured), model, run count, seed,
 // scenario hash and kafkasim version of one of the two compared results.
 func comparedResultMetadata(s *compare.ResultDescription) []string {
-	parts := []string{s.Origin, modelName(s.Model), result.FormatCount(s.Replications, "run"), fmt.Sprintf("seed %d", s.Seed)}
+	parts := []string{s.Origin, modelName(s.Model), format.Count(s.Replications, "run"), fmt.Sprintf("seed %d", s.Seed)}
 	if s.Partial {
 		parts = append(parts, "partial")
 	}
@@ -174,13 +175,13 @@ func metricGroupComparisonTable(c *compare.Comparison, group string) *table {
 		}
 		t.rows = append(t.rows, tableRow{name: comparisonRowTitle(r), cells: []string{
 			formatEstimate(&r.EstimateA, r.Unit), formatErrorMargin(&r.EstimateA, r.Unit), formatEstimate(&r.EstimateB, r.Unit), formatErrorMargin(&r.EstimateB, r.Unit),
-			formatChangeWithVerdict(r), formatPairedDifferenceInterval(r), formatPValue(float64(r.AdjustedPValue)), formatSampleSizes(r),
+			formatChangeWithVerdict(r), formatPairedDifferenceInterval(r), format.PValue(float64(r.AdjustedPValue)), formatSampleSizes(r),
 		}, style: comparisonRowStyle(r)})
 	}
 	for _, m := range c.GeometricMeans {
 		if m.Category == group && len(t.rows) > 0 {
 			t.rows = append(t.rows, tableRow{name: fmt.Sprintf("geomean of %d rows", m.IncludedRowCount), cells: []string{
-				"", "", "", "", formatRelativeChange(float64(m.Ratio) - 1), "", "", "",
+				"", "", "", "", format.RelativeChange(float64(m.Ratio) - 1), "", "", "",
 			}, style: styleBold})
 		}
 	}
@@ -204,9 +205,9 @@ func comparisonRowTitle(r *compare.Row) string {
 
 func formatEstimate(v *compare.Estimate, unit string) string {
 	if v.IsOneSidedBound {
-		return "≥ " + result.FormatQuantity(float64(v.Value), unit)
+		return "≥ " + format.Quantity(float64(v.Value), unit)
 	}
-	return result.FormatQuantity(float64(v.Value), unit)
+	return format.Quantity(float64(v.Value), unit)
 }
 
 // formatErrorMargin formats the distance from a value to the farther end of its confidence
@@ -223,37 +224,15 @@ func formatErrorMargin(v *compare.Estimate, unit string) string {
 	margin := max(value-low, high-value)
 	switch {
 	case unit == "ratio":
-		return "±" + formatTwoSignificantDigits(100*margin) + " pp"
+		return "±" + format.CoarseNumber(100*margin) + " pp"
 	case unit == "nines":
-		return "±" + formatTwoSignificantDigits(margin)
+		return "±" + format.CoarseNumber(margin)
 	case value == 0 && margin > 0:
-		return "… " + result.FormatQuantity(high, unit)
+		return "… " + format.Quantity(high, unit)
 	case value == 0:
 		return "±0 %"
 	}
-	return "±" + formatCoarsePercent(100*margin/math.Abs(value)) + " %"
-}
-
-// formatCoarsePercent formats a percentage with one decimal below 10 and none from 10 up.
-func formatCoarsePercent(v float64) string {
-	if v < 9.95 {
-		return result.FormatNumber(math.Round(10*v) / 10)
-	}
-	return result.FormatNumber(math.Round(v))
-}
-
-// formatPercentagePoints formats a difference between two ratios in percentage points.
-func formatPercentagePoints(fraction float64) string {
-	return formatThreeSignificantDigits(100*fraction) + " pp"
-}
-
-// formatThreeSignificantDigits formats v with at most 3 significant digits, so that a small difference between
-// large ratios is not rounded to zero.
-func formatThreeSignificantDigits(v float64) string {
-	if a := math.Abs(v); a > 0 && a < 1e-4 {
-		return fmt.Sprintf("%.0e", v)
-	}
-	return result.FormatNumber(result.RoundSignificant(v, 3))
+	return "±" + format.NumberInTenths(100*margin/math.Abs(value)) + " %"
 }
 
 // formatChangeWithVerdict formats the difference between results B and A, followed by a verdict
@@ -274,31 +253,15 @@ func formatDifference(r *compare.Row) string {
 	d := float64(r.Difference)
 	switch {
 	case math.IsNaN(d):
-		return missingValuePlaceholder
+		return format.Missing
 	case d == 0:
 		return "0 %"
 	case !math.IsNaN(float64(r.RelativeChange)):
-		return formatRelativeChange(float64(r.RelativeChange))
+		return format.RelativeChange(float64(r.RelativeChange))
 	case r.Unit == "ratio":
-		return signPrefix(d) + formatPercentagePoints(math.Abs(d))
+		return format.Sign(d) + format.PercentagePoints(math.Abs(d))
 	}
-	return signPrefix(d) + result.FormatQuantity(math.Abs(d), r.Unit)
-}
-
-// formatRelativeChange formats a relative change as a signed percentage, or as a factor if it is
-// very large.
-func formatRelativeChange(fraction float64) string {
-	if fraction >= 10 {
-		return "×" + formatThreeSignificantDigits(1+fraction)
-	}
-	return signPrefix(fraction) + formatPercent(math.Abs(fraction))
-}
-
-func signPrefix(v float64) string {
-	if v < 0 {
-		return "-"
-	}
-	return "+"
+	return format.Sign(d) + format.Quantity(math.Abs(d), r.Unit)
 }
 
 // formatPairedDifferenceInterval formats the confidence interval of the typical difference between
@@ -316,20 +279,9 @@ func formatPairedDifferenceInterval(r *compare.Row) string {
 		high = low
 	}
 	if r.Unit == "ratio" {
-		return signPrefix(low) + formatThreeSignificantDigits(100*math.Abs(low)) + " … " + signPrefix(high) + formatPercentagePoints(math.Abs(high))
+		return format.Sign(low) + format.RoundedNumber(100*math.Abs(low)) + " … " + format.Sign(high) + format.PercentagePoints(math.Abs(high))
 	}
-	return result.FormatRange(low, high, r.Unit)
-}
-
-// formatPValue formats a p-value with three decimals.
-func formatPValue(p float64) string {
-	switch {
-	case math.IsNaN(p):
-		return ""
-	case p < 0.001:
-		return "<0.001"
-	}
-	return fmt.Sprintf("%.3f", p)
+	return format.Range(low, high, r.Unit)
 }
 
 // formatSampleSizes formats the number of run pairs on which a comparison row is based. If the runs
@@ -339,7 +291,7 @@ func formatSampleSizes(r *compare.Row) string {
 	if r.PairedDifference == nil && r.EstimateA.ObservedRunCount != r.EstimateB.ObservedRunCount {
 		return fmt.Sprintf("%d+%d", r.EstimateA.ObservedRunCount, r.EstimateB.ObservedRunCount)
 	}
-	return result.FormatNumber(float64(r.SampleSize))
+	return format.Number(float64(r.SampleSize))
 }
 
 // verdictLabel returns the verdict of a comparison row as text.

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/reports/compare/vary"
 	"github.com/kafkasim/kafkasim/reports/plot"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A keyComparisonMetric is a metric and statistic, such as the p99 of produce.latency, that a
@@ -184,14 +185,14 @@ func splitByWinner(differences []difference) (winsOfA, winsOfB []difference) {
 // values formats the rounded values of A and B for the verdict, the key figures and the table.
 func (d difference) values() (a, b string) {
 	if d.isInHours() {
-		return formatRounded(float64(d.EstimateA.Value)/3600, ""), formatRounded(float64(d.EstimateB.Value)/3600, "")
+		return format.RoundedQuantity(float64(d.EstimateA.Value)/3600, ""), format.RoundedQuantity(float64(d.EstimateB.Value)/3600, "")
 	}
-	for _, format := range []func(float64, string) string{formatApproximate, formatRounded, result.FormatQuantity} {
-		if a, b = format(float64(d.EstimateA.Value), d.Unit), format(float64(d.EstimateB.Value), d.Unit); a != b {
+	for _, formatValue := range []func(float64, string) string{format.ApproximateQuantity, format.RoundedQuantity, format.Quantity} {
+		if a, b = formatValue(float64(d.EstimateA.Value), d.Unit), formatValue(float64(d.EstimateB.Value), d.Unit); a != b {
 			return a, b
 		}
 	}
-	return formatApproximate(float64(d.EstimateA.Value), d.Unit), formatApproximate(float64(d.EstimateB.Value), d.Unit)
+	return format.ApproximateQuantity(float64(d.EstimateA.Value), d.Unit), format.ApproximateQuantity(float64(d.EstimateB.Value), d.Unit)
 }
 
 // isInHours reports whether the title has the unit, as in "pod-hours".
@@ -206,7 +207,7 @@ func differencesTable(differences []difference) *table {
 			change = "unconfirmed"
 		}
 		if relative := float64(d.RelativeChange); !math.IsNaN(relative) {
-			change = formatRelativeChange(relative) + " " + change
+			change = format.RelativeChange(relative) + " " + change
 		}
 		t.rows = append(t.rows, tableRow{name: d.title, style: comparisonRowStyle(d.Row), cells: []string{a, b, change}})
 	}
@@ -275,7 +276,7 @@ func describeLackOfDifferences(c *compare.Comparison) []string {
 		return []string{fmt.Sprintf("No metric differs significantly by %g %% or more.", 100*minShownRelativeChange)}
 	}
 	return []string{
-		"The comparison is inconclusive after " + result.FormatCount(unconfirmed[0].SampleSize, "run") + ".",
+		"The comparison is inconclusive after " + format.Count(unconfirmed[0].SampleSize, "run") + ".",
 		"In these runs, B " + unconfirmed[0].describeChange(true) + ".", describeRunsToConfirm(c),
 	}
 }
@@ -404,7 +405,7 @@ func describeAvailabilityComparison(c *compare.Comparison) []string {
 		if r.EstimateA.Value == 1 && r.EstimateB.Value == 1 {
 			return []string{"Both answer all requests."}
 		}
-		return []string{fmt.Sprintf("A answers %s of requests, and B answers %s.", formatRounded(float64(r.EstimateA.Value), "ratio"), formatRounded(float64(r.EstimateB.Value), "ratio"))}
+		return []string{fmt.Sprintf("A answers %s of requests, and B answers %s.", format.RoundedQuantity(float64(r.EstimateA.Value), "ratio"), format.RoundedQuantity(float64(r.EstimateB.Value), "ratio"))}
 	}
 	return nil
 }
@@ -427,7 +428,7 @@ func describeSilentLossComparison(c *compare.Comparison) []string {
 	if unconfirmed > 0 {
 		verb, noun = " silently loses ", " records per run"
 	}
-	lost := func(v float64) string { return verb + formatApproximate(v, "records") + noun }
+	lost := func(v float64) string { return verb + format.ApproximateQuantity(v, "records") + noun }
 	switch {
 	case !found:
 		return nil
@@ -436,7 +437,7 @@ func describeSilentLossComparison(c *compare.Comparison) []string {
 	case b > 0 && a == 0:
 		return []string{"B" + lost(b) + ", and A loses none."}
 	case a > 0:
-		return []string{"A" + lost(a) + ", and B loses " + formatApproximate(b, "records") + "."}
+		return []string{"A" + lost(a) + ", and B loses " + format.ApproximateQuantity(b, "records") + "."}
 	}
 	return []string{"Neither A nor B loses acknowledged records."}
 }
@@ -444,9 +445,9 @@ func describeSilentLossComparison(c *compare.Comparison) []string {
 // describeComparedRunCounts describes the number of runs in each of the two compared results, and
 // whether both results used the same random numbers.
 func describeComparedRunCounts(c *compare.Comparison) string {
-	text := result.FormatCount(c.A.Replications, "run") + " of each"
+	text := format.Count(c.A.Replications, "run") + " of each"
 	if c.A.Replications != c.B.Replications {
-		text = fmt.Sprintf("%s of A and %s of B", result.FormatCount(c.A.Replications, "run"), result.FormatNumber(float64(c.B.Replications)))
+		text = fmt.Sprintf("%s of A and %s of B", format.Count(c.A.Replications, "run"), format.Number(float64(c.B.Replications)))
 	}
 	if c.HasPairedReplications {
 		text += " with the same random numbers"

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/plot"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A document is a report independent of its output format. The terminal, Markdown and HTML writers
@@ -52,7 +53,7 @@ func (d *document) setCaveats(caveats []string, hasModelCaveat bool) {
 	}
 	d.caveats, d.verdict.notice = caveats, caveatNotice(len(caveats))
 	if hasModelCaveat {
-		d.verdict.notice = result.FormatCount(len(caveats), "warning") + " may change this result. See below."
+		d.verdict.notice = format.Count(len(caveats), "warning") + " may change this result. See below."
 	}
 }
 
@@ -61,7 +62,7 @@ func caveatNotice(n int) string {
 	if n == 0 {
 		return ""
 	}
-	return result.FormatCount(n, "warning") + " about the input may change this result. See below."
+	return format.Count(n, "warning") + " about the input may change this result. See below."
 }
 
 // caveatSection returns the document's caveats as a section.

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // maxSummaryFaults is the number of injected faults that the summary of a report lists.
@@ -20,7 +21,7 @@ func describeFaults(about *result.About) string {
 		f := &about.Faults[i]
 		text := f.Describe() + " at " + about.Clock().Format(f.At)
 		if f.Until != result.NoEndTime {
-			text += ", for " + result.FormatPreciseDuration(f.Until-f.At)
+			text += ", for " + format.DurationInTwoUnits(f.Until-f.At)
 		}
 		all = append(all, text)
 	}

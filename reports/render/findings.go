@@ -13,6 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A finding is one notable outcome of a result, such as lost records or a write stall. A report's
@@ -74,7 +75,7 @@ func lossFindings(set *result.Set) (all []finding) {
 		f := finding{
 			clause: kind.clause(qualifier, count) + prefixIfAny(" on ", topics) + runs, style: styleError, isAboutLoss: true,
 			metrics: []string{kind.metricName, "durability.end_to_end", "durability.end_to_end.nines"},
-			figures: []keyFigure{{kind.title, formatApproximate(count, "records"), cmp.Or(worstRunNote, topics, strings.TrimSpace(perRunSuffix(set))), styleError}},
+			figures: []keyFigure{{kind.title, format.ApproximateQuantity(count, "records"), cmp.Or(worstRunNote, topics, strings.TrimSpace(perRunSuffix(set))), styleError}},
 			chart:   plot.WritesLeadChart,
 		}
 		switch kind.metricName {
@@ -105,7 +106,7 @@ func riskFindings(set *result.Set) []finding {
 	atRisk := set.MaxOrZero("loss.bound.acked")
 	switch truncated := set.MeanOrZero("records.truncated"); {
 	case truncated > 0:
-		value := formatApproximate(truncated, "records")
+		value := format.ApproximateQuantity(truncated, "records")
 		f.clause = "about " + value + " acknowledged records are truncated from the log after consumers have read them"
 		f.metrics, f.figures = []string{"records.truncated"}, []keyFigure{{"Records truncated", value, "after they were read", styleWarning}}
 	case atRisk > 0 && !lacksOnlyELR(set):
@@ -117,7 +118,7 @@ func riskFindings(set *result.Set) []finding {
 		} else if set.MaxOrZero("disk.used") >= 1 {
 			remedy = " Full disks can stop every replica of a partition, which leaves its records unreadable."
 		}
-		value := formatApproximate(atRisk, "records")
+		value := format.ApproximateQuantity(atRisk, "records")
 		f.clause = clause + prefixIfAny(" on ", formatTopicNames(set, topics))
 		f.nextSentence = "That did not happen" + cmp.Or(runCountSuffix(set), " in this run") + ", but in the worst case " + value + " records could be lost." + remedy
 		f.metrics, f.figures = []string{"loss.bound.acked"}, []keyFigure{{"Records at risk", value, "none lost" + runCountSuffix(set), styleWarning}}
@@ -145,18 +146,18 @@ func requestFindings(set *result.Set) []finding {
 	if unanswered == 0 {
 		return nil
 	}
-	share := formatApproximate(unanswered/set.MeanOrZero("requests.total"), "ratio")
+	share := format.ApproximateQuantity(unanswered/set.MeanOrZero("requests.total"), "ratio")
 	return []finding{{
 		clause: share + " of requests fail or are dropped", style: styleError, chart: plot.RequestsLeadChart,
 		metrics: []string{"requests.availability", "requests.dropped", "requests.failed"},
-		figures: []keyFigure{{"Unanswered requests", share, "about " + formatApproximate(unanswered, "records") + perRunSuffix(set), styleError}},
+		figures: []keyFigure{{"Unanswered requests", share, "about " + format.ApproximateQuantity(unanswered, "records") + perRunSuffix(set), styleError}},
 	}}
 }
 
 // operationFindings reports a full disk and the duration of reassignments and rolling restarts.
 func operationFindings(set *result.Set) (all []finding) {
 	if m, found := set.Metric("disk.full.after"); found && !math.IsNaN(m.Mean) {
-		after := formatApproximate(m.Mean, "s")
+		after := format.ApproximateQuantity(m.Mean, "s")
 		all = append(all, finding{
 			clause: "a full disk stops a broker " + after + " into the run" + observedRunsSuffix(set, m), metrics: []string{m.Name, "disk.used"}, style: styleError,
 			figures: []keyFigure{{label: "First disk full after", value: after, style: styleError}}, chart: plot.WritesLeadChart,
@@ -167,11 +168,11 @@ func operationFindings(set *result.Set) (all []finding) {
 		f := finding{metrics: []string{op.metric}}
 		switch m, found := set.Metric(op.metric); {
 		case found && !math.IsNaN(m.Mean):
-			duration := formatApproximate(m.Mean, "s")
-			f.clause, f.figures = "the "+op.name+" takes "+duration+observedRunsSuffix(set, m), []keyFigure{{label: result.Capitalize(op.name), value: duration}}
+			duration := format.ApproximateQuantity(m.Mean, "s")
+			f.clause, f.figures = "the "+op.name+" takes "+duration+observedRunsSuffix(set, m), []keyFigure{{label: format.Capitalize(op.name), value: duration}}
 		case isOperationUnfinished(set, op.metric):
-			f.clause, f.style = "the "+op.name+" does not finish within "+formatApproximate(set.About.Duration.Seconds(), "s"), styleWarning
-			f.figures = []keyFigure{{label: result.Capitalize(op.name), value: "unfinished", style: styleWarning}}
+			f.clause, f.style = "the "+op.name+" does not finish within "+format.ApproximateQuantity(set.About.Duration.Seconds(), "s"), styleWarning
+			f.figures = []keyFigure{{label: format.Capitalize(op.name), value: "unfinished", style: styleWarning}}
 		default:
 			continue
 		}
@@ -186,7 +187,7 @@ func delayFindings(set *result.Set) (all []finding) {
 	const dominantRatio = 3
 	stall := set.MaxOrZero("produce.stall")
 	if stall >= minNoticeableSeconds {
-		value, topics := formatApproximate(stall, "s"), formatTopicNames(set, set.StalledTopics())
+		value, topics := format.ApproximateQuantity(stall, "s"), formatTopicNames(set, set.StalledTopics())
 		all = append(all, finding{
 			clause: "writes" + prefixIfAny(" to ", topics) + " stall for up to " + value, metrics: []string{"produce.stall"}, style: styleWarning,
 			figures: []keyFigure{{"Longest write stall", value, topics, styleWarning}}, chart: plot.WritesLeadChart,
@@ -219,7 +220,7 @@ func reportedLagLabel(set *result.Set) string {
 }
 
 func lagFinding(set *result.Set, label string) finding {
-	value, when := formatApproximate(set.MaxOrZero("lag.time"+label), "s"), ""
+	value, when := format.ApproximateQuantity(set.MaxOrZero("lag.time"+label), "s"), ""
 	peak, isPeakKnown := timeOfPeakValue(set, "lag.time"+label)
 	if clock := set.About.Clock(); isPeakKnown && (clock.HasTimeOfDay || clock.RunLength >= time.Hour) {
 		when = " at " + clock.Format(peak)
@@ -232,10 +233,10 @@ func lagFinding(set *result.Set, label string) finding {
 	if at, found := catchUpTime(set, label); found {
 		f.figures = append(f.figures, keyFigure{label: "Caught up at", value: set.About.Clock().Format(at), note: prefixIfAny("group ", group)})
 	} else if drain := set.MaxOrZero("lag.drain" + label); drain >= minNoticeableSeconds {
-		f.figures = append(f.figures, keyFigure{label: "Time to catch up", value: formatApproximate(drain, "s"), note: "from the largest backlog"})
+		f.figures = append(f.figures, keyFigure{label: "Time to catch up", value: format.ApproximateQuantity(drain, "s"), note: "from the largest backlog"})
 	}
 	if backlog := set.MaxOrZero("lag.records" + label); backlog > 0 {
-		f.figures = append(f.figures, keyFigure{label: "Largest backlog", value: formatApproximate(backlog, "records"), note: "records"})
+		f.figures = append(f.figures, keyFigure{label: "Largest backlog", value: format.ApproximateQuantity(backlog, "records"), note: "records"})
 	}
 	if isPeakKnown || len(set.About.Faults) == 0 { // If the samples miss the peak, a chart of the writes shows a fault better.
 		f.chart = lagChart(label)
@@ -250,7 +251,7 @@ func lagChart(label string) func(*result.Set) *plot.Figure {
 func duplicateFindings(set *result.Set) (all []finding) {
 	for _, d := range duplicateKinds() {
 		if n := set.MeanOrZero(d.metric); n >= 1.5 { // Leave a single duplicate to the details.
-			value := formatApproximate(n, "records")
+			value := format.ApproximateQuantity(n, "records")
 			all = append(all, finding{
 				clause: "about " + value + " records are " + d.verb + " twice", metrics: []string{d.metric}, style: styleWarning,
 				figures: []keyFigure{{label: "Records " + d.verb + " twice", value: value, note: strings.TrimSpace(perRunSuffix(set))}},
@@ -312,15 +313,15 @@ func generalKeyFigures(set *result.Set, findings []finding) (all []keyFigure) {
 	}
 	hasLoss := slices.ContainsFunc(findings, func(f finding) bool { return f.isAboutLoss })
 	if generated := set.MeanOrZero("records.generated"); generated > 0 && !hasLoss && !set.HasUnsimulatedOverload() {
-		all = append(all, keyFigure{label: noLossLabel, value: "0", note: "of " + formatApproximate(generated, "records") + perRunSuffix(set)})
+		all = append(all, keyFigure{label: noLossLabel, value: "0", note: "of " + format.ApproximateQuantity(generated, "records") + perRunSuffix(set)})
 	}
 	for _, q := range []struct{ metric, label string }{{"requests.latency", "Request latency"}, {"produce.latency", "Produce latency"}, {"delivery.latency", "End-to-end latency"}} {
 		if m, found := set.Metric(q.metric); found && !math.IsNaN(storedQuantile(m, 0.99)) {
-			all = append(all, keyFigure{label: q.label, value: formatApproximate(storedQuantile(m, 0.99), "s"), note: "99th percentile"})
+			all = append(all, keyFigure{label: q.label, value: format.ApproximateQuantity(storedQuantile(m, 0.99), "s"), note: "99th percentile"})
 		}
 	}
 	if lag := set.MaxOrZero("lag.time"); lag > 0 && lag < minNoticeableSeconds {
-		all = append(all, keyFigure{label: "Peak consumer lag", value: formatApproximate(lag, "s")})
+		all = append(all, keyFigure{label: "Peak consumer lag", value: format.ApproximateQuantity(lag, "s")})
 	}
 	return all
 }

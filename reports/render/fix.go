@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 const tradeOffLabel = "Trade-off"
@@ -124,7 +125,7 @@ func describeRemainingLoss(set *result.Set, fix *result.Fix) string {
 
 // formatLossPerRun formats a mean number of lost records without fractions of a record.
 func formatLossPerRun(set *result.Set, mean float64, singular, plural string) string {
-	switch count := formatApproximate(mean, "records"); {
+	switch count := format.ApproximateQuantity(mean, "records"); {
 	case count == "1":
 		return "1 " + insertPerRunSuffix(set, singular)
 	case mean < 1:
@@ -150,7 +151,7 @@ func formatTopicNames(set *result.Set, topics []string) string {
 	if len(topics) == count && count > 3 {
 		return fmt.Sprintf("all %d topics", count)
 	}
-	return result.FormatNames("topic", topics)
+	return format.Names("topic", topics)
 }
 
 // lossTopicsSuffix returns a phrase such as ", in topic a" for the "Lost" line of the summary. It

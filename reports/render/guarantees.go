@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // guaranteeSection states the guarantees, such as no duplicates, that the Kafka configuration gives to
@@ -17,7 +18,7 @@ func guaranteeSection(set *result.Set) section {
 	if len(met) > 0 {
 		sentences := []string{"The settings guarantee that " + met[0]}
 		for _, next := range met[1:min(len(met), maxListedGuarantees)] {
-			sentences = append(sentences, result.Capitalize(next))
+			sentences = append(sentences, format.Capitalize(next))
 		}
 		text := strings.Join(sentences, ". ") + "."
 		if more := len(met) - maxListedGuarantees; more > 0 {
@@ -83,7 +84,7 @@ func guaranteeBlocks(set *result.Set) []block {
 	var met, unmet bulletList
 	for i := range set.Guarantees {
 		g := &set.Guarantees[i]
-		text := result.Capitalize(g.Words) + " (" + g.DescribeSettings() + "). This applies to " + g.DescribeScope() + "."
+		text := format.Capitalize(g.Words) + " (" + g.DescribeSettings() + "). This applies to " + g.DescribeScope() + "."
 		if _, holds := g.Summary(); holds {
 			met = append(met, bullet{text: text})
 		} else {

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/plot"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 //go:embed report.css
@@ -101,7 +101,7 @@ func (d *document) writeFirstScreen(h *htmlWriter) {
 	}
 	h.writef("<div class=\"verdict %s\">\n<h1>", d.verdict.style.cssClass())
 	if d.verdict.label != "" {
-		h.writef("<span>%s:</span> ", result.Capitalize(d.verdict.label))
+		h.writef("<span>%s:</span> ", format.Capitalize(d.verdict.label))
 	}
 	h.writef("%s</h1>\n", breakableHeading(d.verdict.headline))
 	h.writeElement("p", "normal", d.verdict.details)

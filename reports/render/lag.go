@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/plot"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // summarizeLag returns a summary line with the peak consumer lag, when it occurred, and when
@@ -22,14 +23,14 @@ func summarizeLag(set *result.Set) []summaryLine {
 	}
 	label := mostLaggingGroupLabel(set)
 	group, _ := result.LabelValue(label, "group")
-	text := "lag" + prefixIfAny(" of group ", group) + " reached " + formatRounded(lag, "s")
+	text := "lag" + prefixIfAny(" of group ", group) + " reached " + format.RoundedQuantity(lag, "s")
 	if peak, known := timeOfPeakValue(set, "lag.time"+label); known {
 		text += describePeakTime(set, peak)
 	}
 	if at, found := catchUpTime(set, label); found {
 		text += "; the group caught up at " + set.About.Clock().Format(at)
 	} else if drain := catchUpSeconds(set, label); drain >= minNoticeableSeconds/10. {
-		text += "; clearing most of the backlog took " + formatRounded(drain, "s")
+		text += "; clearing most of the backlog took " + format.RoundedQuantity(drain, "s")
 	}
 	return []summaryLine{{label: "Consumers", text: text + lagShorterThanOutageNote(set, lag)}}
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // minOfflineSeconds is the time without a leader from which a partition counts as offline. A normal
@@ -37,7 +38,7 @@ func offlineFindings(set *result.Set) []finding {
 	for _, topic := range topics {
 		longest = max(longest, min(seconds, set.MaxOrZero(topicMetricName("leader.failover", topic))))
 	}
-	names, value := result.FormatNames("topic", topics), formatApproximate(longest, "s")
+	names, value := format.Names("topic", topics), format.ApproximateQuantity(longest, "s")
 	return []finding{{
 		clause: "partitions of " + names + " are offline for up to " + value, metrics: []string{"leaderless.time", "leader.failover"},
 		style: styleWarning, isAboutOfflineTopics: true, figures: []keyFigure{{"Longest time offline", value, names, styleWarning}},
@@ -53,7 +54,7 @@ func describeOfflineTopics(set *result.Set) string {
 	if names == "" {
 		return ""
 	}
-	text := "partitions of " + names + " had no leader for up to " + formatRounded(seconds, "s")
+	text := "partitions of " + names + " had no leader for up to " + format.RoundedQuantity(seconds, "s")
 	longestFailover := 0.0
 	for _, topic := range result.TopicsWithNonzeroMetric("leaderless.time", set) {
 		if !slices.Contains(offline, topic) {
@@ -61,7 +62,7 @@ func describeOfflineTopics(set *result.Set) string {
 		}
 	}
 	if longestFailover >= minNoticeableSeconds {
-		text += "; in other topics, a failover took up to " + formatRounded(longestFailover, "s")
+		text += "; in other topics, a failover took up to " + format.RoundedQuantity(longestFailover, "s")
 	}
 	return text
 }
@@ -78,6 +79,6 @@ func summarizeUncleanElections(set *result.Set) []summaryLine {
 	if count == 0 || !isKnown || isEnabled {
 		return nil
 	}
-	return []summaryLine{{label: "Elections", text: "up to " + result.FormatCount(int(math.Ceil(set.MaxOrZero("elections.unclean"))), "unclean election") + lossTopicsSuffix(set, "elections.unclean") +
+	return []summaryLine{{label: "Elections", text: "up to " + format.Count(int(math.Ceil(set.MaxOrZero("elections.unclean"))), "unclean election") + lossTopicsSuffix(set, "elections.unclean") +
 		". If a partition's last in-sync replica crashes, Kafka may re-elect the last known leader and count that as unclean, even with unclean.leader.election.enable=false"}}
 }

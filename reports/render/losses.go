@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A recordLossKind is a metric of lost records and the ways to describe it.
@@ -58,7 +59,7 @@ func recordLossKinds() []recordLossKind {
 // clause returns a clause such as "about 5 acknowledged records are lost". qualifier precedes any
 // count except 1.
 func (k *recordLossKind) clause(qualifier string, count float64) string {
-	text := formatApproximate(count, "records")
+	text := format.ApproximateQuantity(count, "records")
 	if text == "1" {
 		return fmt.Sprintf(k.clauseFormat, "a single", "record", "is")
 	}
@@ -80,8 +81,8 @@ func lossSection(set *result.Set) section {
 			continue
 		}
 		t.rows = append(t.rows, tableRow{name: kind.metricName, cells: []string{
-			formatRounded(m.Mean, m.Unit), formatRoundedInterval(m.CI95, m.Unit), formatRounded(worstRunValue(m, false), m.Unit),
-			formatShare(m.Mean / set.MeanOrZero("records.generated")), fmt.Sprintf("%d of %d", countNonZeroRuns(m), set.Replications),
+			format.RoundedQuantity(m.Mean, m.Unit), format.RoundedInterval(m.CI95.Low, m.CI95.High, m.Unit), format.RoundedQuantity(worstRunValue(m, false), m.Unit),
+			format.Share(m.Mean / set.MeanOrZero("records.generated")), fmt.Sprintf("%d of %d", countNonZeroRuns(m), set.Replications),
 		}})
 		explanations = append(explanations, paragraph{kind.title + ": ", styleNormal, kind.explanation})
 	}
@@ -115,7 +116,7 @@ func describeLossCertainty(set *result.Set) (sentences []string) {
 			worst = min(worst, fromAcksOne)
 		}
 		sentences = append(sentences, "In the worst case, these faults could have lost "+
-			formatApproximate(worst, "records")+" acknowledged records. Real losses are usually far smaller.")
+			format.ApproximateQuantity(worst, "records")+" acknowledged records. Real losses are usually far smaller.")
 	}
 	const maxUsefulProbability = 0.2 // A higher upper limit reflects only the small number of runs.
 	if m, found := set.Metric("loss.probability"); found && m.Mean == 0 && m.CI95.High > maxUsefulProbability {
@@ -132,9 +133,9 @@ func describeLossProbability(set *result.Set) string {
 	case !found || !m.CI95.Known():
 		return ""
 	case m.Mean == 0:
-		return subject + "at most " + formatRounded(m.CI95.High, "ratio") + ", with 95 % confidence."
+		return subject + "at most " + format.RoundedQuantity(m.CI95.High, "ratio") + ", with 95 % confidence."
 	default:
-		return subject + formatRounded(m.Mean, "ratio") + " (95 % interval " + formatRoundedInterval(m.CI95, "ratio") + ")."
+		return subject + format.RoundedQuantity(m.Mean, "ratio") + " (95 % interval " + format.RoundedInterval(m.CI95.Low, m.CI95.High, "ratio") + ")."
 	}
 }
 
@@ -145,10 +146,10 @@ func describeDurabilityNines(set *result.Set) string {
 	case !found || math.IsNaN(m.Mean):
 		return ""
 	case m.Bound:
-		return subject + "at least " + formatRounded(m.Mean, "") + " nines. More runs may raise this bound."
+		return subject + "at least " + format.RoundedQuantity(m.Mean, "") + " nines. More runs may raise this bound."
 	case math.IsNaN(m.CI95.High) && !math.IsNaN(m.CI95.Low):
-		return subject + formatRounded(m.Mean, "") + " nines. Allowing for statistical error, it may be as low as " + formatRounded(m.CI95.Low, "") + " nines."
+		return subject + format.RoundedQuantity(m.Mean, "") + " nines. Allowing for statistical error, it may be as low as " + format.RoundedQuantity(m.CI95.Low, "") + " nines."
 	default:
-		return subject + formatRounded(m.Mean, "") + " nines (95 % interval " + formatRoundedInterval(m.CI95, m.Unit) + ")."
+		return subject + format.RoundedQuantity(m.Mean, "") + " nines (95 % interval " + format.RoundedInterval(m.CI95.Low, m.CI95.High, m.Unit) + ")."
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A markdownWriter builds GitHub Flavored Markdown in memory.
@@ -31,7 +31,7 @@ func (d *document) writeMarkdown(w io.Writer) error {
 	m.writeParagraph(prefixIfAny("> ", escapeMarkdown(d.verdict.notice)))
 	headline := d.verdict.headline
 	if d.verdict.label != "" {
-		headline = result.Capitalize(d.verdict.label) + ": " + headline
+		headline = format.Capitalize(d.verdict.label) + ": " + headline
 	}
 	m.writeParagraph(strings.TrimSpace(markdownBold(headline) + " " + escapeMarkdown(d.verdict.details)))
 	m.writeKeyFigures(d.keyFigures)
@@ -128,7 +128,7 @@ func (o *outcome) markdown() string {
 		}
 	}
 	if len(minor) > 0 {
-		text += "\n  - <details><summary>" + result.FormatCount(len(minor), "more note") + "</summary>\n\n" + strings.Join(minor, "") + "    </details>"
+		text += "\n  - <details><summary>" + format.Count(len(minor), "more note") + "</summary>\n\n" + strings.Join(minor, "") + "    </details>"
 	}
 	return text
 }

@@ -7,9 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare/realday"
 	"github.com/kafkasim/kafkasim/reports/plot"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // WriteMeasuredDayComparison writes a text comparison of a simulated day with a day that was
@@ -47,7 +47,7 @@ func measuredDayReport(d *realday.Comparison) *document {
 		if l := &d.Series[i]; len(l.SummaryRows) > 0 && len(doc.keyFigures) < maxKeyFigures {
 			r := &l.SummaryRows[0]
 			doc.keyFigures = append(doc.keyFigures, keyFigure{
-				label: result.Capitalize(l.RowLabel(r)), value: l.FormatRowValue(r, r.SimulatedValue), note: "simulated; " + l.FormatRowValue(r, r.MeasuredValue) + " measured",
+				label: format.Capitalize(l.RowLabel(r)), value: l.FormatRowValue(r, r.SimulatedValue), note: "simulated; " + l.FormatRowValue(r, r.MeasuredValue) + " measured",
 			})
 		}
 	}
@@ -78,7 +78,7 @@ func measuredDayMetadata(d *realday.Comparison) []string {
 		zone = " UTC"
 	}
 	return []string{
-		string(d.Origin), result.FormatCount(d.Replications, "run"),
+		string(d.Origin), format.Count(d.Replications, "run"),
 		"measured: " + strings.Join(d.MeasurementFileNames, ", "), d.FormatTime(d.OverlapStart) + " to " + d.FormatTime(d.OverlapEnd) + zone,
 	}
 }

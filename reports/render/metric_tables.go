@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // metricTableBlocks returns the tables of all metrics. Metrics that are 0 in every run are listed on
@@ -42,10 +43,10 @@ func recordCountsTable(set *result.Set) (t *table, zeroMetrics []string) {
 			zeroMetrics = append(zeroMetrics, shortName)
 		case !math.IsNaN(m.Mean):
 			t.rows = append(t.rows, tableRow{name: shortName, cells: []string{
-				result.FormatNumber(m.Mean),
-				result.FormatInterval(m.CI95, m.Unit),
+				format.Number(m.Mean),
+				format.Interval(m.CI95.Low, m.CI95.High, m.Unit),
 				formatPercentOfTotal(m.Mean, generated),
-				result.FormatQuantity(worstRunValue(m, isHigherBetter(shortName)), m.Unit),
+				format.Quantity(worstRunValue(m, isHigherBetter(shortName)), m.Unit),
 			}, style: recordCountStyle(shortName, m.Mean)})
 		}
 	}
@@ -77,7 +78,7 @@ func formatPercentOfTotal(part, whole float64) string {
 	if !(whole > 0) {
 		return ""
 	}
-	return result.FormatPercent(part / whole)
+	return format.Percent(part / whole)
 }
 
 // worstRunValue returns a metric's value in the worst run, or NaN if the metric was never observed.
@@ -115,7 +116,7 @@ func percentileTables(set *result.Set) (tables []*table) {
 				name, indent := metricRowLabel(m, metrics[0])
 				t.rows = append(t.rows, tableRow{name: name, indentWidth: indent, cells: []string{
 					formatQuantile(m, 0.5), formatQuantile(m, 0.99), formatQuantile(m, 0.999), formatQuantile(m, 1),
-					result.FormatQuantity(m.Mean, m.Unit),
+					format.Quantity(m.Mean, m.Unit),
 				}})
 			}
 		}
@@ -135,7 +136,7 @@ func storedQuantile(m *result.Metric, q float64) float64 {
 }
 
 func formatQuantile(m *result.Metric, q float64) string {
-	return result.FormatQuantity(storedQuantile(m, q), m.Unit)
+	return format.Quantity(storedQuantile(m, q), m.Unit)
 }
 
 // baseMetricNames returns the distinct names of the result's metrics, without labels, in the order
@@ -175,12 +176,12 @@ func durabilityCells(m *result.Metric) []string {
 		return []string{"no loss", "too few runs"}
 	}
 	if m.Bound {
-		return []string{"≥ " + result.FormatQuantity(m.Mean, m.Unit) + " (bound)", ""}
+		return []string{"≥ " + format.Quantity(m.Mean, m.Unit) + " (bound)", ""}
 	}
 	if m.Unit == "ratio" && m.Mean == 1 && m.CI95.Low < 0.9 { // Without a loss, the interval reflects only the number of runs.
-		return []string{result.FormatQuantity(m.Mean, m.Unit), "too few runs"}
+		return []string{format.Quantity(m.Mean, m.Unit), "too few runs"}
 	}
-	return []string{result.FormatQuantity(m.Mean, m.Unit), result.FormatInterval(m.CI95, m.Unit)}
+	return []string{format.Quantity(m.Mean, m.Unit), format.Interval(m.CI95.Low, m.CI95.High, m.Unit)}
 }
 
 // otherMetricsTable returns a table of the metrics that have one value per run, except record
@@ -208,9 +209,9 @@ func otherMetricsTable(set *result.Set) (t *table, zeroMetrics []string) {
 					name += " over partitions"
 				}
 				t.rows = append(t.rows, tableRow{name: name, indentWidth: indent, cells: []string{
-					result.FormatQuantity(m.Mean, m.Unit),
-					result.FormatInterval(m.CI95, m.Unit),
-					result.FormatQuantity(worstRunValue(m, m.Kind == result.Ratio), m.Unit),
+					format.Quantity(m.Mean, m.Unit),
+					format.Interval(m.CI95.Low, m.CI95.High, m.Unit),
+					format.Quantity(worstRunValue(m, m.Kind == result.Ratio), m.Unit),
 				}})
 			}
 		}

@@ -12,6 +12,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // WriteOpenMetrics writes a result's time series and final values in the OpenMetrics 1.0.0 text
@@ -184,7 +185,7 @@ func (e *openMetricsEncoder) addWholeRunMetric(m *result.Metric) {
 	case math.IsNaN(m.Mean):
 	case m.Kind == result.Distribution:
 		for _, q := range m.Quantiles {
-			quantileLabel := formatLabel("quantile", strconv.FormatFloat(q.P, 'f', -1, 64))
+			quantileLabel := formatLabel("quantile", format.Decimal(q.P))
 			e.addToFamily(x, labelledSeries{"", labels + "," + quantileLabel, []timedValue{{e.endTime(), q.Value}}})
 		}
 	case m.Kind == result.Count:

@@ -3,10 +3,9 @@ package render
 import (
 	"cmp"
 	"strings"
-	"unicode"
-	"unicode/utf8"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A prometheusMetric holds the name and metadata under which a kafkasim metric is exposed to
@@ -29,7 +28,7 @@ func prometheusMetricFor(base, labels string, isTimeSeries bool) prometheusMetri
 	}
 	x := prometheusMetric{familyName: "kafkasim_" + prometheusName(base), metricType: "gauge", help: "The time line " + base + "."}
 	if found {
-		x.metricType, x.unit, x.help = openMetricsType(entry), prometheusUnit(entry.Unit), toSentence(entry.Description)
+		x.metricType, x.unit, x.help = openMetricsType(entry), prometheusUnit(entry.Unit), format.Sentence(entry.Description)
 	}
 	if isTimeSeries && x.metricType == "summary" { // Export the time series of a distribution as a gauge, because it has one value per timestamp.
 		x.metricType = "gauge"
@@ -82,13 +81,4 @@ func prometheusUnit(unit string) string {
 		return "records"
 	}
 	return ""
-}
-
-// toSentence capitalizes a metric description and ends it with a period.
-func toSentence(description string) string {
-	first, size := utf8.DecodeRuneInString(description)
-	if size == 0 {
-		return ""
-	}
-	return string(unicode.ToUpper(first)) + strings.TrimSuffix(description[size:], ".") + "."
 }

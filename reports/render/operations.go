@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // summarizeOperations returns summary lines on the duration of partition reassignments and rolling
@@ -25,9 +26,9 @@ func summarizeOperations(set *result.Set) (lines []summaryLine) {
 	}
 	lines = append(lines, summarizeTieredStorage(set)...)
 	if m, found := set.Metric("disk.full.after"); found && m.Mean == m.Mean {
-		lines = append(lines, summaryLine{"Disk", "the first disk filled up after " + formatRounded(m.Mean, "s") + observedRunsSuffix(set, m) + ", and its broker stopped", styleError})
+		lines = append(lines, summaryLine{"Disk", "the first disk filled up after " + format.RoundedQuantity(m.Mean, "s") + observedRunsSuffix(set, m) + ", and its broker stopped", styleError})
 	} else if used := set.MaxOrZero("disk.used"); found && used >= 0.01 { // Less shows only that the run was short.
-		lines = append(lines, summaryLine{label: "Disk", text: "usage peaked at " + formatApproximate(used, "ratio")})
+		lines = append(lines, summaryLine{label: "Disk", text: "usage peaked at " + format.ApproximateQuantity(used, "ratio")})
 	}
 	return lines
 }
@@ -46,7 +47,7 @@ func replicaMoveNames(set *result.Set) (noun, label string) {
 func describeOperationDuration(set *result.Set, metric string) (string, bool) {
 	m, found := set.Metric(metric)
 	if found && m.Mean == m.Mean {
-		return "took " + formatRounded(m.Mean, "s") + observedRunsSuffix(set, m), true
+		return "took " + format.RoundedQuantity(m.Mean, "s") + observedRunsSuffix(set, m), true
 	}
 	if isOperationUnfinished(set, metric) {
 		return "had not finished when the load ended", true
@@ -74,7 +75,7 @@ func describeReassignment(set *result.Set) (suffix string) {
 	if m, found := set.Metric("reassign.time"); found && math.IsNaN(m.Mean) {
 		suffix = fmt.Sprintf(", with %.0f %% of the data copied", math.Floor(100*r.CopiedFraction))
 		if r.ProjectedSeconds > 0 {
-			suffix += " (about " + formatApproximate(r.ProjectedSeconds, "s") + " in total at that pace)"
+			suffix += " (about " + format.ApproximateQuantity(r.ProjectedSeconds, "s") + " in total at that pace)"
 		}
 	}
 	if r.LimitedBy != "" {

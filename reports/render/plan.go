@@ -57,9 +57,6 @@ func (r *CapacityReport) WriteMarkdown(w io.Writer) error { return r.document().
 // WriteHTML writes the report as a self-contained HTML page.
 func (r *CapacityReport) WriteHTML(w io.Writer) error { return r.document().writeHTML(w) }
 
-// FormatEstimate formats a quantity with two significant digits, as the verdicts of all reports do.
-func FormatEstimate(value float64, unit string) string { return formatApproximate(value, unit) }
-
 func (r *CapacityReport) document() *document {
 	d := &document{title: r.Title, metadata: r.Metadata, verdict: verdict{headline: r.Headline, details: r.Details, style: verdictStyle(r.Verdict)}}
 	for _, f := range r.KeyFigures {

@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/reports/plot"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // regionFindings reports the RPO and RTO of a standby, the records that are lost or late on their way
@@ -24,7 +25,7 @@ func recoveryFindings(set *result.Set) []finding {
 	if m, found := set.Metric("rpo.time"); !found || math.IsNaN(m.Mean) {
 		return nil
 	}
-	period, records := formatApproximate(set.MaxOrZero("rpo.time"), "s"), formatApproximate(set.MaxOrZero("rpo.records"), "records")
+	period, records := format.ApproximateQuantity(set.MaxOrZero("rpo.time"), "s"), format.ApproximateQuantity(set.MaxOrZero("rpo.records"), "records")
 	metric, clients := "rto.consumers", "until consumers work again"
 	if formatRecoveryTime(set, metric) == "" {
 		metric, clients = "rto.producers", "until producers work again"
@@ -41,7 +42,7 @@ func recoveryFindings(set *result.Set) []finding {
 // describeMissingAckedRecords returns a sentence on the acknowledged records that the standby lacks.
 func describeMissingAckedRecords(set *result.Set) string {
 	if unmirrored := set.MaxOrZero("rpo.no_mirror"); unmirrored >= 1 {
-		return "No mirror feeds the standby, so it lacks all " + formatApproximate(unmirrored, "records") + " records that the primary cluster had acknowledged."
+		return "No mirror feeds the standby, so it lacks all " + format.ApproximateQuantity(unmirrored, "records") + " records that the primary cluster had acknowledged."
 	}
 	acked := set.MaxOrZero("rpo.acked")
 	if acked < 1 {
@@ -50,7 +51,7 @@ func describeMissingAckedRecords(set *result.Set) string {
 	if set.MaxOrZero("records.lost.acked") >= acked { // The finding on lost records has the count, as a mean over the runs.
 		return "The mirror had not yet copied the latest acknowledged records."
 	}
-	return "The standby lacks " + formatApproximate(acked, "records") + " acknowledged records, which are lost unless the primary cluster returns with its data."
+	return "The standby lacks " + format.ApproximateQuantity(acked, "records") + " acknowledged records, which are lost unless the primary cluster returns with its data."
 }
 
 // formatRecoveryTime formats the worst value of an RTO metric. It returns "" if there was no outage.
@@ -61,7 +62,7 @@ func formatRecoveryTime(set *result.Set, metric string) string {
 	case !found || math.IsNaN(m.Mean):
 		return ""
 	}
-	return formatApproximate(set.MaxOrZero(metric), "s")
+	return format.ApproximateQuantity(set.MaxOrZero(metric), "s")
 }
 
 func crossRegionFindings(set *result.Set) []finding {
@@ -69,21 +70,21 @@ func crossRegionFindings(set *result.Set) []finding {
 	if lost < 1 && late < 1 {
 		return nil
 	}
-	lostText, delay := formatApproximate(lost, "records"), formatApproximate(set.MaxOrZero("regions.delay"), "s")
-	lateText := "about " + formatApproximate(late, "records") + " records reach the other region up to " + delay + " late"
+	lostText, delay := format.ApproximateQuantity(lost, "records"), format.ApproximateQuantity(set.MaxOrZero("regions.delay"), "s")
+	lateText := "about " + format.ApproximateQuantity(late, "records") + " records reach the other region up to " + delay + " late"
 	f := finding{
 		clause: lateText, metrics: []string{"regions.lost", "regions.late", "regions.delay"}, style: styleWarning, chart: lagChart(mostLaggingGroupLabel(set)),
-		figures: []keyFigure{{"Longest delay between regions", delay, formatApproximate(late, "records") + " records late", styleWarning}},
+		figures: []keyFigure{{"Longest delay between regions", delay, format.ApproximateQuantity(late, "records") + " records late", styleWarning}},
 	}
 	if lost < 1 {
 		if f.nextSentence = "None is lost."; set.MeanOrZero("records.in_flight_at_end") >= 1 {
-			f.nextSentence = "None is lost, but about " + formatApproximate(set.MeanOrZero("records.in_flight_at_end"), "records") + " are still waiting when the run ends."
+			f.nextSentence = "None is lost, but about " + format.ApproximateQuantity(set.MeanOrZero("records.in_flight_at_end"), "records") + " are still waiting when the run ends."
 		}
 		return []finding{f}
 	}
 	f.clause, f.style, f.isAboutLoss, f.chart = "about "+lostText+" records are lost on their way to the other region", styleError, true, plot.WritesLeadChart
 	if f.figures = slices.Insert(f.figures, 0, keyFigure{"Lost between regions", lostText, "records", styleError}); late >= 1 {
-		f.nextSentence, f.hasTwoMainFigures = result.Capitalize(lateText)+".", true
+		f.nextSentence, f.hasTwoMainFigures = format.Capitalize(lateText)+".", true
 	}
 	return []finding{f}
 }
@@ -93,7 +94,7 @@ func movedSessionFindings(set *result.Set) []finding {
 	if split < 1 {
 		return nil
 	}
-	value := formatApproximate(split, "records")
+	value := format.ApproximateQuantity(split, "records")
 	return []finding{{
 		clause: "about " + value + " sessions are split between regions", nextSentence: "No router brings their events together in one cluster.",
 		metrics: []string{"sessions.split"}, style: styleError, figures: []keyFigure{{"Sessions split between regions", value, "", styleError}},
@@ -104,18 +105,18 @@ func movedSessionFindings(set *result.Set) []finding {
 func summarizeRegions(set *result.Set) (lines []summaryLine) {
 	if m, found := set.Metric("regions.delay"); found && !math.IsNaN(storedQuantile(m, 0.5)) {
 		lines = append(lines, summaryLine{label: "Link", text: fmt.Sprintf("records reach the other region after %s (median), and after %s at worst",
-			formatRounded(storedQuantile(m, 0.5), "s"), formatRounded(set.MaxOrZero(m.Name), "s"))})
+			format.RoundedQuantity(storedQuantile(m, 0.5), "s"), format.RoundedQuantity(set.MaxOrZero(m.Name), "s"))})
 	}
 	if moved := set.MeanOrZero("sessions.moved"); moved >= 1 {
 		outcome := "the events of each meet in one region"
 		if split := set.MeanOrZero("sessions.split"); split >= 1 {
-			outcome = "the events of " + formatRounded(split, "records") + " never meet in one region"
+			outcome = "the events of " + format.RoundedQuantity(split, "records") + " never meet in one region"
 		}
-		lines = append(lines, summaryLine{label: "Sessions", text: formatRounded(moved, "records") + " changed region; " + outcome})
+		lines = append(lines, summaryLine{label: "Sessions", text: format.RoundedQuantity(moved, "records") + " changed region; " + outcome})
 	}
 	if len(recoveryFindings(set)) > 0 {
-		lines = append(lines, summaryLine{label: "RPO", text: fmt.Sprintf("%s: the standby lacks %s records, of which %s were acknowledged", formatRounded(set.MaxOrZero("rpo.time"), "s"),
-			formatRounded(set.MaxOrZero("rpo.records"), "records"), formatRounded(set.MaxOrZero("rpo.acked"), "records"))})
+		lines = append(lines, summaryLine{label: "RPO", text: fmt.Sprintf("%s: the standby lacks %s records, of which %s were acknowledged", format.RoundedQuantity(set.MaxOrZero("rpo.time"), "s"),
+			format.RoundedQuantity(set.MaxOrZero("rpo.records"), "records"), format.RoundedQuantity(set.MaxOrZero("rpo.acked"), "records"))})
 	}
 	if set.MaxOrZero("rpo.no_mirror") >= 1 {
 		lines = append(lines, summaryLine{label: "Mirror", text: "none; to copy records to the standby, add a consumer group with `forward: {topic: NAME, cluster: NAME}`"})
@@ -149,12 +150,12 @@ func describeCrossRegionComparison(c *compare.Comparison) (sentences []string) {
 	describe := func(name string, lost, late, delay float64) string {
 		loss, connective := " loses no records between regions", ", but delivers "
 		if lost >= 1 {
-			loss, connective = " loses "+formatApproximate(lost, "records")+" records between regions", ", and delivers another "
+			loss, connective = " loses "+format.ApproximateQuantity(lost, "records")+" records between regions", ", and delivers another "
 		}
 		if late < 1 {
 			return name + loss + ", and delivers none late."
 		}
-		return name + loss + connective + formatApproximate(late, "records") + " to the other region up to " + formatApproximate(delay, "s") + " late."
+		return name + loss + connective + format.ApproximateQuantity(late, "records") + " to the other region up to " + format.ApproximateQuantity(delay, "s") + " late."
 	}
 	nameA, nameB := shortResultNames(c)
 	return append([]string{
@@ -182,7 +183,7 @@ func describeLossesWithinRegions(c *compare.Comparison, betweenRegions *compare.
 		if lost < 1 {
 			return "none"
 		}
-		return formatApproximate(lost, "records")
+		return format.ApproximateQuantity(lost, "records")
 	}
 	const tolerance = 0.01 // less than the rounding of the counts
 	noun := "records"

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // WriteTerminal writes a result as text: the verdict, the cause and the fix, the objectives, the
@@ -45,7 +46,7 @@ func resultReport(set *result.Set) *document {
 	d.setCaveats(set.About.Doubts, set.HasModelCaveat())
 	d.leadWithHardwareGuess(set.HardwareGuess)
 	if set.Partial {
-		d.verdict.notice = strings.TrimSpace("Partial result: stopped after " + result.FormatCount(set.Replications, "run") + ". " + d.verdict.notice)
+		d.verdict.notice = strings.TrimSpace("Partial result: stopped after " + format.Count(set.Replications, "run") + ". " + d.verdict.notice)
 	}
 	d.sections = slices.Concat([]section{
 		{id: "objectives", title: "Objectives", blocks: objectiveBlocks(set)},
@@ -73,7 +74,7 @@ func resultReport(set *result.Set) *document {
 // kafkasim version of a result. Unknown items are empty.
 func runMetadata(s *result.Set) []string {
 	return []string{
-		string(s.Origin), modelName(s.Plane), result.FormatCount(s.Replications, "run"), fmt.Sprintf("seed %d", s.Seed),
+		string(s.Origin), modelName(s.Plane), format.Count(s.Replications, "run"), fmt.Sprintf("seed %d", s.Seed),
 		shortSpecHash(s.SpecSHA256), prefixIfAny("kafkasim ", s.Version),
 	}
 }
@@ -127,7 +128,7 @@ func describeEvidence(o *result.ObjectiveResult) string {
 	if isRareLoss {
 		return o.Words
 	}
-	if text := formatObserved(o); text != missingValuePlaceholder {
+	if text := formatObserved(o); text != format.Missing {
 		if o.Unit == "records" && o.Observed != math.Round(o.Observed) && !strings.Contains(o.Expression, "(") {
 			text += " on average"
 		}
@@ -146,10 +147,10 @@ func describeEvidence(o *result.ObjectiveResult) string {
 // formatEvidenceInterval formats an objective's confidence interval. It keeps more digits if rounding
 // would make an end look equal to the limit.
 func formatEvidenceInterval(o *result.ObjectiveResult) string {
-	if limit := formatRounded(o.Limit, o.Unit); formatRounded(o.CI95.Low, o.Unit) == limit || formatRounded(o.CI95.High, o.Unit) == limit {
-		return result.FormatInterval(o.CI95, o.Unit)
+	if limit := format.RoundedQuantity(o.Limit, o.Unit); format.RoundedQuantity(o.CI95.Low, o.Unit) == limit || format.RoundedQuantity(o.CI95.High, o.Unit) == limit {
+		return format.Interval(o.CI95.Low, o.CI95.High, o.Unit)
 	}
-	return formatRoundedInterval(o.CI95, o.Unit)
+	return format.RoundedInterval(o.CI95.Low, o.CI95.High, o.Unit)
 }
 
 // timeChartSections returns a section with the time charts that show a problem, and a collapsed

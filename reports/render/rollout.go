@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/plot"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // rolloutFindings reports the wrong results that reached users, and the outcome of a rollout.
@@ -22,19 +23,19 @@ func rolloutFindings(set *result.Set) []finding {
 	switch {
 	case wrong > 0:
 		f.clause, f.chart = "users get "+formatMeanCount(wrong, "wrong result"), plot.WrongResultsLeadChart
-		f.figures = []keyFigure{{"Wrong results", formatApproximate(wrong, "records"), "reached users", styleError}}
+		f.figures = []keyFigure{{"Wrong results", format.ApproximateQuantity(wrong, "records"), "reached users", styleError}}
 	case users > 0:
 		f.clause = "the new path fails to answer " + formatMeanCount(users, "user")
 	case set.MeanOrZero("rollout.alarms") > 0:
 		f.clause, f.style = "the rollout is rolled back before it affects any user", styleWarning
 	default:
-		f.clause, f.style = "the new path serves up to "+formatApproximate(set.MaxOrZero("rollout.share"), "ratio")+" of users without a wrong result or an alarm", styleSuccess
+		f.clause, f.style = "the new path serves up to "+format.ApproximateQuantity(set.MaxOrZero("rollout.share"), "ratio")+" of users without a wrong result or an alarm", styleSuccess
 		if set.MeanOrZero("requests.failed")+set.MeanOrZero("requests.dropped") > 0 {
 			f.nextSentence = "It answers all of their requests, so any failures are on the old path."
 		}
 	}
 	if hasRollout && f.style != styleSuccess {
-		f.nextSentence = result.Capitalize(describeAlarm(set)) + "."
+		f.nextSentence = format.Capitalize(describeAlarm(set)) + "."
 	}
 	if hasRollout {
 		f.figures = append(f.figures, rolloutFigures(set, f.style)...)
@@ -43,19 +44,19 @@ func rolloutFindings(set *result.Set) []finding {
 }
 
 func rolloutFigures(set *result.Set, s style) []keyFigure {
-	figures := []keyFigure{{"Users affected", formatApproximate(set.MeanOrZero("rollout.users_affected"), "records"), "on the new path", s}}
+	figures := []keyFigure{{"Users affected", format.ApproximateQuantity(set.MeanOrZero("rollout.users_affected"), "records"), "on the new path", s}}
 	if set.MeanOrZero("rollout.alarms") > 0 {
-		figures = append(figures, keyFigure{label: "Time to alarm", value: formatApproximate(set.MeanOrZero("rollout.detection_time"), "s")})
+		figures = append(figures, keyFigure{label: "Time to alarm", value: format.ApproximateQuantity(set.MeanOrZero("rollout.detection_time"), "s")})
 	}
 	if overhead := set.MeanOrZero("rollout.shadow.overhead"); overhead > 0 {
-		figures = append(figures, keyFigure{"Cost of shadowing", formatApproximate(overhead, "ratio"), "more thread time", styleNormal})
+		figures = append(figures, keyFigure{"Cost of shadowing", format.ApproximateQuantity(overhead, "ratio"), "more thread time", styleNormal})
 	}
 	return figures
 }
 
 // formatMeanCount returns a phrase such as "about 1,200 users" for a mean over the runs.
 func formatMeanCount(mean float64, noun string) string {
-	value := formatApproximate(mean, "records")
+	value := format.ApproximateQuantity(mean, "records")
 	if value != "1" {
 		noun += "s"
 	}
@@ -68,7 +69,7 @@ func describeAlarm(set *result.Set) string {
 	if !found || math.IsNaN(m.Mean) {
 		return "no alarm is raised, so the rollout is not rolled back"
 	}
-	return "the validator raises its alarm after " + formatApproximate(m.Mean, "s") + observedRunsSuffix(set, m)
+	return "the validator raises its alarm after " + format.ApproximateQuantity(m.Mean, "s") + observedRunsSuffix(set, m)
 }
 
 // summarizeRollout returns summary lines on the validator, on each step and on the cost of shadowing.
@@ -85,13 +86,13 @@ func summarizeRollout(set *result.Set) []summaryLine {
 		}
 		line := summaryLine{label: fmt.Sprintf("Step %d", step), text: "not reached before the rollback"}
 		if !math.IsNaN(share.Mean) {
-			line.text = formatRounded(share.Mean, "ratio") + " of users" + describeStepImpact(set, label, set.EstimateMax(share).RunCount)
+			line.text = format.RoundedQuantity(share.Mean, "ratio") + " of users" + describeStepImpact(set, label, set.EstimateMax(share).RunCount)
 		}
 		lines = append(lines, line)
 	}
 	if n := set.MeanOrZero("rollout.shadow.requests"); n > 0 {
-		lines = append(lines, summaryLine{label: "Shadow", text: formatApproximate(n, "records") + " extra requests" + perRunSuffix(set) + "; while it runs, shadowing adds " +
-			formatApproximate(set.MeanOrZero("rollout.shadow.overhead"), "ratio") + " to the thread time of the old path"})
+		lines = append(lines, summaryLine{label: "Shadow", text: format.ApproximateQuantity(n, "records") + " extra requests" + perRunSuffix(set) + "; while it runs, shadowing adds " +
+			format.ApproximateQuantity(set.MeanOrZero("rollout.shadow.overhead"), "ratio") + " to the thread time of the old path"})
 	}
 	return lines
 }

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A summaryLineBuilder returns any number of summary lines about one aspect of a result.
@@ -57,7 +58,7 @@ func summarizeProduceRate(set *result.Set) []summaryLine {
 	if !found || m.Mean != m.Mean {
 		return nil
 	}
-	return []summaryLine{{label: "Throughput", text: formatRounded(m.Mean, "records") + " records/s from producers that wait for each acknowledgement"}}
+	return []summaryLine{{label: "Throughput", text: format.RoundedQuantity(m.Mean, "records") + " records/s from producers that wait for each acknowledgement"}}
 }
 
 // summarizeLosses returns a summary line for each kind of loss, with the number of records, their
@@ -77,13 +78,13 @@ func summarizeLosses(set *result.Set) []summaryLine {
 		if m.Mean == 1 {
 			phrase = l.singularDescription
 		}
-		text := formatRounded(m.Mean, "records") + " " + insertPerRunSuffix(set, phrase) + " (" + formatShare(m.Mean/generated.Mean) + ")"
+		text := format.RoundedQuantity(m.Mean, "records") + " " + insertPerRunSuffix(set, phrase) + " (" + format.Share(m.Mean/generated.Mean) + ")"
 		if worst := worstRunValue(m, false); m.Mean < 1 && worst >= 1 { // A fraction of a record would only confuse.
-			text = "up to " + formatRounded(worst, "records") + " " + map[bool]string{true: l.singularDescription, false: l.pluralDescription}[worst == 1]
+			text = "up to " + format.RoundedQuantity(worst, "records") + " " + map[bool]string{true: l.singularDescription, false: l.pluralDescription}[worst == 1]
 		}
 		text += lossTopicsSuffix(set, l.metricName) + rootCauseStartTimeSuffix(set, l.metricName)
 		if n := countNonZeroRuns(m); n < set.Replications {
-			text += fmt.Sprintf(". The loss occurred in %s of %s", result.FormatNumber(float64(n)), result.FormatCount(set.Replications, "run"))
+			text += fmt.Sprintf(". The loss occurred in %s of %s", format.Number(float64(n)), format.Count(set.Replications, "run"))
 		}
 		lost = append(lost, summaryLine{"Lost", text, styleError})
 	}
@@ -141,7 +142,7 @@ func runCountSuffix(set *result.Set) string {
 	if set.Replications == 1 {
 		return ""
 	}
-	return " in " + result.FormatCount(set.Replications, "run")
+	return " in " + format.Count(set.Replications, "run")
 }
 
 // countNonZeroRuns returns the number of runs in which a metric is positive.
@@ -169,7 +170,7 @@ func recordsAtRiskSuffix(set *result.Set) string {
 		if lacksOnlyELR(set) {
 			return ". " + missingELRNote
 		}
-		return "; up to " + result.FormatNumber(bound) + " acknowledged records were at risk"
+		return "; up to " + format.Number(bound) + " acknowledged records were at risk"
 	}
 	return ""
 }
@@ -187,7 +188,7 @@ func summarizeDuplicates(set *result.Set) []summaryLine {
 	var parts []string
 	for _, d := range duplicateKinds() {
 		if n := set.MeanOrZero(d.metric); n > 0 {
-			parts = append(parts, formatApproximate(n, "records")+" records "+d.verb+" twice"+perRunSuffix(set))
+			parts = append(parts, format.ApproximateQuantity(n, "records")+" records "+d.verb+" twice"+perRunSuffix(set))
 		}
 	}
 	if len(parts) == 0 {
@@ -205,7 +206,7 @@ func summarizeProcessingFailures(set *result.Set) []summaryLine {
 		{"records.dead_lettered", " were dead-lettered"},
 	} {
 		if n := set.MeanOrZero(f.metric); n > 0 {
-			all = append(all, formatRounded(n, "records")+" records"+perRunSuffix(set)+f.outcomeText)
+			all = append(all, format.RoundedQuantity(n, "records")+" records"+perRunSuffix(set)+f.outcomeText)
 		}
 	}
 	if len(all) == 0 {
@@ -220,7 +221,7 @@ const minNoticeableSeconds = 1
 func summarizeWriteStalls(set *result.Set) []summaryLine {
 	var lines []summaryLine
 	if stall := set.MaxOrZero("produce.stall"); stall >= minNoticeableSeconds {
-		text := cmp.Or(describeSlowWrites(set, stall), "stalled for up to "+formatRounded(stall, "s")+" on a partition")
+		text := cmp.Or(describeSlowWrites(set, stall), "stalled for up to "+format.RoundedQuantity(stall, "s")+" on a partition")
 		lines = append(lines, summaryLine{label: "Writes", text: text + rootCauseStartTimeSuffix(set, "produce.stall") + lateAcksNote(set, stall)})
 	}
 	if leaderlessSeconds := set.MeanOrZero("leaderless.time"); leaderlessSeconds >= minNoticeableSeconds {
@@ -248,8 +249,8 @@ func describeSlowWrites(set *result.Set, stallSeconds float64) string {
 	if latency < minLatencyToStallRatio*stallSeconds {
 		return ""
 	}
-	return "were slow, so records queued for up to " + formatRounded(latency, "s") + " before their acknowledgement. " +
-		"The longest complete stall of a partition was " + formatRounded(stallSeconds, "s")
+	return "were slow, so records queued for up to " + format.RoundedQuantity(latency, "s") + " before their acknowledgement. " +
+		"The longest complete stall of a partition was " + format.RoundedQuantity(stallSeconds, "s")
 }
 
 // describeLeaderlessTime describes how many partitions had no leader and for how long. totalSeconds
@@ -262,14 +263,14 @@ func describeLeaderlessTime(set *result.Set, totalSeconds float64) string {
 	failoverSeconds, elections := set.MeanOrZero("leader.failover"), set.MeanOrZero("elections.clean")+set.MeanOrZero("elections.unclean")
 	if n := math.Round(totalSeconds / failoverSeconds); failoverSeconds > 0 && n >= 1 && n < 1e9 && (elections == 0 || n <= math.Ceil(elections)) {
 		if _, hasRollingRestart := set.Metric("restart.time"); n > 1 && (hasRollingRestart || len(set.About.Faults) > 1 || len(set.About.Random) > 0) {
-			return result.FormatCount(int(n), "failover") + perRunSuffix(set) + " of " + formatRounded(totalSeconds/n, "s") + " each"
+			return format.Count(int(n), "failover") + perRunSuffix(set) + " of " + format.RoundedQuantity(totalSeconds/n, "s") + " each"
 		}
-		return result.FormatCount(int(n), "partition") + " had no leader for about " + formatRounded(totalSeconds/n, "s")
+		return format.Count(int(n), "partition") + " had no leader for about " + format.RoundedQuantity(totalSeconds/n, "s")
 	}
 	if duration := set.About.Duration.Seconds(); duration > 0 && totalSeconds >= 2*duration { // A sum that exceeds the run is confusing.
-		return "on average, " + result.FormatCount(int(math.Round(totalSeconds/duration)), "partition") + " were without a leader at a time"
+		return "on average, " + format.Count(int(math.Round(totalSeconds/duration)), "partition") + " were without a leader at a time"
 	}
-	return "partitions had no leader for a combined " + formatRounded(totalSeconds, "s") + perRunSuffix(set)
+	return "partitions had no leader for a combined " + format.RoundedQuantity(totalSeconds, "s") + perRunSuffix(set)
 }
 
 // summarizeThrottling returns a summary line with the clients that quotas throttled longest.
@@ -285,7 +286,7 @@ func summarizeWaitsForNodes(set *result.Set) []summaryLine {
 
 // summarizeLongestDelays returns a summary line with the three clients that have the highest values
 // of a duration metric.
-func summarizeLongestDelays(set *result.Set, metric, label, format string) []summaryLine {
+func summarizeLongestDelays(set *result.Set, metric, label, template string) []summaryLine {
 	const maxClients = 3
 	all := slices.DeleteFunc(slices.Clone(set.LabelledMetrics(metric)), func(m result.Metric) bool { return !(set.MaxOrZero(m.Name) >= minNoticeableSeconds) })
 	if len(all) == 0 {
@@ -295,10 +296,10 @@ func summarizeLongestDelays(set *result.Set, metric, label, format string) []sum
 	var parts []string
 	for _, m := range all[:min(len(all), maxClients)] {
 		client := strings.Replace(strings.Trim(strings.TrimPrefix(m.Name, metric), "{}"), "=", " ", 1)
-		parts = append(parts, fmt.Sprintf(format, client, formatRounded(set.MaxOrZero(m.Name), "s")))
+		parts = append(parts, fmt.Sprintf(template, client, format.RoundedQuantity(set.MaxOrZero(m.Name), "s")))
 	}
 	if len(all) > maxClients {
-		parts = append(parts, "and "+result.FormatCount(len(all)-maxClients, "other"))
+		parts = append(parts, "and "+format.Count(len(all)-maxClients, "other"))
 	}
 	return []summaryLine{{label: label, text: strings.Join(parts, "; ")}}
 }
@@ -310,15 +311,15 @@ func summarizeConsumerCost(set *result.Set) []summaryLine {
 	if outage, _ := set.DescribeOnlyOutage(); consumerSeconds == 0 || set.Plane == "batch" || outage != "" {
 		return nil
 	}
-	text := "the consumers used " + formatRounded(consumerSeconds/3600, "") + " " + set.ConsumerHoursUnit()
+	text := "the consumers used " + format.RoundedQuantity(consumerSeconds/3600, "") + " " + set.ConsumerHoursUnit()
 	if nodes := set.MeanOrZero("nodes.time"); nodes > 0 {
-		text += " and " + formatRounded(nodes/3600, "") + " node-hours"
+		text += " and " + format.RoundedQuantity(nodes/3600, "") + " node-hours"
 	}
 	if n := set.MeanOrZero("rebalances"); n > 0 {
-		text += " and went through " + result.FormatCount(int(math.Round(n)), "rebalance")
+		text += " and went through " + format.Count(int(math.Round(n)), "rebalance")
 	}
 	if set.Replications > 1 {
-		text += " (mean of " + result.FormatCount(set.Replications, "run") + ")"
+		text += " (mean of " + format.Count(set.Replications, "run") + ")"
 	}
 	return []summaryLine{{label: "Usage", text: text}}
 }
@@ -345,16 +346,16 @@ func summarizeServiceRequests(set *result.Set) []summaryLine {
 		return nil
 	}
 	if answered == total {
-		return []summaryLine{{"Requests", "all " + formatRounded(total, "records") + perRunSuffix(set) + " were answered", styleSuccess}}
+		return []summaryLine{{"Requests", "all " + format.RoundedQuantity(total, "records") + perRunSuffix(set) + " were answered", styleSuccess}}
 	}
 	var unanswered []string
 	for _, name := range []string{"dropped", "failed"} {
 		if n := set.MeanOrZero("requests." + name); n > 0 {
-			unanswered = append(unanswered, formatRounded(n, "records")+" "+name)
+			unanswered = append(unanswered, format.RoundedQuantity(n, "records")+" "+name)
 		}
 	}
 	if open := set.MeanOrZero("requests.in_flight_at_end"); open > 0 {
-		unanswered = append(unanswered, formatRounded(open, "records")+" still in flight at the end")
+		unanswered = append(unanswered, format.RoundedQuantity(open, "records")+" still in flight at the end")
 	}
-	return []summaryLine{{"Requests", formatRounded(answered/total, "ratio") + " of " + formatRounded(total, "records") + perRunSuffix(set) + " were answered; " + result.JoinWithAnd(unanswered), styleError}}
+	return []summaryLine{{"Requests", format.RoundedQuantity(answered/total, "ratio") + " of " + format.RoundedQuantity(total, "records") + perRunSuffix(set) + " were answered; " + format.List(unanswered), styleError}}
 }

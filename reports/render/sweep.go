@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare/vary"
 	"github.com/kafkasim/kafkasim/reports/plot"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // WriteParameterSweep writes the result of a parameter sweep as text: the recommendation, and a table
@@ -57,7 +58,7 @@ func sweepTable(t *vary.Table) *table {
 func sweepReport(t *vary.Table) *document {
 	summary := t.Summary()
 	d := &document{
-		title: t.Scenario + ": comparing " + result.JoinWithAnd(vary.ShortKeyNames(t.VariedKeys)), verdict: sweepVerdict(t, summary),
+		title: t.Scenario + ": comparing " + format.List(vary.ShortKeyNames(t.VariedKeys)), verdict: sweepVerdict(t, summary),
 		keyFigures: sweepKeyFigures(t), chart: func() *plot.Figure { return sweepChart(t) },
 		metadata: variantMetadata(t.Model, t.Replications, t.Seed, t.Version),
 	}
@@ -114,7 +115,7 @@ func sweepVerdict(t *vary.Table, s vary.Summary) verdict {
 
 // variantMetadata returns the metadata of a report that compares several variants of a scenario.
 func variantMetadata(model string, runs int, seed uint64, version string) []string {
-	return []string{"simulated", modelName(model), result.FormatCount(runs, "run") + " each", fmt.Sprintf("seed %d", seed), prefixIfAny("kafkasim ", version)}
+	return []string{"simulated", modelName(model), format.Count(runs, "run") + " each", fmt.Sprintf("seed %d", seed), prefixIfAny("kafkasim ", version)}
 }
 
 // tradeOffColumns returns the measures by which the options differ most visibly: those of the
@@ -158,7 +159,7 @@ func tradeOffColumn(t *vary.Table, k int) plot.BarColumn {
 		value, label := float64(t.Rows[i].ColumnValues[k]), t.FormatCell(i, k)
 		if set := t.Runs[i].Set; c.Metric == "produce.availability" && set.Years != nil && !math.IsNaN(value) {
 			value = unavailableSeconds(set, value)
-			column.Title, label = "write downtime "+describeYearlyPeriod(set), formatApproximate(value, "s")
+			column.Title, label = "write downtime "+describeYearlyPeriod(set), format.ApproximateQuantity(value, "s")
 		}
 		column.Bars = append(column.Bars, plot.Bar{Value: value, Label: label, IsLowerBound: t.IsLowerBound(i, k)})
 	}

@@ -3,6 +3,8 @@ package render
 import (
 	"slices"
 	"strings"
+
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A table is a block with a column of row names on the left, followed by right-aligned value columns.
@@ -70,7 +72,7 @@ func (out *terminalWriter) writeSplitTable(wideTable *table) {
 		}
 		t.headers = wideTable.headers[from:to]
 		for _, r := range wideTable.rows {
-			if r.cells = r.cells[from:to]; slices.ContainsFunc(r.cells, func(text string) bool { return text != missingValuePlaceholder }) {
+			if r.cells = r.cells[from:to]; slices.ContainsFunc(r.cells, func(text string) bool { return text != format.Missing }) {
 				t.rows = append(t.rows, r)
 			}
 		}

@@ -7,9 +7,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare/tenants"
 	"github.com/kafkasim/kafkasim/reports/plot"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // WriteTenantComparison writes a text comparison of each tenant's performance in three layouts: a
@@ -39,9 +39,9 @@ func tenantsTable(t *tenants.Table) *table {
 		for i := range t.ClusterLayouts {
 			values[i] = valueOf(&t.ClusterLayouts[i])
 			if unit == "s" {
-				values[i] = result.RoundSignificant(values[i], 3)
+				values[i] = format.RoundSignificant(values[i], 3)
 			}
-			r.cells = append(r.cells, result.FormatQuantity(values[i], unit))
+			r.cells = append(r.cells, format.Quantity(values[i], unit))
 		}
 		if slices.ContainsFunc(values, func(v float64) bool { return v > 0 }) {
 			out.rows = append(out.rows, r)
@@ -95,9 +95,9 @@ func tenantsReport(t *tenants.Table) *document {
 	}
 	for i := range t.ClusterLayouts {
 		layout := &t.ClusterLayouts[i]
-		f := keyFigure{label: result.Capitalize(layoutTitle(layout)), value: result.FormatCount(layout.BrokerCount, "broker")}
+		f := keyFigure{label: format.Capitalize(layoutTitle(layout)), value: format.Count(layout.BrokerCount, "broker")}
 		if layout.MonthlyPriceUSD > 0 {
-			f.note = formatDollars(layout.MonthlyPriceUSD) + " per month"
+			f.note = format.Money(layout.MonthlyPriceUSD, "USD") + " per month"
 		}
 		d.keyFigures = append(d.keyFigures, f)
 	}
@@ -123,7 +123,7 @@ func tenantsChart(t *tenants.Table) *plot.Figure {
 		chart.Columns[0].Bars = append(chart.Columns[0].Bars, plot.Bar{Value: float64(layout.BrokerCount), Label: strconv.Itoa(layout.BrokerCount)})
 		for k, tenant := range layout.Tenants {
 			p99 := float64(tenant.ProduceLatencyP99)
-			chart.Columns[k+1].Bars = append(chart.Columns[k+1].Bars, plot.Bar{Value: p99, Label: formatApproximate(p99, "s")})
+			chart.Columns[k+1].Bars = append(chart.Columns[k+1].Bars, plot.Bar{Value: p99, Label: format.ApproximateQuantity(p99, "s")})
 		}
 	}
 	return chart.Figure()

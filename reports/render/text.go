@@ -6,7 +6,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A style is the colour or emphasis of a piece of text.
@@ -152,7 +152,7 @@ func splitKeepingUnits(text, separator string) []string {
 	return out
 }
 
-// isUnit reports whether a word is a unit as result.FormatQuantity formats it, ignoring trailing
+// isUnit reports whether a word is a unit as format.Quantity formats it, ignoring trailing
 // punctuation.
 func isUnit(word string) bool {
 	switch strings.TrimRight(word, ";,.:)") {
@@ -224,7 +224,7 @@ func capitalizeWords(title string) string {
 	if first, _, _ := strings.Cut(title, " "); strings.ContainsAny(first, "._(0123456789") {
 		return title
 	}
-	return result.Capitalize(title)
+	return format.Capitalize(title)
 }
 
 // prefixIfAny returns prefix followed by text, or "" if text is empty.

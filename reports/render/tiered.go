@@ -1,6 +1,9 @@
 package render
 
-import "github.com/kafkasim/kafkasim/models/result"
+import (
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/sim/format"
+)
 
 // summarizeTieredStorage returns a line on the sizes and traffic of tiered topics, if there are any.
 func summarizeTieredStorage(set *result.Set) []summaryLine {
@@ -8,17 +11,17 @@ func summarizeTieredStorage(set *result.Set) []summaryLine {
 	if local+remote == 0 {
 		return nil
 	}
-	text := result.FormatRoundedBytes(local) + " on the brokers and "
+	text := format.RoundedBytes(local) + " on the brokers and "
 	if remote > 0 {
-		text += result.FormatRoundedBytes(remote) + " in the object store"
+		text += format.RoundedBytes(remote) + " in the object store"
 	} else {
 		text += "nothing in the object store, which receives only closed segments"
 	}
 	if lag := set.MeanOrZero("tiered.upload.lag"); lag > local/10 { // A few segments are always waiting.
-		text += "; up to " + result.FormatRoundedBytes(lag) + " waited for upload"
+		text += "; up to " + format.RoundedBytes(lag) + " waited for upload"
 	}
 	if read := set.MeanOrZero("tiered.read"); read > 0 {
-		text += "; consumers read " + result.FormatRoundedBytes(read) + " remotely"
+		text += "; consumers read " + format.RoundedBytes(read) + " remotely"
 	}
 	return []summaryLine{{label: "Tiered", text: text}}
 }

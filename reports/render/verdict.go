@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // resultVerdict returns the verdict on a result. If the scenario tests one outage, the headline states
@@ -94,7 +95,7 @@ func describeUnfailedObjectives(set *result.Set) (string, style) {
 	case slices.ContainsFunc(set.Objectives, func(o result.ObjectiveResult) bool { return o.Withheld != result.NoData }):
 		return describeObjectiveCount(inconclusive, total, "is", "are") + " inconclusive.", styleWarning
 	case inconclusive > 0:
-		return describeObjectiveCount(inconclusive, total, "is", "are") + " inconclusive after " + result.FormatCount(set.Replications, "run") + ".", styleWarning
+		return describeObjectiveCount(inconclusive, total, "is", "are") + " inconclusive after " + format.Count(set.Replications, "run") + ".", styleWarning
 	case noData > 0:
 		return describeObjectiveCount(noData, total, "has", "have") + " no data.", styleWarning
 	}
@@ -131,7 +132,7 @@ func describeFailedObjectives(set *result.Set, failed []result.ObjectiveResult, 
 	if survived != "" {
 		headline = "The cluster survives " + survived + ", but " + strings.ToLower(headline)
 	} else if lost := lostFraction(set); set.Years == nil && lost >= minHeadlineLossFraction && areAboutLagOrLatency(failed) {
-		headline = result.FormatPercent(result.RoundSignificant(lost, 2)) + " of the records are lost, and " + strings.ToLower(headline)
+		headline = format.SignificantPercent(lost, 2) + " of the records are lost, and " + strings.ToLower(headline)
 	}
 	if len(findings) == 0 || !slices.ContainsFunc(failed, findings[0].explains) {
 		return append([]string{headline + describeObservedValue(&failed[0]) + "."}, findingSentences(findings)...)
@@ -175,10 +176,10 @@ func describeObservedValue(o *result.ObjectiveResult) string {
 // formatObserved formats an objective's observed value. It keeps more digits if rounding would make
 // the value look equal to the limit.
 func formatObserved(o *result.ObjectiveResult) string {
-	if text := formatRounded(o.Observed, o.Unit); text != formatRounded(o.Limit, o.Unit) {
+	if text := format.RoundedQuantity(o.Observed, o.Unit); text != format.RoundedQuantity(o.Limit, o.Unit) {
 		return text
 	}
-	return result.FormatQuantity(o.Observed, o.Unit)
+	return format.Quantity(o.Observed, o.Unit)
 }
 
 // describeFindings returns at least one sentence on what happens in a result, regardless of its
@@ -200,7 +201,7 @@ func describeFindings(set *result.Set, findings []finding) ([]string, style) {
 		return append([]string{"The cluster survives " + survived + ", and no records are lost."}, findingSentences(findings)...), styleSuccess
 	case len(findings) > 0:
 		first := &findings[0]
-		return sentencesAfterHeadline(result.Capitalize(first.clause)+faultClause(set, first), findings), first.style
+		return sentencesAfterHeadline(format.Capitalize(first.clause)+faultClause(set, first), findings), first.style
 	case set.MeanOrZero("requests.total") > 0:
 		return []string{"All requests are answered."}, styleSuccess
 	case set.MeanOrZero("records.generated") == 0:
@@ -217,7 +218,7 @@ func findingSentences(findings []finding) (sentences []string) {
 	const maxSentences = 2
 	for i := range findings {
 		if f := &findings[i]; !f.isMinor && (len(sentences) < maxSentences || slices.Contains(f.metrics, "loss.bound.acked")) {
-			sentences = append(sentences, result.Capitalize(f.clause)+"."+prefixIfAny(" ", f.nextSentence))
+			sentences = append(sentences, format.Capitalize(f.clause)+"."+prefixIfAny(" ", f.nextSentence))
 		}
 	}
 	return sentences

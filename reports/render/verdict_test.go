@@ -239,27 +239,6 @@ func TestComparisonOpensWithRecommendation(t *testing.T) {
 	}
 }
 
-func TestFormatApproximateRoundsInDisplayedUnit(t *testing.T) {
-	t.Parallel()
-	for _, c := range []struct {
-		value      float64
-		unit, want string
-	}{
-		{2030, "s", "34 min"},
-		{0.008022, "s", "8 ms"},
-		{5.2, "records", "5"},
-		{0.33, "records", "0.33"},
-		{1667633, "records", "1.7 million"},
-		{0.9996, "ratio", "99.960 %"},
-		{7200, "member-seconds", "2 h"},
-		{math.NaN(), "records", "–"},
-	} {
-		if got := formatApproximate(c.value, c.unit); got != c.want {
-			t.Errorf("%v %s is %q, want %q", c.value, c.unit, got, c.want)
-		}
-	}
-}
-
 func TestOverrideOfRunCountIsCalledRuns(t *testing.T) {
 	t.Parallel()
 	if got, want := describeOverrides([]string{"seed=7", "replications=1"}), "seed=7, runs=1"; got != want {

@@ -8,16 +8,17 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/verify"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // verifiedScenarioMetadata returns the model, the numbers of predicted and measured runs, and the
 // spec hash of a verified scenario.
 func verifiedScenarioMetadata(s *verify.ScenarioResult) []string {
-	replications := result.FormatCount(s.SimulatedRuns, "run")
+	replications := format.Count(s.SimulatedRuns, "run")
 	if s.HardwareProfileCount > 1 {
 		replications += fmt.Sprintf(" on %d sampled hardware profiles", s.HardwareProfileCount)
 	}
-	return []string{"predicted: " + modelName(s.ModelName) + ", " + replications, "measured: " + result.FormatCount(s.MeasuredRuns, "repetition"), shortSpecHash(s.SpecSHA256)}
+	return []string{"predicted: " + modelName(s.ModelName) + ", " + replications, "measured: " + format.Count(s.MeasuredRuns, "repetition"), shortSpecHash(s.SpecSHA256)}
 }
 
 // predictedVsMeasuredTable returns a table of predicted and measured values for the metrics that count
@@ -41,7 +42,7 @@ func predictedVsMeasuredTable(s *verify.ScenarioResult) *table {
 		}
 		t.rows = append(t.rows, tableRow{name: r.Title(), cells: []string{
 			r.FormatInterval(), formatMeasuredRange(r), fmt.Sprintf("%d of %d", r.ValuesInsideInterval, r.MeasuredValueCount),
-			formatPercent(float64(r.RelativeError)), formatRatio(float64(r.IntervalWidthToSpreadRatio)), formatRatio(float64(r.IntervalScore / r.ReferenceIntervalScore)),
+			format.CoarsePercent(float64(r.RelativeError)), format.CoarseRatio(float64(r.IntervalWidthToSpreadRatio)), format.CoarseRatio(float64(r.IntervalScore / r.ReferenceIntervalScore)),
 		}, style: scoredMetricStyle(r.Verdict)})
 	}
 	return t
@@ -56,25 +57,25 @@ func formatMeasuredRange(r *verify.MetricRow) string {
 		}
 	}
 	if low > high {
-		return missingValuePlaceholder
+		return format.Missing
 	}
-	return result.FormatRange(low, high, r.Unit)
+	return format.Range(low, high, r.Unit)
 }
 
 // describeAccuracy returns one line on prediction accuracy: how many measured values lie inside
 // their predicted intervals, and the medians of the relative error, the relative interval width and
 // the interval score.
 func describeAccuracy(s *verify.Summary) string {
-	parts := []string{fmt.Sprintf("%s of %s inside", result.FormatNumber(float64(s.ValuesInsideInterval)), result.FormatNumber(float64(s.MeasuredValueCount)))}
+	parts := []string{fmt.Sprintf("%s of %s inside", format.Number(float64(s.ValuesInsideInterval)), format.Number(float64(s.MeasuredValueCount)))}
 	if !math.IsNaN(float64(s.IntervalCoverage)) {
-		parts[0] += " (" + result.FormatPercent(float64(s.IntervalCoverage)) + ")"
+		parts[0] += " (" + format.Percent(float64(s.IntervalCoverage)) + ")"
 	}
 	for _, figure := range []struct{ text, label string }{
-		{formatPercent(float64(s.RelativeError)), "median error "},
-		{formatRatio(float64(s.IntervalWidthToSpreadRatio)), "median width "},
-		{formatRatio(float64(s.MedianIntervalScoreRatio)), "median score "},
+		{format.CoarsePercent(float64(s.RelativeError)), "median error "},
+		{format.CoarseRatio(float64(s.IntervalWidthToSpreadRatio)), "median width "},
+		{format.CoarseRatio(float64(s.MedianIntervalScoreRatio)), "median score "},
 	} {
-		if figure.text != missingValuePlaceholder {
+		if figure.text != format.Missing {
 			parts = append(parts, figure.label+figure.text)
 		}
 	}
@@ -89,7 +90,7 @@ func describeUnscoredMetrics(s *verify.ScenarioResult) (lines []string) {
 	for i := range s.Rows {
 		r := &s.Rows[i]
 		if _, labels := result.SplitMetricName(r.Metric); r.NotCountedReason == "certain" && labels == "" {
-			same = append(same, r.Title()+" "+result.FormatQuantity(float64(r.PredictedMedian), r.Unit))
+			same = append(same, r.Title()+" "+format.Quantity(float64(r.PredictedMedian), r.Unit))
 		}
 	}
 	if len(same) > 0 {
@@ -163,8 +164,8 @@ func accuracyByMetricTable(v *verify.Verification) *table {
 	for i := range v.Metrics {
 		m := &v.Metrics[i]
 		t.rows = append(t.rows, tableRow{name: m.Name, cells: []string{
-			fmt.Sprintf("%d of %d", m.ValuesInsideInterval, m.MeasuredValueCount), result.FormatPercent(float64(m.IntervalCoverage)),
-			formatPercent(float64(m.RelativeError)), formatRatio(float64(m.IntervalWidthToSpreadRatio)), formatRatio(float64(m.MedianIntervalScoreRatio)),
+			fmt.Sprintf("%d of %d", m.ValuesInsideInterval, m.MeasuredValueCount), format.Percent(float64(m.IntervalCoverage)),
+			format.CoarsePercent(float64(m.RelativeError)), format.CoarseRatio(float64(m.IntervalWidthToSpreadRatio)), format.CoarseRatio(float64(m.MedianIntervalScoreRatio)),
 		}})
 	}
 	return t

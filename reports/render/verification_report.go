@@ -8,9 +8,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/reports/verify"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // WriteVerification writes a text comparison of simulated predictions with measurements of real
@@ -104,10 +104,10 @@ func verificationKeyFigures(v *verify.Verification) []keyFigure {
 	}
 	return []keyFigure{
 		{
-			"Inside the 95 % interval", formatPercent(float64(s.IntervalCoverage)),
+			"Inside the 95 % interval", format.CoarsePercent(float64(s.IntervalCoverage)),
 			fmt.Sprintf("%d of %d measured values", s.ValuesInsideInterval, s.MeasuredValueCount), verificationVerdictStyle(v.Verdict),
 		},
-		{label: "Median error", value: formatApproximate(float64(s.RelativeError), "ratio"), note: "of the predicted medians"},
+		{label: "Median error", value: format.ApproximateQuantity(float64(s.RelativeError), "ratio"), note: "of the predicted medians"},
 		{label: "Scenarios that pass", value: fmt.Sprintf("%d of %d", passed, len(v.Scenarios))},
 	}
 }
@@ -139,7 +139,7 @@ func verificationChart(v *verify.Verification) *plot.Figure {
 	for _, x := range items {
 		chart.Rows = append(chart.Rows, plot.BarRow{Name: x.name})
 		for k, value := range []float64{float64(x.summary.IntervalCoverage), float64(x.summary.RelativeError)} {
-			chart.Columns[k].Bars = append(chart.Columns[k].Bars, plot.Bar{Value: value, Label: formatPercent(value)})
+			chart.Columns[k].Bars = append(chart.Columns[k].Bars, plot.Bar{Value: value, Label: format.CoarsePercent(value)})
 		}
 	}
 	return chart.Figure()
@@ -147,7 +147,7 @@ func verificationChart(v *verify.Verification) *plot.Figure {
 
 // describeAccuracyGoal states a goal as a sentence. Its stored name is part of the JSON format.
 func describeAccuracyGoal(g verify.AccuracyGoal) string {
-	limit := result.FormatNumber(float64(g.Limit))
+	limit := format.Number(float64(g.Limit))
 	switch {
 	case strings.HasPrefix(g.Name, "p-value"):
 		return "the share inside the intervals is consistent with 95 % (p-value above " + limit + ")"
@@ -165,7 +165,7 @@ func accuracyGoalOutcomes(v *verify.Verification) section {
 	for _, g := range v.AccuracyGoals {
 		o := outcome{label: "missed", style: styleWarning, name: describeAccuracyGoal(g), evidence: "no value"}
 		if !math.IsNaN(float64(g.Observed)) {
-			o.evidence = "observed " + formatRounded(float64(g.Observed), "")
+			o.evidence = "observed " + format.RoundedQuantity(float64(g.Observed), "")
 		}
 		if g.Met {
 			o.label, o.style = "met", styleSuccess

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/plot"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A wrongResultCause is a metric that counts wrong window results, and the cause in words.
@@ -32,7 +33,7 @@ func windowFindings(set *result.Set) []finding {
 	}
 	total, wrong, missing := set.MeanOrZero("windows.total"), set.MeanOrZero("windows.wrong"), set.MeanOrZero("windows.missing")
 	f := finding{clause: "all window results are correct", style: styleSuccess, isAboutWindows: true}
-	note := "of " + formatApproximate(total, "records") + perRunSuffix(set)
+	note := "of " + format.ApproximateQuantity(total, "records") + perRunSuffix(set)
 	if wrong+missing == 0 && set.FindOmission("windows.wrong") != nil {
 		return []finding{{clause: "it is unknown whether the window results are correct", style: styleWarning, isAboutWindows: true}}
 	}
@@ -47,16 +48,16 @@ func windowFindings(set *result.Set) []finding {
 	for _, c := range wrongResultCauses() {
 		f.metrics = append(f.metrics, c.metric)
 	}
-	f.clause = "about " + formatApproximate(missing, "records") + " window results are missing"
+	f.clause = "about " + format.ApproximateQuantity(missing, "records") + " window results are missing"
 	if wrong > 0 {
-		f.clause = "about " + formatApproximate(wrong, "records") + " window results (" + formatApproximate(wrong/total, "ratio") + ") are wrong"
-		f.figures = []keyFigure{{"Wrong results", formatApproximate(wrong, "records"), note, styleError}}
+		f.clause = "about " + format.ApproximateQuantity(wrong, "records") + " window results (" + format.ApproximateQuantity(wrong/total, "ratio") + ") are wrong"
+		f.figures = []keyFigure{{"Wrong results", format.ApproximateQuantity(wrong, "records"), note, styleError}}
 	}
 	if missing > 0 {
-		f.figures = append(f.figures, keyFigure{"Missing results", formatApproximate(missing, "records"), "never emitted", styleError})
+		f.figures = append(f.figures, keyFigure{"Missing results", format.ApproximateQuantity(missing, "records"), "never emitted", styleError})
 	}
 	if wrong > 0 && missing > 0 {
-		f.clause += ", and another " + formatApproximate(missing, "records") + " are missing"
+		f.clause += ", and another " + format.ApproximateQuantity(missing, "records") + " are missing"
 	}
 	return []finding{f}
 }
@@ -67,7 +68,7 @@ func summarizeWindows(set *result.Set) []summaryLine {
 	if !hasWindowResults(set) {
 		return nil
 	}
-	count := func(metric string) string { return formatRounded(set.MeanOrZero(metric), "records") }
+	count := func(metric string) string { return format.RoundedQuantity(set.MeanOrZero(metric), "records") }
 	lines := []summaryLine{{label: "Windows", text: count("windows.total") + " results" + perRunSuffix(set) + ", none wrong"}}
 	if o := set.FindOmission("windows.wrong"); o != nil {
 		lines[0].text = count("windows.total") + " results" + perRunSuffix(set) + "; some may be wrong, because " + o.Reason
@@ -99,13 +100,13 @@ func summarizeWindowCosts(set *result.Set) []summaryLine {
 	if state == 0 {
 		return nil
 	}
-	size := "up to " + result.FormatRoundedBytes(state) + " of open windows"
+	size := "up to " + format.RoundedBytes(state) + " of open windows"
 	if ids := set.MeanOrZero("windows.state.deduplication"); ids > 0 {
-		size += ", of which deduplication takes " + result.FormatRoundedBytes(ids)
+		size += ", of which deduplication takes " + format.RoundedBytes(ids)
 	}
 	delay := "no window closed before the run ended; a longer duration shows when results are final"
 	if m, found := set.Metric("windows.delay"); found && len(m.PerRunValues("p50")) > 0 && !math.IsNaN(m.PerRunValues("p50")[0]) {
-		delay = "a result is typically final " + formatRounded(m.PerRunValues("p50")[0], "s") + " after its window ends, and at most " + formatRounded(set.MaxOrZero("windows.delay"), "s") + " after"
+		delay = "a result is typically final " + format.RoundedQuantity(m.PerRunValues("p50")[0], "s") + " after its window ends, and at most " + format.RoundedQuantity(set.MaxOrZero("windows.delay"), "s") + " after"
 	}
 	return []summaryLine{{label: "State", text: size}, {label: "Delay", text: delay}}
 }
@@ -114,7 +115,7 @@ func summarizeWindowCosts(set *result.Set) []summaryLine {
 // starts with the window results, because they are what such a scenario asks about.
 func describeWindowVerdict(set *result.Set, findings []finding) ([]string, style) {
 	first, s := &findings[0], findings[0].style
-	sentences := sentencesAfterHeadline(result.Capitalize(first.clause)+faultClause(set, first), findings)
+	sentences := sentencesAfterHeadline(format.Capitalize(first.clause)+faultClause(set, first), findings)
 	if len(set.Objectives) > 0 {
 		sentence, objectivesStyle := describeUnfailedObjectives(set)
 		if sentences = append(sentences, sentence); s == styleSuccess {

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -25,7 +26,7 @@ func describeYearlyPeriod(set *result.Set) string {
 	if years == 1 {
 		return "per year"
 	}
-	return "in " + result.FormatNumber(years) + " years"
+	return "in " + format.Number(years) + " years"
 }
 
 // unavailableSeconds converts the availability of writes to the downtime of an average partition in
@@ -40,21 +41,21 @@ func yearlyFindings(set *result.Set) []finding {
 	period := describeYearlyPeriod(set)
 	all := []finding{yearlyLossFinding(set)}
 	if unsent := set.MeanOrZero("records.lost.client_crash"); unsent >= 1.5 {
-		value := formatApproximate(unsent, "records")
+		value := format.ApproximateQuantity(unsent, "records")
 		all = append(all, finding{
 			clause: "producers that go down lose about " + value + " unsent records " + period, metrics: []string{"records.lost.client_crash"},
 			figures: []keyFigure{{label: "Unsent records", value: value, note: period}},
 		})
 	}
 	if failed := set.MeanOrZero("records.lost.buffer") + set.MeanOrZero("records.lost.expired"); failed >= 1.5 {
-		value := formatApproximate(failed, "records")
+		value := format.ApproximateQuantity(failed, "records")
 		all = append(all, finding{
 			clause: "producers fail to send about " + value + " records " + period, metrics: []string{"records.lost.buffer", "records.lost.expired"},
 			figures: []keyFigure{{label: "Rejected records", value: value, note: period}},
 		})
 	}
 	if m, found := set.Metric("produce.availability"); found && m.Mean < 1 {
-		value := formatApproximate(unavailableSeconds(set, m.Mean), "s")
+		value := format.ApproximateQuantity(unavailableSeconds(set, m.Mean), "s")
 		all = append(all, finding{
 			clause: "an average partition is unavailable for " + value + " " + period, metrics: []string{m.Name},
 			figures: []keyFigure{{label: "Write downtime", value: value, note: "per partition, " + period}},
@@ -73,19 +74,19 @@ func yearlyLossFinding(set *result.Set) finding {
 	f := finding{
 		clause: "no simulated incident loses an acknowledged record", style: styleSuccess, chart: lossByCauseChart,
 		metrics: []string{"records.lost.acked", "durability.acked", "durability.acked.nines", "loss.probability"},
-		figures: []keyFigure{{label: "Acknowledged records lost", value: formatApproximate(mean, "records"), note: "on average, " + period}},
+		figures: []keyFigure{{label: "Acknowledged records lost", value: format.ApproximateQuantity(mean, "records"), note: "on average, " + period}},
 	}
 	switch {
 	case probability >= 0.5:
 		f.clause, f.style = recordLossKinds()[0].clause("about ", mean)+" "+period, styleError
 	case probability > 0:
-		f.clause, f.style = "the chance of losing acknowledged records is "+formatProbability(probability)+" "+period, styleWarning
-		f.figures = append(f.figures, keyFigure{label: "Chance of any loss", value: formatProbability(probability), note: period})
+		f.clause, f.style = "the chance of losing acknowledged records is "+format.Probability(probability)+" "+period, styleWarning
+		f.figures = append(f.figures, keyFigure{label: "Chance of any loss", value: format.Probability(probability), note: period})
 	case hasAcksZeroProducers:
 		f.clause, f.style = f.clause+", but "+acksZeroNote, styleWarning
 	}
 	if m, found := set.Metric("durability.acked.nines"); found && !math.IsNaN(m.Mean) {
-		nines := formatApproximate(m.Mean, "") + " nines"
+		nines := format.ApproximateQuantity(m.Mean, "") + " nines"
 		if m.Bound {
 			nines = "≥ " + nines
 		} else {
@@ -107,8 +108,8 @@ func lossByCauseChart(set *result.Set) *plot.Figure {
 			continue
 		}
 		chart.Rows = append(chart.Rows, plot.BarRow{Name: describeLossCause(&p)})
-		chart.Columns[0].Bars = append(chart.Columns[0].Bars, plot.Bar{Value: p.Records, Label: formatApproximate(p.Records, "records")})
-		chart.Columns[1].Bars = append(chart.Columns[1].Bars, plot.Bar{Value: p.Often, Label: formatApproximate(p.Often, "")})
+		chart.Columns[0].Bars = append(chart.Columns[0].Bars, plot.Bar{Value: p.Records, Label: format.ApproximateQuantity(p.Records, "records")})
+		chart.Columns[1].Bars = append(chart.Columns[1].Bars, plot.Bar{Value: p.Often, Label: format.ApproximateQuantity(p.Often, "")})
 	}
 	return chart.Figure()
 }
@@ -141,9 +142,9 @@ func summarizeYearlyModelResult(set *result.Set) []summaryLine {
 	}
 	if m, found := set.Metric("produce.availability"); found && m.Mean < 1 {
 		interval := result.Interval{Low: unavailableSeconds(set, m.CI95.High), High: unavailableSeconds(set, m.CI95.Low)}
-		text := "an average partition is unavailable for " + formatRounded(unavailableSeconds(set, m.Mean), "s") + " " + describeYearlyPeriod(set)
-		if formatRounded(interval.Low, "s") != formatRounded(interval.High, "s") {
-			text += " (" + formatRoundedInterval(interval, "s") + ")"
+		text := "an average partition is unavailable for " + format.RoundedQuantity(unavailableSeconds(set, m.Mean), "s") + " " + describeYearlyPeriod(set)
+		if format.RoundedQuantity(interval.Low, "s") != format.RoundedQuantity(interval.High, "s") {
+			text += " (" + format.RoundedInterval(interval.Low, interval.High, "s") + ")"
 		}
 		lines = append(lines, summaryLine{label: "Writes", text: text})
 	}
@@ -156,13 +157,13 @@ func describeNinesMetric(set *result.Set, name, recordsDescription string) strin
 	case !found || math.IsNaN(m.Mean):
 		return "no loss of " + recordsDescription
 	case m.Bound:
-		return fmt.Sprintf("at least %s nines for %s", formatRounded(m.Mean, ""), recordsDescription)
+		return fmt.Sprintf("at least %s nines for %s", format.RoundedQuantity(m.Mean, ""), recordsDescription)
 	}
-	text := formatRounded(m.Mean, "") + " nines for " + recordsDescription
-	if formatRounded(m.CI95.Low, "") == formatRounded(m.CI95.High, "") {
+	text := format.RoundedQuantity(m.Mean, "") + " nines for " + recordsDescription
+	if format.RoundedQuantity(m.CI95.Low, "") == format.RoundedQuantity(m.CI95.High, "") {
 		return text
 	}
-	return text + " (" + formatRoundedInterval(m.CI95, "") + ")"
+	return text + " (" + format.RoundedInterval(m.CI95.Low, m.CI95.High, "") + ")"
 }
 
 // describeTypicalYearlyLoss describes the probability of losing an acknowledged record in the
@@ -177,7 +178,7 @@ func describeTypicalYearlyLoss(set *result.Set) string {
 	if p.Mean == 0 {
 		text := "no simulated incident lost an acknowledged record"
 		if p.CI95.High > 0 {
-			text += "; the chance of any loss is below " + formatProbability(p.CI95.High) + " " + describeYearlyPeriod(set)
+			text += "; the chance of any loss is below " + format.Probability(p.CI95.High) + " " + describeYearlyPeriod(set)
 		}
 		return text
 	}
@@ -187,11 +188,11 @@ func describeTypicalYearlyLoss(set *result.Set) string {
 			usual = "runs"
 		}
 		return fmt.Sprintf("most %s lose no acknowledged records. The chance of a loss is %s %s, and the long-term average is %s records %s",
-			usual, formatProbability(p.Mean), period, formatApproximate(m.Mean, "records"), period)
+			usual, format.Probability(p.Mean), period, format.ApproximateQuantity(m.Mean, "records"), period)
 	}
 	values := result.DropNaN(m.PerRunValues("value"))
 	return fmt.Sprintf("typically %s %s, with a 5 %% chance of more than %s",
-		formatAckedRecords(stats.Median(values)), describeYearlyPeriod(set), formatApproximate(stats.Quantile(values, 0.95), "records"))
+		formatAckedRecords(stats.Median(values)), describeYearlyPeriod(set), format.ApproximateQuantity(stats.Quantile(values, 0.95), "records"))
 }
 
 // describeYearlyTruncation describes the acknowledged records that are removed from the log after all
@@ -202,7 +203,7 @@ func describeYearlyTruncation(set *result.Set) string {
 		return ""
 	}
 	truncated, _ := set.Metric("records.truncated")
-	mean := formatApproximate(truncated.Mean-set.MeanOrZero("records.lost.acked"), "records") + " records " + describeYearlyPeriod(set)
+	mean := format.ApproximateQuantity(truncated.Mean-set.MeanOrZero("records.lost.acked"), "records") + " records " + describeYearlyPeriod(set)
 	if stats.Median(result.DropNaN(truncated.PerRunValues("value"))) > 0 {
 		return "Incidents delete an average of " + mean + " that consumers have already read. These records do not count as lost."
 	}
@@ -210,18 +211,8 @@ func describeYearlyTruncation(set *result.Set) string {
 		"The long-term average is " + mean + ", but most years have no such incident."
 }
 
-func formatProbability(p float64) string {
-	if p < 1e-4 && p > 0 {
-		return "1 in " + formatApproximate(1/p, "records")
-	}
-	if p > 0.999 && p < 1 {
-		return "> 99.9 %"
-	}
-	return formatApproximate(p, "ratio")
-}
-
 func formatAckedRecords(n float64) string {
-	return formatApproximate(n, "records") + " acknowledged records"
+	return format.ApproximateQuantity(n, "records") + " acknowledged records"
 }
 
 // describeDurabilitySeenByProducers describes the durability that producer-side monitoring would report,
@@ -235,7 +226,7 @@ func describeDurabilitySeenByProducers(set *result.Set) string {
 	}
 	text := "producer error metrics would show no loss"
 	if failed > 0 {
-		text = fmt.Sprintf("producer error metrics would suggest a durability of %s nines", result.FormatNumber(math.Round(-100*math.Log10(failed/generated))/100))
+		text = fmt.Sprintf("producer error metrics would suggest a durability of %s nines", format.Number(math.Round(-100*math.Log10(failed/generated))/100))
 	}
 	if missed >= 1 {
 		text += ". They count only failed sends, not acknowledged records that are lost later"
@@ -257,17 +248,17 @@ func yearlyModelTables(set *result.Set) []*table {
 	}
 	for i := range y.Parts {
 		p := &y.Parts[i]
-		lost := formatRounded(p.Records, "records")
+		lost := format.RoundedQuantity(p.Records, "records")
 		if p.Records == 0 {
-			lost = "< " + result.FormatNumber(p.CI95.High)
+			lost = "< " + format.Number(p.CI95.High)
 		}
-		byCause.rows = append(byCause.rows, tableRow{name: describeLossCause(p), cells: []string{formatRounded(p.Often, ""), lost, formatRoundedInterval(p.CI95, "records"), formatShareOfLoss(p.Records, total)}})
+		byCause.rows = append(byCause.rows, tableRow{name: describeLossCause(p), cells: []string{format.RoundedQuantity(p.Often, ""), lost, format.RoundedInterval(p.CI95.Low, p.CI95.High, "records"), formatShareOfLoss(p.Records, total)}})
 	}
 	sensitivity := &table{title: "sensitivity", headers: []columnHeader{{"acked nines", 0}, {"95 % interval", 1}, {"end-to-end nines", 0}, {"any loss", 2}}, hasTwoLineHeaders: true}
 	for i := range y.Cases {
 		c := &y.Cases[i]
 		sensitivity.rows = append(sensitivity.rows, tableRow{name: c.Name, cells: []string{
-			formatNinesEstimate(&c.Acked), formatRoundedInterval(c.Acked.CI95, ""), formatNinesEstimate(&c.EndToEnd), formatProbability(c.AnyLoss),
+			formatNinesEstimate(&c.Acked), format.RoundedInterval(c.Acked.CI95.Low, c.Acked.CI95.High, ""), formatNinesEstimate(&c.EndToEnd), format.Probability(c.AnyLoss),
 		}})
 	}
 	return []*table{byCause, sensitivity}
@@ -275,9 +266,9 @@ func yearlyModelTables(set *result.Set) []*table {
 
 func formatNinesEstimate(n *result.NinesEstimate) string {
 	if math.IsNaN(n.Mean) {
-		return "≥ " + formatRounded(n.CI95.Low, "")
+		return "≥ " + format.RoundedQuantity(n.CI95.Low, "")
 	}
-	return formatRounded(n.Mean, "")
+	return format.RoundedQuantity(n.Mean, "")
 }
 
 // formatShareOfLoss formats part as a percentage of total, without the digits of a negligible share.
@@ -288,7 +279,7 @@ func formatShareOfLoss(part, total float64) string {
 	case part > 0 && part < 0.001*total:
 		return "< 0.1 %"
 	}
-	return formatApproximate(part/total, "ratio")
+	return format.ApproximateQuantity(part/total, "ratio")
 }
 
 func yearlyModelSection(set *result.Set) section {

@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/advice"
 	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // FindRootCause finds the root cause of the worst outcome and the changes that fix it, and stores
@@ -73,7 +74,7 @@ func (r *Replayer) findYearlyRootCause(ctx context.Context, metricGroups [][]str
 		if r.Results.Cause = explain.Cause(log, metricInReplay(log, metric)); r.Results.Cause != nil {
 			r.Results.Cause.Cures = nil
 			r.Results.Cause.Run = 1 // Any run number will do, because all runs of the yearly model sample from the same incidents.
-			r.Results.Cause.Where = fmt.Sprintf("The main cause of %s is “%s” (%s per run). One such incident, simulated separately", metric, kind.Description, result.FormatNumber(kind.ExpectedCountPerRun))
+			r.Results.Cause.Where = fmt.Sprintf("The main cause of %s is “%s” (%s per run). One such incident, simulated separately", metric, kind.Description, format.Number(kind.ExpectedCountPerRun))
 			return nil
 		}
 	}

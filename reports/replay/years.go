@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/reports/explain"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // explainYearlyResult explains a result of the yearly model. In each requested group of related
@@ -87,7 +88,7 @@ func withFailedObjectivesFirst(set *result.Set, groups [][]string) [][]string {
 }
 
 func writeIncidentExplanation(text *bytes.Buffer, log *eventlog.Log, cause models.IncidentCause, metric string, width int) error {
-	fmt.Fprintf(text, "\n%s, main cause: %s\nOne such incident (%s expected per run):\n", metric, cause.Description, result.FormatNumber(cause.ExpectedCountPerRun))
+	fmt.Fprintf(text, "\n%s, main cause: %s\nOne such incident (%s expected per run):\n", metric, cause.Description, format.Number(cause.ExpectedCountPerRun))
 	explanation, found := explain.Explain(log, metricInReplay(log, metric))
 	if !found {
 		_, err := fmt.Fprintln(text, "It did not occur in this incident, because it is rare or takes longer to develop.")

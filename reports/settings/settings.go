@@ -13,6 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A Row is one setting in the output of `kafkasim settings --json`.
@@ -161,7 +162,7 @@ func formatValue(value string) string {
 func formatPaths(paths []string) string {
 	const maxPaths = 5
 	if len(paths) > maxPaths+1 {
-		return strings.Join(paths[:maxPaths], ", ") + fmt.Sprintf(" and %d more", len(paths)-maxPaths)
+		return format.List(format.Abbreviate(paths, maxPaths+1, maxPaths))
 	}
 	return strings.Join(paths, ", ")
 }

@@ -15,8 +15,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // MaxEvents is the maximum number of events in a trace. That is about 300 MB, which a browser can
@@ -29,7 +29,7 @@ type TooLargeError struct{ EventCount, Limit int }
 // Error describes the problem and suggests how to get a smaller trace.
 func (e *TooLargeError) Error() string {
 	return fmt.Sprintf("the trace would have %s events, but browsers cannot load more than %s; shorten the run, as in --set duration=20s, or lower its rates",
-		result.FormatNumber(float64(e.EventCount)), result.FormatNumber(float64(e.Limit)))
+		format.Number(float64(e.EventCount)), format.Number(float64(e.Limit)))
 }
 
 // An event is one event in the Trace Event Format.

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // describeValuesOutsideInterval describes which measured values of the metric lie outside the
@@ -31,7 +32,7 @@ func (r *metricRowState) describeValuesOutsideInterval() string {
 	if below+above == 0 {
 		return figures + "; significantly biased to one side"
 	}
-	return fmt.Sprintf("%s; %s, by %s%s", figures, describeCountsOutsideInterval(below, above, len(values)), upToPrefix(below+above > 1), result.FormatQuantity(maxDistance, r.Unit))
+	return fmt.Sprintf("%s; %s, by %s%s", figures, describeCountsOutsideInterval(below, above, len(values)), upToPrefix(below+above > 1), format.Quantity(maxDistance, r.Unit))
 }
 
 // describeCountsOutsideInterval describes how many of n repetitions fell below and above the interval.
@@ -40,7 +41,7 @@ func describeCountsOutsideInterval(below, above, n int) string {
 		if k == n {
 			return "every repetition"
 		}
-		return fmt.Sprintf("%d of %s", k, result.FormatCount(n, "repetition"))
+		return fmt.Sprintf("%d of %s", k, format.Count(n, "repetition"))
 	}
 	switch {
 	case above == 0:
@@ -62,18 +63,18 @@ func upToPrefix(several bool) string {
 func (r *metricRowState) formatValues(values []float64) string {
 	const maxListed = 3
 	if len(values) > maxListed {
-		return result.FormatRange(slices.Min(values), slices.Max(values), r.Unit)
+		return format.Range(slices.Min(values), slices.Max(values), r.Unit)
 	}
 	texts := make([]string, len(values))
 	for i, v := range values {
-		texts[i] = result.FormatQuantity(v, r.Unit)
+		texts[i] = format.Quantity(v, r.Unit)
 	}
-	return result.JoinWithAnd(texts)
+	return format.List(texts)
 }
 
 // FormatInterval formats the prediction interval with its unit.
 func (r *MetricRow) FormatInterval() string {
-	return result.FormatRange(float64(r.IntervalLow), float64(r.IntervalHigh), r.Unit)
+	return format.Range(float64(r.IntervalLow), float64(r.IntervalHigh), r.Unit)
 }
 
 // explain describes the scenario's measured values that lie outside their prediction intervals.
@@ -85,10 +86,10 @@ func (s *ScenarioResult) explain() []string {
 	case s.Verdict != NoData:
 	case s.MeasuredRuns < minRepetitions:
 		return append(out, fmt.Sprintf("No data: %s; at least %d are needed to rule out a one-off disturbance.",
-			result.FormatCount(s.MeasuredRuns, "repetition"), minRepetitions))
+			format.Count(s.MeasuredRuns, "repetition"), minRepetitions))
 	case s.SimulatedRuns < minSimulatedRuns:
 		return append(out, fmt.Sprintf("No data: %s; at least %d are needed for a 95 %% interval.",
-			result.FormatCount(s.SimulatedRuns, "run"), minSimulatedRuns))
+			format.Count(s.SimulatedRuns, "run"), minSimulatedRuns))
 	default:
 		return append(out, "No data: no metric that can vary was both predicted and measured.")
 	}
@@ -124,7 +125,7 @@ func (r *MetricRow) severityPrefix() string {
 	case r.ValuesOutsideTolerance > 0:
 		return "Missed: "
 	case r.ValuesInsideInterval < r.MeasuredValueCount:
-		return "Missed by " + result.FormatPercent(relativeIntervalTolerance) + " at most: "
+		return "Missed by " + format.Percent(relativeIntervalTolerance) + " at most: "
 	}
 	return "Inside: "
 }
@@ -136,12 +137,12 @@ func (v *Verification) explain() []string {
 	if v.CoverageGate != nil {
 		least = v.CoverageGate.MinCoveredValues
 		ending = fmt.Sprintf("Only the overall coverage decides the verdict: a model whose intervals cover %s fails %s of verifications.",
-			result.FormatPercent(v.CoverageGate.MinCoverage), result.FormatPercent(pooledSignificanceLevel))
+			format.Percent(v.CoverageGate.MinCoverage), format.Percent(pooledSignificanceLevel))
 	}
 	out := []string{}
 	if p.MeasuredValueCount > 0 {
 		out = append(out, fmt.Sprintf("%s of %s lie in their 95 %% prediction interval (%s); fewer than %s would fail.",
-			result.FormatNumber(float64(p.ValuesInsideInterval)), result.FormatCount(p.MeasuredValueCount, "measured value"), result.FormatPercent(result.RoundSignificant(float64(p.IntervalCoverage), 2)), result.FormatNumber(float64(least))))
+			format.Number(float64(p.ValuesInsideInterval)), format.Count(p.MeasuredValueCount, "measured value"), format.SignificantPercent(float64(p.IntervalCoverage), 2), format.Number(float64(least))))
 	}
 	var failed, lacking []string
 	for i := range v.Scenarios {
@@ -154,11 +155,11 @@ func (v *Verification) explain() []string {
 		}
 	}
 	if n := v.countRows(func(r *MetricRow) bool { return r.Verdict == Fail }); n > 0 {
-		out = append(out, fmt.Sprintf("%s far off, which happens by chance in at most 1 of 100 verifications of a correct model.", result.FormatCount(n, "row")+isOrAre(n)))
+		out = append(out, fmt.Sprintf("%s far off, which happens by chance in at most 1 of 100 verifications of a correct model.", format.CountIsOrAre(n, "row")))
 	}
 	if n := v.countRows(func(r *MetricRow) bool { return r.Verdict == Pass && r.AdjustedPValue <= metricSignificanceLevel }); n > 0 {
 		out = append(out, fmt.Sprintf("%s significantly off, but by at most %s, which is within the tolerance.",
-			result.FormatCount(n, "row")+isOrAre(n), result.FormatPercent(relativeIntervalTolerance)))
+			format.CountIsOrAre(n, "row"), format.Percent(relativeIntervalTolerance)))
 	}
 	if len(failed) > 0 && len(v.Scenarios) > 1 {
 		out = append(out, "Failed: "+strings.Join(failed, ", ")+".")
@@ -168,10 +169,10 @@ func (v *Verification) explain() []string {
 	}
 	if u := p.CoverageWithoutDisturbedRuns; u != nil && u.MeasuredValueCount > 0 {
 		out = append(out, fmt.Sprintf("Without the disturbed repetitions, %s of %s are inside (%s).",
-			result.FormatNumber(float64(u.ValuesInsideInterval)), result.FormatNumber(float64(u.MeasuredValueCount)), result.FormatPercent(float64(u.ValuesInsideInterval)/float64(u.MeasuredValueCount))))
+			format.Number(float64(u.ValuesInsideInterval)), format.Number(float64(u.MeasuredValueCount)), format.Percent(float64(u.ValuesInsideInterval)/float64(u.MeasuredValueCount))))
 	}
 	if !math.IsNaN(float64(p.RelativeError)) {
-		out = append(out, fmt.Sprintf("The typical error of a predicted median is %s.", result.FormatPercent(result.RoundSignificant(float64(p.RelativeError), 2))))
+		out = append(out, fmt.Sprintf("The typical error of a predicted median is %s.", format.SignificantPercent(float64(p.RelativeError), 2)))
 	}
 	return append(out, ending)
 }
@@ -187,11 +188,4 @@ func (v *Verification) countRows(match func(*MetricRow) bool) int {
 		}
 	}
 	return n
-}
-
-func isOrAre(n int) string {
-	if n == 1 {
-		return " is"
-	}
-	return " are"
 }

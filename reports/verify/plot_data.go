@@ -3,10 +3,10 @@ package verify
 import (
 	"math"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -175,10 +175,7 @@ func roundAllForPlot(values []float64) []result.Figure {
 const plotSignificantDigits = 5
 
 func roundForPlot(v float64) float64 {
-	if r, err := strconv.ParseFloat(strconv.FormatFloat(v, 'e', plotSignificantDigits-1, 64), 64); err == nil {
-		return r
-	}
-	return v
+	return format.RoundSignificantToEven(v, plotSignificantDigits)
 }
 
 // pooledQuantiles compares the percentiles of a distribution metric, computed over all

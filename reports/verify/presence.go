@@ -5,6 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // observationRateMismatchNotes returns a note for each metric that had a value far more often in
@@ -33,7 +34,7 @@ func observationRateMismatchNotes(in *ScenarioInput) []string {
 		low, high := proportionPredictionInterval(k, m, n)
 		if share := float64(seen) / float64(n); share < low || share > high {
 			out = append(out, fmt.Sprintf("%s had a value in %d of %s and in %d of %s.",
-				metric.Name, k, result.FormatCount(m, "run"), seen, result.FormatCount(n, "repetition")))
+				metric.Name, k, format.Count(m, "run"), seen, format.Count(n, "repetition")))
 		}
 	}
 	return out

@@ -13,6 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/writer"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // manifestLineID identifies the from: key of a Strimzi cluster.
@@ -212,7 +213,7 @@ func (b *builder) collectTopics() {
 		}
 	}
 	if others := len(b.found.TopicsOf(nil)) - len(own); others > 0 && len(b.found.Clusters) == 1 {
-		b.note(cluster.Location, len(own) == 0, "ignored %s of other clusters", quantity.FormatCount(others, "topic"))
+		b.note(cluster.Location, len(own) == 0, "ignored %s of other clusters", format.Count(others, "topic"))
 	}
 }
 

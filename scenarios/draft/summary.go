@@ -4,8 +4,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // Summary lists what the files define, as in "6 brokers (msk.tf:13), 3 racks (guessed), 2 topics".
@@ -14,7 +14,7 @@ func (d *Draft) Summary() string { return d.SummaryWith(d.Spec) }
 // SummaryWith is like Summary for the scenario after overrides have been applied.
 func (d *Draft) SummaryWith(spec *scenario.Spec) string {
 	return strings.Join([]string{
-		DescribeCluster(spec), quantity.FormatCount(d.definedTopics, "topic"), quantity.FormatCount(d.definedProducers, "producer"), quantity.FormatCount(d.definedGroups, "consumer group"),
+		DescribeCluster(spec), format.Count(d.definedTopics, "topic"), format.Count(d.definedProducers, "producer"), format.Count(d.definedGroups, "consumer group"),
 	}, ", ")
 }
 
@@ -26,12 +26,12 @@ func DescribeCluster(spec *scenario.Spec) string {
 			continue
 		}
 		n, _ := strconv.Atoi(e.Value) // Sizes are numbers.
-		phrase := quantity.FormatCount(n, e.Name[:len(e.Name)-1])
+		phrase := format.Count(n, e.Name[:len(e.Name)-1])
 		switch {
 		case n == 0 && e.Name == "racks":
 			phrase = "no racks"
 		case n == 0:
-			phrase = quantity.FormatCount(spec.Clusters[0].VoterCount(), "controller") + " on the brokers"
+			phrase = format.Count(spec.Clusters[0].VoterCount(), "controller") + " on the brokers"
 		}
 		if e.Guess.Path != "" {
 			phrase += " (guessed)"

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // AssumedRate is the total traffic in records per second if neither a file nor the user gives one.
@@ -35,13 +36,13 @@ func (b *builder) chooseTraffic() traffic {
 		rate, _ = peakRate("{shape: trace, file: traffic.csv}", func(string) ([]byte, error) { return []byte(f.Text), nil }) // Most CSV files are not about traffic.
 		origin = "the peak in " + f.Path
 	}
-	isAssumed, source := rate == 0, ShareOfKnownTraffic+formatRate(rate)
+	isAssumed, source := rate == 0, ShareOfKnownTraffic+format.RateInHundredths(rate)
 	if isAssumed {
 		rate, origin, source = AssumedRate, "an assumption; set it with --rate", "the files do not give the traffic"
 	}
 	b.IsTrafficAssumed = isAssumed
 	b.traffic = traffic{rate, isAssumed, source}
-	b.Assumptions = append(b.Assumptions, fmt.Sprintf("The traffic is %s records/s of 1 KiB (%s), divided equally among the topics.", quantity.FormatInt(int64(rate+0.5)), origin))
+	b.Assumptions = append(b.Assumptions, fmt.Sprintf("The traffic is %s records/s of 1 KiB (%s), divided equally among the topics.", format.Int(int64(rate+0.5)), origin))
 	return b.traffic
 }
 
@@ -62,12 +63,4 @@ func peakRate(rate string, read parse.ReadFile) (peak float64, ok bool) {
 		return 0, false
 	}
 	return spec.Producers[0].Rate.PeakWithoutBursts(), true
-}
-
-// formatRate formats records per second for a scenario.
-func formatRate(rate float64) string {
-	if rate >= 100 {
-		return fmt.Sprintf("%.0f/s", rate)
-	}
-	return strconv.FormatFloat(max(rate, 0.01), 'f', 2, 64) + "/s"
 }

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A SettingStatus describes what the simulation does with a setting of Kafka.
@@ -98,7 +100,7 @@ func UnmetValueRequirement(valueType, value string) string {
 	}
 	kind, arguments, _ := strings.Cut(strings.TrimSuffix(valueType, ")"), "(")
 	words := strings.Split(arguments, ",")
-	valid, want := true, JoinWords(words, "or")
+	valid, want := true, format.Alternatives(words)
 	switch kind {
 	case "bool":
 		valid, want = strings.EqualFold(value, "true") || strings.EqualFold(value, "false"), "true or false"
@@ -108,7 +110,7 @@ func UnmetValueRequirement(valueType, value string) string {
 		valid = slices.ContainsFunc(words, func(word string) bool { return strings.EqualFold(word, value) })
 	case "listof":
 		valid = !slices.ContainsFunc(splitListValue(value), func(item string) bool { return !slices.Contains(words, item) })
-		want = "a list of " + JoinWords(words, "and")
+		want = "a list of " + format.List(words)
 	case "short", "int", "long", "double":
 		return unmetNumberRequirement(kind, arguments, value)
 	}
@@ -175,14 +177,6 @@ func splitListValue(value string) []string {
 		}
 	}
 	return items
-}
-
-// JoinWords returns "a, b and c" for the conjunction "and".
-func JoinWords(words []string, conjunction string) string {
-	if len(words) < 2 {
-		return strings.Join(words, "")
-	}
-	return strings.Join(words[:len(words)-1], ", ") + " " + conjunction + " " + words[len(words)-1]
 }
 
 // A SettingClassification states how the simulation treats a setting's value, with an explanation

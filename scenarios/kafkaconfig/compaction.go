@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -129,7 +130,7 @@ func bindDouble(least, most float64, field *float64) Binding {
 			if *field == math.MaxFloat64 {
 				return javaDoubleMaxText
 			}
-			return strconv.FormatFloat(*field, 'f', -1, 64)
+			return format.Decimal(*field)
 		},
 		Set: func(text string) error {
 			switch v, err := strconv.ParseFloat(text, 64); {

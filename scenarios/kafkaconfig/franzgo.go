@@ -11,6 +11,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -206,7 +207,7 @@ func formatOptionDuration(d time.Duration) string {
 	if d == quantity.Forever {
 		return JavaLongMaxText
 	}
-	return quantity.FormatDuration(d)
+	return format.ExactDuration(d)
 }
 
 func durationOptionRule(name string, least time.Duration, field *time.Duration) SettingRule {

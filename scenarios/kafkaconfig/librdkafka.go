@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -168,7 +169,7 @@ func bindScaled(r IntRange, scale int64, field *int64) Binding {
 // bindFractionalMillis binds a setting in milliseconds that may have decimals.
 func bindFractionalMillis(most float64, field *time.Duration) Binding {
 	return Binding{
-		Get: func() string { return strconv.FormatFloat(float64(*field)/float64(time.Millisecond), 'f', -1, 64) },
+		Get: func() string { return format.Decimal(float64(*field) / float64(time.Millisecond)) },
 		Set: func(text string) error {
 			if v, err := strconv.ParseFloat(text, 64); err == nil && v >= 0 && v <= most {
 				*field = time.Duration(v*1000) * time.Microsecond

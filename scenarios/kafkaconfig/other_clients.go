@@ -1,6 +1,10 @@
 package kafkaconfig
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/kafkasim/kafkasim/sim/format"
+)
 
 // DescribeNearestClient names the modelled client that is closest to another client library, and
 // the defaults that differ. It returns "" for an unknown library. The defaults come from NewConfig
@@ -8,8 +12,7 @@ import "strings"
 func DescribeNearestClient(library string) string {
 	const java = "the nearest modelled client is `client: java`"
 	list := func(scope SettingScope) string {
-		all := OtherClientDefaults(library, scope)
-		return strings.ReplaceAll(strings.Join(all[:len(all)-1], ", ")+" and "+all[len(all)-1], "=", ": ")
+		return strings.ReplaceAll(format.List(OtherClientDefaults(library, scope)), "=", ": ")
 	}
 	switch lower := strings.ToLower(library); lower {
 	case "sarama", "kafkajs":

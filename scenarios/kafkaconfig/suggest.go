@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // maxSuggestions is the number of equally likely settings that a message lists.
@@ -22,13 +23,13 @@ func suggestSettings(name string, known []string, modelled []string) string {
 		return nearest
 	}
 	if completed := completeSettingName(name, modelled); len(completed) > 0 {
-		return JoinWords(completed, "or")
+		return format.Alternatives(completed)
 	}
 	if nearest != "" && diag.EditDistance(dotted, nearest) <= 2 {
 		return nearest
 	}
 	if completed := completeSettingName(name, known); len(completed) > 0 {
-		return JoinWords(completed, "or")
+		return format.Alternatives(completed)
 	}
 	return nearest
 }

@@ -7,8 +7,8 @@ import (
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
-	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // allSectionsScenario contains each kind of map in the scenario format, with only the required
@@ -99,7 +99,7 @@ func documentedDefaults(text string) map[string]string {
 		for i, item := range n.Items {
 			name := entryName(item)
 			if name == "" {
-				name = quantity.FormatInt(int64(i))
+				name = format.Int(int64(i))
 			}
 			walk(current, item, path+name+".")
 		}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -140,7 +141,7 @@ func correlatedFailuresDecoder(dst *yamlValue[scenario.CorrelatedFailure]) decod
 		}
 		n, err := strconv.Atoi(text)
 		if err != nil || n < 2 || n > maxBrokers {
-			return scenario.CorrelatedFailure{}, fmt.Errorf("is not a valid number of brokers; write 2 to %s, a percentage such as 50 %%, or copies", quantity.FormatInt(maxBrokers))
+			return scenario.CorrelatedFailure{}, fmt.Errorf("is not a valid number of brokers; write 2 to %s, a percentage such as 50 %%, or copies", format.Int(maxBrokers))
 		}
 		return scenario.CorrelatedFailure{Brokers: n}, nil
 	}, func() *jsonSchema {

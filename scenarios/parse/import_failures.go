@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/timeseries"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // importFailureTrace reads the recorded failures that a fault with "process: trace" replays. They
@@ -47,7 +48,7 @@ func (s *resolver) parseFailureTrace(source []byte, kind scenario.FaultKind, rul
 		return nil, "", err
 	}
 	if len(events) > maxRandomFaults {
-		return nil, "", fmt.Errorf("line %d: more than %s failures; remove some", events[maxRandomFaults].LineNumber, quantity.FormatInt(maxRandomFaults))
+		return nil, "", fmt.Errorf("line %d: more than %s failures; remove some", events[maxRandomFaults].LineNumber, format.Int(maxRandomFaults))
 	}
 	if len(events) == 0 {
 		return nil, "", errors.New("it contains no failures; put a time and a target on each line, such as 3 h, broker 2")

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // translateHPA translates a HorizontalPodAutoscaler (autoscaling/v2, v2beta2, v2beta1 or v1).
@@ -144,7 +145,7 @@ func (r *parser) addCPUCoresTarget(m *manifestImport, target *node) {
 	} else if parsed, err := parseKubernetesQuantity(m.effectiveValue("requests").Text); err == nil && parsed > 0 {
 		requests = parsed
 	}
-	m.addMetric("cpu", formatDecimal(100*amount/requests)+" %", "", target.Position, target.Position)
+	m.addMetric("cpu", format.Decimal(100*amount/requests)+" %", "", target.Position, target.Position)
 }
 
 // parseKubernetesQuantity parses a Kubernetes quantity such as 100k, 500m or 1Gi

@@ -3,11 +3,11 @@ package parse
 import (
 	"cmp"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // importedMetric is a metric of a manifest, translated into scenario keys.
@@ -86,7 +86,7 @@ func (r *parser) addMonitoringMetric(m *manifestImport, s monitoringMetric, name
 		r.errorf(target.Position, "the target of %s: %s %v", name.Text, quantity.Quote(target.Text), err)
 		return
 	}
-	metric, text := s.autoscalerMetricName(aggregation), formatDecimal(amount)
+	metric, text := s.autoscalerMetricName(aggregation), format.Decimal(amount)
 	switch metric {
 	case "lag_time":
 		text += " " + cmp.Or(s.timeUnit, "s")
@@ -185,6 +185,3 @@ func (m *manifestImport) selectOverriddenMetric(names []*node) {
 		}
 	}
 }
-
-// formatDecimal formats v without an exponent, as a scenario file would contain it.
-func formatDecimal(v float64) string { return strconv.FormatFloat(v, 'f', -1, 64) }

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/strimzi"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // importTopicsAndUsers replaces each topic or user entry that has a from: key with the resources in
@@ -114,7 +114,7 @@ func (r *parser) filterByCluster(topics []*node, kafka, from *node, noun string)
 	}
 	selected := slices.DeleteFunc(slices.Clone(topics), func(topic *node) bool { return !belongs(topic) })
 	if others := len(topics) - len(selected); others > 0 {
-		r.minorWarnings = append(r.minorWarnings, positionedMessage{pos: pos, text: fmt.Sprintf("ignored %s outside the cluster %s", quantity.FormatCount(others, noun), resourceName(kafka))})
+		r.minorWarnings = append(r.minorWarnings, positionedMessage{pos: pos, text: fmt.Sprintf("ignored %s outside the cluster %s", format.Count(others, noun), resourceName(kafka))})
 	}
 	return selected
 }

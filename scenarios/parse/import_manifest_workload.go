@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/scenarios/timeseries"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // importWorkloadCPU imports the CPU requests and limits of the Deployment or StatefulSet that an
@@ -61,9 +62,9 @@ func (r *parser) sumContainerCPU(m *manifestImport, workload *node) {
 	if requests == 0 {
 		return
 	}
-	m.setScalarKey("requests", formatDecimal(requests), containers.Position)
+	m.setScalarKey("requests", format.Decimal(requests), containers.Position)
 	if bounded {
-		m.setScalarKey("limits", formatDecimal(limits), containers.Position)
+		m.setScalarKey("limits", format.Decimal(limits), containers.Position)
 	}
 }
 

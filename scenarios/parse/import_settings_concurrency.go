@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 const concurrencyNotAppliedFormat = "%s is not applied to group %s, because members already counts consumers; " +
@@ -60,7 +61,7 @@ func (s *settingsImporter) applyConcurrency(group *node, h settingMatch, stored 
 	default:
 		s.applyMemberCount(group, h)
 		s.minorWarnings = append(s.minorWarnings, positionedMessage{pos: s.positionOf(h.property), text: fmt.Sprintf(
-			"group %s is simulated with %s, which is one process according to this file; set members if you run several processes", name, quantity.FormatCount(perPod, "member"))})
+			"group %s is simulated with %s, which is one process according to this file; set members if you run several processes", name, format.Count(perPod, "member"))})
 	}
 }
 

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // An ignoredSetting is an entry of a config: map that the simulation does not use.
@@ -193,9 +194,9 @@ func (s *resolver) warnAboutSettingsWithSameReason(group []*ignoredSetting) {
 		for i, name := range chunk {
 			words[i] = formatIgnoredSetting(name, part)
 		}
-		pos, subject := part[0].pos, kafkaconfig.JoinWords(words, "and")
+		pos, subject := part[0].pos, format.List(words)
 		if sources := sourceFiles(part); len(sources) > 1 {
-			pos.ImportedFrom, subject = "", subject+" in "+kafkaconfig.JoinWords(abbreviateList(sources), "and")
+			pos.ImportedFrom, subject = "", subject+" in "+format.List(abbreviateList(sources))
 		}
 		predicate := "is not modelled"
 		if part[0].Status == kafkaconfig.InvalidValue {
@@ -261,10 +262,7 @@ func sourceFiles(settings []*ignoredSetting) []string {
 // abbreviateList replaces the end of a long list with a count, as in "5 more".
 func abbreviateList(names []string) []string {
 	const maxNames = 3
-	if len(names) <= maxNames {
-		return names
-	}
-	return append(slices.Clone(names[:maxNames-1]), fmt.Sprintf("%d more", len(names)-maxNames+1))
+	return format.Abbreviate(names, maxNames, maxNames-1)
 }
 
 // warnAboutHarmlessSettings names the settings that do not affect the results, in one warning for

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/timeseries"
+	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -37,7 +38,7 @@ func parseTrace(source []byte, column string, meanRecordSize unit.Bytes) (*rateT
 	}
 	times := t.Times()
 	if times.At[0] != 0 {
-		return nil, fmt.Errorf("%s: the first point is at %s; it must be at 0, so that the rate is defined from the start", t.LocationInFile(0), quantity.FormatDuration(times.At[0]))
+		return nil, fmt.Errorf("%s: the first point is at %s; it must be at 0, so that the rate is defined from the start", t.LocationInFile(0), format.ExactDuration(times.At[0]))
 	}
 	m, rates, err := t.SumMatchingColumns(column)
 	if err != nil {
@@ -108,7 +109,7 @@ func (f *rateTrace) fillGaps(times []time.Duration) {
 		f.medianInterval = steps[(len(steps)-1)/2]
 	}
 	if first := f.points[0]; first.At > 0 {
-		f.notes = append(f.notes, fmt.Sprintf("no data before %s; the first rate, %.4g/s, is used until then", quantity.FormatDuration(first.At), float64(first.Rate)))
+		f.notes = append(f.notes, fmt.Sprintf("no data before %s; the first rate, %.4g/s, is used until then", format.ExactDuration(first.At), float64(first.Rate)))
 		f.points = slices.Insert(f.points, 0, scenario.RatePoint{Rate: first.Rate})
 	}
 	const (
@@ -118,7 +119,7 @@ func (f *rateTrace) fillGaps(times []time.Duration) {
 	for i := 2; i < len(f.points) && len(times) >= minRows; i++ {
 		from, to := f.points[i-1].At, f.points[i].At
 		if gap := to - from; gap > minGapRows*f.medianInterval && gap > times[len(times)-1]/20 {
-			f.notes = append(f.notes, fmt.Sprintf("no data from %s to %s; the gap is interpolated linearly", quantity.FormatDuration(from), quantity.FormatDuration(to)))
+			f.notes = append(f.notes, fmt.Sprintf("no data from %s to %s; the gap is interpolated linearly", format.ExactDuration(from), format.ExactDuration(to)))
 		}
 	}
 }
@@ -134,7 +135,7 @@ func (f *rateTrace) caveatsIfTraceEndsEarly(run time.Duration) []string {
 	if len(f.points) == 1 || last.At+2*f.medianInterval >= run || last.At > run*9/10 {
 		return nil
 	}
-	text := fmt.Sprintf("the data ends after %s, but the run lasts %s; the last rate, %.4g/s, is used for the rest", quantity.FormatDuration(last.At), quantity.FormatDuration(run), float64(last.Rate))
+	text := fmt.Sprintf("the data ends after %s, but the run lasts %s; the last rate, %.4g/s, is used for the rest", format.ExactDuration(last.At), format.ExactDuration(run), float64(last.Rate))
 	if f.startTime == "" {
 		text += `. If the times are not in seconds, put their unit in the column heading, such as "minutes"`
 	}

@@ -6,8 +6,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A resolver builds a Spec from the decoded file. It applies defaults, resolves references and
@@ -46,7 +46,7 @@ func (s *resolver) resolve() {
 	spec.Seed = f.seed.orDefault(1)
 	if f.warmup.valid && f.duration.valid && spec.Warmup >= spec.Duration {
 		s.errorf(f.warmup.node.Position, "warmup: %s must be shorter than the duration of %s, or there is nothing to report",
-			quantity.FormatDuration(spec.Warmup), quantity.FormatDuration(spec.Duration))
+			format.ExactDuration(spec.Warmup), format.ExactDuration(spec.Duration))
 	}
 	s.resolveClockValues()
 	s.resolvePrecision()

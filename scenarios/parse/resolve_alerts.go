@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // resolveAlerts reads the Prometheus rule files and the scrape configuration.
@@ -24,7 +25,7 @@ func (s *resolver) resolveAlerts() {
 	}
 	f := &s.file.scrapeConfig.val
 	if s.spec.Scrape.Interval = f.interval.val; f.interval.val%time.Second != 0 {
-		s.errorf(f.interval.node.Position, "interval: %s is not a whole number of seconds; round it", quantity.FormatDuration(f.interval.val))
+		s.errorf(f.interval.node.Position, "interval: %s is not a whole number of seconds; round it", format.ExactDuration(f.interval.val))
 	}
 	for _, l := range f.labels.val {
 		if !regexp.MustCompile(`^[a-zA-Z][a-zA-Z0-9_]*$`).MatchString(l.Name) || slices.Contains([]string{"job", "instance", "pod"}, l.Name) {

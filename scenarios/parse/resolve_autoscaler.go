@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // resolveAutoscaler applies an autoscaler's defaults and validates its parameters.
@@ -273,10 +274,10 @@ func (s *resolver) resolveSchedule(a *autoscale.Config, f *rawAutoscaler) {
 			continue
 		}
 		if step.at.val >= scenario.Day {
-			s.errorf(step.at.node.Position, "at: %s is not a time of day; use a value below 24 h, because the schedule repeats daily", quantity.FormatDuration(step.at.val))
+			s.errorf(step.at.node.Position, "at: %s is not a time of day; use a value below 24 h, because the schedule repeats daily", format.ExactDuration(step.at.val))
 		}
 		if n := len(a.Steps); n > 0 && step.at.val <= a.Steps[n-1].At {
-			s.errorf(step.at.node.Position, "at: %s is not later than the previous step at %s; sort the steps by time", quantity.FormatDuration(step.at.val), quantity.FormatDuration(a.Steps[n-1].At))
+			s.errorf(step.at.node.Position, "at: %s is not later than the previous step at %s; sort the steps by time", format.ExactDuration(step.at.val), format.ExactDuration(a.Steps[n-1].At))
 		}
 		a.Steps = append(a.Steps, autoscale.ScheduleStep{At: step.at.val, Members: step.members.val})
 		if a.Min == 0 || step.members.val < a.Min {

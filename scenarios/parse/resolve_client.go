@@ -6,6 +6,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -103,7 +104,7 @@ func (s *resolver) checkRecordSizeLimit(f *rawLoad, p *scenario.Producer) {
 			n = f.recordSizeDistribution.val.mean.node
 		}
 		if n != nil {
-			s.errorf(n.Position, "record_size: a record of %s exceeds %s (%s), so the producer would reject it; lower record_size or raise the limit", quantity.FormatBytes(size), name, quantity.FormatBytes(limit))
+			s.errorf(n.Position, "record_size: a record of %s exceeds %s (%s), so the producer would reject it; lower record_size or raise the limit", format.ExactBytes(size), name, format.ExactBytes(limit))
 		}
 	}
 }
@@ -133,9 +134,9 @@ func (s *resolver) resolveRecordSize(f *rawLoad) scenario.RecordSize {
 		const maxRatio = 14.9
 		switch ratio := float64(p99.val) / float64(mean.val); {
 		case ratio <= 1:
-			s.errorf(p99.node.Position, "p99: %s must be larger than the mean of %s; for a fixed size, write record_size: %s", quantity.FormatBytes(p99.val), quantity.FormatBytes(mean.val), quantity.FormatBytes(mean.val))
+			s.errorf(p99.node.Position, "p99: %s must be larger than the mean of %s; for a fixed size, write record_size: %s", format.ExactBytes(p99.val), format.ExactBytes(mean.val), format.ExactBytes(mean.val))
 		case ratio > maxRatio:
-			s.errorf(p99.node.Position, "p99: %s is more than %v times the mean of %s, which is impossible for a lognormal distribution; lower p99", quantity.FormatBytes(p99.val), maxRatio, quantity.FormatBytes(mean.val))
+			s.errorf(p99.node.Position, "p99: %s is more than %v times the mean of %s, which is impossible for a lognormal distribution; lower p99", format.ExactBytes(p99.val), maxRatio, format.ExactBytes(mean.val))
 		}
 	}
 	return size
@@ -222,7 +223,7 @@ func (s *resolver) resolveProcessing(g *scenario.Group, f *rawConsumerGroup) {
 		s.errorf(p.p99Time.node.Position, "p99 applies only to distribution: lognormal; remove p99, or set that distribution")
 	case lognormal && p.p99Time.valid && p.meanTime.valid:
 		if ratio := float64(p.p99Time.val) / float64(p.meanTime.val); p.meanTime.val == 0 || ratio <= 1 || ratio > 14.9 {
-			s.errorf(p.p99Time.node.Position, "p99: %s is impossible with a mean of %s; for a lognormal distribution, it must be between 1 and 14.9 times the mean", quantity.FormatDuration(p.p99Time.val), quantity.FormatDuration(p.meanTime.val))
+			s.errorf(p.p99Time.node.Position, "p99: %s is impossible with a mean of %s; for a lognormal distribution, it must be between 1 and 14.9 times the mean", format.ExactDuration(p.p99Time.val), format.ExactDuration(p.meanTime.val))
 		}
 	}
 }
@@ -250,10 +251,10 @@ func (s *resolver) resolveRateCurve(f *rawLoad) scenario.RateCurve {
 		out.Weekend = c.weekendFactor.orDefault(1)
 		if period := max(1, out.Period); (out.Phase < 0 || out.Phase >= period) && c.phaseShift.valid {
 			s.errorf(c.phaseShift.node.Position, "phase: must be at least 0 and less than the period of %s; write %s, which puts the peak at the same time",
-				quantity.FormatDuration(period), quantity.FormatDuration((out.Phase%period+period)%period))
+				format.ExactDuration(period), format.ExactDuration((out.Phase%period+period)%period))
 		}
 		if weeks := s.spec.Duration / (7 * max(1, out.Period)); out.Weekend != 1 && weeks > maxWeeksWithWeekendFactor {
-			s.errorf(c.weekendFactor.node.Position, "weekend: with a period of %s the run has %d weeks, but the maximum is %d; use a longer period, or remove weekend", quantity.FormatDuration(out.Period), weeks, maxWeeksWithWeekendFactor)
+			s.errorf(c.weekendFactor.node.Position, "weekend: with a period of %s the run has %d weeks, but the maximum is %d; use a longer period, or remove weekend", format.ExactDuration(out.Period), weeks, maxWeeksWithWeekendFactor)
 		}
 	case scenario.StepRate:
 		out.Points = s.resolveRatePoints(&c.rateSteps, "steps")

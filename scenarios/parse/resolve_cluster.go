@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 func (s *resolver) resolveClusters() {
@@ -38,7 +39,7 @@ func (s *resolver) resolveClusters() {
 		brokers += len(s.spec.Clusters[i].Brokers)
 	}
 	if brokers > maxBrokers {
-		s.errorf(s.root.Position, "the clusters have %s brokers in total; the maximum is %s", quantity.FormatInt(int64(brokers)), quantity.FormatInt(maxBrokers))
+		s.errorf(s.root.Position, "the clusters have %s brokers in total; the maximum is %s", format.Int(int64(brokers)), format.Int(maxBrokers))
 	}
 	if len(s.spec.Clusters) == 0 { // Add a placeholder so that validation can go on after the missing-cluster error.
 		s.spec.Clusters = []scenario.Cluster{{}}
@@ -99,7 +100,7 @@ func (s *resolver) resolveRacks(f *rawCluster, brokers int) []string {
 		n = f.rackNames.node
 	}
 	if brokers > 0 && len(names) > max(brokers+len(f.controllerList.val), f.controllerCount.val) {
-		s.errorf(n.Position, "racks: %d racks are too many for %s; each rack needs at least one broker", len(names), quantity.FormatCount(brokers, "broker"))
+		s.errorf(n.Position, "racks: %d racks are too many for %s; each rack needs at least one broker", len(names), format.Count(brokers, "broker"))
 	}
 	return names
 }
@@ -211,7 +212,7 @@ func (s *resolver) resolveTopics() {
 		before := total
 		total += t.Partitions
 		if total > maxPartitions && before <= maxPartitions {
-			s.errorf(v.node.Position, "with this topic, there are %s partitions in total; the maximum is %s", quantity.FormatInt(int64(total)), quantity.FormatInt(maxPartitions))
+			s.errorf(v.node.Position, "with this topic, there are %s partitions in total; the maximum is %s", format.Int(int64(total)), format.Int(maxPartitions))
 		}
 		s.recordRepeatedTopics(&v.val.repeatInfo, len(s.spec.Topics), t.Cluster)
 		s.spec.Topics = append(s.spec.Topics, t)
@@ -243,7 +244,7 @@ func (s *resolver) resolveTopic(v *yamlValue[rawTopic]) scenario.Topic {
 	}
 	c := &s.spec.Clusters[t.Cluster]
 	if f.replicationFactor.valid && len(c.Brokers) > 0 && t.ReplicationFactor > len(c.Brokers) {
-		s.errorf(f.replicationFactor.node.Position, "replication_factor: %d is more than the cluster's %s; lower it, or add brokers", t.ReplicationFactor, quantity.FormatCount(len(c.Brokers), "broker"))
+		s.errorf(f.replicationFactor.node.Position, "replication_factor: %d is more than the cluster's %s; lower it, or add brokers", t.ReplicationFactor, format.Count(len(c.Brokers), "broker"))
 	}
 	if !s.hasTooManyProblems() {
 		var problems []scenario.Problem
@@ -283,7 +284,7 @@ func (s *resolver) resolveAssignment(t *scenario.Topic, v *yamlValue[rawTopic]) 
 		return
 	}
 	if f.partitions.valid && f.partitions.val != len(lists) {
-		s.errorf(pos, "assignment has %s for %s; write one list of brokers per partition", quantity.FormatCount(len(lists), "list"), quantity.FormatCount(f.partitions.val, "partition"))
+		s.errorf(pos, "assignment has %s for %s; write one list of brokers per partition", format.Count(len(lists), "list"), format.Count(f.partitions.val, "partition"))
 	}
 	t.Partitions = len(lists)
 	if !f.replicationFactor.isSet() {
@@ -314,7 +315,7 @@ func (s *resolver) resolveReplicas(t *scenario.Topic, v *yamlValue[[]yamlValue[i
 		ids = append(ids, id.val)
 	}
 	if len(ids) != t.ReplicationFactor && t.ReplicationFactor > 0 || len(ids) == 0 {
-		s.errorf(v.node.Position, "assignment: this partition has %s, but every partition needs %s", quantity.FormatCount(len(ids), "replica"), quantity.FormatCount(max(1, t.ReplicationFactor), "replica"))
+		s.errorf(v.node.Position, "assignment: this partition has %s, but every partition needs %s", format.Count(len(ids), "replica"), format.Count(max(1, t.ReplicationFactor), "replica"))
 	}
 	return ids
 }

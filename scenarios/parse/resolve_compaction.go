@@ -3,9 +3,9 @@ package parse
 import (
 	"slices"
 
-	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // warnAboutCompaction warns about compacted topics from which the simulation removes no records.
@@ -20,7 +20,7 @@ func (s *resolver) warnAboutCompaction() {
 	if len(withoutKeys) > 0 {
 		s.warnCaveat("compaction_ignored", position{},
 			"compaction of %s is not simulated, because the number of keys is unknown, so disk usage, re-replication time and backlogs are too high; "+
-				"give each producer a key count, such as keys: {count: 1000000}", kafkaconfig.JoinWords(abbreviateList(withoutKeys), "and"))
+				"give each producer a key count, such as keys: {count: 1000000}", format.List(abbreviateList(withoutKeys)))
 	}
 	for i := range s.spec.Clusters {
 		if !s.spec.Clusters[i].Config.Cleaner.IsRunning() {

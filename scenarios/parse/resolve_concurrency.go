@@ -3,8 +3,8 @@ package parse
 import (
 	"slices"
 
-	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // deriveBusyPodCPUUtilization replaces a pod's CPU requests and limits with one parameter: the CPU utilization
@@ -98,8 +98,8 @@ func (s *resolver) resolveConcurrency(g *scenario.Group, f *rawConsumerGroup) {
 		g.Concurrency, g.MembersAreConsumers = f.membersPerPod.val, imported
 	case imported:
 		s.warnCaveat("concurrency_ignored", pos,
-			tooMany+", so each pod is simulated with 1 consumer; lower the autoscaler's max", size, quantity.FormatInt(maxClients))
+			tooMany+", so each pod is simulated with 1 consumer; lower the autoscaler's max", size, format.Int(maxClients))
 	default:
-		s.errorf(pos, "concurrency: "+tooMany+"; lower it, or the number of pods", size, quantity.FormatInt(maxClients))
+		s.errorf(pos, "concurrency: "+tooMany+"; lower it, or the number of pods", size, format.Int(maxClients))
 	}
 }

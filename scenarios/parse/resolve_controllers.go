@@ -5,8 +5,8 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/diag"
-	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // resolveControllers sets the number and racks of a cluster's dedicated controllers. A controller
@@ -58,7 +58,7 @@ func (s *resolver) resolveCombinedVoters(c *scenario.Cluster, voters *yamlValue[
 	case inline && c.Controllers > 0:
 		s.errorf(voters.node.Position, "voters applies only if brokers are also controllers; set controllers: 0, or remove voters")
 	case inline && voters.val > brokers:
-		s.errorf(voters.node.Position, "voters: %d is more than the cluster's %s; lower it", voters.val, quantity.FormatCount(brokers, "broker"))
+		s.errorf(voters.node.Position, "voters: %d is more than the cluster's %s; lower it", voters.val, format.Count(brokers, "broker"))
 	case c.Controllers == 0 && min(voters.val, brokers) != c.VoterCount():
 		c.Combined = min(voters.val, brokers)
 	}

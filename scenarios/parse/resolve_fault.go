@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 func (s *resolver) resolveFaults() {
@@ -39,7 +40,7 @@ func (s *resolver) resolveFault(v *yamlValue[rawFault]) scenario.Fault {
 	rule := f.kind.val.Traits().YAMLSyntax
 	s.checkFaultKeys(f, v.node, rule)
 	if f.networkDelay.valid && f.networkJitter.valid && f.networkJitter.val > f.networkDelay.val {
-		s.errorf(f.networkJitter.node.Position, "jitter: %s is more than the delay of %s, which would make the delay negative; lower jitter", quantity.FormatDuration(f.networkJitter.val), quantity.FormatDuration(f.networkDelay.val))
+		s.errorf(f.networkJitter.node.Position, "jitter: %s is more than the delay of %s, which would make the delay negative; lower jitter", format.ExactDuration(f.networkJitter.val), format.ExactDuration(f.networkDelay.val))
 	}
 	if f.isRandom() {
 		out.Process = s.resolveFaultProcess(f, v.node, rule, cluster)
@@ -84,7 +85,7 @@ func (s *resolver) checkFaultTime(f *rawFault, n *node) {
 	case f.startTime.isSet() && random:
 		s.errorf(f.startTime.node.Position, "at cannot be combined with process, mtbf or each; use either a start time or a random process")
 	case f.startTime.valid && s.file.duration.valid && f.startTime.val >= s.spec.Duration:
-		s.errorf(f.startTime.node.Position, "at: %s is not within the scenario's duration of %s, so the fault would never happen; use an earlier time or a longer duration", quantity.FormatDuration(f.startTime.val), quantity.FormatDuration(s.spec.Duration))
+		s.errorf(f.startTime.node.Position, "at: %s is not within the scenario's duration of %s, so the fault would never happen; use an earlier time or a longer duration", format.ExactDuration(f.startTime.val), format.ExactDuration(s.spec.Duration))
 	}
 	if f.randomDuration.isSet() && !random {
 		s.errorf(f.randomDuration.node.Position, "duration: a random duration requires a random fault (process: exponential); write a fixed duration, such as 20 s")
@@ -234,7 +235,7 @@ func (s *resolver) resolveNetworkSides(f *rawFault, cluster int) (sides [2][]sce
 		return sides
 	}
 	if len(f.endpointsByNetworkSide.val) != 2 {
-		s.errorf(f.endpointsByNetworkSide.node.Position, "between has %s; it needs two sides, such as %s", quantity.FormatCount(len(f.endpointsByNetworkSide.val), "list"), faultKeyExample("between"))
+		s.errorf(f.endpointsByNetworkSide.node.Position, "between has %s; it needs two sides, such as %s", format.Count(len(f.endpointsByNetworkSide.val), "list"), faultKeyExample("between"))
 		return sides
 	}
 	for i := range f.endpointsByNetworkSide.val {

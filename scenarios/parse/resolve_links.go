@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // maxLinkRTT keeps the round trip well below Kafka's default timeouts, which it does not affect in
@@ -51,7 +51,7 @@ func (s *resolver) resolveLink(f *rawLink) {
 		return
 	}
 	if len(f.between.val) != 2 {
-		s.errorf(f.between.node.Position, "between has %s; a link connects two clusters, such as between: [us, eu]", quantity.FormatCount(len(f.between.val), "name"))
+		s.errorf(f.between.node.Position, "between has %s; a link connects two clusters, such as between: [us, eu]", format.Count(len(f.between.val), "name"))
 		return
 	}
 	a, b := s.lookupRegion("between", &f.between.val[0]), s.lookupRegion("between", &f.between.val[1])
@@ -62,7 +62,7 @@ func (s *resolver) resolveLink(f *rawLink) {
 	case s.spec.LinkBetween(a, b) != nil:
 		s.errorf(f.between.node.Position, "between: %s and %s already have a link; remove one of the two", f.between.val[0].val, f.between.val[1].val)
 	case f.rtt.val > maxLinkRTT:
-		s.errorf(f.rtt.node.Position, "rtt: %s is more than the maximum of %s; a round trip between continents takes about 80 ms to 300 ms", quantity.FormatDuration(f.rtt.val), quantity.FormatDuration(maxLinkRTT))
+		s.errorf(f.rtt.node.Position, "rtt: %s is more than the maximum of %s; a round trip between continents takes about 80 ms to 300 ms", format.ExactDuration(f.rtt.val), format.ExactDuration(maxLinkRTT))
 	default:
 		s.spec.Links = append(s.spec.Links, scenario.Link{Between: [2]int{min(a, b), max(a, b)}, RTT: f.rtt.val})
 		for _, i := range []int{a, b} {

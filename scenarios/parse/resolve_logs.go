@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // firstLogCopy returns the earliest time at which a broker of the cluster may have to copy whole
@@ -106,7 +106,7 @@ func (s *resolver) warnAboutFullLogs(cluster int, pos position, sizeMatters bool
 		}
 		s.warnCaveat("log_size_assumed", pos,
 			"topic %s has unlimited retention, so logs: full assumes that it holds %s of records; set retention.ms to the age of its oldest record",
-			s.spec.Topics[i].Name, quantity.FormatDuration(scenario.UnlimitedLogAge))
+			s.spec.Topics[i].Name, format.ExactDuration(scenario.UnlimitedLogAge))
 		break
 	}
 	s.warnIfLogsExceedLocalDisk(cluster, pos)

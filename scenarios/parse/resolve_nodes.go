@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // defaultNodeIdleTimeout is the default --scale-down-unneeded-time of the Kubernetes Cluster
@@ -44,7 +44,7 @@ func (s *resolver) resolveNodePool(g *scenario.Group, v *yamlValue[rawNodePool])
 	case n.Reserved && n.Spare == 0 && f.spareNodes.isSet() == f.spareNodes.valid:
 		s.errorf(f.isSpareReserved.node.Position, "reserved: there are no spare nodes to reserve; set spare to 1 or more")
 	case n.Spare*n.Members > maxSpareMembers:
-		s.errorf(f.spareNodes.node.Position, "spare: these nodes would hold more than %s consumers; lower spare", quantity.FormatInt(maxSpareMembers))
+		s.errorf(f.spareNodes.node.Position, "spare: these nodes would hold more than %s consumers; lower spare", format.Int(maxSpareMembers))
 	}
 	return &n
 }

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // isRandom reports whether the fault has a key that only random faults accept.
@@ -84,7 +84,7 @@ func (s *resolver) resolveFaultProcess(f *rawFault, n *node, rule scenario.Fault
 		s.errorf(f.failingComponentKind.node.Position, "each: %s cannot affect a %s; use one of %s", faultKindWithArticle(f.kind.val), f.failingComponentKind.val, strings.Join(rule.AllowedFailureUnits, ", "))
 	}
 	if f.medianFailureInterval.valid && f.p99FailureInterval.valid && f.p99FailureInterval.val <= f.medianFailureInterval.val {
-		s.errorf(f.p99FailureInterval.node.Position, "p99: %s must be longer than the median of %s", quantity.FormatDuration(f.p99FailureInterval.val), quantity.FormatDuration(f.medianFailureInterval.val))
+		s.errorf(f.p99FailureInterval.node.Position, "p99: %s must be longer than the median of %s", format.ExactDuration(f.p99FailureInterval.val), format.ExactDuration(f.medianFailureInterval.val))
 	}
 	return &scenario.FaultProcess{
 		Law: distribution, MTBF: f.mtbf.val, Shape: f.weibullShape.val, Median: f.medianFailureInterval.val, P99: f.p99FailureInterval.val, Each: f.failingComponentKind.val,
@@ -151,7 +151,7 @@ func (s *resolver) resolveRandomDuration(f *rawFault) scenario.RandomDuration {
 	}
 	median, p99 := &r.lognormal.val.median, &r.lognormal.val.p99
 	if median.valid && p99.valid && p99.val <= median.val {
-		s.errorf(p99.node.Position, "p99: %s must be longer than the median of %s", quantity.FormatDuration(p99.val), quantity.FormatDuration(median.val))
+		s.errorf(p99.node.Position, "p99: %s must be longer than the median of %s", format.ExactDuration(p99.val), format.ExactDuration(median.val))
 	}
 	return scenario.RandomDuration{Distribution: scenario.LognormalDistribution, Median: median.val, P99: p99.val}
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // registerAddedBrokers appends the brokers of all add_brokers faults to their clusters in time
@@ -22,7 +23,7 @@ func (s *resolver) registerAddedBrokers() map[*rawFault][]int {
 	for _, f := range adding {
 		c := &s.spec.Clusters[max(0, slices.Index(s.clusterNames(), f.cluster.val))]
 		if len(c.Brokers)+f.addedBrokerCount.val > maxBrokers {
-			s.errorf(f.addedBrokerCount.node.Position, "count: the cluster would exceed the maximum of %s brokers", quantity.FormatInt(maxBrokers))
+			s.errorf(f.addedBrokerCount.node.Position, "count: the cluster would exceed the maximum of %s brokers", format.Int(maxBrokers))
 			continue
 		}
 		for racks := c.Racks(); len(racks) > 0 && len(added[f]) < f.addedBrokerCount.val; {
@@ -103,7 +104,7 @@ func (s *resolver) assignReassignmentBrokers(raw []*rawFault) {
 func (s *resolver) applyReassignment(f *scenario.Fault, raw *rawFault, present []int) []int {
 	pos := raw.kind.node.Position
 	if f.Target.Kind == scenario.TargetBroker && f.Target.Node > 0 && !slices.Contains(present, f.Target.Node) {
-		s.errorf(raw.target.node.Position, "target: broker %d is not in the cluster at %s; choose another broker", f.Target.Node, quantity.FormatDuration(f.At))
+		s.errorf(raw.target.node.Position, "target: broker %d is not in the cluster at %s; choose another broker", f.Target.Node, format.ExactDuration(f.At))
 		return present
 	}
 	switch f.Kind { //nolint:exhaustive // a replaced broker keeps its replicas
@@ -125,7 +126,7 @@ func (s *resolver) applyReassignment(f *scenario.Fault, raw *rawFault, present [
 	}
 	if name, replicas := s.mostReplicatedAffectedTopic(f); replicas > len(f.Move.Onto) && (f.Kind == scenario.RemoveBroker || len(f.Move.Onto) == len(raw.targetBrokers.val) && f.Kind == scenario.Reassign) {
 		s.errorf(pos, "%s has %s per partition, but %s leaves only %s for them; each replica needs its own broker",
-			name, quantity.FormatCount(replicas, "replica"), faultKindWithArticle(f.Kind), quantity.FormatCount(len(f.Move.Onto), "broker"))
+			name, format.Count(replicas, "replica"), faultKindWithArticle(f.Kind), format.Count(len(f.Move.Onto), "broker"))
 	}
 	return present
 }
@@ -136,7 +137,7 @@ func (s *resolver) resolveDestinationBrokers(f *scenario.Fault, raw *rawFault, p
 		switch {
 		case !id.valid:
 		case !slices.Contains(present, id.val):
-			s.errorf(id.node.Position, "to: the cluster has no broker %d at %s; raise brokers, or add an earlier add_brokers fault", id.val, quantity.FormatDuration(f.At))
+			s.errorf(id.node.Position, "to: the cluster has no broker %d at %s; raise brokers, or add an earlier add_brokers fault", id.val, format.ExactDuration(f.At))
 		case slices.Contains(brokers, id.val):
 			s.errorf(id.node.Position, "to: broker %d appears twice; list each broker once", id.val)
 		default:

@@ -5,8 +5,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // resolveRollout returns the rollout of a request source, or nil if it has none or an invalid one.
@@ -45,10 +45,10 @@ func (s *resolver) resolveRolloutSteps(f *rawRollout) (steps []scenario.RolloutS
 		}
 		switch n := len(steps); {
 		case n > 0 && step.at.val <= steps[n-1].At:
-			s.errorf(step.at.node.Position, "at: %s is not after the previous step at %s; list the steps in time order", quantity.FormatDuration(step.at.val), quantity.FormatDuration(steps[n-1].At))
+			s.errorf(step.at.node.Position, "at: %s is not after the previous step at %s; list the steps in time order", format.ExactDuration(step.at.val), format.ExactDuration(steps[n-1].At))
 		case s.file.duration.valid && step.at.val >= s.spec.Duration:
 			s.errorf(step.at.node.Position, "at: %s is not within the scenario's duration of %s, so the step would never start; use an earlier time or a longer duration",
-				quantity.FormatDuration(step.at.val), quantity.FormatDuration(s.spec.Duration))
+				format.ExactDuration(step.at.val), format.ExactDuration(s.spec.Duration))
 		}
 		steps = append(steps, scenario.RolloutStep{At: step.at.val, Share: step.share.val})
 	}

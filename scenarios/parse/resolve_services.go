@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/rng"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -45,7 +46,7 @@ func (s *resolver) resolveServices() {
 			}
 		}
 		if instances += v.Instances; instances > maxClients && instances-v.Instances <= maxClients {
-			s.errorf(all[i].pos, "the services have too many instances; the maximum is %s in total", quantity.FormatInt(maxClients))
+			s.errorf(all[i].pos, "the services have too many instances; the maximum is %s in total", format.Int(maxClients))
 		}
 		s.spec.Services = append(s.spec.Services, v)
 	}
@@ -140,7 +141,7 @@ func (s *resolver) resolveServiceTime(f *rawService) scenario.ServiceTime {
 	case byMedian == byMean || byMedian && !(l.median.isSet() && l.p99.isSet()) || byMean && !l.mean.isSet():
 		s.errorf(f.timeDistribution.node.Position, "time must have the form {median: 2 ms, p99: 20 ms} or {mean: 2 ms, distribution: exponential}")
 	case byMedian && l.median.valid && l.p99.valid && l.p99.val <= l.median.val:
-		s.errorf(l.p99.node.Position, "p99: %s must be longer than the median of %s; for a fixed time, write time: %s", quantity.FormatDuration(l.p99.val), quantity.FormatDuration(l.median.val), quantity.FormatDuration(l.median.val))
+		s.errorf(l.p99.node.Position, "p99: %s must be longer than the median of %s; for a fixed time, write time: %s", format.ExactDuration(l.p99.val), format.ExactDuration(l.median.val), format.ExactDuration(l.median.val))
 	case byMedian:
 		return scenario.ServiceTime{Distribution: scenario.LognormalDistribution, Time: l.median.val, P99: l.p99.val}
 	}

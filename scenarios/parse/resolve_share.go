@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
-	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // separateShareSettings removes the share settings from g.Settings and returns them if the group is
@@ -143,7 +143,7 @@ func (s *resolver) warnAboutShareGroup(g *scenario.Group, pos position) {
 	if fits := lock.Seconds() * float64(g.Processing.Threads) / g.Processing.TotalTimePerRecord().Seconds(); fits <= float64(fullPoll) {
 		s.warnCaveat("share_locks_expire", pos,
 			"group %s may never recover from a backlog, even a random one, because a full poll outlasts its locks (%s) and is then delivered again; lower max.poll.records or raise share.record.lock.duration.ms",
-			g.Name, quantity.FormatDuration(lock))
+			g.Name, format.ExactDuration(lock))
 	}
 	a := g.Autoscaler
 	if a != nil && isCappedByPartitions(a) && a.Max > partitions {

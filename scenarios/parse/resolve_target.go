@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 func hasRack(c *scenario.Cluster, name string) bool {
@@ -201,7 +201,7 @@ func describeBrokerRange(n int) string {
 	if n == 1 {
 		return "the only broker is 1"
 	}
-	return "brokers are 1 to " + quantity.FormatInt(int64(n))
+	return "brokers are 1 to " + format.Int(int64(n))
 }
 
 func (s *resolver) resolveReplicaTarget(t scenario.Target, w parsedTarget, cluster int) (scenario.Target, error) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // maxTopicReferences limits the total number of topic references by producers and groups, because a
@@ -69,7 +70,7 @@ func (s *resolver) lookupTopics(name string, cluster int, repeat *repeatInfo) ([
 		return found[0].indexes(), nil
 	case repeat.copyCount != found[0].topicCount:
 		return nil, fmt.Errorf("matches %s, but %s has a count of %d; use the same count, so that each copy gets the topic with its number",
-			quantity.FormatCount(found[0].topicCount, "topic"), repeat.namePattern, repeat.copyCount)
+			format.Count(found[0].topicCount, "topic"), repeat.namePattern, repeat.copyCount)
 	}
 	return []int{found[0].firstTopicIndex + repeat.copyNumber - 1}, nil
 }

@@ -1,8 +1,8 @@
 package parse
 
 import (
-	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 const (
@@ -62,10 +62,10 @@ func (s *resolver) resolveRatePoints(list *yamlValue[[]yamlValue[rawRatePoint]],
 			continue
 		}
 		if last := len(points) - 1; last >= 0 && f.at.val <= points[last].At {
-			s.errorf(f.at.node.Position, "at: %s is not later than the previous entry at %s; sort the entries by time", quantity.FormatDuration(f.at.val), quantity.FormatDuration(points[last].At))
+			s.errorf(f.at.node.Position, "at: %s is not later than the previous entry at %s; sort the entries by time", format.ExactDuration(f.at.val), format.ExactDuration(points[last].At))
 		}
 		if len(points) == 0 && f.at.val != 0 {
-			s.errorf(f.at.node.Position, "at: the first entry of %s is at %s; it must be at 0 s, so that the rate is defined from the start", key, quantity.FormatDuration(f.at.val))
+			s.errorf(f.at.node.Position, "at: the first entry of %s is at %s; it must be at 0 s, so that the rate is defined from the start", key, format.ExactDuration(f.at.val))
 		}
 		points = append(points, scenario.RatePoint{At: f.at.val, Rate: f.rate.val})
 	}

@@ -7,8 +7,8 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/scenarios/diag"
-	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // markUnsupported records that the scenario uses a feature that no model implements.
@@ -108,7 +108,7 @@ func (s *resolver) checkFaultSupport(f *scenario.Fault, raw *rawFault) {
 	case f.Process != nil:
 		if n := expectedFaultCount(s.spec, f); n > maxRandomFaults {
 			s.markUnsupported(raw.failureDistribution.node, fmt.Sprintf("a random fault that occurs about %s times in a run; the limit is %s, so increase the time between failures",
-				quantity.FormatInt(int64(min(n, math.MaxInt32))), quantity.FormatInt(maxRandomFaults)))
+				format.Int(int64(min(n, math.MaxInt32))), format.Int(maxRandomFaults)))
 		}
 	case f.Kind == scenario.ClusterEvacuation:
 		s.requireFlowModel(raw.kind.node, "an evacuation")

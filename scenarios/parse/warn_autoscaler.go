@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
-	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // warnAboutAutoscaler warns about autoscaler settings that probably do not behave as intended.
@@ -69,7 +69,7 @@ func (s *resolver) warnAboutPartitionLimit(g *scenario.Group, f *rawAutoscaler) 
 	if useful := g.PodCountForConsumers(usable); maxMembers > useful && !g.IsShareGroup() {
 		s.warn("autoscaler_max_too_high", f.keyPosition("max"),
 			"the maximum of %s is more than the group's %s can keep busy, so %s would be idle; set max: %d",
-			g.FormatPodCount(maxMembers), quantity.FormatCount(usable, "partition"), g.FormatPodCount(maxMembers-useful), useful)
+			g.FormatPodCount(maxMembers), format.Count(usable, "partition"), g.FormatPodCount(maxMembers-useful), useful)
 	}
 	if !isCappedByPartitions(a) || a.Behavior == nil {
 		return
@@ -80,7 +80,7 @@ func (s *resolver) warnAboutPartitionLimit(g *scenario.Group, f *rawAutoscaler) 
 	if stallSize := int(math.Ceil(float64(all) / (1 + tolerance))); stallSize < min(g.PodCountForConsumers(all), a.Max) {
 		s.warn("autoscaler_may_stick", f.keyPosition("behavior"),
 			"the group may stop growing at %s for %s, however large the lag: with a behavior block, a tolerance of %s %% blocks the last steps; set tolerance: %.2g under scaleUp, or remove the block",
-			g.FormatPodCount(stallSize), quantity.FormatCount(all, "partition"), quantity.FormatNumber(tolerance*100), math.Floor(100/float64(all))/100)
+			g.FormatPodCount(stallSize), format.Count(all, "partition"), format.ExactNumber(tolerance*100), math.Floor(100/float64(all))/100)
 	}
 }
 
@@ -125,7 +125,7 @@ func (s *resolver) warnAboutSteadyStateLagAboveThreshold(g *scenario.Group, f *r
 	const load = 0.7 // Recommended utilization of one consumer, as a fraction of its capacity.
 	s.warn("autoscaler_target_too_low", f.keyPosition(name),
 		"%s is too low, so the group scales to its maximum even when it keeps up: it commits every %s, so %s processed records still count as lag; for a consumer that processes %s/s, use %s or more",
-		name, quantity.FormatDuration(commitInterval), quantity.FormatInt(int64(uncommitted)), quantity.FormatInt(int64(capacity)), quantity.FormatInt(int64(math.Ceil(load*capacity*commitInterval.Seconds()/2))))
+		name, format.ExactDuration(commitInterval), format.Int(int64(uncommitted)), format.Int(int64(capacity)), format.Int(int64(math.Ceil(load*capacity*commitInterval.Seconds()/2))))
 }
 
 // minGroupInputRate returns the lowest rate, in records per second, at which a group receives
@@ -195,11 +195,11 @@ func (s *resolver) warnAboutMetricSaturation(g *scenario.Group, f *rawAutoscaler
 			trigger = target * (1 + a.Behavior.Up.Tolerance)
 		}
 	}
-	format := func(v float64) string {
+	withUnit := func(v float64) string {
 		if unit == "%" {
-			return quantity.FormatInt(int64(v*100)) + " %"
+			return format.Int(int64(v*100)) + " %"
 		}
-		return quantity.FormatInt(int64(v)) + unit
+		return format.Int(int64(v)) + unit
 	}
 	const (
 		minGrowthFactor = 1.2 // Warn if one scale-up can grow the group by less than this factor.
@@ -209,11 +209,11 @@ func (s *resolver) warnAboutMetricSaturation(g *scenario.Group, f *rawAutoscaler
 	case target == 0:
 	case capacity <= trigger:
 		s.warn("autoscaler_target_too_high", f.keyPosition(name),
-			"%s is too high, so the group never scales up: a fully loaded consumer reports at most %s; use %s, or scale on lag", name, format(capacity), format(recommendedLoad*capacity))
+			"%s is too high, so the group never scales up: a fully loaded consumer reports at most %s; use %s, or scale on lag", name, withUnit(capacity), withUnit(recommendedLoad*capacity))
 	case a.Kind != "threshold" && capacity/target < minGrowthFactor:
 		s.warn("autoscaler_target_too_high", f.keyPosition(name),
 			"%s is so high that the group scales up slowly: a fully loaded consumer reports at most %s, however large the lag, so each "+
 				"step adds at most %.0f %% more consumers; use %s or less, or scale on lag",
-			name, format(capacity), (capacity/target-1)*100, format(recommendedLoad*capacity))
+			name, withUnit(capacity), (capacity/target-1)*100, withUnit(recommendedLoad*capacity))
 	}
 }

@@ -6,8 +6,8 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
-	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // warnAboutConsumer warns about a consumer group whose settings prevent it from consuming. The flow
@@ -23,7 +23,7 @@ func (s *resolver) warnAboutConsumer(g *scenario.Group, f *yamlValue[rawConsumer
 	case g.Client == scenario.Java && c.FetchMinBytes > 1 && c.FetchMaxWait >= c.RequestTimeout: // Check only the Java client, because franz-go's timeout always exceeds fetch.max.wait.ms.
 		s.warn("fetch_times_out", f.node.Position,
 			"group %s consumes nothing unless fetch.min.bytes arrive within request.timeout.ms (%s), because its fetches time out; set fetch.max.wait.ms (%s) below that timeout",
-			g.Name, quantity.FormatDuration(c.RequestTimeout), quantity.FormatDuration(c.FetchMaxWait))
+			g.Name, format.ExactDuration(c.RequestTimeout), format.ExactDuration(c.FetchMaxWait))
 	default:
 		return
 	}
@@ -49,16 +49,16 @@ func (s *resolver) warnAboutRetryBackoff(g *scenario.Group, pos position) {
 	case f.Backoff == scenario.SleepBetweenPolls && longest >= limit:
 		s.warnCaveat("backoff_exceeds_poll_interval", pos,
 			"a consumer of group %s leaves the group when it retries a record: Spring sleeps for %s without polling, and max.poll.interval.ms is %s; %s",
-			g.Name, quantity.FormatDuration(longest), quantity.FormatDuration(limit), fix)
+			g.Name, format.ExactDuration(longest), format.ExactDuration(limit), fix)
 	case f.Backoff != scenario.SleepBetweenPolls && (calls || f.BackoffBlocksConsumer()) && total >= limit:
 		s.warnCaveat("backoff_exceeds_poll_interval", pos,
 			"a consumer of group %s leaves the group when it retries a record: its backoffs add up to %s without a poll, and max.poll.interval.ms is %s; %s",
-			g.Name, quantity.FormatDuration(total), quantity.FormatDuration(limit), fix)
+			g.Name, format.ExactDuration(total), format.ExactDuration(limit), fix)
 	case longest >= limit:
 		s.warnCaveat("backoff_pause_assumed", pos,
 			"group %s is assumed to pause the partition and keep polling during its retry backoff of %s; "+
 				"a consumer that sleeps instead leaves the group after max.poll.interval.ms (%s), which framework: spring simulates",
-			g.Name, quantity.FormatDuration(longest), quantity.FormatDuration(limit))
+			g.Name, format.ExactDuration(longest), format.ExactDuration(limit))
 	}
 }
 
@@ -78,7 +78,7 @@ func (s *resolver) warnAboutSlowRollingRestart(f *scenario.Fault, pos position) 
 	if perPod := f.Duration + g.Startup + f.Pause; float64(g.InitialPodCount())*perPod.Seconds() > remaining.Seconds() {
 		s.warn("restart_too_slow", pos,
 			"the rolling restart does not finish: %s restart one at a time and take %s each, but only %s of the scenario remain; start it earlier, or shorten pause or startup",
-			g.FormatPodCount(g.InitialPodCount()), quantity.FormatDuration(perPod.Round(time.Millisecond)), quantity.FormatDuration(remaining))
+			g.FormatPodCount(g.InitialPodCount()), format.ExactDuration(perPod.Round(time.Millisecond)), format.ExactDuration(remaining))
 	}
 }
 
@@ -88,7 +88,7 @@ func (s *resolver) warnAboutFetchWait(g *scenario.Group, pos position) {
 		s.warnCaveat("fetch_wait_too_long", pos,
 			"group %s cannot keep up: a fetch never reaches fetch.min.bytes, so it waits for %s (fetch.max.wait.ms), and a partition receives more than "+
 				"max.partition.fetch.bytes in that time; only the batch model shows the growing lag; lower fetch.min.bytes or raise max.partition.fetch.bytes",
-			g.Name, quantity.FormatDuration(g.Config.FetchMaxWait))
+			g.Name, format.ExactDuration(g.Config.FetchMaxWait))
 	}
 }
 
@@ -101,7 +101,7 @@ func (s *resolver) warnAboutForwarding(g *scenario.Group, f *yamlValue[rawConsum
 	if record, settings := s.spec.UnforwardableRecordSize(g); record > 0 {
 		s.warn("forwarded_record_too_large", f.node.Position,
 			"group %s stops at its first record, because it cannot write %s to topic %s; set %s to %d or more",
-			g.Name, quantity.FormatBytes(record), s.spec.Topics[*g.Forward].Name, strings.Join(settings, " and "), record+scenario.BatchOverheadBytes)
+			g.Name, format.ExactBytes(record), s.spec.Topics[*g.Forward].Name, strings.Join(settings, " and "), record+scenario.BatchOverheadBytes)
 	}
 }
 
@@ -120,7 +120,7 @@ func (s *resolver) warnAboutOffsetsTopic(cluster int, f *yamlValue[rawCluster]) 
 	}
 	s.warn("offsets_topic_unavailable", pos,
 		"no consumer group can start: __consumer_offsets needs %s, but the cluster has %d; set offsets.topic.replication.factor: %d in the cluster's config",
-		quantity.FormatCount(c.Config.OffsetsReplicationFactor, "broker"), len(c.InitialBrokers()), len(c.InitialBrokers()))
+		format.Count(c.Config.OffsetsReplicationFactor, "broker"), len(c.InitialBrokers()), len(c.InitialBrokers()))
 }
 
 // warnAboutExpiredOffsets warns if a group is empty for so long that Kafka would delete its
@@ -138,7 +138,7 @@ func (s *resolver) warnAboutExpiredOffsets(f *scenario.Fault, pos position) {
 	s.warn("offsets_expire", pos,
 		"group %s has no consumers for %s, so Kafka would delete its committed offsets after %s (offsets.retention.minutes) and apply "+
 			"auto.offset.reset; the simulation resumes from the committed offsets instead",
-		g.Name, quantity.FormatDuration(f.Duration), quantity.FormatDuration(retention))
+		g.Name, format.ExactDuration(f.Duration), format.ExactDuration(retention))
 }
 
 // warnAboutStandby warns if a producer fails over only after its delivery timeout, or if no group
@@ -151,7 +151,7 @@ func (s *resolver) warnAboutStandby(p *scenario.Producer, f *rawProducer, consum
 	if p.Standby.After > p.Config.DeliveryTimeout {
 		s.warn("standby_too_late", pos,
 			"producer %s expires records after %s but fails over to its standby only after %s, so records are lost in between; lower standby.after",
-			p.Name, quantity.FormatDuration(p.Config.DeliveryTimeout), quantity.FormatDuration(p.Standby.After))
+			p.Name, format.ExactDuration(p.Config.DeliveryTimeout), format.ExactDuration(p.Standby.After))
 	}
 	if consumed[p.Topic] && !consumed[p.Standby.Topic] {
 		s.warn("standby_not_consumed", pos,

@@ -4,12 +4,11 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/diag"
-	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // warnAboutServiceNetworkFault warns about a network fault between a service and clients. Only
@@ -111,7 +110,7 @@ func (s *resolver) warnAboutRareFaults() {
 		switch {
 		case len(f.Process.Failures) > 0 && len(tracedFailuresBefore(f.Process, s.spec.Duration)) == 0:
 			s.warn("fault_never_occurs", pos,
-				"no failure in the trace occurs within the scenario's duration of %s", quantity.FormatDuration(s.spec.Duration))
+				"no failure in the trace occurs within the scenario's duration of %s", format.ExactDuration(s.spec.Duration))
 		case f.Process.Law != scenario.TraceFileFaults && len(s.spec.IndependentFailureTargets(f)) == 0:
 			s.warn("fault_never_occurs", pos,
 				"this fault never occurs, because the scenario has no %s that a %s can affect", f.Process.Each, f.Kind)
@@ -133,20 +132,5 @@ func (s *resolver) warnAboutRareFaults() {
 	s.warn(diag.RareRandomFault, s.file.faults.val[first].node.Position,
 		"%s of %s will see a random fault, because one occurs every %s on average; to see its effect, give it a start time with at; "+
 			"use --years to estimate its long-term impact",
-		runs, quantity.FormatCount(s.spec.Replications, "run"), formatRoughDuration(float64(s.spec.Duration)/expected))
-}
-
-// formatRoughDuration formats a duration with two significant digits.
-func formatRoughDuration(nanoseconds float64) string {
-	value, noun := nanoseconds/float64(time.Minute), "minutes"
-	if value < 2 {
-		value, noun = value*60, "seconds"
-	} else if hours := value / 60; hours >= 1 {
-		value, noun = hours, "hours"
-	}
-	if years := value / (365 * 24); noun == "hours" && years >= 1 {
-		value, noun = years, "years"
-	}
-	value, _ = strconv.ParseFloat(strconv.FormatFloat(value, 'e', 1, 64), 64)
-	return quantity.FormatNumber(value) + " " + noun
+		runs, format.Count(s.spec.Replications, "run"), format.NanosecondsInWords(float64(s.spec.Duration)/expected))
 }

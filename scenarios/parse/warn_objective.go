@@ -3,8 +3,8 @@ package parse
 import (
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // warnAboutVacuousObjectives warns about input that leaves objectives with nothing to measure, or
@@ -36,7 +36,7 @@ func (s *resolver) warnAboutFaultInWarmup(fault int) {
 	}
 	s.warn("fault_in_warmup", s.file.faults.val[fault].node.Position,
 		"fault %d (%s) starts at %s, during the warm-up of %s, which is excluded from latency, lag and stall figures; start it later, or shorten warmup",
-		fault+1, s.spec.DescribeFault(f), quantity.FormatDuration(f.At), quantity.FormatDuration(warmup))
+		fault+1, s.spec.DescribeFault(f), format.ExactDuration(f.At), format.ExactDuration(warmup))
 }
 
 // warnAboutTopicsWithoutProducers warns about a group none of whose topics has a producer.

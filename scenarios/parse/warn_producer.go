@@ -5,9 +5,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/timeseries"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // warnAboutProducer warns if the brokers would reject a producer's mean record size, and states the
@@ -19,7 +19,7 @@ func (s *resolver) warnAboutProducer(p *scenario.Producer, f *yamlValue[rawProdu
 		if limit := topic.Config.MaxMessageBytes; size > int64(limit) {
 			s.warn("record_too_large", f.node.Position,
 				"the brokers reject records of %s, because topic %s accepts batches of at most %s; set its max.message.bytes, or the cluster's message.max.bytes, to %d or more",
-				quantity.FormatBytes(p.RecordSize.Mean), topic.Name, quantity.FormatBytes(limit), size)
+				format.ExactBytes(p.RecordSize.Mean), topic.Name, format.ExactBytes(limit), size)
 			s.excludeYearlyModel(f.node, "records that exceed the max.message.bytes of topic "+topic.Name)
 		}
 	}
@@ -38,7 +38,7 @@ func (s *resolver) warnAboutProducer(p *scenario.Producer, f *yamlValue[rawProdu
 			s.warn("transaction_topic_unavailable", f.node.Position,
 				"producer %s could not write to a real cluster: __transaction_state needs %s, but the cluster has %d; set "+
 					"transaction.state.log.replication.factor: %d in the cluster's config, which the simulation assumes",
-				p.Name, quantity.FormatCount(c.Config.TransactionsReplicated, "broker"), len(c.Brokers), len(c.Brokers))
+				p.Name, format.Count(c.Config.TransactionsReplicated, "broker"), len(c.Brokers), len(c.Brokers))
 		}
 	}
 }
@@ -116,5 +116,5 @@ func (s *resolver) warnAboutTransactionTimeout(subject string, p *scenario.Produ
 	}
 	s.warn("transaction_too_long", n.Position,
 		"%s commits every %s, but transaction.timeout.ms is %s, so the brokers abort %s and read_committed consumers never get those records; commit more often with transactions.every, or raise transaction.timeout.ms",
-		subject, quantity.FormatDuration(p.CommitEvery), quantity.FormatDuration(timeout), which)
+		subject, format.ExactDuration(p.CommitEvery), format.ExactDuration(timeout), which)
 }

@@ -2,14 +2,13 @@ package parse
 
 import (
 	"fmt"
-	"math"
 	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/moves"
-	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A replicaLayout approximates the replica placement of a cluster, for checks that run before the
@@ -127,17 +126,8 @@ func (s *resolver) warnIfThrottleTooLow(t *throttledTraffic, pos *position, thro
 	if throttle <= needs {
 		s.warnCaveat(diag.ThrottleTooLow, *pos,
 			"the throttle of %s is below the traffic, so the reassignment never finishes: %s; raise it to about %s",
-			formatRoughByteRate(throttle), fmt.Sprintf(reason, formatRoughByteRate(needs)), formatRoughByteRate(2*needs))
+			format.ByteRateInKBOrMB(throttle), fmt.Sprintf(reason, format.ByteRateInKBOrMB(needs)), format.ByteRateInKBOrMB(2*needs))
 	}
-}
-
-// formatRoughByteRate formats bytes per second with about three significant digits.
-func formatRoughByteRate(v float64) string {
-	if v < 1e6 {
-		return quantity.FormatNumber(math.Round(v/1e3)) + " KB/s"
-	}
-	scale := math.Pow(10, math.Floor(math.Log10(v))-2)
-	return fmt.Sprintf("%.10g MB/s", math.Round(v/scale)*scale/1e6)
 }
 
 // warnAboutFullDisks warns about the first disk that is too small for the retained data, even if it
@@ -155,13 +145,13 @@ func (s *resolver) warnAboutFullDisks(cluster int, pos position) {
 			until = s.spec.Faults[i].At
 		}
 		if b, full := firstFullDisk(s.spec, cluster, &l, inflow, until); b != nil {
-			when := "after about " + formatRoughDuration(float64(max(from, full)))
+			when := "after about " + format.NanosecondsInWords(float64(max(from, full)))
 			if s.spec.Clusters[cluster].FullLogs && max(from, full) < time.Millisecond {
 				when = "from the start"
 			}
 			s.warnCaveat(diag.DisksTooSmall, pos,
 				"the disks are too small for the retained data: broker %d (%s) is full %s%s. A broker with a full disk stops. "+
-					"Lower retention.ms or retention.bytes, or add disk space or brokers", b.ID, quantity.FormatBytes(b.Hardware.Disk), when, moved)
+					"Lower retention.ms or retention.bytes, or add disk space or brokers", b.ID, format.ExactBytes(b.Hardware.Disk), when, moved)
 			return
 		}
 		if i < 0 || s.spec.Faults[i].Kind == scenario.ReplaceBroker {

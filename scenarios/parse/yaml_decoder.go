@@ -13,6 +13,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -104,7 +105,7 @@ func unquotedScalarDecoder[T any](dst *yamlValue[T], parse func(text string) (T,
 
 // intDecoder decodes an integer in the range [low, high].
 func intDecoder(dst *yamlValue[int], low, high int) decoder {
-	bounds := quantity.FormatInt(int64(low)) + " to " + quantity.FormatInt(int64(high))
+	bounds := format.Int(int64(low)) + " to " + format.Int(int64(high))
 	return unquotedScalarDecoder(dst, func(text string) (int, error) {
 		v, err := strconv.ParseInt(text, 10, 64)
 		if errors.Is(err, strconv.ErrRange) {
@@ -141,7 +142,7 @@ func floatDecoder(dst *yamlValue[float64], low, high float64) decoder {
 	return unquotedScalarDecoder(dst, func(text string) (float64, error) {
 		v, err := quantity.DecodeNumber(text)
 		if err == nil && (v < low || v > high) {
-			err = fmt.Errorf("is out of range; write a number from %s to %s", quantity.FormatNumber(low), quantity.FormatNumber(high))
+			err = fmt.Errorf("is out of range; write a number from %s to %s", format.ExactNumber(low), format.ExactNumber(high))
 		}
 		return v, err
 	}, func() *jsonSchema {
@@ -155,7 +156,7 @@ func ratioDecoder(dst *yamlValue[float64], low, high float64) decoder {
 		v, err := quantity.DecodeRatio(text)
 		if err == nil && (v < low || v > high) {
 			err = fmt.Errorf("is out of range; write a ratio from %s to %s (%s %% to %s %%)",
-				quantity.FormatNumber(low), quantity.FormatNumber(high), quantity.FormatNumber(low*100), quantity.FormatNumber(high*100))
+				format.ExactNumber(low), format.ExactNumber(high), format.ExactNumber(low*100), format.ExactNumber(high*100))
 		}
 		return v, err
 	}, func() *jsonSchema {
@@ -174,7 +175,7 @@ func durationDecoder(dst *yamlValue[time.Duration], low time.Duration) decoder {
 			if low == 1 {
 				return 0, errors.New("must be longer than 0, such as 2 min")
 			}
-			err = fmt.Errorf("is too short; the minimum is %s", quantity.FormatDuration(low))
+			err = fmt.Errorf("is too short; the minimum is %s", format.ExactDuration(low))
 		}
 		return v, err
 	}, quantityJSONSchema(quantity.DurationDimension()))
@@ -187,7 +188,7 @@ func phaseDecoder(dst *yamlValue[time.Duration]) decoder {
 		if clock, err := time.Parse("15:04", text); err == nil {
 			peak := time.Duration(clock.Hour())*time.Hour + time.Duration(clock.Minute())*time.Minute
 			return 0, fmt.Errorf("is a time of day, but the phase shifts the peak from the middle of the period; for a peak at %s in a day "+
-				"that starts at midnight, write %s", text, quantity.FormatDuration((peak+scenario.Day/2)%scenario.Day))
+				"that starts at midnight, write %s", text, format.ExactDuration((peak+scenario.Day/2)%scenario.Day))
 		}
 		text, isNegative := strings.CutPrefix(text, "-")
 		v, err := quantity.DecodeDuration(text)
@@ -203,7 +204,7 @@ func sizeDecoder(dst *yamlValue[unit.Bytes], high unit.Bytes) decoder {
 	return scalarDecoder(dst, func(text string) (unit.Bytes, error) {
 		v, err := quantity.DecodeBytes(text)
 		if err == nil && (v < 1 || v > int64(high)) {
-			err = fmt.Errorf("is out of range; write a size from 1 B to %s", quantity.FormatBytes(high))
+			err = fmt.Errorf("is out of range; write a size from 1 B to %s", format.ExactBytes(high))
 		}
 		return unit.Bytes(v), err
 	}, quantityJSONSchema(quantity.SizeDimension()))

@@ -7,9 +7,9 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A form is one way to write the value of a key, such as a number, a list or a map. This file
@@ -53,7 +53,7 @@ func (s *jsonSchema) describeForms(key string, given *node) string {
 	for _, value := range s.formExamples(given) {
 		all = append(all, "`"+key+": "+value+"`")
 	}
-	return kafkaconfig.JoinWords(all, "or")
+	return format.Alternatives(all)
 }
 
 // replaceProblems replaces the problems from index first on with a single one.
@@ -178,7 +178,7 @@ func (s *jsonSchema) exampleValue(description string) string {
 	case s.Minimum != nil && s.acceptsScalar("3"):
 		return "3"
 	case s.Minimum != nil:
-		return quantity.FormatNumber(*s.Minimum)
+		return format.ExactNumber(*s.Minimum)
 	}
 	return "NAME"
 }

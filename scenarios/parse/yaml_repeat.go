@@ -7,6 +7,7 @@ import (
 	"unicode"
 
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A list entry with count: 30 and the name events-* expands to events-1 through events-30. It is
@@ -67,7 +68,7 @@ func (s repeatableList[T]) decoder(dst *yamlValue[[]yamlValue[T]]) decoder {
 				continue
 			}
 			if total += c.count.val; total > maxRepeatCount {
-				r.errorf(c.count.node.Position, "count: the counts in %s add up to %s; the maximum is %s", label, quantity.FormatInt(int64(total)), quantity.FormatInt(maxRepeatCount))
+				r.errorf(c.count.node.Position, "count: the counts in %s add up to %s; the maximum is %s", label, format.Int(int64(total)), format.Int(maxRepeatCount))
 				break
 			}
 			for k := range c.count.val {

@@ -1,4 +1,4 @@
-// Package quantity parses and formats the values of a scenario file that have a unit, such as
+// Package quantity parses the values of a scenario file that have a unit, such as
 // 2 min, 64 KiB, 40 MB/s and 2000/s.
 //
 // The Parse functions return errors that quote the input. The Decode functions leave the input out,
@@ -14,6 +14,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // Forever is the duration of something that never ends, such as a fault without a duration or a
@@ -293,13 +295,13 @@ func CheckSeparators(text string) error {
 func DecodeDuration(text string) (time.Duration, error) {
 	if clock, err := time.Parse("15:04", strings.TrimSpace(text)); err == nil {
 		since := time.Duration(clock.Hour())*time.Hour + time.Duration(clock.Minute())*time.Minute
-		return 0, fmt.Errorf("is a time of day; write a duration with units, such as %s", FormatDuration(since))
+		return 0, fmt.Errorf("is a time of day; write a duration with units, such as %s", format.ExactDuration(since))
 	}
 	if err := CheckSeparators(text); err != nil {
 		return 0, err
 	}
 	if rate := peekRate(text); rate > 0 {
-		return 0, fmt.Errorf("is a rate, not a duration; write the time per record or event, which is %s", formatSeconds(1/rate))
+		return 0, fmt.Errorf("is a rate, not a duration; write the time per record or event, which is %s", format.RoundedDecimalSeconds(1/rate))
 	}
 	dimension := DurationDimension()
 	// Sum the parts as integer nanoseconds, because a float64 is exact only up to 104 days.
@@ -348,22 +350,6 @@ func peekRate(text string) float64 {
 	return rate
 }
 
-// formatSeconds formats a time with three significant digits, in a unit that DecodeDuration accepts.
-func formatSeconds(seconds float64) string {
-	switch {
-	case seconds >= 1:
-		return formatThreeDigits(seconds) + " s"
-	case seconds >= 1e-4:
-		return formatThreeDigits(seconds*1e3) + " ms"
-	}
-	return formatThreeDigits(seconds*1e6) + " us"
-}
-
-func formatThreeDigits(v float64) string {
-	rounded, _ := strconv.ParseFloat(strconv.FormatFloat(v, 'g', 3, 64), 64) // The text is always a number.
-	return strconv.FormatFloat(rounded, 'f', -1, 64)
-}
-
 // baseUnitMultiplierOf returns the factor of the unit that part ends with, or 1 if it has no unit.
 func baseUnitMultiplierOf(dimension Dimension, part string) float64 {
 	_, rest := CutLeadingNumber(strings.TrimSpace(part))
@@ -406,7 +392,7 @@ func DecodeRate(text string) (float64, error) {
 	}
 	if err != nil {
 		if interval, durationErr := DurationDimension().parseToBaseUnits(strings.TrimSpace(text)); durationErr == nil && interval > 0 && !strings.HasSuffix(text, "m") {
-			return 0, fmt.Errorf("is a duration, not a rate; for one every %s, write %s/s", text, formatThreeDigits(1e9/interval))
+			return 0, fmt.Errorf("is a duration, not a rate; for one every %s, write %s/s", text, format.RoundedDecimal(1e9/interval))
 		}
 	}
 	return value, err

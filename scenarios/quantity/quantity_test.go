@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 func TestDecodeDuration(t *testing.T) {
@@ -103,18 +105,9 @@ func TestDecodeRatesAndRatios(t *testing.T) {
 func TestFormattedQuantitiesRoundTrip(t *testing.T) {
 	t.Parallel()
 	for _, d := range []time.Duration{0, 1, 1500, 90 * time.Second, 25 * time.Hour, MaxDuration, 1234567890123456789} {
-		if got, err := DecodeDuration(FormatDuration(d)); err != nil || got != d {
-			t.Errorf("%d ns is spelled %q, which is read as %d, %v", d, FormatDuration(d), got, err)
+		if got, err := DecodeDuration(format.ExactDuration(d)); err != nil || got != d {
+			t.Errorf("%d ns is spelled %q, which is read as %d, %v", d, format.ExactDuration(d), got, err)
 		}
-	}
-	if got := FormatInt(1234567); got != "1,234,567" {
-		t.Errorf("FormatInt(1234567) = %s", got)
-	}
-	if got := FormatInt(-100); got != "-100" {
-		t.Errorf("FormatInt(-100) = %s", got)
-	}
-	if got := FormatBytes(1536); got != "1,536 B" {
-		t.Errorf("FormatBytes(1536) = %s", got)
 	}
 }
 
@@ -130,8 +123,8 @@ func FuzzDuration(f *testing.F) {
 		if d < 0 || d > MaxDuration {
 			t.Errorf("%q is %d ns", text, d)
 		}
-		if again, err := DecodeDuration(FormatDuration(d)); err != nil || again != d {
-			t.Errorf("%q is %v, spelled %q, read back as %v, %v", text, d, FormatDuration(d), again, err)
+		if again, err := DecodeDuration(format.ExactDuration(d)); err != nil || again != d {
+			t.Errorf("%q is %v, spelled %q, read back as %v, %v", text, d, format.ExactDuration(d), again, err)
 		}
 	})
 }

@@ -5,7 +5,7 @@ import (
 	"iter"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A pod is one process of a consumer group. It runs Group.Concurrency consumers, which have consecutive
@@ -58,11 +58,11 @@ func FormatGroupSize(minPods, maxPods, concurrency int) string {
 	case minPods != maxPods && concurrency > 1:
 		return FormatGroupSize(minPods, minPods, concurrency) + " to " + FormatGroupSize(maxPods, maxPods, concurrency)
 	case minPods != maxPods:
-		return quantity.FormatInt(int64(minPods)) + " to " + quantity.FormatCount(maxPods, "member")
+		return format.Int(int64(minPods)) + " to " + format.Count(maxPods, "member")
 	case concurrency > 1:
-		return fmt.Sprintf("%s (%s)", quantity.FormatCount(maxPods, "pod"), quantity.FormatCount(maxPods*concurrency, "consumer"))
+		return fmt.Sprintf("%s (%s)", format.Count(maxPods, "pod"), format.Count(maxPods*concurrency, "consumer"))
 	}
-	return quantity.FormatCount(maxPods, "member")
+	return format.Count(maxPods, "member")
 }
 
 // A NodePool is the set of machines on which a group's members run, like a Kubernetes node pool.

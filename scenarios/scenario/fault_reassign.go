@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/moves"
-	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -114,6 +114,6 @@ func (s *Spec) describeReassignment(f *Fault) string {
 	case n == 1:
 		return s.Topics[f.Move.Topics[0]].Name + " to " + brokers
 	default:
-		return quantity.FormatCount(n, "topic") + " to " + brokers
+		return format.Count(n, "topic") + " to " + brokers
 	}
 }

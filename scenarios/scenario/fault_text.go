@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // DescribeFault returns a fault's kind and target in the terms of the scenario file, such as
@@ -37,9 +37,9 @@ func (s *Spec) DescribeFaultParts(f *Fault) (target, peers, severity string) {
 func describeSeverity(f *Fault) string {
 	switch {
 	case f.Kind == NetworkDelay && f.Jitter > 0:
-		return quantity.FormatDuration(f.Delay) + " ± " + quantity.FormatDuration(f.Jitter)
+		return format.ExactDuration(f.Delay) + " ± " + format.ExactDuration(f.Jitter)
 	case f.Kind == NetworkDelay:
-		return quantity.FormatDuration(f.Delay)
+		return format.ExactDuration(f.Delay)
 	case f.Kind == NetworkLoss:
 		return fmt.Sprintf("%.6g %%", 100*f.Loss)
 	case f.Kind == SlowDisk || f.Kind == SlowCPU:

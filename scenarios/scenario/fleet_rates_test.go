@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // docs/failure-rates.md must show the current failure rates and link to their sources.
@@ -129,5 +129,5 @@ func formatRoughDuration(d time.Duration) string {
 			return strconv.FormatFloat(float64(d)/float64(u.size), 'g', 2, 64) + " " + u.name
 		}
 	}
-	return quantity.FormatDuration(d)
+	return format.ExactDuration(d)
 }

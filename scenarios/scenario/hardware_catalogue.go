@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/hardware"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -157,9 +158,9 @@ func hardwareFromCatalog(name string) (*Hardware, bool) {
 func (m *catalogMachine) ebsVolumeDiskSettings(volumeThroughput unit.ByteRate) []Setting {
 	rate := func(text string) unit.ByteRate { return min(mustParseCatalogRate(text), volumeThroughput) }
 	base := rate(m.EBSBandwidth)
-	settings := []Setting{{Name: "disk_write", Value: formatProfileThroughput(base)}, {Name: "disk_read", Value: formatProfileThroughput(base)}}
+	settings := []Setting{{Name: "disk_write", Value: format.ExactByteRate(base)}, {Name: "disk_read", Value: format.ExactByteRate(base)}}
 	if m.EBSBurstBandwidth != "" && rate(m.EBSBurstBandwidth) > base {
-		settings = append(settings, Setting{Name: "disk_burst", Value: formatProfileThroughput(rate(m.EBSBurstBandwidth))}, Setting{Name: "disk_credit", Value: "30 min"})
+		settings = append(settings, Setting{Name: "disk_burst", Value: format.ExactByteRate(rate(m.EBSBurstBandwidth))}, Setting{Name: "disk_credit", Value: "30 min"})
 	}
 	return settings
 }

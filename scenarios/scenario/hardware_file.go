@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/hardware"
-	"github.com/kafkasim/kafkasim/sim/unit"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // CalibrationNotesKey is the key of an optional text block in a profile's file that explains how the
@@ -63,39 +63,39 @@ func (h *Hardware) profileFileSettings() []Setting {
 	var all []Setting
 	add := func(name, value string) { all = append(all, Setting{Name: name, Value: value}) }
 	latency := func(name string, l Latency) {
-		add(name, formatProfileDuration(l.Median))
-		add(name+"_p99", formatProfileDuration(l.P99))
+		add(name, format.ExactDecimalDuration(l.Median))
+		add(name+"_p99", format.ExactDecimalDuration(l.P99))
 	}
 	add("cores", strconv.Itoa(h.Cores))
 	add("cpu_shared", strconv.FormatBool(h.CPUShared))
-	add("speed", formatProfileNumber(h.Speed))
-	add("network", formatProfileThroughput(h.NetworkBase))
+	add("speed", format.DecimalOrExponent(h.Speed))
+	add("network", format.ExactByteRate(h.NetworkBase))
 	if h.NetworkBurst != h.NetworkBase {
-		add("network_burst", formatProfileThroughput(h.NetworkBurst))
-		add("network_credit", formatProfileDuration(h.NetworkCredit))
+		add("network_burst", format.ExactByteRate(h.NetworkBurst))
+		add("network_credit", format.ExactDecimalDuration(h.NetworkCredit))
 	}
 	add("network_shared", strconv.FormatBool(h.NetworkShared))
 	latency("rtt_same_rack", h.RTTSameRack)
 	latency("rtt_cross_rack", h.RTTCrossRack)
 	if h.TCPWindowRatioInRegion > 0 {
-		add("tcp_window_ratio_in_region", formatProfileNumber(h.TCPWindowRatioInRegion))
+		add("tcp_window_ratio_in_region", format.DecimalOrExponent(h.TCPWindowRatioInRegion))
 	}
 	if h.TCPWindowRatio > 0 {
-		add("tcp_window_ratio", formatProfileNumber(h.TCPWindowRatio))
+		add("tcp_window_ratio", format.DecimalOrExponent(h.TCPWindowRatio))
 	}
 	h.addDiskSettings(add)
 	latency("fsync", h.Fsync)
-	add("cpu_per_mb", formatProfileDuration(h.CPUPerMB))
-	add("cpu_per_request", formatProfileDuration(h.CPUPerRequest))
-	add("cpu_idle", formatProfileNumber(h.CPUIdle))
+	add("cpu_per_mb", format.ExactDecimalDuration(h.CPUPerMB))
+	add("cpu_per_request", format.ExactDecimalDuration(h.CPUPerRequest))
+	add("cpu_idle", format.DecimalOrExponent(h.CPUIdle))
 	if h.CPUOther > 0 {
-		add("cpu_other", formatProfileNumber(h.CPUOther))
+		add("cpu_other", format.DecimalOrExponent(h.CPUOther))
 	}
 	latency("wakeup", h.Wakeup)
 	latency("client_delay", h.ClientDelay)
-	add("client_cpu", formatProfileDuration(h.ClientCPU))
+	add("client_cpu", format.ExactDecimalDuration(h.ClientCPU))
 	if h.JavaClientCPU > 0 {
-		add("java_client_cpu", formatProfileDuration(h.JavaClientCPU))
+		add("java_client_cpu", format.ExactDecimalDuration(h.JavaClientCPU))
 	}
 	latency("replica_delay", h.ReplicaDelay)
 	latency("metadata_apply", h.MetadataApply)
@@ -104,17 +104,17 @@ func (h *Hardware) profileFileSettings() []Setting {
 		latency("gc_pause", h.GCPause)
 	}
 	h.addOptionalCosts(add)
-	add("page_cache", formatProfileBytes(h.PageCache))
-	add("recovery_rate", formatProfileThroughput(h.RecoveryRate))
+	add("page_cache", format.ExactBinaryBytes(h.PageCache))
+	add("recovery_rate", format.ExactByteRate(h.RecoveryRate))
 	latency("clean_load", h.CleanLoad)
-	add("price_per_hour", formatProfileNumber(h.PricePerHour))
+	add("price_per_hour", format.DecimalOrExponent(h.PricePerHour))
 	return all
 }
 
 func (h *Hardware) addOptionalCosts(add func(key, value string)) {
 	addIfSet := func(key string, d time.Duration) {
 		if d > 0 {
-			add(key, formatProfileDuration(d))
+			add(key, format.ExactDecimalDuration(d))
 		}
 	}
 	addIfSet("cpu_per_mb_inline", h.CPUPerMBInline)
@@ -130,47 +130,16 @@ func (h *Hardware) addOptionalCosts(add func(key, value string)) {
 
 func (h *Hardware) addDiskSettings(add func(key, value string)) {
 	if h.Disk > 0 {
-		add("disk", formatProfileBytes(h.Disk))
+		add("disk", format.ExactBinaryBytes(h.Disk))
 	}
-	add("disk_write", formatProfileThroughput(h.DiskWrite))
+	add("disk_write", format.ExactByteRate(h.DiskWrite))
 	if h.DiskBurst != h.DiskWrite {
-		add("disk_burst", formatProfileThroughput(h.DiskBurst))
-		add("disk_credit", formatProfileDuration(h.DiskCredit))
+		add("disk_burst", format.ExactByteRate(h.DiskBurst))
+		add("disk_credit", format.ExactDecimalDuration(h.DiskCredit))
 	}
-	add("disk_read", formatProfileThroughput(h.DiskRead))
+	add("disk_read", format.ExactByteRate(h.DiskRead))
 	add("disk_shared", strconv.FormatBool(h.DiskShared))
-	add("disk_seek", formatProfileDuration(h.DiskSeek))
-}
-
-func formatProfileNumber(v float64) string { return strconv.FormatFloat(v, 'g', -1, 64) }
-
-// formatProfileDuration formats a duration in seconds or milliseconds, exact to the nanosecond.
-func formatProfileDuration(d time.Duration) string {
-	switch {
-	case d == 0 || d >= time.Second:
-		return strconv.FormatFloat(d.Seconds(), 'f', -1, 64) + " s"
-	default:
-		return strconv.FormatFloat(float64(d)/1e6, 'f', -1, 64) + " ms"
-	}
-}
-
-// formatProfileThroughput formats a rate in MB/s.
-func formatProfileThroughput(v unit.ByteRate) string {
-	return strconv.FormatFloat(float64(v)/1e6, 'g', -1, 64) + " MB/s"
-}
-
-// formatProfileBytes formats a size in the largest binary unit that divides it evenly, without
-// thousands separators.
-func formatProfileBytes(b unit.Bytes) string {
-	for _, u := range []struct {
-		name string
-		size unit.Bytes
-	}{{"GiB", unit.GiB}, {"MiB", unit.MiB}, {"KiB", unit.KiB}} {
-		if b%u.size == 0 {
-			return strconv.FormatInt(int64(b/u.size), 10) + " " + u.name
-		}
-	}
-	return strconv.FormatInt(int64(b), 10) + " B"
+	add("disk_seek", format.ExactDecimalDuration(h.DiskSeek))
 }
 
 // WithHardware returns a copy of the scenario in which every broker uses the profile h. The hash is

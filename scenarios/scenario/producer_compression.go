@@ -4,8 +4,9 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strconv"
 	"strings"
+
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // Compression describes how a producer compresses its batches.
@@ -22,7 +23,7 @@ type Compression struct {
 // FormatCompressionRatio formats the producer's compression ratio as a value of the
 // compression_ratio key.
 func (p *Producer) FormatCompressionRatio() string {
-	return strconv.FormatFloat(math.Round(100/p.Config.CompressionRatio)/100, 'f', -1, 64)
+	return format.Decimal(math.Round(100/p.Config.CompressionRatio) / 100)
 }
 
 // allProducers returns the scenario's producers, followed by the producers that consumer groups use

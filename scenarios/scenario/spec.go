@@ -15,8 +15,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
-	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	stored "github.com/kafkasim/kafkasim/scenarios/scenario/internal/scenarios"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A Spec is one scenario, complete and valid.
@@ -160,7 +160,7 @@ func (s *Spec) ExtendedToYears(n int) *Spec {
 	if dropped := len(s.Faults) - len(yearly.Faults); dropped > 0 {
 		yearly.Warnings = append(yearly.Warnings, Problem{
 			Kind: diag.ScheduledFaultsIgnored,
-			Message: quantity.FormatCount(dropped, "fault") +
+			Message: format.Count(dropped, "fault") +
 				" with a fixed start time ignored, because a simulation over years uses only random faults",
 		})
 	}

@@ -7,6 +7,8 @@ import (
 	"strconv"
 	"strings"
 	"unicode"
+
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // detectDecimalSeparator returns the decimal separator of the selected columns, or 0 if it cannot
@@ -201,7 +203,7 @@ func parseUnambiguousNumber(digits string, decimal byte) (float64, error) {
 		decimal = '.'
 		other, _ := parseNumber(digits, ',')
 		if value, ok := parseNumber(digits, '.'); ok && value != other {
-			return 0, fmt.Errorf("could mean %s or %s; write it without thousands separators", formatFloat(value), formatFloat(other))
+			return 0, fmt.Errorf("could mean %s or %s; write it without thousands separators", format.Decimal(value), format.Decimal(other))
 		}
 	}
 	if value, ok := parseNumber(digits, decimal); ok {
@@ -209,8 +211,6 @@ func parseUnambiguousNumber(digits string, decimal byte) (float64, error) {
 	}
 	return 0, errors.New("is not a number; write a number such as 1234.5")
 }
-
-func formatFloat(value float64) string { return strconv.FormatFloat(value, 'f', -1, 64) }
 
 // parseQuantity parses a number with an optional unit, such as 14.9K msg/s. Parts of the unit that
 // the cell omits are taken from the heading.

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // toTable converts a sheet into a Table ordered by time. If a timestamp has several rows, such as
@@ -86,7 +88,7 @@ func (s *csvSheet) orderRows(rows []int, times []timestamp, isWallClock bool) (n
 		}
 		if shift := daylightSavingShift(previous, *next, typicalStep); shift != 0 {
 			totalShift, next.at = totalShift+shift, next.at+shift
-			note = fmt.Sprintf("daylight saving time changes on %s, so that day has %d hours", formatDate(next.wallClock), 24+int(shift/time.Hour))
+			note = fmt.Sprintf("daylight saving time changes on %s, so that day has %d hours", format.Date(next.wallClock.Date), 24+int(shift/time.Hour))
 		}
 		r, previousRow := s.rows[rows[k]], s.rows[rows[k-1]]
 		switch {
@@ -139,8 +141,4 @@ func daylightSavingShift(previous, next timestamp, typicalStep time.Duration) ti
 		return -time.Hour
 	}
 	return 0
-}
-
-func formatDate(c ClockTime) string {
-	return time.Unix(int64(c.Date/time.Second), 0).UTC().Format(time.DateOnly)
 }

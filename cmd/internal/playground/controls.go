@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // addTimeout adds a Kafka setting in milliseconds, unless the client has no such limit.
@@ -102,7 +103,7 @@ func (p *panel) addAutoscaler(spec *scenario.Spec, g *scenario.Group) {
 		return
 	}
 	if key, value := a.TargetKeyAndValue(); key == "lag_threshold" {
-		p.addText("Lag threshold", "autoscaler."+key, strconv.FormatFloat(value, 'f', -1, 64))
+		p.addText("Lag threshold", "autoscaler."+key, format.Decimal(value))
 	}
 	p.addIfWritten("Target ("+a.Metric+")", "autoscaler.target")
 	p.addNumber("Minimum size", "autoscaler.min", a.Min)

@@ -19,6 +19,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/replay"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/bug"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // handleRun edits and runs a scenario. The page cancels a run by closing the connection.
@@ -39,7 +40,7 @@ func (s *Server) handleRun(w http.ResponseWriter, r *http.Request) {
 	out := &stream{writer: w}
 	switch err := bug.Catch(func() error { return s.runWhenFree(ctx, &req, out) }); {
 	case errors.Is(err, context.DeadlineExceeded):
-		out.send(event{Error: fmt.Sprintf("Stopped at the time limit of %s. Use fewer runs, or restart kafkasim serve with a larger --max-time.", result.FormatRoundedDuration(s.config.TimeLimit))})
+		out.send(event{Error: fmt.Sprintf("Stopped at the time limit of %s. Use fewer runs, or restart kafkasim serve with a larger --max-time.", format.RoundedDuration(s.config.TimeLimit))})
 	case err != nil:
 		out.send(event{Error: err.Error()})
 	}
@@ -130,7 +131,7 @@ func suggestedFix(set *result.Set) *fixView {
 	}
 	view := &fixView{}
 	for i := range steps {
-		view.Steps = append(view.Steps, fixStep{result.Capitalize(steps[i].Headline()), result.Capitalize(steps[i].Improvement)})
+		view.Steps = append(view.Steps, fixStep{format.Capitalize(steps[i].Headline()), format.Capitalize(steps[i].Improvement)})
 	}
 	for _, assignment := range steps[len(steps)-1].Overrides {
 		path, value, _ := strings.Cut(assignment, "=")

@@ -10,9 +10,9 @@ import (
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/kafka/tiered"
 	"github.com/kafkasim/kafkasim/models/plan"
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // PeakRate returns a producer's highest rate in records per second.
@@ -46,7 +46,7 @@ func (s *Search) loadOf(topic int) (l topicLoad) {
 func (l *topicLoad) describeSpread(partitions int) string {
 	const hotFactor = 1.5 // of an even share
 	if share := l.busiestPartitionRecords / l.records; share*float64(partitions) > hotFactor {
-		return "The keys send " + result.FormatPercent(result.RoundSignificant(share, 2)) + " of the topic's records to that partition."
+		return "The keys send " + format.SignificantPercent(share, 2) + " of the topic's records to that partition."
 	}
 	return "The load is even, so more partitions and consumers raise the limit."
 }
@@ -62,12 +62,8 @@ type boundList []Bound
 // add ignores a limit that does not apply, whose load is 0, infinite or NaN.
 func (b *boundList) add(load float64, name, evidence string) {
 	if load > 0 && !math.IsInf(load, 1) {
-		*b = append(*b, Bound{result.RoundSignificant(load, 9), Limit{name, evidence}}) // Rounding keeps equal bounds in order.
+		*b = append(*b, Bound{format.RoundSignificant(load, 9), Limit{name, evidence}}) // Rounding keeps equal bounds in order.
 	}
-}
-
-func formatRate(rate float64, unit string) string {
-	return result.FormatQuantity(result.RoundSignificant(rate, 3), unit)
 }
 
 // calculateBounds returns the hard limits, lowest first. It covers what a short simulation
@@ -94,7 +90,7 @@ func (b boundList) sorted() []Bound {
 
 // describeBrokerLimit gives the capacity of a resource. Quotas and uploads count no replica traffic.
 func describeBrokerLimit(r plan.Resource, bytesPerSecond float64) string {
-	text := "Each broker sustains at most " + formatRate(bytesPerSecond, "bytes/s")
+	text := "Each broker sustains at most " + format.ByteRate(bytesPerSecond, 3)
 	if r == plan.NetworkIn || r == plan.NetworkOut || r == plan.DiskThroughput {
 		text += ", including replica traffic"
 	}
@@ -113,7 +109,7 @@ func (s *Search) ClientBounds() []Bound {
 	for i := range s.Spec.Groups {
 		g, total := &s.Spec.Groups[i], topicLoad{}
 		perConsumer := 1 / (g.Processing.TotalTimePerRecord().Seconds()/float64(max(1, g.Processing.Threads)) + host.ClientCPUCostOf(g.Client).PerConsumedRecord.Seconds())
-		speed := fmt.Sprintf("A consumer of group %s processes %s records/s", g.Name, formatRate(perConsumer, ""))
+		speed := fmt.Sprintf("A consumer of group %s processes %s records/s", g.Name, format.SignificantQuantity(perConsumer, "", 3))
 		for _, t := range g.Topics {
 			l := s.loadOf(t)
 			if total.records, total.bytes = total.records+l.records, total.bytes+l.bytes; !g.IsShareGroup() {
@@ -124,7 +120,7 @@ func (s *Search) ClientBounds() []Bound {
 				}
 			}
 		}
-		b.add(perConsumer*float64(g.MaxMembers())/total.records, "the consumers of group "+g.Name, fmt.Sprintf("%s, and the group has %s.", speed, result.FormatCount(g.MaxMembers(), "consumer")))
+		b.add(perConsumer*float64(g.MaxMembers())/total.records, "the consumers of group "+g.Name, fmt.Sprintf("%s, and the group has %s.", speed, format.Count(g.MaxMembers(), "consumer")))
 		b.add(float64(g.Config.Quota.Fetch)*s.leaderCount(g.Topics)/total.bytes, "the quota of group "+g.Name, quotaEvidence)
 	}
 	return b.sorted()

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 const (
@@ -56,7 +57,7 @@ func (s *Search) describeBusyBuffers(load float64) string {
 	if load*l.Utilization() < scenario.SaturatedConnectionUtilization/2 || settings == "" {
 		return ""
 	}
-	return " The socket buffers of " + l.Owner() + " carry at most " + formatRate(l.Limit(), "bytes/s") + " per connection, so also try " + settings + "."
+	return " The socket buffers of " + l.Owner() + " carry at most " + format.ByteRate(l.Limit(), 3) + " per connection, so also try " + settings + "."
 }
 
 func (s *Search) experimentsFor(failure *outcome) []experiment {

@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -171,7 +172,7 @@ func (s *Search) findMissedObjective(spec *scenario.Spec, set *result.Set, load 
 			return outcome{limit: Limit{"the objective " + o.Expression, "The simulation has no data for it."}}
 		}
 		if r.IsMissed() || isTooHigh || isTooLow {
-			return outcome{limit: Limit{"the objective " + o.Expression, "At " + formatRate(load*float64(s.Demand.PeakIngress), "bytes/s") + ", the value was " + formatRate(r.Observed, r.Unit) + "."}}
+			return outcome{limit: Limit{"the objective " + o.Expression, "At " + format.ByteRate(load*float64(s.Demand.PeakIngress), 3) + ", the value was " + format.SignificantQuantity(r.Observed, r.Unit, 3) + "."}}
 		}
 	}
 	return outcome{objectives: Objectives{set.Objectives, set.Plane == flowModel}}

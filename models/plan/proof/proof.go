@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A PlanVerification holds the simulation results of a planned cluster.
@@ -104,7 +105,7 @@ func DescribeFailure(set *result.Set) string {
 		return set.Warnings[i].Text
 	}
 	if o := firstFailedObjective(set); o != nil {
-		return fmt.Sprintf("%s failed with %s", o.Expression, result.FormatQuantity(o.Observed, o.Unit))
+		return fmt.Sprintf("%s failed with %s", o.Expression, format.Quantity(o.Observed, o.Unit))
 	}
 	return ""
 }

@@ -25,6 +25,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // Options configures the simulations on which alert rules are tested.
@@ -159,7 +160,7 @@ func (d *Drill) runFailure(ctx context.Context, f *failure) error {
 func (f *failure) describeImpact() string {
 	var parts []string
 	if f.meanLostRecordsPerRun > 0 {
-		parts = append(parts, "loses "+result.FormatCount(int(math.Ceil(result.RoundSignificant(f.meanLostRecordsPerRun, 3))), "record"))
+		parts = append(parts, "loses "+format.Count(int(math.Ceil(format.RoundSignificant(f.meanLostRecordsPerRun, 3))), "record"))
 	}
 	if len(f.violatedObjectives) > 0 {
 		parts = append(parts, "violates "+strings.Join(f.violatedObjectives, ", "))

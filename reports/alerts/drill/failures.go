@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/scrape"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -110,7 +111,7 @@ func (d *Drill) planUserDefinedFailures() {
 		d.failures, faults = append(d.failures, f), faults[n:]
 	}
 	if len(faults) > 0 {
-		d.skippedFailures = append(d.skippedFailures, fmt.Sprintf("%s from the scenario: only the first %d failures are tested, and only in scenarios of up to a week", result.FormatCount(len(faults), "fault"), maxUserDefinedFailures))
+		d.skippedFailures = append(d.skippedFailures, fmt.Sprintf("%s from the scenario: only the first %d failures are tested, and only in scenarios of up to a week", format.Count(len(faults), "fault"), maxUserDefinedFailures))
 	}
 }
 

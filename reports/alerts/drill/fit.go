@@ -5,9 +5,9 @@ import (
 	"math"
 	"slices"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/scrape"
 	"github.com/kafkasim/kafkasim/reports/alerts"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // sustainedPeaks summarizes the values of an alert expression over a period. Element i is the
@@ -194,7 +194,7 @@ func (x *fittedRule) countDetectedFailureRuns(targets []failureRun, forScrapes i
 // significant digits.
 func (x *fittedRule) ruleThreshold() float64 {
 	if x.conditionKind == alertBelowThreshold {
-		return result.RoundSignificant(1/x.threshold, 2)
+		return format.RoundSignificant(1/x.threshold, 2)
 	}
-	return result.RoundSignificant(x.threshold, 2)
+	return format.RoundSignificant(x.threshold, 2)
 }

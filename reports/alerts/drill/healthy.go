@@ -6,11 +6,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/reports/alerts/quality"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/rng"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -175,12 +175,11 @@ func (d *Drill) consumerDeploymentFaults(group scenario.Target, at time.Duration
 }
 
 func (d *Drill) describeHealthyDay() string {
-	seconds := func(t time.Duration) string { return result.FormatQuantity(t.Seconds(), "s") }
 	text := fmt.Sprintf("traffic with %s noise, a deployment of each group, a GC pause of %s on one broker, and %d GC "+
 		"pauses of %s in each group; once a week, a rolling restart stops each broker for %s",
-		result.FormatPercent(relativeLoadStdDev), seconds(brokerGCPause), len(gcPauseWindowStarts()), seconds(consumerGCPause), seconds(d.rollingRestartFault(scenario.Target{}, 0).Duration))
+		format.Percent(relativeLoadStdDev), format.Duration(brokerGCPause), len(gcPauseWindowStarts()), format.Duration(consumerGCPause), format.Duration(d.rollingRestartFault(scenario.Target{}, 0).Duration))
 	if d.modelName == "batch" {
-		text += "; all of this is compressed into " + seconds(batchModelDayLength) + ", because the flow model cannot run this scenario"
+		text += "; all of this is compressed into " + format.Duration(batchModelDayLength) + ", because the flow model cannot run this scenario"
 	}
 	return text
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result/scrape"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // Names of the generated alert rules.
@@ -85,7 +86,7 @@ func (d *Drill) ruleTemplates() (all []ruleTemplate) {
 // rateWindow returns the range for rate queries: at least four scrapes, so that one may be missing,
 // and at least a minute.
 func (d *Drill) rateWindow() string {
-	return promDuration(max(time.Minute, 4*d.faultFreeSpec.Scrape.EffectiveInterval()))
+	return format.PrometheusDuration(max(time.Minute, 4*d.faultFreeSpec.Scrape.EffectiveInterval()))
 }
 
 func (d *Drill) clusterRuleTemplates(c int) []ruleTemplate {

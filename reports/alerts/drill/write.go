@@ -5,15 +5,14 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/alerts"
 	"github.com/kafkasim/kafkasim/reports/alerts/quality"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // GenerateRules returns a Prometheus rule file fitted to the cluster, and a rating of how well its
@@ -59,18 +58,6 @@ func yamlComment(text string) string {
 	return out + line + "\n"
 }
 
-// promDuration formats whole seconds as a Prometheus duration, such as 1m30s.
-func promDuration(t time.Duration) string {
-	switch s := int(t.Seconds()); {
-	case s < 60:
-		return fmt.Sprintf("%ds", s)
-	case s%60 == 0:
-		return fmt.Sprintf("%dm", s/60)
-	default:
-		return fmt.Sprintf("%dm%ds", s/60, s%60)
-	}
-}
-
 // ruleGroupName returns the name of the Prometheus rule group for this rule, built from its
 // cluster, topic or consumer group labels.
 func (s *ruleTemplate) ruleGroupName() string {
@@ -93,15 +80,15 @@ func (d *Drill) formatRuleGroups(all []*fittedRule) string {
 		}
 		if x.ruleGroupName() != group {
 			group = x.ruleGroupName()
-			fmt.Fprintf(&b, "  - name: %s\n    interval: %s\n    rules:\n", group, promDuration(step))
+			fmt.Fprintf(&b, "  - name: %s\n    interval: %s\n    rules:\n", group, format.PrometheusDuration(step))
 		}
 		expr := x.expr
 		if x.conditionKind != booleanCondition {
-			expr += map[conditionKind]string{alertAboveThreshold: " > ", alertBelowThreshold: " < "}[x.conditionKind] + strconv.FormatFloat(x.ruleThreshold(), 'f', -1, 64)
+			expr += map[conditionKind]string{alertAboveThreshold: " > ", alertBelowThreshold: " < "}[x.conditionKind] + format.Decimal(x.ruleThreshold())
 		}
 		fmt.Fprintf(&b, "      - alert: %s\n        expr: |-\n          %s\n", x.name, expr)
 		if x.forDurationInScrapes > 0 {
-			fmt.Fprintf(&b, "        for: %s\n", promDuration(time.Duration(x.forDurationInScrapes)*step))
+			fmt.Fprintf(&b, "        for: %s\n", format.PrometheusDuration(time.Duration(x.forDurationInScrapes)*step))
 		}
 		fmt.Fprintf(&b, "        labels:\n          severity: %s\n", x.severity)
 		for _, l := range x.scopeLabels {
@@ -115,7 +102,7 @@ func (d *Drill) formatRuleGroups(all []*fittedRule) string {
 // describeLimitations explains where the generated rules cannot both detect failures in time and
 // avoid false alarms.
 func (d *Drill) describeLimitations(all []*fittedRule, q *quality.Quality) (sentences []string) {
-	within := result.FormatQuantity(d.DetectionDeadline.Seconds(), "s")
+	within := format.Duration(d.DetectionDeadline)
 	for n, f := range d.failures {
 		if f.isSignificant() && !q.Failures[n].DetectedInTime {
 			impact := ""
@@ -142,7 +129,7 @@ func (d *Drill) describeLimitations(all []*fittedRule, q *quality.Quality) (sent
 	}
 	if n := q.FalseAlarmsPerMonth(); n > 1 {
 		sentences = append(sentences, fmt.Sprintf("expect %s per month, because healthy days vary more than those used to fit the thresholds; try a larger --days",
-			result.FormatCount(int(math.Ceil(n)), "false alarm")))
+			format.Count(int(math.Ceil(n)), "false alarm")))
 	}
 	return sentences
 }
@@ -162,7 +149,7 @@ func (d *Drill) failsToDetectExpectedFailure(x *fittedRule, q *quality.Quality) 
 // describeFalseAlarmsNeededToDetect describes how many false alarms it would take to detect a
 // failure in all of its runs. It reports on the rule that would have the fewest.
 func (d *Drill) describeFalseAlarmsNeededToDetect(all []*fittedRule, failure int) string {
-	fewest, sentence := d.HealthyDayCount+1, "it does not reliably show in any metric when scrapes are "+result.FormatQuantity(d.faultFreeSpec.Scrape.EffectiveInterval().Seconds(), "s")+" apart"
+	fewest, sentence := d.HealthyDayCount+1, "it does not reliably show in any metric when scrapes are "+format.Duration(d.faultFreeSpec.Scrape.EffectiveInterval())+" apart"
 	for _, x := range all {
 		for forScrapes := range x.peaksByHealthyDay[0] {
 			level, noisy := math.Inf(1), 0
@@ -176,7 +163,7 @@ func (d *Drill) describeFalseAlarmsNeededToDetect(all []*fittedRule, failure int
 			}
 			if level > x.minThreshold && noisy < fewest {
 				fewest, sentence = noisy, fmt.Sprintf("it looks like a restart, a deployment or a GC pause, so a %s rule that detects it would fire, or nearly fire, on %d of %s",
-					x.name, noisy, result.FormatCount(d.HealthyDayCount, "healthy day"))
+					x.name, noisy, format.Count(d.HealthyDayCount, "healthy day"))
 			}
 		}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // IsScenarioUnchanged reports whether two versions of a scenario give the same results, so that only one
@@ -35,7 +36,7 @@ func (c *ScenarioReport) checkAlerts(in *Input) {
 			continue
 		}
 		f := Finding{Severity: SeverityInfo, Detail: fmt.Sprintf("it fired %s after the fault, in %d of %s",
-			result.FormatQuantity(result.RoundSignificant(float64(was.After.P50), 3), "s"), was.RunsWithFaultDetected(), result.FormatCount(was.Faulted, "run"))}
+			format.SignificantQuantity(float64(was.After.P50), "s", 3), was.RunsWithFaultDetected(), format.Count(was.Faulted, "run"))}
 		switch i, found := byRule[was.Rule]; {
 		case !found:
 			f.Severity, f.Message = SeverityFailure, "the alert "+was.Rule+" no longer has a rule"

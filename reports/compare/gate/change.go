@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/guarantee"
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // ComparisonScope selects which metrics can be compared between two versions of a scenario: the
@@ -51,7 +51,7 @@ func changeFromBaseline(to *scenarioNode) *ScenarioChange {
 			for _, t := range l.topicPairs {
 				moved = append(moved, to.guaranteeSetup.TopicName(t.NewIndex))
 			}
-			c.Notes = append(c.Notes, "topics compared with "+origin+": "+abbreviateNames(moved))
+			c.Notes = append(c.Notes, "topics compared with "+origin+": "+format.CommaList(moved, maxListedNames, maxListedNames))
 		case l.baseline.baselineEntry.Name != to.spec.Name:
 			c.Notes = append(c.Notes, "renamed: compared with "+origin)
 		case path.Base(l.baseline.filePath) != path.Base(to.filePath): // Compare only the file names, because the directory depends on where `kafkasim check` runs.
@@ -93,7 +93,7 @@ func (c *ScenarioChange) addNote(verb, kind string, names []string) {
 		kind += "s"
 	}
 	if len(names) > 0 {
-		c.Notes = append(c.Notes, fmt.Sprintf("%s %s: %s", kind, verb, abbreviateNames(names)))
+		c.Notes = append(c.Notes, fmt.Sprintf("%s %s: %s", kind, verb, format.CommaList(names, maxListedNames, maxListedNames)))
 	}
 }
 
@@ -141,7 +141,7 @@ func addRemovalNotes(from *scenarioNode) {
 		faults += len(l.current.spec.Faults)
 	}
 	if n := len(from.spec.Faults) - faults; n > 0 {
-		c.Notes = append(c.Notes, result.FormatCount(n, "fault")+" removed, so the objectives are tested against fewer failures")
+		c.Notes = append(c.Notes, format.Count(n, "fault")+" removed, so the objectives are tested against fewer failures")
 	}
 }
 
@@ -158,17 +158,10 @@ func namesExcept(names, others []string) []string {
 // N more".
 const maxListedNames = 5
 
-func abbreviateNames(names []string) string {
-	if len(names) <= maxListedNames {
-		return strings.Join(names, ", ")
-	}
-	return fmt.Sprintf("%s and %s more", strings.Join(names[:maxListedNames], ", "), result.FormatNumber(float64(len(names)-maxListedNames)))
-}
-
 func describeGuaranteeChanges(changes []guarantee.Change) []string {
 	var lines []string
 	for _, c := range changes {
-		lines = append(lines, abbreviateNames(c.AffectedTopicsAndClients)+": "+c.Description)
+		lines = append(lines, format.CommaList(c.AffectedTopicsAndClients, maxListedNames, maxListedNames)+": "+c.Description)
 	}
 	return lines
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A ScenarioResult is a scenario together with its result, whose objectives have been evaluated.
@@ -132,7 +133,7 @@ func (c *ScenarioReport) checkObjectives(in *Input) {
 		if o.Verdict == result.Fail {
 			f.Message = o.Expression + " does not hold"
 			if o.Observed == o.Observed { // Add the observed value unless it is NaN.
-				f.Message += ": it is " + result.FormatQuantity(o.Observed, o.Unit)
+				f.Message += ": it is " + format.Quantity(o.Observed, o.Unit)
 			}
 		} else {
 			f.Severity = SeverityInconclusive
@@ -213,7 +214,7 @@ func (c *ScenarioReport) compareKeyMetrics(in *Input) error {
 	for i := range comparison.Rows {
 		r := &comparison.Rows[i]
 		equal = equal && (r.Verdict == compare.Equal || r.Verdict == compare.NoData)
-		message := fmt.Sprintf("%s %s → %s", r.Title(), result.FormatQuantity(float64(r.EstimateA.Value), r.Unit), result.FormatQuantity(float64(r.EstimateB.Value), r.Unit))
+		message := fmt.Sprintf("%s %s → %s", r.Title(), format.Quantity(float64(r.EstimateA.Value), r.Unit), format.Quantity(float64(r.EstimateB.Value), r.Unit))
 		switch {
 		case r.IsRegression && !isNegligibleDurabilityDrop(r):
 			c.Findings = append(c.Findings, Finding{

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // faultCoverage counts the injected faults of one kind that a scenario's objectives are tested
@@ -87,7 +88,6 @@ func findUntestedFaults(from *scenarioNode) {
 // run now ends too early, or the fault falls within the warm-up. It returns "" if neither applies.
 func describeHiddenFault(l *scenarioLink, kind scenario.FaultKind, was, is faultCoverage) string {
 	before, after := l.baseline.spec, l.current.spec
-	formatDuration := func(d time.Duration) string { return result.FormatQuantity(d.Seconds(), "s") }
 	isShorter := func(now, old time.Duration) bool {
 		return now.Seconds() < old.Seconds()*(1-regressionTolerancePercent/100.0)
 	}
@@ -98,15 +98,15 @@ func describeHiddenFault(l *scenarioLink, kind scenario.FaultKind, was, is fault
 	switch {
 	case is.scheduledFaultCount < was.scheduledFaultCount && was.lastFaultStart >= after.Duration:
 		return fmt.Sprintf("duration shortened: the run ends at %s, so the objectives are no longer tested against the %s fault at %s",
-			formatDuration(after.Duration), kind, formatDuration(was.lastFaultStart))
+			format.Duration(after.Duration), kind, format.Duration(was.lastFaultStart))
 	case random && isShorter(after.Duration, before.Duration):
 		return fmt.Sprintf("duration shortened from %s to %s: the objectives are tested against fewer random %s faults",
-			formatDuration(before.Duration), formatDuration(after.Duration), kind)
+			format.Duration(before.Duration), format.Duration(after.Duration), kind)
 	case !hasObjectiveExcludingWarmup(before) || !hasObjectiveExcludingWarmup(after):
 	case hides(was.startedInWarmupCount, is.startedInWarmupCount), hides(was.endedInWarmupCount, is.endedInWarmupCount),
 		random && isShorter(after.Duration-after.Warmup, before.Duration-before.Warmup):
 		return fmt.Sprintf("objectives loosened: the warmup of %s now hides a %s fault from the objectives on lag, latency and stalls",
-			formatDuration(after.Warmup), kind)
+			format.Duration(after.Warmup), kind)
 	}
 	return ""
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A KeyMetricValue is the name and formatted value of one important metric of a scenario. The baseline
@@ -90,7 +91,7 @@ func KeyMetricValues(set *result.Set) []KeyMetricValue {
 		if f.quantile > 0 {
 			value = quantileOf(m, f.quantile)
 		}
-		if text := result.FormatQuantity(value, m.Unit); value == value && (value != 0 || m.Kind != result.Count) { // Omit NaN values and zero counts.
+		if text := format.Quantity(value, m.Unit); value == value && (value != 0 || m.Kind != result.Count) { // Omit NaN values and zero counts.
 			all = append(all, KeyMetricValue{f.title(), text})
 		}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // compareYearlyDurability compares the durability, in nines, of two results of the yearly model.
@@ -43,9 +44,9 @@ func hasSignificantlyFewerNines(m, other *result.Metric) bool {
 
 func formatNines(m *result.Metric) string {
 	if m.Bound {
-		return "≥ " + result.FormatQuantity(m.Mean, "")
+		return "≥ " + format.Quantity(m.Mean, "")
 	}
-	return result.FormatQuantity(m.Mean, "")
+	return format.Quantity(m.Mean, "")
 }
 
 // describeLargestLossIncrease describes the cause whose expected losses grew most, among the kinds of
@@ -65,7 +66,7 @@ func describeLargestLossIncrease(before, now *result.YearlyResult, lossPrefix st
 		}
 		if increase := p.Records - was; increase > largest {
 			largest = increase
-			message = fmt.Sprintf("%s: records.%s %s → %s per run", scenario.FailureCauseTitle(p.Cause), p.Lost, result.FormatQuantity(was, ""), result.FormatQuantity(p.Records, ""))
+			message = fmt.Sprintf("%s: records.%s %s → %s per run", scenario.FailureCauseTitle(p.Cause), p.Lost, format.Quantity(was, ""), format.Quantity(p.Records, ""))
 		}
 	}
 	return message

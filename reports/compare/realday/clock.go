@@ -5,11 +5,10 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strconv"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/timeseries"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A runClock maps timestamps to the local time of the simulated run. Prometheus timestamps, which
@@ -141,11 +140,11 @@ func (c *runClock) inferUTCOffset(run *simulatedTraffic, all []Measurements) (wa
 	case isConfident && best != declaredOffset:
 		c.utcOffset = best
 		return fmt.Sprintf("The times of %s are assumed to be at %s, which fits the traffic best. If that is wrong, set the run's start time, as in --starts %s+01:00.",
-			joinNames(unzoned), formatUTCOffset(best), FormatTimeOfDay(c.startTimeOfDay()))
+			joinNames(unzoned), format.UTCOffset(best), format.TimeOfDay(c.startTimeOfDay()))
 	case !isConfident && declaredOffset == 0:
 		c.isOffsetAmbiguous = true
 		return fmt.Sprintf("The times of %s are in UTC, but those of %s have no time zone. Set the run's start time and UTC offset, as in --starts %s+02:00.",
-			joinNames(zoned), joinNames(unzoned), FormatTimeOfDay(c.startTimeOfDay()))
+			joinNames(zoned), joinNames(unzoned), format.TimeOfDay(c.startTimeOfDay()))
 	}
 	return ""
 }
@@ -178,8 +177,8 @@ func (c *runClock) suggestStartTime(run *simulatedTraffic, all []Measurements) (
 	if currentError < 0.02*0.02 || !(lowest < currentError/4) {
 		return ""
 	}
-	begins := FormatTimeOfDay(later(best).startTimeOfDay())
-	return fmt.Sprintf("The simulated traffic fits the measurements much better if the run starts at %s instead of %s. If that is right, add --starts %s.", begins, FormatTimeOfDay(c.startTimeOfDay()), begins)
+	begins := format.TimeOfDay(later(best).startTimeOfDay())
+	return fmt.Sprintf("The simulated traffic fits the measurements much better if the run starts at %s instead of %s. If that is right, add --starts %s.", begins, format.TimeOfDay(c.startTimeOfDay()), begins)
 }
 
 // dayMismatchWarning returns a warning if the measurements are from a different date than the run's
@@ -187,35 +186,21 @@ func (c *runClock) suggestStartTime(run *simulatedTraffic, all []Measurements) (
 func (c *runClock) dayMismatchWarning(m *Measurements, end time.Duration) (warning string) {
 	t := &m.Times
 	offset, _ := c.offsetFromRunStart(t, end)
-	date := func(at time.Duration) string { return time.Unix(0, int64(at)).UTC().Format(time.DateOnly) }
 	compared := c.localTime(t.ClockTime) - min(offset, 0)
 	switch left := t.At[len(t.At)-1] + offset - end; {
-	case t.Date != 0 && c.startTime.Date != 0 && date(compared) != date(c.localTime(c.startTime)):
-		return fmt.Sprintf("%s is from %s, but the run's traffic is from %s. They are compared by time of day.", m.fileName(), date(compared), date(c.localTime(c.startTime)))
+	case t.Date != 0 && c.startTime.Date != 0 && format.Date(compared) != format.Date(c.localTime(c.startTime)):
+		return fmt.Sprintf("%s is from %s, but the run's traffic is from %s. They are compared by time of day.", m.fileName(), format.Date(compared), format.Date(c.localTime(c.startTime)))
 	case !t.IsWallClock && left >= day:
-		return fmt.Sprintf("%s is longer than the run, so only its first %s are compared.", m.fileName(), result.FormatQuantity(end.Seconds(), "s"))
+		return fmt.Sprintf("%s is longer than the run, so only its first %s are compared.", m.fileName(), format.Duration(end))
 	case t.Date != 0 && c.startTime.Date == 0 && left >= day:
 		return fmt.Sprintf("%s covers several days, and only the first (%s) is compared. To choose another, set the start time, as in --starts '%s %s'.",
-			m.fileName(), date(compared), date(compared+day), FormatTimeOfDay(c.startTimeOfDay()))
+			m.fileName(), format.Date(compared), format.Date(compared+day), format.TimeOfDay(c.startTimeOfDay()))
 	}
 	return ""
-}
-
-// formatUTCOffset formats an offset from UTC, such as "UTC+02:00".
-func formatUTCOffset(utcOffset time.Duration) string {
-	sign := '+'
-	if utcOffset < 0 {
-		sign, utcOffset = '-', -utcOffset
-	}
-	return fmt.Sprintf("UTC%c%02d:%02d", sign, utcOffset/time.Hour, utcOffset%time.Hour/time.Minute)
 }
 
 // joinNames joins names into a phrase such as "a, b and c", abbreviating a long list.
 func joinNames(names []string) string {
 	const maxNames = 8
-	names = slices.Compact(names)
-	if more := len(names) - maxNames; more > 1 {
-		names = append(slices.Clone(names[:maxNames]), strconv.Itoa(more)+" more")
-	}
-	return result.JoinWithAnd(names)
+	return format.List(format.Abbreviate(slices.Compact(names), maxNames+1, maxNames))
 }

@@ -1,11 +1,10 @@
 package realday
 
 import (
-	"fmt"
 	"math"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // Title returns the chart title for the series.
@@ -46,7 +45,7 @@ func (s *SeriesComparison) FormatRowValue(r *SummaryRow, value float64) string {
 	if s.Quantity == ByteRate && r.Statistic == StatisticTotal {
 		unit = "bytes"
 	}
-	text := result.FormatQuantity(value, unit)
+	text := format.Quantity(value, unit)
 	if s.Quantity == RecordRate && r.Statistic == StatisticPeak {
 		text += "/s"
 	}
@@ -57,9 +56,9 @@ func (s *SeriesComparison) FormatRowValue(r *SummaryRow, value float64) string {
 // day, and as a duration otherwise.
 func (d *Comparison) FormatTime(at time.Duration) string {
 	if d.HasTimeOfDay {
-		return FormatTimeOfDay(d.StartTimeOfDay + at)
+		return format.TimeOfDay(d.StartTimeOfDay + at)
 	}
-	return result.FormatQuantity(at.Seconds(), "s")
+	return format.Duration(at)
 }
 
 const noDifferenceText = "the same"
@@ -74,22 +73,13 @@ func (r *SummaryRow) DescribeDifference() string {
 	case r.MeasuredValue == 0:
 		return "above the measured 0"
 	case change >= 1:
-		return result.FormatNumber(1+change) + " times as much"
+		return format.Number(1+change) + " times as much"
 	case math.Abs(change) < 0.0005:
 		return noDifferenceText
 	case change > 0:
-		return formatPercent(change) + " more"
+		return format.PercentInTenths(change) + " more"
 	}
-	return formatPercent(-change) + " less"
-}
-
-// formatPercent formats a fraction as a percentage, with one decimal below 10 % and none from 10 %
-// up.
-func formatPercent(share float64) string {
-	if share >= 0.0995 {
-		return fmt.Sprintf("%.0f %%", 100*share)
-	}
-	return fmt.Sprintf("%.1f %%", 100*share)
+	return format.PercentInTenths(-change) + " less"
 }
 
 // DescribePeakShift describes how much earlier or later the simulated peak occurs than the measured
@@ -103,9 +93,9 @@ func (r *SummaryRow) DescribePeakShift() string {
 	case shift == 0:
 		return "at the same time"
 	case shift < 0:
-		return result.FormatQuantity(-shift.Seconds(), "s") + " earlier"
+		return format.Seconds(-shift.Seconds()) + " earlier"
 	}
-	return result.FormatQuantity(shift.Seconds(), "s") + " later"
+	return format.Duration(shift) + " later"
 }
 
 // matchTolerance is the largest relative difference at which the summary calls two values a match.
@@ -136,7 +126,7 @@ func (d *Comparison) Summary() string {
 	if worst < 0 {
 		return ""
 	}
-	text := "The simulation matches the measurements within " + formatPercent(matchTolerance) + "."
+	text := "The simulation matches the measurements within " + format.PercentInTenths(matchTolerance) + "."
 	if series := &d.Series[worst]; difference > matchTolerance {
 		text = "The simulation differs from the measurements, most of all in the " + series.RowLabel(&series.SummaryRows[0]) + "."
 	}

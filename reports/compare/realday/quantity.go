@@ -5,6 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/timeseries"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // Quantity identifies what a time series measures, such as the incoming record rate or the consumer
@@ -106,7 +107,7 @@ func DescribeQuantityPrefixes() string {
 			names = append(names, name+"=")
 		}
 	}
-	return strings.Join(names[:len(names)-1], ", ") + " or " + names[len(names)-1]
+	return format.Alternatives(names)
 }
 
 // CutQuantityPrefix splits an argument such as lag=FILE into the quantity and the file path. The

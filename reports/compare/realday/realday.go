@@ -11,6 +11,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/timeseries"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 const day = 24 * time.Hour
@@ -125,14 +126,14 @@ func (d *Comparison) alignMeasurementsWithRun(c *runClock, step time.Duration, m
 		for k := range m.Columns {
 			column := c.alignColumnWithRun(&m.Times, &m.Columns[k], end)
 			if len(m.Columns[k].times) < 2 {
-				return nil, fmt.Errorf("%s has %s of %s; at least 2 are needed", m.FilePath, result.FormatCount(len(m.Columns[k].times), "value"), column.Quantity)
+				return nil, fmt.Errorf("%s has %s of %s; at least 2 are needed", m.FilePath, format.Count(len(m.Columns[k].times), "value"), column.Quantity)
 			}
 			if len(column.times) < 2 {
 				return nil, d.noOverlapError(m, end)
 			}
 			if !column.Quantity.isPerConsumerGroup() && 2*column.sampleInterval <= step { // Average fine-grained rates over the simulation's step, or their peaks would be higher than the simulated ones.
 				column = column.downsample(step)
-				d.Notes = append(d.Notes, fmt.Sprintf("Rates are averaged over %s to match the simulation", result.FormatQuantity(step.Seconds(), "s")))
+				d.Notes = append(d.Notes, fmt.Sprintf("Rates are averaged over %s to match the simulation", format.Duration(step)))
 			}
 			d.OverlapStart, d.OverlapEnd = max(d.OverlapStart, column.times[0]), min(d.OverlapEnd, column.times[len(column.times)-1])
 			columns = append(columns, column)
@@ -150,14 +151,14 @@ func (d *Comparison) alignMeasurementsWithRun(c *runClock, step time.Duration, m
 // noOverlapError returns the error for a file whose measurements do not overlap the run in time.
 func (d *Comparison) noOverlapError(m *Measurements, end time.Duration) error {
 	if !m.Times.IsWallClock {
-		return fmt.Errorf("%s has fewer than two values within the %s of the run", m.FilePath, result.FormatQuantity(end.Seconds(), "s"))
+		return fmt.Errorf("%s has fewer than two values within the %s of the run", m.FilePath, format.Duration(end))
 	}
 	example := ""
 	if m.Times.HasZone {
-		example = fmt.Sprintf(", as in --starts %s+02:00 for a time zone 2 h ahead of UTC", FormatTimeOfDay(d.StartTimeOfDay))
+		example = fmt.Sprintf(", as in --starts %s+02:00 for a time zone 2 h ahead of UTC", format.TimeOfDay(d.StartTimeOfDay))
 	}
 	return fmt.Errorf("%s begins at %s, but the run lasts from %s to %s; set the run's start time with --starts%s",
-		m.FilePath, m.Times.ClockTime.FormatTimeOfDay(), FormatTimeOfDay(d.StartTimeOfDay), FormatTimeOfDay(d.StartTimeOfDay+end), example)
+		m.FilePath, m.Times.ClockTime.FormatTimeOfDay(), format.TimeOfDay(d.StartTimeOfDay), format.TimeOfDay(d.StartTimeOfDay+end), example)
 }
 
 // warnOfMeasurementGaps warns about periods of the run for which the files have no measurements, such as
@@ -203,21 +204,7 @@ func (d *Comparison) describeMeasurementGaps(spans []timeSpan) string {
 	}
 	message := "from " + d.FormatTime(longest.from) + " to " + d.FormatTime(longest.to)
 	if n := len(spans) - 1; n > 1 {
-		return fmt.Sprintf("in %d gaps totalling %s, the longest %s", n, result.FormatQuantity(total.Seconds(), "s"), message)
+		return fmt.Sprintf("in %d gaps totalling %s, the longest %s", n, format.Duration(total), message)
 	}
 	return message
-}
-
-// FormatTimeOfDay formats a time since midnight as HH:MM. A time after the first day gets a prefix
-// such as "day 2, ".
-func FormatTimeOfDay(at time.Duration) string {
-	at = at.Round(time.Minute)
-	text := fmt.Sprintf("%02d:%02d", at%day/time.Hour, at%time.Hour/time.Minute)
-	if days := at / day; days > 0 && at != day {
-		return fmt.Sprintf("day %d, %s", days+1, text)
-	}
-	if at == day {
-		return "24:00"
-	}
-	return text
 }

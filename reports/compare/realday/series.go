@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // minSamplesForPeaks is the number of measured values needed to trust a measured peak. If a file
@@ -46,7 +47,7 @@ func (d *Comparison) compareColumnWithSimulation(set *result.Set, c *MeasuredCol
 		simulated = sampled.summarize(spans)
 		simulated.integral = total
 		if len(c.times) < minSamplesForPeaks {
-			d.addWarning(fmt.Sprintf("The measurements are %s apart and may miss a peak. The simulation is sampled at the same times.", result.FormatQuantity(c.sampleInterval.Seconds(), "s")))
+			d.addWarning(fmt.Sprintf("The measurements are %s apart and may miss a peak. The simulation is sampled at the same times.", format.Duration(c.sampleInterval)))
 		}
 	}
 	series.SummaryRows = series.buildSummaryRows(simulated, measured)

@@ -13,6 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // The cluster layouts: shared without isolation, shared with quotas, and one dedicated cluster per
@@ -155,7 +156,7 @@ const noisyNeighborFactor, negligibleSeconds = 1.5, 0.01
 // clusters help, and how many brokers the dedicated clusters need.
 func (t *Table) Summary() string {
 	shared, islands := &t.ClusterLayouts[0], &t.ClusterLayouts[len(t.ClusterLayouts)-1]
-	cost := fmt.Sprintf("Dedicated clusters need %s instead of %d.", result.FormatCount(islands.BrokerCount, "broker"), shared.BrokerCount)
+	cost := fmt.Sprintf("Dedicated clusters need %s instead of %d.", format.Count(islands.BrokerCount, "broker"), shared.BrokerCount)
 	summary, worstRatio := "No tenant does much worse on the shared cluster than on a dedicated one. ", noisyNeighborFactor
 	for _, f := range []struct {
 		summary string
@@ -167,7 +168,7 @@ func (t *Table) Summary() string {
 	} {
 		for k := range shared.Tenants {
 			figure := func(w *ClusterLayoutResult) string {
-				return result.FormatQuantity(result.RoundSeconds(float64(f.value(&w.Tenants[k]))), "s")
+				return format.RoundedSeconds(float64(f.value(&w.Tenants[k])))
 			}
 			ratio := float64(f.value(&shared.Tenants[k])) / max(negligibleSeconds, float64(f.value(&islands.Tenants[k])))
 			if !(ratio > worstRatio) || islands.Tenants[k].ClusterBrokerCount > shared.BrokerCount { // Skip a tenant whose dedicated cluster is larger than the shared one, because its own load slows it down.

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // DescribeConstantColumns returns the title and value of each column that looks the same in all rows
@@ -75,7 +75,7 @@ func (t *Table) RecordCountPeriod() string {
 	case y == nil:
 		return "per run"
 	case math.Round(y.Span) > 1:
-		return "in " + result.FormatNumber(math.Round(y.Span)) + " years"
+		return "in " + format.WholeNumber(y.Span) + " years"
 	}
 	return "per year"
 }
@@ -83,7 +83,7 @@ func (t *Table) RecordCountPeriod() string {
 // FormatCell formats the rounded value in a row and column. A value that is only a lower bound, such
 // as the durability of a run that lost no records, is prefixed with "≥".
 func (t *Table) FormatCell(row, column int) string {
-	text := formatRounded(float64(t.Rows[row].ColumnValues[column]), t.Columns[column].Unit)
+	text := formatColumnValue(float64(t.Rows[row].ColumnValues[column]), t.Columns[column].Unit)
 	if t.IsLowerBound(row, column) {
 		return "≥ " + text
 	}
@@ -97,23 +97,23 @@ func (t *Table) IsLowerBound(row, column int) bool {
 	return found && m.Bound && !math.IsNaN(float64(t.Rows[row].ColumnValues[column]))
 }
 
-// formatRounded formats a value in base units. Sentences, cells and charts all use it, so that one
+// formatColumnValue formats a value in base units. Sentences, cells and charts all use it, so that one
 // quantity has one figure.
-func formatRounded(value float64, unit string) string {
+func formatColumnValue(value float64, unit string) string {
 	switch {
 	case math.IsNaN(value) || math.IsInf(value, 0):
 	case unit == "s":
-		value = result.RoundSeconds(value)
+		value = format.RoundSeconds(value)
 	case unit == "USD":
-		return "$" + result.FormatNumber(math.Round(value))
+		return format.Money(value, unit)
 	case unit == "member-seconds" || unit == "node-seconds": // The column heading has the unit, which is hours.
-		return result.FormatNumber(result.RoundSignificant(value/3600, 3))
+		return format.Significant(value/3600, 3)
 	case unit == "bytes":
-		return result.FormatRoundedBytes(value)
+		return format.RoundedBytes(value)
 	case unit == "records" || unit == "results" || unit == "requests":
-		return result.FormatRoundedCount(value)
+		return format.RoundedCount(value)
 	case unit == "nines" || unit == "":
-		value = result.RoundSignificant(value, 3)
+		value = format.RoundSignificant(value, 3)
 	}
-	return result.FormatQuantity(value, unit)
+	return format.Quantity(value, unit)
 }

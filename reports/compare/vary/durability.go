@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // mostDurableRow returns the row that silently loses the fewest records, and among those the one that
@@ -35,7 +36,7 @@ func (t *Table) summarizeYear(row int) []SummaryLine {
 		lines = append(lines, SummaryLine{"Old records", "Rare incidents can still destroy records that consumers have already read. These do not count as lost. To see how many, use `run --years 1`."})
 	}
 	if rejected := float64(t.Rows[row].Losses.RejectedRecords); rejected >= 1 {
-		text := result.FormatRoundedCount(rejected) + " records " + t.RecordCountPeriod() + "." + t.describeMainRejectionCause(row)
+		text := format.RoundedCount(rejected) + " records " + t.RecordCountPeriod() + "." + t.describeMainRejectionCause(row)
 		if t.Runs[row].Set.MeanOrZero("records.lost.client_crash") < rejected/2 {
 			text += " The application gets an error and can send these records again."
 		}
@@ -44,7 +45,7 @@ func (t *Table) summarizeYear(row int) []SummaryLine {
 	latency := func(i int) float64 { return produceLatencyP99(&t.Runs[i]) }
 	if fastest, _ := t.rowsWithMinAndMaxValue(rows, latency); latency(row) > latency(fastest)*(1+notableRelativeDifference) {
 		lines = append(lines, SummaryLine{"Latency", fmt.Sprintf("A write takes %s (p99). With the fastest option, it takes %s.",
-			formatRounded(latency(row), "s"), formatRounded(latency(fastest), "s"))})
+			formatColumnValue(latency(row), "s"), formatColumnValue(latency(fastest), "s"))})
 	}
 	return lines
 }
@@ -60,9 +61,9 @@ func (t *Table) hasRecordsDeletedAfterReading(row int) bool {
 func (t *Table) describeSilentLoss(row int, rows []int) string {
 	silent := func(i int) float64 { return float64(t.Rows[i].Losses.SilentlyLostRecords) }
 	describe := func(i int) string {
-		text := result.FormatRoundedCount(silent(i))
+		text := format.RoundedCount(silent(i))
 		if all, ok := t.Runs[i].Set.Metric("records.acked"); ok {
-			text += " of " + result.FormatRoundedCount(all.Mean)
+			text += " of " + format.RoundedCount(all.Mean)
 		}
 		return text + " acknowledged records " + t.RecordCountPeriod() + "."
 	}
@@ -110,7 +111,7 @@ func (t *Table) describeMainRejectionCause(row int) string {
 			if !slices.ContainsFunc(parts, func(x result.LossByCause) bool { return x.Cause == p.Cause && x.Often >= rareIncidentsPerRun }) {
 				text += " Such incidents are rare. In a typical year, the number is much lower."
 			} else if count := math.Round(p.Often); count > 1 {
-				text += " That happens about " + result.FormatRoundedCount(count) + " times " + t.RecordCountPeriod() + "."
+				text += " That happens about " + format.RoundedCount(count) + " times " + t.RecordCountPeriod() + "."
 			}
 			return text
 		}

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // VariantNames returns a short display name for each scenario variant, given its value for each
@@ -55,9 +55,9 @@ func (t *Table) OptionName(i int) string {
 // names would be hard to read.
 func (t *Table) listOptions(rows []int) string {
 	if len(rows) > max(1, 4-len(t.VariedKeys)) {
-		return result.FormatCount(len(rows), "option")
+		return format.Count(len(rows), "option")
 	}
-	return result.JoinWithAnd(t.optionNames(rows))
+	return format.List(t.optionNames(rows))
 }
 
 func (t *Table) optionNames(rows []int) (names []string) {

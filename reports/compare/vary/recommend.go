@@ -10,6 +10,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // These ratios decide when one scenario variant is much worse than another on a criterion such as
@@ -147,7 +148,7 @@ func (t *Table) describeRecommendationReason() string {
 		if t.Runs[chosen].Set.Years != nil {
 			format = " Even with the recommended option, the worst simulated incident stalls writes for %s."
 		}
-		text += fmt.Sprintf(format, formatRounded(stall, "s"))
+		text += fmt.Sprintf(format, formatColumnValue(stall, "s"))
 	}
 	return text
 }
@@ -172,7 +173,7 @@ func (t *Table) describeChoice(chosen int, others []int) string {
 	}
 	switch {
 	case len(drawbacks) == 0:
-		return result.Capitalize(rank) + "."
+		return format.Capitalize(rank) + "."
 	case len(others) == 1:
 		return "The alternative, " + t.OptionName(others[0]) + ", would " + drawbacks[0] + "."
 	case !slices.ContainsFunc(others, func(row int) bool { return t.penalty(row) == t.penalty(chosen) }):
@@ -246,11 +247,11 @@ func (t *Table) describeAlternative(row int) string {
 	sentences := []string{t.OptionName(row) + " also passes" + t.describeCostDifference(row, chosen) + "."}
 	var drawbacks []string
 	for _, c := range rankingCriteria() {
-		value := formatRounded(c.valueOf(&t.Runs[row]), c.unit)
+		value := formatColumnValue(c.valueOf(&t.Runs[row]), c.unit)
 		if c.unit == "records" {
 			value += " records " + t.RecordCountPeriod()
 		}
-		phrase := fmt.Sprintf(c.valueFormat, value) + " instead of " + formatRounded(c.valueOf(&t.Runs[chosen]), c.unit) + "."
+		phrase := fmt.Sprintf(c.valueFormat, value) + " instead of " + formatColumnValue(c.valueOf(&t.Runs[chosen]), c.unit) + "."
 		if c.isWorseByFactor(&t.Runs[chosen], &t.Runs[row], reportedDrawbackRatio) {
 			sentences = append(sentences, "It "+phrase)
 		} else if c.isWorseByFactor(&t.Runs[row], &t.Runs[chosen], reportedDrawbackRatio) {
@@ -269,10 +270,10 @@ func (t *Table) describeAlternative(row int) string {
 func (t *Table) describeCostDifference(row, other int) (clause string) {
 	direction := func(difference float64) string { return map[bool]string{true: "more", false: "less"}[difference > 0] }
 	if d := math.Round(t.Runs[row].MonthlyPriceUSD) - math.Round(t.Runs[other].MonthlyPriceUSD); t.isCheaper(row, other) || t.isCheaper(other, row) {
-		clause = fmt.Sprintf(" and costs %s %s per month", formatRounded(math.Abs(d), "USD"), direction(d))
+		clause = fmt.Sprintf(" and costs %s %s per month", formatColumnValue(math.Abs(d), "USD"), direction(d))
 	}
 	if own, reference := t.consumerSeconds(row), t.consumerSeconds(other); math.Abs(own-reference) > minRelativeCostDifference*min(own, reference) {
-		clause += fmt.Sprintf(", with %s %s instead of %s", formatRounded(own, "member-seconds"), t.Runs[row].Set.ConsumerHoursUnit(), formatRounded(reference, "member-seconds"))
+		clause += fmt.Sprintf(", with %s %s instead of %s", formatColumnValue(own, "member-seconds"), t.Runs[row].Set.ConsumerHoursUnit(), formatColumnValue(reference, "member-seconds"))
 	}
 	return clause
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A Summary states the outcome of a comparison in sentences.
@@ -109,7 +110,7 @@ func (t *Table) summarizeCluster(row int) []SummaryLine {
 		hardware = "based on " + hardware
 	}
 	text := fmt.Sprintf("%s (%s)%s. With storage, controllers and cross-zone traffic, the cluster costs %s per month.",
-		result.FormatCount(len(brokers), "broker"), hardware, describeLoad(run.Spec), formatRounded(run.MonthlyPriceUSD, "USD"))
+		format.Count(len(brokers), "broker"), hardware, describeLoad(run.Spec), formatColumnValue(run.MonthlyPriceUSD, "USD"))
 	if slices.ContainsFunc(run.Spec.Faults, func(f scenario.Fault) bool { return f.Process != nil && f.Process.Cause != "" }) {
 		text += " The simulation assumes typical failure rates, which are estimates."
 	}
@@ -127,12 +128,11 @@ func describeLoad(spec *scenario.Spec) string {
 	if bytesPerSecond < 1e6 {
 		return ""
 	}
-	format := func(rate float64) string { return result.FormatNumber(result.RoundSignificant(rate/1e6, 2)) + " MB/s" }
-	text := " receive " + format(bytesPerSecond) + " on average"
+	text := " receive " + format.ByteRateInMB(bytesPerSecond) + " on average"
 	if len(spec.Producers) == 1 {
 		rate := &spec.Producers[0].Rate
 		if ratio := rate.PeakWithoutBursts() / rate.MeanRate(0, spec.Duration); ratio > 1+notableRelativeDifference {
-			text += " and " + format(bytesPerSecond*ratio) + " at peak"
+			text += " and " + format.ByteRateInMB(bytesPerSecond*ratio) + " at peak"
 		}
 	}
 	return text
@@ -152,7 +152,7 @@ func (t *Table) summarizeWindowCosts(row int) []SummaryLine {
 		valueOf := func(i int) float64 { return c.column.valueOf(&t.Runs[i]) }
 		least, _ := t.rowsWithMinAndMaxValue(t.rowsWhere(func(int) bool { return true }), valueOf)
 		if valueOf(row) > (1+notableRelativeDifference)*valueOf(least) {
-			sentences = append(sentences, fmt.Sprintf(c.format, formatRounded(valueOf(row), c.unit), formatRounded(valueOf(least), c.unit), t.OptionName(least)))
+			sentences = append(sentences, fmt.Sprintf(c.format, formatColumnValue(valueOf(row), c.unit), formatColumnValue(valueOf(least), c.unit), t.OptionName(least)))
 		}
 	}
 	if len(sentences) == 0 {
@@ -199,7 +199,7 @@ func (t *Table) durabilityObjectiveNines(k int) (nines float64, found bool) {
 func (t *Table) describeMissedDurability(rows []int, nines float64) string {
 	verb := map[bool]string{true: " loses", false: " lose"}[len(rows) == 1]
 	return fmt.Sprintf("%s%s too many records. Your objective of %s nines allows 1 lost record in %s.",
-		t.listOptions(rows), verb, result.FormatNumber(nines), result.FormatRoundedCount(math.Pow(10, nines)))
+		t.listOptions(rows), verb, format.Number(nines), format.RoundedCount(math.Pow(10, nines)))
 }
 
 // describeClosestOption names the option that comes closest to meeting objective k. It returns "" if
@@ -223,9 +223,9 @@ func (t *Table) describeClosestOption(k int) string {
 		}
 	}
 	o := t.Rows[row].Objectives[k]
-	value := formatRounded(float64(o.Observed), o.Unit)
-	if value == formatRounded(t.Runs[row].Spec.Objectives[k].Value, o.Unit) { // Rounding must not hide the miss.
-		value = result.FormatQuantity(float64(o.Observed), o.Unit)
+	value := formatColumnValue(float64(o.Observed), o.Unit)
+	if value == formatColumnValue(t.Runs[row].Spec.Objectives[k].Value, o.Unit) { // Rounding must not hide the miss.
+		value = format.Quantity(float64(o.Observed), o.Unit)
 	}
 	return fmt.Sprintf(" The closest is %s, at %s.", t.OptionName(row), value)
 }
@@ -241,7 +241,7 @@ func (t *Table) summarizeUndecidedObjectives() (lines []SummaryLine) {
 		if len(rows) > 0 {
 			verb, goal := map[bool]string{true: " meets ", false: " meet "}[len(rows) == 1], o.Expression
 			if nines, found := t.durabilityObjectiveNines(k); found {
-				goal = "your objective of " + result.FormatNumber(nines) + " nines"
+				goal = "your objective of " + format.Number(nines) + " nines"
 			}
 			text := "It is not yet clear whether " + t.listOptions(rows) + verb + goal + ". " + t.describeMissingEvidence(rows, k)
 			lines = append(lines, SummaryLine{"Inconclusive", text})
@@ -263,7 +263,7 @@ func (t *Table) describeMissingEvidence(rows []int, k int) string {
 	case runsNeeded > 0:
 		return fmt.Sprintf("Use --runs %d to find out.", runsNeeded)
 	case o.Words != "":
-		return result.Capitalize(o.Words) + "."
+		return format.Capitalize(o.Words) + "."
 	}
 	return "Try more runs."
 }

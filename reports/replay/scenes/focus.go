@@ -7,8 +7,8 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/playback"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // These limits keep a scene on about one screen.
@@ -30,7 +30,7 @@ func focus(s *playback.Scene) string {
 	var shown []string
 	note := func(noun string, kept, total int) {
 		if kept < total {
-			shown = append(shown, fmt.Sprintf("%d of %s %s", kept, result.FormatNumber(float64(total)), noun))
+			shown = append(shown, fmt.Sprintf("%d of %s %s", kept, format.Number(float64(total)), noun))
 		}
 	}
 	before := *s
@@ -63,7 +63,7 @@ func focus(s *playback.Scene) string {
 	if len(shown) == 0 {
 		return ""
 	}
-	return "The replay shows the most affected part: " + result.JoinWithAnd(shown) + ". The timeline's totals cover everything."
+	return "The replay shows the most affected part: " + format.List(shown) + ". The timeline's totals cover everything."
 }
 
 // focusPartitions keeps two partitions of each of the most affected topics, so that a large topic

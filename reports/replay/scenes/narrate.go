@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/playback"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // longRun is the length from which a scene has fewer, coarser events.
@@ -144,11 +145,11 @@ func describe(group []change) string {
 	}
 	slices.Sort(subjects)
 	subjects = slices.Compact(subjects)
-	names, verb := result.JoinWithAnd(subjects), "were"
+	names, verb := format.List(subjects), "were"
 	if len(subjects) == 1 {
 		verb = "was"
 	} else if len(subjects) > maxNamed {
-		names = result.FormatNumber(float64(len(subjects))) + " " + first.plural
+		names = format.Number(float64(len(subjects))) + " " + first.plural
 	}
-	return result.Capitalize(strings.NewReplacer("{}", names, "{was}", verb).Replace(first.text))
+	return format.Capitalize(strings.NewReplacer("{}", names, "{was}", verb).Replace(first.text))
 }

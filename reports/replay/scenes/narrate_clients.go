@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/playback"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 func (n *narrator) addDecisions() {
@@ -28,7 +28,7 @@ func (n *narrator) addProducer(p *playback.Producer) {
 		}
 	}
 	if peak := p.Down.Peak().Value; peak < int64(p.Instances) {
-		name = result.FormatCount(int(peak), "instance") + " of " + name
+		name = format.Count(int(peak), "instance") + " of " + name
 	}
 	n.addFlag(p.Down, fault("{} went down."), recovery("{} restarted."), "producers", name)
 }
@@ -52,7 +52,7 @@ func (n *narrator) addLagPeaks() {
 	const maxPeaks, minLagPeak = 2, 100
 	for _, g := range keepHighest(n.Scene.Groups, maxPeaks, rankGroup) {
 		if peak := g.Lag.Peak(); peak.Value >= minLagPeak {
-			n.addText(peak.At, playback.ChangeEvent, fmt.Sprintf("The lag of %s reached about %s records.", g.Name, result.FormatRoundedCount(float64(peak.Value))))
+			n.addText(peak.At, playback.ChangeEvent, fmt.Sprintf("The lag of %s reached about %s records.", g.Name, format.RoundedCount(float64(peak.Value))))
 		}
 	}
 }
@@ -84,7 +84,7 @@ func (n *narrator) addLoss(l playback.Loss) {
 			continue
 		}
 		count, at := t[i].Value-t[:first].Last(), t[i].At
-		subject := result.FormatNumber(float64(count)) + " records were "
+		subject := format.Number(float64(count)) + " records were "
 		if count == 1 {
 			subject = "1 record was "
 		}

@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/playback"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 const (
@@ -33,7 +34,7 @@ func (n *narrator) addFaults() {
 		if f.Move != nil && !traits.StopsTarget || f.Kind == scenario.RollingRestart { // These are described as nouns.
 			text += " began"
 		}
-		n.addText(playback.MillisOf(f.At), playback.FaultEvent, result.Capitalize(text)+".")
+		n.addText(playback.MillisOf(f.At), playback.FaultEvent, format.Capitalize(text)+".")
 		if !traits.StopsTarget && f.Duration > 0 && f.Duration != scenario.Forever {
 			n.addText(playback.MillisOf(f.At+f.Duration), playback.RecoveryEvent, "The fault “"+words+"” ended.")
 		}

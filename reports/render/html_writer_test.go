@@ -2,13 +2,6 @@ package render
 
 import "testing"
 
-func TestFiguresAreRoundedOnlyOnce(t *testing.T) {
-	t.Parallel()
-	if got := formatRounded(6.8749, "nines"); got != "6.87" {
-		t.Errorf("6.8749 is shown as %s", got)
-	}
-}
-
 func TestPagesShowBackticksAsCode(t *testing.T) {
 	t.Parallel()
 	var h htmlWriter
