@@ -16,6 +16,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/replay"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
 // Version is the kafkasim version, which is stored in every result. The same scenario, seed and
@@ -89,7 +90,7 @@ func Run(ctx context.Context, spec *scenario.Spec, o Options) (*result.Set, erro
 }
 
 func (o Options) withDefaults() Options {
-	o.Plane = cmp.Or(o.Plane, "auto")
+	o.Plane = cmp.Or(o.Plane, modelname.Auto)
 	if o.Workers < 1 {
 		o.Workers = runtime.GOMAXPROCS(0)
 	}

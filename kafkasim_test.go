@@ -31,7 +31,7 @@ func TestRunRejectsInvalidSpecAndOptions(t *testing.T) {
 	}{
 		{nil, kafkasim.Options{}, "the scenario is nil"},
 		{&scenario.Spec{}, kafkasim.Options{}, "read one with Load"},
-		{mustLoad(t, ordersScenarioPath), kafkasim.Options{Plane: "days"}, "auto, batch, flow or years"},
+		{mustLoad(t, ordersScenarioPath), kafkasim.Options{Plane: "days"}, "auto, batch, flow or years"}, // name: invalid on purpose
 		{mustLoad(t, "testdata/alerts.yaml"), kafkasim.Options{}, "set Options.Alerts"},
 	} {
 		set, err := kafkasim.Run(t.Context(), c.spec, c.options)

@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
 // simulateUntilPrecisionReached simulates spec. If the scenario has a "precision" key, it doubles
@@ -19,7 +20,7 @@ func simulateUntilPrecisionReached(ctx context.Context, simulate models.Simulato
 	}
 	deadlineCtx, cancel := context.WithTimeout(ctx, precision.MaxTime)
 	defer cancel()
-	if model, err := models.ChooseModel(spec, options.Plane); err == nil && model == "years" {
+	if model, err := models.ChooseModel(spec, options.Plane); err == nil && model == modelname.Yearly {
 		return runYearlyModelUntilPrecisionReached(ctx, deadlineCtx, simulate, spec, options)
 	}
 	var last *result.Set // result of the latest completed round of runs; each round doubles the number of runs

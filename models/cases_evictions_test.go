@@ -69,9 +69,11 @@ faults: [{at: 12 s, kind: slow_downstream, target: members of g, factor: 30, dur
 						t.Errorf("%g records were never processed", left)
 					}
 				}
-				for _, f := range [][2]string{{"lag.time", "max"}, {"lag.records", "max"}, {"records.duplicated.consumed", "value"}} {
-					if x, y := meanOverRuns(t, batch, f[0], f[1]), meanOverRuns(t, flow, f[0], f[1]); !(max(x, y) <= 1.5*min(x, y)) {
-						t.Errorf("%s is %.0f in the batch model and %.0f in the flow model", f[0], x, y)
+				for _, f := range []struct{ metric, statistic string }{
+					{"lag.time", "max"}, {"lag.records", "max"}, {"records.duplicated.consumed", "value"},
+				} {
+					if x, y := meanOverRuns(t, batch, f.metric, f.statistic), meanOverRuns(t, flow, f.metric, f.statistic); !(max(x, y) <= 1.5*min(x, y)) {
+						t.Errorf("%s is %.0f in the batch model and %.0f in the flow model", f.metric, x, y)
 					}
 				}
 			})

@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
 // maxEventsForBatchModel is the largest number of events per run for which the batch model is
@@ -19,26 +20,26 @@ const maxEventsForBatchModel = 20e6
 func ChooseModel(spec *scenario.Spec, requested string) (string, error) {
 	batchErr, flowErr := CheckBatchModelSupport(spec), firstProblem(spec, spec.BlockingProblems())
 	switch requested {
-	case "batch":
+	case modelname.Batch:
 		if batchErr != nil && flowErr == nil {
-			return "batch", fmt.Errorf("%w; remove --plane batch", batchErr)
+			return modelname.Batch, fmt.Errorf("%w; remove --plane batch", batchErr)
 		}
-		return "batch", flowErr
-	case "flow":
-		return "flow", flowErr
-	case "years":
-		return "years", checkYearlyModelSupport(spec)
-	case "", "auto":
+		return modelname.Batch, flowErr
+	case modelname.Flow:
+		return modelname.Flow, flowErr
+	case modelname.Yearly:
+		return modelname.Yearly, checkYearlyModelSupport(spec)
+	case "", modelname.Auto:
 		if spec.NeedsYearlyModel() {
-			return "years", checkYearlyModelSupport(spec)
+			return modelname.Yearly, checkYearlyModelSupport(spec)
 		}
 	default:
 		return "", fmt.Errorf("--plane %s is not valid; use auto, batch, flow or years", requested)
 	}
 	if batchErr == nil && isSmallEnoughForBatchModel(spec) {
-		return "batch", nil
+		return modelname.Batch, nil
 	}
-	return "flow", flowErr
+	return modelname.Flow, flowErr
 }
 
 // CheckBatchModelSupport returns an error if the batch model cannot run spec.

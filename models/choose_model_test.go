@@ -31,7 +31,7 @@ func TestHighRateDayUsesFlowModel(t *testing.T) {
 	if model, err := ChooseModel(spec, "batch"); model != "batch" || err != nil {
 		t.Errorf("--plane batch gets %q, %v", model, err)
 	}
-	if _, err := ChooseModel(spec, "fluid"); err == nil || !strings.Contains(err.Error(), "auto, batch, flow or years") {
+	if _, err := ChooseModel(spec, "fluid"); err == nil || !strings.Contains(err.Error(), "auto, batch, flow or years") { // name: invalid on purpose
 		t.Errorf("an unknown model: %v", err)
 	}
 }

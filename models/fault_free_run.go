@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow"
 	"github.com/kafkasim/kafkasim/models/result/scrape"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
 // A faultFreeRunner repeats a run without the scenario's faults, with the same model and seed, and
@@ -21,7 +22,7 @@ func newFaultFreeRunner(spec *scenario.Spec, model string, options Options) faul
 	options.SamplingProgress = nil // Do not report progress for the extra run without faults.
 	prepare := sync.OnceValues(func() (func() modelRunner, error) {
 		faultless := withoutFaults(spec)
-		if model == "flow" {
+		if model == modelname.Flow {
 			sampler, flowModel := newSampler(faultless, options), flow.New(faultless)
 			return func() modelRunner { return flowModel.NewRunner(sampler) }, nil
 		}

@@ -1,13 +1,13 @@
 package models
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 const (
@@ -43,19 +43,19 @@ func isBottleneck(set *result.Set, spec *scenario.Spec, x result.Overload) bool 
 		return true
 	}
 	cluster := &spec.Clusters[x.Cluster]
-	broker := fmt.Sprintf("{broker=%d}", cluster.Brokers[x.Broker].ID)
+	broker := metricname.OfBroker(cluster.Brokers[x.Broker].ID)
 	if len(spec.Clusters) > 1 {
-		broker = "{cluster=" + cluster.Name + "," + broker[1:]
+		broker = metricname.InCluster(cluster.Name, broker)
 	}
 	isSaturated := func(metric string) bool {
-		return min(set.MeanOrZero(metric+broker), set.MeanOrZero(metric+"{resource="+x.Resource+"}")) >= saturatedUtilization
+		return min(set.MeanOrZero(metric+broker), set.MeanOrZero(metric+metricname.OfResource(x.Resource))) >= saturatedUtilization
 	}
-	if !isSaturated("broker.utilization.peak") {
+	if !isSaturated(metricname.BrokerUtilizationPeak) {
 		return false
 	}
 	isSlowed := slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool {
 		return f.Kind == scenario.SlowCPU || f.Kind == scenario.SlowDisk
 	})
-	return len(spec.Faults) == 0 || !isSlowed && isSaturated("broker.utilization") ||
+	return len(spec.Faults) == 0 || !isSlowed && isSaturated(metricname.BrokerUtilization) ||
 		plan.PeakUtilization(spec, x.Cluster, x.Broker, x.Resource) >= highRegularUtilization
 }

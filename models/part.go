@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result/part"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
 // SimulateRunRange simulates a range of a scenario's runs, so that the work can be split across
@@ -16,7 +17,7 @@ func SimulateRunRange(ctx context.Context, spec *scenario.Spec, options Options,
 	if err != nil {
 		return nil, err
 	}
-	if name == "years" {
+	if name == modelname.Yearly {
 		return nil, fmt.Errorf("--part cannot split scenario %s, because all runs of the yearly model share the same simulated incidents; run it on one machine", spec.Name)
 	}
 	prepared, err := prepareModel(spec, name, options)

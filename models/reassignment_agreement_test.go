@@ -24,7 +24,7 @@ topics: [{name: t, partitions: 12, replication_factor: 3, config: {min.insync.re
 producers: [{name: p, topic: t, rate: 6 MB/s, record_size: 300 KB, keys: {count: 100000, skew: 0}}]
 `
 	var cache models.Cache
-	for _, c := range [][2]string{
+	for _, c := range []struct{ metric, override string }{
 		{"reassign.time", "faults=[{at: 60 s, kind: reassign, to: [4, 5, 6], throttle: 10 MB/s}]"},
 		{"reassign.time", "faults=[{at: 60 s, kind: add_brokers, count: 2, throttle: 5 MB/s}]"},
 		{"reassign.time", "faults=[{at: 60 s, kind: remove_broker, target: broker 1, throttle: 4 MB/s}]"},
@@ -32,10 +32,10 @@ producers: [{name: p, topic: t, rate: 6 MB/s, record_size: 300 KB, keys: {count:
 		{"reassign.time", "faults=[{at: 60 s, kind: reassign, to: [4, 5, 6], throttle: 15 MB/s}, {at: 50 s, kind: broker_crash, target: broker 4, duration: 1 min}]"},
 		{"disk.full.after", "cluster.hardware={profile: m7g.xlarge, disk: 300 MB}"},
 	}[:effort.ByTestMode(1, 6, 6)] {
-		spec := mustParse(t, "moving", []byte(text), c[1])
-		batchMean, flowMean := stat.Mean(metricValuesPerRun(t, simulateWithModel(t, spec, "batch", &cache), c[0]), nil), stat.Mean(metricValuesPerRun(t, simulateWithModel(t, spec, "flow", &cache), c[0]), nil)
-		if t.Logf("%s: %.1f s, as a day %.1f s", c[1], batchMean, flowMean); !(math.Abs(flowMean/batchMean-1) < 0.2) {
-			t.Errorf("%s: %s is %.1f s, and as a day %.1f s", c[1], c[0], batchMean, flowMean)
+		spec := mustParse(t, "moving", []byte(text), c.override)
+		batchMean, flowMean := stat.Mean(metricValuesPerRun(t, simulateWithModel(t, spec, "batch", &cache), c.metric), nil), stat.Mean(metricValuesPerRun(t, simulateWithModel(t, spec, "flow", &cache), c.metric), nil)
+		if t.Logf("%s: %.1f s, as a day %.1f s", c.override, batchMean, flowMean); !(math.Abs(flowMean/batchMean-1) < 0.2) {
+			t.Errorf("%s: %s is %.1f s, and as a day %.1f s", c.override, c.metric, batchMean, flowMean)
 		}
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/models/years"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
 // ErrNoIncident is returned when a run of the flow model has no broker fault, and therefore no
@@ -29,7 +30,7 @@ func RecordEventLog(ctx context.Context, spec *scenario.Spec, options Options, n
 		return nil, result.Replication{}, err
 	}
 	replay := &impact.Replay{Spec: spec, SpecWithOriginalNames: spec, RunIndex: number}
-	if name == "flow" {
+	if name == modelname.Flow {
 		if replay, err = replayOfFirstIncident(ctx, spec, options, number); err != nil {
 			return nil, result.Replication{}, err
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/playback"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
 // A Recording is the complete state of one run over time.
@@ -29,7 +30,7 @@ func RecordScene(ctx context.Context, spec *scenario.Spec, options Options, numb
 	if err != nil {
 		return nil, err
 	}
-	if name != "flow" {
+	if name != modelname.Flow {
 		return recordBatchScene(ctx, &impact.Replay{Spec: spec, SpecWithOriginalNames: spec, RunIndex: number})
 	}
 	sampler := newSampler(spec, options)

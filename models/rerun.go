@@ -6,6 +6,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
 // Rerun runs only the replication of spec with the given zero-based number, and returns a result of
@@ -31,7 +32,7 @@ func Rerun(ctx context.Context, spec *scenario.Spec, options Options, number int
 // baseline latency and lag of clients. The record counts are the same as in Rerun.
 func RerunCountsOnly(ctx context.Context, spec *scenario.Spec, options Options, number int) (*result.Set, error) {
 	name, err := ChooseModel(spec, options.Plane)
-	if err != nil || name != "flow" {
+	if err != nil || name != modelname.Flow {
 		return Rerun(ctx, spec, options, number)
 	}
 	flowModel := flow.New(spec)

@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/scrape"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // runAndAnnotateScrapes simulates one run and returns its Prometheus scrapes, annotated with
@@ -20,9 +21,9 @@ func runAndAnnotateScrapes(ctx context.Context, r modelRunner, number int) (resu
 	for i := range out.Observations {
 		switch o := &out.Observations[i]; {
 		case !o.Observed:
-		case o.Name == "disk.full.after":
+		case o.Name == metricname.DiskFullAfter:
 			run.DiskFullAt = max(time.Duration(o.Value*float64(time.Second)), 1)
-		case o.Name == "records.lost.buffer", o.Name == "records.lost.expired":
+		case o.Name == metricname.RecordsLostBuffer, o.Name == metricname.RecordsLostExpired:
 			run.HasDroppedRecords = run.HasDroppedRecords || o.Value > 0
 		}
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/scrape"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
@@ -56,7 +57,7 @@ func Simulate(ctx context.Context, spec *scenario.Spec, options Options) (*resul
 	if err != nil {
 		return nil, err
 	}
-	if name == "years" {
+	if name == modelname.Yearly {
 		return simulateYearlyModel(ctx, spec, options)
 	}
 	run, err := newSimulation(spec, name, options)
@@ -73,7 +74,7 @@ func Simulate(ctx context.Context, spec *scenario.Spec, options Options) (*resul
 			return set, nil
 		}
 		total = wanted
-		if name == "flow" { // Start over with more incident samples, because the new runs would otherwise reuse the old ones.
+		if name == modelname.Flow { // Start over with more incident samples, because the new runs would otherwise reuse the old ones.
 			options.SamplesPerIncident = total
 			if run, err = newSimulation(spec, name, options); err != nil {
 				return nil, err
@@ -143,7 +144,7 @@ func prepareModel(spec *scenario.Spec, name string, options Options) (preparedMo
 		options.Cache = &Cache{} // Create a cache to share with the fault-free runs that detect false alerts.
 	}
 	runControl := newFaultFreeRunner(spec, name, options)
-	if name == "flow" {
+	if name == modelname.Flow {
 		sampler, flowModel := newSampler(spec, options), flow.New(spec)
 		return preparedModel{
 			timeSeriesGrid: flowModel.TimeGrid(), approximations: flowModel.Approximations(),

@@ -14,6 +14,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
 // defaultSamplesPerIncidentClass is how many incidents of each class the yearly model simulates unless more
@@ -84,7 +85,7 @@ func simulateYearlyModelWithSamples(ctx context.Context, spec *scenario.Spec, op
 	if options.OnYearlyStudy != nil {
 		options.OnYearlyStudy(&YearlyStudy{study})
 	}
-	builder := result.NewBuilder(newHeader(spec, "years", options, result.Grid{}))
+	builder := result.NewBuilder(newHeader(spec, modelname.Yearly, options, result.Grid{}))
 	builder.AddScenarioWarnings(spec)
 	builder.AddWarnings(slices.Concat(compaction.OverloadWarnings(spec), tiered.OverloadWarnings(spec)))
 	for i := range spec.Replications {

@@ -17,6 +17,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/audit"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
 // auditOptions holds the flags of `kafkasim audit`.
@@ -159,7 +160,7 @@ func (s *session) auditSimulator(quiet bool) audit.Simulator {
 		const maxBatchEvents = 4e6
 		var o kafkasim.Options
 		if !spec.NeedsYearlyModel() && batch.EstimateEvents(spec) > maxBatchEvents {
-			o.Plane = "flow"
+			o.Plane = modelname.Flow
 		}
 		set, err := s.simulateForVerdicts(ctx, spec, o, silentProgress(), nil)
 		if err != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/compare/tenants"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
 // compareTenants simulates a scenario without its quotas, with its quotas, and with each tenant on
@@ -30,11 +31,11 @@ func (s *session) compareTenants(ctx context.Context, names []string, o *compare
 	if err != nil {
 		return &exitError{exitInvalidInput, err}
 	}
-	if o.modelName = model; model == "years" {
+	if o.modelName = model; model == modelname.Yearly {
 		return usageError(errors.New("--tenants does not support the yearly model; shorten the scenario's duration to minutes or days"))
 	}
 	runs, notes := tenantClusterLayouts(base, spec, all)
-	if model == "flow" {
+	if model == modelname.Flow {
 		notes = append(notes, "The flow model does not count queueing at an overloaded broker. Simulate the minutes around a burst with --plane batch.")
 	}
 	out, err := s.createFormatOutputs(o.formatPaths)

@@ -13,11 +13,12 @@ import (
 
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
 // addSimulationFlags registers --plane and --quiet, which every subcommand that simulates has.
 func addSimulationFlags(cmd *cobra.Command, model *string, quiet *bool) {
-	cmd.Flags().StringVar(model, "plane", "auto", "the simulation `MODEL`: batch simulates every request, flow simulates hours or days as rates, years adds up random failures, and auto chooses one for the scenario")
+	cmd.Flags().StringVar(model, "plane", modelname.Auto, "the simulation `MODEL`: batch simulates every request, flow simulates hours or days as rates, years adds up random failures, and auto chooses one for the scenario")
 	cmd.Flags().BoolVar(quiet, "quiet", false, "hide progress messages")
 }
 

@@ -26,6 +26,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
+const planTarget = "plan" // name: a command that is tested in place of a model
+
 const generatedScenarioFile = "generated.yaml"
 
 // TestGeneratedPairs generates scenarios that together cover every pair of features and faults. It
@@ -37,7 +39,7 @@ const generatedScenarioFile = "generated.yaml"
 func TestGeneratedPairs(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
-	for name, rowLimit := range map[string]int{"batch": 6, "flow": 4, "years": 1, "plan": 6} {
+	for name, rowLimit := range map[string]int{"batch": 6, "flow": 4, "years": 1, planTarget: 6} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			tester, row := newScenarioTester(t, name), 0
@@ -77,7 +79,7 @@ func TestGeneratedScenarios(t *testing.T) {
 // generates its own scenarios. Otherwise a single feature that its model rejects would leave the
 // other features of the same scenario untested.
 type scenarioTester struct {
-	modelName         string // the model to test (a value of --plane), or "plan" for `kafkasim plan --cluster`
+	modelName         string // the model to test (a value of --plane), or planTarget for `kafkasim plan --cluster`
 	featureCatalog    *generate.FeatureCatalog
 	generatorTarget   generate.TestTarget
 	minimizedFailures sync.Map // set of error messages whose failing scenario has already been shrunk to a minimal example
@@ -96,7 +98,7 @@ func newScenarioTester(t *testing.T, name string) *scenarioTester {
 		_, err := models.ChooseModel(spec, name)
 		return cmp.Or(err, alerts.CheckSupported(spec, name))
 	}}
-	if name == "plan" {
+	if name == planTarget {
 		target = generate.TestTarget{Model: "batch", CheckSupported: func(spec *scenario.Spec) error {
 			if problems := spec.BlockingProblems(); len(problems) > 0 {
 				return errors.New(problems[0].Message)
@@ -128,7 +130,7 @@ func (s *scenarioTester) commandLines(row int) [][]string {
 	if row%8 == 0 {
 		outputs = append(outputs, "--report", "out.html")
 	}
-	if s.modelName == "plan" {
+	if s.modelName == planTarget {
 		return [][]string{append([]string{"plan", "--cluster", generatedScenarioFile}, outputs...)}
 	}
 	return [][]string{

@@ -13,6 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/part"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -33,7 +34,7 @@ func simulateRunRangeWithMemoryLimit(ctx context.Context, spec *scenario.Spec, o
 }
 
 func memoryLimitedWorkerCount(spec *scenario.Spec, options models.Options) int {
-	if model, err := models.ChooseModel(spec, options.Plane); err == nil && model != "batch" {
+	if model, err := models.ChooseModel(spec, options.Plane); err == nil && model != modelname.Batch {
 		return options.Workers // Do not limit the flow and yearly models, which store no individual records and need little memory.
 	}
 	return workersThatFitInMemory(options.Workers, batch.EstimateMemory(spec), freeMemory(os.ReadFile))

@@ -14,6 +14,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/part"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
 // A runRangeFlag holds the --part flag of `kafkasim run`, which selects a range of replications.
@@ -116,7 +117,7 @@ func (o *runOptions) rerunCommand(name string) string {
 	for _, change := range o.overrides {
 		words = append(words, "--set", result.ShellQuote(change))
 	}
-	if o.modelName != "auto" {
+	if o.modelName != modelname.Auto {
 		words = append(words, "--plane", o.modelName)
 	}
 	return strings.Join(words, " ")

@@ -16,6 +16,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/replay"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
 // simulatedIncidentsPerPlan is the number of times that each incident is simulated to estimate its
@@ -68,7 +69,7 @@ func (s *session) rankVerifiedPlans(ctx context.Context, p *capacityPlanningStat
 // run` does.
 func (s *session) findFixForFailedPlan(ctx context.Context, p *capacityPlanningState, x *proof.PlanVerification) error {
 	spec, err := p.SpecForPlan(&x.Plan)
-	if err != nil || x.Results.Plane == "years" {
+	if err != nil || x.Results.Plane == modelname.Yearly {
 		return err
 	}
 	replayer := replay.Replayer{Spec: spec, Results: x.Results, ModelName: x.Results.Plane, IncidentCache: &s.incidentCache}

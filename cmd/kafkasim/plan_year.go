@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/capacity"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
 // verifyYearlyObjectives checks objectives about how often data is lost by running the yearly model
@@ -24,11 +25,11 @@ func (s *session) verifyYearlyObjectives(ctx context.Context, p *capacityPlannin
 		return priorErr, nil
 	}
 	exitErr = priorErr
-	if len(p.SimulationOutcomes) > 0 && p.SimulationOutcomes[0].Results.Plane == "years" { // Reuse the verdicts if the plan was already simulated with the yearly model.
+	if len(p.SimulationOutcomes) > 0 && p.SimulationOutcomes[0].Results.Plane == modelname.Yearly { // Reuse the verdicts if the plan was already simulated with the yearly model.
 		p.DurabilityVerdicts = slices.DeleteFunc(slices.Clone(p.SimulationOutcomes[0].Results.Objectives), func(o result.ObjectiveResult) bool { return !plan.IsDurabilityMetric(o.Metric) })
 	} else if !o.skipSimulation && priorErr == nil {
 		year := p.OneYearDurabilitySpec(spec)
-		set, err := s.simulateForVerdicts(ctx, year, kafkasim.Options{Plane: "years"}, s.newProgressDisplay(year, o.quiet), nil)
+		set, err := s.simulateForVerdicts(ctx, year, kafkasim.Options{Plane: modelname.Yearly}, s.newProgressDisplay(year, o.quiet), nil)
 		switch {
 		case ctx.Err() != nil:
 			exitErr = earlyStopError(ctx, "the yearly simulation did not finish")

@@ -19,6 +19,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/reports/replay"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
@@ -85,7 +86,7 @@ func (s *session) runCommand() *cobra.Command {
 // read.
 func (o *runOptions) validate(scenarioCount int) error {
 	switch o.modelName {
-	case "auto", "batch", "flow", "years":
+	case modelname.Auto, modelname.Batch, modelname.Flow, modelname.Yearly:
 	default:
 		return usageError(fmt.Errorf("--plane %s is not valid; use auto, batch, flow or years", o.modelName))
 	}
@@ -225,7 +226,7 @@ func (s *session) newProgressDisplay(spec *scenario.Spec, quiet bool) progressDi
 // renderResult writes the result to w as text for the terminal.
 func (s *session) renderResult(w io.Writer, set *result.Set) error {
 	options := s.terminalOptions()
-	uneventful := set.Plane == "flow" && len(set.Incidents)+len(set.Decisions) == 0 && set.Cause == nil // Omit the --explain hint if a flow model result has no incident, autoscaler decision or root cause.
+	uneventful := set.Plane == modelname.Flow && len(set.Incidents)+len(set.Decisions) == 0 && set.Cause == nil // Omit the --explain hint if a flow model result has no incident, autoscaler decision or root cause.
 	if set.Origin == result.Simulated && !uneventful {
 		options.Footer += " For a timeline, use kafkasim run --explain."
 	}

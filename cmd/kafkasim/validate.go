@@ -16,6 +16,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/alerts"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -167,9 +168,9 @@ func wrapProblemMessages(text string, width int) string {
 // problemsPreventingRun returns the reason why `kafkasim run` would reject a scenario that parses
 // without errors: no model supports it, or its alert rules cannot be loaded.
 func problemsPreventingRun(spec *scenario.Spec) []scenario.Problem {
-	_, err := models.ChooseModel(spec, "auto")
+	_, err := models.ChooseModel(spec, modelname.Auto)
 	if err == nil && len(spec.Alerts) > 0 {
-		_, err = alerts.Load(spec, "auto")
+		_, err = alerts.Load(spec, modelname.Auto)
 	}
 	if err == nil {
 		return nil

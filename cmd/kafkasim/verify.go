@@ -19,6 +19,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/verify"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -334,7 +335,7 @@ func (v *predictionVerifier) predict(ctx context.Context, spec *scenario.Spec) (
 	}
 	defer p.finish()
 	return models.SimulateOnHardwareProfiles(ctx, v.simulate.WithAlerts(loadAlerts), v.hardware.hardwareSamples, spec, v.options.simulatedRunCount, models.Options{
-		Plane: "batch", Workers: v.options.parallelism, Version: version, Progress: p.setRunProgress,
+		Plane: modelname.Batch, Workers: v.options.parallelism, Version: version, Progress: p.setRunProgress,
 	})
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/verify"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
 // readSavedMeasurements reads the measurements in the --measured directory and the scenarios that
@@ -54,7 +55,7 @@ func (s *session) readSavedMeasurements(names []string, o *verifyOptions) ([]*sc
 		spec.SHA256 = sets[i].SpecSHA256 // Copy the measurement's scenario hash, so that the prediction is matched with it even if --set changed the scenario.
 		saved[spec.Name] = sets[i]
 	}
-	return specs, saved, checkModelSupport(specs, "auto")
+	return specs, saved, checkModelSupport(specs, modelname.Auto)
 }
 
 // readSavedMeasurement reads a scenario's saved measurement, and returns it with the overrides that

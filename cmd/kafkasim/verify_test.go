@@ -30,7 +30,7 @@ import (
 // for it.
 func syntheticLeaderCrashResult(spec *scenario.Spec, origin result.Origin, sessionTimeout float64) (*result.Set, error) {
 	b := result.NewBuilder(result.Header{
-		Version: version, Origin: origin, Plane: "law", Scenario: spec.Name, SpecSHA256: spec.SHA256, Seed: spec.Seed,
+		Version: version, Origin: origin, Plane: "law", Scenario: spec.Name, SpecSHA256: spec.SHA256, Seed: spec.Seed, // name: made up
 		Grid: result.Grid{Step: time.Second, Count: 21}, About: result.NewAbout(spec),
 	})
 	for i := range spec.Replications {

@@ -13,6 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
@@ -107,7 +108,7 @@ func (s *hardwareProfileSearch) simulateScenarios(ctx context.Context, x []float
 		}
 		candidate := *spec.WithHardware(&h)
 		candidate.Replications, candidate.Seed = replications, seed
-		set, err := s.simulate(ctx, &candidate, models.Options{Plane: "batch", Workers: s.workers})
+		set, err := s.simulate(ctx, &candidate, models.Options{Plane: modelname.Batch, Workers: s.workers})
 		if err != nil {
 			return nil, fmt.Errorf("simulate %s: %w", spec.Name, err)
 		}

@@ -5,11 +5,11 @@ import (
 	"fmt"
 	"math"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -58,18 +58,18 @@ type fitTarget struct {
 
 // coresInUseMetric names the mean number of cores that all brokers together use during the load.
 // The fit needs this metric because latencies alone cannot distinguish CPU work from waiting.
-const coresInUseMetric = "processors in use"
+const coresInUseMetric = "processors in use" // name: derived from broker.utilization
 
 // fitTargets returns the statistics of a scenario that the fit compares: the produce latency of
 // every producer, the delivery latency of every consumed topic, and the brokers' CPU usage.
 func fitTargets(spec *scenario.Spec) []fitTarget {
 	var all []fitTarget
 	for i := range spec.Producers {
-		all = append(all, latencyFitTargets("produce.latency{producer="+spec.Producers[i].Name+"}")...)
+		all = append(all, latencyFitTargets(metricname.ProduceLatency+metricname.OfProducer(spec.Producers[i].Name))...)
 	}
 	for t := range spec.Topics {
 		if slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool { return slices.Contains(g.Topics, t) }) {
-			all = append(all, latencyFitTargets("delivery.latency{topic="+spec.Topics[t].Name+"}")...)
+			all = append(all, latencyFitTargets(metricname.DeliveryLatency+metricname.OfTopic(spec.Topics[t].Name))...)
 		}
 	}
 	return append(all, fitTarget{
@@ -129,18 +129,18 @@ func latencyFitTargets(metric string) []fitTarget {
 func coresInUse(spec *scenario.Spec, set *result.Set) float64 {
 	brokers := spec.Clusters[0].Brokers
 	utilization := func(label string) float64 {
-		if m, found := set.Metric("broker.utilization" + label); found {
+		if m, found := set.Metric(metricname.BrokerUtilization + label); found {
 			return m.Mean
 		}
 		return math.NaN()
 	}
 	h := brokers[0].Hardware
 	if set.Origin != result.Measured && h.CPUShared {
-		return utilization("{resource=cpu}") * float64(h.Cores)
+		return utilization(metricname.OfResource("cpu")) * float64(h.Cores)
 	}
 	sum := 0.0
 	for i := range brokers {
-		sum += utilization("{broker="+strconv.Itoa(brokers[i].ID)+"}") * float64(brokers[i].Hardware.Cores)
+		sum += utilization(metricname.OfBroker(brokers[i].ID)) * float64(brokers[i].Hardware.Cores)
 	}
 	return sum
 }
@@ -196,7 +196,10 @@ func checkHealthy(spec *scenario.Spec, set *result.Set) error {
 		return fmt.Errorf("there are no measurements of %s", spec.Name)
 	}
 	var failures []string
-	for _, name := range []string{"fencings", "elections.clean", "elections.unclean", "isr.shrinks", "records.lost.acked", "records.lost.expired"} {
+	for _, name := range []string{
+		metricname.Fencings, metricname.ElectionsClean, metricname.ElectionsUnclean,
+		metricname.ISRShrinks, metricname.RecordsLostAcked, metricname.RecordsLostExpired,
+	} {
 		if m, found := set.Metric(name); found && m.Mean > 0 {
 			failures = append(failures, fmt.Sprintf("%s %g", name, m.Mean*float64(len(result.DropNaN(m.PerRunValues("value"))))))
 		}

@@ -16,6 +16,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
 // Options holds the settings of a measurement that are not part of the scenario.
@@ -40,10 +41,6 @@ type Options struct {
 
 	specIncludesWarmup bool // true if the scenario warms up the brokers itself, so the harness skips its warm-up
 }
-
-// realKafkaPlaneName is the value of result.Header.Plane for results measured on real Kafka. In
-// simulated results, that field names the simulation model.
-const realKafkaPlaneName = "kafka"
 
 // An UnsupportedError reports that a valid scenario uses features that the harness cannot run on
 // real Kafka.
@@ -133,7 +130,7 @@ func measureWithFinalStep(ctx context.Context, spec *scenario.Spec, o Options, a
 	}
 	defer release()
 	builder := result.NewBuilder(result.Header{
-		Version: o.Version, Origin: result.Measured, Plane: realKafkaPlaneName, Scenario: spec.Name,
+		Version: o.Version, Origin: result.Measured, Plane: modelname.RealKafka, Scenario: spec.Name,
 		SpecSHA256: spec.SHA256, Seed: o.Seed, Grid: o.Grid, About: result.NewAbout(spec),
 	})
 	builder.AddScenarioWarnings(spec)

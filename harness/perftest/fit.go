@@ -11,6 +11,8 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -102,12 +104,12 @@ func (c *Calibration) tailDuration() time.Duration {
 // simulate runs the test on c.Hardware and stores its latencies in c.After.
 func (c *Calibration) simulate(ctx context.Context, duration time.Duration) error {
 	c.test.Duration = c.test.Warmup + duration
-	set, err := models.Simulate(ctx, c.test.WithHardware(&c.Hardware), models.Options{Plane: "batch", Workers: 1})
+	set, err := models.Simulate(ctx, c.test.WithHardware(&c.Hardware), models.Options{Plane: modelname.Batch, Workers: 1})
 	if err != nil {
 		return err
 	}
-	latency, found := set.Metric("produce.latency")
-	if !found || set.MeanOrZero("records.acked") == 0 {
+	latency, found := set.Metric(metricname.ProduceLatency)
+	if !found || set.MeanOrZero(metricname.RecordsAcked) == 0 {
 		return errors.New("the scenario's cluster accepts none of the test's records; check the record size limits and min.insync.replicas")
 	}
 	quantile := func(q float64) time.Duration {

@@ -5,6 +5,7 @@ import (
 	"iter"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -16,7 +17,7 @@ const maxFeaturesPerScenario = 24
 // maxFaultsPerScenario returns the maximum number of faults in a generated scenario. It is lower
 // for the yearly model, which simulates every pair of faults.
 func maxFaultsPerScenario(model string) int {
-	if model == "years" {
+	if model == modelname.Yearly {
 		return 2
 	}
 	return 5

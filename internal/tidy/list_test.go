@@ -4,7 +4,12 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"fmt"
+	"go/importer"
+	"go/token"
+	"go/types"
 	"io"
+	"os"
 	"os/exec"
 	"strings"
 	"testing"
@@ -12,19 +17,23 @@ import (
 
 // listedPackage holds the fields of `go list -json` that these tests use.
 type listedPackage struct {
-	ImportPath string
-	Dir        string
-	Export     string // path of the file with the package's export data
-	GoFiles    []string
-	Imports    []string
-	Standard   bool
+	ImportPath   string
+	Dir          string
+	Export       string // path of the file with the package's export data
+	GoFiles      []string
+	TestGoFiles  []string
+	XTestGoFiles []string
+	Imports      []string
+	TestImports  []string
+	XTestImports []string
+	Standard     bool
 }
 
 // listModulePackages lists the packages of this module.
 func listModulePackages(t *testing.T) []listedPackage {
 	t.Helper()
 	var own []listedPackage
-	for _, p := range goList(t, "-json=ImportPath,Dir,GoFiles,Imports", modulePath+"/...") {
+	for _, p := range goList(t, "-json=ImportPath,Dir,GoFiles,TestGoFiles,XTestGoFiles,Imports,TestImports,XTestImports", modulePath+"/...") {
 		if !strings.HasPrefix(p.ImportPath, modulePath+"/.") {
 			own = append(own, p)
 		}
@@ -41,11 +50,16 @@ func listDeps(t *testing.T) map[string]listedPackage {
 	return indexByImportPath(goList(t, "-deps", "-json=ImportPath,Imports,Standard", modulePath+"/..."))
 }
 
-// listDepsWithExportData compiles this module's packages and their dependencies and returns them
-// with their export data files, keyed by import path.
-func listDepsWithExportData(t *testing.T) map[string]listedPackage {
+// exportDataImporter compiles the given packages and their dependencies, and returns an importer for them.
+func exportDataImporter(t *testing.T, fset *token.FileSet, packages ...string) types.Importer {
 	t.Helper()
-	return indexByImportPath(goList(t, "-deps", "-export", "-json=ImportPath,Export", modulePath+"/..."))
+	exports := indexByImportPath(goList(t, append([]string{"-deps", "-export", "-json=ImportPath,Export"}, packages...)...))
+	return importer.ForCompiler(fset, "gc", func(path string) (io.ReadCloser, error) {
+		if exports[path].Export == "" {
+			return nil, fmt.Errorf("no types for %s", path)
+		}
+		return os.Open(exports[path].Export)
+	})
 }
 
 func indexByImportPath(packages []listedPackage) map[string]listedPackage {

@@ -7,8 +7,6 @@ import (
 	"go/parser"
 	"go/token"
 	"go/types"
-	"io"
-	"os"
 	"path/filepath"
 	"regexp"
 	"strings"
@@ -22,16 +20,8 @@ import (
 func TestCoreHasNoMapIterationOrGoroutines(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
-	exports := listDepsWithExportData(t)
-	lookup := func(path string) (io.ReadCloser, error) {
-		p, found := exports[path]
-		if !found || p.Export == "" {
-			return nil, fmt.Errorf("no types for %s", path)
-		}
-		return os.Open(p.Export)
-	}
 	fset := token.NewFileSet()
-	types := importer.ForCompiler(fset, "gc", lookup)
+	types := exportDataImporter(t, fset, modulePath+"/...")
 	for _, p := range listModulePackages(t) {
 		if !isDeterministicCorePackage(p.ImportPath) {
 			continue
@@ -96,7 +86,7 @@ func findNondeterminism(t *testing.T, fset *token.FileSet, imports types.Importe
 	}
 	var findings []string
 	for _, file := range files {
-		exempt := linesExemptFromMapOrderCheck(fset, file)
+		exempt := exemptLines(fset, file, "order")
 		report := func(node ast.Node, what string) {
 			findings = append(findings, fmt.Sprintf("%s: %s", fset.Position(node.Pos()), what))
 		}
@@ -117,10 +107,10 @@ func findNondeterminism(t *testing.T, fset *token.FileSet, imports types.Importe
 	return findings
 }
 
-// linesExemptFromMapOrderCheck returns the numbers of the lines that end in an "order:" comment.
-// Such a comment explains why map iteration order does not matter on that line.
-func linesExemptFromMapOrderCheck(fset *token.FileSet, file *ast.File) map[int]bool {
-	exemption := regexp.MustCompile(`^// ?order: \S`)
+// exemptLines returns the numbers of the lines that end in a comment such as "// order: a sum has none".
+// The comment names a check and explains why it does not apply to that line.
+func exemptLines(fset *token.FileSet, file *ast.File, check string) map[int]bool {
+	exemption := regexp.MustCompile(`^// ?` + check + `: \S`)
 	lines := map[int]bool{}
 	for _, group := range file.Comments {
 		for _, comment := range group.List {

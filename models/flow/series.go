@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -16,7 +17,7 @@ func (sm *simulation) timeSeries(intervals []steadyInterval) []result.Series {
 	layout := &sm.seriesLayout
 	names := slices.Clip(layout.Names) // Clip the shared slice, because a member count series is appended for each group.
 	for g := range sm.spec.Groups {
-		names = append(names, "consumers.members"+tally.FormatLabel("group", sm.spec.Groups[g].Name))
+		names = append(names, metricname.ConsumersMembers+metricname.OfGroup(sm.spec.Groups[g].Name))
 	}
 	series, count := make([]result.Series, len(names)), sm.seriesPointCount()
 	for i, name := range names {

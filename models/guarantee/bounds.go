@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -29,14 +30,15 @@ func Bounds(spec *scenario.Spec) []Bound {
 	}
 	crashes := slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool { return f.Kind == scenario.ProducerCrash }) || zones.StopsAnyProducer(spec)
 	return []Bound{
-		SumTerms("records.lost.acked", "records", "no fault in the scenario can lose an acknowledged record", lost),
-		zeroOrUnknownBound("records.lost.buffer", "producers block while their buffers are full", blocksForever),
-		zeroOrUnknownBound("records.lost.client_crash", "no producer crashes", !crashes),
-		zeroOrUnknownBound("records.lost.skipped", "no consumer group can skip a record", groupsNeverSkip(spec)),
-		zeroOrUnknownBound("records.duplicated.produced", "retries never duplicate a record", noDuplicates && len(lost) == 0),
-		zeroOrUnknownBound("records.duplicated.consumed", "there is no consumer group", len(spec.Groups) == 0),
-		SumTerms("produce.stall", "s", "nothing is written", stall),
-		SumTerms("leaderless.time", "s", "no fault kills a leader", leaderlessTimeTerms(spec)),
+		SumTerms(metricname.RecordsLostAcked, "records", "no fault in the scenario can lose an acknowledged record", lost),
+		zeroOrUnknownBound(metricname.RecordsLostBuffer, "producers block while their buffers are full", blocksForever),
+		zeroOrUnknownBound(metricname.RecordsLostClientCrash, "no producer crashes", !crashes),
+		zeroOrUnknownBound(metricname.RecordsLostSkipped, "no consumer group can skip a record", groupsNeverSkip(spec)),
+		zeroOrUnknownBound(metricname.RecordsDuplicatedProduced, "retries never duplicate a record", noDuplicates &&
+			len(lost) == 0),
+		zeroOrUnknownBound(metricname.RecordsDuplicatedConsumed, "there is no consumer group", len(spec.Groups) == 0),
+		SumTerms(metricname.ProduceStall, "s", "nothing is written", stall),
+		SumTerms(metricname.LeaderlessTime, "s", "no fault kills a leader", leaderlessTimeTerms(spec)),
 	}
 }
 

@@ -9,8 +9,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/stats"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -132,17 +132,19 @@ func mergeBaselineRuns(spec *scenario.Spec, runs []baselineRun) *Baseline {
 	}
 	b := &Baseline{UnreplicatedRecords: pendingRecordsDistributionOf(runs, func(u *batch.InFlightRecords) []batch.InFlightInterval { return u.UnreplicatedIntervals })}
 	for i := range runs {
-		stall := totalCount(runs[i:i+1], "produce.stall"+tally.FormatLabel("topic", spec.Topics[0].Name))
+		stall := totalCount(runs[i:i+1], metricname.ProduceStall+metricname.OfTopic(spec.Topics[0].Name))
 		b.LongestProduceStall = max(b.LongestProduceStall, time.Duration(stall*float64(time.Second)))
 	}
 	for i := range spec.Producers {
-		b.ProduceLatencyByProducer = append(b.ProduceLatencyByProducer, mergedDistribution(runs, "produce.latency"+tally.FormatLabel("producer", spec.Producers[i].Name)))
+		b.ProduceLatencyByProducer = append(b.ProduceLatencyByProducer,
+			mergedDistribution(runs, metricname.ProduceLatency+metricname.OfProducer(spec.Producers[i].Name)))
 	}
 	for i := range spec.Groups {
-		label := tally.FormatLabel("group", spec.Groups[i].Name)
-		b.DeliveryLatencyByGroup = append(b.DeliveryLatencyByGroup, mergedDistribution(runs, "delivery.latency"+label))
-		b.LagTimeByGroup = append(b.LagTimeByGroup, mergedDistribution(runs, "lag.time"+label))
-		b.MeanLagRecordsByGroup = append(b.MeanLagRecordsByGroup, mergedDistribution(runs, "lag.records"+label).Mean()/float64(spec.Topics[0].Partitions))
+		label := metricname.OfGroup(spec.Groups[i].Name)
+		b.DeliveryLatencyByGroup = append(b.DeliveryLatencyByGroup, mergedDistribution(runs, metricname.DeliveryLatency+label))
+		b.LagTimeByGroup = append(b.LagTimeByGroup, mergedDistribution(runs, metricname.LagTime+label))
+		b.MeanLagRecordsByGroup = append(b.MeanLagRecordsByGroup,
+			mergedDistribution(runs, metricname.LagRecords+label).Mean()/float64(spec.Topics[0].Partitions))
 		b.unconsumedRecordsByGroup = append(b.unconsumedRecordsByGroup, pendingRecordsDistributionOf(runs, func(u *batch.InFlightRecords) []batch.InFlightInterval { return u.UnprocessedIntervalsByGroup[i] }))
 	}
 	return b

@@ -8,8 +8,8 @@ import (
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -118,8 +118,11 @@ func (r *reducedDegradation) measuredSeconds() float64 {
 func (r *reducedDegradation) summarize(out result.Replication, partitions []batch.PartitionThroughput) *degradationSample {
 	s, runs := new(degradationSample), []baselineRun{{result: out}}
 	for g := range r.spec.Groups {
-		label := tally.FormatLabel("group", r.spec.Groups[g].Name)
-		s.groups = append(s.groups, sampledGroup{lagTime: mergedDistribution(runs, "lag.time"+label), lagRecords: mergedDistribution(runs, "lag.records"+label)})
+		label := metricname.OfGroup(r.spec.Groups[g].Name)
+		s.groups = append(s.groups, sampledGroup{
+			lagTime:    mergedDistribution(runs, metricname.LagTime+label),
+			lagRecords: mergedDistribution(runs, metricname.LagRecords+label),
+		})
 	}
 	for t := range r.spec.Topics {
 		topic := sampledTopic{leaders: make([]sampledLeader, len(r.keptBrokerIDs))}

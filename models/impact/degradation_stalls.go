@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/batch"
-	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // SaturationEffects describes what the timeouts of clients and brokers cause while a degraded cluster
@@ -60,11 +60,11 @@ func (s *Sampler) SaturationEffects(ctx context.Context, d *Degradation, draw in
 	}
 	effects, runs := &SaturationEffects{IsComplete: duration == d.Duration}, []baselineRun{run}
 	for t := range r.spec.Topics {
-		stall := totalCount(runs, "produce.stall"+tally.FormatLabel("topic", r.spec.Topics[t].Name))
+		stall := totalCount(runs, metricname.ProduceStall+metricname.OfTopic(r.spec.Topics[t].Name))
 		effects.LongestWriteStallByTopic = append(effects.LongestWriteStallByTopic, time.Duration(stall*float64(time.Second)))
 	}
 	for i := range r.spec.Producers {
-		records := totalCount(runs, "records.duplicated.produced"+tally.FormatLabel("producer", r.spec.Producers[i].Name))
+		records := totalCount(runs, metricname.RecordsDuplicatedProduced+metricname.OfProducer(r.spec.Producers[i].Name))
 		effects.DuplicatesByWriter = append(effects.DuplicatesByWriter, records/r.partitionShare(r.Writers[i].Topic)*d.Duration.Seconds()/duration.Seconds())
 	}
 	return effects, nil

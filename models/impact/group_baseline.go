@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/rng"
 	"github.com/kafkasim/kafkasim/sim/stats"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -110,13 +111,18 @@ func (s *Sampler) simulateGroupBaseline(ctx context.Context, spec *scenario.Spec
 		if err != nil {
 			return nil, err
 		}
-		label := tally.FormatLabel("group", spec.Groups[0].Name)
+		label := metricname.OfGroup(spec.Groups[0].Name)
 		return &GroupBaseline{
-			DeliveryLatency: mergedDistribution(runs, "delivery.latency"+label), LagTime: mergedDistribution(runs, "lag.time"+label),
-			LagRecords: mergedDistribution(runs, "lag.records"+label), CommittedLag: mergedDistribution(runs, "lag.committed"+label),
-			MemberCount: float64(spec.Groups[0].Members), OutOfOrderFraction: totalCount(runs, "records.out_of_order") / max(1, totalCount(runs, "records.delivered")),
-			DuplicateFraction: totalCount(runs, "records.duplicated.consumed") / max(1, totalCount(runs, "records.generated")),
-			Collapse:          collapse,
+			DeliveryLatency: mergedDistribution(runs, metricname.DeliveryLatency+label),
+			LagTime:         mergedDistribution(runs, metricname.LagTime+label),
+			LagRecords:      mergedDistribution(runs, metricname.LagRecords+label),
+			CommittedLag:    mergedDistribution(runs, metricname.LagCommitted+label),
+			MemberCount:     float64(spec.Groups[0].Members),
+			OutOfOrderFraction: totalCount(runs, metricname.RecordsOutOfOrder) / max(1,
+				totalCount(runs, metricname.RecordsDelivered)),
+			DuplicateFraction: totalCount(runs, metricname.RecordsDuplicatedConsumed) / max(1,
+				totalCount(runs, metricname.RecordsGenerated)),
+			Collapse: collapse,
 		}, nil
 	})
 }

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/batch"
-	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/rng"
 	"github.com/kafkasim/kafkasim/sim/stats"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -65,7 +65,7 @@ func (s *Sampler) SynchronousLatency(ctx context.Context, producer, indexInTopic
 			if err != nil {
 				return nil, err
 			}
-			latency := mergedDistribution(runs, "produce.latency"+tally.FormatLabel("producer", spec.Producers[measured].Name))
+			latency := mergedDistribution(runs, metricname.ProduceLatency+metricname.OfProducer(spec.Producers[measured].Name))
 			return &Baseline{ProduceLatencyByProducer: []*stats.Sketch{latency}}, nil
 		})
 	})

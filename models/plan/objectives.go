@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // consumerRejoinTime is the longest that restarted consumers need before they read again. It is an
@@ -21,13 +22,13 @@ func (d *Demand) ApplyObjectives(objectives []scenario.Objective) {
 		}
 		limit := time.Duration(o.Value * float64(time.Second))
 		switch metric, _, _ := strings.Cut(o.Metric, "{"); metric {
-		case "lag.time":
+		case metricname.LagTime:
 			if o.Aggregate == scenario.AggregateMax { // Shorten the tolerated consumer outage, because lag grows at least as long as the outage.
 				d.ToleratedConsumerOutage = min(d.ToleratedConsumerOutage, max(limit/2, limit-consumerRejoinTime))
 			}
-		case "lag.drain":
+		case metricname.LagDrain:
 			d.MaxCatchUpTime = min(d.MaxCatchUpTime, limit)
-		case "broker.utilization":
+		case metricname.BrokerUtilization:
 			if most := o.Value / d.MeanToPeakRatio; d.MaxUtilization == 0 || most < d.MaxUtilization { // Convert the utilization objective, which limits the daily mean, to a limit on the peak.
 				d.MaxUtilization = most
 			}

@@ -6,8 +6,12 @@ import (
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
+
+// keptBytesFigure names the bound on the bytes that a broker keeps on disk.
+const keptBytesFigure = "disk.kept" // name: only bounds have this figure
 
 // TrafficBounds returns, for each cluster, the traffic of an average broker when all producers are
 // at their peak, and the data on its disks. Each bound has one term per topic, with that topic's
@@ -18,11 +22,13 @@ func TrafficBounds(spec *scenario.Spec) []guarantee.Bound {
 	for i := range spec.Clusters {
 		label := ""
 		if len(spec.Clusters) > 1 {
-			label = "{cluster=" + spec.Clusters[i].Name + "}"
+			label = metricname.OfCluster(spec.Clusters[i].Name)
 		}
 		if slices.ContainsFunc(spec.Producers, isClosedLoop) {
-			all = append(all, guarantee.UnknownBound("network.in"+label, "bytes/s"), guarantee.UnknownBound("network.out"+label, "bytes/s"),
-				guarantee.UnknownBound("disk.write"+label, "bytes/s"), guarantee.UnknownBound("disk.kept"+label, "bytes"))
+			all = append(all, guarantee.UnknownBound(metricname.NetworkIn+label, "bytes/s"),
+				guarantee.UnknownBound(metricname.NetworkOut+label, "bytes/s"),
+				guarantee.UnknownBound(metricname.DiskWrite+label,
+					"bytes/s"), guarantee.UnknownBound(keptBytesFigure+label, "bytes"))
 			continue
 		}
 		var in, out, write, kept []guarantee.Term
@@ -42,8 +48,10 @@ func TrafficBounds(spec *scenario.Spec) []guarantee.Bound {
 			kept = append(kept, diskUsageTerm(spec, t, &d))
 		}
 		const none = "nothing is produced"
-		all = append(all, guarantee.SumTerms("network.in"+label, "bytes/s", none, in), guarantee.SumTerms("network.out"+label, "bytes/s", none, out),
-			guarantee.SumTerms("disk.write"+label, "bytes/s", none, write), guarantee.SumTerms("disk.kept"+label, "bytes", none, kept))
+		all = append(all, guarantee.SumTerms(metricname.NetworkIn+label, "bytes/s", none, in),
+			guarantee.SumTerms(metricname.NetworkOut+label, "bytes/s", none, out),
+			guarantee.SumTerms(metricname.DiskWrite+label, "bytes/s", none,
+				write), guarantee.SumTerms(keptBytesFigure+label, "bytes", none, kept))
 	}
 	return all
 }

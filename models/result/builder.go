@@ -152,7 +152,7 @@ func (b *Builder) initAccumulators(r Replication) error {
 	seenSeries := make(map[string]bool, len(r.Series))
 	for i := range r.Series {
 		name := r.Series[i].Name
-		if seenSeries[name] || name == "grid" {
+		if seenSeries[name] || name == "grid" { // name: a key of the JSON, next to the series
 			return fmt.Errorf("replication %d: the series name %q is duplicated or reserved", r.Index, name)
 		}
 		seenSeries[name] = true

@@ -44,7 +44,7 @@ func TestBuilderRejectsInvalidRuns(t *testing.T) {
 	}
 	header := resulttest.NewExampleHeader()
 	header.Grid = result.Grid{Step: time.Second, Count: 2}
-	series := func(values ...float64) *resulttest.RunBuilder { return run().WithSeries("rate", values...) }
+	series := func(values ...float64) *resulttest.RunBuilder { return run().WithSeries("rate", values...) } // name: made up
 	for _, c := range []struct {
 		name          string
 		first, second result.Replication
@@ -56,10 +56,10 @@ func TestBuilderRejectsInvalidRuns(t *testing.T) {
 		{"a series off the grid", series(1, 2).Build(0), series(1, 2, 3).Build(1), "the grid has at most 2 instants"},
 		{"a missing end of records", withoutObservation(series(1, 2).Build(0), "records.lost.skipped"), result.Replication{}, "replication 0 has no records.lost.skipped"},
 		{"half a record", series(1, 2).WithRecordCount("lost.buffer", 0.5).Build(0), result.Replication{}, "not a whole number"},
-		{"an unknown metric", series(1, 2).WithValue("produce.lateness", 1).Build(0), result.Replication{}, "produce.lateness, which is not in the catalogue"},
+		{"an unknown metric", series(1, 2).WithValue("produce.lateness", 1).Build(0), result.Replication{}, "produce.lateness, which is not in the catalogue"}, // name: unknown on purpose
 		{"a derived metric", series(1, 2).WithValue("durability.acked.nines", 1).Build(0), result.Replication{}, "follows from other metrics"},
 		{"a metric twice", series(1, 2).WithValue("fencings", 1).WithValue("fencings", 1).Build(0), result.Replication{}, "observed fencings twice"},
-		{"a series twice", series(1, 2).WithSeries("rate", 1, 2).Build(0), result.Replication{}, `the series name "rate" is duplicated`},
+		{"a series twice", series(1, 2).WithSeries("rate", 1, 2).Build(0), result.Replication{}, `the series name "rate" is duplicated`}, // name: made up
 		{"an infinite gauge", series(1, 2).WithValue("lag.drain", math.Inf(1)).Build(0), result.Replication{}, "the gauge lag.drain is +Inf"},
 		{"a ratio above 1", series(1, 2).WithRatio("produce.availability", 3, 2).Build(0), result.Replication{}, "the ratio produce.availability is 3 of 2"},
 	} {
@@ -150,9 +150,9 @@ func TestBuilderAggregatesSeriesAndWarnings(t *testing.T) {
 	h.Grid = result.Grid{Start: time.Second, Step: 500 * time.Millisecond, Count: 3}
 	nan := math.NaN()
 	s := resulttest.NewResultSet(t, h,
-		resulttest.NewRunBuilder().WithSeries("b", 1, nan, nan).WithSeries("a", 0, 0, 0).WithWarning("same").WithWarning("same").WithWarning("once"),
-		resulttest.NewRunBuilder().WithSeries("b", 4, 2, nan).WithSeries("a", 0, 0, 0).WithWarning("same"))
-	if s.Series[0].Name != "a" || s.Series[1].Name != "b" {
+		resulttest.NewRunBuilder().WithSeries("b", 1, nan, nan).WithSeries("a", 0, 0, 0).WithWarning("same").WithWarning("same").WithWarning("once"), // name: made up
+		resulttest.NewRunBuilder().WithSeries("b", 4, 2, nan).WithSeries("a", 0, 0, 0).WithWarning("same"))                                           // name: made up
+	if s.Series[0].Name != "a" || s.Series[1].Name != "b" { // name: made up
 		t.Fatalf("series %+v, want them by name", s.Series)
 	}
 	b := s.Series[1]

@@ -2,6 +2,7 @@ package result
 
 import (
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -15,11 +16,12 @@ func IsCleanerBehind(utilization, backlogBytes, logBytes float64) bool {
 
 // IsCleanerBehind reports whether the log cleaner is behind in the mean run.
 func (s *Set) IsCleanerBehind() bool {
-	return IsCleanerBehind(s.MeanOrZero("cleaner.utilization"), s.MeanOrZero("compaction.backlog"), s.MeanOrZero("compaction.size"))
+	return IsCleanerBehind(s.MeanOrZero(metricname.CleanerUtilization), s.MeanOrZero(metricname.CompactionBacklog),
+		s.MeanOrZero(metricname.CompactionSize))
 }
 
 // MetricTombstoneOverrun is above 0 for a group that can miss deletes.
-const MetricTombstoneOverrun = "tombstones.overrun"
+const MetricTombstoneOverrun = metricname.TombstonesOverrun
 
 // tombstoneWarnings warns about the groups that were too slow to receive every tombstone.
 func (s *Set) tombstoneWarnings() []diag.Warning {

@@ -4,18 +4,20 @@ import (
 	"fmt"
 	"math"
 	"strings"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // CheckRecordConservation returns an error unless every record of the replication has exactly one
 // outcome: generated = delivered + Σ lost.* + in_flight_at_end (docs/contract.md). All of these
 // counts must be present and be integers, which float64 adds exactly below 2⁵³.
 func CheckRecordConservation(r Replication) error {
-	generated, err := r.lookupRecordCount(recordsGeneratedMetric)
+	generated, err := r.lookupRecordCount(metricname.RecordsGenerated)
 	if err != nil {
 		return err
 	}
-	outcomes := append([]string{recordsDeliveredMetric}, LostRecordMetricNames()...)
-	outcomes = append(outcomes, recordsInFlightMetric)
+	outcomes := append([]string{metricname.RecordsDelivered}, LostRecordMetricNames()...)
+	outcomes = append(outcomes, metricname.RecordsInFlightAtEnd)
 	sum := 0.0
 	parts := make([]string, 0, len(outcomes))
 	for _, name := range outcomes {

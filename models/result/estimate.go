@@ -6,6 +6,7 @@ import (
 	"sort"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/rng"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
@@ -68,8 +69,9 @@ func (s *Set) EstimateMean(m *Metric) Estimate {
 // For a result of the yearly model, the probability of losing any acknowledged record is taken from
 // the metric loss.probability, which is more precise than counting a few runs.
 func (s *Set) EstimateFractionOfRuns(m *Metric, matches func(float64) bool) Estimate {
-	if base, labels := SplitMetricName(m.Name); s.Years != nil && base == recordsLostAckedMetric && !matches(0) && matches(1) {
-		if p, found := s.Metric(lossProbabilityMetricName + labels); found {
+	if base, labels := SplitMetricName(m.Name); s.Years != nil && base == metricname.RecordsLostAcked && !matches(0) &&
+		matches(1) {
+		if p, found := s.Metric(metricname.LossProbability + labels); found {
 			return Estimate{Value: p.Mean, CI95: p.CI95, RunCount: s.Replications}
 		}
 	}

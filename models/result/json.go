@@ -133,7 +133,7 @@ func appendJSONNumber(out []byte, v float64) []byte {
 type orderedJSONObject[V any] []jsonMember[V]
 
 type jsonMember[V any] struct {
-	name  string
+	name  string // name: any key, not only a metric
 	value V
 }
 

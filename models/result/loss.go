@@ -3,6 +3,7 @@ package result
 import (
 	"math"
 
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -36,19 +37,22 @@ func findDurabilityScopes(columns []metricAccumulator, index map[string]int) []d
 	lostNames := LostRecordMetricNames()
 	for i := range columns {
 		base, labels := SplitMetricName(columns[i].name)
-		s := durabilityScope{metricLabels: labels, ackedOnly: base == recordsAckedMetric, totalMetricIndex: i, lossBoundMetricIndex: -1}
+		s := durabilityScope{
+			metricLabels: labels, ackedOnly: base == metricname.RecordsAcked, totalMetricIndex: i,
+			lossBoundMetricIndex: -1,
+		}
 		var lost []string
 		switch base {
-		case recordsAckedMetric:
-			lost = []string{recordsLostAckedMetric}
+		case metricname.RecordsAcked:
+			lost = []string{metricname.RecordsLostAcked}
 			// Use the worst-case loss that is reported for these labels, such as for one topic. If
 			// there is none, fall back to the worst-case loss of the whole run.
-			for _, name := range []string{maxAckedLossMetric, maxAckedLossMetric + labels} {
+			for _, name := range []string{metricname.LossBoundAcked, metricname.LossBoundAcked + labels} {
 				if col, found := index[name]; found {
 					s.lossBoundMetricIndex = col
 				}
 			}
-		case recordsGeneratedMetric:
+		case metricname.RecordsGenerated:
 			lost = lostNames
 		default:
 			continue
@@ -69,9 +73,15 @@ func findDurabilityScopes(columns []metricAccumulator, index map[string]int) []d
 // derivedMetrics returns them.
 func (s *durabilityScope) derivedMetricNames() []string {
 	if !s.ackedOnly {
-		return []string{endToEndDurabilityMetric + s.metricLabels, endToEndDurabilityMetric + ninesMetricSuffix + s.metricLabels}
+		return []string{
+			metricname.DurabilityEndToEnd + s.metricLabels,
+			metricname.DurabilityEndToEnd + ninesMetricSuffix + s.metricLabels,
+		}
 	}
-	return []string{ackedDurabilityMetric + s.metricLabels, ackedDurabilityMetric + ninesMetricSuffix + s.metricLabels, lossProbabilityMetricName + s.metricLabels}
+	return []string{
+		metricname.DurabilityAcked + s.metricLabels,
+		metricname.DurabilityAcked + ninesMetricSuffix + s.metricLabels, metricname.LossProbability + s.metricLabels,
+	}
 }
 
 // derivedMetrics computes the durability metrics of the records that s selects.
@@ -105,7 +115,7 @@ func (s *durabilityScope) derivedMetrics(columns []metricAccumulator, sz *metric
 // observed.
 func isDerivedMetric(base string) bool {
 	switch base {
-	case ackedDurabilityMetric, ackedDurabilityMetric + ninesMetricSuffix, endToEndDurabilityMetric, endToEndDurabilityMetric + ninesMetricSuffix, lossProbabilityMetricName:
+	case metricname.DurabilityAcked, metricname.DurabilityAcked + ninesMetricSuffix, metricname.DurabilityEndToEnd, metricname.DurabilityEndToEnd + ninesMetricSuffix, metricname.LossProbability:
 		return true
 	}
 	return false

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // SplitMetricName splits a metric name into its base name and its labels: lag.records{group=g} becomes
@@ -16,20 +17,8 @@ func SplitMetricName(name string) (base, labels string) {
 	return name, ""
 }
 
-// Names of the metrics used in record accounting and durability estimates (docs/contract.md).
-const (
-	recordsGeneratedMetric = "records.generated"
-	recordsAckedMetric     = "records.acked"
-	recordsDeliveredMetric = "records.delivered"
-	recordsInFlightMetric  = "records.in_flight_at_end"
-	recordsLostAckedMetric = "records.lost.acked"
-	maxAckedLossMetric     = "loss.bound.acked"
-
-	ackedDurabilityMetric     = "durability.acked"
-	endToEndDurabilityMetric  = "durability.end_to_end"
-	lossProbabilityMetricName = "loss.probability"
-	ninesMetricSuffix         = ".nines"
-)
+// ninesMetricSuffix turns the name of a durability into the name of its value in nines.
+const ninesMetricSuffix = ".nines"
 
 // LostRecordMetricNames returns the names of the metrics that count lost records, one for each kind of loss.
 func LostRecordMetricNames() []string { return MetricNamesWithPrefix("records.lost.") }
@@ -39,14 +28,14 @@ func LostRecordMetricNames() []string { return MetricNamesWithPrefix("records.lo
 // such as duplicates, come last.
 func RecordCountMetricNames() []string {
 	return slices.DeleteFunc(MetricNamesWithPrefix("records."), func(name string) bool {
-		return name == "records.late" || slices.Contains(ProcessingFailureMetricNames(), name) // Only groups with windows drop late records.
+		return name == metricname.RecordsLate || slices.Contains(ProcessingFailureMetricNames(), name) // Only groups with windows drop late records.
 	})
 }
 
 // ProcessingFailureMetricNames returns the names of the metrics that count records whose processing
 // failed. They have values only in runs where processing can fail.
 func ProcessingFailureMetricNames() []string {
-	return []string{"records.retried", "records.dead_lettered"}
+	return []string{metricname.RecordsRetried, metricname.RecordsDeadLettered}
 }
 
 // MetricNamesWithPrefix returns the names of the metrics in the catalogue that have one of the prefixes.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // An Omission names metrics that a model does not compute for a scenario, or computes without an effect
@@ -33,7 +34,8 @@ func (o *Omission) covers(metric string) bool {
 }
 
 func isRecordOutcome(name string) bool {
-	return slices.Contains(append(LostRecordMetricNames(), recordsAckedMetric, recordsDeliveredMetric, recordsInFlightMetric), name)
+	return slices.Contains(append(LostRecordMetricNames(), metricname.RecordsAcked, metricname.RecordsDelivered,
+		metricname.RecordsInFlightAtEnd), name)
 }
 
 // String describes the omission, as in "rebalances: the flow model does not…".
@@ -117,10 +119,10 @@ func ForwardingOmissions(spec *scenario.Spec, run []Observation) (list []Omissio
 		if g.Forward == nil || g.Delivery == scenario.ExactlyOnce {
 			continue
 		}
-		duplicates := "records.duplicated.consumed{group=" + g.Name + "}"
+		duplicates := metricname.RecordsDuplicatedConsumed + metricname.OfGroup(g.Name)
 		if slices.ContainsFunc(run, func(o Observation) bool { return o.Name == duplicates && o.Value > 0 }) {
 			list = AppendOmissions(list, Omission{
-				Metrics: []string{"records.duplicated.produced"},
+				Metrics: []string{metricname.RecordsDuplicatedProduced},
 				Reason:  "records that a group forwards twice count only as records.duplicated.consumed",
 				OnlyFor: labelsAroundTopic(spec, *g.Forward),
 			})
@@ -137,12 +139,12 @@ func labelsAroundTopic(spec *scenario.Spec, topic int) (labels []string) {
 	downstream := spec.TopicsReachedFrom(topic)
 	for t := range spec.Topics {
 		if slices.Contains(downstream, t) || slices.Contains(spec.TopicsReachedFrom(t), topic) {
-			labels = append(labels, "{topic="+spec.Topics[t].Name+"}")
+			labels = append(labels, metricname.OfTopic(spec.Topics[t].Name))
 		}
 	}
 	for i := range spec.Producers {
 		if p := &spec.Producers[i]; slices.Contains(spec.TopicsReachedFrom(p.TopicIndexes()...), topic) {
-			labels = append(labels, "{producer="+p.Name+"}")
+			labels = append(labels, metricname.OfProducer(p.Name))
 		}
 	}
 	return labels

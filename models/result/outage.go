@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // OnlyFault returns a scenario's fault and the time at which it or the load ends. It returns nil
@@ -28,13 +29,13 @@ const maxFractionOfOutage = 0.8
 func (s *Set) SurvivedFault() string {
 	const maxLostFraction = 0.001
 	outage, seconds := s.DescribeOnlyOutage()
-	lost := s.MeanOrZero("records.truncated")
+	lost := s.MeanOrZero(metricname.RecordsTruncated)
 	for _, name := range LostRecordMetricNames() {
 		lost = max(lost, s.MeanOrZero(name))
 	}
-	interruption := max(s.MaxOrZero("produce.stall"), s.MaxOrZero("lag.time"))
-	if interruption >= maxFractionOfOutage*seconds || lost >= maxLostFraction*s.MeanOrZero("records.generated") ||
-		s.MeanOrZero("requests.answered") < s.MeanOrZero("requests.total") {
+	interruption := max(s.MaxOrZero(metricname.ProduceStall), s.MaxOrZero(metricname.LagTime))
+	if interruption >= maxFractionOfOutage*seconds || lost >= maxLostFraction*s.MeanOrZero(metricname.RecordsGenerated) ||
+		s.MeanOrZero(metricname.RequestsAnswered) < s.MeanOrZero(metricname.RequestsTotal) {
 		return ""
 	}
 	return outage
@@ -45,7 +46,7 @@ func (s *Set) SurvivedFault() string {
 func (s *Set) UnsurvivedFault() string {
 	const minOutageSeconds = 60 // A normal failover and a request timeout can take up most of a shorter outage.
 	outage, seconds := s.DescribeOnlyOutage()
-	if seconds < minOutageSeconds || s.MaxOrZero("produce.stall") < maxFractionOfOutage*seconds {
+	if seconds < minOutageSeconds || s.MaxOrZero(metricname.ProduceStall) < maxFractionOfOutage*seconds {
 		return ""
 	}
 	return outage
@@ -55,10 +56,11 @@ func (s *Set) UnsurvivedFault() string {
 // scenario's only fault takes down a broker, disk or rack. Otherwise the phrase is "".
 func (s *Set) DescribeOnlyOutage() (phrase string, seconds float64) {
 	fault, end := s.About.OnlyFault()
-	if _, hasStall := s.Metric("produce.stall"); fault == nil || !hasStall || s.HasOverloadedBrokers() || s.MeanOrZero("disk.full.after") > 0 {
+	if _, hasStall := s.Metric(metricname.ProduceStall); fault == nil || !hasStall || s.HasOverloadedBrokers() ||
+		s.MeanOrZero(metricname.DiskFullAfter) > 0 {
 		return "", 0
 	}
-	if s.MeanOrZero("under_replicated.time")+s.MeanOrZero("leaderless.time") == 0 { // The fault may have been skipped, for example because its target did not exist.
+	if s.MeanOrZero(metricname.UnderReplicatedTime)+s.MeanOrZero(metricname.LeaderlessTime) == 0 { // The fault may have been skipped, for example because its target did not exist.
 		return "", 0
 	}
 	prefix := map[scenario.FaultKind]string{
@@ -73,7 +75,7 @@ func (s *Set) DescribeOnlyOutage() (phrase string, seconds float64) {
 
 // StalledTopics returns the topics whose longest stall is at least half of the longest overall.
 func (s *Set) StalledTopics() (topics []string) {
-	all, longest := s.LabelledMetrics("produce.stall"), s.MaxOrZero("produce.stall")
+	all, longest := s.LabelledMetrics(metricname.ProduceStall), s.MaxOrZero(metricname.ProduceStall)
 	for i := range all {
 		if topic, found := LabelValue(all[i].Name, "topic"); found && s.MaxOrZero(all[i].Name) >= longest/2 {
 			topics = append(topics, topic)

@@ -1,17 +1,20 @@
 package result
 
-import "github.com/kafkasim/kafkasim/sim/format"
+import (
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/sim/format"
+)
 
 // DescribeTruncatedRecords returns text to append to a sentence about lost records. It mentions the
 // records that were truncated from the log but do not count as lost, because every group had
 // already read them. It returns "" if there are none.
 func (s *Set) DescribeTruncatedRecords() string {
-	truncated, found := s.Metric("records.truncated")
+	truncated, found := s.Metric(metricname.RecordsTruncated)
 	if !found {
 		return ""
 	}
 	alreadyRead := truncated.Mean
-	if lost, found := s.Metric(recordsLostAckedMetric); found && lost.Mean > 0 {
+	if lost, found := s.Metric(metricname.RecordsLostAcked); found && lost.Mean > 0 {
 		alreadyRead -= lost.Mean
 	}
 	if !(alreadyRead > 1e-9*truncated.Mean) { // Ignore a tiny difference, because the means of two equal counts may differ by rounding.

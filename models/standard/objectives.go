@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // faultIndependentObjectives returns the scenario's objectives on lost, duplicated or reordered
@@ -25,7 +26,10 @@ func faultIndependentObjectives(spec *scenario.Spec) []string {
 }
 
 func isRecordIntegrityMetric(metric string) bool {
-	for _, prefix := range []string{"records.lost.", "records.truncated", "records.duplicated.", "records.out_of_order", "durability.", "loss."} {
+	for _, prefix := range []string{
+		"records.lost.", metricname.RecordsTruncated, "records.duplicated.",
+		metricname.RecordsOutOfOrder, "durability.", "loss.",
+	} {
 		if strings.HasPrefix(metric, prefix) {
 			return true
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/failure"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -62,7 +63,7 @@ func OrdinaryCasesFor(spec *scenario.Spec, read parse.ReadFile) (cases []FaultCa
 }
 
 func casesFor(spec *scenario.Spec, read parse.ReadFile, faults []standardFault) (cases []FaultCase, skipped []string) {
-	if _, err := models.ChooseModel(spec, "auto"); err != nil {
+	if _, err := models.ChooseModel(spec, modelname.Auto); err != nil {
 		return nil, []string{"all standard faults: " + err.Error()}
 	}
 	objectives := "[" + strings.Join(faultIndependentObjectives(spec), ", ") + "]"
@@ -96,7 +97,7 @@ func parseWithOverrides(spec *scenario.Spec, set []scenario.Override, read parse
 	if err != nil {
 		return nil, err
 	}
-	if _, err := models.ChooseModel(other, "auto"); err != nil { // Blame the injected fault for the error, because the scenario ran without it.
+	if _, err := models.ChooseModel(other, modelname.Auto); err != nil { // Blame the injected fault for the error, because the scenario ran without it.
 		return nil, errors.New("the scenario needs the flow model, which does not support this fault")
 	}
 	return other, nil

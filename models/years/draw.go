@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -18,7 +19,7 @@ import (
 func (s *Study) SampleRunResult(number int) result.Replication {
 	run := make(metricValues, len(s.metrics.columns))
 	copy(run, s.metrics.faultFreeValues)
-	diskUsed, firstFullDisk := s.metrics.indexOf(metricDiskUsed), scenario.Forever
+	diskUsed, firstFullDisk := s.metrics.indexOf(metricname.DiskUsed), scenario.Forever
 	for i := range s.incidentClasses {
 		k := &s.incidentClasses[i]
 		draws := rng.New(rng.DeriveSeed(s.layout.spec.Seed, uint64(number)), fmt.Sprintf("year/%d", i), cmp.Or(k.rngStreamName, k.name))
@@ -38,7 +39,7 @@ func (s *Study) SampleRunResult(number int) result.Replication {
 	}
 	observed := s.metrics.toObservations(run)
 	if firstFullDisk != scenario.Forever {
-		o := &observed[s.metrics.indexOf("disk.full.after")]
+		o := &observed[s.metrics.indexOf(metricname.DiskFullAfter)]
 		o.Observed, o.Value = true, firstFullDisk.Seconds()
 	}
 	return result.Replication{Index: number, Observations: observed, Overloads: s.metrics.overloads}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // SetExpectedValues replaces the mean of each metric in set with its expected value, the sum of
@@ -15,16 +16,18 @@ func (s *Study) SetExpectedValues(set *result.Set) {
 		m := &set.Metrics[i]
 		base, labels := result.SplitMetricName(m.Name)
 		switch base {
-		case "durability.acked", "durability.acked.nines":
-			s.setDurabilityMetric(m, s.metrics.measureOfColumn(s.metrics.indexOf(metricLostAcked+labels)), s.metrics.faultFreeValueOf("records.acked"+labels))
-		case "durability.end_to_end", "durability.end_to_end.nines":
-			s.setDurabilityMetric(m, s.metrics.totalLostRecordsMeasure(labels), s.metrics.faultFreeValueOf(metricGenerated+labels))
-		case "loss.probability":
-			e := s.frequencyOfImpact(s.metrics.measureOfColumn(s.metrics.indexOf(metricLostAcked + labels)))
+		case metricname.DurabilityAcked, metricname.DurabilityAckedNines:
+			s.setDurabilityMetric(m, s.metrics.measureOfColumn(s.metrics.indexOf(metricname.RecordsLostAcked+labels)),
+				s.metrics.faultFreeValueOf(metricname.RecordsAcked+labels))
+		case metricname.DurabilityEndToEnd, metricname.DurabilityEndToEndNines:
+			s.setDurabilityMetric(m, s.metrics.totalLostRecordsMeasure(labels),
+				s.metrics.faultFreeValueOf(metricname.RecordsGenerated+labels))
+		case metricname.LossProbability:
+			e := s.frequencyOfImpact(s.metrics.measureOfColumn(s.metrics.indexOf(metricname.RecordsLostAcked + labels)))
 			m.Mean, m.CI95 = -math.Expm1(-e.mean), result.Interval{Low: -math.Expm1(-e.low), High: -math.Expm1(-e.high)}
-		case metricDelivered:
+		case metricname.RecordsDelivered:
 			lost := s.expectedPerRun(s.metrics.totalLostRecordsMeasure(labels))
-			total := s.metrics.faultFreeValueOf(metricGenerated + labels)
+			total := s.metrics.faultFreeValueOf(metricname.RecordsGenerated + labels)
 			m.Mean, m.CI95 = total-lost.mean, result.Interval{Low: total - lost.high, High: total - lost.low}
 		default:
 			s.setExpectedMetricValue(m)

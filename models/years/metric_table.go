@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // metricValues holds the values of one run, one per column of a metricTable.
@@ -31,35 +32,29 @@ const (
 	aggregateDerived                         // the metric is computed from other metrics
 )
 
-const (
-	metricGenerated           = "records.generated"
-	metricDelivered           = "records.delivered"
-	metricDiskUsed            = "disk.used"
-	metricInFlight            = "records.in_flight_at_end"
-	metricLostAcked           = "records.lost.acked"
-	metricAckedLossUpperBound = "loss.bound.acked"
-)
-
 // aggregationOf returns how a metric is combined across incidents. Latency and lag distributions
 // cannot be combined.
 func aggregationOf(metric *scenario.Metric) aggregation {
 	switch {
-	case metric.Name == "regions.late" || metric.Name == "rpo.time": // They need latencies, which incidents do not provide.
+	case metric.Name == metricname.RegionsLate || metric.Name == metricname.RPOTime: // They need latencies, which incidents do not provide.
 		return aggregateNone
-	case strings.HasPrefix(metric.Name, "cleaner.") || strings.HasPrefix(metric.Name, "compaction.") || metric.Name == "network.cross_zone":
+	case strings.HasPrefix(metric.Name, "cleaner.") || strings.HasPrefix(metric.Name, "compaction.") ||
+		metric.Name == metricname.NetworkCrossZone:
 		return aggregateFaultFree
-	case metric.Name == "tiered.local.size" || metric.Name == "tiered.remote.size":
+	case metric.Name == metricname.TieredLocalSize || metric.Name == metricname.TieredRemoteSize:
 		return aggregateFaultFree
-	case metric.Name == "tiered.uploaded" || metric.Name == "tiered.read":
+	case metric.Name == metricname.TieredUploaded || metric.Name == metricname.TieredRead:
 		return aggregateSum
-	case metric.Name == metricDelivered || metric.Name == metricInFlight:
+	case metric.Name == metricname.RecordsDelivered || metric.Name == metricname.RecordsInFlightAtEnd:
 		return aggregateDerived
-	case metric.Kind == result.Count || strings.HasSuffix(metric.Name, ".time") && metric.Kind == result.Gauge || metric.Name == metricAckedLossUpperBound:
+	case metric.Kind == result.Count || strings.HasSuffix(metric.Name, ".time") && metric.Kind == result.Gauge ||
+		metric.Name == metricname.LossBoundAcked:
 		return aggregateSum
 	case metric.Kind == result.Ratio:
 		return aggregateRatioDeficit
-	case metric.Name == "produce.stall" || metric.Name == "rebalance.pause" || metric.Name == result.MetricTombstoneOverrun,
-		metric.Name == metricDiskUsed || metric.Name == "tiered.upload.lag":
+	case metric.Name == metricname.ProduceStall || metric.Name == metricname.RebalancePause ||
+		metric.Name == result.MetricTombstoneOverrun,
+		metric.Name == metricname.DiskUsed || metric.Name == metricname.TieredUploadLag:
 		return aggregateMax
 	}
 	return aggregateNone
@@ -85,7 +80,8 @@ func (s *Study) simulateBaseline(ctx context.Context) error {
 		col := metricColumn{name: observed[i].Name}
 		// A share group reorders records all the time, which only a baseline from the batch model shows.
 		// A count without a value belongs to a feature that the scenario does not have.
-		if found && (base != "records.out_of_order" || !s.layout.spec.HasShareGroup()) && (metric.Kind != result.Count || observed[i].Observed) {
+		if found && (base != metricname.RecordsOutOfOrder || !s.layout.spec.HasShareGroup()) &&
+			(metric.Kind != result.Count || observed[i].Observed) {
 			col.aggregation = aggregationOf(&metric)
 		}
 		if col.fixedValue = observed[i].Value; strings.HasPrefix(base, "cleaner.") && metric.Unit != "ratio" { // The work accumulates over the run.
@@ -94,7 +90,7 @@ func (s *Study) simulateBaseline(ctx context.Context) error {
 		s.metrics.columns = append(s.metrics.columns, col)
 	}
 	s.metrics.faultFreeValues = s.metrics.valuesOf(observed)
-	if i := s.metrics.indexOf(metricDiskUsed); i >= 0 && s.BaseStudy == nil {
+	if i := s.metrics.indexOf(metricname.DiskUsed); i >= 0 && s.BaseStudy == nil {
 		s.metrics.faultFreeValues[i] = FaultFreeDiskUsage(ctx, s.layout.spec)
 	}
 	for i, c := range s.metrics.columns {
@@ -138,7 +134,7 @@ func (t *metricTable) excessOverBaseline(run, baseline metricValues) metricValue
 	excess := make(metricValues, len(run))
 	for i, c := range t.columns {
 		excess[i] = run[i]
-		if c.aggregation != aggregateMax && c.name != metricAckedLossUpperBound {
+		if c.aggregation != aggregateMax && c.name != metricname.LossBoundAcked {
 			excess[i] -= baseline[i]
 		}
 	}
@@ -178,13 +174,13 @@ func (t *metricTable) toObservations(run metricValues) []result.Observation {
 			o.Value, o.Denominator, o.Numerator = 0, t.ratioDenominators[i], max(0, t.ratioDenominators[i]-run[i])
 		case c.aggregation == aggregateFaultFree:
 			o.Value = c.fixedValue
-		case base == metricDelivered:
-			o.Value = values[metricGenerated+labels]
+		case base == metricname.RecordsDelivered:
+			o.Value = values[metricname.RecordsGenerated+labels]
 			for _, lost := range result.LostRecordMetricNames() {
 				o.Value -= values[lost+labels]
 			}
 			o.Value = max(0, o.Value)
-		case c.aggregation == aggregateSum && base != metricAckedLossUpperBound && strings.HasSuffix(base, ".time"):
+		case c.aggregation == aggregateSum && base != metricname.LossBoundAcked && strings.HasSuffix(base, ".time"):
 			o.Value = max(0, run[i])
 		case c.aggregation == aggregateSum:
 			o.Value = values[c.name]

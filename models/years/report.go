@@ -8,11 +8,12 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // Report returns the breakdown of the study's losses by cause.
 func (s *Study) Report() *result.YearlyResult {
-	w := s.sampleWeightSummaryOf(s.metrics.measureOfColumn(s.metrics.indexOf(metricLostAcked)))
+	w := s.sampleWeightSummaryOf(s.metrics.measureOfColumn(s.metrics.indexOf(metricname.RecordsLostAcked)))
 	y := &result.YearlyResult{Span: float64(s.layout.spec.Duration) / float64(scenario.Year), Sets: s.replicaSetCount, Effective: w.effectiveSampleSize, Largest: w.largestIncidentShare}
 	if l := s.produceLatency; l != nil && l.Count() > 0 {
 		y.Latency = result.BaselineLatency{Median: l.Quantile(0.5) / 1e9, P99: l.Quantile(0.99) / 1e9}
@@ -79,11 +80,12 @@ func mergeByCause(parts []result.LossByCause) []result.LossByCause {
 // DurabilitySummary returns the study's durability figures as one row of a sensitivity analysis,
 // labelled with name.
 func (s *Study) DurabilitySummary(name string) result.SensitivityCase {
-	acked, all := s.metrics.measureOfColumn(s.metrics.indexOf(metricLostAcked)), s.metrics.totalLostRecordsMeasure("")
+	acked, all := s.metrics.measureOfColumn(s.metrics.indexOf(metricname.RecordsLostAcked)), s.metrics.totalLostRecordsMeasure("")
 	lossFrequency := s.frequencyOfImpact(acked)
 	return result.SensitivityCase{
-		Name: name, Acked: s.estimateNines(acked, s.metrics.faultFreeValueOf("records.acked")), EndToEnd: s.estimateNines(all, s.metrics.faultFreeValueOf(metricGenerated)),
-		AnyLoss: -math.Expm1(-lossFrequency.mean), AnyLossCI95: result.Interval{Low: -math.Expm1(-max(0, lossFrequency.low)), High: -math.Expm1(-lossFrequency.high)},
+		Name: name, Acked: s.estimateNines(acked, s.metrics.faultFreeValueOf(metricname.RecordsAcked)),
+		EndToEnd: s.estimateNines(all, s.metrics.faultFreeValueOf(metricname.RecordsGenerated)),
+		AnyLoss:  -math.Expm1(-lossFrequency.mean), AnyLossCI95: result.Interval{Low: -math.Expm1(-max(0, lossFrequency.low)), High: -math.Expm1(-lossFrequency.high)},
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // TestReportIncludesPossibleButUnobservedLosses checks that crashes which lost nothing in 12
@@ -13,7 +14,7 @@ import (
 func TestReportIncludesPossibleButUnobservedLosses(t *testing.T) {
 	t.Parallel()
 	s := &Study{layout: clusterLayout{spec: &scenario.Spec{Duration: scenario.Year}}}
-	s.metrics.columns = []metricColumn{{metricGenerated, aggregateSum, 0}}
+	s.metrics.columns = []metricColumn{{metricname.RecordsGenerated, aggregateSum, 0}}
 	for _, name := range result.LostRecordMetricNames() {
 		s.metrics.columns = append(s.metrics.columns, metricColumn{name, aggregateSum, 0})
 	}
@@ -23,7 +24,7 @@ func TestReportIncludesPossibleButUnobservedLosses(t *testing.T) {
 		all := make([]incident, 12)
 		for i := range all {
 			all[i].usesHighPrecisionSampler, all[i].metricImpacts = true, make(metricValues, len(s.metrics.columns))
-			all[i].metricImpacts[s.metrics.indexOf(metricLostAcked)] = lost
+			all[i].metricImpacts[s.metrics.indexOf(metricname.RecordsLostAcked)] = lost
 		}
 		return all
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -171,8 +172,11 @@ const negligibleRecordFraction = 1e-10
 // exceeds the given share of all losses. The uncertainty must also exceed one record, and
 // negligibleRecordFraction of all records.
 func (s *Study) isLossUncertaintyAbove(k *incidentClass, share float64) bool {
-	threshold := max(1, negligibleRecordFraction*s.metrics.faultFreeValueOf(metricGenerated))
-	for _, q := range []impactMeasure{s.metrics.measureOfColumn(s.metrics.indexOf(metricLostAcked)), s.metrics.totalLostRecordsMeasure("")} {
+	threshold := max(1, negligibleRecordFraction*s.metrics.faultFreeValueOf(metricname.RecordsGenerated))
+	for _, q := range []impactMeasure{
+		s.metrics.measureOfColumn(s.metrics.indexOf(metricname.RecordsLostAcked)),
+		s.metrics.totalLostRecordsMeasure(""),
+	} {
 		e := s.impactPerIncident(k, q)
 		uncertainty := max(e.high-e.mean, e.mean-e.low)
 		if len(k.simulatedIncidents) == initialSampleCount { // Assume an uncertainty of at least the mean, because a few samples may agree by chance.

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -25,7 +26,8 @@ type impactMeasure struct {
 func (t *metricTable) measureOfColumn(i int) impactMeasure {
 	base, labels := result.SplitMetricName(t.columns[i].name)
 	return impactMeasure{
-		valueOf: func(c metricValues) float64 { return c[i] }, includesAckedLoss: base == metricLostAcked, isOnlyAckedLoss: base == metricLostAcked,
+		valueOf: func(c metricValues) float64 { return c[i] }, includesAckedLoss: base == metricname.RecordsLostAcked,
+		isOnlyAckedLoss:   base == metricname.RecordsLostAcked,
 		countsLostRecords: slices.Contains(result.LostRecordMetricNames(), base), metricLabels: labels,
 	}
 }
@@ -151,10 +153,10 @@ func estimateMean(values []float64, independent, stride int) meanWithConfidenceI
 // lost all replicas. For each partition that lost its leader, it adds
 // maxSecondsLostPerLeaderFailure seconds of traffic.
 func (s *Study) maxLostAckedRecordsPerIncident(k *incidentClass, labels string) float64 {
-	at, sum, lossSeconds := s.metrics.indexOf(metricAckedLossUpperBound+labels), 0.0, s.maxSecondsLostPerLeaderFailure()
+	at, sum, lossSeconds := s.metrics.indexOf(metricname.LossBoundAcked+labels), 0.0, s.maxSecondsLostPerLeaderFailure()
 	for i := range k.simulatedIncidents {
 		x := &k.simulatedIncidents[i]
-		limit := s.metrics.faultFreeValueOf(metricGenerated + labels)
+		limit := s.metrics.faultFreeValueOf(metricname.RecordsGenerated + labels)
 		if at >= 0 {
 			limit = x.metricImpacts[at]
 		}
@@ -167,7 +169,7 @@ func (s *Study) maxLostAckedRecordsPerIncident(k *incidentClass, labels string) 
 // failure caused in any simulated single failure. The loss is expressed in seconds of the affected
 // partitions' traffic.
 func (s *Study) maxSecondsLostPerLeaderFailure() float64 {
-	at, longest := s.metrics.indexOf(metricLostAcked), 0.0
+	at, longest := s.metrics.indexOf(metricname.RecordsLostAcked), 0.0
 	for i := range s.singleFailureClassCount {
 		for _, x := range s.incidentClasses[i].simulatedIncidents {
 			if x.recordRateOfLostLeaders > 0 && x.recordsOnLostReplicaSets == 0 {

@@ -4,6 +4,7 @@ import (
 	"math"
 
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // A sampleWeightSummary measures how much an estimated total depends on a few of the simulated
@@ -46,7 +47,7 @@ func (s *Study) sampleWeightSummaryOf(q impactMeasure) sampleWeightSummary {
 // the lost records, or a few simulated runs dominate the rate at which all replicas are lost.
 func (s *Study) Warnings() []diag.Warning {
 	var all []diag.Warning
-	acked := s.metrics.measureOfColumn(s.metrics.indexOf(metricLostAcked))
+	acked := s.metrics.measureOfColumn(s.metrics.indexOf(metricname.RecordsLostAcked))
 	if w := s.sampleWeightSummaryOf(acked); w.effectiveSampleSize > 0 && w.effectiveSampleSize < minEffectiveSamples {
 		all = append(all, diag.FewIncidentSamples.Warningf(
 			"the interval for lost acknowledged records may be too narrow: "+

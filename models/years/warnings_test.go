@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // TestWarnsWhenFewIncidentsDominate checks that twelve incidents with equal impact cause no
@@ -17,7 +18,10 @@ func TestWarnsWhenFewIncidentsDominate(t *testing.T) {
 			k.simulatedIncidents[i].metricImpacts, k.simulatedIncidents[i].usesHighPrecisionSampler = metricValues{10}, true
 		}
 		k.simulatedIncidents[7].metricImpacts = metricValues{largest}
-		return &Study{metrics: metricTable{columns: []metricColumn{{metricLostAcked, aggregateSum, 0}}, faultFreeValues: metricValues{0}}, incidentClasses: []incidentClass{k}}
+		return &Study{metrics: metricTable{
+			columns:         []metricColumn{{metricname.RecordsLostAcked, aggregateSum, 0}},
+			faultFreeValues: metricValues{0},
+		}, incidentClasses: []incidentClass{k}}
 	}
 	if warnings := study(10).Warnings(); len(warnings) > 0 {
 		t.Errorf("equal incidents are doubted: %q", warnings)

@@ -14,6 +14,8 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -120,7 +122,8 @@ func (r *Rerunner) findFixes(ctx context.Context, spec *scenario.Spec, set *resu
 
 // needsSecondFix reports whether a metric that remains after the fix for target is too serious to leave.
 func needsSecondFix(set *result.Set, target, metric string) bool {
-	return metric == largerLossMetric(set, target, dominantLossFactor) || metric == metricLostAcked && target == explain.MetricStall
+	return metric == largerLossMetric(set, target, dominantLossFactor) || metric == metricname.RecordsLostAcked &&
+		target == explain.MetricStall
 }
 
 // appendHardwareAlternative extends a list of fixes that add no machines with one alternative: the
@@ -169,8 +172,8 @@ func nextMetricToReduce(s *scenarioWithFixes, metric string) string {
 	if larger := largerLossMetric(s.originalResult, metric, dominantLossFactor); larger != "" && s.estimateMetric(larger) > dominantLossFactor*s.estimateMetric(metric) {
 		return larger
 	}
-	if metric == explain.MetricStall && s.estimateMetric(metricLostAcked) > 0 {
-		return metricLostAcked
+	if metric == explain.MetricStall && s.estimateMetric(metricname.RecordsLostAcked) > 0 {
+		return metricname.RecordsLostAcked
 	}
 	if isLargeEnoughToReport(metric, s.estimateMetric(metric)) && !s.isWithinObjectives(metric) {
 		return metric
@@ -210,7 +213,7 @@ func (s *fixSearch) diagnoseRemainingLoss(ctx context.Context, changed *scenario
 // It returns nil unless one of them changes an autoscaler: several of its settings can limit a
 // group, and lifting one limit reveals the next. The diagnosis needs no further simulation.
 func (s *fixSearch) diagnoseRemainingLag(changed *scenarioWithFixes, metric string) []result.Fix {
-	if metric != explain.MetricLag || s.originalResult.Plane == "batch" || len(changed.spec.Services) > 0 {
+	if metric != explain.MetricLag || s.originalResult.Plane == modelname.Batch || len(changed.spec.Services) > 0 {
 		return nil
 	}
 	explanation, err := explain.Diagnose(changed.resultsByRun[changed.worstRunPosition(metric)], changed.spec, metric, 0, nil)
@@ -244,7 +247,7 @@ func addTopicsWithSameCause(cause *result.Cause, before, after *scenarioWithFixe
 		return
 	}
 	for _, topic := range result.TopicsWithNonzeroMetric(cause.Metric, before.originalResult) {
-		name := cause.Metric + "{topic=" + topic + "}"
+		name := cause.Metric + metricname.OfTopic(topic)
 		if !slices.Contains(cause.Topics, topic) && after.estimateMetric(name) < before.estimateMetric(name)/2 {
 			cause.Topics = append(cause.Topics, topic)
 		}

@@ -10,6 +10,8 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
 // minFixSearchBudgetRecords is the minimum simulation budget of the search for fixes, in records.
@@ -37,9 +39,9 @@ const maxCheapFlowRunDuration = 4 * 7 * 24 * time.Hour
 func (r *Rerunner) Explain(ctx context.Context, spec *scenario.Spec, set *result.Set) error {
 	budget := float64(set.Replications)
 	switch {
-	case set.Plane == "batch" && extraRunBudget(set) < 2: // Test no fixes, because the simulation budget is only enough to diagnose the problem.
+	case set.Plane == modelname.Batch && extraRunBudget(set) < 2: // Test no fixes, because the simulation budget is only enough to diagnose the problem.
 		budget = 0
-	case set.Plane == "batch":
+	case set.Plane == modelname.Batch:
 		budget = max(1, float64(extraRunBudget(set))-replayCostInRuns)
 	case len(spec.Services) > 0: // Test only a few fixes, because each one requires simulating the services again at every load level.
 		budget = min(budget, parallelSimulationCount)
@@ -103,7 +105,10 @@ func (r *Rerunner) addOtherCauses(ctx context.Context, spec *scenario.Spec, set 
 	}
 	metrics := slices.Concat([]string{explain.MetricStall}, explain.DuplicateMetrics(), []string{explain.MetricLag})
 	if !isLossMetric(cause.Metric) { // Otherwise the cause of the largest loss is already stored.
-		metrics = slices.Insert(metrics, 0, slices.Compact([]string{metricLostAcked, explain.MetricWithLargestMean(set, explain.LossMetrics())})...)
+		metrics = slices.Insert(metrics, 0, slices.Compact([]string{
+			metricname.RecordsLostAcked,
+			explain.MetricWithLargestMean(set, explain.LossMetrics()),
+		})...)
 	}
 	for _, metric := range metrics {
 		run := explain.SelectRunPreferring(set, metric, cause.Run-1) // Each further run costs another replay.
@@ -137,7 +142,7 @@ func largerLossMetric(set *result.Set, metric string, factor float64) string {
 // extraRunBudget returns how many additional runs may be simulated to diagnose a result and test
 // fixes.
 func extraRunBudget(set *result.Set) int {
-	if m, ok := set.Metric("records.generated"); ok && m.Mean > 0 {
+	if m, ok := set.Metric(metricname.RecordsGenerated); ok && m.Mean > 0 {
 		return max(set.Replications, int(minFixSearchBudgetRecords/m.Mean))
 	}
 	return set.Replications
@@ -146,7 +151,7 @@ func extraRunBudget(set *result.Set) int {
 // diagnoseRun explains a metric in one run. It returns nil if there is nothing to explain.
 func (r *Rerunner) diagnoseRun(ctx context.Context, spec *scenario.Spec, set *result.Set, metric string, run int) (*explain.Explanation, error) {
 	replay := func() (*eventlog.Log, error) { return r.ReplayWithEventLog(ctx, run) }
-	if set.Plane == "batch" && set.Replications == 1 && !explain.IsQuickToReplay(set) {
+	if set.Plane == modelname.Batch && set.Replications == 1 && !explain.IsQuickToReplay(set) {
 		replay = nil // Do not replay the run, because recording its event log would take longer than the original simulation.
 	}
 	return explain.Diagnose(set, spec, metric, run, replay)

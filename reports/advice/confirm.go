@@ -6,6 +6,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/explain"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -21,7 +23,7 @@ func (s *fixSearch) confirmBestCandidate(ctx context.Context, previous *scenario
 			break
 		}
 		c.wasConfirmationAttempted = true
-		if isDurationMetric(metric) && c.screeningResult.Plane != "batch" { // Repeat the trial as a full run, because the flow model's quick trial skipped the fault-free latency and lag.
+		if isDurationMetric(metric) && c.screeningResult.Plane != modelname.Batch { // Repeat the trial as a full run, because the flow model's quick trial skipped the fault-free latency and lag.
 			full, err := s.Rerun(ctx, c.fixedScenario.spec, s.confirmationRunIndexes[c.screeningRunPosition], true)
 			if s.budgetSpentInRuns += c.relativeRunCost; err != nil || metricValueInRun(full, metric, 0) > (1-minRelativeImprovement)*previous.metricInRun(metric, c.screeningRunPosition) {
 				continue
@@ -53,9 +55,10 @@ func (s *fixSearch) confirmCandidate(ctx context.Context, previous *scenarioWith
 		return false
 	}
 	// Reject a fix that increases the total loss or the loss of acknowledged records.
-	before, after, ackedAfter := previous.lossPerRun(), c.fixedScenario.lossPerRun(), c.fixedScenario.metricPerRun(metricLostAcked)
+	before, after, ackedAfter := previous.lossPerRun(), c.fixedScenario.lossPerRun(), c.fixedScenario.metricPerRun(metricname.RecordsLostAcked)
 	return !losesMoreRecords(before, after) &&
-		(!losesMoreRecords(previous.metricPerRun(metricLostAcked), ackedAfter) || previous.isAckedLossNegligible(sum(ackedAfter), sum(before)-sum(after)))
+		(!losesMoreRecords(previous.metricPerRun(metricname.RecordsLostAcked), ackedAfter) ||
+			previous.isAckedLossNegligible(sum(ackedAfter), sum(before)-sum(after)))
 }
 
 // isAckedLossNegligible reports whether the acknowledged records that are lost after a further fix should
@@ -64,7 +67,7 @@ func (s *fixSearch) confirmCandidate(ctx context.Context, previous *scenarioWith
 // difference is then likely to be chance.
 func (v *scenarioWithFixes) isAckedLossNegligible(lostAcked, savedRecords float64) bool {
 	const minSavedPerLostRecord = 1000
-	return v.estimateMetric(metricLostAcked) > 0 && savedRecords > minSavedPerLostRecord*lostAcked
+	return v.estimateMetric(metricname.RecordsLostAcked) > 0 && savedRecords > minSavedPerLostRecord*lostAcked
 }
 
 // simulateCandidate simulates a candidate fix until it has results for the first n confirmation
@@ -121,7 +124,8 @@ func (c *candidateFix) isImprovement(previous *scenarioWithFixes, metric string)
 	case len(before) == 0:
 		return true
 	case !isLargeEnoughToReport(metric, slices.Max(before)):
-		hasKnownMechanism := !c.IsGenericSuggestion || metric == metricLostAcked && c.fixedScenario.protectsTopicsLostIn(previous)
+		hasKnownMechanism := !c.IsGenericSuggestion || metric == metricname.RecordsLostAcked &&
+			c.fixedScenario.protectsTopicsLostIn(previous)
 		return hasKnownMechanism && !isLargeEnoughToReport(metric, slices.Max(after))
 	case sum(after) > (1-minRelativeImprovement)*sum(before):
 		return false

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/explain"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -63,12 +64,12 @@ func describePreventedLoss(previous, changed *scenarioWithFixes, metric string) 
 // trade-off. It returns "" for less than an hour, or if the cost does not change.
 func describeConsumerHours(previous, changed *scenarioWithFixes) string {
 	hours := func(v *scenarioWithFixes) float64 {
-		return format.RoundSignificant(v.estimateMetric("consumers.time")/time.Hour.Seconds(), 3)
+		return format.RoundSignificant(v.estimateMetric(metricname.ConsumersTime)/time.Hour.Seconds(), 3)
 	}
 	before, after, unit := hours(previous), hours(changed), changed.originalResult.ConsumerHoursUnit()
 	subject := "The consumers then use"
 	if len(previous.appliedFlags) > 0 { // Users know only their current usage, not that of an intermediate step.
-		before = format.RoundSignificant(changed.originalResult.MeanOrZero("consumers.time")/time.Hour.Seconds(), 3)
+		before = format.RoundSignificant(changed.originalResult.MeanOrZero(metricname.ConsumersTime)/time.Hour.Seconds(), 3)
 		subject = "With all changes so far, the consumers use"
 	}
 	if before < 1 || before == after {
@@ -91,26 +92,26 @@ func metricNounAndOutcome(metric string) (noun, outcome string) {
 		return strings.TrimPrefix(metric, "windows.") + " window result", ""
 	case metric == explain.MetricWrongResults:
 		return "wrong result", ""
-	case metric == "requests.failed":
+	case metric == metricname.RequestsFailed:
 		return "failed request", ""
-	case metric == metricLostAcked:
+	case metric == metricname.RecordsLostAcked:
 		noun = "acknowledged record"
 	case strings.HasPrefix(metric, "requests."):
 		noun = "request"
 	}
 	outcome, ok := map[string]string{
-		"records.lost.buffer":            "dropped by full producer buffers",
-		"records.lost.expired":           "lost to producer timeouts or errors",
-		"records.lost.unconfirmed":       "lost with acks=0",
-		"records.lost.client_crash":      "lost in producer crashes",
-		"records.lost.retention":         "deleted before they are read",
-		"records.lost.skipped":           "skipped by consumers",
-		explain.MetricDuplicatedProduced: "written twice",
-		explain.MetricDuplicatedConsumed: "processed twice",
-		explain.MetricLossBound:          "at risk",
-		explain.MetricSuperseded:         "superseded before they are read",
-		"requests.dropped":               "dropped",
-		explain.MetricOpenRequests:       "still open at the end",
+		metricname.RecordsLostBuffer:      "dropped by full producer buffers",
+		metricname.RecordsLostExpired:     "lost to producer timeouts or errors",
+		metricname.RecordsLostUnconfirmed: "lost with acks=0",
+		metricname.RecordsLostClientCrash: "lost in producer crashes",
+		metricname.RecordsLostRetention:   "deleted before they are read",
+		metricname.RecordsLostSkipped:     "skipped by consumers",
+		explain.MetricDuplicatedProduced:  "written twice",
+		explain.MetricDuplicatedConsumed:  "processed twice",
+		explain.MetricLossBound:           "at risk",
+		explain.MetricSuperseded:          "superseded before they are read",
+		metricname.RequestsDropped:        "dropped",
+		explain.MetricOpenRequests:        "still open at the end",
 	}[metric]
 	if !ok {
 		outcome = "lost"
@@ -121,7 +122,7 @@ func metricNounAndOutcome(metric string) (noun, outcome string) {
 // describeExtraRebalances returns a sentence to append to the trade-off of an autoscaler change, if
 // the number of rebalances exceeds the original one by at least a quarter and by at least 10.
 func describeExtraRebalances(changed *scenarioWithFixes) string {
-	before, after := changed.originalResult.MeanOrZero("rebalances"), changed.estimateMetric("rebalances")
+	before, after := changed.originalResult.MeanOrZero(metricname.Rebalances), changed.estimateMetric(metricname.Rebalances)
 	if after >= max(before+10, 1.25*before) {
 		return fmt.Sprintf(". There are %.0f rebalances instead of %.0f", after, before)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // A scenarioWithFixes is a scenario with zero or more fixes applied, together with its results in
@@ -113,7 +114,7 @@ func (v *scenarioWithFixes) isProvenLossless(metric string) bool {
 // protectsTopicsLostIn reports whether the topics that lost acknowledged records in previous
 // acknowledged writes on a single replica, and no longer do.
 func (v *scenarioWithFixes) protectsTopicsLostIn(previous *scenarioWithFixes) bool {
-	lost := previous.affectedLabelValues(metricLostAcked, "topic")
+	lost := previous.affectedLabelValues(metricname.RecordsLostAcked, "topic")
 	return acknowledgesOnOneReplica(previous.spec, lost) && !acknowledgesOnOneReplica(v.spec, lost)
 }
 
@@ -149,12 +150,13 @@ func guaranteesNoAckedLoss(spec *scenario.Spec) bool {
 // the affected topics.
 func (v *scenarioWithFixes) affectedResources(metric string) explain.AffectedResources {
 	a := explain.AffectedResources{Producers: v.affectedLabelValues(metric, "producer"), Topics: v.affectedLabelValues(metric, "topic"), Groups: v.affectedLabelValues(metric, "group")}
-	if metric == metricLostAcked { // Also include producers that could lose acknowledged records, even if they lost none in these runs.
+	if metric == metricname.RecordsLostAcked { // Also include producers that could lose acknowledged records, even if they lost none in these runs.
 		atRisk := slices.DeleteFunc(v.affectedLabelValues(explain.MetricLossBound, "producer"), func(name string) bool { return slices.Contains(a.Producers, name) })
 		a.Producers = append(a.Producers, atRisk...)
 	}
 	if isDroppedByProducer(metric) { // One stall fills the buffer of a busy producer, and expires the records of a quiet one.
-		for _, topic := range slices.Concat(v.affectedLabelValues("records.lost.buffer", "topic"), v.affectedLabelValues("records.lost.expired", "topic")) {
+		for _, topic := range slices.Concat(v.affectedLabelValues(metricname.RecordsLostBuffer, "topic"),
+			v.affectedLabelValues(metricname.RecordsLostExpired, "topic")) {
 			if !slices.Contains(a.Topics, topic) {
 				a.Topics = append(a.Topics, topic)
 			}
@@ -233,14 +235,12 @@ func (v *scenarioWithFixes) declaresResource(label, name string) bool {
 	return slices.ContainsFunc(v.spec.Groups, func(g scenario.Group) bool { return g.Name == name })
 }
 
-const metricLostAcked = "records.lost.acked"
-
 func isLossMetric(metric string) bool { return strings.HasPrefix(metric, "records.lost.") }
 
 // isCoveredByLossBound reports whether a metric is the loss of acknowledged records or its computed
 // upper bound. Only these metrics can be proven to be zero.
 func isCoveredByLossBound(metric string) bool {
-	return metric == metricLostAcked || metric == explain.MetricLossBound
+	return metric == metricname.RecordsLostAcked || metric == explain.MetricLossBound
 }
 
 func isDurationMetric(metric string) bool {

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/explain"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // A candidateFix is a proposed fix that is applied on top of the fixes found so far and tested by
@@ -144,19 +145,21 @@ func (c *candidateFix) passesScreening(previous *scenarioWithFixes, metric strin
 	}
 	// Reject a fix that only leaves the records in the producer's buffer at the end of the run, as
 	// a larger buffer or a longer timeout can do.
-	if isDroppedByProducer(metric) && increase("records.in_flight_at_end") > gain/2 && increase("records.acked") < gain/2 {
+	if isDroppedByProducer(metric) && increase(metricname.RecordsInFlightAtEnd) > gain/2 &&
+		increase(metricname.RecordsAcked) < gain/2 {
 		return false
 	}
 	// Reject a fix that only turns dropped records into expired ones, or the reverse.
-	if isDroppedByProducer(metric) && -increase("records.lost.buffer")-increase("records.lost.expired") < minRelativeImprovement*previous.metricInRun(metric, c.screeningRunPosition) {
+	if isDroppedByProducer(metric) && -increase(metricname.RecordsLostBuffer)-increase(metricname.RecordsLostExpired) < minRelativeImprovement*previous.metricInRun(metric, c.screeningRunPosition) {
 		return false
 	}
-	saved, lostAcked := slices.Max(previous.lossPerRun())-totalLoss(c.screeningResult), metricValueInRun(c.screeningResult, metricLostAcked, 0)
-	return saved >= 0 && (lostAcked <= slices.Max(previous.metricPerRun(metricLostAcked)) || previous.isAckedLossNegligible(lostAcked, saved))
+	saved, lostAcked := slices.Max(previous.lossPerRun())-totalLoss(c.screeningResult), metricValueInRun(c.screeningResult, metricname.RecordsLostAcked, 0)
+	return saved >= 0 && (lostAcked <= slices.Max(previous.metricPerRun(metricname.RecordsLostAcked)) ||
+		previous.isAckedLossNegligible(lostAcked, saved))
 }
 
 func isDroppedByProducer(metric string) bool {
-	return metric == "records.lost.buffer" || metric == "records.lost.expired"
+	return metric == metricname.RecordsLostBuffer || metric == metricname.RecordsLostExpired
 }
 
 // compareBools compares two booleans for sorting, with false before true.
@@ -238,7 +241,7 @@ func (c *candidateFix) withoutUnimprovedGroups(previous *scenarioWithFixes, metr
 	}
 	proposal := c.FixProposal
 	proposal.FlagsByResource = slices.DeleteFunc(slices.Clone(c.FlagsByResource), func(part explain.ResourceFlags) bool {
-		name := metric + "{group=" + part.Name + "}"
+		name := metric + metricname.OfGroup(part.Name)
 		return part.Name != c.FlagsByResource[0].Name && metricValueInRun(c.screeningResult, name, 0) > (1-minRelativeImprovement)*previous.metricInRun(name, c.screeningRunPosition)
 	})
 	if len(proposal.FlagsByResource) == len(c.FlagsByResource) {
@@ -255,7 +258,7 @@ func (c *candidateFix) withoutUnimprovedGroups(previous *scenarioWithFixes, metr
 // producedPlusDeliveredRecords returns the number of records that were generated plus the number
 // that were delivered to consumer groups. The sum approximates the cost of simulating a run.
 func producedPlusDeliveredRecords(set *result.Set, run int) float64 {
-	return metricValueInRun(set, "records.generated", run) + metricValueInRun(set, "records.delivered", run)
+	return metricValueInRun(set, metricname.RecordsGenerated, run) + metricValueInRun(set, metricname.RecordsDelivered, run)
 }
 
 // totalLoss returns the number of lost records and unanswered requests in a single-run result.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/explain"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -14,7 +15,7 @@ func isWindowMetric(metric string) bool { return slices.Contains(explain.WindowM
 // trade-off: the growth of the state and of the median delay of results.
 func describeWindowCosts(previous, changed *scenarioWithFixes) (text string) {
 	const minGrowth = 1.05
-	if before, after := previous.estimateMetric("windows.state"), changed.estimateMetric("windows.state"); after > minGrowth*before {
+	if before, after := previous.estimateMetric(metricname.WindowsState), changed.estimateMetric(metricname.WindowsState); after > minGrowth*before {
 		text = ". The state grows from " + format.RoundedBytes(before) + " to " + format.RoundedBytes(after)
 	}
 	if before, after := previous.medianWindowDelay(), changed.medianWindowDelay(); before > 0 && after > minGrowth*before {
@@ -30,7 +31,7 @@ func (s *scenarioWithFixes) medianWindowDelay() float64 {
 	if len(s.resultsByRun) > 0 {
 		set = s.resultsByRun[0]
 	}
-	if m, found := set.Metric("windows.delay"); found && len(m.PerRunValues("p50")) > 0 {
+	if m, found := set.Metric(metricname.WindowsDelay); found && len(m.PerRunValues("p50")) > 0 {
 		return m.PerRunValues("p50")[0]
 	}
 	return 0

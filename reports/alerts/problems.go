@@ -12,6 +12,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/scrape"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // Above these thresholds, consumer lag and disk usage count as real problems, so an alert about
@@ -119,13 +120,13 @@ func maxAcceptableLagSeconds(run *scrape.Run, g int) float64 {
 		o := &run.Spec.Objectives[i]
 		metric, selector := result.SplitMetricName(o.Metric)
 		if o.Op != scenario.OpLess && o.Op != scenario.OpLessEqual || o.Aggregate == scenario.AggregateProbability ||
-			selector != "" && selector != "{group="+run.Spec.Groups[g].Name+"}" {
+			selector != "" && selector != metricname.OfGroup(run.Spec.Groups[g].Name) {
 			continue
 		}
 		switch metric {
-		case "lag.time", "delivery.latency":
+		case metricname.LagTime, metricname.DeliveryLatency:
 			limit = min(limit, o.Value)
-		case "lag.records":
+		case metricname.LagRecords:
 			rate := 0.0
 			for _, read := range run.Groups[g].Offsets {
 				rate += meanRecordsPerSecond(run, &run.Partitions[read.PartitionIndex])

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/failure"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -180,7 +181,8 @@ func (l *laboratory) runTrial(ctx context.Context, f *Finding, t *trial) (string
 		return t.describe(set), nil
 	}
 	if t.hasGroup {
-		return "a group commits no offsets for up to " + format.RoundedSeconds(highest(set, "lag.committed")/t.simulatedRate()), nil
+		return "a group commits no offsets for up to " + format.RoundedSeconds(highest(set,
+			metricname.LagCommitted)/t.simulatedRate()), nil
 	}
 	o := outcomeOf(set, t.recordsPerSecond/t.simulatedRate())
 	return o.describe(), nil

@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/configfile"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -23,7 +24,7 @@ func (in *inspector) checkOffsetStores() {
 			continue
 		}
 		owner, base := "consumers."+g.Name, in.newTrial(g.Topics[0], nil)
-		base.recordsPerSecond, base.describe = maxTrialRate/4, describeCount("records.lost.skipped", "skipped")
+		base.recordsPerSecond, base.describe = maxTrialRate/4, describeCount(metricname.RecordsLostSkipped, "skipped")
 		fixed := base
 		base.group, fixed.group = fmt.Sprintf(group, true), fmt.Sprintf(group, false)
 		f := Finding{
@@ -80,7 +81,7 @@ func (in *inspector) checkLibrdkafkaProducer(p *scenario.Producer) {
 	base.producerSettings["acks"] = "all"
 	if !p.Config.Idempotence {
 		before := base
-		before.recordsPerSecond, before.describe = base.simulatedRate(), describeCount("records.duplicated.produced", "written twice")
+		before.recordsPerSecond, before.describe = base.simulatedRate(), describeCount(metricname.RecordsDuplicatedProduced, "written twice")
 		fixed := before
 		fixed.producerSettings = withSetting(base.producerSettings, idempotence, "true")
 		delete(fixed.producerSettings, "max.in.flight.requests.per.connection")

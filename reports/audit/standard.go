@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/standard"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -34,9 +35,10 @@ func outcomeOf(set *result.Set, scale float64) Outcome {
 		return sum
 	}
 	o := Outcome{
-		LostRecords:  mean("records.lost.acked", "records.lost.unconfirmed"),
-		FailedSends:  mean("records.lost.buffer", "records.lost.expired"),
-		StallSeconds: highest(set, "produce.stall"), LagSeconds: highest(set, "lag.time"), HasRules: len(set.Alerts) > 0,
+		LostRecords:  mean(metricname.RecordsLostAcked, metricname.RecordsLostUnconfirmed),
+		FailedSends:  mean(metricname.RecordsLostBuffer, metricname.RecordsLostExpired),
+		StallSeconds: highest(set, metricname.ProduceStall), LagSeconds: highest(set, metricname.LagTime),
+		HasRules: len(set.Alerts) > 0,
 	}
 	for i := range set.Alerts {
 		if a := &set.Alerts[i]; a.Fired > 0 && !slices.Contains(o.Alerts, a.Rule) {

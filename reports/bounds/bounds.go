@@ -12,6 +12,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -37,7 +38,8 @@ func Compute(spec *scenario.Spec) Report {
 		r.Assumptions = append(r.Assumptions, note)
 	}
 	for i := range spec.Groups {
-		r.LagDrainBounds = append(r.LagDrainBounds, guarantee.UnknownBound("lag.drain{group="+spec.Groups[i].Name+"}", "s"))
+		r.LagDrainBounds = append(r.LagDrainBounds,
+			guarantee.UnknownBound(metricname.LagDrain+metricname.OfGroup(spec.Groups[i].Name), "s"))
 	}
 	return r
 }
@@ -57,7 +59,7 @@ func (r *Report) Text(width int) []byte {
 		}
 	}
 	writeSection("WORST CASE IN ANY RUN", r.UpperBounds)
-	if slices.ContainsFunc(r.UpperBounds, func(b guarantee.Bound) bool { return b.Metric == "records.lost.acked" && !b.Known }) {
+	if slices.ContainsFunc(r.UpperBounds, func(b guarantee.Bound) bool { return b.Metric == metricname.RecordsLostAcked && !b.Known }) {
 		out.WriteString("\n")
 		render.WriteHangingIndent(&out, "", "\"No bound\" means that no formula covers every possible run of this scenario. "+
 			"`kafkasim run` reports the worst-case loss in the runs that it simulates (loss.bound.acked).", width)

@@ -13,6 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/failure"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -207,7 +208,8 @@ func (o *SafetyOption) simulateZoneOutage(evaluate ScenarioEvaluator) error {
 		return err
 	}
 	o.Zone = totalOutage()
-	o.Zone.RPORecords, o.Zone.RTOSeconds = metricMean(set, "records.lost.acked"), metricMean(set, "produce.stall")
+	o.Zone.RPORecords, o.Zone.RTOSeconds = metricMean(set, metricname.RecordsLostAcked), metricMean(set,
+		metricname.ProduceStall)
 	o.Zone.Survives = float64(o.Zone.RTOSeconds) < plan.ZoneOutageDuration.Seconds()/2
 	return nil
 }
@@ -222,7 +224,10 @@ func (o *SafetyOption) simulateRegionOutage(evaluate ScenarioEvaluator) error {
 	}
 	set, err := evaluate(spec)
 	if err == nil {
-		o.Region = &Recovery{true, metricMean(set, "rpo.acked"), metricMean(set, "rpo.time"), metricMean(set, "rto.producers")}
+		o.Region = &Recovery{
+			true, metricMean(set, metricname.RPOAcked), metricMean(set, metricname.RPOTime),
+			metricMean(set, metricname.RTOProducers),
+		}
 	}
 	return err
 }
@@ -243,13 +248,13 @@ func (o *SafetyOption) simulateYear(evaluate ScenarioEvaluator) error {
 	}
 	withoutHumanError := set.Years.Cases[len(set.Years.Cases)-1].Acked
 	isBound := math.IsNaN(withoutHumanError.Mean)
-	lost := metricMean(set, "records.acked") * result.Figure(math.Pow(10, -withoutHumanError.Mean))
+	lost := metricMean(set, metricname.RecordsAcked) * result.Figure(math.Pow(10, -withoutHumanError.Mean))
 	if isBound {
 		withoutHumanError.Mean, lost = withoutHumanError.CI95.Low, 0
 	}
 	o.Durability = &Durability{
-		result.Figure(withoutHumanError.Mean), isBound, metricMean(set, "durability.acked.nines"),
-		(1 - metricMean(set, "produce.availability")) * result.Figure(scenario.Year.Seconds()), lost,
+		result.Figure(withoutHumanError.Mean), isBound, metricMean(set, metricname.DurabilityAckedNines),
+		(1 - metricMean(set, metricname.ProduceAvailability)) * result.Figure(scenario.Year.Seconds()), lost,
 	}
 	return nil
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/plan/proof"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
 const (
@@ -32,7 +33,7 @@ var errEventBudgetExceeded = errors.New("the other plans would take too long to 
 func (p *Planner) ReasonCannotSimulate() string {
 	spec, err := p.SpecForPlan(&p.Recommendation.Plans[0])
 	if err == nil {
-		_, err = models.ChooseModel(spec, "auto")
+		_, err = models.ChooseModel(spec, modelname.Auto)
 	}
 	if err != nil {
 		return "the plan cannot be simulated: " + err.Error()
@@ -80,7 +81,7 @@ func (p *Planner) newBudgetedSimulator(evaluate ScenarioEvaluator) func(*plan.Pl
 		if err != nil {
 			return nil, err
 		}
-		if model, _ := models.ChooseModel(spec, "auto"); model == "batch" {
+		if model, _ := models.ChooseModel(spec, modelname.Auto); model == modelname.Batch {
 			before := events
 			if events += batch.EstimateEvents(spec) * float64(spec.Replications); before > 0 && events > maxTotalSimulationEvents {
 				return nil, errEventBudgetExceeded
@@ -154,7 +155,7 @@ func (p *Planner) SpecForPlan(best *plan.Plan) (*scenario.Spec, error) {
 		return nil, err
 	}
 	spec.Guesses = p.inheritedGuesses()
-	if model, err := models.ChooseModel(spec, "auto"); err == nil && model == "batch" {
+	if model, err := models.ChooseModel(spec, modelname.Auto); err == nil && model == modelname.Batch {
 		spec.Replications = min(spec.Replications, max(1, int(maxSimulationEventsPerPlan/batch.EstimateEvents(spec))))
 	}
 	return spec, nil

@@ -12,6 +12,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -36,12 +37,22 @@ func (p *Planner) simulationCharts() []*plot.Figure {
 	peak := p.peakDemand()
 	fixedCores, coresPerByte := peak.CPUCost(&b, best.Plan.Brokers)
 	return plot.ResourceLimitFigures(best.Results, []plot.ResourceLimit{
-		{Name: "in", Title: "Network in per broker", SeriesNames: []string{"network.in"}, LoadPerBytePerSecond: 1, Capacity: float64(b.NetworkRate), Unit: "bytes/s"},
-		{Name: "out", Title: "Network out per broker", SeriesNames: []string{"network.out"}, LoadPerBytePerSecond: 1, Capacity: float64(b.NetworkRate), Unit: "bytes/s"},
-		{Name: "disk", Title: "Disk writes per broker", SeriesNames: []string{"disk.write"}, LoadPerBytePerSecond: 1, Capacity: float64(b.DiskWriteRate), Unit: "bytes/s"},
 		{
-			Name: "cpu", Title: "CPU per broker, estimated from its traffic", SeriesNames: []string{"network.in", "network.out"},
-			IdleLoad: fixedCores, LoadPerBytePerSecond: coresPerByte, Capacity: float64(b.Cores), Unit: "cores",
+			Name: "in", Title: "Network in per broker", SeriesNames: []string{metricname.NetworkIn},
+			LoadPerBytePerSecond: 1, Capacity: float64(b.NetworkRate), Unit: "bytes/s",
+		},
+		{
+			Name: "out", Title: "Network out per broker", SeriesNames: []string{metricname.NetworkOut},
+			LoadPerBytePerSecond: 1, Capacity: float64(b.NetworkRate), Unit: "bytes/s",
+		},
+		{
+			Name: "disk", Title: "Disk writes per broker", SeriesNames: []string{metricname.DiskWrite},
+			LoadPerBytePerSecond: 1, Capacity: float64(b.DiskWriteRate), Unit: "bytes/s",
+		},
+		{
+			Name: "cpu", Title: "CPU per broker, estimated from its traffic",
+			SeriesNames: []string{metricname.NetworkIn, metricname.NetworkOut},
+			IdleLoad:    fixedCores, LoadPerBytePerSecond: coresPerByte, Capacity: float64(b.Cores), Unit: "cores",
 		},
 	})
 }
@@ -110,8 +121,14 @@ func (p *Planner) inheritedGuesses() []scenario.Guess {
 // addMetricRows adds table rows with the planned and simulated metrics of each plan.
 func (p *Planner) addMetricRows(addRow func(string, func(*proof.PlanVerification) string)) {
 	d := p.peakDemand()
-	addRow("acknowledged records lost", func(x *proof.PlanVerification) string { return formatWorstValue(x, "records.lost.acked") })
-	addRow("longest write stall", func(x *proof.PlanVerification) string { return formatWorstValue(x, "produce.stall") })
+	addRow("acknowledged records lost", func(x *proof.PlanVerification) string {
+		return formatWorstValue(x,
+			metricname.RecordsLostAcked)
+	})
+	addRow("longest write stall", func(x *proof.PlanVerification) string {
+		return formatWorstValue(x,
+			metricname.ProduceStall)
+	})
 	if p.Spec == nil && d.ToleratedFailure != plan.Healthy {
 		addRow("network out, "+d.ToleratedFailure.Label(), func(x *proof.PlanVerification) string { return format.WholePercent(x.SimulatedEgressUtilization(&d)) })
 		addRow("  planned", func(x *proof.PlanVerification) string { return format.WholePercent(x.PlannedEgressUtilization(&d)) })
@@ -128,7 +145,10 @@ func (p *Planner) addMetricRows(addRow func(string, func(*proof.PlanVerification
 	if p.Spec != nil {
 		length = p.Spec.Duration
 	} else {
-		addRow("consumer catch-up time", func(x *proof.PlanVerification) string { return formatWorstValue(x, "lag.drain") })
+		addRow("consumer catch-up time", func(x *proof.PlanVerification) string {
+			return formatWorstValue(x,
+				metricname.LagDrain)
+		})
 		addRow("  planned", func(*proof.PlanVerification) string { return format.RoundedDuration(d.MaxCatchUpTime) })
 	}
 	addRow("consumer cost per month", func(x *proof.PlanVerification) string {

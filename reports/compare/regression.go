@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -42,7 +43,7 @@ func (c *Comparison) computeGeometricMeans() {
 
 // ungatedMetric can be better or worse, but is never a regression. It is a cost that grows with the load
 // and with the replication factor, and such changes must pass a gate on reliability.
-const ungatedMetric = "network.cross_zone"
+const ungatedMetric = metricname.NetworkCrossZone
 
 // checkRegressions marks the rows in which B is significantly worse than A by more than percent,
 // and stores the overall verdict in c.RegressionCheck.

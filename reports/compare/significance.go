@@ -5,6 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -51,7 +52,7 @@ func (p *resultPair) adjustForAcksZero(rows []*rowWithSamples) {
 	_, b := p.b.ProducerAckModes()
 	for _, r := range rows {
 		switch r.unlabeledMetricName {
-		case "records.lost.acked", "records.truncated", "durability.acked", "durability.acked.nines", "loss.probability", "loss.bound.acked":
+		case metricname.RecordsLostAcked, metricname.RecordsTruncated, metricname.DurabilityAcked, metricname.DurabilityAckedNines, metricname.LossProbability, metricname.LossBoundAcked:
 			if a && r.Verdict == Worse || b && r.Verdict == Better {
 				r.Verdict = Differs
 			}

@@ -44,7 +44,7 @@ func (c *Comparison) testTotalLoss(rows []*rowWithSamples) {
 }
 
 // lossMetricFamily is the common prefix of the metrics that count lost records.
-const lossMetricFamily = "records.lost"
+const lossMetricFamily = "records.lost" // name: the row of their sum
 
 func addElementwise(sums, values []float64) {
 	for i := range sums {

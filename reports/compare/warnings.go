@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
@@ -120,7 +121,7 @@ func describeVersion(version string) string {
 // meanRecordsGenerated returns the mean number of records generated per replication, or 0 if it is
 // unknown.
 func meanRecordsGenerated(s *result.Set) float64 {
-	if m, found := s.Metric("records.generated"); found && !math.IsNaN(m.Mean) {
+	if m, found := s.Metric(metricname.RecordsGenerated); found && !math.IsNaN(m.Mean) {
 		return m.Mean
 	}
 	return 0

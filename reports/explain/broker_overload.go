@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // describeBrokerOverload names the broker resources that the flow model found overloaded, and when
@@ -35,7 +36,7 @@ func (rd *runDiagnoser) describeBrokerOverload() string {
 // much longer than the broker faults stalled any partition.
 func (rd *runDiagnoser) hasBacklogBeyondStalls() bool {
 	stall := rd.metricDuration(MetricStall)
-	if len(rd.brokerFaults()) == 0 || rd.metricDuration("produce.latency") > 2*stall {
+	if len(rd.brokerFaults()) == 0 || rd.metricDuration(metricname.ProduceLatency) > 2*stall {
 		return true
 	}
 	shortfall, step := rd.unackedRateSeries(), rd.results.Grid.Step
@@ -61,7 +62,8 @@ func (rd *runDiagnoser) blameBrokerOverload(metric string) *Explanation {
 	}
 	why += ", so records queued in the producers"
 	const busyCleaner = 0.25
-	if rd.metricValue("cleaner.utilization") > busyCleaner && (strings.Contains(why, "disk") || strings.Contains(why, "CPU")) {
+	if rd.metricValue(metricname.CleanerUtilization) > busyCleaner &&
+		(strings.Contains(why, "disk") || strings.Contains(why, "CPU")) {
 		why += ". The log cleaner used up to a third of that capacity"
 	}
 	return &Explanation{Title: rd.titleForMetric(metric), FailureMode: failureModeLoad, RootCause: why}
@@ -74,7 +76,7 @@ func (p *lagPeak) blameDelayByBrokerOverload() *Explanation {
 	switch {
 	case why == "":
 		return nil
-	case 2*p.metricDuration("produce.latency") >= p.peakLag && p.hasBacklogBeyondStalls():
+	case 2*p.metricDuration(metricname.ProduceLatency) >= p.peakLag && p.hasBacklogBeyondStalls():
 		why += ", so records queued in the producers before the group could read them"
 	case (p.group.Forward != nil || strings.Contains(why, "network out")) && p.peakLag > 2*p.metricDuration(MetricStall) && p.describeCausingFault() == "":
 		why += ", which slowed down the group"

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -36,7 +37,7 @@ type fixSuggester struct {
 // fixSuggesters returns all fix suggesters. The most promising come first, because there may be
 // time to simulate only the first few fixes.
 func fixSuggesters() []fixSuggester {
-	const lost, latency, requests = "records.lost.", "produce.latency", "requests."
+	const lost, latency, requests = "records.lost.", metricname.ProduceLatency, "requests."
 	return []fixSuggester{
 		{[]string{requests}, suggestShorterCallTimeout},
 		{[]string{requests}, suggestMoreServiceThreads},
@@ -45,15 +46,15 @@ func fixSuggesters() []fixSuggester {
 		{[]string{requests}, suggestLargerRetryBuffer},
 		{[]string{requests}, suggestRequestRetries},
 		{[]string{requests}, suggestLongerCallerTimeout},
-		{[]string{"records.lost.acked", "records.lost.unconfirmed", MetricLossBound}, suggestAcksAll},
+		{[]string{metricname.RecordsLostAcked, metricname.RecordsLostUnconfirmed, MetricLossBound}, suggestAcksAll},
 		{[]string{MetricStall, lost, MetricLag, latency}, suggestRollingRestartPause},
-		{[]string{MetricLag, "records.lost.buffer", "records.lost.expired", latency}, suggestLargerQuotas},
+		{[]string{MetricLag, metricname.RecordsLostBuffer, metricname.RecordsLostExpired, latency}, suggestLargerQuotas},
 		{[]string{MetricLag}, suggestLargerFetchBuffers},
-		{[]string{"records.lost.buffer", "records.lost.expired", latency}, suggestRemoteProducerChanges},
-		{[]string{MetricLag, "records.lost.buffer", "records.lost.expired", latency}, suggestAutotunedBuffers},
+		{[]string{metricname.RecordsLostBuffer, metricname.RecordsLostExpired, latency}, suggestRemoteProducerChanges},
+		{[]string{MetricLag, metricname.RecordsLostBuffer, metricname.RecordsLostExpired, latency}, suggestAutotunedBuffers},
 		{[]string{MetricLag}, suggestShorterFetchWait},
 		{[]string{MetricLag}, suggestShorterQueueBackoff},
-		{[]string{"records.lost.skipped"}, suggestManualOffsetStore},
+		{[]string{metricname.RecordsLostSkipped}, suggestManualOffsetStore},
 		{[]string{latency}, suggestLongerLinger},
 		{[]string{MetricLag}, suggestSpareNodes},
 		{[]string{MetricLag}, suggestDeadLetterTopic},
@@ -64,9 +65,9 @@ func fixSuggesters() []fixSuggester {
 		{[]string{MetricLag}, suggestMoreGroupMembers},
 		{[]string{MetricLag}, suggestMoreBackendInstances},
 		{[]string{MetricLag}, suggestAutoscalerChanges},
-		{[]string{"records.lost.buffer", latency}, suggestUnkeyedRecords},
+		{[]string{metricname.RecordsLostBuffer, latency}, suggestUnkeyedRecords},
 		{[]string{MetricLag}, suggestUnkeyedRecordsForLag},
-		{[]string{"records.lost.buffer"}, suggestLargerProducerBuffer},
+		{[]string{metricname.RecordsLostBuffer}, suggestLargerProducerBuffer},
 		{[]string{MetricLag}, suggestLeaveGroupOnClose},
 		{[]string{MetricLag}, suggestCooperativeRebalancing},
 		{[]string{MetricStall, lost, latency}, suggestMoreControllers},
@@ -75,7 +76,7 @@ func fixSuggesters() []fixSuggester {
 		{[]string{MetricStall, MetricLag, lost, latency}, suggestShorterBrokerSession},
 		{[]string{MetricLag}, suggestShorterConsumerSession},
 		{[]string{MetricLag}, suggestLeavingFollowers},
-		{[]string{MetricStall, "records.lost.buffer", "records.lost.expired"}, suggestReplicationFactorTwo},
+		{[]string{MetricStall, metricname.RecordsLostBuffer, metricname.RecordsLostExpired}, suggestReplicationFactorTwo},
 	}
 }
 

@@ -8,14 +8,15 @@ import (
 	"github.com/kafkasim/kafkasim/models/compaction"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
 // The metrics of compaction that can be explained.
 const (
-	MetricSuperseded     = "records.superseded"
-	MetricCleanerBacklog = "compaction.backlog"
+	MetricSuperseded     = metricname.RecordsSuperseded
+	MetricCleanerBacklog = metricname.CompactionBacklog
 )
 
 func cleanerRule() KafkaRule {
@@ -131,7 +132,8 @@ func (p *lagPeak) mentionStateRestore(e *Explanation) {
 	if g.State == nil || g.State.Changelog == nil || e.FailureMode == "state" {
 		return
 	}
-	if pause := p.metricDuration("rebalance.pause{group=" + g.Name + "}"); 2*pause >= p.peakLag && 2*pause > 3*g.Config.SessionTimeout {
+	if pause := p.metricDuration(metricname.RebalancePause + metricname.OfGroup(g.Name)); 2*pause >= p.peakLag &&
+		2*pause > 3*g.Config.SessionTimeout {
 		spec := p.runDiagnoser.spec
 		e.RootCause += fmt.Sprintf(". Partitions paused for up to %s, until new owners had restored their state from topic %s (about %s in total)",
 			format.RoundedDuration(pause), spec.Topics[*g.State.Changelog].Name, format.RoundedBytes(spec.StateBytes(g.State, p.peakTime)))

@@ -10,6 +10,8 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -46,7 +48,7 @@ const maxRecordsForAutomaticReplay = 1_000_000
 // IsQuickToReplay reports whether the runs in a batch model result are small enough that one of
 // them can be simulated again automatically to obtain its event log.
 func IsQuickToReplay(set *result.Set) bool {
-	return maxOverRuns(set, "records.generated") <= maxRecordsForAutomaticReplay
+	return maxOverRuns(set, metricname.RecordsGenerated) <= maxRecordsForAutomaticReplay
 }
 
 // A runDiagnoser finds root causes in one simulation run. It holds the run's scenario, its metrics
@@ -105,7 +107,7 @@ func (rd *runDiagnoser) diagnose(metric string) *Explanation {
 		return rd.explainCleanerBacklog()
 	case metric == MetricWrongResults:
 		return rd.explainWrongResults()
-	case rd.results.Plane == "batch":
+	case rd.results.Plane == modelname.Batch:
 		explanation = rd.diagnoseBatchModel(metric)
 	default:
 		explanation = rd.diagnoseFlowModel(metric)
@@ -266,12 +268,12 @@ func secondsToDuration(s float64) time.Duration {
 // several clusters use the topic name.
 func (rd *runDiagnoser) topicMetricName(metric string, topic *scenario.Topic) string {
 	if len(rd.spec.Clusters) > 1 {
-		name := metric + "{cluster=" + rd.spec.Clusters[topic.Cluster].Name + ",topic=" + topic.Name + "}"
+		name := metric + metricname.InCluster(rd.spec.Clusters[topic.Cluster].Name, metricname.OfTopic(topic.Name))
 		if _, found := rd.results.Metric(name); found {
 			return name
 		}
 	}
-	return metric + "{topic=" + topic.Name + "}"
+	return metric + metricname.OfTopic(topic.Name)
 }
 
 // topicWithLargestMetric returns the topic with the largest value of a metric in the run, or nil.
@@ -280,11 +282,11 @@ func (rd *runDiagnoser) topicWithLargestMetric(metric string) *scenario.Topic {
 }
 
 func (rd *runDiagnoser) producerWithLargestMetric(metric string) *scenario.Producer {
-	return largestBy(rd.spec.Producers, func(p *scenario.Producer) float64 { return rd.metricValue(metric + "{producer=" + p.Name + "}") })
+	return largestBy(rd.spec.Producers, func(p *scenario.Producer) float64 { return rd.metricValue(metric + metricname.OfProducer(p.Name)) })
 }
 
 func (rd *runDiagnoser) groupWithLargestMetric(metric string) *scenario.Group {
-	return largestBy(rd.spec.Groups, func(g *scenario.Group) float64 { return rd.metricValue(metric + "{group=" + g.Name + "}") })
+	return largestBy(rd.spec.Groups, func(g *scenario.Group) float64 { return rd.metricValue(metric + metricname.OfGroup(g.Name)) })
 }
 
 // largestBy returns the first element with the largest size, or nil if no size is positive.
@@ -302,7 +304,9 @@ func largestBy[T any](all []T, size func(*T) float64) (found *T) {
 func (rd *runDiagnoser) describeSaturatedBrokerResource() string {
 	const saturationThreshold = 0.95
 	resources := []string{"disk", "network", "cpu"}
-	peak := func(r *string) float64 { return rd.metricValue("broker.utilization.peak{resource=" + *r + "}") }
+	peak := func(r *string) float64 {
+		return rd.metricValue(metricname.BrokerUtilizationPeak + metricname.OfResource(*r))
+	}
 	if r := largestBy(resources, peak); r != nil && peak(r) >= saturationThreshold {
 		return fmt.Sprintf("the brokers could not keep up with the load: the %s of a broker was saturated", strings.Replace(*r, "cpu", "CPU", 1))
 	}

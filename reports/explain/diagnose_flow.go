@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -80,7 +81,7 @@ func (rd *runDiagnoser) explainEstimatedLossOrDuplicates(metric string) *Explana
 		explanation = rd.explanationForFailureMode(metric, "sent again")
 	case metric == eventlog.LostUnconfirmed.MetricName():
 		explanation = rd.explanationForFailureMode(metric, "never arrived")
-	case rd.metricValue("elections.unclean") > 0:
+	case rd.metricValue(metricname.ElectionsUnclean) > 0:
 		explanation = rd.explanationForFailureMode(metric, "unclean election")
 	case p != nil && p.Config.Acks == scenario.AcksLeader:
 		explanation = rd.explanationForFailureMode(metric, "crash tail")
@@ -170,8 +171,8 @@ func (rd *runDiagnoser) lastFaultBeforeAckRateDrop(faults []*scenario.Fault) (la
 // unackedRateSeries returns, for each point of the result's time series, the rate of generated
 // records minus the rate of acknowledged records.
 func (rd *runDiagnoser) unackedRateSeries() []float64 {
-	generated, found := rd.results.SeriesByName("records.generated")
-	acked, alsoFound := rd.results.SeriesByName("records.acked")
+	generated, found := rd.results.SeriesByName(metricname.RecordsGenerated)
+	acked, alsoFound := rd.results.SeriesByName(metricname.RecordsAcked)
 	if !found || !alsoFound {
 		return nil
 	}
@@ -217,11 +218,11 @@ func (rd *runDiagnoser) explainRejectedWrites(metric string) *Explanation {
 // explainThrottledWrites attributes failed writes to a quota if brokers throttled the producer for
 // longer than the run's longest produce stall. It returns nil otherwise.
 func (rd *runDiagnoser) explainThrottledWrites(metric string) *Explanation {
-	p := cmp.Or(rd.producerWithLargestMetric(metric), rd.producerWithLargestMetric("throttled.time"))
+	p := cmp.Or(rd.producerWithLargestMetric(metric), rd.producerWithLargestMetric(metricname.ThrottledTime))
 	if p == nil {
 		return nil
 	}
-	throttledTime := rd.metricDuration("throttled.time{producer=" + p.Name + "}")
+	throttledTime := rd.metricDuration(metricname.ThrottledTime + metricname.OfProducer(p.Name))
 	if throttledTime == 0 || throttledTime < rd.metricDuration(MetricStall) || metric == MetricStall && len(rd.brokerFaults()) > 0 {
 		return nil
 	}
@@ -232,7 +233,7 @@ func (rd *runDiagnoser) explainThrottledWrites(metric string) *Explanation {
 // blameReReplication attributes slow writes to re-replication if their latency was much longer than
 // any failover stall. The flow model counts that delay in produce.latency, not in produce.stall.
 func (rd *runDiagnoser) blameReReplication(metric string) *Explanation {
-	cause, latency := rd.describeReReplicationCause(), rd.metricDuration("produce.latency")
+	cause, latency := rd.describeReReplicationCause(), rd.metricDuration(metricname.ProduceLatency)
 	if metric != MetricStall || cause == "" {
 		return nil
 	}
@@ -248,7 +249,8 @@ func (rd *runDiagnoser) blameReReplication(metric string) *Explanation {
 // longer than any failover stall. It returns "" if there is none.
 func (rd *runDiagnoser) describeReReplicationCause() string {
 	faults := rd.brokerFaults()
-	if len(faults) == 0 || rd.metricDuration("produce.latency") < 2*rd.metricDuration(MetricStall) || rd.metricValue("throttled.time") > 0 {
+	if len(faults) == 0 || rd.metricDuration(metricname.ProduceLatency) < 2*rd.metricDuration(MetricStall) ||
+		rd.metricValue(metricname.ThrottledTime) > 0 {
 		return ""
 	}
 	f := faults[max(0, slices.IndexFunc(faults, copiesWholeReplicas))]
@@ -257,7 +259,7 @@ func (rd *runDiagnoser) describeReReplicationCause() string {
 		return ""
 	case copiesWholeReplicas(f):
 		return describeFaultWithTime(rd.spec, f)
-	case rd.metricValue("under_replicated.time") == 0:
+	case rd.metricValue(metricname.UnderReplicatedTime) == 0:
 		return ""
 	}
 	return cmp.Or(rd.describeOperatorReplacement(f, scenario.Forever), describeFaultWithTime(rd.spec, f))
@@ -289,10 +291,11 @@ func (rd *runDiagnoser) explainSkippedRecords() *Explanation {
 		if explanation := rd.explainSkippedFailures(metric, g); reads && explanation != nil {
 			return explanation
 		}
-		if reads && g.StoresOffsetsBeforeProcessing() && rd.metricValue("rebalances{group="+g.Name+"}") > 0 {
+		if reads && g.StoresOffsetsBeforeProcessing() && rd.metricValue(metricname.Rebalances+metricname.OfGroup(g.Name)) > 0 {
 			return &Explanation{Title: rd.titleForMetric(metric), FailureMode: failureModeOffsetStore, RootCause: offsetStoreCause}
 		}
-		if reads && g.Commit == scenario.CommitBeforeProcessing && rd.metricValue("rebalances{group="+g.Name+"}") > 0 {
+		if reads && g.Commit == scenario.CommitBeforeProcessing &&
+			rd.metricValue(metricname.Rebalances+metricname.OfGroup(g.Name)) > 0 {
 			return rd.explanationForFailureMode(metric, "committed before it was processed")
 		}
 	}
@@ -309,12 +312,14 @@ func (rd *runDiagnoser) explainReprocessedRecords() *Explanation {
 	if explanation := rd.blameGroupSwitchForDuplicates(g); explanation != nil {
 		return explanation
 	}
-	rebalances, triggers := int(rd.metricValue("rebalances{group="+g.Name+"}")), rd.rebalanceTriggers(g)
+	rebalances, triggers := int(rd.metricValue(metricname.Rebalances+metricname.OfGroup(g.Name))), rd.rebalanceTriggers(g)
 	if rebalances == 0 && len(triggers) == 0 {
 		return rd.unknownExplanation(MetricDuplicatedConsumed, g.Name+" did not rebalance, and none of its consumers failed")
 	}
 	explanation := &Explanation{
-		Title:       fmt.Sprintf("Group %s processed %s twice, with %s.", g.Name, format.Count(int64(rd.metricValue(MetricDuplicatedConsumed+"{group="+g.Name+"}")), "record"), format.Count(rebalances, "rebalance")),
+		Title: fmt.Sprintf("Group %s processed %s twice, with %s.", g.Name,
+			format.Count(int64(rd.metricValue(MetricDuplicatedConsumed+metricname.OfGroup(g.Name))), "record"),
+			format.Count(rebalances, "rebalance")),
 		FailureMode: "redelivered", Group: g.Name,
 		RootCause: "group " + g.Name + " rebalanced, and the new owners of its partitions resumed at the last committed offset",
 	}

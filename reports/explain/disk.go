@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -71,7 +72,7 @@ func (ex *explainer) isUnrelatedFailover(full eventlog.DiskFullEvent) bool {
 
 // diskFullAt returns when the first disk filled up in the run, and whether any did.
 func (rd *runDiagnoser) diskFullAt() (at time.Duration, full bool) {
-	return rd.metricDuration("disk.full.after"), rd.metricValue("disk.used") >= 1
+	return rd.metricDuration(metricname.DiskFullAfter), rd.metricValue(metricname.DiskUsed) >= 1
 }
 
 // explainFullDisk attributes failed writes to a full disk. It returns nil if no disk filled up, or
@@ -81,7 +82,8 @@ func (rd *runDiagnoser) explainFullDisk(metric string) *Explanation {
 	if !full {
 		return nil
 	}
-	if slices.ContainsFunc(rd.brokerFaults(), func(f *scenario.Fault) bool { return f.At < at }) || rd.metricValue("throttled.time") > 0 {
+	if slices.ContainsFunc(rd.brokerFaults(), func(f *scenario.Fault) bool { return f.At < at }) ||
+		rd.metricValue(metricname.ThrottledTime) > 0 {
 		before, after := 0.0, 0.0
 		for k, missing := range rd.unackedRateSeries() {
 			if rd.results.Grid.At(k) < at {

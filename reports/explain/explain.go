@@ -14,19 +14,20 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // Names of the metrics that can be explained in addition to the loss metrics.
 const (
-	MetricDuplicatedProduced = "records.duplicated.produced"
-	MetricDuplicatedConsumed = "records.duplicated.consumed"
-	MetricStall              = "produce.stall"
+	MetricDuplicatedProduced = metricname.RecordsDuplicatedProduced
+	MetricDuplicatedConsumed = metricname.RecordsDuplicatedConsumed
+	MetricStall              = metricname.ProduceStall
 )
 
 // MetricLossBound names the upper bound on the loss of acknowledged records. It is computed, so no
 // event in a run corresponds to it.
-const MetricLossBound = "loss.bound.acked"
+const MetricLossBound = metricname.LossBoundAcked
 
 // MinReportedDelay is the shortest stall or lag that is explained. Shorter delays are normal
 // batching and network time.

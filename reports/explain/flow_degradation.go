@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -58,7 +59,7 @@ func (rd *runDiagnoser) blameDegradation(metric string) *Explanation {
 	}
 	return &Explanation{
 		Title: rd.titleForMetric(metric), FailureMode: "fault",
-		RootCause: why + ", so writes waited up to " + format.RoundedDuration(rd.metricDuration("produce.latency")),
+		RootCause: why + ", so writes waited up to " + format.RoundedDuration(rd.metricDuration(metricname.ProduceLatency)),
 	}
 }
 
@@ -69,9 +70,9 @@ func (p *lagPeak) blameDelayByDegradation() *Explanation {
 	switch {
 	case why == "":
 		return nil
-	case 2*p.metricDuration("produce.latency") >= p.peakLag:
+	case 2*p.metricDuration(metricname.ProduceLatency) >= p.peakLag:
 		return p.newLagExplanation("fault", why+", so records waited in the producers before "+p.group.Name+" could read them")
-	case p.metricValue("rebalances{group="+p.group.Name+"}") == 0:
+	case p.metricValue(metricname.Rebalances+metricname.OfGroup(p.group.Name)) == 0:
 		return p.newLagExplanation("fault", why+", which delayed the records on their way to "+p.group.Name)
 	}
 	return nil

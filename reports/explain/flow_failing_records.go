@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -47,21 +48,22 @@ func (p *lagPeak) blameConstantBlocking() *Explanation {
 // lagsOften reports whether the lag reaches half of its peak in a tenth of the run or more,
 // and neither a write stall nor a rebalance accounts for it.
 func (p *lagPeak) lagsOften() bool {
-	series, _ := p.results.SeriesByName(MetricLag + "{group=" + p.group.Name + "}")
+	series, _ := p.results.SeriesByName(MetricLag + metricname.OfGroup(p.group.Name))
 	points := 0
 	for _, seconds := range series.Max {
 		if seconds >= p.peakLag.Seconds()/2 {
 			points++
 		}
 	}
-	return 10*points >= len(series.Max) && p.metricDuration(MetricStall) < p.peakLag/2 && p.metricDuration("rebalance.pause{group="+p.group.Name+"}") < p.peakLag*3/4
+	return 10*points >= len(series.Max) && p.metricDuration(MetricStall) < p.peakLag/2 &&
+		p.metricDuration(metricname.RebalancePause+metricname.OfGroup(p.group.Name)) < p.peakLag*3/4
 }
 
 // blameFailingRecords attributes a lag to blocking retries. It returns nil if there were none.
 func (p *lagPeak) blameFailingRecords() *Explanation {
 	g, f := p.group, p.group.Processing.Failing
 	blocked := blockingTime(f)
-	if blocked == 0 || g.IsShareGroup() || p.metricValue("records.retried") == 0 {
+	if blocked == 0 || g.IsShareGroup() || p.metricValue(metricname.RecordsRetried) == 0 {
 		return nil
 	}
 	what, howLong := "its partition", "for about "+format.RoundedDuration(blocked)

@@ -13,6 +13,8 @@ import (
 	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -35,7 +37,7 @@ func (rd *runDiagnoser) explainFlowLag() *Explanation {
 	if g == nil {
 		return rd.unknownExplanation(MetricLag, "the result does not show which group lagged")
 	}
-	series, found := rd.results.SeriesByName(MetricLag + "{group=" + g.Name + "}")
+	series, found := rd.results.SeriesByName(MetricLag + metricname.OfGroup(g.Name))
 	if !found || series.PeakIndex() < 0 {
 		return rd.unknownExplanation(MetricLag, "the result has no time series of the lag")
 	}
@@ -44,10 +46,10 @@ func (rd *runDiagnoser) explainFlowLag() *Explanation {
 	for first > 0 && series.Max[first-1] > max(MinReportedDelay.Seconds(), series.Max[peak]/50) {
 		first--
 	}
-	if rd.results.Plane == "batch" { // Its grid is so fine that the lag began many points before it became noticeable.
+	if rd.results.Plane == modelname.Batch { // Its grid is so fine that the lag began many points before it became noticeable.
 		first = max(0, first-int(secondsToDuration(series.Max[first])/rd.results.Grid.Step))
 	}
-	lag := rd.metricDuration(MetricLag + "{group=" + g.Name + "}")
+	lag := rd.metricDuration(MetricLag + metricname.OfGroup(g.Name))
 	isMissing := series.Max[peak] < lag.Seconds()/2
 	if isMissing { // Search the whole run for the cause.
 		first, peak = 0, len(series.Max)-1
@@ -56,7 +58,7 @@ func (rd *runDiagnoser) explainFlowLag() *Explanation {
 		runDiagnoser: rd, consumerGroupLoad: rd.estimateGroupLoad(g), startTime: rd.results.Grid.At(first), peakTime: rd.results.Grid.At(peak),
 		peakLag: lag, isMissingFromSeries: isMissing, consumerCountBeforeLag: g.Members, maxConsumerCount: g.Members,
 	}
-	if members, found := rd.results.SeriesByName("consumers.members{group=" + g.Name + "}"); found {
+	if members, found := rd.results.SeriesByName(metricname.ConsumersMembers + metricname.OfGroup(g.Name)); found {
 		p.consumerCountBeforeLag = int(math.Round(members.Mean[max(0, first-1)]))
 		p.maxConsumerCount = p.consumerCountBeforeLag
 		for _, n := range members.Mean[first : peak+1] {
@@ -82,7 +84,8 @@ func (rd *runDiagnoser) explainFlowLag() *Explanation {
 func (rd *runDiagnoser) estimateGroupLoad(g *scenario.Group) *consumerGroupLoad {
 	d := newConsumerGroupLoad(rd.spec, g)
 	for _, topic := range g.Topics {
-		topicFraction := rd.metricValue(rd.topicMetricName("records.generated", &rd.spec.Topics[topic])) / rd.metricValue("records.generated")
+		topicFraction := rd.metricValue(rd.topicMetricName(metricname.RecordsGenerated,
+			&rd.spec.Topics[topic])) / rd.metricValue(metricname.RecordsGenerated)
 		if topicFraction > 0 && !slices.ContainsFunc(d.inputTraffic, func(f guarantee.ProducerTraffic) bool { return f.TopicIndex == topic }) {
 			d.inputTraffic = append(d.inputTraffic, guarantee.ProducerTraffic{TopicIndex: topic, RecordsBetween: func(from, to time.Duration) float64 {
 				return topicFraction * produceRateAt(rd.results, to) * (to - from).Seconds()
@@ -212,7 +215,7 @@ const clientResumeTime = 30 * time.Second
 // group fell behind. It also returns true if the time series never shows such an ISR, because a
 // short episode can fall between two points of the series.
 func (p *lagPeak) wasBelowMinISR() bool {
-	series, found := p.results.SeriesByName("under_min_isr")
+	series, found := p.results.SeriesByName(metricname.UnderMinISR)
 	if !found || series.PeakIndex() < 0 || series.Max[series.PeakIndex()] == 0 {
 		return true
 	}
@@ -405,7 +408,7 @@ func wasLimitedByTolerance(set *result.Set, group string, at time.Duration) (lim
 // blameRebalance attributes a lag to a rebalance if partitions had no owner for at least half as
 // long as the lag. It returns nil otherwise.
 func (p *lagPeak) blameRebalance() *Explanation {
-	pause := p.metricDuration("rebalance.pause{group=" + p.group.Name + "}")
+	pause := p.metricDuration(metricname.RebalancePause + metricname.OfGroup(p.group.Name))
 	if 2*pause < p.peakLag {
 		return nil
 	}
@@ -422,7 +425,7 @@ func (p *lagPeak) blameLowHeadroom() *Explanation {
 	const busyThreshold = 0.85
 	g, active := p.group, p.group.ActiveMembers(p.maxConsumerCount, p.partitionCount)
 	for _, s := range p.runDiagnoser.spec.Services {
-		series, found := p.results.SeriesByName("service.busy{service=" + s.Name + "}")
+		series, found := p.results.SeriesByName(metricname.ServiceBusy + metricname.OfService(s.Name))
 		if found && len(g.Processing.Calls) > 0 && series.PeakIndex() >= 0 && series.Max[series.PeakIndex()] >= busyThreshold {
 			return p.newLagExplanation("services", fmt.Sprintf("%s waited for the services that it calls: %s had almost no free threads", g.Name, s.Name))
 		}
@@ -445,14 +448,15 @@ func (p *lagPeak) blameLowHeadroom() *Explanation {
 func (p *lagPeak) blameBrokerRecoveryOrRandomFault() *Explanation {
 	var cause *scenario.Fault
 	for _, f := range p.brokerFaults() {
-		if f.Process != nil && 2*cmp.Or(p.metricDuration(MetricStall), p.metricDuration("leader.failover")) >= p.peakLag/2 {
+		if f.Process != nil && 2*cmp.Or(p.metricDuration(MetricStall),
+			p.metricDuration(metricname.LeaderFailover)) >= p.peakLag/2 {
 			return p.newLagExplanation("fault", fmt.Sprintf("%s could not read during a random fault (%s)", p.group.Name, p.runDiagnoser.spec.DescribeFault(f)))
 		}
 		if f.Process == nil && f.At <= p.peakTime {
 			cause = f
 		}
 	}
-	series, found := p.results.SeriesByName("under_replicated")
+	series, found := p.results.SeriesByName(metricname.UnderReplicated)
 	k := int((p.startTime - p.results.Grid.Start) / p.results.Grid.Step)
 	catchingUp := found && k < len(series.Max) && max(series.Max[k], series.Max[max(0, k-1)]) > 0
 	if replacement := p.describeOperatorReplacement(cause, p.peakTime); catchingUp && replacement != "" {
@@ -461,7 +465,8 @@ func (p *lagPeak) blameBrokerRecoveryOrRandomFault() *Explanation {
 	if cause == nil {
 		return nil
 	}
-	moving := cause.Move != nil && (p.metricValue("reassign.time") == 0 || cause.At+p.metricDuration("reassign.time") >= p.startTime-p.results.Grid.Step)
+	moving := cause.Move != nil && (p.metricValue(metricname.ReassignTime) == 0 ||
+		cause.At+p.metricDuration(metricname.ReassignTime) >= p.startTime-p.results.Grid.Step)
 	if !moving && (!catchingUp || cause.Duration == scenario.Forever) {
 		return nil
 	}
@@ -472,7 +477,7 @@ func (p *lagPeak) blameBrokerRecoveryOrRandomFault() *Explanation {
 // a replica fetcher. The flow model adds that delay to lag.time, but not to its time series.
 func (p *lagPeak) blameDelayByReReplication() *Explanation {
 	cause := p.describeReReplicationCause()
-	if cause == "" || !p.isMissingFromSeries || 2*p.metricDuration("produce.latency") < p.peakLag {
+	if cause == "" || !p.isMissingFromSeries || 2*p.metricDuration(metricname.ProduceLatency) < p.peakLag {
 		return nil
 	}
 	return p.newReReplicationExplanation(cause)
@@ -485,7 +490,7 @@ func (p *lagPeak) newReReplicationExplanation(cause string) *Explanation {
 // wasBuiltUpBefore reports whether a lag that spans several points of its series had reached half of
 // its peak before the given time. An event at that time is then not its cause.
 func (p *lagPeak) wasBuiltUpBefore(at time.Duration) bool {
-	series, _ := p.results.SeriesByName(MetricLag + "{group=" + p.group.Name + "}")
+	series, _ := p.results.SeriesByName(MetricLag + metricname.OfGroup(p.group.Name))
 	point := int(at.Seconds()/p.results.Grid.Step.Seconds()) - 1
 	return p.peakLag > 2*p.results.Grid.Step && point >= 0 && point < len(series.Max) && series.Max[point] > p.peakLag.Seconds()/2
 }

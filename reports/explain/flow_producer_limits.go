@@ -6,6 +6,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -16,13 +17,13 @@ func (rd *runDiagnoser) blameOversizedRecords(metric string) *Explanation {
 	if p == nil {
 		return nil
 	}
-	topic, label := &rd.spec.Topics[p.Topic], "{producer="+p.Name+"}"
+	topic, label := &rd.spec.Topics[p.Topic], metricname.OfProducer(p.Name)
 	topicLimit := rd.lowestMaxMessageBytes(p.Topic)
 	setting, limit := producerSettingName(p, "max.request.size"), p.Config.MaxRequestSize
 	if float64(topicLimit) < float64(limit)*p.Config.CompressionRatio {
 		setting, limit = "max.message.bytes of topic "+topic.Name, topicLimit
 	}
-	if 2*guarantee.OversizeFraction(p, limit)*rd.metricValue("records.generated"+label) < rd.metricValue(metric+label) {
+	if 2*guarantee.OversizeFraction(p, limit)*rd.metricValue(metricname.RecordsGenerated+label) < rd.metricValue(metric+label) {
 		return nil
 	}
 	return &Explanation{
@@ -51,7 +52,8 @@ func (rd *runDiagnoser) lowestMaxMessageBytes(topic int) unit.Bytes {
 func (rd *runDiagnoser) describeThrottledService() string {
 	for i := range rd.spec.Producers {
 		p := &rd.spec.Producers[i]
-		if p.Arrivals == scenario.SendPerServiceCall && rd.metricDuration("throttled.time{producer="+p.Name+"}") > 0 {
+		if p.Arrivals == scenario.SendPerServiceCall &&
+			rd.metricDuration(metricname.ThrottledTime+metricname.OfProducer(p.Name)) > 0 {
 			return "; " + describeThrottling("producer "+p.Name, &p.Config.Quota)
 		}
 	}

@@ -5,14 +5,15 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // explainUnansweredRequestsInFlowModel finds the period of a flow model run with the most unanswered requests,
 // and the fault that was active then.
 func explainUnansweredRequestsInFlowModel(set *result.Set, spec *scenario.Spec) (title, why string) {
-	total, _ := set.SeriesByName("requests.total")
-	answered, found := set.SeriesByName("requests.answered")
+	total, _ := set.SeriesByName(metricname.RequestsTotal)
+	answered, found := set.SeriesByName(metricname.RequestsAnswered)
 	if !found {
 		return "", ""
 	}

@@ -8,11 +8,12 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // MetricLag names the metric of consumer lag, measured as time.
-const MetricLag = "lag.time"
+const MetricLag = metricname.LagTime
 
 // A recordWait is the period from a record's append until a group finished processing it, or until
 // the end of the run.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // failureModeUnderMinISR is the failure mode in which a partition has fewer in-sync replicas than
@@ -71,13 +72,14 @@ func (rd *runDiagnoser) hasAcksAllProducer(topic *scenario.Topic) bool {
 // than min.insync.replicas. It averages over the affected partitions, and returns 0 if they mostly
 // had no leader at all.
 func (rd *runDiagnoser) timeBelowMinISR(topic *scenario.Topic) time.Duration {
-	below, leaderless := rd.metricValue(rd.topicMetricName("under_min_isr.time", topic)), rd.metricValue(rd.topicMetricName("leaderless.time", topic))
+	below, leaderless := rd.metricValue(rd.topicMetricName(metricname.UnderMinISRTime,
+		topic)), rd.metricValue(rd.topicMetricName(metricname.LeaderlessTime, topic))
 	if below <= 2*leaderless && !topic.NeedsAllReplicasForMinISR() || below <= 1.1*leaderless {
 		return 0
 	}
 	// shrinksEach is the number of ISR shrinks that take one partition below min.insync.replicas.
 	shrinksEach := float64(topic.ReplicationFactor - topic.EffectiveMinISR() + 1)
-	affected := min(float64(topic.Partitions), rd.metricValue(rd.topicMetricName("isr.shrinks", topic))/shrinksEach)
+	affected := min(float64(topic.Partitions), rd.metricValue(rd.topicMetricName(metricname.ISRShrinks, topic))/shrinksEach)
 	return secondsToDuration(below / max(1, affected))
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -77,7 +78,7 @@ func (ex *explainer) explainThrottledRecord(longestWait time.Duration) bool {
 // longer than minDuration.
 func describeFlowModelThrottling(set *result.Set, spec *scenario.Spec, g *scenario.Group, minDuration time.Duration) string {
 	isThrottled := func(label string) bool {
-		m, found := set.Metric("throttled.time{" + label + "}")
+		m, found := set.Metric(metricname.ThrottledTime + "{" + label + "}")
 		return found && set.EstimateMax(m).Value > minDuration.Seconds()
 	}
 	if q := &g.Config.Quota; isThrottled("group=" + g.Name) {
@@ -161,6 +162,6 @@ func suggestSpareNodes(fc *fixContext) (all []Fix) {
 // waitedForNodes reports whether new consumer pods of an autoscaled group had to wait for machines
 // to be added to the node pool.
 func waitedForNodes(set *result.Set, g *scenario.Group) bool {
-	wait, found := set.Metric("nodes.wait{group=" + g.Name + "}")
+	wait, found := set.Metric(metricname.NodesWait + metricname.OfGroup(g.Name))
 	return found && g.Autoscaler != nil && set.EstimateMax(wait).Value > 0
 }

@@ -8,11 +8,12 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // MetricProduceLatency is explained only if an objective on it fails in a scenario without faults.
-const MetricProduceLatency = "produce.latency"
+const MetricProduceLatency = metricname.ProduceLatency
 
 // failedLatencyObjective returns the first objective whose limit the produce latency exceeds, or nil.
 func failedLatencyObjective(set *result.Set) *result.ObjectiveResult {
@@ -55,12 +56,12 @@ func (rd *runDiagnoser) describeSlowProducer(o *result.ObjectiveResult) string {
 		if isForProducer && p.Name != name || isForTopic && rd.spec.Topics[p.Topic].Name != topic || rd.latencyQuantile(p, q) < o.Limit {
 			return 0
 		}
-		return rd.metricValue("records.generated{producer=" + p.Name + "}")
+		return rd.metricValue(metricname.RecordsGenerated + metricname.OfProducer(p.Name))
 	})
 	if p == nil {
 		return ""
 	}
-	if rd.metricValue("throttled.time{producer="+p.Name+"}") > (1-q)*rd.spec.Duration.Seconds() {
+	if rd.metricValue(metricname.ThrottledTime+metricname.OfProducer(p.Name)) > (1-q)*rd.spec.Duration.Seconds() {
 		return describeThrottling("producer "+p.Name, &p.Config.Quota)
 	}
 	latency, parts := rd.latencyQuantile(p, q), []latencyPart{estimateLingerTime(rd.spec, p)}
@@ -87,7 +88,7 @@ func (rd *runDiagnoser) quantileOf(o *result.ObjectiveResult) float64 {
 
 // latencyQuantile returns a quantile of a producer's latency over all runs, in seconds.
 func (rd *runDiagnoser) latencyQuantile(p *scenario.Producer, q float64) float64 {
-	m, found := rd.results.Metric(MetricProduceLatency + "{producer=" + p.Name + "}")
+	m, found := rd.results.Metric(MetricProduceLatency + metricname.OfProducer(p.Name))
 	if !found {
 		return 0
 	}

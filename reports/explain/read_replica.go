@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -57,10 +58,11 @@ func (ex *explainer) blameReadReplica(w *recordWait, g *scenario.Group, owner in
 // consumers kept running, and no write was delayed nearly as long.
 func (p *lagPeak) blameReadReplica() *Explanation {
 	spec, g := p.runDiagnoser.spec, p.group
-	if !spec.FetchesFromFollowers(g) || p.peakLag < p.metricDuration(MetricStall)*3/2 || p.metricDuration("under_min_isr.time") > p.peakLag/2 {
+	if !spec.FetchesFromFollowers(g) || p.peakLag < p.metricDuration(MetricStall)*3/2 ||
+		p.metricDuration(metricname.UnderMinISRTime) > p.peakLag/2 {
 		return nil
 	}
-	if p.describeReReplicationCause() != "" && p.peakLag < p.metricDuration("produce.latency")*3/2 { // The writes themselves waited that long.
+	if p.describeReReplicationCause() != "" && p.peakLag < p.metricDuration(metricname.ProduceLatency)*3/2 { // The writes themselves waited that long.
 		return nil
 	}
 	var cause *scenario.Fault

@@ -6,11 +6,12 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // MetricWrongResults names the metric of wrong results that reached users.
-const MetricWrongResults = "requests.wrong"
+const MetricWrongResults = metricname.RequestsWrong
 
 // explainWrongResults names the fault behind wrong results, and explains why they continued.
 func (rd *runDiagnoser) explainWrongResults() *Explanation {
@@ -42,7 +43,7 @@ func (rd *runDiagnoser) explainWrongResults() *Explanation {
 // addRolloutFixes explains why a slow or failing new path stayed in use, and adds fixes that limit how
 // many users it leaves unanswered.
 func (rd *runDiagnoser) addRolloutFixes(explanation *Explanation) {
-	if q := rd.callerWithLargestMetric("rollout.users_affected"); q != nil {
+	if q := rd.callerWithLargestMetric(metricname.RolloutUsersAffected); q != nil {
 		if f := rd.spec.FaultBehindAlarm(q, rd.spec.Duration); f != nil && explanation.RootCause != "" {
 			explanation.RootCause += ". " + rd.describeValidator(q, f.At)
 		}
@@ -54,7 +55,7 @@ func (rd *runDiagnoser) addRolloutFixes(explanation *Explanation) {
 func (rd *runDiagnoser) callerWithLargestMetric(metric string) (worst *scenario.RequestSource) {
 	largest := 0.0
 	for i := range rd.spec.Requests {
-		if v := rd.metricValue(metric + "{caller=" + rd.spec.Requests[i].Name + "}"); v > largest {
+		if v := rd.metricValue(metric + metricname.OfCaller(rd.spec.Requests[i].Name)); v > largest {
 			worst, largest = &rd.spec.Requests[i], v
 		}
 	}
@@ -73,7 +74,7 @@ func (rd *runDiagnoser) describeValidator(q *scenario.RequestSource, faultStart 
 	}
 	why := fmt.Sprintf("The validator compares %s of the requests and waits for mismatch number %d", format.Percent(compared), r.Validator.Mismatches)
 	switch {
-	case rd.metricValue("rollout.alarms{caller="+q.Name+"}") == 0:
+	case rd.metricValue(metricname.RolloutAlarms+metricname.OfCaller(q.Name)) == 0:
 		return why + ", which it never sees"
 	case r.RollbackAfter > 0:
 		return why + ", and the rollback takes another " + format.Duration(r.RollbackAfter)

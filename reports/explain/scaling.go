@@ -7,12 +7,13 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // AutoscalerPseudoMetric is used in place of a metric name to request an explanation of autoscaler
 // decisions.
-const AutoscalerPseudoMetric = "autoscaler"
+const AutoscalerPseudoMetric = "autoscaler" // name: not a metric
 
 // Maximum numbers of autoscaler decisions that an explanation lists before and after the peak of
 // the consumer lag.
@@ -35,7 +36,7 @@ func AutoscalerDecisions(set *result.Set, lag *Explanation) (Explanation, bool) 
 	if ex.explanation.UsesClockTime {
 		when = ex.explanation.formatTimestamp(at)
 	}
-	if m, found := set.Metric("lag.time{group=" + group + "}"); found { // Also use the metric's maximum, because the time series misses peaks between its sampling points.
+	if m, found := set.Metric(metricname.LagTime + metricname.OfGroup(group)); found { // Also use the metric's maximum, because the time series misses peaks between its sampling points.
 		lagSeconds = max(lagSeconds, set.EstimateMax(m).Value)
 	}
 	ex.explanation.Title = fmt.Sprintf("The lag of group %s peaked at %s at %s.", group, format.RoundedSeconds(lagSeconds), when)
@@ -78,7 +79,7 @@ func mostLaggingAutoscaledGroup(set *result.Set) (group string, at time.Duration
 	lagSeconds = -1
 	for i := range set.Decisions {
 		name := set.Decisions[i].Group
-		s, found := set.SeriesByName("lag.time{group=" + name + "}")
+		s, found := set.SeriesByName(metricname.LagTime + metricname.OfGroup(name))
 		if !found || name == group {
 			continue
 		}

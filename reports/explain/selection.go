@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // SelectRun returns the run (0-based) to explain for a metric: the one with the longest stall or
@@ -66,7 +67,7 @@ func MetricsByPriority(set *result.Set) []string {
 	if set.IsCleanerBehind() {
 		metrics = append(metrics, MetricCleanerBacklog)
 	}
-	if result.HasTooManyRequestsInFlight(maxOverRuns(set, MetricOpenRequests), maxOverRuns(set, "requests.total")) {
+	if result.HasTooManyRequestsInFlight(maxOverRuns(set, MetricOpenRequests), maxOverRuns(set, metricname.RequestsTotal)) {
 		metrics = append(metrics, MetricOpenRequests)
 	}
 	if failedLatencyObjective(set) != nil {
@@ -116,15 +117,15 @@ func underlyingMetrics(metric string) []string {
 	switch family, _, _ := strings.Cut(name, "."); {
 	case slices.Contains(ExplainableMetrics(), name):
 		return []string{name}
-	case name == "durability.end_to_end", name == "durability.end_to_end.nines":
+	case name == metricname.DurabilityEndToEnd, name == metricname.DurabilityEndToEndNines:
 		return LossMetrics()
 	case name == MetricMissingWindows:
 		return []string{name}
-	case strings.HasPrefix(name, MetricWrongWindows), name == "records.late":
+	case strings.HasPrefix(name, MetricWrongWindows), name == metricname.RecordsLate:
 		return WindowMetrics()
-	case name == "regions.lost":
+	case name == metricname.RegionsLost:
 		return LossMetrics()
-	case name == "windows.delay", family == "regions", family == "rpo":
+	case name == metricname.WindowsDelay, family == "regions", family == "rpo":
 		return []string{MetricLag}
 	case family == "compaction", family == "cleaner":
 		return []string{MetricCleanerBacklog}
@@ -136,9 +137,9 @@ func underlyingMetrics(metric string) []string {
 		return UnansweredRequestMetrics()
 	case family == "durability", family == "loss":
 		return []string{eventlog.LostAcked.MetricName(), MetricLossBound}
-	case family == "lag", family == "rebalance", family == "tombstones", name == "delivery.latency", name == "view.age":
+	case family == "lag", family == "rebalance", family == "tombstones", name == metricname.DeliveryLatency, name == metricname.ViewAge:
 		return []string{MetricLag}
-	case family == "produce", family == "leaderless", family == "leader", strings.HasPrefix(family, "under_"):
+	case family == "produce", family == metricname.Leaderless, family == "leader", strings.HasPrefix(family, "under_"):
 		return []string{MetricStall}
 	}
 	return nil

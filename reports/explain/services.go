@@ -9,15 +9,18 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // UnansweredRequestMetrics returns the names of the metrics that count service requests without a
 // response. Explain supports these metrics in addition to those in ExplainableMetrics.
-func UnansweredRequestMetrics() []string { return []string{"requests.dropped", "requests.failed"} }
+func UnansweredRequestMetrics() []string {
+	return []string{metricname.RequestsDropped, metricname.RequestsFailed}
+}
 
 // MetricOpenRequests names the metric of service requests that are still in flight when a run ends.
-const MetricOpenRequests = "requests.in_flight_at_end"
+const MetricOpenRequests = metricname.RequestsInFlightAtEnd
 
 // explainUnansweredRequests explains why requests got no response: which service had no free
 // thread, and what its threads were waiting for.

@@ -7,6 +7,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -74,7 +76,7 @@ func (rd *runDiagnoser) explainArchivedRecords(metric string) *Explanation {
 		case f != nil && f.Then == scenario.BlockAndRetry && (f.Last != scenario.DeadLetter || len(f.Pauses) >= limit):
 			return newShareExplanation(g, failureModeArchived, fmt.Sprintf("%s failed to process the records in %d deliveries, which have no backoff, so the brokers archived them", g.Name, limit),
 				suggestDeadLetterOnLastDelivery(fc))
-		case rd.metricValue("throttled.time{group="+g.Name+"}") > 0:
+		case rd.metricValue(metricname.ThrottledTime+metricname.OfGroup(g.Name)) > 0:
 			return newShareExplanation(g, failureModeArchived, fmt.Sprintf("%s exceeded its quota. A throttled fetch returns nothing but counts as a delivery, and records are archived after %d", g.Name, limit),
 				suggestLargerQuotas(fc))
 		case !g.Config.ResetEarliest && (g.Members == 0 || rd.findFaultOn(g, scenario.AddPartitions) != nil):
@@ -89,7 +91,7 @@ func (rd *runDiagnoser) explainArchivedRecords(metric string) *Explanation {
 	if shareGroups == 0 || otherGroups > 0 {
 		return nil
 	}
-	if rd.metricValue("records.truncated") > 0 {
+	if rd.metricValue(metricname.RecordsTruncated) > 0 {
 		return &Explanation{FailureMode: "position past it", RootCause: "a log was truncated, and new records got offsets that the share group had already acknowledged"}
 	}
 	return rd.unknownExplanation(metric, "no processing failure, quota, offset reset or truncation affected the share group")
@@ -128,7 +130,7 @@ func (rd *runDiagnoser) blameSlowSharePolls(g *scenario.Group) *Explanation {
 		records *= int64(min(len(rd.spec.Clusters[g.Cluster].Brokers), newConsumerGroupLoad(rd.spec, g).maxPartitionsPerConsumer(g.Members)))
 	}
 	took, lock := secondsToDuration(float64(records)/consumerThroughput(g)), g.Config.Share.LockDuration
-	if took < lock || rd.metricValue(MetricDuplicatedConsumed+"{group="+g.Name+"}") < min(float64(g.Config.MaxPollRecords), lock.Seconds()*consumerThroughput(g)) {
+	if took < lock || rd.metricValue(MetricDuplicatedConsumed+metricname.OfGroup(g.Name)) < min(float64(g.Config.MaxPollRecords), lock.Seconds()*consumerThroughput(g)) {
 		return nil
 	}
 	why := fmt.Sprintf("a consumer of %s acquires up to %s and needs %s for them. Their locks expire after %s, so they are delivered again",
@@ -145,7 +147,7 @@ func (p *lagPeak) blameShareGroup() *Explanation {
 	if explanation := p.blameSlowSharePolls(g); explanation != nil {
 		return explanation
 	}
-	if p.metricValue("throttled.time{group="+g.Name+"}") > 0 && p.results.Plane == "batch" {
+	if p.metricValue(metricname.ThrottledTime+metricname.OfGroup(g.Name)) > 0 && p.results.Plane == modelname.Batch {
 		why := fmt.Sprintf("%s exceeded its quota, and the records of each throttled fetch stayed locked for %s", g.Name, format.Duration(g.Config.Share.LockDuration))
 		return newShareExplanation(g, failureModeQuota, why, suggestLargerQuotas(fc))
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -93,7 +94,7 @@ func (rd *runDiagnoser) canBeBottleneck(l *scenario.ConnectionLoad, metric strin
 	if l.Group != nil {
 		return isSaturated && (l.Group.Name == e.Group || e.Group == "" && metric == MetricLag && l.Group == rd.groupWithLargestMetric(metric))
 	}
-	writesWaited := metric != MetricLag || 2*rd.metricDuration("produce.latency") >= rd.metricDuration(MetricLag)
+	writesWaited := metric != MetricLag || 2*rd.metricDuration(metricname.ProduceLatency) >= rd.metricDuration(MetricLag)
 	// Without acks=all, slow followers delay consumers but not producers.
 	return l.Utilization() > 1 || writesWaited && (isSaturated || len(rd.spec.Faults) == 0)
 }

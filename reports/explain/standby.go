@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 const (
@@ -25,14 +26,16 @@ func (rd *runDiagnoser) explainLostAckedRecords() *Explanation {
 	if mirror != nil && rd.isClusterDestroyed(mirror.Cluster) {
 		return rd.blameUnmirroredRecords(metric, p, mirror)
 	}
-	if n := rd.metricValue("rpo.no_mirror"); p != nil && n > 0 && rd.metricValue(metric) >= n-1 && rd.isClusterDestroyed(rd.spec.Topics[p.Topic].Cluster) { // The counts are rounded separately.
+	if n := rd.metricValue(metricname.RPONoMirror); p != nil && n > 0 && rd.metricValue(metric) >= n-1 &&
+		rd.isClusterDestroyed(rd.spec.Topics[p.Topic].Cluster) { // The counts are rounded separately.
 		return &Explanation{
 			Title: rd.titleForMetric(metric), FailureMode: failureModeNotMirrored,
 			RootCause: "cluster " + rd.spec.Clusters[rd.spec.Topics[p.Topic].Cluster].Name + " was destroyed, and no mirror had copied its records to the standby",
 		}
 	}
 	explanation := rd.explainFailoverLossOrDuplicates(metric)
-	if unmirrored := rd.metricValue("rpo.acked") - rd.metricValue("rpo.no_mirror"); mirror != nil && !explanation.HasCause() && 2*unmirrored >= rd.metricValue(metric) {
+	if unmirrored := rd.metricValue(metricname.RPOAcked) - rd.metricValue(metricname.RPONoMirror); mirror != nil &&
+		!explanation.HasCause() && 2*unmirrored >= rd.metricValue(metric) {
 		return rd.blameUnmirroredRecords(metric, p, mirror)
 	}
 	if group := rd.laggingGroupOf(p); group != nil && !explanation.HasCause() && rd.isClusterDestroyed(group.Cluster) {
@@ -45,7 +48,8 @@ func (rd *runDiagnoser) explainLostAckedRecords() *Explanation {
 // It returns nil if none of them lagged, or if p is nil.
 func (rd *runDiagnoser) laggingGroupOf(p *scenario.Producer) *scenario.Group {
 	return largestBy(rd.spec.Groups, func(g *scenario.Group) float64 {
-		if lag := rd.metricDuration(MetricLag + "{group=" + g.Name + "}"); lag >= MinReportedDelay && consumesRecordsOf(g, p) {
+		if lag := rd.metricDuration(MetricLag + metricname.OfGroup(g.Name)); lag >= MinReportedDelay &&
+			consumesRecordsOf(g, p) {
 			return lag.Seconds()
 		}
 		return 0
@@ -80,13 +84,13 @@ func consumesRecordsOf(g *scenario.Group, p *scenario.Producer) bool {
 
 // blameUnmirroredRecords attributes the loss of a producer's records to the lag of its mirror.
 func (rd *runDiagnoser) blameUnmirroredRecords(metric string, p *scenario.Producer, mirror *scenario.Group) *Explanation {
-	spec, label := rd.spec, "{producer="+p.Name+"}"
+	spec, label := rd.spec, metricname.OfProducer(p.Name)
 	explanation := &Explanation{
 		Title: rd.titleForMetric(metric), FailureMode: failureModeNotMirrored, Group: mirror.Name,
 		RootCause: fmt.Sprintf("cluster %s lost records that %s had not yet mirrored to cluster %s",
 			spec.Clusters[mirror.Cluster].Name, mirror.Name, spec.Clusters[spec.Topics[*mirror.Forward].Cluster].Name),
 	}
-	lostSeconds := spec.Duration.Seconds() * rd.metricValue(metric+label) / cmp.Or(rd.metricValue("records.generated"+label), 1)
+	lostSeconds := spec.Duration.Seconds() * rd.metricValue(metric+label) / cmp.Or(rd.metricValue(metricname.RecordsGenerated+label), 1)
 	if lostSeconds < MinReportedDelay.Seconds() {
 		explanation.RootCause += ". Mirroring is asynchronous, so the latest records are missing even if the mirror keeps up"
 	} else if lag := rd.explainEarlierBacklog(mirror); lag != nil {
@@ -103,7 +107,7 @@ func (rd *runDiagnoser) slowestMirrorOf(p *scenario.Producer) *scenario.Group {
 		if !rd.spec.IsMirror(g) || !consumesRecordsOf(g, p) {
 			return 0
 		}
-		return 1 + rd.metricValue(MetricLag+"{group="+g.Name+"}") // A mirror without lag counts too.
+		return 1 + rd.metricValue(MetricLag+metricname.OfGroup(g.Name)) // A mirror without lag counts too.
 	})
 }
 

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -19,7 +20,8 @@ func describeStateTransferLag(set *result.Set, spec *scenario.Spec, g *scenario.
 		return ""
 	}
 	pause := 0.0
-	if m, found := set.Metric("rebalance.pause{group=" + g.Name + "}"); found && run < len(m.PerRunValues("value")) {
+	if m, found := set.Metric(metricname.RebalancePause + metricname.OfGroup(g.Name)); found &&
+		run < len(m.PerRunValues("value")) {
 		pause = min(lag, m.PerRunValues("value")[run]) // Cap the rebalance pause at the lag, because an empty or idle group can pause without lagging.
 	}
 	switch paused := pause >= lag/2; { // Treat the rebalance pause as the main cause if it lasted for at least half of the lag.
@@ -67,7 +69,7 @@ func streamsTaskCount(spec *scenario.Spec, g *scenario.Group) (n int) {
 
 // produceRateAt is the rate of all producers at a time, in records per second.
 func produceRateAt(set *result.Set, at time.Duration) float64 {
-	series, found := set.SeriesByName("records.generated")
+	series, found := set.SeriesByName(metricname.RecordsGenerated)
 	if !found {
 		return 0
 	}

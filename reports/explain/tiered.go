@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka/tiered"
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -109,7 +110,7 @@ func (rd *runDiagnoser) addRemoteReadCause(e *Explanation) {
 	if g == nil || e.Group != g.Name || !e.HasCause() || !rd.spec.HasTieredStorage() {
 		return
 	}
-	c, lag, read := &rd.spec.Clusters[g.Cluster], rd.metricDuration(MetricLag+"{group="+g.Name+"}"), rd.metricValue("tiered.read{group="+g.Name+"}")
+	c, lag, read := &rd.spec.Clusters[g.Cluster], rd.metricDuration(MetricLag+metricname.OfGroup(g.Name)), rd.metricValue(metricname.TieredRead+metricname.OfGroup(g.Name))
 	longer := rd.longerLocalRetention(g, lag)
 	if read == 0 && len(longer) == 0 {
 		return
@@ -189,10 +190,10 @@ func remoteReadLimit(spec *scenario.Spec, g *scenario.Group) string {
 // describeCatchUp returns a sentence, with its leading period, on how fast a group recovered from its
 // peak lag. It returns "" if the group did not catch up, or skipped records to do so.
 func (rd *runDiagnoser) describeCatchUp(g *scenario.Group, lag time.Duration) string {
-	label := "{group=" + g.Name + "}"
+	label := metricname.OfGroup(g.Name)
 	series, hasSeries := rd.results.SeriesByName(MetricLag + label)
 	end, found := plot.CatchUpTime(rd.results, label)
-	if !hasSeries || !found || rd.metricValue("records.lost.retention") > 0 {
+	if !hasSeries || !found || rd.metricValue(metricname.RecordsLostRetention) > 0 {
 		return ""
 	}
 	peak, bytes := rd.results.Grid.At(series.PeakIndex()), 0.0
@@ -227,7 +228,7 @@ func (rd *runDiagnoser) longerLocalRetention(g *scenario.Group, lag time.Duratio
 // lagPeaksInObjectStoreOutage reports whether the object store was down at or just before the peak of a
 // group's lag.
 func (rd *runDiagnoser) lagPeaksInObjectStoreOutage(g *scenario.Group) bool {
-	series, found := rd.results.SeriesByName(MetricLag + "{group=" + g.Name + "}")
+	series, found := rd.results.SeriesByName(MetricLag + metricname.OfGroup(g.Name))
 	if !found || series.PeakIndex() < 0 {
 		return false
 	}

@@ -6,13 +6,14 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // Names of the metrics that count incorrect window results. They are explained from a run's metrics.
 const (
-	MetricWrongWindows   = "windows.wrong"
-	MetricMissingWindows = "windows.missing"
+	MetricWrongWindows   = metricname.WindowsWrong
+	MetricMissingWindows = metricname.WindowsMissing
 )
 
 // WindowMetrics returns the names of the metrics that count wrong and missing window results.
@@ -25,7 +26,7 @@ func (rd *runDiagnoser) explainWindows(metric string) *Explanation {
 	if g == nil {
 		return nil
 	}
-	value := func(name string) float64 { return rd.metricValue(name + "{group=" + g.Name + "}") }
+	value := func(name string) float64 { return rd.metricValue(name + metricname.OfGroup(g.Name)) }
 	lossMetric, lostRecords := "", 0.0
 	for _, name := range LossMetrics() {
 		if n := rd.metricValue(name); n > lostRecords {
@@ -33,12 +34,12 @@ func (rd *runDiagnoser) explainWindows(metric string) *Explanation {
 		}
 	}
 	// A lost record and a late one can both split a session, remove its stop event or empty a window.
-	late, lost, duplicated := value("windows.wrong.late"), value("windows.wrong.lost"), value("windows.wrong.duplicated")
-	either := value("windows.wrong.timeout") + value("windows.wrong.split")
+	late, lost, duplicated := value(metricname.WindowsWrongLate), value(metricname.WindowsWrongLost), value(metricname.WindowsWrongDuplicated)
+	either := value(metricname.WindowsWrongTimeout) + value(metricname.WindowsWrongSplit)
 	if metric == MetricMissingWindows {
 		either, duplicated = value(metric), 0
 	}
-	if late > lost || late == lost && value("records.late") > lostRecords {
+	if late > lost || late == lost && value(metricname.RecordsLate) > lostRecords {
 		late += either
 	} else {
 		lost += either
@@ -52,7 +53,7 @@ func (rd *runDiagnoser) explainWindows(metric string) *Explanation {
 		}
 	case late >= lost:
 		e.RootCause = fmt.Sprintf("newer records advanced stream time, so delayed records arrived after the grace period of %s and were dropped", format.RoundedDuration(g.Windows.Grace)) + rd.describeCauseOfDelay()
-	case rd.metricValue("sessions.split") > lostRecords:
+	case rd.metricValue(metricname.SessionsSplit) > lostRecords:
 		e.RootCause = "sessions changed region, and " + g.Name + " receives only the events of one region"
 	default:
 		e.RootCause = "records never reached the group" + rd.describeUnderlyingCause(lossMetric)
@@ -110,7 +111,7 @@ func titleForWindows(metric string, count float64) string {
 // largerDuplicateMetric returns the metric that accounts for most of a group's duplicates. Records
 // that were written twice are also processed twice.
 func (rd *runDiagnoser) largerDuplicateMetric(g *scenario.Group) string {
-	if 2*rd.metricValue(MetricDuplicatedProduced) > rd.metricValue(MetricDuplicatedConsumed+"{group="+g.Name+"}") {
+	if 2*rd.metricValue(MetricDuplicatedProduced) > rd.metricValue(MetricDuplicatedConsumed+metricname.OfGroup(g.Name)) {
 		return MetricDuplicatedProduced
 	}
 	return MetricDuplicatedConsumed
@@ -120,7 +121,8 @@ func (rd *runDiagnoser) largerDuplicateMetric(g *scenario.Group) string {
 func (rd *runDiagnoser) describeCauseOfDelay() string {
 	for i := range rd.spec.Groups {
 		g := &rd.spec.Groups[i]
-		if lag := rd.metricDuration(MetricLag + "{group=" + g.Name + "}"); g.Forward != nil && g.Windows == nil && lag > max(MinReportedDelay, 2*rd.metricDuration(MetricStall)) {
+		if lag := rd.metricDuration(MetricLag + metricname.OfGroup(g.Name)); g.Forward != nil && g.Windows == nil &&
+			lag > max(MinReportedDelay, 2*rd.metricDuration(MetricStall)) {
 			return ". Group " + g.Name + " forwarded them up to " + format.RoundedDuration(lag) + " late"
 		}
 	}
@@ -148,7 +150,7 @@ func (rd *runDiagnoser) suggestWindowFixes(g *scenario.Group, lossMetric string)
 		fixes = suggestDeduplication(fc, g)
 	}
 	delay := secondsToDuration(max(maxOverRuns(rd.results, MetricStall), maxOverRuns(rd.results, MetricLag)))
-	if grace := graceCovering(delay); grace > g.Windows.Grace && maxOverRuns(rd.results, "records.late") > 0 {
+	if grace := graceCovering(delay); grace > g.Windows.Grace && maxOverRuns(rd.results, metricname.RecordsLate) > 0 {
 		fixes = append(fixes, Fix{
 			Description: fmt.Sprintf("raise the grace period of %s to %s: delayed records still count", g.Name, format.RoundedDuration(grace)),
 			TradeOff:    "every result is final later, and windows stay in the state for longer", Overrides: graceOverrides(fc, grace),

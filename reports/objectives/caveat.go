@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -25,7 +26,7 @@ const (
 // HighestRealLatency returns the latency in seconds that a real cluster may have if a result predicts
 // the given one. isTail is false for the median and lower quantiles.
 func HighestRealLatency(set *result.Set, predicted float64, isTail bool) float64 {
-	if isTail && set.MeanOrZero("broker.utilization") >= busyUtilization {
+	if isTail && set.MeanOrZero(metricname.BrokerUtilization) >= busyUtilization {
 		return predicted + maxSpreadSeconds
 	}
 	if isTail {
@@ -38,7 +39,8 @@ func HighestRealLatency(set *result.Set, predicted float64, isTail bool) float64
 // model. Measurements and calibrated hardware need no caveat.
 func addLatencyCaveat(r *result.ObjectiveResult, o *scenario.Objective, set *result.Set, spec *scenario.Spec) {
 	name, _, _ := strings.Cut(o.Metric, "{")
-	isLatencyLimit := (name == "produce.latency" || name == "delivery.latency") && (o.Op == scenario.OpLess || o.Op == scenario.OpLessEqual)
+	isLatencyLimit := (name == metricname.ProduceLatency || name == metricname.DeliveryLatency) &&
+		(o.Op == scenario.OpLess || o.Op == scenario.OpLessEqual)
 	if !isLatencyLimit || r.Verdict != result.Pass || set.Origin == result.Measured || !slices.ContainsFunc(spec.Clusters, hasUncalibratedBroker) {
 		return
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // trafficCoverage holds which producers generated records and which topics were written and read. A
@@ -22,7 +23,7 @@ type trafficCoverage struct {
 func newTrafficCoverage(set *result.Set, spec *scenario.Spec) trafficCoverage {
 	c := trafficCoverage{results: set, spec: spec, producerGeneratedRecords: make([]bool, len(spec.Producers)), topicHasConsumers: make([]bool, len(spec.Topics))}
 	for i := range spec.Producers {
-		m, found := set.Metric("records.generated{producer=" + spec.Producers[i].Name + "}")
+		m, found := set.Metric(metricname.RecordsGenerated + metricname.OfProducer(spec.Producers[i].Name))
 		c.producerGeneratedRecords[i] = !found || m.Mean > 0
 	}
 	c.topicReceivedRecords = spec.TopicsReceivingRecords(func(producer int) bool { return c.producerGeneratedRecords[producer] })
@@ -163,7 +164,7 @@ func (c *trafficCoverage) acksZeroNoDataReason(metricName string, scope metricSc
 // records only from forwarding groups. All models count such records under their first topic.
 func (c *trafficCoverage) isCountedUpstream(metricName, labels string) bool {
 	metric, _ := scenario.MetricByName(metricName)
-	generated, found := c.results.Metric("records.generated" + labels)
+	generated, found := c.results.Metric(metricname.RecordsGenerated + labels)
 	return found && generated.Mean == 0 && slices.Contains(metric.AllowedLabels, "producer")
 }
 
@@ -178,12 +179,13 @@ const (
 
 func trafficRequirementOf(metricName string) metricTrafficRequirement {
 	switch metricName {
-	case "records.generated":
+	case metricname.RecordsGenerated:
 		return needsNoRecords
-	case "records.duplicated.consumed", "records.out_of_order", "records.lost.retention", "records.lost.skipped", "delivery.latency",
-		"records.retried", "records.dead_lettered", "records.superseded":
+	case metricname.RecordsDuplicatedConsumed, metricname.RecordsOutOfOrder, metricname.RecordsLostRetention,
+		metricname.RecordsLostSkipped, metricname.DeliveryLatency,
+		metricname.RecordsRetried, metricname.RecordsDeadLettered, metricname.RecordsSuperseded:
 		return needsConsumedRecords
-	case "produce.latency", "produce.stall", "produce.availability", "produce.success":
+	case metricname.ProduceLatency, metricname.ProduceStall, metricname.ProduceAvailability, metricname.ProduceSuccess:
 		return needsProducedRecords
 	}
 	family, _, _ := strings.Cut(metricName, ".")

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -243,7 +244,8 @@ func (ev *objectiveEvaluator) evaluateProbability() objectiveOutcome {
 // interval comes from the simulated incidents, whose number does not depend on the number of runs.
 func (ev *objectiveEvaluator) isExpectedYearlyLoss() bool {
 	name, aggregate := ev.metric.Name, ev.objective.Aggregate
-	isLoss := strings.HasPrefix(name, "durability.") || strings.HasPrefix(name, "records.lost.") || strings.HasPrefix(name, "loss.probability")
+	isLoss := strings.HasPrefix(name, "durability.") || strings.HasPrefix(name, "records.lost.") ||
+		strings.HasPrefix(name, metricname.LossProbability)
 	return ev.results.Years != nil && isLoss && (aggregate == scenario.AggregateNone || aggregate == scenario.AggregateMean)
 }
 

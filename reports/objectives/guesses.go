@@ -6,13 +6,17 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // withholdGuessedPass makes a passed objective inconclusive if it rests on a guess: an objective on
 // acknowledged loss if a durability setting is guessed, and any objective if the racks are.
 func withholdGuessedPass(r *result.ObjectiveResult, guesses []scenario.Guess) {
 	isAboutLoss := false
-	for _, prefix := range []string{"records.lost.acked", "records.lost.unconfirmed", "records.truncated", "durability.", "loss."} {
+	for _, prefix := range []string{
+		metricname.RecordsLostAcked, metricname.RecordsLostUnconfirmed,
+		metricname.RecordsTruncated, "durability.", "loss.",
+	} {
 		isAboutLoss = isAboutLoss || strings.HasPrefix(r.Metric, prefix)
 	}
 	for _, g := range guesses {

@@ -7,13 +7,14 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // limitsLagOfEachGroup reports whether an objective needs to be evaluated for each consumer group. Without
 // a label, a lag metric describes the group with the highest peak, which need not have the highest mean
 // or quantile.
 func limitsLagOfEachGroup(o *scenario.Objective) bool {
-	isLag := o.Metric == "lag.records" || o.Metric == "lag.time" || o.Metric == "lag.committed"
+	isLag := o.Metric == metricname.LagRecords || o.Metric == metricname.LagTime || o.Metric == metricname.LagCommitted
 	isTypicalValue := o.Aggregate == scenario.AggregateMean || o.Aggregate == scenario.AggregateMedian || o.Aggregate == scenario.AggregateQuantile
 	return isLag && isTypicalValue && (o.Op == scenario.OpLess || o.Op == scenario.OpLessEqual)
 }

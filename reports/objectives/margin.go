@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // requireMargin makes a pass or a failure inconclusive if the known error of an approximation could
@@ -104,12 +105,12 @@ func (ev *objectiveEvaluator) largestFactor(bias result.Bias) (factor float64) {
 // subtracted. The share is too high if the count is too low.
 func isReducedBy(metric, loss string) bool {
 	switch strings.TrimSuffix(metric, ".nines") {
-	case "durability.acked":
-		return loss == "records.lost.acked"
-	case "durability.end_to_end":
+	case metricname.DurabilityAcked:
+		return loss == metricname.RecordsLostAcked
+	case metricname.DurabilityEndToEnd:
 		return strings.HasPrefix(loss, "records.lost.")
-	case "produce.success":
-		return loss == "records.lost.buffer" || loss == "records.lost.expired"
+	case metricname.ProduceSuccess:
+		return loss == metricname.RecordsLostBuffer || loss == metricname.RecordsLostExpired
 	}
 	return false
 }

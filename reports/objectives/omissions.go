@@ -5,6 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // withholdOmitted gives an objective no data if the model does not compute its metric, or a loss from
@@ -12,8 +13,8 @@ import (
 func (ev *objectiveEvaluator) withholdOmitted(out objectiveOutcome) objectiveOutcome {
 	name, label := result.SplitMetricName(ev.metric.Name)
 	losses := slices.DeleteFunc(result.LostRecordMetricNames(), func(loss string) bool {
-		return !isReducedBy(name, loss) && name != "records.delivered" && name != "regions.lost" &&
-			(name != "loss.probability" || loss != "records.lost.acked")
+		return !isReducedBy(name, loss) && name != metricname.RecordsDelivered && name != metricname.RegionsLost &&
+			(name != metricname.LossProbability || loss != metricname.RecordsLostAcked)
 	})
 	if metric, _ := scenario.MetricByName(name); slices.Contains(metric.AllowedLabels, "producer") {
 		for i := range losses { // The losses have the same labels as the metric.

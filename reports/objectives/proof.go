@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // evaluateByProof evaluates an objective on acknowledged loss without statistics if no fault in the
@@ -42,11 +43,11 @@ func (ev *objectiveEvaluator) evaluateByProof() (objectiveOutcome, bool) {
 // false if that alone does not determine the metric.
 func metricValueWithoutAckedLoss(base string) (float64, bool) {
 	switch base {
-	case "records.lost.acked", "loss.probability", "loss.bound.acked":
+	case metricname.RecordsLostAcked, metricname.LossProbability, metricname.LossBoundAcked:
 		return 0, true
-	case "durability.acked":
+	case metricname.DurabilityAcked:
 		return 1, true
-	case "durability.acked.nines":
+	case metricname.DurabilityAckedNines:
 		return math.Inf(1), true
 	}
 	return 0, false
@@ -55,7 +56,7 @@ func metricValueWithoutAckedLoss(base string) (float64, bool) {
 // isProvenLossless reports whether no run of the scenario can lose an acknowledged record: the loss
 // bound is zero in every run, and the settings guarantee that for any seed.
 func (ev *objectiveEvaluator) isProvenLossless(labels string) bool {
-	m, found := ev.results.Metric("loss.bound.acked" + labels)
+	m, found := ev.results.Metric(metricname.LossBoundAcked + labels)
 	if !found {
 		return false
 	}

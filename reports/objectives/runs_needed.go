@@ -5,6 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -20,7 +21,7 @@ func (ev *objectiveEvaluator) estimateRunsNeeded(e result.Estimate) int {
 	switch {
 	case ev.usesZeroObservedLossBound():
 		return ev.runsNeededWithZeroObservedLoss(e, limit)
-	case base == "loss.probability":
+	case base == metricname.LossProbability:
 		return runsNeededForProbability(e, limit)
 	}
 	return runsToNarrowInterval(e, limit)
@@ -50,9 +51,9 @@ func runsToNarrowInterval(e result.Estimate, limit float64) int {
 func (ev *objectiveEvaluator) usesZeroObservedLossBound() bool {
 	base, _ := result.SplitMetricName(ev.metric.Name)
 	switch base {
-	case "records.lost.acked":
+	case metricname.RecordsLostAcked:
 		return ev.metric.Mean == 0
-	case "durability.acked", "durability.end_to_end":
+	case metricname.DurabilityAcked, metricname.DurabilityEndToEnd:
 		return ev.metric.Mean == 1
 	}
 	return ev.metric.Bound

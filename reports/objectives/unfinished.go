@@ -7,10 +7,11 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-const metricUnderReplicatedTime = "under_replicated.time"
+const metricUnderReplicatedTime = metricname.UnderReplicatedTime
 
 // adjustForUnfinishedRuns corrects a verdict for the runs that ended before the timed activity,
 // such as a reassignment, had finished. The verdict passed in is based only on the runs in which
@@ -44,7 +45,7 @@ func (ev *objectiveEvaluator) adjustForUnfinishedRuns(out objectiveOutcome) obje
 // that is slower than the incoming traffic never finishes.
 func (ev *objectiveEvaluator) adviceForUnfinishedRuns() string {
 	switch {
-	case ev.metric.Name != "reassign.time" && !strings.HasPrefix(ev.metric.Name, metricUnderReplicatedTime):
+	case ev.metric.Name != metricname.ReassignTime && !strings.HasPrefix(ev.metric.Name, metricUnderReplicatedTime):
 		return "increase the duration"
 	case ev.results.HasWarning(diag.ThrottleTooLow):
 		return "raise the throttle, which is below the traffic"

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // ComparisonFigures overlays the time series of results A and B: acknowledged records, consumer lag, group
@@ -12,11 +13,11 @@ import (
 func ComparisonFigures(a, b *result.Set) []*Figure {
 	var figures []*Figure
 	for _, metric := range []struct{ base, title, unit string }{
-		{"records.acked", "Acknowledged records per second", "records/s"},
-		{"lag.time", "Consumer lag", "s"},
-		{"consumers.members", "Group size", "members"},
-		{"leaderless", "Partitions without a leader", "partitions"},
-		{"under_min_isr", "Partitions under min ISR", "partitions"},
+		{metricname.RecordsAcked, "Acknowledged records per second", "records/s"},
+		{metricname.LagTime, "Consumer lag", "s"},
+		{metricname.ConsumersMembers, "Group size", "members"},
+		{metricname.Leaderless, "Partitions without a leader", "partitions"},
+		{metricname.UnderMinISR, "Partitions under min ISR", "partitions"},
 	} {
 		for i := range a.Series {
 			name := a.Series[i].Name

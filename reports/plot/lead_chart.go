@@ -9,6 +9,8 @@ import (
 	"gonum.org/v1/plot/vg"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -66,7 +68,7 @@ func shortfallChart(set *result.Set, title, unit, recoveryLabel string, minFullR
 // earliestEndOfLongestStall returns a time in seconds at which the longest write stall is certain to
 // be in progress or still to come. It leaves a margin of one sample of the time series.
 func earliestEndOfLongestStall(set *result.Set) float64 {
-	m, found := set.Metric("produce.stall")
+	m, found := set.Metric(metricname.ProduceStall)
 	if !found || len(set.About.Faults) == 0 || !(m.Mean > 0) {
 		return 0
 	}
@@ -117,7 +119,7 @@ func shortfallEnd(offered, served *timeSeries, loadEndSeconds float64) (atSecond
 // LagLeadChart plots the lag of the group that label selects, as in "{group=billing}", with the limit
 // of its objective. It returns nil if the result has no such series.
 func LagLeadChart(set *result.Set, label string) *Figure {
-	name := "lag.time" + label
+	name := metricname.LagTime + label
 	line := (&timeChartBuilder{set: set}).chartLineForSeries(name, lineLabel(name, "group"), blue())
 	if line.timeSeries == nil || !line.hasValues() {
 		return nil
@@ -129,7 +131,7 @@ func LagLeadChart(set *result.Set, label string) *Figure {
 	peak := maxOrZero(line.meanValues)
 	for i := range set.Objectives {
 		// Omit a limit far above the lag, because it would flatten the curve.
-		if o := &set.Objectives[i]; (o.Metric == name || o.Metric == "lag.time") && o.Limit > 0 && o.Limit < 3*peak {
+		if o := &set.Objectives[i]; (o.Metric == name || o.Metric == metricname.LagTime) && o.Limit > 0 && o.Limit < 3*peak {
 			ch.lines = append(ch.lines, chartLine{timeSeries: line.constantLike(o.Limit), label: "objective", colour: orange(), dashPattern: []vg.Length{5, 2}})
 			break
 		}
@@ -149,7 +151,7 @@ func LagLeadChart(set *result.Set, label string) *Figure {
 // false if there is no such time, if the lag never exceeds a second, if it keeps coming back, or if
 // faults occur at random times.
 func CatchUpTime(set *result.Set, label string) (at time.Duration, found bool) {
-	lag, found := set.SeriesByName("lag.time" + label)
+	lag, found := set.SeriesByName(metricname.LagTime + label)
 	if !found || len(set.About.Random) > 0 {
 		return 0, false
 	}
@@ -166,7 +168,7 @@ func CatchUpTime(set *result.Set, label string) (at time.Duration, found bool) {
 			continue
 		}
 		i = endOfDecline(lag.Mean, i)
-		if set.Plane == "flow" { // Each value of the flow model is the maximum over the preceding interval.
+		if set.Plane == modelname.Flow { // Each value of the flow model is the maximum over the preceding interval.
 			return set.Grid.At(i - 1), true
 		}
 		return set.Grid.At(i), true

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -21,23 +22,24 @@ const timeChartHeight = 220
 func ResultTimeCharts(set *result.Set) []*Figure {
 	builder := timeChartBuilder{set: set}
 	builder.addChart("time-records", "Records per second", "records/s",
-		append(builder.writeLines(), builder.chartLineForSeries("records.delivered", "delivered", green(), 4, 2))...)
+		append(builder.writeLines(), builder.chartLineForSeries(metricname.RecordsDelivered, "delivered", green(), 4, 2))...)
 	builder.addChart("time-requests", "Requests per second", "requests/s", builder.requestLines()...)
-	if set.MeanOrZero("requests.wrong") > 0 {
+	if set.MeanOrZero(metricname.RequestsWrong) > 0 {
 		builder.addChart("time-wrong-results", "Wrong results per second", "requests/s", builder.wrongResultsLine())
 	}
-	builder.addChartByLabel("service.busy", "service", "time-service-busy", "Busy threads by service", "ratio")
-	builder.addChartByLabel("lag.records", "group", "time-lag-records", "Consumer lag in records", "records")
-	builder.addChartByLabel("lag.time", "group", "time-lag-time", "Consumer lag (age of the oldest unprocessed record)", "s")
-	builder.addChartByLabel("consumers.members", "group", "time-members", "Consumer group size", "members")
+	builder.addChartByLabel(metricname.ServiceBusy, "service", "time-service-busy", "Busy threads by service", "ratio")
+	builder.addChartByLabel(metricname.LagRecords, "group", "time-lag-records", "Consumer lag in records", "records")
+	builder.addChartByLabel(metricname.LagTime, "group", "time-lag-time",
+		"Consumer lag (age of the oldest unprocessed record)", "s")
+	builder.addChartByLabel(metricname.ConsumersMembers, "group", "time-members", "Consumer group size", "members")
 	builder.addChart("time-partitions", "Unhealthy partitions", "partitions",
-		builder.chartLineForSeries("under_replicated", "under-replicated", seriesPalette()[4]),
-		builder.chartLineForSeries("under_min_isr", "under min ISR", blue(), 4, 2),
-		builder.chartLineForSeries("leaderless", "no leader", orange()))
-	builder.addChartByLabel("leaders", "broker", "time-leaders", "Partition leaders by broker", "partitions")
-	builder.addChartByLabel("network.in", "broker", "time-network-in", "Network in by broker", "bytes/s")
-	builder.addChartByLabel("network.out", "broker", "time-network-out", "Network out by broker", "bytes/s")
-	builder.addChartByLabel("disk.write", "broker", "time-disk-write", "Disk writes by broker", "bytes/s")
+		builder.chartLineForSeries(metricname.UnderReplicated, "under-replicated", seriesPalette()[4]),
+		builder.chartLineForSeries(metricname.UnderMinISR, "under min ISR", blue(), 4, 2),
+		builder.chartLineForSeries(metricname.Leaderless, "no leader", orange()))
+	builder.addChartByLabel(metricname.Leaders, "broker", "time-leaders", "Partition leaders by broker", "partitions")
+	builder.addChartByLabel(metricname.NetworkIn, "broker", "time-network-in", "Network in by broker", "bytes/s")
+	builder.addChartByLabel(metricname.NetworkOut, "broker", "time-network-out", "Network out by broker", "bytes/s")
+	builder.addChartByLabel(metricname.DiskWrite, "broker", "time-disk-write", "Disk writes by broker", "bytes/s")
 	return builder.figures
 }
 
@@ -62,17 +64,23 @@ func (b *timeChartBuilder) chartLineForSeries(name, label string, colour color.N
 
 // writeLines returns the rates of produced and of acknowledged records.
 func (b *timeChartBuilder) writeLines() []chartLine {
-	return []chartLine{b.chartLineForSeries("records.generated", "produced", orange()), b.chartLineForSeries("records.acked", "acknowledged", blue())}
+	return []chartLine{
+		b.chartLineForSeries(metricname.RecordsGenerated, "produced", orange()),
+		b.chartLineForSeries(metricname.RecordsAcked, "acknowledged", blue()),
+	}
 }
 
 // requestLines returns the rates of sent and of answered requests.
 func (b *timeChartBuilder) requestLines() []chartLine {
-	return []chartLine{b.chartLineForSeries("requests.total", "sent", orange()), b.chartLineForSeries("requests.answered", "answered", blue())}
+	return []chartLine{
+		b.chartLineForSeries(metricname.RequestsTotal, "sent", orange()),
+		b.chartLineForSeries(metricname.RequestsAnswered, "answered", blue()),
+	}
 }
 
 // wrongResultsLine returns the rate of wrong results, with its range over the runs.
 func (b *timeChartBuilder) wrongResultsLine() chartLine {
-	line := b.chartLineForSeries("requests.wrong", "wrong results", orange())
+	line := b.chartLineForSeries(metricname.RequestsWrong, "wrong results", orange())
 	if b.set.Replications > 1 {
 		line.bandColour, line.bandLegendNoun = translucentOrange(), runNoun(b.set)+"s"
 	}
@@ -189,8 +197,9 @@ func runNoun(set *result.Set) string {
 func ResultDistributions(set *result.Set) []*Figure {
 	var figures []*Figure
 	for _, name := range []string{
-		"records.lost.acked", "produce.latency", "delivery.latency", "leader.failover", "lag.records", "lag.time",
-		"produce.stall", "lag.drain", "rebalance.pause", "leaderless.time",
+		metricname.RecordsLostAcked, metricname.ProduceLatency, metricname.DeliveryLatency, metricname.LeaderFailover,
+		metricname.LagRecords, metricname.LagTime,
+		metricname.ProduceStall, metricname.LagDrain, metricname.RebalancePause, metricname.LeaderlessTime,
 	} {
 		m, found := set.Metric(name)
 		if !found {
@@ -230,10 +239,10 @@ func distributionOf(set *result.Set, m *result.Metric) *distribution {
 // theoreticalBound returns the closed-form upper bound of a metric in the worst replication, or NaN
 // if there is none. Only records.lost.acked has such a bound.
 func theoreticalBound(set *result.Set, m *result.Metric) float64 {
-	if m.Name != "records.lost.acked" {
+	if m.Name != metricname.RecordsLostAcked {
 		return math.NaN()
 	}
-	b, found := set.Metric("loss.bound.acked")
+	b, found := set.Metric(metricname.LossBoundAcked)
 	if !found {
 		return math.NaN()
 	}

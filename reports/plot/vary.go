@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/reports/compare/vary"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // maxVariantComparisonFigures is the maximum number of figures in the report of `kafkasim compare
@@ -16,8 +17,8 @@ const maxVariantComparisonFigures = 6
 func VariantComparisonFigures(t *vary.Table) []*Figure {
 	var figures []*Figure
 	for _, metric := range []struct{ base, title, unit string }{
-		{"lag.time", "Consumer lag", "s"},
-		{"consumers.members", "Group size", "members"},
+		{metricname.LagTime, "Consumer lag", "s"},
+		{metricname.ConsumersMembers, "Group size", "members"},
 	} {
 		for _, s := range (&timeChartBuilder{set: t.Runs[0].Set}).seriesWithLabel(metric.base, "group") {
 			if f := variantComparisonFigure(t, s.Name, metric.title+" of "+lineLabel(s.Name, "group"), metric.unit); f != nil && len(figures) < maxVariantComparisonFigures {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -183,7 +184,8 @@ func describeAlertInstances(alerts []result.Alert) (sentences []string) {
 // stalled writes. It returns "" if there was no significant problem.
 func describeUndetectedProblem(set *result.Set, forConsumerGroups bool) string {
 	const pagingThresholdSeconds = 10 // A lag or write stall that is shorter than this is not worth an alert.
-	if groups := set.LabelledMetrics("lag.time"); forConsumerGroups && len(groups) > 0 && set.MaxOrZero("lag.time") >= pagingThresholdSeconds {
+	if groups := set.LabelledMetrics(metricname.LagTime); forConsumerGroups && len(groups) > 0 &&
+		set.MaxOrZero(metricname.LagTime) >= pagingThresholdSeconds {
 		worst := slices.MaxFunc(groups, func(a, b result.Metric) int { return cmp.Compare(set.EstimateMax(&a).Value, set.EstimateMax(&b).Value) })
 		_, group, _ := strings.Cut(strings.TrimSuffix(worst.Name, "}"), "group=")
 		return group + " was " + format.MinutesAndSeconds(set.MaxOrZero(worst.Name)) + " behind"
@@ -194,7 +196,7 @@ func describeUndetectedProblem(set *result.Set, forConsumerGroups bool) string {
 	if hasLostRecords(set) {
 		return "records were lost"
 	}
-	if stall := set.MaxOrZero("produce.stall"); stall >= pagingThresholdSeconds {
+	if stall := set.MaxOrZero(metricname.ProduceStall); stall >= pagingThresholdSeconds {
 		return "writes stalled for " + format.MinutesAndSeconds(stall)
 	}
 	return ""

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -52,7 +53,8 @@ func approximationFootnote(set *result.Set) string {
 // describeApproximations returns a sentence that lists what the flow model only approximates. Metrics
 // are summarized by subject. One that belongs to no subject is named if an objective uses it.
 func describeApproximations(set *result.Set) string {
-	var approximated, names []string
+	var approximated []string
+	var names []string // name: subjects as well as metrics
 	for i := range set.Approximations {
 		approximated = append(approximated, set.Approximations[i].Metrics...)
 	}
@@ -60,11 +62,14 @@ func describeApproximations(set *result.Set) string {
 		name     string
 		prefixes []string
 	}{
-		{"losses", []string{"records.lost.", "records.truncated"}},
-		{"write stalls", []string{"produce.stall"}},
-		{"latency", []string{"produce.latency", "delivery.latency", "requests.latency", "regions.delay"}},
-		{"consumer lag", []string{"lag.time", "lag.records", "lag.drain"}},
-		{"broker load", []string{"network.", "disk.", "broker.utilization"}},
+		{"losses", []string{"records.lost.", metricname.RecordsTruncated}},
+		{"write stalls", []string{metricname.ProduceStall}},
+		{"latency", []string{
+			metricname.ProduceLatency, metricname.DeliveryLatency, metricname.RequestsLatency,
+			metricname.RegionsDelay,
+		}},
+		{"consumer lag", []string{metricname.LagTime, metricname.LagRecords, metricname.LagDrain}},
+		{"broker load", []string{"network.", "disk.", metricname.BrokerUtilization}},
 	} {
 		belongs := func(name string) bool {
 			return slices.ContainsFunc(subject.prefixes, func(prefix string) bool { return strings.HasPrefix(name, prefix) })

@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // summarizeZoneLossAssumption returns a summary line that states what happens to clients when an
@@ -34,7 +35,7 @@ func summarizeLeaderImbalance(set *result.Set) []summaryLine {
 	for i := range set.Series {
 		s := &set.Series[i]
 		name, labels := result.SplitMetricName(s.Name)
-		if name != "leaders" || len(s.Mean) == 0 || !(s.Mean[0] >= 0) {
+		if name != metricname.Leaders || len(s.Mean) == 0 || !(s.Mean[0] >= 0) {
 			continue
 		}
 		cluster, _, _ := strings.Cut(labels, "broker=")

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -72,7 +73,7 @@ func summarizeAutoscalers(set *result.Set) []summaryLine {
 		}
 		all = append(all, summaryLine{label: "Scaling", text: fmt.Sprintf("%s was resized %s, between %s and %s",
 			group, format.Times(changes)+whichRun, format.Number(float64(least)), decisions[0].DescribeGroupSize(most))})
-		if n := set.MeanOrZero("rebalances"); n > 0 && n < 0.9*float64(changes) {
+		if n := set.MeanOrZero(metricname.Rebalances); n > 0 && n < 0.9*float64(changes) {
 			all[len(all)-1].text += ". Changes in quick succession can share a rebalance"
 		}
 	}
@@ -93,7 +94,8 @@ func scalingDecisionBlocks(set *result.Set, group string) []block {
 	all, changes := scalingDecisionsOfGroup(set, group)
 	shown := selectLargestScalingDecisions(all)
 	caption := describeListedDecisions(set, all, shown, changes)
-	if peak, isKnown := timeOfPeakValue(set, "lag.time{group="+group+"}"); isKnown && changes > maxListedScalingDecisions {
+	if peak, isKnown := timeOfPeakValue(set, metricname.LagTime+metricname.OfGroup(group)); isKnown &&
+		changes > maxListedScalingDecisions {
 		shown = selectChangesAround(all, peak)
 		caption = fmt.Sprintf("The table shows the %d changes around the peak lag, out of %d in the first run.", len(shown), changes)
 	}

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -18,7 +20,7 @@ func rootCauseBlocks(set *result.Set) []block {
 		return nil
 	}
 	where := fmt.Sprintf("In run %s of %s", format.Number(float64(c.Run)), format.Number(float64(set.Replications)))
-	if set.Plane == "years" { // For the yearly model, name the incident instead of a run number.
+	if set.Plane == modelname.Yearly { // For the yearly model, name the incident instead of a run number.
 		where = c.Where
 	} else if c.Where != "" {
 		where += ", " + c.Where
@@ -69,7 +71,10 @@ func describePredictionInterval(e *result.FixEffect) string {
 	if e.Statistic == "max" {
 		unit = "s"
 	}
-	subject := cmp.Or(map[string]string{"produce.stall": "the longest stall", "lag.time": "the peak lag"}[e.Metric], e.Metric)
+	subject := cmp.Or(map[string]string{
+		metricname.ProduceStall: "the longest stall",
+		metricname.LagTime:      "the peak lag",
+	}[e.Metric], e.Metric)
 	return fmt.Sprintf(". If you apply the fix and run again, %s should be between %s and %s (95 %% interval)",
 		subject, format.ApproximateQuantity(float64(e.PredictionInterval[0]), unit), format.ApproximateQuantity(float64(e.PredictionInterval[1]), unit))
 }

@@ -4,19 +4,20 @@ import (
 	"fmt"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // summarizeCompaction returns summary lines on the size of compacted topics, the load of the log
 // cleaner and the records that consumers missed.
 func summarizeCompaction(set *result.Set) (lines []summaryLine) {
-	size := set.MeanOrZero("compaction.size")
+	size := set.MeanOrZero(metricname.CompactionSize)
 	if size == 0 {
 		return nil
 	}
 	line := summaryLine{label: "Compaction", text: "compacted topics hold " + format.ApproximateQuantity(size, "bytes") + " on all replicas"}
-	busy := set.MeanOrZero("cleaner.utilization")
-	switch passes, found := set.Metric("cleaner.passes"); {
+	busy := set.MeanOrZero(metricname.CleanerUtilization)
+	switch passes, found := set.Metric(metricname.CleanerPasses); {
 	case found && passes.Mean == 0:
 		line.text += "; no log was cleaned during the run"
 	case busy >= 0.01:
@@ -25,10 +26,10 @@ func summarizeCompaction(set *result.Set) (lines []summaryLine) {
 		line.text += "; the log cleaners were almost idle"
 	}
 	if set.IsCleanerBehind() {
-		line.text, line.style = line.text+", and "+format.ApproximateQuantity(set.MeanOrZero("compaction.backlog"), "bytes")+" were waiting at the end", styleWarning
+		line.text, line.style = line.text+", and "+format.ApproximateQuantity(set.MeanOrZero(metricname.CompactionBacklog), "bytes")+" were waiting at the end", styleWarning
 	}
 	lines = append(lines, line)
-	if n := set.MeanOrZero("records.superseded"); n >= 1 {
+	if n := set.MeanOrZero(metricname.RecordsSuperseded); n >= 1 {
 		lines = append(lines, summaryLine{label: "Superseded", text: format.RoundedQuantity(n, "records") + " records" + perRunSuffix(set) + " were replaced by newer values before a group read them"})
 	}
 	return lines
@@ -37,16 +38,21 @@ func summarizeCompaction(set *result.Set) (lines []summaryLine) {
 // compactionFindings reports a log cleaner that is behind, and the records and deletes that groups miss.
 func compactionFindings(set *result.Set) (all []finding) {
 	if set.IsCleanerBehind() {
-		backlog := format.ApproximateQuantity(set.MeanOrZero("compaction.backlog"), "bytes")
+		backlog := format.ApproximateQuantity(set.MeanOrZero(metricname.CompactionBacklog), "bytes")
 		all = append(all, finding{
-			clause: "the log cleaner falls " + backlog + " behind", metrics: []string{"compaction.backlog", "compaction.size", "cleaner.utilization"}, style: styleWarning,
+			clause: "the log cleaner falls " + backlog + " behind",
+			metrics: []string{
+				metricname.CompactionBacklog, metricname.CompactionSize,
+				metricname.CleanerUtilization,
+			}, style: styleWarning,
 			figures: []keyFigure{{label: "Cleaner backlog", value: backlog, style: styleWarning}},
 		})
 	}
-	if n := set.MeanOrZero("records.superseded"); n >= 1 {
+	if n := set.MeanOrZero(metricname.RecordsSuperseded); n >= 1 {
 		count := format.ApproximateQuantity(n, "records")
 		all = append(all, finding{
-			clause: "compaction removes about " + count + " records before they are read", metrics: []string{"records.superseded"},
+			clause:  "compaction removes about " + count + " records before they are read",
+			metrics: []string{metricname.RecordsSuperseded},
 			figures: []keyFigure{{label: "Superseded records", value: count}},
 		})
 	}

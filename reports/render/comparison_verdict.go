@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/reports/compare/vary"
 	"github.com/kafkasim/kafkasim/reports/plot"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -25,45 +26,45 @@ func keyComparisonMetrics(consumerHours string) []keyComparisonMetric {
 		losses = append(losses, keyComparisonMetric{l.metricName, "value", strings.ToLower(l.title)})
 	}
 	return slices.Concat([]keyComparisonMetric{
-		{"windows.wrong", "value", "wrong window results"},
-		{"windows.missing", "value", "missing window results"},
-		{"requests.wrong", "value", "wrong results"},
-		{"regions.lost", "value", "records lost between regions"},
-		{"regions.delay", "max", "longest delay between regions"},
-		{"regions.late", "value", "records that arrive late"},
-		{"sessions.split", "value", "sessions split between regions"},
-		{"rpo.time", "value", "RPO"},
-		{"rpo.records", "value", "RPO in records"},
-		{"rto.producers", "value", "RTO of producers"},
-		{"rto.consumers", "value", "RTO of consumers"},
-		{"requests.dropped", "value", "dropped requests"},
-		{"requests.failed", "value", "failed requests"},
+		{metricname.WindowsWrong, "value", "wrong window results"},
+		{metricname.WindowsMissing, "value", "missing window results"},
+		{metricname.RequestsWrong, "value", "wrong results"},
+		{metricname.RegionsLost, "value", "records lost between regions"},
+		{metricname.RegionsDelay, "max", "longest delay between regions"},
+		{metricname.RegionsLate, "value", "records that arrive late"},
+		{metricname.SessionsSplit, "value", "sessions split between regions"},
+		{metricname.RPOTime, "value", "RPO"},
+		{metricname.RPORecords, "value", "RPO in records"},
+		{metricname.RTOProducers, "value", "RTO of producers"},
+		{metricname.RTOConsumers, "value", "RTO of consumers"},
+		{metricname.RequestsDropped, "value", "dropped requests"},
+		{metricname.RequestsFailed, "value", "failed requests"},
 	}, losses, []keyComparisonMetric{
-		{"rollout.users_affected", "value", "users affected"},
-		{"rollout.detection_time", "value", "time to alarm"},
-		{"rollout.shadow.overhead", "value", "cost of shadowing"},
-		{"requests.latency", "p50", "median request latency"},
-		{"requests.latency", "p99", "p99 request latency"},
-		{"view.age", "max", "peak data staleness"},
-		{"records.late", "value", "records dropped as late"},
-		{"windows.state", "value", "window state"},
-		{"windows.delay", "p50", "median delay of window results"},
-		{"records.duplicated.produced", "value", "records written twice"},
-		{"records.duplicated.consumed", "value", "records processed twice"},
-		{"records.dead_lettered", "value", "dead letters"},
+		{metricname.RolloutUsersAffected, "value", "users affected"},
+		{metricname.RolloutDetectionTime, "value", "time to alarm"},
+		{metricname.RolloutShadowOverhead, "value", "cost of shadowing"},
+		{metricname.RequestsLatency, "p50", "median request latency"},
+		{metricname.RequestsLatency, "p99", "p99 request latency"},
+		{metricname.ViewAge, "max", "peak data staleness"},
+		{metricname.RecordsLate, "value", "records dropped as late"},
+		{metricname.WindowsState, "value", "window state"},
+		{metricname.WindowsDelay, "p50", "median delay of window results"},
+		{metricname.RecordsDuplicatedProduced, "value", "records written twice"},
+		{metricname.RecordsDuplicatedConsumed, "value", "records processed twice"},
+		{metricname.RecordsDeadLettered, "value", "dead letters"},
 		{result.MetricTombstoneOverrun, "value", "lag beyond tombstone retention"},
-		{"reassign.time", "value", "reassignment time"},
-		{"restart.time", "value", "rolling restart time"},
-		{"produce.stall", "value", "longest write stall"},
-		{"lag.time", "max", "peak consumer lag"},
-		{"produce.rate", "value", "synchronous throughput"},
-		{"produce.latency", "p50", "median produce latency"},
-		{"produce.latency", "p99", "p99 produce latency"},
-		{"network.cross_zone", "value", "cross-zone traffic"},
-		{"delivery.latency", "p50", "median end-to-end latency"},
-		{"consumers.time", "value", consumerHours},
-		{"nodes.wait", "value", "longest wait for a node"},
-		{"nodes.time", "value", "node-hours"},
+		{metricname.ReassignTime, "value", "reassignment time"},
+		{metricname.RestartTime, "value", "rolling restart time"},
+		{metricname.ProduceStall, "value", "longest write stall"},
+		{metricname.LagTime, "max", "peak consumer lag"},
+		{metricname.ProduceRate, "value", "synchronous throughput"},
+		{metricname.ProduceLatency, "p50", "median produce latency"},
+		{metricname.ProduceLatency, "p99", "p99 produce latency"},
+		{metricname.NetworkCrossZone, "value", "cross-zone traffic"},
+		{metricname.DeliveryLatency, "p50", "median end-to-end latency"},
+		{metricname.ConsumersTime, "value", consumerHours},
+		{metricname.NodesWait, "value", "longest wait for a node"},
+		{metricname.NodesTime, "value", "node-hours"},
 	})
 }
 
@@ -90,7 +91,8 @@ func keyRows(c *compare.Comparison) (rows []difference) {
 
 // isSmallSideEffect reports whether a metric that almost any change affects differs by less than 10 %.
 func isSmallSideEffect(r *compare.Row) bool {
-	return (r.Metric == "network.cross_zone" || r.Metric == "delivery.latency") && !difference{Row: r}.differsByFactor(1.1)
+	return (r.Metric == metricname.NetworkCrossZone || r.Metric == metricname.DeliveryLatency) &&
+		!difference{Row: r}.differsByFactor(1.1)
 }
 
 // notableDifferences returns the key metrics that differ notably. If there are none, it returns the
@@ -232,11 +234,12 @@ func comparisonVerdict(c *compare.Comparison) verdict {
 		sentences, s = describeBetterResult(c), styleNormal
 	}
 	hasAcksZeroLoss := slices.ContainsFunc(c.Rows, func(r compare.Row) bool {
-		return r.Metric == "records.lost.unconfirmed" && r.EstimateA.Value+r.EstimateB.Value > 0
+		return r.Metric == metricname.RecordsLostUnconfirmed && r.EstimateA.Value+r.EstimateB.Value > 0
 	})
 	if regions := describeCrossRegionComparison(c); regions != nil {
 		sentences = append(sentences[:1], regions...)
-	} else if !hasAcksZeroLoss && slices.ContainsFunc(shownDifferences(c), func(d difference) bool { return d.Metric == "records.lost.acked" }) {
+	} else if !hasAcksZeroLoss && slices.ContainsFunc(shownDifferences(c),
+		func(d difference) bool { return d.Metric == metricname.RecordsLostAcked }) {
 		losses = describeAvailabilityComparison(c) // The sentences already give the whole silent loss.
 	}
 	return verdict{headline: sentences[0], details: strings.Join(slices.Concat(sentences[1:], describeTotalLossEvidence(c), losses), " "), style: s}
@@ -252,7 +255,8 @@ func describeBetterResult(c *compare.Comparison) []string {
 	winsOfA, winsOfB := splitByWinner(differences)
 	nameA, nameB := shortResultNames(c)
 	isLoss := func(d difference) bool {
-		return strings.HasPrefix(d.Metric, "records.lost") || slices.Contains([]string{"requests.dropped", "requests.failed", "requests.wrong"}, d.Metric)
+		return strings.HasPrefix(d.Metric, "records.lost") ||
+			slices.Contains([]string{metricname.RequestsDropped, metricname.RequestsFailed, metricname.RequestsWrong}, d.Metric)
 	}
 	aLosesLess, bLosesLess := slices.ContainsFunc(winsOfA, isLoss), slices.ContainsFunc(winsOfB, isLoss)
 	switch {
@@ -399,7 +403,7 @@ func comparisonChart(c *compare.Comparison, differences []difference) *plot.Figu
 func describeAvailabilityComparison(c *compare.Comparison) []string {
 	for i := range c.Rows {
 		r := &c.Rows[i]
-		if r.Metric != "requests.availability" || r.Statistic != "value" {
+		if r.Metric != metricname.RequestsAvailability || r.Statistic != "value" {
 			continue
 		}
 		if r.EstimateA.Value == 1 && r.EstimateB.Value == 1 {
@@ -417,10 +421,10 @@ func describeSilentLossComparison(c *compare.Comparison) []string {
 	found := false
 	for i := range c.Rows {
 		switch r := &c.Rows[i]; r.Metric {
-		case "records.lost.unconfirmed":
+		case metricname.RecordsLostUnconfirmed:
 			unconfirmed = float64(r.EstimateA.Value + r.EstimateB.Value)
 			fallthrough
-		case "records.lost.acked":
+		case metricname.RecordsLostAcked:
 			a, b, found = a+float64(r.EstimateA.Value), b+float64(r.EstimateB.Value), true
 		}
 	}

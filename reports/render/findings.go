@@ -13,6 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -74,14 +75,15 @@ func lossFindings(set *result.Set) (all []finding) {
 		topics := formatTopicNames(set, result.TopicsWithNonzeroMetric(kind.metricName, set))
 		f := finding{
 			clause: kind.clause(qualifier, count) + prefixIfAny(" on ", topics) + runs, style: styleError, isAboutLoss: true,
-			metrics: []string{kind.metricName, "durability.end_to_end", "durability.end_to_end.nines"},
+			metrics: []string{kind.metricName, metricname.DurabilityEndToEnd, metricname.DurabilityEndToEndNines},
 			figures: []keyFigure{{kind.title, format.ApproximateQuantity(count, "records"), cmp.Or(worstRunNote, topics, strings.TrimSpace(perRunSuffix(set))), styleError}},
 			chart:   plot.WritesLeadChart,
 		}
 		switch kind.metricName {
-		case "records.lost.acked":
-			f.metrics = append(f.metrics, "durability.acked", "durability.acked.nines", "loss.probability")
-		case "records.lost.retention":
+		case metricname.RecordsLostAcked:
+			f.metrics = append(f.metrics, metricname.DurabilityAcked, metricname.DurabilityAckedNines,
+				metricname.LossProbability)
+		case metricname.RecordsLostRetention:
 			f.chart = lagChart(mostLaggingGroupLabel(set))
 		}
 		all = append(all, f)
@@ -99,29 +101,35 @@ func lossFindings(set *result.Set) (all []finding) {
 // riskFindings reports acknowledged records that were not lost but could have been, or that were
 // truncated after consumers had read them.
 func riskFindings(set *result.Set) []finding {
-	if set.MeanOrZero("records.lost.acked") > 0 {
+	if set.MeanOrZero(metricname.RecordsLostAcked) > 0 {
 		return nil
 	}
 	f := finding{style: styleWarning, isAboutLoss: true, chart: plot.WritesLeadChart}
-	atRisk := set.MaxOrZero("loss.bound.acked")
-	switch truncated := set.MeanOrZero("records.truncated"); {
+	atRisk := set.MaxOrZero(metricname.LossBoundAcked)
+	switch truncated := set.MeanOrZero(metricname.RecordsTruncated); {
 	case truncated > 0:
 		value := format.ApproximateQuantity(truncated, "records")
 		f.clause = "about " + value + " acknowledged records are truncated from the log after consumers have read them"
-		f.metrics, f.figures = []string{"records.truncated"}, []keyFigure{{"Records truncated", value, "after they were read", styleWarning}}
+		f.metrics, f.figures = []string{metricname.RecordsTruncated}, []keyFigure{{
+			"Records truncated", value,
+			"after they were read", styleWarning,
+		}}
 	case atRisk > 0 && !lacksOnlyELR(set):
 		// The risk with acks=1 comes first. With acks=all, it usually means only that no proof applies.
-		clause, remedy, topics := "acknowledged records might be lost", "", result.TopicsWithNonzeroMetric("loss.bound.acked", set)
+		clause, remedy, topics := "acknowledged records might be lost", "", result.TopicsWithNonzeroMetric(metricname.LossBoundAcked, set)
 		if records, acksOneTopics := recordsAtRiskFromAcksOne(set); records > 0 {
 			clause, atRisk, topics = "producers with acks=1 can lose acknowledged records", min(atRisk, records), acksOneTopics
 			remedy = " To protect them, use acks=all with three replicas and min.insync.replicas=2."
-		} else if set.MaxOrZero("disk.used") >= 1 {
+		} else if set.MaxOrZero(metricname.DiskUsed) >= 1 {
 			remedy = " Full disks can stop every replica of a partition, which leaves its records unreadable."
 		}
 		value := format.ApproximateQuantity(atRisk, "records")
 		f.clause = clause + prefixIfAny(" on ", formatTopicNames(set, topics))
 		f.nextSentence = "That did not happen" + cmp.Or(runCountSuffix(set), " in this run") + ", but in the worst case " + value + " records could be lost." + remedy
-		f.metrics, f.figures = []string{"loss.bound.acked"}, []keyFigure{{"Records at risk", value, "none lost" + runCountSuffix(set), styleWarning}}
+		f.metrics, f.figures = []string{metricname.LossBoundAcked}, []keyFigure{{
+			"Records at risk", value,
+			"none lost" + runCountSuffix(set), styleWarning,
+		}}
 	default:
 		return nil
 	}
@@ -142,29 +150,33 @@ func lacksOnlyELR(set *result.Set) bool {
 }
 
 func requestFindings(set *result.Set) []finding {
-	unanswered := set.MeanOrZero("requests.dropped") + set.MeanOrZero("requests.failed")
+	unanswered := set.MeanOrZero(metricname.RequestsDropped) + set.MeanOrZero(metricname.RequestsFailed)
 	if unanswered == 0 {
 		return nil
 	}
-	share := format.ApproximateQuantity(unanswered/set.MeanOrZero("requests.total"), "ratio")
+	share := format.ApproximateQuantity(unanswered/set.MeanOrZero(metricname.RequestsTotal), "ratio")
 	return []finding{{
 		clause: share + " of requests fail or are dropped", style: styleError, chart: plot.RequestsLeadChart,
-		metrics: []string{"requests.availability", "requests.dropped", "requests.failed"},
+		metrics: []string{metricname.RequestsAvailability, metricname.RequestsDropped, metricname.RequestsFailed},
 		figures: []keyFigure{{"Unanswered requests", share, "about " + format.ApproximateQuantity(unanswered, "records") + perRunSuffix(set), styleError}},
 	}}
 }
 
 // operationFindings reports a full disk and the duration of reassignments and rolling restarts.
 func operationFindings(set *result.Set) (all []finding) {
-	if m, found := set.Metric("disk.full.after"); found && !math.IsNaN(m.Mean) {
+	if m, found := set.Metric(metricname.DiskFullAfter); found && !math.IsNaN(m.Mean) {
 		after := format.ApproximateQuantity(m.Mean, "s")
 		all = append(all, finding{
-			clause: "a full disk stops a broker " + after + " into the run" + observedRunsSuffix(set, m), metrics: []string{m.Name, "disk.used"}, style: styleError,
+			clause:  "a full disk stops a broker " + after + " into the run" + observedRunsSuffix(set, m),
+			metrics: []string{m.Name, metricname.DiskUsed}, style: styleError,
 			figures: []keyFigure{{label: "First disk full after", value: after, style: styleError}}, chart: plot.WritesLeadChart,
 		})
 	}
 	move, _ := replicaMoveNames(set)
-	for _, op := range []struct{ metric, name string }{{"reassign.time", move}, {"restart.time", "rolling restart"}} {
+	for _, op := range []struct{ metric, name string }{
+		{metricname.ReassignTime, move},
+		{metricname.RestartTime, "rolling restart"},
+	} {
 		f := finding{metrics: []string{op.metric}}
 		switch m, found := set.Metric(op.metric); {
 		case found && !math.IsNaN(m.Mean):
@@ -185,16 +197,17 @@ func operationFindings(set *result.Set) (all []finding) {
 // explain is minor, and lag that is much longer comes first.
 func delayFindings(set *result.Set) (all []finding) {
 	const dominantRatio = 3
-	stall := set.MaxOrZero("produce.stall")
+	stall := set.MaxOrZero(metricname.ProduceStall)
 	if stall >= minNoticeableSeconds {
 		value, topics := format.ApproximateQuantity(stall, "s"), formatTopicNames(set, set.StalledTopics())
 		all = append(all, finding{
-			clause: "writes" + prefixIfAny(" to ", topics) + " stall for up to " + value, metrics: []string{"produce.stall"}, style: styleWarning,
+			clause:  "writes" + prefixIfAny(" to ", topics) + " stall for up to " + value,
+			metrics: []string{metricname.ProduceStall}, style: styleWarning,
 			figures: []keyFigure{{"Longest write stall", value, topics, styleWarning}}, chart: plot.WritesLeadChart,
 		})
 	}
 	label := reportedLagLabel(set)
-	lag := set.MaxOrZero("lag.time" + label)
+	lag := set.MaxOrZero(metricname.LagTime + label)
 	if lag < minNoticeableSeconds {
 		return all
 	}
@@ -212,7 +225,7 @@ func delayFindings(set *result.Set) (all []finding) {
 // with the highest lag.
 func reportedLagLabel(set *result.Set) string {
 	for _, o := range objectivesWithVerdict(set, result.Fail) {
-		if name, labels := result.SplitMetricName(o.Metric); name == "lag.time" && labels != "" {
+		if name, labels := result.SplitMetricName(o.Metric); name == metricname.LagTime && labels != "" {
 			return labels
 		}
 	}
@@ -220,22 +233,23 @@ func reportedLagLabel(set *result.Set) string {
 }
 
 func lagFinding(set *result.Set, label string) finding {
-	value, when := format.ApproximateQuantity(set.MaxOrZero("lag.time"+label), "s"), ""
-	peak, isPeakKnown := timeOfPeakValue(set, "lag.time"+label)
+	value, when := format.ApproximateQuantity(set.MaxOrZero(metricname.LagTime+label), "s"), ""
+	peak, isPeakKnown := timeOfPeakValue(set, metricname.LagTime+label)
 	if clock := set.About.Clock(); isPeakKnown && (clock.HasTimeOfDay || clock.RunLength >= time.Hour) {
 		when = " at " + clock.Format(peak)
 	}
 	group, _ := result.LabelValue(label, "group")
 	f := finding{
-		clause: "consumer lag" + prefixIfAny(" of group ", group) + " peaks at " + value + when, metrics: []string{"lag.time"}, labels: label, style: styleWarning,
+		clause:  "consumer lag" + prefixIfAny(" of group ", group) + " peaks at " + value + when,
+		metrics: []string{metricname.LagTime}, labels: label, style: styleWarning,
 		figures: []keyFigure{{"Peak consumer lag", value, strings.TrimSpace(prefixIfAny("group ", group) + when), styleWarning}},
 	}
 	if at, found := catchUpTime(set, label); found {
 		f.figures = append(f.figures, keyFigure{label: "Caught up at", value: set.About.Clock().Format(at), note: prefixIfAny("group ", group)})
-	} else if drain := set.MaxOrZero("lag.drain" + label); drain >= minNoticeableSeconds {
+	} else if drain := set.MaxOrZero(metricname.LagDrain + label); drain >= minNoticeableSeconds {
 		f.figures = append(f.figures, keyFigure{label: "Time to catch up", value: format.ApproximateQuantity(drain, "s"), note: "from the largest backlog"})
 	}
-	if backlog := set.MaxOrZero("lag.records" + label); backlog > 0 {
+	if backlog := set.MaxOrZero(metricname.LagRecords + label); backlog > 0 {
 		f.figures = append(f.figures, keyFigure{label: "Largest backlog", value: format.ApproximateQuantity(backlog, "records"), note: "records"})
 	}
 	if isPeakKnown || len(set.About.Faults) == 0 { // If the samples miss the peak, a chart of the writes shows a fault better.
@@ -312,15 +326,19 @@ func generalKeyFigures(set *result.Set, findings []finding) (all []keyFigure) {
 		return nil
 	}
 	hasLoss := slices.ContainsFunc(findings, func(f finding) bool { return f.isAboutLoss })
-	if generated := set.MeanOrZero("records.generated"); generated > 0 && !hasLoss && !set.HasUnsimulatedOverload() {
+	if generated := set.MeanOrZero(metricname.RecordsGenerated); generated > 0 && !hasLoss && !set.HasUnsimulatedOverload() {
 		all = append(all, keyFigure{label: noLossLabel, value: "0", note: "of " + format.ApproximateQuantity(generated, "records") + perRunSuffix(set)})
 	}
-	for _, q := range []struct{ metric, label string }{{"requests.latency", "Request latency"}, {"produce.latency", "Produce latency"}, {"delivery.latency", "End-to-end latency"}} {
+	for _, q := range []struct{ metric, label string }{
+		{metricname.RequestsLatency, "Request latency"},
+		{metricname.ProduceLatency, "Produce latency"},
+		{metricname.DeliveryLatency, "End-to-end latency"},
+	} {
 		if m, found := set.Metric(q.metric); found && !math.IsNaN(storedQuantile(m, 0.99)) {
 			all = append(all, keyFigure{label: q.label, value: format.ApproximateQuantity(storedQuantile(m, 0.99), "s"), note: "99th percentile"})
 		}
 	}
-	if lag := set.MaxOrZero("lag.time"); lag > 0 && lag < minNoticeableSeconds {
+	if lag := set.MaxOrZero(metricname.LagTime); lag > 0 && lag < minNoticeableSeconds {
 		all = append(all, keyFigure{label: "Peak consumer lag", value: format.ApproximateQuantity(lag, "s")})
 	}
 	return all

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -92,7 +94,7 @@ func summarizeFlags(flags []string) (lines []summaryLine) {
 // yearly model, it omits fixes without a tested benefit. The reason is that a change that prevents
 // one incident may make other incidents worse.
 func reportableFixes(set *result.Set) []result.Fix {
-	if set.Plane != "years" {
+	if set.Plane != modelname.Yearly {
 		return set.Cause.Cures
 	}
 	return slices.DeleteFunc(slices.Clone(set.Cause.Cures), func(c result.Fix) bool { return c.Improvement == "" })
@@ -139,7 +141,7 @@ func formatLossPerRun(set *result.Set, mean float64, singular, plural string) st
 // one topic.
 func formatTopicNames(set *result.Set, topics []string) string {
 	count := 0
-	all := set.LabelledMetrics("records.generated")
+	all := set.LabelledMetrics(metricname.RecordsGenerated)
 	for i := range all {
 		if _, found := result.LabelValue(all[i].Name, "topic"); found {
 			count++

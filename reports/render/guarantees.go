@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -106,13 +107,14 @@ func recordsAtRiskFromAcksOne(set *result.Set) (records float64, topics []string
 			}
 		}
 	}
-	bounds := set.LabelledMetrics("loss.bound.acked")
+	bounds := set.LabelledMetrics(metricname.LossBoundAcked)
 	for i := range bounds {
 		if producer, found := result.LabelValue(bounds[i].Name, "producer"); found && matchesAnyPattern(producerPatterns, producer) {
 			records += set.MaxOrZero(bounds[i].Name)
 		}
 	}
-	return records, slices.DeleteFunc(result.TopicsWithNonzeroMetric("loss.bound.acked", set), func(topic string) bool { return !matchesAnyPattern(topicPatterns, topic) })
+	return records, slices.DeleteFunc(result.TopicsWithNonzeroMetric(metricname.LossBoundAcked, set),
+		func(topic string) bool { return !matchesAnyPattern(topicPatterns, topic) })
 }
 
 func matchesAnyPattern(patterns []string, name string) bool {

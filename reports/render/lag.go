@@ -8,14 +8,16 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/plot"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // summarizeLag returns a summary line with the peak consumer lag, when it occurred, and when
 // the consumers caught up.
 func summarizeLag(set *result.Set) []summaryLine {
-	lag := set.MaxOrZero("lag.time")
-	if _, hasLag := set.Metric("lag.time"); !hasLag || lag == 0 {
+	lag := set.MaxOrZero(metricname.LagTime)
+	if _, hasLag := set.Metric(metricname.LagTime); !hasLag || lag == 0 {
 		return nil
 	}
 	if lag < minNoticeableSeconds {
@@ -24,7 +26,7 @@ func summarizeLag(set *result.Set) []summaryLine {
 	label := mostLaggingGroupLabel(set)
 	group, _ := result.LabelValue(label, "group")
 	text := "lag" + prefixIfAny(" of group ", group) + " reached " + format.RoundedQuantity(lag, "s")
-	if peak, known := timeOfPeakValue(set, "lag.time"+label); known {
+	if peak, known := timeOfPeakValue(set, metricname.LagTime+label); known {
 		text += describePeakTime(set, peak)
 	}
 	if at, found := catchUpTime(set, label); found {
@@ -38,16 +40,16 @@ func summarizeLag(set *result.Set) []summaryLine {
 // catchUpSeconds returns the longest time that the consumer group with the given label took to catch
 // up. If the result has no such metric per group, it returns the longest time of any group.
 func catchUpSeconds(set *result.Set, label string) float64 {
-	if _, found := set.Metric("lag.drain" + label); !found {
+	if _, found := set.Metric(metricname.LagDrain + label); !found {
 		label = ""
 	}
-	return set.MaxOrZero("lag.drain" + label)
+	return set.MaxOrZero(metricname.LagDrain + label)
 }
 
 // mostLaggingGroupLabel returns the label of the consumer group with the highest lag, as in
 // "{group=billing}".
 func mostLaggingGroupLabel(set *result.Set) string {
-	groups := set.LabelledMetrics("lag.time")
+	groups := set.LabelledMetrics(metricname.LagTime)
 	if len(groups) == 0 {
 		return ""
 	}
@@ -67,7 +69,7 @@ func timeOfPeakValue(set *result.Set, name string) (at time.Duration, known bool
 		return 0, false // The samples missed the peak.
 	}
 	at = set.Grid.At(series.PeakIndex())
-	if set.Plane == "flow" { // Use the middle of the preceding interval, because each flow model value is the maximum over that interval.
+	if set.Plane == modelname.Flow { // Use the middle of the preceding interval, because each flow model value is the maximum over that interval.
 		at = max(0, at-set.Grid.Step/2)
 	}
 	return at, true
@@ -90,7 +92,7 @@ func describePeakTime(set *result.Set, at time.Duration) string {
 // catchUpTime returns the time at which the lag chart marks that a consumer group has caught up. It
 // returns false unless the samples show the peak lag before that time.
 func catchUpTime(set *result.Set, label string) (time.Duration, bool) {
-	peak, isPeakKnown := timeOfPeakValue(set, "lag.time"+label)
+	peak, isPeakKnown := timeOfPeakValue(set, metricname.LagTime+label)
 	at, found := plot.CatchUpTime(set, label)
 	return at, isPeakKnown && found && at >= peak
 }
@@ -100,8 +102,9 @@ func catchUpTime(set *result.Set, label string) (time.Duration, bool) {
 // partition log, which dropped records never reach.
 func lagShorterThanOutageNote(set *result.Set, lag float64) string {
 	const minOutageSeconds = 60 // Ignore shorter outages, because a normal leader failover takes less than a minute.
-	outage := max(set.MaxOrZero("produce.stall"), set.MaxOrZero("leader.failover"))
-	if outage < minOutageSeconds || outage < 2*lag || set.MeanOrZero("records.lost.buffer")+set.MeanOrZero("records.lost.expired") == 0 {
+	outage := max(set.MaxOrZero(metricname.ProduceStall), set.MaxOrZero(metricname.LeaderFailover))
+	if outage < minOutageSeconds || outage < 2*lag ||
+		set.MeanOrZero(metricname.RecordsLostBuffer)+set.MeanOrZero(metricname.RecordsLostExpired) == 0 {
 		return ""
 	}
 	return ". Lag excludes records that producers failed to write"

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -12,12 +13,13 @@ import (
 // leader failover is shorter.
 const minOfflineSeconds = 60
 
-func topicMetricName(metric, topic string) string { return metric + "{topic=" + topic + "}" }
+func topicMetricName(metric, topic string) string { return metric + metricname.OfTopic(topic) }
 
 // offlineTopics returns the topics of which a partition was offline, and the longest such time.
 func offlineTopics(set *result.Set) (topics []string, longestSeconds float64) {
-	for _, topic := range result.TopicsWithNonzeroMetric("leaderless.time", set) {
-		seconds := min(set.MaxOrZero(topicMetricName("leader.failover", topic)), set.MaxOrZero(topicMetricName("leaderless.time", topic)))
+	for _, topic := range result.TopicsWithNonzeroMetric(metricname.LeaderlessTime, set) {
+		seconds := min(set.MaxOrZero(topicMetricName(metricname.LeaderFailover, topic)),
+			set.MaxOrZero(topicMetricName(metricname.LeaderlessTime, topic)))
 		if seconds >= minOfflineSeconds {
 			topics, longestSeconds = append(topics, topic), max(longestSeconds, seconds)
 		}
@@ -29,19 +31,21 @@ func offlineTopics(set *result.Set) (topics []string, longestSeconds float64) {
 func offlineFindings(set *result.Set) []finding {
 	topics, seconds := offlineTopics(set)
 	topics = slices.DeleteFunc(topics, func(topic string) bool {
-		return 2*set.MaxOrZero(topicMetricName("produce.stall", topic)) >= set.MaxOrZero(topicMetricName("leader.failover", topic))
+		return 2*set.MaxOrZero(topicMetricName(metricname.ProduceStall,
+			topic)) >= set.MaxOrZero(topicMetricName(metricname.LeaderFailover, topic))
 	})
 	if len(topics) == 0 {
 		return nil
 	}
 	longest := 0.0
 	for _, topic := range topics {
-		longest = max(longest, min(seconds, set.MaxOrZero(topicMetricName("leader.failover", topic))))
+		longest = max(longest, min(seconds, set.MaxOrZero(topicMetricName(metricname.LeaderFailover, topic))))
 	}
 	names, value := format.Names("topic", topics), format.ApproximateQuantity(longest, "s")
 	return []finding{{
-		clause: "partitions of " + names + " are offline for up to " + value, metrics: []string{"leaderless.time", "leader.failover"},
-		style: styleWarning, isAboutOfflineTopics: true, figures: []keyFigure{{"Longest time offline", value, names, styleWarning}},
+		clause:  "partitions of " + names + " are offline for up to " + value,
+		metrics: []string{metricname.LeaderlessTime, metricname.LeaderFailover},
+		style:   styleWarning, isAboutOfflineTopics: true, figures: []keyFigure{{"Longest time offline", value, names, styleWarning}},
 	}}
 }
 
@@ -56,9 +60,9 @@ func describeOfflineTopics(set *result.Set) string {
 	}
 	text := "partitions of " + names + " had no leader for up to " + format.RoundedQuantity(seconds, "s")
 	longestFailover := 0.0
-	for _, topic := range result.TopicsWithNonzeroMetric("leaderless.time", set) {
+	for _, topic := range result.TopicsWithNonzeroMetric(metricname.LeaderlessTime, set) {
 		if !slices.Contains(offline, topic) {
-			longestFailover = max(longestFailover, set.MaxOrZero(topicMetricName("leader.failover", topic)))
+			longestFailover = max(longestFailover, set.MaxOrZero(topicMetricName(metricname.LeaderFailover, topic)))
 		}
 	}
 	if longestFailover >= minNoticeableSeconds {
@@ -72,13 +76,13 @@ func describeOfflineTopics(set *result.Set) string {
 // Source: docs/kafka.md A.9 (PartitionChangeBuilder.canElectLastKnownLeader).
 func summarizeUncleanElections(set *result.Set) []summaryLine {
 	const kind = "clean_leaders"
-	count := set.MeanOrZero("elections.unclean")
+	count := set.MeanOrZero(metricname.ElectionsUnclean)
 	isKnown := slices.ContainsFunc(set.Guarantees, func(g result.Guarantee) bool { return g.Kind == kind })
 	isEnabled := slices.ContainsFunc(set.Guarantees, func(g result.Guarantee) bool { return g.Kind == kind && g.Level == 0 }) ||
 		slices.ContainsFunc(set.About.Faults, func(f result.Fault) bool { return f.SetsUncleanElection })
 	if count == 0 || !isKnown || isEnabled {
 		return nil
 	}
-	return []summaryLine{{label: "Elections", text: "up to " + format.Count(int(math.Ceil(set.MaxOrZero("elections.unclean"))), "unclean election") + lossTopicsSuffix(set, "elections.unclean") +
+	return []summaryLine{{label: "Elections", text: "up to " + format.Count(int(math.Ceil(set.MaxOrZero(metricname.ElectionsUnclean))), "unclean election") + lossTopicsSuffix(set, metricname.ElectionsUnclean) +
 		". If a partition's last in-sync replica crashes, Kafka may re-elect the last known leader and count that as unclean, even with unclean.leader.election.enable=false"}}
 }

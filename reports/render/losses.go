@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -22,35 +23,43 @@ type recordLossKind struct {
 func recordLossKinds() []recordLossKind {
 	return []recordLossKind{
 		{
-			"records.lost.acked", "Acknowledged records lost", "acknowledged record", "acknowledged records", "%[1]s acknowledged %[2]s %[3]s lost",
+			metricname.RecordsLostAcked, "Acknowledged records lost", "acknowledged record", "acknowledged records",
+			"%[1]s acknowledged %[2]s %[3]s lost",
 			"The producer received an acknowledgement, but the next leader did not have the records. In general, this can happen with acks=1, " +
 				"after an unclean leader election, or when a machine loses power before it has flushed the records to disk.",
 		},
 		{
-			"records.lost.buffer", "Records dropped by full buffers", "record that a full producer buffer dropped", "records that a full producer buffer dropped",
+			metricname.RecordsLostBuffer, "Records dropped by full buffers",
+			"record that a full producer buffer dropped", "records that a full producer buffer dropped",
 			"full producer buffers drop %[1]s %[2]s",
 			"Writes stalled or were too slow until the producer's buffer was full. The application dropped records that found no space within max.block.ms.",
 		},
 		{
-			"records.lost.expired", "Records expired or rejected", "record that its producer gave up on", "records that producers gave up on", "producers give up on %[1]s %[2]s",
+			metricname.RecordsLostExpired, "Records expired or rejected", "record that its producer gave up on",
+			"records that producers gave up on", "producers give up on %[1]s %[2]s",
 			"The producer reached delivery.timeout.ms or received a non-retriable error, and the records are not in the log.",
 		},
 		{
-			"records.lost.unconfirmed", "Records lost with acks=0", "record that was sent with acks=0", "records that were sent with acks=0", "%[1]s %[2]s sent with acks=0 %[3]s lost",
+			metricname.RecordsLostUnconfirmed, "Records lost with acks=0", "record that was sent with acks=0",
+			"records that were sent with acks=0", "%[1]s %[2]s sent with acks=0 %[3]s lost",
 			"The records did not reach the log. With acks=0, the producer cannot detect this.",
 		},
 		{
-			"records.lost.client_crash", "Unsent records lost", "record that was still unsent when its producer crashed", "records that were still unsent when their producers crashed",
+			metricname.RecordsLostClientCrash, "Unsent records lost",
+			"record that was still unsent when its producer crashed",
+			"records that were still unsent when their producers crashed",
 			"some producer instances go down and lose %[1]s unsent %[2]s",
 			"The producer crashed with these records in memory, or was down when the application generated them.",
 		},
 		{
-			"records.lost.retention", "Records deleted unread", "record that was deleted before it was read", "records that were deleted before they were read",
+			metricname.RecordsLostRetention, "Records deleted unread", "record that was deleted before it was read",
+			"records that were deleted before they were read",
 			"retention deletes %[1]s unread %[2]s",
 			"Retention deleted these records before a consumer group had read them.",
 		},
 		{
-			"records.lost.skipped", "Records skipped by consumers", "record that a group never processed", "records that a group never processed", "consumers skip %[1]s %[2]s",
+			metricname.RecordsLostSkipped, "Records skipped by consumers", "record that a group never processed",
+			"records that a group never processed", "consumers skip %[1]s %[2]s",
 			"A consumer committed its offsets before processing these records, and then crashed or lost the partition. The next consumer started after them.",
 		},
 	}
@@ -82,7 +91,8 @@ func lossSection(set *result.Set) section {
 		}
 		t.rows = append(t.rows, tableRow{name: kind.metricName, cells: []string{
 			format.RoundedQuantity(m.Mean, m.Unit), format.RoundedInterval(m.CI95.Low, m.CI95.High, m.Unit), format.RoundedQuantity(worstRunValue(m, false), m.Unit),
-			format.Share(m.Mean / set.MeanOrZero("records.generated")), fmt.Sprintf("%d of %d", countNonZeroRuns(m), set.Replications),
+			format.Share(m.Mean / set.MeanOrZero(metricname.RecordsGenerated)),
+			fmt.Sprintf("%d of %d", countNonZeroRuns(m), set.Replications),
 		}})
 		explanations = append(explanations, paragraph{kind.title + ": ", styleNormal, kind.explanation})
 	}
@@ -93,21 +103,21 @@ func lossSection(set *result.Set) section {
 // describeLossCertainty returns sentences on whether acknowledged records were lost and how certain
 // that result is. Some may be empty.
 func describeLossCertainty(set *result.Set) (sentences []string) {
-	if set.Replications > 0 && set.MeanOrZero("records.lost.acked") == 0 {
+	if set.Replications > 0 && set.MeanOrZero(metricname.RecordsLostAcked) == 0 {
 		truncated := set.DescribeTruncatedRecords()
 		if set.Years != nil { // The summary explains them, because their mean may come from rare incidents.
 			truncated = ""
 		}
 		sentences = append(sentences, "No acknowledged records were lost"+runCountSuffix(set)+truncated+".")
 	}
-	bound, found := set.Metric("loss.bound.acked")
+	bound, found := set.Metric(metricname.LossBoundAcked)
 	switch {
 	case !found || math.IsNaN(bound.Mean):
 	case worstRunValue(bound, false) == 0 && len(set.About.Faults)+len(set.About.Random) == 0:
 		return append(sentences, "The scenario has no faults, so it does not test whether a failure can lose them.")
 	case worstRunValue(bound, false) == 0: // Omit the statistical estimates, because they add nothing to a proof.
 		return append(sentences, "The faults in these runs cannot lose an acknowledged record (loss.bound.acked is 0).")
-	case set.MeanOrZero("records.lost.acked") > 0: // The simulated loss answers the question better than its upper bound.
+	case set.MeanOrZero(metricname.RecordsLostAcked) > 0: // The simulated loss answers the question better than its upper bound.
 	case lacksOnlyELR(set):
 		return append(sentences, missingELRNote+".")
 	default:
@@ -119,7 +129,7 @@ func describeLossCertainty(set *result.Set) (sentences []string) {
 			format.ApproximateQuantity(worst, "records")+" acknowledged records. Real losses are usually far smaller.")
 	}
 	const maxUsefulProbability = 0.2 // A higher upper limit reflects only the small number of runs.
-	if m, found := set.Metric("loss.probability"); found && m.Mean == 0 && m.CI95.High > maxUsefulProbability {
+	if m, found := set.Metric(metricname.LossProbability); found && m.Mean == 0 && m.CI95.High > maxUsefulProbability {
 		return append(sentences, "It takes more runs to estimate how likely such a loss is.")
 	}
 	return append(sentences, describeLossProbability(set), describeDurabilityNines(set))
@@ -129,7 +139,7 @@ func describeLossCertainty(set *result.Set) (sentences []string) {
 // record.
 func describeLossProbability(set *result.Set) string {
 	const subject = "The probability that a run loses an acknowledged record is "
-	switch m, found := set.Metric("loss.probability"); {
+	switch m, found := set.Metric(metricname.LossProbability); {
 	case !found || !m.CI95.Known():
 		return ""
 	case m.Mean == 0:
@@ -142,7 +152,7 @@ func describeLossProbability(set *result.Set) string {
 // describeDurabilityNines returns a sentence with the durability of acknowledged records, in nines.
 func describeDurabilityNines(set *result.Set) string {
 	const subject = "The durability of acknowledged records is "
-	switch m, found := set.Metric("durability.acked.nines"); {
+	switch m, found := set.Metric(metricname.DurabilityAckedNines); {
 	case !found || math.IsNaN(m.Mean):
 		return ""
 	case m.Bound:

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -31,10 +32,11 @@ func recordCountsTable(set *result.Set) (t *table, zeroMetrics []string) {
 		headers: []columnHeader{{"mean", 0}, {"95 % interval", 1}, {"share", 2}, {"worst", 3}},
 	}
 	generated := math.NaN()
-	if m, found := set.Metric("records.generated"); found {
+	if m, found := set.Metric(metricname.RecordsGenerated); found {
 		generated = m.Mean
 	}
-	for _, name := range slices.Concat(result.RecordCountMetricNames(), result.ProcessingFailureMetricNames(), []string{"records.late"}) {
+	for _, name := range slices.Concat(result.RecordCountMetricNames(), result.ProcessingFailureMetricNames(),
+		[]string{metricname.RecordsLate}) {
 		m, found := set.Metric(name)
 		shortName := strings.TrimPrefix(name, "records.")
 		switch {
@@ -156,8 +158,11 @@ func durabilityTable(set *result.Set) *table {
 		title:   "durability",
 		headers: []columnHeader{{"", 0}, {"95 % interval", 1}},
 	}
-	for _, baseName := range []string{"durability.acked", "durability.end_to_end", "loss.probability", "loss.bound.acked"} {
-		for _, name := range []string{baseName, baseName + ".nines"} {
+	for _, baseName := range []string{
+		metricname.DurabilityAcked, metricname.DurabilityEndToEnd,
+		metricname.LossProbability, metricname.LossBoundAcked,
+	} {
+		for _, name := range []string{baseName, baseName + ".nines"} { // name: only the durabilities have nines
 			metrics := metricsToShow(set, name)
 			for _, m := range metrics {
 				if math.IsNaN(m.Mean) {
@@ -223,7 +228,7 @@ func otherMetricsTable(set *result.Set) (t *table, zeroMetrics []string) {
 // example, 12 partitions that are offline for 8 s count as 96 s.
 func isSummedOverPartitions(baseName string) bool {
 	switch baseName {
-	case "leaderless.time", "under_replicated.time", "under_min_isr.time":
+	case metricname.LeaderlessTime, metricname.UnderReplicatedTime, metricname.UnderMinISRTime:
 		return true
 	}
 	return false

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // addLagByTopic adds each consumer group's committed lag summed over the partitions of a topic, as
@@ -23,7 +24,7 @@ func (e *openMetricsEncoder) addLagByTopic() {
 	for i := range e.results.Series { // The series are sorted by name, so one pass can sum the adjacent partitions of each topic.
 		s := &e.results.Series[i]
 		base, labels := result.SplitMetricName(s.Name)
-		if base != "lag.committed" || !strings.Contains(labels, ",topic=") {
+		if base != metricname.LagCommitted || !strings.Contains(labels, ",topic=") {
 			continue
 		}
 		topicLabels, _, _ := strings.Cut(strings.TrimSuffix(labels, "}"), ",partition=")

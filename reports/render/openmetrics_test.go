@@ -163,7 +163,7 @@ func resultWithTimeSeries(t *testing.T) *result.Set {
 			WithSeries("lag.committed{group=g,topic=t-2,partition=0}", 5, 5, nan, 5).
 			WithSeries("leaders{broker=1}", 4, 3, 4, 4).
 			WithSeries("network.in{broker=1}", nan, 1e6, 2e6, 0).
-			WithSeries("brand.new{topic=t}", 1, 2, 3, 4).
+			WithSeries("brand.new{topic=t}", 1, 2, 3, 4). // name: unknown on purpose
 			WithDistribution("produce.latency", 1e6, 5e6, 9e6).
 			WithDistribution("lag.records", 3, 4).
 			WithValue("isr.shrinks", 3).WithValue("isr.shrinks{topic=events}", 3).

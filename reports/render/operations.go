@@ -8,26 +8,27 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // summarizeOperations returns summary lines on the duration of partition reassignments and rolling
 // restarts, the actions of the simulated cluster operator, and disk usage.
 func summarizeOperations(set *result.Set) (lines []summaryLine) {
-	if text, ok := describeOperationDuration(set, "reassign.time"); ok {
+	if text, ok := describeOperationDuration(set, metricname.ReassignTime); ok {
 		_, label := replicaMoveNames(set)
 		lines = append(lines, summaryLine{label: label, text: text + describeReassignment(set)})
 	}
-	if text, ok := describeOperationDuration(set, "restart.time"); ok {
+	if text, ok := describeOperationDuration(set, metricname.RestartTime); ok {
 		lines = append(lines, summaryLine{label: "Restart", text: text})
 	}
 	if text := describeOperatorActions(set); text != "" {
 		lines = append(lines, summaryLine{label: "Operator", text: text})
 	}
 	lines = append(lines, summarizeTieredStorage(set)...)
-	if m, found := set.Metric("disk.full.after"); found && m.Mean == m.Mean {
+	if m, found := set.Metric(metricname.DiskFullAfter); found && m.Mean == m.Mean {
 		lines = append(lines, summaryLine{"Disk", "the first disk filled up after " + format.RoundedQuantity(m.Mean, "s") + observedRunsSuffix(set, m) + ", and its broker stopped", styleError})
-	} else if used := set.MaxOrZero("disk.used"); found && used >= 0.01 { // Less shows only that the run was short.
+	} else if used := set.MaxOrZero(metricname.DiskUsed); found && used >= 0.01 { // Less shows only that the run was short.
 		lines = append(lines, summaryLine{label: "Disk", text: "usage peaked at " + format.ApproximateQuantity(used, "ratio")})
 	}
 	return lines
@@ -61,8 +62,8 @@ func isOperationUnfinished(set *result.Set, metric string) bool {
 	if m, found := set.Metric(metric); found && m.Unfinished.Runs > 0 {
 		return true
 	}
-	return metric == "reassign.time" && set.HasWarning(diag.ReassignmentUnfinished) ||
-		metric == "restart.time" && set.HasWarning(diag.RestartUnfinished)
+	return metric == metricname.ReassignTime && set.HasWarning(diag.ReassignmentUnfinished) ||
+		metric == metricname.RestartTime && set.HasWarning(diag.RestartUnfinished)
 }
 
 // describeReassignment returns the progress of an unfinished reassignment and the limit of its speed,
@@ -72,7 +73,7 @@ func describeReassignment(set *result.Set) (suffix string) {
 	if r == nil {
 		return ""
 	}
-	if m, found := set.Metric("reassign.time"); found && math.IsNaN(m.Mean) {
+	if m, found := set.Metric(metricname.ReassignTime); found && math.IsNaN(m.Mean) {
 		suffix = fmt.Sprintf(", with %.0f %% of the data copied", math.Floor(100*r.CopiedFraction))
 		if r.ProjectedSeconds > 0 {
 			suffix += " (about " + format.ApproximateQuantity(r.ProjectedSeconds, "s") + " in total at that pace)"

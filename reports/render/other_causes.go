@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 const otherCauseLabel = "Also"
@@ -23,7 +24,7 @@ func summarizeMainCauses(set *result.Set) []summaryLine {
 		}
 	}
 	if why += causeTopicsSuffix(set); len(set.Objectives) > 0 && len(objectivesWithVerdict(set, result.Fail)) == 0 {
-		if c.Metric == "lag.time" && hasObjectiveOnLag(set) {
+		if c.Metric == metricname.LagTime && hasObjectiveOnLag(set) {
 			return []summaryLine{{label: "Problem", text: "some lag remains, within the objective. Cause: " + c.Why}}
 		}
 		return []summaryLine{{label: "Problem", text: describeProblemAndCause(set, result.OtherCause{Metric: c.Metric, Why: why, Form: c.Form})}}
@@ -52,7 +53,8 @@ func isAboutLessLaggingGroup(set *result.Set, other result.OtherCause) bool {
 }
 
 func hasObjectiveOnLag(set *result.Set) bool {
-	return slices.ContainsFunc(objectivesWithVerdict(set, result.Pass), func(o result.ObjectiveResult) bool { return o.Metric == "lag.time" })
+	return slices.ContainsFunc(objectivesWithVerdict(set, result.Pass),
+		func(o result.ObjectiveResult) bool { return o.Metric == metricname.LagTime })
 }
 
 func isLeadingLoss(set *result.Set, other result.OtherCause) bool {
@@ -65,28 +67,31 @@ func isLeadingLoss(set *result.Set, other result.OtherCause) bool {
 func describeProblemAndCause(set *result.Set, c result.OtherCause) string {
 	metric, cause := c.Metric, c.Why
 	problem := map[string]string{
-		"produce.stall":               "writes stall",
-		"records.duplicated.produced": "some records are written twice",
-		"records.duplicated.consumed": "some records are processed twice",
-		"lag.time":                    "consumers fall behind",
+		metricname.ProduceStall:              "writes stall",
+		metricname.RecordsDuplicatedProduced: "some records are written twice",
+		metricname.RecordsDuplicatedConsumed: "some records are processed twice",
+		metricname.LagTime:                   "consumers fall behind",
 	}[metric]
 	if set.Years == nil { // The yearly model explains a single incident, which does not have the yearly figures.
 		losses := lossFindings(set)
 		if i := slices.IndexFunc(losses, func(f finding) bool { return slices.Contains(f.metrics, metric) }); i >= 0 {
 			problem = losses[i].clause
-			if metric == "records.lost.client_crash" { // The verdict has the figure, and the cause names the producers.
+			if metric == metricname.RecordsLostClientCrash { // The verdict has the figure, and the cause names the producers.
 				problem = "unsent records are lost"
 			}
 		}
 	}
-	if metric == "produce.stall" && len(set.StalledTopics()) > 1 { // The cause names one topic as an example.
+	if metric == metricname.ProduceStall && len(set.StalledTopics()) > 1 { // The cause names one topic as an example.
 		cause = strings.Replace(cause, " (topic ", " (for example, on topic ", 1)
 	}
 	if set.Years != nil && problem != "" {
 		problem = "during some incidents, " + problem
 	}
 	if problem == "" && slices.Contains(result.LostRecordMetricNames(), metric) {
-		problem = map[bool]string{true: "some incidents lose acknowledged records", false: "during some incidents, producers fail to send records"}[metric == "records.lost.acked"]
+		problem = map[bool]string{
+			true:  "some incidents lose acknowledged records",
+			false: "during some incidents, producers fail to send records",
+		}[metric == metricname.RecordsLostAcked]
 	}
 	if c.Form == result.GroupFellBehind {
 		return "consumer group " + cause

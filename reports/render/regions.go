@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/reports/plot"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -22,33 +23,37 @@ func regionFindings(set *result.Set) []finding {
 }
 
 func recoveryFindings(set *result.Set) []finding {
-	if m, found := set.Metric("rpo.time"); !found || math.IsNaN(m.Mean) {
+	if m, found := set.Metric(metricname.RPOTime); !found || math.IsNaN(m.Mean) {
 		return nil
 	}
-	period, records := format.ApproximateQuantity(set.MaxOrZero("rpo.time"), "s"), format.ApproximateQuantity(set.MaxOrZero("rpo.records"), "records")
-	metric, clients := "rto.consumers", "until consumers work again"
+	period, records := format.ApproximateQuantity(set.MaxOrZero(metricname.RPOTime),
+		"s"), format.ApproximateQuantity(set.MaxOrZero(metricname.RPORecords), "records")
+	metric, clients := metricname.RTOConsumers, "until consumers work again"
 	if formatRecoveryTime(set, metric) == "" {
-		metric, clients = "rto.producers", "until producers work again"
+		metric, clients = metricname.RTOProducers, "until producers work again"
 	}
 	rto := formatRecoveryTime(set, metric)
 	return []finding{{
 		clause:       fmt.Sprintf("the standby takes over with an RPO of %s (%s records) and an RTO of %s", period, records, rto),
 		nextSentence: describeMissingAckedRecords(set),
-		metrics:      []string{"rpo.time", "rpo.records", "rpo.acked", "rpo.no_mirror", "rto.producers", "rto.consumers"}, style: styleWarning, chart: plot.WritesLeadChart,
+		metrics: []string{
+			metricname.RPOTime, metricname.RPORecords, metricname.RPOAcked, metricname.RPONoMirror,
+			metricname.RTOProducers, metricname.RTOConsumers,
+		}, style: styleWarning, chart: plot.WritesLeadChart,
 		figures: []keyFigure{{"RPO", period, records + " records", styleWarning}, {"RTO", rto, clients, styleWarning}}, hasTwoMainFigures: true,
 	}}
 }
 
 // describeMissingAckedRecords returns a sentence on the acknowledged records that the standby lacks.
 func describeMissingAckedRecords(set *result.Set) string {
-	if unmirrored := set.MaxOrZero("rpo.no_mirror"); unmirrored >= 1 {
+	if unmirrored := set.MaxOrZero(metricname.RPONoMirror); unmirrored >= 1 {
 		return "No mirror feeds the standby, so it lacks all " + format.ApproximateQuantity(unmirrored, "records") + " records that the primary cluster had acknowledged."
 	}
-	acked := set.MaxOrZero("rpo.acked")
+	acked := set.MaxOrZero(metricname.RPOAcked)
 	if acked < 1 {
 		return "The standby has every acknowledged record."
 	}
-	if set.MaxOrZero("records.lost.acked") >= acked { // The finding on lost records has the count, as a mean over the runs.
+	if set.MaxOrZero(metricname.RecordsLostAcked) >= acked { // The finding on lost records has the count, as a mean over the runs.
 		return "The mirror had not yet copied the latest acknowledged records."
 	}
 	return "The standby lacks " + format.ApproximateQuantity(acked, "records") + " acknowledged records, which are lost unless the primary cluster returns with its data."
@@ -66,19 +71,21 @@ func formatRecoveryTime(set *result.Set, metric string) string {
 }
 
 func crossRegionFindings(set *result.Set) []finding {
-	lost, late := set.MeanOrZero("regions.lost"), set.MeanOrZero("regions.late")
+	lost, late := set.MeanOrZero(metricname.RegionsLost), set.MeanOrZero(metricname.RegionsLate)
 	if lost < 1 && late < 1 {
 		return nil
 	}
-	lostText, delay := format.ApproximateQuantity(lost, "records"), format.ApproximateQuantity(set.MaxOrZero("regions.delay"), "s")
+	lostText, delay := format.ApproximateQuantity(lost,
+		"records"), format.ApproximateQuantity(set.MaxOrZero(metricname.RegionsDelay), "s")
 	lateText := "about " + format.ApproximateQuantity(late, "records") + " records reach the other region up to " + delay + " late"
 	f := finding{
-		clause: lateText, metrics: []string{"regions.lost", "regions.late", "regions.delay"}, style: styleWarning, chart: lagChart(mostLaggingGroupLabel(set)),
+		clause: lateText, metrics: []string{metricname.RegionsLost, metricname.RegionsLate, metricname.RegionsDelay},
+		style: styleWarning, chart: lagChart(mostLaggingGroupLabel(set)),
 		figures: []keyFigure{{"Longest delay between regions", delay, format.ApproximateQuantity(late, "records") + " records late", styleWarning}},
 	}
 	if lost < 1 {
-		if f.nextSentence = "None is lost."; set.MeanOrZero("records.in_flight_at_end") >= 1 {
-			f.nextSentence = "None is lost, but about " + format.ApproximateQuantity(set.MeanOrZero("records.in_flight_at_end"), "records") + " are still waiting when the run ends."
+		if f.nextSentence = "None is lost."; set.MeanOrZero(metricname.RecordsInFlightAtEnd) >= 1 {
+			f.nextSentence = "None is lost, but about " + format.ApproximateQuantity(set.MeanOrZero(metricname.RecordsInFlightAtEnd), "records") + " are still waiting when the run ends."
 		}
 		return []finding{f}
 	}
@@ -90,35 +97,41 @@ func crossRegionFindings(set *result.Set) []finding {
 }
 
 func movedSessionFindings(set *result.Set) []finding {
-	split := set.MeanOrZero("sessions.split")
+	split := set.MeanOrZero(metricname.SessionsSplit)
 	if split < 1 {
 		return nil
 	}
 	value := format.ApproximateQuantity(split, "records")
 	return []finding{{
 		clause: "about " + value + " sessions are split between regions", nextSentence: "No router brings their events together in one cluster.",
-		metrics: []string{"sessions.split"}, style: styleError, figures: []keyFigure{{"Sessions split between regions", value, "", styleError}},
+		metrics: []string{metricname.SessionsSplit}, style: styleError,
+		figures: []keyFigure{{"Sessions split between regions", value, "", styleError}},
 	}}
 }
 
 // summarizeRegions returns summary lines on links, moved sessions, RPO and RTO.
 func summarizeRegions(set *result.Set) (lines []summaryLine) {
-	if m, found := set.Metric("regions.delay"); found && !math.IsNaN(storedQuantile(m, 0.5)) {
+	if m, found := set.Metric(metricname.RegionsDelay); found && !math.IsNaN(storedQuantile(m, 0.5)) {
 		lines = append(lines, summaryLine{label: "Link", text: fmt.Sprintf("records reach the other region after %s (median), and after %s at worst",
 			format.RoundedQuantity(storedQuantile(m, 0.5), "s"), format.RoundedQuantity(set.MaxOrZero(m.Name), "s"))})
 	}
-	if moved := set.MeanOrZero("sessions.moved"); moved >= 1 {
+	if moved := set.MeanOrZero(metricname.SessionsMoved); moved >= 1 {
 		outcome := "the events of each meet in one region"
-		if split := set.MeanOrZero("sessions.split"); split >= 1 {
+		if split := set.MeanOrZero(metricname.SessionsSplit); split >= 1 {
 			outcome = "the events of " + format.RoundedQuantity(split, "records") + " never meet in one region"
 		}
 		lines = append(lines, summaryLine{label: "Sessions", text: format.RoundedQuantity(moved, "records") + " changed region; " + outcome})
 	}
 	if len(recoveryFindings(set)) > 0 {
-		lines = append(lines, summaryLine{label: "RPO", text: fmt.Sprintf("%s: the standby lacks %s records, of which %s were acknowledged", format.RoundedQuantity(set.MaxOrZero("rpo.time"), "s"),
-			format.RoundedQuantity(set.MaxOrZero("rpo.records"), "records"), format.RoundedQuantity(set.MaxOrZero("rpo.acked"), "records"))})
+		lines = append(lines, summaryLine{
+			label: "RPO",
+			text: fmt.Sprintf("%s: the standby lacks %s records, of which %s were acknowledged",
+				format.RoundedQuantity(set.MaxOrZero(metricname.RPOTime), "s"),
+				format.RoundedQuantity(set.MaxOrZero(metricname.RPORecords),
+					"records"), format.RoundedQuantity(set.MaxOrZero(metricname.RPOAcked), "records")),
+		})
 	}
-	if set.MaxOrZero("rpo.no_mirror") >= 1 {
+	if set.MaxOrZero(metricname.RPONoMirror) >= 1 {
 		lines = append(lines, summaryLine{label: "Mirror", text: "none; to copy records to the standby, add a consumer group with `forward: {topic: NAME, cluster: NAME}`"})
 	}
 	var times []string
@@ -137,8 +150,10 @@ func summarizeRegions(set *result.Set) (lines []summaryLine) {
 // loses and delays between regions. It returns nil if neither loses or delays any.
 func describeCrossRegionComparison(c *compare.Comparison) (sentences []string) {
 	var rows []*compare.Row
-	for _, key := range [][2]string{{"regions.lost", "value"}, {"regions.late", "value"}, {"regions.delay", "max"}} {
-		i := slices.IndexFunc(c.Rows, func(r compare.Row) bool { return r.Metric == key[0] && r.Statistic == key[1] })
+	for _, key := range []struct{ metric, statistic string }{
+		{metricname.RegionsLost, "value"}, {metricname.RegionsLate, "value"}, {metricname.RegionsDelay, "max"},
+	} {
+		i := slices.IndexFunc(c.Rows, func(r compare.Row) bool { return r.Metric == key.metric && r.Statistic == key.statistic })
 		if i < 0 {
 			return nil
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -170,20 +171,20 @@ func timeChartSections(set *result.Set) []section {
 // isProblemChart reports whether the time chart with the given name shows something that went wrong
 // or changed in a result.
 func isProblemChart(set *result.Set, name string) bool {
-	isLagging := set.MaxOrZero("lag.time") >= minNoticeableSeconds
+	isLagging := set.MaxOrZero(metricname.LagTime) >= minNoticeableSeconds
 	switch name {
 	case "time-records":
-		return isLagging || set.MaxOrZero("produce.stall") >= minNoticeableSeconds || hasLostRecords(set)
+		return isLagging || set.MaxOrZero(metricname.ProduceStall) >= minNoticeableSeconds || hasLostRecords(set)
 	case "time-requests", "time-service-busy":
-		return set.MeanOrZero("requests.answered") < set.MeanOrZero("requests.total")
+		return set.MeanOrZero(metricname.RequestsAnswered) < set.MeanOrZero(metricname.RequestsTotal)
 	case "time-lag-records", "time-lag-time":
 		return isLagging
 	case "time-members":
-		return len(set.Decisions) > 0 || set.MeanOrZero("rebalances") > 0
+		return len(set.Decisions) > 0 || set.MeanOrZero(metricname.Rebalances) > 0
 	case "time-partitions":
-		return set.MeanOrZero("under_replicated.time")+set.MeanOrZero("leaderless.time") > 0
+		return set.MeanOrZero(metricname.UnderReplicatedTime)+set.MeanOrZero(metricname.LeaderlessTime) > 0
 	case "time-network-in", "time-network-out", "time-disk-write":
-		_, hasReassignment := set.Metric("reassign.time")
+		_, hasReassignment := set.Metric(metricname.ReassignTime)
 		return hasReassignment || set.HasOverloadedBrokers()
 	}
 	return false

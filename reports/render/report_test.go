@@ -162,7 +162,7 @@ func TestVerificationReportShowsVerdictsAndFigures(t *testing.T) {
 func TestReportEscapesScenarioText(t *testing.T) {
 	t.Parallel()
 	set := detailedCrashResult(t)
-	evil := `<img src=x onerror=alert(1)>"'|` + "`" + `</pre>**`
+	evil := `<img src=x onerror=alert(1)>"'|` + "`" + `</pre>**` // name: markup in every field
 	set.Scenario, set.About.Description, set.About.Text, set.About.Overrides = evil, evil, evil+"\n```\n</pre><script>", []string{evil}
 	set.Warnings, set.Plane, set.Version = []diag.Warning{{Text: evil}}, evil, evil
 	set.Objectives[0].Expression, set.Objectives[0].Words = evil, evil

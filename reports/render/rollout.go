@@ -6,19 +6,23 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/plot"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // rolloutFindings reports the wrong results that reached users, and the outcome of a rollout.
 func rolloutFindings(set *result.Set) []finding {
-	_, hasRollout := set.Metric("rollout.alarms")
-	wrong, users := set.MeanOrZero("requests.wrong"), set.MeanOrZero("rollout.users_affected")
+	_, hasRollout := set.Metric(metricname.RolloutAlarms)
+	wrong, users := set.MeanOrZero(metricname.RequestsWrong), set.MeanOrZero(metricname.RolloutUsersAffected)
 	if !hasRollout && wrong == 0 {
 		return nil
 	}
 	f := finding{
-		metrics: []string{"requests.wrong", "rollout.users_affected", "rollout.detection_time", "rollout.alarms", "rollout.share"},
-		style:   styleError, chart: plot.RequestsLeadChart,
+		metrics: []string{
+			metricname.RequestsWrong, metricname.RolloutUsersAffected, metricname.RolloutDetectionTime,
+			metricname.RolloutAlarms, metricname.RolloutShare,
+		},
+		style: styleError, chart: plot.RequestsLeadChart,
 	}
 	switch {
 	case wrong > 0:
@@ -26,11 +30,11 @@ func rolloutFindings(set *result.Set) []finding {
 		f.figures = []keyFigure{{"Wrong results", format.ApproximateQuantity(wrong, "records"), "reached users", styleError}}
 	case users > 0:
 		f.clause = "the new path fails to answer " + formatMeanCount(users, "user")
-	case set.MeanOrZero("rollout.alarms") > 0:
+	case set.MeanOrZero(metricname.RolloutAlarms) > 0:
 		f.clause, f.style = "the rollout is rolled back before it affects any user", styleWarning
 	default:
-		f.clause, f.style = "the new path serves up to "+format.ApproximateQuantity(set.MaxOrZero("rollout.share"), "ratio")+" of users without a wrong result or an alarm", styleSuccess
-		if set.MeanOrZero("requests.failed")+set.MeanOrZero("requests.dropped") > 0 {
+		f.clause, f.style = "the new path serves up to "+format.ApproximateQuantity(set.MaxOrZero(metricname.RolloutShare), "ratio")+" of users without a wrong result or an alarm", styleSuccess
+		if set.MeanOrZero(metricname.RequestsFailed)+set.MeanOrZero(metricname.RequestsDropped) > 0 {
 			f.nextSentence = "It answers all of their requests, so any failures are on the old path."
 		}
 	}
@@ -44,11 +48,14 @@ func rolloutFindings(set *result.Set) []finding {
 }
 
 func rolloutFigures(set *result.Set, s style) []keyFigure {
-	figures := []keyFigure{{"Users affected", format.ApproximateQuantity(set.MeanOrZero("rollout.users_affected"), "records"), "on the new path", s}}
-	if set.MeanOrZero("rollout.alarms") > 0 {
-		figures = append(figures, keyFigure{label: "Time to alarm", value: format.ApproximateQuantity(set.MeanOrZero("rollout.detection_time"), "s")})
+	figures := []keyFigure{{"Users affected", format.ApproximateQuantity(set.MeanOrZero(metricname.RolloutUsersAffected), "records"), "on the new path", s}}
+	if set.MeanOrZero(metricname.RolloutAlarms) > 0 {
+		figures = append(figures, keyFigure{
+			label: "Time to alarm",
+			value: format.ApproximateQuantity(set.MeanOrZero(metricname.RolloutDetectionTime), "s"),
+		})
 	}
-	if overhead := set.MeanOrZero("rollout.shadow.overhead"); overhead > 0 {
+	if overhead := set.MeanOrZero(metricname.RolloutShadowOverhead); overhead > 0 {
 		figures = append(figures, keyFigure{"Cost of shadowing", format.ApproximateQuantity(overhead, "ratio"), "more thread time", styleNormal})
 	}
 	return figures
@@ -65,7 +72,7 @@ func formatMeanCount(mean float64, noun string) string {
 
 // describeAlarm returns a clause on whether and when the validator notices a problem.
 func describeAlarm(set *result.Set) string {
-	m, found := set.Metric("rollout.detection_time")
+	m, found := set.Metric(metricname.RolloutDetectionTime)
 	if !found || math.IsNaN(m.Mean) {
 		return "no alarm is raised, so the rollout is not rolled back"
 	}
@@ -74,13 +81,13 @@ func describeAlarm(set *result.Set) string {
 
 // summarizeRollout returns summary lines on the validator, on each step and on the cost of shadowing.
 func summarizeRollout(set *result.Set) []summaryLine {
-	if _, hasRollout := set.Metric("rollout.alarms"); !hasRollout {
+	if _, hasRollout := set.Metric(metricname.RolloutAlarms); !hasRollout {
 		return nil
 	}
 	lines := []summaryLine{{label: "Rollout", text: describeAlarm(set)}}
 	for step := 1; ; step++ {
-		label := fmt.Sprintf("{step=%d}", step)
-		share, found := set.Metric("rollout.share" + label)
+		label := metricname.OfStep(step)
+		share, found := set.Metric(metricname.RolloutShare + label)
 		if !found {
 			break
 		}
@@ -90,9 +97,10 @@ func summarizeRollout(set *result.Set) []summaryLine {
 		}
 		lines = append(lines, line)
 	}
-	if n := set.MeanOrZero("rollout.shadow.requests"); n > 0 {
+	if n := set.MeanOrZero(metricname.RolloutShadowRequests); n > 0 {
 		lines = append(lines, summaryLine{label: "Shadow", text: format.ApproximateQuantity(n, "records") + " extra requests" + perRunSuffix(set) + "; while it runs, shadowing adds " +
-			format.ApproximateQuantity(set.MeanOrZero("rollout.shadow.overhead"), "ratio") + " to the thread time of the old path"})
+			format.ApproximateQuantity(set.MeanOrZero(metricname.RolloutShadowOverhead),
+				"ratio") + " to the thread time of the old path"})
 	}
 	return lines
 }
@@ -104,7 +112,7 @@ func describeStepImpact(set *result.Set, label string, reachedRuns int) string {
 	if reachedRuns < set.Replications {
 		prefix, suffix = fmt.Sprintf(", reached in %d of %d runs: ", reachedRuns, set.Replications), " per run that reached it"
 	}
-	users, wrong := scale*set.MeanOrZero("rollout.users_affected"+label), scale*set.MeanOrZero("requests.wrong"+label)
+	users, wrong := scale*set.MeanOrZero(metricname.RolloutUsersAffected+label), scale*set.MeanOrZero(metricname.RequestsWrong+label)
 	switch {
 	case users == 0:
 		return prefix + "none affected"

@@ -1,11 +1,13 @@
 package render
 
+import "github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
+
 // modelName returns the name of a simulation model, or of the measuring tool, for people.
 func modelName(plane string) string {
 	switch plane {
-	case "batch", "flow":
+	case modelname.Batch, modelname.Flow:
 		return plane + " model"
-	case "years":
+	case modelname.Yearly:
 		return "yearly model"
 	}
 	return plane

@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -54,7 +56,7 @@ func summarizeFaults(set *result.Set) []summaryLine {
 // summarizeProduceRate returns a summary line with the throughput of producers that wait for each
 // acknowledgement.
 func summarizeProduceRate(set *result.Set) []summaryLine {
-	m, found := set.Metric("produce.rate")
+	m, found := set.Metric(metricname.ProduceRate)
 	if !found || m.Mean != m.Mean {
 		return nil
 	}
@@ -64,7 +66,7 @@ func summarizeProduceRate(set *result.Set) []summaryLine {
 // summarizeLosses returns a summary line for each kind of loss, with the number of records, their
 // fraction of all records, and the number of runs in which records were lost.
 func summarizeLosses(set *result.Set) []summaryLine {
-	generated, known := set.Metric("records.generated")
+	generated, known := set.Metric(metricname.RecordsGenerated)
 	if !known || generated.Mean == 0 {
 		return nil
 	}
@@ -90,7 +92,8 @@ func summarizeLosses(set *result.Set) []summaryLine {
 	}
 	if len(lost) > 0 {
 		lost[0].text += set.DescribeTruncatedRecords()
-		if lacksOnlyELR(set) && set.MeanOrZero("records.lost.acked") == 0 && set.MaxOrZero("loss.bound.acked") > 0 {
+		if lacksOnlyELR(set) && set.MeanOrZero(metricname.RecordsLostAcked) == 0 &&
+			set.MaxOrZero(metricname.LossBoundAcked) > 0 {
 			lost = append(lost, summaryLine{label: "Lost", text: "no acknowledged records" + runCountSuffix(set) + ". " + missingELRNote})
 		}
 		return lost
@@ -162,7 +165,7 @@ const missingELRNote = "A loss is still possible if replicas are already out of 
 // risk", or "" if none were. The number is the upper bound on the loss that the injected faults
 // could have caused in the worst run. Runs with other seeds may put more records at risk.
 func recordsAtRiskSuffix(set *result.Set) string {
-	m, found := set.Metric("loss.bound.acked")
+	m, found := set.Metric(metricname.LossBoundAcked)
 	if !found || m.Mean != m.Mean {
 		return ""
 	}
@@ -179,7 +182,10 @@ func recordsAtRiskSuffix(set *result.Set) string {
 type duplicateKind struct{ metric, verb string }
 
 func duplicateKinds() []duplicateKind {
-	return []duplicateKind{{"records.duplicated.produced", "written"}, {"records.duplicated.consumed", "processed"}}
+	return []duplicateKind{
+		{metricname.RecordsDuplicatedProduced, "written"},
+		{metricname.RecordsDuplicatedConsumed, "processed"},
+	}
 }
 
 // summarizeDuplicates returns a summary line with the number of records that were written or
@@ -202,8 +208,8 @@ func summarizeDuplicates(set *result.Set) []summaryLine {
 func summarizeProcessingFailures(set *result.Set) []summaryLine {
 	var all []string
 	for _, f := range []struct{ metric, outcomeText string }{
-		{"records.retried", " failed in the consumers and were retried"},
-		{"records.dead_lettered", " were dead-lettered"},
+		{metricname.RecordsRetried, " failed in the consumers and were retried"},
+		{metricname.RecordsDeadLettered, " were dead-lettered"},
 	} {
 		if n := set.MeanOrZero(f.metric); n > 0 {
 			all = append(all, format.RoundedQuantity(n, "records")+" records"+perRunSuffix(set)+f.outcomeText)
@@ -220,11 +226,14 @@ const minNoticeableSeconds = 1
 
 func summarizeWriteStalls(set *result.Set) []summaryLine {
 	var lines []summaryLine
-	if stall := set.MaxOrZero("produce.stall"); stall >= minNoticeableSeconds {
+	if stall := set.MaxOrZero(metricname.ProduceStall); stall >= minNoticeableSeconds {
 		text := cmp.Or(describeSlowWrites(set, stall), "stalled for up to "+format.RoundedQuantity(stall, "s")+" on a partition")
-		lines = append(lines, summaryLine{label: "Writes", text: text + rootCauseStartTimeSuffix(set, "produce.stall") + lateAcksNote(set, stall)})
+		lines = append(lines, summaryLine{
+			label: "Writes",
+			text:  text + rootCauseStartTimeSuffix(set, metricname.ProduceStall) + lateAcksNote(set, stall),
+		})
 	}
-	if leaderlessSeconds := set.MeanOrZero("leaderless.time"); leaderlessSeconds >= minNoticeableSeconds {
+	if leaderlessSeconds := set.MeanOrZero(metricname.LeaderlessTime); leaderlessSeconds >= minNoticeableSeconds {
 		lines = append(lines, summaryLine{label: "Leaders", text: cmp.Or(describeOfflineTopics(set), describeLeaderlessTime(set, leaderlessSeconds))})
 	}
 	return lines
@@ -233,8 +242,10 @@ func summarizeWriteStalls(set *result.Set) []summaryLine {
 // lateAcksNote returns a note for a stall of a partition that kept writing, but whose batches expired
 // in flight. It returns "" for other stalls.
 func lateAcksNote(set *result.Set, stallSeconds float64) string {
-	wasAvailable := describeFaults(&set.About) == "" && set.MeanOrZero("leaderless.time")+set.MeanOrZero("under_min_isr.time") == 0
-	if !wasAvailable || set.MeanOrZero("records.phantom") == 0 || stallSeconds <= set.MaxOrZero("produce.latency") {
+	wasAvailable := describeFaults(&set.About) == "" &&
+		set.MeanOrZero(metricname.LeaderlessTime)+set.MeanOrZero(metricname.UnderMinISRTime) == 0
+	if !wasAvailable || set.MeanOrZero(metricname.RecordsPhantom) == 0 ||
+		stallSeconds <= set.MaxOrZero(metricname.ProduceLatency) {
 		return ""
 	}
 	return ". That partition was online, but so slow that its records timed out before their acknowledgement"
@@ -245,7 +256,7 @@ func lateAcksNote(set *result.Set, stallSeconds float64) string {
 // stalls while records queue up in its producers.
 func describeSlowWrites(set *result.Set, stallSeconds float64) string {
 	const minLatencyToStallRatio = 10
-	latency := set.MaxOrZero("produce.latency")
+	latency := set.MaxOrZero(metricname.ProduceLatency)
 	if latency < minLatencyToStallRatio*stallSeconds {
 		return ""
 	}
@@ -260,9 +271,10 @@ func describeSlowWrites(set *result.Set, stallSeconds float64) string {
 // only totalSeconds is reported. If a partition can lose its leader more than once, the estimate
 // counts failovers.
 func describeLeaderlessTime(set *result.Set, totalSeconds float64) string {
-	failoverSeconds, elections := set.MeanOrZero("leader.failover"), set.MeanOrZero("elections.clean")+set.MeanOrZero("elections.unclean")
+	failoverSeconds, elections := set.MeanOrZero(metricname.LeaderFailover), set.MeanOrZero(metricname.ElectionsClean)+set.MeanOrZero(metricname.ElectionsUnclean)
 	if n := math.Round(totalSeconds / failoverSeconds); failoverSeconds > 0 && n >= 1 && n < 1e9 && (elections == 0 || n <= math.Ceil(elections)) {
-		if _, hasRollingRestart := set.Metric("restart.time"); n > 1 && (hasRollingRestart || len(set.About.Faults) > 1 || len(set.About.Random) > 0) {
+		if _, hasRollingRestart := set.Metric(metricname.RestartTime); n > 1 &&
+			(hasRollingRestart || len(set.About.Faults) > 1 || len(set.About.Random) > 0) {
 			return format.Count(int(n), "failover") + perRunSuffix(set) + " of " + format.RoundedQuantity(totalSeconds/n, "s") + " each"
 		}
 		return format.Count(int(n), "partition") + " had no leader for about " + format.RoundedQuantity(totalSeconds/n, "s")
@@ -275,13 +287,13 @@ func describeLeaderlessTime(set *result.Set, totalSeconds float64) string {
 
 // summarizeThrottling returns a summary line with the clients that quotas throttled longest.
 func summarizeThrottling(set *result.Set) []summaryLine {
-	return summarizeLongestDelays(set, "throttled.time", "Quotas", "%s was throttled for %s")
+	return summarizeLongestDelays(set, metricname.ThrottledTime, "Quotas", "%s was throttled for %s")
 }
 
 // summarizeWaitsForNodes returns a summary line with the consumer groups whose pods waited longest
 // for a Kubernetes node to run on.
 func summarizeWaitsForNodes(set *result.Set) []summaryLine {
-	return summarizeLongestDelays(set, "nodes.wait", "Nodes", "pods of %s waited up to %s for a node")
+	return summarizeLongestDelays(set, metricname.NodesWait, "Nodes", "pods of %s waited up to %s for a node")
 }
 
 // summarizeLongestDelays returns a summary line with the three clients that have the highest values
@@ -307,15 +319,15 @@ func summarizeLongestDelays(set *result.Set, metric, label, template string) []s
 // summarizeConsumerCost returns a summary line with the consumer hours and node hours used. It
 // returns nothing for the batch model, or if the scenario asks whether the cluster survives an outage.
 func summarizeConsumerCost(set *result.Set) []summaryLine {
-	consumerSeconds := set.MeanOrZero("consumers.time")
-	if outage, _ := set.DescribeOnlyOutage(); consumerSeconds == 0 || set.Plane == "batch" || outage != "" {
+	consumerSeconds := set.MeanOrZero(metricname.ConsumersTime)
+	if outage, _ := set.DescribeOnlyOutage(); consumerSeconds == 0 || set.Plane == modelname.Batch || outage != "" {
 		return nil
 	}
 	text := "the consumers used " + format.RoundedQuantity(consumerSeconds/3600, "") + " " + set.ConsumerHoursUnit()
-	if nodes := set.MeanOrZero("nodes.time"); nodes > 0 {
+	if nodes := set.MeanOrZero(metricname.NodesTime); nodes > 0 {
 		text += " and " + format.RoundedQuantity(nodes/3600, "") + " node-hours"
 	}
-	if n := set.MeanOrZero("rebalances"); n > 0 {
+	if n := set.MeanOrZero(metricname.Rebalances); n > 0 {
 		text += " and went through " + format.Count(int(math.Round(n)), "rebalance")
 	}
 	if set.Replications > 1 {
@@ -341,7 +353,7 @@ func summarizeRootCause(set *result.Set) []summaryLine {
 // application services that were answered. It also counts the requests that were dropped, failed or
 // were still open.
 func summarizeServiceRequests(set *result.Set) []summaryLine {
-	total, answered := set.MeanOrZero("requests.total"), set.MeanOrZero("requests.answered")
+	total, answered := set.MeanOrZero(metricname.RequestsTotal), set.MeanOrZero(metricname.RequestsAnswered)
 	if total == 0 {
 		return nil
 	}
@@ -354,7 +366,7 @@ func summarizeServiceRequests(set *result.Set) []summaryLine {
 			unanswered = append(unanswered, format.RoundedQuantity(n, "records")+" "+name)
 		}
 	}
-	if open := set.MeanOrZero("requests.in_flight_at_end"); open > 0 {
+	if open := set.MeanOrZero(metricname.RequestsInFlightAtEnd); open > 0 {
 		unanswered = append(unanswered, format.RoundedQuantity(open, "records")+" still in flight at the end")
 	}
 	return []summaryLine{{"Requests", format.RoundedQuantity(answered/total, "ratio") + " of " + format.RoundedQuantity(total, "records") + perRunSuffix(set) + " were answered; " + format.List(unanswered), styleError}}

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare/vary"
 	"github.com/kafkasim/kafkasim/reports/plot"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -157,7 +158,7 @@ func tradeOffColumn(t *vary.Table, k int) plot.BarColumn {
 	}
 	for i := range t.Rows {
 		value, label := float64(t.Rows[i].ColumnValues[k]), t.FormatCell(i, k)
-		if set := t.Runs[i].Set; c.Metric == "produce.availability" && set.Years != nil && !math.IsNaN(value) {
+		if set := t.Runs[i].Set; c.Metric == metricname.ProduceAvailability && set.Years != nil && !math.IsNaN(value) {
 			value = unavailableSeconds(set, value)
 			column.Title, label = "write downtime "+describeYearlyPeriod(set), format.ApproximateQuantity(value, "s")
 		}

@@ -2,12 +2,13 @@ package render
 
 import (
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // summarizeTieredStorage returns a line on the sizes and traffic of tiered topics, if there are any.
 func summarizeTieredStorage(set *result.Set) []summaryLine {
-	local, remote := set.MeanOrZero("tiered.local.size"), set.MeanOrZero("tiered.remote.size")
+	local, remote := set.MeanOrZero(metricname.TieredLocalSize), set.MeanOrZero(metricname.TieredRemoteSize)
 	if local+remote == 0 {
 		return nil
 	}
@@ -17,10 +18,10 @@ func summarizeTieredStorage(set *result.Set) []summaryLine {
 	} else {
 		text += "nothing in the object store, which receives only closed segments"
 	}
-	if lag := set.MeanOrZero("tiered.upload.lag"); lag > local/10 { // A few segments are always waiting.
+	if lag := set.MeanOrZero(metricname.TieredUploadLag); lag > local/10 { // A few segments are always waiting.
 		text += "; up to " + format.RoundedBytes(lag) + " waited for upload"
 	}
-	if read := set.MeanOrZero("tiered.read"); read > 0 {
+	if read := set.MeanOrZero(metricname.TieredRead); read > 0 {
 		text += "; consumers read " + format.RoundedBytes(read) + " remotely"
 	}
 	return []summaryLine{{label: "Tiered", text: text}}

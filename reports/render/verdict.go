@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -20,7 +21,10 @@ func resultVerdict(set *result.Set, findings []finding) verdict {
 	}
 	var sentences []string
 	var s style
-	if stall := slices.IndexFunc(findings, func(f finding) bool { return slices.Contains(f.metrics, "produce.stall") }); stall >= 0 && set.UnsurvivedFault() != "" {
+	if stall := slices.IndexFunc(findings, func(f finding) bool {
+		return slices.Contains(f.metrics,
+			metricname.ProduceStall)
+	}); stall >= 0 && set.UnsurvivedFault() != "" {
 		sentences, s = describeUnsurvivedFault(set, findings, stall)
 	} else if failed := objectivesWithVerdict(set, result.Fail); len(failed) > 0 {
 		sentences, s = describeFailedObjectives(set, failed, findings), styleError
@@ -121,7 +125,7 @@ func lostFraction(set *result.Set) float64 {
 	for _, kind := range recordLossKinds() {
 		lost += set.MeanOrZero(kind.metricName)
 	}
-	return min(1, lost/max(1, set.MeanOrZero("records.generated")))
+	return min(1, lost/max(1, set.MeanOrZero(metricname.RecordsGenerated)))
 }
 
 // describeFailedObjectives returns a headline with the reason for the first failure, followed by
@@ -202,11 +206,11 @@ func describeFindings(set *result.Set, findings []finding) ([]string, style) {
 	case len(findings) > 0:
 		first := &findings[0]
 		return sentencesAfterHeadline(format.Capitalize(first.clause)+faultClause(set, first), findings), first.style
-	case set.MeanOrZero("requests.total") > 0:
+	case set.MeanOrZero(metricname.RequestsTotal) > 0:
 		return []string{"All requests are answered."}, styleSuccess
-	case set.MeanOrZero("records.generated") == 0:
+	case set.MeanOrZero(metricname.RecordsGenerated) == 0:
 		return []string{"No records were produced."}, styleWarning
-	case set.MaxOrZero("lag.time") > 0:
+	case set.MaxOrZero(metricname.LagTime) > 0:
 		return []string{"No records are lost, and consumers keep up."}, styleSuccess
 	}
 	return []string{"No records are lost."}, styleSuccess
@@ -217,7 +221,8 @@ func describeFindings(set *result.Set, findings []finding) ([]string, style) {
 func findingSentences(findings []finding) (sentences []string) {
 	const maxSentences = 2
 	for i := range findings {
-		if f := &findings[i]; !f.isMinor && (len(sentences) < maxSentences || slices.Contains(f.metrics, "loss.bound.acked")) {
+		if f := &findings[i]; !f.isMinor && (len(sentences) < maxSentences ||
+			slices.Contains(f.metrics, metricname.LossBoundAcked)) {
 			sentences = append(sentences, format.Capitalize(f.clause)+"."+prefixIfAny(" ", f.nextSentence))
 		}
 	}

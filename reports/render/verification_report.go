@@ -10,6 +10,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/reports/verify"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -200,5 +201,8 @@ func verifiedScenarioBlocks(s *verify.ScenarioResult) []block {
 
 // isPrimaryVerificationChart reports whether the named chart is visible without expanding a section.
 func isPrimaryVerificationChart(name string) bool {
-	return slices.Contains([]string{"overview", "time-records.acked", "time-leaderless", "produce.latency", "leader.failover"}, name) || strings.HasPrefix(name, "time-lag.records")
+	return slices.Contains([]string{
+		"overview", "time-records.acked", "time-leaderless", metricname.ProduceLatency,
+		metricname.LeaderFailover,
+	}, name) || strings.HasPrefix(name, "time-lag.records")
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/plot"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -14,16 +15,16 @@ type wrongResultCause struct{ metric, text string }
 
 func wrongResultCauses() []wrongResultCause {
 	return []wrongResultCause{
-		{"windows.wrong.lost", "a record never reached the group"},
-		{"windows.wrong.late", "a record was dropped as late"},
-		{"windows.wrong.duplicated", "a record was counted twice"},
-		{"windows.wrong.timeout", "the stop event never arrived"},
-		{"windows.wrong.split", "the session was split"},
+		{metricname.WindowsWrongLost, "a record never reached the group"},
+		{metricname.WindowsWrongLate, "a record was dropped as late"},
+		{metricname.WindowsWrongDuplicated, "a record was counted twice"},
+		{metricname.WindowsWrongTimeout, "the stop event never arrived"},
+		{metricname.WindowsWrongSplit, "the session was split"},
 	}
 }
 
 func hasWindowResults(set *result.Set) bool {
-	return set.MeanOrZero("windows.total")+set.MeanOrZero("windows.missing") > 0
+	return set.MeanOrZero(metricname.WindowsTotal)+set.MeanOrZero(metricname.WindowsMissing) > 0
 }
 
 // windowFindings reports whether the window results are correct. It returns nil without windows.
@@ -31,18 +32,21 @@ func windowFindings(set *result.Set) []finding {
 	if !hasWindowResults(set) {
 		return nil
 	}
-	total, wrong, missing := set.MeanOrZero("windows.total"), set.MeanOrZero("windows.wrong"), set.MeanOrZero("windows.missing")
+	total, wrong, missing := set.MeanOrZero(metricname.WindowsTotal), set.MeanOrZero(metricname.WindowsWrong), set.MeanOrZero(metricname.WindowsMissing)
 	f := finding{clause: "all window results are correct", style: styleSuccess, isAboutWindows: true}
 	note := "of " + format.ApproximateQuantity(total, "records") + perRunSuffix(set)
-	if wrong+missing == 0 && set.FindOmission("windows.wrong") != nil {
+	if wrong+missing == 0 && set.FindOmission(metricname.WindowsWrong) != nil {
 		return []finding{{clause: "it is unknown whether the window results are correct", style: styleWarning, isAboutWindows: true}}
 	}
 	if wrong+missing == 0 {
 		f.figures = []keyFigure{{"Wrong results", "0", note, styleSuccess}}
 		return []finding{f}
 	}
-	f.style, f.isAboutLoss, f.metrics, f.chart = styleError, true, []string{"windows.wrong", "windows.missing"}, plot.WritesLeadChart
-	if set.MaxOrZero("produce.stall") < minNoticeableSeconds {
+	f.style, f.isAboutLoss, f.metrics, f.chart = styleError, true, []string{
+		metricname.WindowsWrong,
+		metricname.WindowsMissing,
+	}, plot.WritesLeadChart
+	if set.MaxOrZero(metricname.ProduceStall) < minNoticeableSeconds {
 		f.chart = lagChart(mostLaggingGroupLabel(set))
 	}
 	for _, c := range wrongResultCauses() {
@@ -69,24 +73,24 @@ func summarizeWindows(set *result.Set) []summaryLine {
 		return nil
 	}
 	count := func(metric string) string { return format.RoundedQuantity(set.MeanOrZero(metric), "records") }
-	lines := []summaryLine{{label: "Windows", text: count("windows.total") + " results" + perRunSuffix(set) + ", none wrong"}}
-	if o := set.FindOmission("windows.wrong"); o != nil {
-		lines[0].text = count("windows.total") + " results" + perRunSuffix(set) + "; some may be wrong, because " + o.Reason
+	lines := []summaryLine{{label: "Windows", text: count(metricname.WindowsTotal) + " results" + perRunSuffix(set) + ", none wrong"}}
+	if o := set.FindOmission(metricname.WindowsWrong); o != nil {
+		lines[0].text = count(metricname.WindowsTotal) + " results" + perRunSuffix(set) + "; some may be wrong, because " + o.Reason
 	}
-	if set.MeanOrZero("windows.wrong") > 0 {
+	if set.MeanOrZero(metricname.WindowsWrong) > 0 {
 		var causes []string
 		for _, c := range wrongResultCauses() {
 			if set.MeanOrZero(c.metric) > 0 {
 				causes = append(causes, count(c.metric)+" because "+c.text)
 			}
 		}
-		lines[0].text = count("windows.wrong") + " of " + count("windows.total") + " results" + perRunSuffix(set) + " were wrong" + prefixIfAny(": ", strings.Join(causes, ", "))
+		lines[0].text = count(metricname.WindowsWrong) + " of " + count(metricname.WindowsTotal) + " results" + perRunSuffix(set) + " were wrong" + prefixIfAny(": ", strings.Join(causes, ", "))
 		lines[0].style = styleError
 	}
 	for _, l := range []struct{ label, metric, text string }{
-		{"Missing", "windows.missing", " results" + perRunSuffix(set) + " were never emitted, because all their records were lost or late"},
-		{"Late", "records.late", " records" + perRunSuffix(set) + " were dropped after the grace period"},
-		{"No stop", "windows.no_stop", " sessions" + perRunSuffix(set) + " sent no stop event and ended by their timeout"},
+		{"Missing", metricname.WindowsMissing, " results" + perRunSuffix(set) + " were never emitted, because all their records were lost or late"},
+		{"Late", metricname.RecordsLate, " records" + perRunSuffix(set) + " were dropped after the grace period"},
+		{"No stop", metricname.WindowsNoStop, " sessions" + perRunSuffix(set) + " sent no stop event and ended by their timeout"},
 	} {
 		if set.MeanOrZero(l.metric) > 0 {
 			lines = append(lines, summaryLine{label: l.label, text: count(l.metric) + l.text})
@@ -96,17 +100,19 @@ func summarizeWindows(set *result.Set) []summaryLine {
 }
 
 func summarizeWindowCosts(set *result.Set) []summaryLine {
-	state := set.MeanOrZero("windows.state")
+	state := set.MeanOrZero(metricname.WindowsState)
 	if state == 0 {
 		return nil
 	}
 	size := "up to " + format.RoundedBytes(state) + " of open windows"
-	if ids := set.MeanOrZero("windows.state.deduplication"); ids > 0 {
+	if ids := set.MeanOrZero(metricname.WindowsStateDeduplication); ids > 0 {
 		size += ", of which deduplication takes " + format.RoundedBytes(ids)
 	}
 	delay := "no window closed before the run ended; a longer duration shows when results are final"
-	if m, found := set.Metric("windows.delay"); found && len(m.PerRunValues("p50")) > 0 && !math.IsNaN(m.PerRunValues("p50")[0]) {
-		delay = "a result is typically final " + format.RoundedQuantity(m.PerRunValues("p50")[0], "s") + " after its window ends, and at most " + format.RoundedQuantity(set.MaxOrZero("windows.delay"), "s") + " after"
+	if m, found := set.Metric(metricname.WindowsDelay); found && len(m.PerRunValues("p50")) > 0 &&
+		!math.IsNaN(m.PerRunValues("p50")[0]) {
+		delay = "a result is typically final " + format.RoundedQuantity(m.PerRunValues("p50")[0],
+			"s") + " after its window ends, and at most " + format.RoundedQuantity(set.MaxOrZero(metricname.WindowsDelay), "s") + " after"
 	}
 	return []summaryLine{{label: "State", text: size}, {label: "Delay", text: delay}}
 }

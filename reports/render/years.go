@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
@@ -40,21 +41,23 @@ func unavailableSeconds(set *result.Set, availability float64) float64 {
 func yearlyFindings(set *result.Set) []finding {
 	period := describeYearlyPeriod(set)
 	all := []finding{yearlyLossFinding(set)}
-	if unsent := set.MeanOrZero("records.lost.client_crash"); unsent >= 1.5 {
+	if unsent := set.MeanOrZero(metricname.RecordsLostClientCrash); unsent >= 1.5 {
 		value := format.ApproximateQuantity(unsent, "records")
 		all = append(all, finding{
-			clause: "producers that go down lose about " + value + " unsent records " + period, metrics: []string{"records.lost.client_crash"},
+			clause:  "producers that go down lose about " + value + " unsent records " + period,
+			metrics: []string{metricname.RecordsLostClientCrash},
 			figures: []keyFigure{{label: "Unsent records", value: value, note: period}},
 		})
 	}
-	if failed := set.MeanOrZero("records.lost.buffer") + set.MeanOrZero("records.lost.expired"); failed >= 1.5 {
+	if failed := set.MeanOrZero(metricname.RecordsLostBuffer) + set.MeanOrZero(metricname.RecordsLostExpired); failed >= 1.5 {
 		value := format.ApproximateQuantity(failed, "records")
 		all = append(all, finding{
-			clause: "producers fail to send about " + value + " records " + period, metrics: []string{"records.lost.buffer", "records.lost.expired"},
+			clause:  "producers fail to send about " + value + " records " + period,
+			metrics: []string{metricname.RecordsLostBuffer, metricname.RecordsLostExpired},
 			figures: []keyFigure{{label: "Rejected records", value: value, note: period}},
 		})
 	}
-	if m, found := set.Metric("produce.availability"); found && m.Mean < 1 {
+	if m, found := set.Metric(metricname.ProduceAvailability); found && m.Mean < 1 {
 		value := format.ApproximateQuantity(unavailableSeconds(set, m.Mean), "s")
 		all = append(all, finding{
 			clause: "an average partition is unavailable for " + value + " " + period, metrics: []string{m.Name},
@@ -70,10 +73,13 @@ func yearlyLossFinding(set *result.Set) finding {
 	if hasAcksZeroProducers && !hasAckedProducers {
 		return finding{clause: "durability is unknown, because " + acksZeroNote, style: styleWarning}
 	}
-	period, mean, probability := describeYearlyPeriod(set), set.MeanOrZero("records.lost.acked"), set.MeanOrZero("loss.probability")
+	period, mean, probability := describeYearlyPeriod(set), set.MeanOrZero(metricname.RecordsLostAcked), set.MeanOrZero(metricname.LossProbability)
 	f := finding{
 		clause: "no simulated incident loses an acknowledged record", style: styleSuccess, chart: lossByCauseChart,
-		metrics: []string{"records.lost.acked", "durability.acked", "durability.acked.nines", "loss.probability"},
+		metrics: []string{
+			metricname.RecordsLostAcked, metricname.DurabilityAcked, metricname.DurabilityAckedNines,
+			metricname.LossProbability,
+		},
 		figures: []keyFigure{{label: "Acknowledged records lost", value: format.ApproximateQuantity(mean, "records"), note: "on average, " + period}},
 	}
 	switch {
@@ -85,7 +91,7 @@ func yearlyLossFinding(set *result.Set) finding {
 	case hasAcksZeroProducers:
 		f.clause, f.style = f.clause+", but "+acksZeroNote, styleWarning
 	}
-	if m, found := set.Metric("durability.acked.nines"); found && !math.IsNaN(m.Mean) {
+	if m, found := set.Metric(metricname.DurabilityAckedNines); found && !math.IsNaN(m.Mean) {
 		nines := format.ApproximateQuantity(m.Mean, "") + " nines"
 		if m.Bound {
 			nines = "≥ " + nines
@@ -127,7 +133,8 @@ func describeLossCause(p *result.LossByCause) string {
 func summarizeYearlyModelResult(set *result.Set) []summaryLine {
 	hasAckedProducers, hasAcksZeroProducers := set.ProducerAckModes()
 	lines := []summaryLine{
-		{label: "Durability", text: describeNinesMetric(set, "durability.acked.nines", "acknowledged records") + "; " + describeNinesMetric(set, "durability.end_to_end.nines", "all records")},
+		{label: "Durability", text: describeNinesMetric(set, metricname.DurabilityAckedNines,
+			"acknowledged records") + "; " + describeNinesMetric(set, metricname.DurabilityEndToEndNines, "all records")},
 		{label: "Lost", text: describeTypicalYearlyLoss(set)},
 		{label: "Monitoring", text: describeDurabilitySeenByProducers(set)},
 	}
@@ -140,7 +147,7 @@ func summarizeYearlyModelResult(set *result.Set) []summaryLine {
 	case hasAcksZeroProducers:
 		lines = append(lines, summaryLine{"Not counted", acksZeroNote, styleWarning})
 	}
-	if m, found := set.Metric("produce.availability"); found && m.Mean < 1 {
+	if m, found := set.Metric(metricname.ProduceAvailability); found && m.Mean < 1 {
 		interval := result.Interval{Low: unavailableSeconds(set, m.CI95.High), High: unavailableSeconds(set, m.CI95.Low)}
 		text := "an average partition is unavailable for " + format.RoundedQuantity(unavailableSeconds(set, m.Mean), "s") + " " + describeYearlyPeriod(set)
 		if format.RoundedQuantity(interval.Low, "s") != format.RoundedQuantity(interval.High, "s") {
@@ -170,8 +177,8 @@ func describeNinesMetric(set *result.Set, name, recordsDescription string) strin
 // simulated period. If that probability is 50 % or more, it gives the median and 95th percentile of
 // the number of lost records instead.
 func describeTypicalYearlyLoss(set *result.Set) string {
-	m, found := set.Metric("records.lost.acked")
-	p, known := set.Metric("loss.probability")
+	m, found := set.Metric(metricname.RecordsLostAcked)
+	p, known := set.Metric(metricname.LossProbability)
 	if !found || !known {
 		return ""
 	}
@@ -202,8 +209,9 @@ func describeYearlyTruncation(set *result.Set) string {
 	if set.DescribeTruncatedRecords() == "" {
 		return ""
 	}
-	truncated, _ := set.Metric("records.truncated")
-	mean := format.ApproximateQuantity(truncated.Mean-set.MeanOrZero("records.lost.acked"), "records") + " records " + describeYearlyPeriod(set)
+	truncated, _ := set.Metric(metricname.RecordsTruncated)
+	mean := format.ApproximateQuantity(truncated.Mean-set.MeanOrZero(metricname.RecordsLostAcked),
+		"records") + " records " + describeYearlyPeriod(set)
 	if stats.Median(result.DropNaN(truncated.PerRunValues("value"))) > 0 {
 		return "Incidents delete an average of " + mean + " that consumers have already read. These records do not count as lost."
 	}
@@ -218,9 +226,9 @@ func formatAckedRecords(n float64) string {
 // describeDurabilitySeenByProducers describes the durability that producer-side monitoring would report,
 // which counts only the records that producers failed to send.
 func describeDurabilitySeenByProducers(set *result.Set) string {
-	generated := set.MeanOrZero("records.generated")
-	failed := set.MeanOrZero("records.lost.buffer") + set.MeanOrZero("records.lost.expired")
-	missed := set.MeanOrZero("records.lost.acked")
+	generated := set.MeanOrZero(metricname.RecordsGenerated)
+	failed := set.MeanOrZero(metricname.RecordsLostBuffer) + set.MeanOrZero(metricname.RecordsLostExpired)
+	missed := set.MeanOrZero(metricname.RecordsLostAcked)
 	if generated == 0 {
 		return ""
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/advice"
 	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -20,7 +21,7 @@ func (r *Replayer) FindRootCause(ctx context.Context) error {
 	switch set := r.Results; {
 	case set.Origin != result.Simulated || set.Partial:
 		return nil
-	case set.Plane == "years":
+	case set.Plane == modelname.Yearly:
 		return r.findYearlyRootCause(ctx, [][]string{explain.LossMetrics(), {explain.MetricStall}, explain.DuplicateMetrics()})
 	default:
 		return r.newRerunner().Explain(ctx, r.Spec, set)

@@ -11,13 +11,14 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/reports/explain"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
 // Explain describes, step by step, the events that caused the requested outcomes, such as lost
 // records or stalled writes. Lines are at most width columns wide.
 func (r *Replayer) Explain(ctx context.Context, q ExplainRequest, width int) ([]byte, error) {
-	if r.Results.Plane == "years" {
+	if r.Results.Plane == modelname.Yearly {
 		return r.explainYearlyResult(ctx, q, width)
 	}
 	occurrences, missing := q.findMetricOccurrences(r.Results)

@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/playback"
 	"github.com/kafkasim/kafkasim/reports/explain"
 	"github.com/kafkasim/kafkasim/reports/replay/scenes"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
 // maxIncidentScenes is the number of incidents that a replay can open. Each takes one run of the
@@ -25,7 +26,7 @@ func (r *Replayer) RecordPlayback(ctx context.Context) error {
 	switch {
 	case set.Origin != result.Simulated || set.Partial:
 		return nil
-	case set.Plane == "years":
+	case set.Plane == modelname.Yearly:
 		return r.recordYearlyPlayback(ctx)
 	}
 	n := runToPlay(set)
@@ -34,7 +35,7 @@ func (r *Replayer) RecordPlayback(ctx context.Context) error {
 		return err
 	}
 	title, note := fmt.Sprintf("Run %d of %d", n+1, set.Replications), ""
-	if set.Plane == "flow" {
+	if set.Plane == modelname.Flow {
 		note = "The flow model works with rates, so buffers and the times of losses are estimates, and lag omits records in transit."
 	}
 	if len(run.Incidents) > maxIncidentScenes {

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
@@ -55,7 +56,7 @@ func (r *Replayer) replayRun(ctx context.Context, n int) (*eventlog.Log, error) 
 // that q selects or, by default, the first run that Explain describes. For the yearly model it
 // returns the log of one incident, or nil if no incident affects the requested metrics.
 func (r *Replayer) EventLogForTrace(ctx context.Context, q ExplainRequest) (*eventlog.Log, error) {
-	if r.Results.Plane == "years" {
+	if r.Results.Plane == modelname.Yearly {
 		return r.firstIncidentLog(ctx, q)
 	}
 	n := max(0, q.RunNumber-1)

@@ -39,7 +39,7 @@ func (q ExplainRequest) metricGroups() ([][]string, error) {
 		return [][]string{explain.WindowMetrics(), explain.LossMetrics(), explain.DuplicateMetrics(), {explain.MetricStall}}, nil
 	}
 	var groups [][]string
-	for name := range strings.SplitSeq(q.MetricNames, ",") {
+	for name := range strings.SplitSeq(q.MetricNames, ",") { // name: a word of --explain
 		switch name {
 		case selectAllMetrics:
 			for _, metric := range explain.ExplainableMetrics() {

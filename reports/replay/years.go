@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/reports/explain"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -100,7 +101,8 @@ func writeIncidentExplanation(text *bytes.Buffer, log *eventlog.Log, cause model
 // metricInReplay returns the metric to explain in the replay of a yearly incident. If the replay is too
 // short for producers to drop records, that is the stall which leads to the loss.
 func metricInReplay(log *eventlog.Log, metric string) string {
-	if (metric == "records.lost.buffer" || metric == "records.lost.expired") && explain.Cause(log, metric) == nil {
+	if (metric == metricname.RecordsLostBuffer || metric == metricname.RecordsLostExpired) &&
+		explain.Cause(log, metric) == nil {
 		return explain.MetricStall
 	}
 	return metric

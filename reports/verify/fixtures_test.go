@@ -40,7 +40,7 @@ func generateResultSet(t *testing.T, origin result.Origin, seed uint64, n int, f
 // name, statistic (such as p50) and run.
 func newResultSetFromSamples(t *testing.T, origin result.Origin, seed uint64, n int, values map[string][][]float64) *result.Set {
 	t.Helper()
-	s := &result.Set{Header: result.Header{Origin: origin, Plane: "test", Scenario: "scenario", SpecSHA256: "abc", Seed: seed}, Replications: n}
+	s := &result.Set{Header: result.Header{Origin: origin, Plane: "test", Scenario: "scenario", SpecSHA256: "abc", Seed: seed}, Replications: n} // name: made up
 	for name, columnValues := range values {
 		base, _ := result.SplitMetricName(name)
 		metric, found := scenario.MetricByName(base)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // lossProbabilityRows compares the fraction of runs that lost acknowledged records on real Kafka
@@ -12,7 +13,7 @@ import (
 // metric records.lost.acked already does.
 func (s *comparedScenario) lossProbabilityRows() []*metricRowState {
 	var rows []*metricRowState
-	for _, name := range metricNamesWithLabels(s.input, lossProbabilityMetric) {
+	for _, name := range metricNamesWithLabels(s.input, metricname.LossProbability) {
 		if sideWithoutObservations(s.input, name, "value") != "" {
 			continue
 		}
@@ -23,7 +24,7 @@ func (s *comparedScenario) lossProbabilityRows() []*metricRowState {
 		measured := result.DropNaN(statisticValuesPerRun(s.input.Measured, name, "value"))
 		share, observed := sum(predicted)/float64(len(predicted)), sum(measured)/float64(len(measured))
 		low, high := proportionPredictionInterval(int(sum(predicted)), len(predicted), len(measured))
-		r := &metricRowState{baseMetricName: lossProbabilityMetric, MetricRow: MetricRow{
+		r := &metricRowState{baseMetricName: metricname.LossProbability, MetricRow: MetricRow{
 			Metric: name, Statistic: "share", Unit: "ratio", MetricKind: result.Ratio.String(), Verdict: NoData, NotCountedReason: "informational",
 			PredictedValueCount: len(predicted), PredictedMedian: result.Figure(share), IntervalLow: result.Figure(low), IntervalHigh: result.Figure(high), GuaranteedCoverage: confidenceLevel,
 			Quantiles: []Quantile{}, Measured: []result.Figure{result.Figure(observed)}, MeasuredMedian: result.Figure(observed), MeasuredValueCount: 1,

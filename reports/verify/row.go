@@ -32,8 +32,6 @@ func comparedStatisticNames(kind result.Kind) []string {
 	return []string{"value"}
 }
 
-const lossProbabilityMetric = "loss.probability"
-
 // buildMetricRows returns one row for each metric and statistic that is compared in a scenario. The
 // rows follow the order of the metric catalog, with each unlabeled metric before its labeled
 // variants. It also lists the metrics that the prediction or the measurement did not observe.

@@ -465,7 +465,7 @@ func parseAlertObjective(o scenario.Objective, inner, rest string) (scenario.Obj
 		}
 	}
 	left, op, right, err := splitAtComparison(rest)
-	o.Alert, o.Metric, o.Op = a, "alert("+inner+")", op
+	o.Alert, o.Metric, o.Op = a, "alert("+inner+")", op // name: an alert in place of a metric
 	switch {
 	case err != nil || left != "":
 	case op == scenario.OpEqual && right == "none":

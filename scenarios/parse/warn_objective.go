@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -69,7 +70,7 @@ func (s *resolver) warnAboutAcksZeroObjective() {
 	for i := range s.spec.Objectives {
 		name, labels, _ := strings.Cut(s.spec.Objectives[i].Metric, "{")
 		switch name {
-		case "records.lost.acked", "durability.acked", "durability.acked.nines", "loss.probability", "loss.bound.acked":
+		case metricname.RecordsLostAcked, metricname.DurabilityAcked, metricname.DurabilityAckedNines, metricname.LossProbability, metricname.LossBoundAcked:
 		default:
 			continue
 		}

@@ -4,6 +4,8 @@ import (
 	"math"
 	"slices"
 	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // HasCompactedTopic reports whether the cleanup.policy of any topic includes compact.
@@ -89,14 +91,14 @@ func (s *Spec) TombstoneRetention(topic int) (retention, minLag time.Duration) {
 func compactionMetrics() []Metric {
 	topic, cluster := []string{"cluster", "topic"}, []string{"cluster"}
 	return []Metric{
-		{"records.superseded", "records", CountMetric, []string{"cluster", "topic", "group"}, LessIsBetter, RoleDecidesVerdict, "records that compaction removed before a group read them; they also count as delivered", nil},
-		{"tombstones.overrun", "s", GaugeMetric, []string{"cluster", "group"}, LessIsBetter, RoleDecidesVerdict, "time by which a group's lag or state restore exceeded the retention of tombstones; above 0, the group can miss deletes", nil},
-		{"compaction.size", "bytes", GaugeMetric, topic, LessIsBetter, RoleDecidesVerdict, "size of all replicas of compacted topics when the load ends", nil},
-		{"compaction.backlog", "bytes", GaugeMetric, topic, LessIsBetter, RoleNotCompared, "part of compaction.size that is due for compaction and waits for the log cleaner", nil},
-		{"cleaner.passes", "", CountMetric, topic, NoDirection, RoleInformational, "number of times that a replica was compacted during the load", nil},
-		{"cleaner.read", "bytes", GaugeMetric, topic, NoDirection, RoleInformational, "bytes that log cleaners read, from disk or the page cache", nil},
-		{"cleaner.written", "bytes", GaugeMetric, topic, NoDirection, RoleInformational, "bytes that log cleaners wrote", nil},
-		{"cleaner.utilization", "ratio", GaugeMetric, cluster, LessIsBetter, RoleNotCompared, "used fraction of the busiest log cleaner's threads, throttle or spare disk bandwidth, whichever is highest", nil},
+		{metricname.RecordsSuperseded, "records", CountMetric, []string{"cluster", "topic", "group"}, LessIsBetter, RoleDecidesVerdict, "records that compaction removed before a group read them; they also count as delivered", nil},
+		{metricname.TombstonesOverrun, "s", GaugeMetric, []string{"cluster", "group"}, LessIsBetter, RoleDecidesVerdict, "time by which a group's lag or state restore exceeded the retention of tombstones; above 0, the group can miss deletes", nil},
+		{metricname.CompactionSize, "bytes", GaugeMetric, topic, LessIsBetter, RoleDecidesVerdict, "size of all replicas of compacted topics when the load ends", nil},
+		{metricname.CompactionBacklog, "bytes", GaugeMetric, topic, LessIsBetter, RoleNotCompared, "part of compaction.size that is due for compaction and waits for the log cleaner", nil},
+		{metricname.CleanerPasses, "", CountMetric, topic, NoDirection, RoleInformational, "number of times that a replica was compacted during the load", nil},
+		{metricname.CleanerRead, "bytes", GaugeMetric, topic, NoDirection, RoleInformational, "bytes that log cleaners read, from disk or the page cache", nil},
+		{metricname.CleanerWritten, "bytes", GaugeMetric, topic, NoDirection, RoleInformational, "bytes that log cleaners wrote", nil},
+		{metricname.CleanerUtilization, "ratio", GaugeMetric, cluster, LessIsBetter, RoleNotCompared, "used fraction of the busiest log cleaner's threads, throttle or spare disk bandwidth, whichever is highest", nil},
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -121,17 +122,17 @@ func regionMetrics() []Metric {
 	const records = "records"
 	cluster := []string{"cluster"}
 	return []Metric{
-		{"regions.lost", records, CountMetric, cluster, LessIsBetter, RoleNotCompared, "records that had to cross a link and were lost, for any reason", nil},
-		{"regions.late", records, CountMetric, cluster, LessIsBetter, RoleNotCompared, "records that crossed a link more than 10 s after their creation", nil},
-		{"regions.delay", "s", DistributionMetric, cluster, LessIsBetter, RoleNotCompared, "time from a record's creation until it has crossed a link, by remote publishing or through a router", nil},
-		{"sessions.moved", "sessions", CountMetric, cluster, NoDirection, RoleNotCompared, "sessions that change region, or that are open when their producer moves to another cluster", nil},
-		{"sessions.split", "sessions", CountMetric, cluster, LessIsBetter, RoleNotCompared, "moved sessions for which no cluster receives the events of both regions", nil},
-		{"rpo.records", records, GaugeMetric, cluster, LessIsBetter, RoleNotCompared, "recovery point: records that the standby lacks when it takes over; they are lost unless the primary cluster returns", nil},
-		{"rpo.acked", records, GaugeMetric, cluster, LessIsBetter, RoleNotCompared, "the part of rpo.records that the primary cluster had acknowledged", nil},
-		{"rpo.no_mirror", records, GaugeMetric, cluster, LessIsBetter, RoleNotCompared, "the part of rpo.acked in topics that no mirror copies to the standby", nil},
-		{"rpo.time", "s", GaugeMetric, cluster, LessIsBetter, RoleNotCompared, "recovery point: the period in which the records of rpo.records were created", nil},
-		{"rto.producers", "s", GaugeMetric, cluster, LessIsBetter, RoleNotCompared, "recovery time: from the failure of the primary cluster until new records are acknowledged again", nil},
-		{"rto.consumers", "s", GaugeMetric, cluster, LessIsBetter, RoleNotCompared, "recovery time: from the failure of the primary cluster until consumers can read new records again", nil},
+		{metricname.RegionsLost, records, CountMetric, cluster, LessIsBetter, RoleNotCompared, "records that had to cross a link and were lost, for any reason", nil},
+		{metricname.RegionsLate, records, CountMetric, cluster, LessIsBetter, RoleNotCompared, "records that crossed a link more than 10 s after their creation", nil},
+		{metricname.RegionsDelay, "s", DistributionMetric, cluster, LessIsBetter, RoleNotCompared, "time from a record's creation until it has crossed a link, by remote publishing or through a router", nil},
+		{metricname.SessionsMoved, "sessions", CountMetric, cluster, NoDirection, RoleNotCompared, "sessions that change region, or that are open when their producer moves to another cluster", nil},
+		{metricname.SessionsSplit, "sessions", CountMetric, cluster, LessIsBetter, RoleNotCompared, "moved sessions for which no cluster receives the events of both regions", nil},
+		{metricname.RPORecords, records, GaugeMetric, cluster, LessIsBetter, RoleNotCompared, "recovery point: records that the standby lacks when it takes over; they are lost unless the primary cluster returns", nil},
+		{metricname.RPOAcked, records, GaugeMetric, cluster, LessIsBetter, RoleNotCompared, "the part of rpo.records that the primary cluster had acknowledged", nil},
+		{metricname.RPONoMirror, records, GaugeMetric, cluster, LessIsBetter, RoleNotCompared, "the part of rpo.acked in topics that no mirror copies to the standby", nil},
+		{metricname.RPOTime, "s", GaugeMetric, cluster, LessIsBetter, RoleNotCompared, "recovery point: the period in which the records of rpo.records were created", nil},
+		{metricname.RTOProducers, "s", GaugeMetric, cluster, LessIsBetter, RoleNotCompared, "recovery time: from the failure of the primary cluster until new records are acknowledged again", nil},
+		{metricname.RTOConsumers, "s", GaugeMetric, cluster, LessIsBetter, RoleNotCompared, "recovery time: from the failure of the primary cluster until consumers can read new records again", nil},
 	}
 }
 

@@ -3,6 +3,8 @@ package scenario
 import (
 	"slices"
 	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // A Rollout moves the users of a request source to a new service in steps. The service that the
@@ -117,12 +119,12 @@ func (s *Spec) faultRelevance(q *RequestSource, f *Fault) int {
 func rolloutMetrics() []Metric {
 	caller, step := []string{"caller"}, []string{"caller", "step"}
 	return []Metric{
-		{"requests.wrong", "requests", CountMetric, step, LessIsBetter, RoleNotCompared, "answered requests whose wrong result reached a user; with a step, those of the new path during that step", nil},
-		{"rollout.detection_time", "s", GaugeMetric, caller, LessIsBetter, RoleNotCompared, "time from the start of the fault (without one, of the current step) to the validator's alarm", nil},
-		{"rollout.alarms", "", CountMetric, caller, NoDirection, RoleNotCompared, "rollouts whose validator raised its alarm", nil},
-		{"rollout.share", "ratio", GaugeMetric, step, NoDirection, RoleNotCompared, "highest share of users that the new path served before any rollback", nil},
-		{"rollout.users_affected", "", CountMetric, step, LessIsBetter, RoleNotCompared, "users who got a wrong result or no response from the new path", nil},
-		{"rollout.shadow.requests", "requests", CountMetric, caller, NoDirection, RoleNotCompared, "copies of requests that were sent to the new path and whose results were discarded", nil},
-		{"rollout.shadow.overhead", "ratio", GaugeMetric, caller, LessIsBetter, RoleNotCompared, "thread time that shadowing adds while it runs, relative to the thread time of the old path", nil},
+		{metricname.RequestsWrong, "requests", CountMetric, step, LessIsBetter, RoleNotCompared, "answered requests whose wrong result reached a user; with a step, those of the new path during that step", nil},
+		{metricname.RolloutDetectionTime, "s", GaugeMetric, caller, LessIsBetter, RoleNotCompared, "time from the start of the fault (without one, of the current step) to the validator's alarm", nil},
+		{metricname.RolloutAlarms, "", CountMetric, caller, NoDirection, RoleNotCompared, "rollouts whose validator raised its alarm", nil},
+		{metricname.RolloutShare, "ratio", GaugeMetric, step, NoDirection, RoleNotCompared, "highest share of users that the new path served before any rollback", nil},
+		{metricname.RolloutUsersAffected, "", CountMetric, step, LessIsBetter, RoleNotCompared, "users who got a wrong result or no response from the new path", nil},
+		{metricname.RolloutShadowRequests, "requests", CountMetric, caller, NoDirection, RoleNotCompared, "copies of requests that were sent to the new path and whose results were discarded", nil},
+		{metricname.RolloutShadowOverhead, "ratio", GaugeMetric, caller, LessIsBetter, RoleNotCompared, "thread time that shadowing adds while it runs, relative to the thread time of the old path", nil},
 	}
 }

@@ -3,6 +3,8 @@ package scenario
 import (
 	"slices"
 	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // Sessions describes how a producer's records form user sessions. The session ID is the record key.
@@ -82,18 +84,18 @@ func windowMetrics() []Metric {
 	const results = "results"
 	group := []string{"group"}
 	return []Metric{
-		{"windows.total", results, CountMetric, group, NoDirection, RoleDecidesVerdict, "window results that a group emits, including those of windows that are open when the run ends", nil},
-		{"windows.wrong", results, CountMetric, group, LessIsBetter, RoleDecidesVerdict, "window results that differ from the result of seeing each generated record exactly once", nil},
-		{"windows.wrong.lost", results, CountMetric, group, LessIsBetter, RoleNotCompared, "window results that are wrong because a record was lost", nil},
-		{"windows.wrong.late", results, CountMetric, group, LessIsBetter, RoleNotCompared, "window results that are wrong because a record was dropped as late", nil},
-		{"windows.wrong.duplicated", results, CountMetric, group, LessIsBetter, RoleNotCompared, "window results that are wrong because a record was counted twice", nil},
-		{"windows.wrong.timeout", results, CountMetric, group, LessIsBetter, RoleNotCompared, "sessions that are wrong because their stop event was lost or late, so the timeout closed them", nil},
-		{"windows.wrong.split", results, CountMetric, group, LessIsBetter, RoleNotCompared, "window results that are parts of a session that missing records split", nil},
-		{"windows.missing", results, CountMetric, group, LessIsBetter, RoleInformational, "window results that were never emitted, because all their records were lost or late", nil},
-		{"windows.no_stop", results, CountMetric, group, LessIsBetter, RoleNotCompared, "sessions closed by the timeout because the client sent no stop event; this alone does not make them wrong", nil},
-		{"records.late", "records", CountMetric, group, LessIsBetter, RoleDecidesVerdict, "records dropped because their window's grace period had ended", nil},
-		{"windows.state", "bytes", GaugeMetric, group, LessIsBetter, RoleNotCompared, "peak size of the keys and values of open windows, including the record IDs for deduplication", nil},
-		{"windows.state.deduplication", "bytes", GaugeMetric, group, LessIsBetter, RoleNotCompared, "part of windows.state that holds record IDs for deduplication", nil},
-		{"windows.delay", "s", DistributionMetric, group, LessIsBetter, RoleNotCompared, "time from the end of a window, or the last event of a session, until its result is final", nil},
+		{metricname.WindowsTotal, results, CountMetric, group, NoDirection, RoleDecidesVerdict, "window results that a group emits, including those of windows that are open when the run ends", nil},
+		{metricname.WindowsWrong, results, CountMetric, group, LessIsBetter, RoleDecidesVerdict, "window results that differ from the result of seeing each generated record exactly once", nil},
+		{metricname.WindowsWrongLost, results, CountMetric, group, LessIsBetter, RoleNotCompared, "window results that are wrong because a record was lost", nil},
+		{metricname.WindowsWrongLate, results, CountMetric, group, LessIsBetter, RoleNotCompared, "window results that are wrong because a record was dropped as late", nil},
+		{metricname.WindowsWrongDuplicated, results, CountMetric, group, LessIsBetter, RoleNotCompared, "window results that are wrong because a record was counted twice", nil},
+		{metricname.WindowsWrongTimeout, results, CountMetric, group, LessIsBetter, RoleNotCompared, "sessions that are wrong because their stop event was lost or late, so the timeout closed them", nil},
+		{metricname.WindowsWrongSplit, results, CountMetric, group, LessIsBetter, RoleNotCompared, "window results that are parts of a session that missing records split", nil},
+		{metricname.WindowsMissing, results, CountMetric, group, LessIsBetter, RoleInformational, "window results that were never emitted, because all their records were lost or late", nil},
+		{metricname.WindowsNoStop, results, CountMetric, group, LessIsBetter, RoleNotCompared, "sessions closed by the timeout because the client sent no stop event; this alone does not make them wrong", nil},
+		{metricname.RecordsLate, "records", CountMetric, group, LessIsBetter, RoleDecidesVerdict, "records dropped because their window's grace period had ended", nil},
+		{metricname.WindowsState, "bytes", GaugeMetric, group, LessIsBetter, RoleNotCompared, "peak size of the keys and values of open windows, including the record IDs for deduplication", nil},
+		{metricname.WindowsStateDeduplication, "bytes", GaugeMetric, group, LessIsBetter, RoleNotCompared, "part of windows.state that holds record IDs for deduplication", nil},
+		{metricname.WindowsDelay, "s", DistributionMetric, group, LessIsBetter, RoleNotCompared, "time from the end of a window, or the last event of a session, until its result is final", nil},
 	}
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -136,10 +137,10 @@ func (c *Cluster) withoutUnusedTieredRules(rules []kafkaconfig.SettingRule) []ka
 func tieredStorageMetrics() []Metric {
 	cluster := []string{"cluster"}
 	return []Metric{
-		{"tiered.local.size", "bytes", GaugeMetric, cluster, NoDirection, RoleDecidesVerdict, "size of all replicas of tiered topics on the brokers' disks when the load ends", nil},
-		{"tiered.remote.size", "bytes", GaugeMetric, cluster, NoDirection, RoleDecidesVerdict, "size of the segments in the object store when the load ends", nil},
-		{"tiered.uploaded", "bytes", GaugeMetric, cluster, NoDirection, RoleDecidesVerdict, "bytes uploaded to the object store until the load ends", nil},
-		{"tiered.upload.lag", "bytes", GaugeMetric, cluster, LessIsBetter, RoleInformational, "peak size of the closed segments that were waiting for their upload", nil},
-		{"tiered.read", "bytes", GaugeMetric, []string{"group"}, NoDirection, RoleDecidesVerdict, "bytes that consumers received from the object store", nil},
+		{metricname.TieredLocalSize, "bytes", GaugeMetric, cluster, NoDirection, RoleDecidesVerdict, "size of all replicas of tiered topics on the brokers' disks when the load ends", nil},
+		{metricname.TieredRemoteSize, "bytes", GaugeMetric, cluster, NoDirection, RoleDecidesVerdict, "size of the segments in the object store when the load ends", nil},
+		{metricname.TieredUploaded, "bytes", GaugeMetric, cluster, NoDirection, RoleDecidesVerdict, "bytes uploaded to the object store until the load ends", nil},
+		{metricname.TieredUploadLag, "bytes", GaugeMetric, cluster, LessIsBetter, RoleInformational, "peak size of the closed segments that were waiting for their upload", nil},
+		{metricname.TieredRead, "bytes", GaugeMetric, []string{"group"}, NoDirection, RoleDecidesVerdict, "bytes that consumers received from the object store", nil},
 	}
 }

@@ -6,44 +6,52 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 func (c *conditions) brokerApproximations() []approximation {
 	return []approximation{
 		{
 			applies: c.hasProducers, bias: result.TooLow,
-			metrics: []string{"network.in", "network.out", "disk.write"}, statistics: []string{"p99", "max"},
-			reason: "Broker traffic is computed from average rates, without bursts of a few seconds.",
+			metrics:    []string{metricname.NetworkIn, metricname.NetworkOut, metricname.DiskWrite},
+			statistics: []string{"p99", "max"},
+			reason:     "Broker traffic is computed from average rates, without bursts of a few seconds.",
 		},
 		{
-			applies: c.hasProducers, bias: result.TooLow, metrics: []string{"broker.utilization.peak"},
+			applies: c.hasProducers, bias: result.TooLow, metrics: []string{metricname.BrokerUtilizationPeak},
 			reason: "Utilization is computed from average rates, without bursts of a few seconds.",
 		},
 		{
 			applies: c.hasBrokerFault, bias: result.TooLow,
-			metrics: []string{"network.in", "network.out", "disk.write"}, statistics: []string{"mean"},
+			metrics: []string{metricname.NetworkIn, metricname.NetworkOut, metricname.DiskWrite}, statistics: []string{"mean"},
 			reason: "After a very short outage, the model ignores the traffic that the broker needs to catch up.",
 		},
 		{
-			applies: c.hasReassignment, metrics: []string{"network.out"},
+			applies: c.hasReassignment, metrics: []string{metricname.NetworkOut},
 			reason: "After a reassignment, the preferred leader takes over at once instead of at the controller's " +
 				"next check.",
 		},
 		{
-			applies: c.hasReassignment, bias: result.TooHigh, metrics: []string{"broker.utilization.peak"},
+			applies: c.hasReassignment, bias: result.TooHigh, metrics: []string{metricname.BrokerUtilizationPeak},
 			reason: "A small replica counts as written to disk when it is copied, although the page cache spreads " +
 				"the writes.",
 		},
 		{
 			applies: c.hasReplicationThrottle, bias: result.TooLow,
-			metrics:    []string{"produce.stall", "produce.latency", "delivery.latency", "lag.time", "lag.records"},
+			metrics: []string{
+				metricname.ProduceStall, metricname.ProduceLatency, metricname.DeliveryLatency,
+				metricname.LagTime, metricname.LagRecords,
+			},
 			statistics: []string{"value", "p99", "max"},
 			reason: "A replication throttle works in bursts and can hold up a partition for several seconds. " +
 				"The model uses an even rate.",
 		},
 		{
 			applies: c.losesOnlyReplica,
-			metrics: []string{"records.truncated", "records.lost.acked", "produce.latency", "lag.time"},
+			metrics: []string{
+				metricname.RecordsTruncated, metricname.RecordsLostAcked, metricname.ProduceLatency,
+				metricname.LagTime,
+			},
 			reason: "A partition loses its only replica. The amount of unflushed data and the time until clients " +
 				"reconnect are estimates.",
 		},
@@ -58,37 +66,39 @@ func (c *conditions) overloadApproximations() []approximation {
 		{
 			applies: applies,
 			metrics: []string{
-				"produce.latency", "produce.stall", "delivery.latency", "lag.time", "lag.records",
-				"records.lost.buffer",
+				metricname.ProduceLatency, metricname.ProduceStall, metricname.DeliveryLatency, metricname.LagTime,
+				metricname.LagRecords,
+				metricname.RecordsLostBuffer,
 			},
 			reason: "The load can exceed the brokers' sustained capacity. The model divides that capacity evenly " +
 				"and ignores request timeouts and retries.",
 		},
 		{
-			applies: applies, metrics: []string{"produce.stall"}, factor: 3,
+			applies: applies, metrics: []string{metricname.ProduceStall}, factor: 3,
 			reason: "The stalls of an overloaded broker depend on the order in which it serves its connections.",
 		},
 		{
-			applies: applies, bias: result.TooLow, metrics: []string{"records.lost.buffer", "records.lost.expired"},
+			applies: applies, bias: result.TooLow,
+			metrics: []string{metricname.RecordsLostBuffer, metricname.RecordsLostExpired},
 			reason: "The model uses saturated network links fully. In the batch model, a link that is saturated in " +
 				"both directions carries 10 to 25 % less.",
 		},
 		{
 			applies: applies ||
 				slices.ContainsFunc(c.spec.Faults, func(f scenario.Fault) bool { return classify.IsDegradation(&f) }),
-			metrics: []string{"produce.stall", "records.acked", "records.phantom"},
+			metrics: []string{metricname.ProduceStall, metricname.RecordsAcked, metricname.RecordsPhantom},
 			reason: "If a backlog reaches delivery.timeout.ms, batches also expire in flight. How many are still " +
 				"acknowledged is an estimate.",
 		},
 		{
 			applies: applies && c.HasCleanedTopic,
-			metrics: []string{"produce.latency", "records.lost.buffer", "records.lost.expired"},
+			metrics: []string{metricname.ProduceLatency, metricname.RecordsLostBuffer, metricname.RecordsLostExpired},
 			reason: "A busy log cleaner is assumed to take a third of a saturated disk. In the batch model it " +
 				"takes 5 to 50 %.",
 		},
 		{
 			applies: applies && len(c.spec.Groups) > 0, bias: result.TooLow,
-			metrics: []string{"records.lost.buffer", "records.lost.expired"},
+			metrics: []string{metricname.RecordsLostBuffer, metricname.RecordsLostExpired},
 			reason:  "Consumers that read old records from a saturated disk do not slow down its writes.",
 		},
 	}
@@ -107,27 +117,28 @@ func (c *conditions) degradationApproximations() []approximation {
 	return []approximation{
 		{
 			applies: isBusy, bias: result.TooHigh,
-			metrics: []string{"under_replicated.time", "under_min_isr.time", "isr.shrinks"},
+			metrics: []string{metricname.UnderReplicatedTime, metricname.UnderMinISRTime, metricname.ISRShrinks},
 			reason: "While the load exceeds what their connections carry, followers fall behind as fast as at its " +
 				"peak.",
 		},
 		{
 			applies: isDegraded,
 			metrics: []string{
-				"produce.latency", "delivery.latency", "produce.stall", "records.lost.buffer", "lag.time",
-				"lag.records", "lag.committed", "lag.drain",
+				metricname.ProduceLatency, metricname.DeliveryLatency, metricname.ProduceStall,
+				metricname.RecordsLostBuffer, metricname.LagTime,
+				metricname.LagRecords, metricname.LagCommitted, metricname.LagDrain,
 			},
 			reason: "A cluster that is degraded or has busy connections is sampled briefly. Queues are extrapolated " +
 				"from its throughput, and rare long delays are missed.",
 		},
 		{
-			applies: has(func(*scenario.Fault) bool { return true }), metrics: []string{"lag.records"},
+			applies: has(func(*scenario.Fault) bool { return true }), metrics: []string{metricname.LagRecords},
 			statistics: []string{"max"}, factor: 4,
 			reason: "A slow broker releases records in bursts, whose size is only estimated.",
 		},
 		{
 			applies: isDegraded && c.LosesProducers, bias: result.TooLow,
-			metrics: []string{"records.lost.buffer", "records.lost.expired"},
+			metrics: []string{metricname.RecordsLostBuffer, metricname.RecordsLostExpired},
 			reason: "The throughput of a degraded cluster is sampled with the connections of all producer " +
 				"instances, even while some are down.",
 		},
@@ -135,8 +146,9 @@ func (c *conditions) degradationApproximations() []approximation {
 			applies: has(func(f *scenario.Fault) bool { return f.Kind.Traits().Scope == scenario.AffectsNetwork }),
 			bias:    result.TooLow,
 			metrics: []string{
-				"rebalances", "isr.shrinks", "under_replicated.time", "records.duplicated.produced",
-				"records.duplicated.consumed",
+				metricname.Rebalances, metricname.ISRShrinks, metricname.UnderReplicatedTime,
+				metricname.RecordsDuplicatedProduced,
+				metricname.RecordsDuplicatedConsumed,
 			},
 			reason: "Timeouts on a slow or lossy network cause no rebalances or elections, and duplicates only if " +
 				"writes queue up. Rare ISR changes are missed.",
@@ -144,7 +156,8 @@ func (c *conditions) degradationApproximations() []approximation {
 		{
 			applies: isDegraded,
 			metrics: []string{
-				"network.in", "network.out", "disk.write", "broker.utilization", "broker.utilization.peak",
+				metricname.NetworkIn, metricname.NetworkOut, metricname.DiskWrite, metricname.BrokerUtilization,
+				metricname.BrokerUtilizationPeak,
 			},
 			reason: "A degraded broker's load leaves out its lag as a follower, its catch-up and the CPU time per " +
 				"request.",
@@ -160,14 +173,14 @@ func (c *conditions) operatorApproximations() []approximation {
 	return []approximation{
 		{
 			applies: hasFault(func(f scenario.Fault) bool { return c.spec.IsOperatorRestart(&f) }),
-			metrics: []string{"restart.time"},
+			metrics: []string{metricname.RestartTime},
 			reason: "Each broker takes the median time to stop and start, and the operator does not wait for " +
 				"Kafka's internal topics.",
 		},
 		{
 			applies: hasCluster(func(c scenario.Cluster) bool { return c.FullLogs }) &&
 				hasFault(func(f scenario.Fault) bool { return f.Kind.Traits().DestroysData }),
-			bias: result.TooLow, metrics: []string{"records.lost.acked", "records.truncated"},
+			bias: result.TooLow, metrics: []string{metricname.RecordsLostAcked, metricname.RecordsTruncated},
 			reason: "If a partition loses all replicas, only the records of this run count as lost, although its " +
 				"log started full.",
 		},
@@ -175,7 +188,10 @@ func (c *conditions) operatorApproximations() []approximation {
 			applies: c.spec.HasDiskCapacityLimit() &&
 				(hasFault(func(f scenario.Fault) bool { return f.Kind == scenario.ReplaceBroker }) ||
 					hasCluster(func(c scenario.Cluster) bool { return c.HasAutomaticBrokerReplacement() })),
-			bias: result.TooLow, metrics: []string{"under_replicated.time", "under_min_isr.time", "produce.stall"},
+			bias: result.TooLow, metrics: []string{
+				metricname.UnderReplicatedTime, metricname.UnderMinISRTime,
+				metricname.ProduceStall,
+			},
 			reason: "If a broker is replaced after its disk was full, the disk of the replacement does not fill up " +
 				"again.",
 		},

@@ -6,54 +6,55 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 func (c *conditions) consumerApproximations() []approximation {
 	return []approximation{
 		{
-			applies: c.hasConsumers && c.hasBrokerFault, metrics: []string{"lag.records"},
+			applies: c.hasConsumers && c.hasBrokerFault, metrics: []string{metricname.LagRecords},
 			statistics: []string{"p99", "max"}, factor: 8,
 			reason: "When writes resume after a stall, the waiting records arrive in a burst. The size of that " +
 				"brief backlog is hard to predict.",
 		},
 		{
 			applies: c.hasConsumers && (c.hasBrokerFault || c.hasLongPolls || c.hasBursts), bias: result.TooLow,
-			metrics: []string{"lag.committed"}, statistics: []string{"p99", "max"},
+			metrics: []string{metricname.LagCommitted}, statistics: []string{"p99", "max"},
 			reason: "Real commits are sometimes delayed, for example while the coordinator moves. The model ignores " +
 				"these delays.",
 		},
 		{
-			applies: c.hasLongPolls, metrics: []string{"lag.drain"},
+			applies: c.hasLongPolls, metrics: []string{metricname.LagDrain},
 			reason: "Processing one poll takes a second or more, so the model cannot time the recovery precisely.",
 		},
 		{
-			applies: c.hasFastConsumers && c.hasWriteStall, bias: result.TooHigh, metrics: []string{"lag.time"},
+			applies: c.hasFastConsumers && c.hasWriteStall, bias: result.TooHigh, metrics: []string{metricname.LagTime},
 			statistics: []string{"max"},
 			reason:     "A dashboard can miss a lag that lasts only a moment. The model always reports it.",
 		},
 		{
-			applies: c.hasLongPolls && c.hasRebalances || c.exceedsPollInterval, metrics: []string{"rebalance.pause"},
+			applies: c.hasLongPolls && c.hasRebalances || c.exceedsPollInterval, metrics: []string{metricname.RebalancePause},
 			reason: "A rebalance waits for the consumers that are processing a poll. The sizes of those polls are " +
 				"estimated.",
 		},
 		{
-			applies: c.hasOverloadedGroup, metrics: []string{"delivery.latency", "lag.time"},
+			applies: c.hasOverloadedGroup, metrics: []string{metricname.DeliveryLatency, metricname.LagTime},
 			statistics: []string{"p99", "max"},
 			reason: "While a group is overloaded, its lag depends on which partitions it reads first. The model " +
 				"only estimates that order.",
 		},
 		{
-			applies: c.hasOverloadedGroup, metrics: []string{"network.out"},
+			applies: c.hasOverloadedGroup, metrics: []string{metricname.NetworkOut},
 			reason: "The model counts fetch traffic as if all groups kept up. A group that lags really fetches its " +
 				"records later.",
 		},
 		{
 			applies: c.commitsEachPoll, bias: result.TooLow,
-			metrics: []string{"network.in", "network.out", "disk.write"},
+			metrics: []string{metricname.NetworkIn, metricname.NetworkOut, metricname.DiskWrite},
 			reason:  "A group commits its offsets for every poll, and the traffic of commits is not counted.",
 		},
 		{
-			applies: c.hasSlowDownstream, bias: result.TooLow, metrics: []string{"delivery.latency"},
+			applies: c.hasSlowDownstream, bias: result.TooLow, metrics: []string{metricname.DeliveryLatency},
 			statistics: []string{"p99", "max"},
 			reason: "A slow consumer works through its backlog partition by partition, but the model takes the " +
 				"oldest records first.",
@@ -61,9 +62,10 @@ func (c *conditions) consumerApproximations() []approximation {
 		{
 			applies: c.HasGroupNearQuota,
 			metrics: []string{
-				"delivery.latency", "lag.time", "lag.records", "lag.committed", "lag.drain", "rebalance.pause",
-				"throttled.time",
-				"records.delivered", "records.in_flight_at_end", "consumers.time",
+				metricname.DeliveryLatency, metricname.LagTime, metricname.LagRecords, metricname.LagCommitted,
+				metricname.LagDrain, metricname.RebalancePause,
+				metricname.ThrottledTime,
+				metricname.RecordsDelivered, metricname.RecordsInFlightAtEnd, metricname.ConsumersTime,
 			},
 			reason: "A consumer group is near its quota. Each broker throttles whole fetches, but the model uses an " +
 				"even rate for the initial brokers.",
@@ -79,13 +81,17 @@ func (c *conditions) groupFeatureApproximations() []approximation {
 		c.librdkafkaApproximations(), c.shareGroupApproximations()), []approximation{
 		{
 			applies: exactlyOnce && (c.hasBrokerFault || c.hasRebalances),
-			metrics: []string{"lag.time", "lag.records", "lag.committed", "lag.drain", "delivery.latency"},
+			metrics: []string{
+				metricname.LagTime, metricname.LagRecords, metricname.LagCommitted, metricname.LagDrain,
+				metricname.DeliveryLatency,
+			},
 			reason: "The coordinators of exactly-once consumers are placed at random, and their delayed output is " +
 				"spread over all partitions.",
 		},
 		{
 			applies: c.HasPooledForwarding && c.hasRebalances, bias: result.TooLow,
-			metrics: []string{"lag.time", "lag.records", "delivery.latency"}, statistics: []string{"p99", "max"},
+			metrics:    []string{metricname.LagTime, metricname.LagRecords, metricname.DeliveryLatency},
+			statistics: []string{"p99", "max"},
 			reason: "The delayed output of a forwarding group is spread over all partitions, although keys " +
 				"concentrate it on a few.",
 		},
@@ -95,7 +101,8 @@ func (c *conditions) groupFeatureApproximations() []approximation {
 					g.Config.FetchMaxWait >= g.Config.RequestTimeout
 			}),
 			metrics: []string{
-				"lag.time", "lag.records", "delivery.latency", "records.in_flight_at_end", "records.delivered",
+				metricname.LagTime, metricname.LagRecords, metricname.DeliveryLatency, metricname.RecordsInFlightAtEnd,
+				metricname.RecordsDelivered,
 			},
 			reason: "The wait for fetch.min.bytes is sampled on a few partitions, and the last records count as " +
 				"read although they fill no fetch.",
@@ -105,7 +112,10 @@ func (c *conditions) groupFeatureApproximations() []approximation {
 
 // failingRecordApproximations lists the limitations of the simulation of failing records.
 func (c *conditions) failingRecordApproximations() []approximation {
-	lagAndLatency := []string{"lag.time", "lag.records", "lag.committed", "lag.drain", "delivery.latency"}
+	lagAndLatency := []string{
+		metricname.LagTime, metricname.LagRecords, metricname.LagCommitted, metricname.LagDrain,
+		metricname.DeliveryLatency,
+	}
 	blocksPartitions := func(g *scenario.Group) bool {
 		return classify.BlocksOnFailingRecords(g) && !g.Processing.Failing.BackoffBlocksConsumer()
 	}
@@ -121,18 +131,18 @@ func (c *conditions) failingRecordApproximations() []approximation {
 			reason: "There are too many blocking retries to simulate each one, so the model uses their average delay.",
 		},
 		{
-			applies: sleeps, metrics: []string{"lag.time", "lag.records", "delivery.latency"},
+			applies: sleeps, metrics: []string{metricname.LagTime, metricname.LagRecords, metricname.DeliveryLatency},
 			statistics: []string{"p99", "max"},
 			reason: "A consumer that sleeps between retries works through its backlog partition by partition, " +
 				"in an order that is only estimated.",
 		},
 		{
-			applies: sleeps, bias: result.TooLow, metrics: []string{"rebalances", "rebalance.pause"},
+			applies: sleeps, bias: result.TooLow, metrics: []string{metricname.Rebalances, metricname.RebalancePause},
 			reason: "Rebalances wait only for a retry backoff that exceeds max.poll.interval.ms on its own.",
 		},
 		{
 			applies: c.query.HasGroup(blocksPartitions), bias: result.TooLow,
-			metrics: []string{"records.duplicated.consumed", "lag.committed", "throttled.time"},
+			metrics: []string{metricname.RecordsDuplicatedConsumed, metricname.LagCommitted, metricname.ThrottledTime},
 			reason: "A partition that catches up after a failing record commits at once and is not limited by " +
 				"quotas or disk reads.",
 		},
@@ -141,7 +151,8 @@ func (c *conditions) failingRecordApproximations() []approximation {
 				return len(g.Processing.Calls) > 0 && !g.Processing.Failing.RetriesCallsForever()
 			}),
 			metrics: append([]string{
-				"records.retried", "records.dead_lettered", "records.lost.skipped", "records.out_of_order",
+				metricname.RecordsRetried, metricname.RecordsDeadLettered, metricname.RecordsLostSkipped,
+				metricname.RecordsOutOfOrder,
 			}, lagAndLatency...),
 			reason: "Failed service calls are counted from their average rate, and their retries add no load to the " +
 				"services.",
@@ -153,7 +164,7 @@ func (c *conditions) failingRecordApproximations() []approximation {
 		},
 		{
 			applies: usesRetryTopic, bias: result.TooLow,
-			metrics: []string{"network.in", "network.out", "disk.write", "consumers.time"},
+			metrics: []string{metricname.NetworkIn, metricname.NetworkOut, metricname.DiskWrite, metricname.ConsumersTime},
 			reason:  "The retry topic adds no broker traffic, is not affected by faults, and does not prolong the run.",
 		},
 	}
@@ -161,7 +172,7 @@ func (c *conditions) failingRecordApproximations() []approximation {
 
 // windowApproximations lists the limitations of the estimate of window results.
 func (c *conditions) windowApproximations() []approximation {
-	wrong := []string{"windows.wrong", "windows.missing", "records.late"}
+	wrong := []string{metricname.WindowsWrong, metricname.WindowsMissing, metricname.RecordsLate}
 	return []approximation{
 		{
 			applies: c.spec.HasWindows() && len(c.spec.Faults) > 0, metrics: wrong,
@@ -180,12 +191,12 @@ func (c *conditions) windowApproximations() []approximation {
 		{
 			applies: c.spec.HasWindows() &&
 				slices.ContainsFunc(c.spec.Services, func(s scenario.Service) bool { return s.Acknowledged }),
-			bias: result.TooHigh, metrics: append([]string{"windows.total"}, wrong...),
+			bias: result.TooHigh, metrics: append([]string{metricname.WindowsTotal}, wrong...),
 			reason: "A service that waits for acknowledgements publishes in a burst after a write stall. The burst " +
 				"counts as new sessions of the usual length.",
 		},
 		{
-			applies: c.spec.HasWindows(), bias: result.TooHigh, metrics: []string{"windows.delay"},
+			applies: c.spec.HasWindows(), bias: result.TooHigh, metrics: []string{metricname.WindowsDelay},
 			statistics: []string{"p99", "mean"},
 			reason: "While a group lags, all its window results are assumed to wait as long as those of its " +
 				"slowest partition.",
@@ -201,7 +212,7 @@ func (c *conditions) librdkafkaApproximations() []approximation {
 			applies: slices.ContainsFunc(c.spec.Producers, func(x scenario.Producer) bool {
 				return c.spec.HasQueuingRequests(&x)
 			}), bias: result.TooLow,
-			metrics: []string{"produce.latency", "delivery.latency", "produce.stall"},
+			metrics: []string{metricname.ProduceLatency, metricname.DeliveryLatency, metricname.ProduceStall},
 			reason: "librdkafka sends a request per partition, and at this rate they queue on each connection. The " +
 				"model samples fewer partitions per broker.",
 		},
@@ -209,7 +220,7 @@ func (c *conditions) librdkafkaApproximations() []approximation {
 			applies: hasFault(scenario.ConsumerCrash) && c.query.HasGroup(func(g *scenario.Group) bool {
 				return g.StoresOffsetsBeforeProcessing() && g.Config.MaxPollRecords > 1
 			}),
-			metrics: []string{"records.lost.skipped"},
+			metrics: []string{metricname.RecordsLostSkipped},
 			reason:  "A consumer with a backlog crashes at a random point of its batch, whatever the time of the fault.",
 		},
 	}
@@ -221,42 +232,46 @@ func (c *conditions) shareGroupApproximations() []approximation {
 		return c.query.HasGroup(func(g *scenario.Group) bool { return g.IsShareGroup() && matches(g) })
 	}
 	hasShareGroup := c.spec.HasShareGroup()
-	lag := []string{"lag.time", "lag.records", "lag.committed", "lag.drain", "delivery.latency"}
+	lag := []string{
+		metricname.LagTime, metricname.LagRecords, metricname.LagCommitted, metricname.LagDrain,
+		metricname.DeliveryLatency,
+	}
 	return []approximation{
 		{
 			applies: hasShareGroup,
-			metrics: append([]string{"records.duplicated.consumed", "records.out_of_order"}, lag...),
+			metrics: append([]string{metricname.RecordsDuplicatedConsumed, metricname.RecordsOutOfOrder}, lag...),
 			reason:  "A share group drains a backlog at an average rate, without single fetches or disk reads.",
 		},
 		{
 			applies: has(func(g *scenario.Group) bool {
 				return g.Processing.Time >= classify.LongJob && g.Autoscaler != nil
 			}),
-			metrics: []string{"lag.time"}, statistics: []string{"max"}, factor: 3,
+			metrics: []string{metricname.LagTime}, statistics: []string{"max"}, factor: 3,
 			reason: "The peak lag of an autoscaled share group with long jobs comes from a short sample.",
 		},
 		{
 			applies: hasShareGroup && (c.hasWriteStall && c.hasLongPolls ||
 				slices.ContainsFunc(c.spec.Faults, func(f scenario.Fault) bool { return classify.IsPartitionFault(&f) })),
-			metrics: []string{"records.duplicated.consumed"}, bias: result.TooHigh, factor: 30,
+			metrics: []string{metricname.RecordsDuplicatedConsumed}, bias: result.TooHigh, factor: 30,
 			reason: "The records whose locks expire during a network partition or after a write stall are only estimated.",
 		},
 		{
 			applies: has(func(g *scenario.Group) bool {
 				return g.Processing.Time >= classify.LongJob && g.FullPollTime() >= g.Config.Share.LockDuration
 			}),
-			metrics: []string{"records.duplicated.consumed", "lag.time", "lag.records"}, bias: result.TooLow, factor: 20,
+			metrics: []string{metricname.RecordsDuplicatedConsumed, metricname.LagTime, metricname.LagRecords},
+			bias:    result.TooLow, factor: 20,
 			reason: "A few long jobs in one poll can outlast their locks, and the backlog then keeps growing.",
 		},
 		{
 			applies: hasShareGroup && c.hasBrokerFault,
-			metrics: append([]string{"records.duplicated.consumed"}, lag...),
+			metrics: append([]string{metricname.RecordsDuplicatedConsumed}, lag...),
 			reason:  "A share group's waits for __share_group_state are estimated from its replicas and retry backoffs.",
 		},
 		{
 			applies: has(func(g *scenario.Group) bool { return g.FullPollTime() >= g.Config.Share.LockDuration }),
 			bias:    result.TooLow,
-			metrics: append([]string{"records.duplicated.consumed", "records.in_flight_at_end"}, lag...),
+			metrics: append([]string{metricname.RecordsDuplicatedConsumed, metricname.RecordsInFlightAtEnd}, lag...),
 			reason: "A random backlog can make a share group's locks expire, after which its lag keeps growing. " +
 				"The model misses this if it takes more than three full polls or 10 min.",
 		},
@@ -264,14 +279,17 @@ func (c *conditions) shareGroupApproximations() []approximation {
 			applies: has(func(g *scenario.Group) bool {
 				return g.Processing.Failing != nil && g.Processing.Failing.Lasts != scenario.Forever
 			}),
-			bias: result.TooHigh, metrics: []string{"records.lost.skipped"},
+			bias: result.TooHigh, metrics: []string{metricname.RecordsLostSkipped},
 			reason: "Released records are redelivered with the next batch. In a busy share group they wait longer, " +
 				"so a short failure may end before the last delivery.",
 		},
 		{
 			applies: has(func(g *scenario.Group) bool { return g.Config.Quota.Of != "" }),
 			bias:    result.TooLow,
-			metrics: append([]string{"records.lost.skipped", "records.in_flight_at_end", "throttled.time"}, lag...),
+			metrics: append([]string{
+				metricname.RecordsLostSkipped, metricname.RecordsInFlightAtEnd,
+				metricname.ThrottledTime,
+			}, lag...),
 			reason: "A quota only limits a share group's rate. In Kafka, the records of a throttled fetch also " +
 				"stay locked and use up a delivery.",
 		},

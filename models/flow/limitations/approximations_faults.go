@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -23,50 +24,54 @@ func (c *conditions) clientAndTopicFaultApproximations() []approximation {
 			return v.Name == impact.UncleanElectionSetting
 		})
 	})
-	lag := []string{"delivery.latency", "lag.time", "lag.records", "lag.committed", "lag.drain"}
+	lag := []string{
+		metricname.DeliveryLatency, metricname.LagTime, metricname.LagRecords, metricname.LagCommitted,
+		metricname.LagDrain,
+	}
 	return append([]approximation{
 		{
 			applies: c.hasWriteStall && impact.HasVeryLongTimeout(c.spec), bias: result.TooHigh,
 			metrics: append([]string{
-				"produce.stall", "produce.latency", "records.lost.expired", "records.lost.buffer",
+				metricname.ProduceStall, metricname.ProduceLatency, metricname.RecordsLostExpired, metricname.RecordsLostBuffer,
 			}, lag...),
 			reason: "An incident is simulated for at most 30 minutes per step, so a longer timeout never ends a stall.",
 		},
 		{
 			applies: has(scenario.ProducerCrash) && c.hasWriteStall, bias: result.TooLow, factor: 4,
-			metrics: []string{"lag.time"}, statistics: []string{"max"},
+			metrics: []string{metricname.LagTime}, statistics: []string{"max"},
 			reason: "If a producer crashes during a stall, only a few old records reach the consumers, and their " +
 				"brief lag can be missed.",
 		},
 		{
 			applies: (has(scenario.ProducerCrash) || zones.StopsAnyProducer(c.spec)) && c.hasTransactions,
-			metrics: append([]string{"records.acked", "records.lost.client_crash"}, lag...),
+			metrics: append([]string{metricname.RecordsAcked, metricname.RecordsLostClientCrash}, lag...),
 			reason: "The age of a crashed producer's open transaction is drawn at random, and its records count as " +
 				"never written.",
 		},
 		{
 			applies: enablesUncleanElections && c.hasBrokerFault,
 			metrics: append([]string{
-				"produce.stall", "produce.latency", "leaderless.time", "records.lost.expired", "records.lost.buffer",
+				metricname.ProduceStall, metricname.ProduceLatency, metricname.LeaderlessTime,
+				metricname.RecordsLostExpired, metricname.RecordsLostBuffer,
 			}, lag...),
 			reason: "Once unclean elections are enabled, the wait for the controller's next periodic election is " +
 				"drawn at random.",
 		},
 		{
 			applies: has(scenario.AddPartitions) && c.hasConsumers,
-			metrics: append([]string{"records.lost.skipped", "rebalance.pause"}, lag...),
+			metrics: append([]string{metricname.RecordsLostSkipped, metricname.RebalancePause}, lag...),
 			reason: "Clients discover added partitions at a periodic metadata refresh. Earlier refreshes after " +
 				"errors are left out.",
 		},
 		{
 			applies: has(scenario.AddPartitions) && (c.hasBrokerFault || c.hasReassignment),
-			metrics: []string{"under_replicated.time", "reassign.time"},
+			metrics: []string{metricname.UnderReplicatedTime, metricname.ReassignTime},
 			reason: "A topic's existing data counts as spread over its added partitions, and an outage that began " +
 				"earlier does not affect them.",
 		},
 		{
 			applies: has(scenario.GroupSwitchToMirror),
-			metrics: []string{"records.duplicated.consumed", "rebalance.pause"},
+			metrics: []string{metricname.RecordsDuplicatedConsumed, metricname.RebalancePause},
 			reason: "Offsets are translated from each partition's mean rate, so the distance to the last offset " +
 				"sync is an estimate.",
 		},
@@ -79,9 +84,10 @@ func (c *conditions) overlapApproximations() []approximation {
 		{
 			applies: c.hasFaultPair(c.overlapsNetworkPartition),
 			metrics: []string{
-				"produce.stall", "records.lost.expired", "records.lost.buffer", "records.lost.acked",
-				"records.delivered", "records.in_flight_at_end",
-				"lag.time", "lag.records", "delivery.latency",
+				metricname.ProduceStall, metricname.RecordsLostExpired, metricname.RecordsLostBuffer,
+				metricname.RecordsLostAcked,
+				metricname.RecordsDelivered, metricname.RecordsInFlightAtEnd,
+				metricname.LagTime, metricname.LagRecords, metricname.DeliveryLatency,
 			},
 			reason: "A network partition overlaps or closely follows another outage. The model only estimates when " +
 				"leaders move back and when clients refresh their metadata.",
@@ -90,27 +96,28 @@ func (c *conditions) overlapApproximations() []approximation {
 			applies: c.hasFaultPair(func(first, second *scenario.Fault) bool {
 				return classify.IsPartitionFault(first) && isRollingRestart(second) && c.overlapsNetworkPartition(first, second)
 			}),
-			metrics:    []string{"records.lost.acked", "lag.time", "lag.records"},
+			metrics:    []string{metricname.RecordsLostAcked, metricname.LagTime, metricname.LagRecords},
 			statistics: []string{"value", "max"}, bias: result.TooLow, factor: 7,
 			reason: "The effects of a rolling restart during a network partition are only estimated.",
 		},
 		{
 			applies: c.hasConsumers && c.hasFaultPair(c.outageOverlaps(func(*scenario.Fault) bool { return true })),
 			bias:    result.TooHigh, factor: 4,
-			metrics: []string{"lag.time"}, statistics: []string{"max"},
+			metrics: []string{metricname.LagTime}, statistics: []string{"max"},
 			reason: "A broker outage overlaps another fault. Consumers may find new leaders and coordinators sooner " +
 				"than in the model.",
 		},
 		{
 			applies: c.hasFaultPair(c.outageOverlaps(classify.IsDegradation)) ||
 				c.hasFaultPair(c.outageOverlaps(isRollingRestart)),
-			metrics: []string{"lag.time", "produce.stall"}, statistics: []string{"value", "max"}, bias: result.TooLow,
+			metrics: []string{metricname.LagTime, metricname.ProduceStall}, statistics: []string{"value", "max"},
+			bias:   result.TooLow,
 			factor: 7,
 			reason: "A broker outage is sampled separately from a degradation or a rolling restart that overlaps it.",
 		},
 		{
 			applies: c.hasConsumers && c.hasFaultPair(c.outageOverlaps(classify.IsDegradation)),
-			metrics: []string{"lag.records"}, statistics: []string{"max"}, bias: result.TooLow, factor: 15,
+			metrics: []string{metricname.LagRecords}, statistics: []string{"max"}, bias: result.TooLow, factor: 15,
 			reason: "A slow broker can delay the consumers of partitions that it takes over from a failed one.",
 		},
 	}

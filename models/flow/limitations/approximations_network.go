@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // outageApproximations lists what the flow model approximates in network partitions and controller
@@ -20,11 +21,17 @@ func (c *conditions) outageApproximations() []approximation {
 		return x.Config.Transactional && !impact.HoldsRecordsDuringCommits(&x)
 	}) ||
 		c.query.HasGroup(func(g *scenario.Group) bool { return g.Delivery == scenario.ExactlyOnce })
-	lag := []string{"lag.time", "lag.records", "lag.committed", "lag.drain", "delivery.latency"}
+	lag := []string{
+		metricname.LagTime, metricname.LagRecords, metricname.LagCommitted, metricname.LagDrain,
+		metricname.DeliveryLatency,
+	}
 	return []approximation{
 		{
 			applies: hasPartition,
-			metrics: []string{"network.in", "network.out", "disk.write", "broker.utilization.peak"},
+			metrics: []string{
+				metricname.NetworkIn, metricname.NetworkOut, metricname.DiskWrite,
+				metricname.BrokerUtilizationPeak,
+			},
 			reason: "Broker traffic during a network partition includes the records of clients that are cut off or " +
 				"stalled.",
 		},
@@ -35,39 +42,42 @@ func (c *conditions) outageApproximations() []approximation {
 		},
 		{
 			applies: hasPartition && usesTransactions, bias: result.TooLow,
-			metrics: append([]string{"produce.stall", "produce.latency"}, lag...),
+			metrics: append([]string{metricname.ProduceStall, metricname.ProduceLatency}, lag...),
 			reason: "An exactly-once group, or a transactional producer with arrivals: after_ack, stalls on all " +
 				"partitions if it is cut off from one leader or its transaction coordinator. " +
 				"In the model, only the partitions whose leaders it cannot reach stall.",
 		},
 		{
 			applies: namesProducer && len(c.spec.Producers) > 1,
-			metrics: []string{"delivery.latency", "lag.records", "unavailable.time"},
+			metrics: []string{
+				metricname.DeliveryLatency, metricname.LagRecords,
+				"unavailable.time", // name: a known mistake; the metric is produce.availability
+			},
 			reason: "If only some producers of a topic are cut off, consumers process their stalled records both " +
 				"on time and after the stall.",
 		},
 		{
 			applies: hasKeylessProducer && classify.NeedsQuorumHistory(c.spec),
-			metrics: []string{"records.lost.buffer", "records.lost.expired"},
+			metrics: []string{metricname.RecordsLostBuffer, metricname.RecordsLostExpired},
 			reason: "The records that a producer without keys sends to a stalled partition are estimated from its " +
 				"partitioner's weights.",
 		},
 		{
 			applies: (namesProducer || namesMembers) &&
 				slices.ContainsFunc(c.spec.Producers, func(x scenario.Producer) bool { return !x.Config.Idempotence }),
-			bias: result.TooLow, metrics: []string{"lag.time", "records.duplicated.produced"},
+			bias: result.TooLow, metrics: []string{metricname.LagTime, metricname.RecordsDuplicatedProduced},
 			statistics: []string{"value", "max"},
 			reason: "Without idempotence, a request that TCP retransmits after a network partition is appended " +
 				"again. The model counts too few of them, and not their age.",
 		},
 		{
 			applies: namesMembers,
-			metrics: []string{"records.duplicated.consumed", "rebalance.pause", "lag.committed"},
+			metrics: []string{metricname.RecordsDuplicatedConsumed, metricname.RebalancePause, metricname.LagCommitted},
 			reason: "When a consumer reaches its coordinator again, and how many records it processes from lost " +
 				"partitions until then, are estimates.",
 		},
 		{
-			applies: namesPart, metrics: append([]string{"records.lost.buffer", "records.lost.expired"}, lag...),
+			applies: namesPart, metrics: append([]string{metricname.RecordsLostBuffer, metricname.RecordsLostExpired}, lag...),
 			reason: "A consumer node that is cut off counts as its group's first pod only, and a service instance " +
 				"shares the buffers of all instances.",
 		},
@@ -102,20 +112,20 @@ func (c *conditions) linkApproximations() []approximation {
 	})
 	return []approximation{
 		{
-			applies: changesRegion && c.spec.HasWindows(), bias: result.TooLow, metrics: []string{"windows.wrong"},
+			applies: changesRegion && c.spec.HasWindows(), bias: result.TooLow, metrics: []string{metricname.WindowsWrong},
 			reason: "If a group receives the events of both regions, its window results treat a session that " +
 				"changes region as if it had stayed.",
 		},
 		{
 			applies: hasLinks, bias: result.TooLow,
-			metrics: []string{"regions.delay", "produce.latency", "delivery.latency"},
+			metrics: []string{metricname.RegionsDelay, metricname.ProduceLatency, metricname.DeliveryLatency},
 			reason: "A link adds a fixed delay and has unlimited bandwidth. Packet loss, TCP slow start and " +
 				"queueing below a connection's limit are left out.",
 		},
 		{
 			applies: c.query.HasGroup(func(g *scenario.Group) bool {
 				return g.Forward != nil && c.spec.CrossesLink(g)
-			}), bias: result.TooLow, metrics: []string{"delivery.latency"},
+			}), bias: result.TooLow, metrics: []string{metricname.DeliveryLatency},
 			reason: "For consumers behind a router or mirror, a record's age counts from when it reaches their " +
 				"cluster. regions.delay has the time before that.",
 		},
@@ -123,13 +133,13 @@ func (c *conditions) linkApproximations() []approximation {
 			applies: hasLinks && (c.hasTransactions || c.query.HasGroup(func(g *scenario.Group) bool {
 				return g.Delivery == scenario.ExactlyOnce || g.Commit != scenario.CommitAfterProcessing
 			})),
-			bias: result.TooLow, metrics: []string{"regions.delay", "produce.latency", "lag.time"},
+			bias: result.TooLow, metrics: []string{metricname.RegionsDelay, metricname.ProduceLatency, metricname.LagTime},
 			reason: "Transactions and synchronous offset commits take no longer across a link than within a region.",
 		},
 		{
 			applies: c.query.HasGroup(func(g *scenario.Group) bool {
 				return g.Autoscaler != nil && c.spec.CrossesLink(g)
-			}), bias: result.TooLow, metrics: []string{"regions.delay", "lag.time", "lag.records"},
+			}), bias: result.TooLow, metrics: []string{metricname.RegionsDelay, metricname.LagTime, metricname.LagRecords},
 			reason: "An autoscaled group has the connections of its largest size on a link.",
 		},
 	}
@@ -139,16 +149,18 @@ func (c *conditions) linkApproximations() []approximation {
 func (c *conditions) rackApproximations() []approximation {
 	return []approximation{
 		{
-			applies: c.spec.HasSeveralRacks(), metrics: []string{"network.cross_zone"},
+			applies: c.spec.HasSeveralRacks(), metrics: []string{metricname.NetworkCrossZone},
 			reason: "Traffic between zones counts records as they are written, without protocol overhead, and " +
 				"averages over all partition assignments.",
 		},
 		{
-			applies: c.spec.HasFollowerFetching(), metrics: []string{"delivery.latency", "lag.time", "lag.records"},
-			reason: "The time until a follower receives a new high watermark is estimated from the cluster's mean load.",
+			applies: c.spec.HasFollowerFetching(),
+			metrics: []string{metricname.DeliveryLatency, metricname.LagTime, metricname.LagRecords},
+			reason:  "The time until a follower receives a new high watermark is estimated from the cluster's mean load.",
 		},
 		{
-			applies: c.spec.HasFollowerFetching() && c.hasBrokerFault, metrics: []string{"lag.committed", "lag.drain"},
+			applies: c.spec.HasFollowerFetching() &&
+				c.hasBrokerFault, metrics: []string{metricname.LagCommitted, metricname.LagDrain},
 			reason: "Consumers that fetch from followers stall at most once per partition in a series of " +
 				"overlapping faults.",
 		},

@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // An omission is a result.Omission together with whether it applies to the scenario.
@@ -41,8 +42,11 @@ func (s scopeQuery) allOmissions() []omission {
 
 func overloadOmissions(spec *scenario.Spec) []result.Omission {
 	list := []result.Omission{{
-		Metrics: []string{"under_replicated.time", "under_min_isr.time", "isr.shrinks", "isr.expands"},
-		Reason:  "brokers are overloaded, and the flow model assumes that their followers stay in the ISR",
+		Metrics: []string{
+			metricname.UnderReplicatedTime, metricname.UnderMinISRTime, metricname.ISRShrinks,
+			metricname.ISRExpands,
+		},
+		Reason: "brokers are overloaded, and the flow model assumes that their followers stay in the ISR",
 	}}
 	retrying := slices.DeleteFunc(allIndexesOf(spec.Producers), func(p int) bool {
 		return !canRetryWithoutIdempotence(&spec.Producers[p])
@@ -51,7 +55,7 @@ func overloadOmissions(spec *scenario.Spec) []result.Omission {
 		return list
 	}
 	return append(list, result.Omission{
-		Metrics: []string{"records.duplicated.produced", "records.out_of_order"},
+		Metrics: []string{metricname.RecordsDuplicatedProduced, metricname.RecordsOutOfOrder},
 		Reason:  "brokers are overloaded, and the flow model assumes that no request is retried",
 		OnlyFor: labelsDownstreamOf(spec, retrying),
 	})
@@ -71,7 +75,10 @@ func RunOmissions(spec *scenario.Spec, run RunFacts) (list []result.Omission) {
 	}
 	if len(run.ProducersBehindCatchUp) > 0 {
 		list = append(list, result.Omission{
-			Metrics: []string{"records.lost.expired", "records.lost.buffer", "produce.latency", "delivery.latency"},
+			Metrics: []string{
+				metricname.RecordsLostExpired, metricname.RecordsLostBuffer, metricname.ProduceLatency,
+				metricname.DeliveryLatency,
+			},
 			Reason:  "the flow model does not simulate how long records queue up behind replicas that catch up",
 			OnlyFor: labelsDownstreamOf(spec, run.ProducersBehindCatchUp),
 		})
@@ -81,9 +88,9 @@ func RunOmissions(spec *scenario.Spec, run RunFacts) (list []result.Omission) {
 	}
 	metrics := result.MetricNamesWithPrefix("records.", "produce.", "delivery.", "lag.", "under_", "isr.", "windows.",
 		"tombstones.",
-		"requests.failed", "requests.availability", "requests.latency", "view.age", "regions.")
+		metricname.RequestsFailed, metricname.RequestsAvailability, metricname.RequestsLatency, metricname.ViewAge, "regions.")
 	return append(list, result.Omission{
-		Metrics: slices.DeleteFunc(metrics, func(name string) bool { return name == "records.generated" }),
+		Metrics: slices.DeleteFunc(metrics, func(name string) bool { return name == metricname.RecordsGenerated }),
 		Reason:  "catch-up traffic or reads from disk overload the brokers, and the effect on clients is not simulated",
 	})
 }
@@ -127,26 +134,27 @@ func (s scopeQuery) clusterOmissions() []omission {
 		{
 			s.HasFault(s.mayExpireSessions),
 			[]string{
-				"rebalances", "rebalance.pause", "records.duplicated.consumed", "fencings", "elections.clean",
-				"leaderless.time",
-				"isr.shrinks", "isr.expands", "under_replicated.time", "under_min_isr.time",
+				metricname.Rebalances, metricname.RebalancePause, metricname.RecordsDuplicatedConsumed,
+				metricname.Fencings, metricname.ElectionsClean,
+				metricname.LeaderlessTime,
+				metricname.ISRShrinks, metricname.ISRExpands, metricname.UnderReplicatedTime, metricname.UnderMinISRTime,
 			},
 			"the flow model does not simulate sessions that expire on a slow or lossy network",
 		},
 		{
 			s.HasFault(s.mayExpireSessions) &&
 				s.hasProducer(func(p *scenario.Producer) bool { return p.Config.Acks == scenario.AcksLeader }),
-			[]string{"records.lost.acked", "records.truncated", "loss.bound.acked"},
+			[]string{metricname.RecordsLostAcked, metricname.RecordsTruncated, metricname.LossBoundAcked},
 			"the flow model does not simulate leaders that are fenced on a slow or lossy network",
 		},
 		{
 			s.HasFault(s.mayCauseRetries) && s.hasProducer(canRetryWithoutIdempotence),
-			[]string{"records.duplicated.produced"},
+			[]string{metricname.RecordsDuplicatedProduced},
 			"the flow model does not simulate requests that are retried because the network is slow",
 		},
 		{
 			s.HasFault(overlapsDegradation),
-			[]string{"records.lost.acked", "records.truncated"},
+			[]string{metricname.RecordsLostAcked, metricname.RecordsTruncated},
 			"the flow model does not simulate the failure of a broker whose followers are slowed by another fault",
 		},
 	}
@@ -162,20 +170,20 @@ func (s scopeQuery) producerOmissions() []omission {
 		{
 			s.hasProducer(func(p *scenario.Producer) bool { return p.Config.Acks == scenario.AcksNone }) &&
 				s.HasFault(func(f *scenario.Fault) bool { return affectsServers(f) && !classify.IsDegradation(f) }),
-			[]string{"records.lost.unconfirmed"},
+			[]string{metricname.RecordsLostUnconfirmed},
 			"with acks=0, the flow model counts only the losses in the first seconds after a leader change",
 		},
 		{
 			s.hasProducer(func(p *scenario.Producer) bool {
 				return p.Config.Transactional && p.CommitEvery >= p.Config.TransactionTimeout
 			}),
-			[]string{"records.lost.expired"},
+			[]string{metricname.RecordsLostExpired},
 			"the flow model does not simulate every transaction that times out before its commit is due",
 		},
 		{
 			changesMessageLimit &&
 				(len(s.Services) > 0 || s.hasGroup(func(g *scenario.Group) bool { return g.Forward != nil })),
-			[]string{"records.lost.expired", "requests.failed", "requests.availability"},
+			[]string{metricname.RecordsLostExpired, metricname.RequestsFailed, metricname.RequestsAvailability},
 			"the flow model does not apply a change of max.message.bytes to services and forwarding groups",
 		},
 	}
@@ -197,12 +205,12 @@ func (s scopeQuery) failingRecordOmissions() []omission {
 	return []omission{
 		{
 			s.hasGroup(rebalancesWhileBlocked),
-			[]string{"records.duplicated.consumed", "windows.wrong.duplicated"},
+			[]string{metricname.RecordsDuplicatedConsumed, metricname.WindowsWrongDuplicated},
 			"the flow model does not count the duplicates of a rebalance while a failing record blocks its partition",
 		},
 		{
 			s.hasGroup(func(g *scenario.Group) bool { return rebalancesWhileBlocked(g) && commitsEarly(g) }),
-			[]string{"records.lost.skipped"},
+			[]string{metricname.RecordsLostSkipped},
 			"the flow model does not count the committed records that wait behind a failing record during a rebalance",
 		},
 	}
@@ -210,7 +218,8 @@ func (s scopeQuery) failingRecordOmissions() []omission {
 
 func (s scopeQuery) consumerOmissions() []omission {
 	lag := []string{
-		"lag.time", "lag.records", "lag.committed", "lag.drain", "delivery.latency", "records.in_flight_at_end",
+		metricname.LagTime, metricname.LagRecords, metricname.LagCommitted, metricname.LagDrain,
+		metricname.DeliveryLatency, metricname.RecordsInFlightAtEnd,
 	}
 	return []omission{
 		{
@@ -218,32 +227,32 @@ func (s scopeQuery) consumerOmissions() []omission {
 				return g.StoresOffsetsBeforeProcessing() &&
 					(g.Writer != nil || g.Processing.Failing != nil || s.HasFaultOfKind(scenario.ConsumerHang))
 			}),
-			[]string{"records.lost.skipped"},
+			[]string{metricname.RecordsLostSkipped},
 			"the flow model does not count the loss of records that librdkafka commits while a consumer is stuck on " +
 				"them",
 		},
 		{
 			s.HasFaultOfKind(scenario.BrokerPause, scenario.MachineLoss, scenario.RackLoss) &&
 				s.hasGroup(func(g *scenario.Group) bool { return clientrules.Of(g.Client).HasSessionTimer }),
-			[]string{"records.duplicated.consumed", "rebalances", "rebalance.pause"},
+			[]string{metricname.RecordsDuplicatedConsumed, metricname.Rebalances, metricname.RebalancePause},
 			"the flow model does not simulate that librdkafka gives up its partitions if its coordinator is silent",
 		},
 		{
 			s.hasGroup(func(g *scenario.Group) bool {
 				return clientrules.Of(g.Client).WaitsForFullBatch && g.FullPollTime() >= g.Config.MaxPollInterval
 			}),
-			[]string{"records.lost.skipped"},
+			[]string{metricname.RecordsLostSkipped},
 			"the flow model does not count the records that librdkafka skips when its polls exceed max.poll.interval.ms",
 		},
 		{
 			s.hasGroup(isShareGroupWithQuota),
-			[]string{"records.lost.skipped"},
+			[]string{metricname.RecordsLostSkipped},
 			"the flow model does not simulate the deliveries that a share group loses to its quota",
 		},
 		{
 			s.HasFaultOfKind(scenario.AddPartitions, scenario.GroupSwitchToMirror) &&
 				s.hasGroup(func(g *scenario.Group) bool { return g.Config.ResetDuration > 0 }),
-			[]string{"records.lost.skipped"},
+			[]string{metricname.RecordsLostSkipped},
 			"the flow model simulates auto.offset.reset=by_duration as earliest",
 		},
 		{
@@ -252,7 +261,7 @@ func (s scopeQuery) consumerOmissions() []omission {
 				"backlog",
 		},
 		{
-			s.HasFault(s.cutsOffForwardingMember), append([]string{"rebalances", "rebalance.pause"}, lag...),
+			s.HasFault(s.cutsOffForwardingMember), append([]string{metricname.Rebalances, metricname.RebalancePause}, lag...),
 			"the flow model does not simulate a network partition of a single member of a forwarding group",
 		},
 	}
@@ -288,24 +297,24 @@ func (s scopeQuery) windowOmissions() []omission {
 				return g.Windows != nil && (interleaves && g.Windows.Gap+g.Windows.Grace < time.Second ||
 					g.Processing.Failing != nil)
 			}),
-			[]string{"windows.wrong", "windows.wrong.late", "windows.missing", "records.late"},
+			[]string{metricname.WindowsWrong, metricname.WindowsWrongLate, metricname.WindowsMissing, metricname.RecordsLate},
 			"the flow model does not count records that batching or processing retries make late",
 		},
 		{
 			hasWindows && s.HasFaultOfKind(scenario.GroupSwitchToMirror),
-			[]string{"records.late", "windows.wrong.late"},
+			[]string{metricname.RecordsLate, metricname.WindowsWrongLate},
 			"the flow model does not count replayed records as late after a group switch",
 		},
 		{
 			len(s.Faults) > 0 && s.hasGroup(readsAborted),
-			[]string{"windows.wrong", "windows.wrong.duplicated"},
+			[]string{metricname.WindowsWrong, metricname.WindowsWrongDuplicated},
 			"the flow model does not add the records of aborted transactions to windows",
 		},
 		{
 			hasWindows && s.hasProducer(func(p *scenario.Producer) bool {
 				return p.Sessions != nil && p.Sessions.RegionChange != nil
 			}),
-			[]string{"windows.wrong", "windows.wrong.split"},
+			[]string{metricname.WindowsWrong, metricname.WindowsWrongSplit},
 			"the flow model computes window results as if no session changed its region",
 		},
 	}

@@ -5,8 +5,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // A scopeQuery tests the part of a scenario that can affect the metrics of one topic, producer or group. Its
@@ -71,13 +71,13 @@ func labelledScopes(spec *scenario.Spec) (scopes []scopeQuery) {
 	}
 	for i := range spec.Topics {
 		up, down := topicsThatReach(spec, forwarders, i), spec.TopicsReachedFrom(i)
-		scopes = append(scopes, newScope(spec, tally.FormatLabel("topic", spec.Topics[i].Name),
+		scopes = append(scopes, newScope(spec, metricname.OfTopic(spec.Topics[i].Name),
 			append(down, up...), clientsOfTopics(writers, up),
 			append(clientsOfTopics(forwarders, up), clientsOfTopics(readers, down)...)))
 	}
 	for i := range spec.Producers {
 		down := spec.TopicsReachedFrom(spec.Producers[i].TopicIndexes()...)
-		s := newScope(spec, tally.FormatLabel("producer", spec.Producers[i].Name), down, []int{i},
+		s := newScope(spec, metricname.OfProducer(spec.Producers[i].Name), down, []int{i},
 			clientsOfTopics(readers, down))
 		forwarding := slices.DeleteFunc(clientsOfTopics(readers, down), func(g int) bool {
 			return spec.Groups[g].Writer == nil
@@ -92,7 +92,7 @@ func labelledScopes(spec *scenario.Spec) (scopes []scopeQuery) {
 		if g.Forward != nil {
 			up = append(up, *g.Forward)
 		}
-		scopes = append(scopes, newScope(spec, tally.FormatLabel("group", g.Name), up, producers, groups))
+		scopes = append(scopes, newScope(spec, metricname.OfGroup(g.Name), up, producers, groups))
 	}
 	return scopes
 }
@@ -148,8 +148,8 @@ func (s scopeQuery) evaluate(list func(scopeQuery) []omission) []omission {
 		return all
 	}
 	countsUnread := func(metric string) bool {
-		return metric == "records.lost.skipped" || metric == "records.lost.retention" ||
-			metric == "records.in_flight_at_end"
+		return metric == metricname.RecordsLostSkipped || metric == metricname.RecordsLostRetention ||
+			metric == metricname.RecordsInFlightAtEnd
 	}
 	for i, o := range list(*s.writePath) {
 		if !slices.ContainsFunc(all[i].metrics, countsUnread) {
@@ -196,17 +196,17 @@ func labelsDownstreamOf(spec *scenario.Spec, producers []int) (labels []string) 
 	}
 	var topics []int
 	for _, p := range producers {
-		labels = append(labels, tally.FormatLabel("producer", spec.Producers[p].Name))
+		labels = append(labels, metricname.OfProducer(spec.Producers[p].Name))
 		topics = append(topics, spec.Producers[p].TopicIndexes()...)
 	}
 	slices.Sort(topics)
 	isReached := make([]bool, len(spec.Topics))
 	for _, t := range spec.TopicsReachedFrom(slices.Compact(topics)...) {
-		isReached[t], labels = true, append(labels, tally.FormatLabel("topic", spec.Topics[t].Name))
+		isReached[t], labels = true, append(labels, metricname.OfTopic(spec.Topics[t].Name))
 	}
 	for i := range spec.Groups {
 		if slices.ContainsFunc(spec.Groups[i].Topics, func(t int) bool { return isReached[t] }) {
-			labels = append(labels, tally.FormatLabel("group", spec.Groups[i].Name))
+			labels = append(labels, metricname.OfGroup(spec.Groups[i].Name))
 		}
 	}
 	return labels

@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // A metric that is 0 in all runs is either really 0 or was not computed. This file lists the conditions under
@@ -128,33 +129,33 @@ func (s scopeQuery) clusterZeroRules() []zeroRule {
 	const withoutOutage = undisturbed | consumerFaults | serverSlowdown
 	return []zeroRule{
 		{"effects", result.MetricNamesWithPrefix(""), anyKnownFault},
-		{"latencies", []string{"produce.latency", "delivery.latency"}, 0},
+		{"latencies", []string{metricname.ProduceLatency, metricname.DeliveryLatency}, 0},
 		{
 			"changes of the ISR",
-			[]string{"under_replicated.time", "under_min_isr.time", "fencings"},
+			[]string{metricname.UnderReplicatedTime, metricname.UnderMinISRTime, metricname.Fencings},
 			withoutOutage | when(!mayLoseQuorum, serverOutage|onlyReplicaLoss),
 		},
 		{
 			"timeouts of producers",
-			[]string{"records.phantom", "records.lost.buffer"},
+			[]string{metricname.RecordsPhantom, metricname.RecordsLostBuffer},
 			withoutOutage | when(!expiresInFailover, serverFaults),
 		},
 		{
 			"retransmitted requests",
-			[]string{"records.duplicated.produced", "records.duplicated.consumed"},
+			[]string{metricname.RecordsDuplicatedProduced, metricname.RecordsDuplicatedConsumed},
 			withoutOutage | when(!s.cutsOffProducer(retriesAfter), serverFaults),
 		},
 		{
 			"expired requests",
-			[]string{"records.phantom"},
+			[]string{metricname.RecordsPhantom},
 			withoutOutage | when(!s.cutsOffProducer(expiresIn), serverFaults),
 		},
 		{
 			"throttling",
-			[]string{"throttled.time"},
+			[]string{metricname.ThrottledTime},
 			when(!s.hasGroup(isShareGroupWithQuota), undisturbed) | when(!isThrottled, anyKnownFault),
 		},
-		{"logs that are due for compaction", []string{"compaction.backlog"}, when(!compactsByAge, anyKnownFault)},
+		{"logs that are due for compaction", []string{metricname.CompactionBacklog}, when(!compactsByAge, anyKnownFault)},
 	}
 }
 
@@ -200,26 +201,30 @@ func (s scopeQuery) consumerZeroRules() []zeroRule {
 	drain := when(!s.hasGroup(isShareGroupWithQuota), undisturbed) | when(!s.hasGroup(hasQuota),
 		mildFaults|serverOutage|onlyReplicaLoss)
 	return []zeroRule{
-		{"rebalances", []string{"rebalances"}, mildFaults | lateConsumerFault | when(haveFixedSize, serverFaults)},
+		{"rebalances", []string{metricname.Rebalances}, mildFaults | lateConsumerFault | when(haveFixedSize, serverFaults)},
 		{
 			"redeliveries",
-			[]string{"records.duplicated.consumed", "windows.wrong.duplicated"},
+			[]string{metricname.RecordsDuplicatedConsumed, metricname.WindowsWrongDuplicated},
 			undisturbed | serverSlowdown | consumerFaults&^(consumerStall|switchToMirror) |
 				when(!s.HasFault(classify.StopsBrokers), switchToMirror) | when(areBasic, serverFaults|consumerStall),
 		},
 		{
 			"reordered records",
-			[]string{"records.out_of_order"},
+			[]string{metricname.RecordsOutOfOrder},
 			undisturbed | when(!s.hasGroup((*scenario.Group).IsShareGroup), keepOrder),
 		},
 		{
 			"skipped records",
-			[]string{"records.lost.skipped"},
+			[]string{metricname.RecordsLostSkipped},
 			mildFaults | lateConsumerFault | when(commitLate, serverOutage|lateOutage),
 		},
-		{"deleted records", []string{"records.lost.retention"}, anyKnownFault &^ earlyConsumerFault},
-		{"reads of old records", []string{"tiered.read", "records.superseded"}, when(neverRetry, anyKnownFault)},
-		{"records in flight", []string{"records.in_flight_at_end"}, when(s.Drain > 0, drain)},
+		{"deleted records", []string{metricname.RecordsLostRetention}, anyKnownFault &^ earlyConsumerFault},
+		{
+			"reads of old records",
+			[]string{metricname.TieredRead, metricname.RecordsSuperseded},
+			when(neverRetry, anyKnownFault),
+		},
+		{"records in flight", []string{metricname.RecordsInFlightAtEnd}, when(s.Drain > 0, drain)},
 	}
 }
 

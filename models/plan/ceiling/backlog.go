@@ -8,8 +8,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // A stage is a step of a record's way at which a backlog can grow.
@@ -51,7 +51,7 @@ func growthPerSample(backlog []float64) float64 {
 // shortfallOf returns the share of the generated records by which a rate falls behind.
 func shortfallOf(spec *scenario.Spec, set *result.Set, name string) float64 {
 	backlog, sum, total := samplesOf(spec, set, name), 0.0, 0.0
-	for i, generated := range samplesOf(spec, set, "records.generated") {
+	for i, generated := range samplesOf(spec, set, metricname.RecordsGenerated) {
 		sum, total = sum+generated-backlog[i], total+generated
 		backlog[i] = sum
 	}
@@ -66,16 +66,16 @@ func (s *Search) findBacklog(spec *scenario.Spec, set *result.Set, load float64)
 			worst, o = shortfall, outcome{limit: Limit{name, "Its backlog grows at a higher load."}, carried: load * max(0, 1-shortfall), stage: at, group: group}
 		}
 	}
-	check(shortfallOf(spec, set, "records.acked"), writing, 0, "the write path")
+	check(shortfallOf(spec, set, metricname.RecordsAcked), writing, 0, "the write path")
 	for i := range spec.Producers { // A small producer hardly affects the total.
 		p := &spec.Producers[i]
-		label, inFlight := tally.FormatLabel("producer", p.Name), float64(shortestTrial/10+p.Config.Linger+p.CommitEvery)/float64(spec.Duration)
+		label, inFlight := metricname.OfProducer(p.Name), float64(shortestTrial/10+p.Config.Linger+p.CommitEvery)/float64(spec.Duration)
 		const noise = 10 // records
-		check(1-(set.MeanOrZero("records.acked"+label)+noise)/set.MeanOrZero("records.generated"+label)-inFlight, writing, 0, "the write path of producer "+p.Name)
+		check(1-(set.MeanOrZero(metricname.RecordsAcked+label)+noise)/set.MeanOrZero(metricname.RecordsGenerated+label)-inFlight, writing, 0, "the write path of producer "+p.Name)
 	}
 	busiest, total := diskWrites(spec, set)
 	if slices.ContainsFunc(spec.Producers, func(p scenario.Producer) bool { return p.Config.Acks != scenario.AcksAll }) {
-		noise := 3 / math.Sqrt(set.MeanOrZero("records.generated")) // three standard errors of a Poisson count
+		noise := 3 / math.Sqrt(set.MeanOrZero(metricname.RecordsGenerated)) // three standard errors of a Poisson count
 		replicas := s.Demand.ReplicationFactor
 		missing := 1 - total/(load*float64(s.Demand.PeakIngress)*replicas) - noise
 		if worst == 0 && replicas >= 2 { // The leaders keep up, so all missing bytes are the followers'.
@@ -84,7 +84,7 @@ func (s *Search) findBacklog(spec *scenario.Spec, set *result.Set, load float64)
 		check(missing, writing, 0, "replication")
 	}
 	for i := range spec.Groups {
-		ages := samplesOf(spec, set, "lag.time"+tally.FormatLabel("group", spec.Groups[i].Name))
+		ages := samplesOf(spec, set, metricname.LagTime+metricname.OfGroup(spec.Groups[i].Name))
 		check(growthPerSample(ages)/set.Grid.Step.Seconds(), reading, i, "the read path of group "+spec.Groups[i].Name)
 	}
 	// The page cache absorbs excess writes for longer than a trial lasts, so compare the rates.
@@ -92,7 +92,7 @@ func (s *Search) findBacklog(spec *scenario.Spec, set *result.Set, load float64)
 		return outcome{limit: s.resourceLimit("disk throughput", describeBrokerLimit(plan.DiskThroughput, disk)), carried: load * (1 - worst) * disk / busiest}
 	}
 	for _, r := range []string{"CPU", "network", "disk"} {
-		if u := set.MeanOrZero("broker.utilization{resource=" + strings.ToLower(r) + "}"); !o.hasPassed() && u >= saturatedUtilization {
+		if u := set.MeanOrZero(metricname.BrokerUtilization + metricname.OfResource(strings.ToLower(r))); !o.hasPassed() && u >= saturatedUtilization {
 			return outcome{limit: s.resourceLimit("broker "+r, fmt.Sprintf("Just above the ceiling, it is %.0f %% busy on the busiest broker.", 100*min(1, u))), carried: o.carried}
 		}
 	}
@@ -102,7 +102,7 @@ func (s *Search) findBacklog(spec *scenario.Spec, set *result.Set, load float64)
 // diskWrites returns the bytes per second that are appended on the busiest disk and on all disks.
 func diskWrites(spec *scenario.Spec, set *result.Set) (busiest, total float64) {
 	for _, b := range spec.Clusters[0].Brokers {
-		rate := set.MeanOrZero(fmt.Sprintf("disk.write{broker=%d}", b.ID))
+		rate := set.MeanOrZero(metricname.DiskWrite + metricname.OfBroker(b.ID))
 		if busiest, total = max(busiest, rate), total+rate; b.Hardware.DiskShared {
 			busiest = total
 		}

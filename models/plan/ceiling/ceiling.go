@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
 const (
@@ -86,7 +87,7 @@ func (s *Search) Run() (r Result, err error) {
 	b := bracket{failed: bound.Factor, failure: outcome{limit: bound.Limit}}
 	// Start with the batch model, because only it has the limits of single threads and connections.
 	first := probeMargin * b.failed
-	for first > b.failed/8 && s.modelFor(first) != batchModel {
+	for first > b.failed/8 && s.modelFor(first) != modelname.Batch {
 		first *= 0.8
 	}
 	err = b.narrow(first, s.tryThroughput)
@@ -97,7 +98,7 @@ func (s *Search) Run() (r Result, err error) {
 		}
 	}
 	r.Factor, r.FailedFactor, r.Limit, r.Objectives = b.passed, b.failed, b.failure.limit, b.objectives
-	r.IsFound, r.UsesFlowModel = err == nil, b.passed > 0 && s.modelFor(b.passed) != batchModel
+	r.IsFound, r.UsesFlowModel = err == nil, b.passed > 0 && s.modelFor(b.passed) != modelname.Batch
 	if err == nil && b.failure.stage != noStage && b.passed > 0 {
 		if r.Limit = bound.Limit; minGain*b.passed < bound.Factor { // Otherwise no experiment could gain enough.
 			r.Limit, err = s.findSerialLimit(&b)

@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
 // The load is 1 MB/s, so a factor equals a rate in MB/s. Large records keep the trials cheap.
@@ -54,7 +55,7 @@ func TestCeilingsMatchClosedForms(t *testing.T) {
 		}
 		s := Search{Spec: spec, Demand: &plan.Demand{}, Capacity: new(plan.CapacityOf(spec.Clusters[0].Brokers[0].Hardware))}
 		s.Simulate = func(spec *scenario.Spec, model string) (*result.Set, error) {
-			if work := batch.EstimateWork(spec); model != batchModel || work > maxWork {
+			if work := batch.EstimateWork(spec); model != modelname.Batch || work > maxWork {
 				t.Fatalf("%s: a trial in the %s model costs %g", c.set, model, work)
 			}
 			return models.Simulate(t.Context(), spec, models.Options{Plane: model, Workers: 1})

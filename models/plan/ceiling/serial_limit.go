@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -30,7 +31,7 @@ func (s *Search) findSerialLimit(b *bracket) (Limit, error) {
 	for _, e := range s.experimentsFor(&b.failure) {
 		spec := s.steadySpec(load)
 		spec.Objectives = nil
-		if e.apply(spec); model == batchModel {
+		if e.apply(spec); model == modelname.Batch {
 			setTrialDuration(spec)
 			spec = mergeRecords(spec)
 		}

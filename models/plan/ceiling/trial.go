@@ -9,12 +9,13 @@ import (
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
 const (
-	batchModel, flowModel = "batch", "flow"
 	// A trial in the batch model aims at targetWork, which is about a CPU second, and is too expensive
 	// above maxWork. Using batch.EstimateWork instead of time gives the same result on every machine.
 	targetWork, maxWork = 2e6, 4.5e6
@@ -47,7 +48,10 @@ func (s *Search) dependsOnDuration(o scenario.Objective) bool {
 		return true
 	}
 	name, _ := result.SplitMetricName(o.Metric)
-	return !slices.Contains([]string{"produce.latency", "delivery.latency", "lag.time", "lag.records", "broker.utilization"}, name)
+	return !slices.Contains([]string{
+		metricname.ProduceLatency, metricname.DeliveryLatency, metricname.LagTime,
+		metricname.LagRecords, metricname.BrokerUtilization,
+	}, name)
 }
 
 // steadySpec returns a short scenario with constant peak rates and no faults. Groups have their
@@ -95,9 +99,9 @@ func fitsBatchModel(spec *scenario.Spec) bool {
 func (s *Search) throughputTrial(load float64) (spec *scenario.Spec, model string) {
 	spec = s.steadySpec(load)
 	if merged := mergeRecords(spec); fitsBatchModel(merged) {
-		return merged, batchModel
+		return merged, modelname.Batch
 	}
-	return spec, flowModel
+	return spec, modelname.Flow
 }
 
 func (s *Search) modelFor(load float64) string {
@@ -114,13 +118,13 @@ func (s *Search) tryThroughput(load float64) (outcome, error) {
 func (s *Search) trySteadyObjectives(load float64) (outcome, error) {
 	spec := s.steadySpec(load)
 	if fitsBatchModel(spec) {
-		return s.trySteadyLoad(spec, load, batchModel)
+		return s.trySteadyLoad(spec, load, modelname.Batch)
 	}
-	return s.trySteadyLoad(spec, load, flowModel)
+	return s.trySteadyLoad(spec, load, modelname.Flow)
 }
 
 func (s *Search) trySteadyLoad(spec *scenario.Spec, load float64, model string) (outcome, error) {
-	if model == flowModel {
+	if model == modelname.Flow {
 		spec.Duration, spec.Warmup = flowTrial, flowTrial/3
 	}
 	set, err := s.Simulate(spec, model)
@@ -151,7 +155,7 @@ func (s *Search) tryWholeScenario(load float64) (outcome, error) {
 			r.Points[k].Rate *= unit.Rate(load)
 		}
 	}
-	set, err := s.Simulate(spec, flowModel)
+	set, err := s.Simulate(spec, modelname.Flow)
 	if err != nil {
 		return outcome{}, err
 	}
@@ -175,5 +179,5 @@ func (s *Search) findMissedObjective(spec *scenario.Spec, set *result.Set, load 
 			return outcome{limit: Limit{"the objective " + o.Expression, "At " + format.ByteRate(load*float64(s.Demand.PeakIngress), 3) + ", the value was " + format.SignificantQuantity(r.Observed, r.Unit, 3) + "."}}
 		}
 	}
-	return outcome{objectives: Objectives{set.Objectives, set.Plane == flowModel}}
+	return outcome{objectives: Objectives{set.Objectives, set.Plane == modelname.Flow}}
 }

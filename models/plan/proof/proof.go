@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -85,7 +86,10 @@ func BestPassingPlanIndex(all []PlanVerification) int {
 // which depends on settings and not on the number of brokers.
 func dependsOnlyOnSettings(o *result.ObjectiveResult) bool {
 	name, _ := result.SplitMetricName(o.Metric)
-	return slices.Contains([]string{"records.lost.acked", "records.lost.unconfirmed", "records.truncated", "loss.bound.acked", "loss.probability", "durability.acked", "durability.acked.nines"}, name)
+	return slices.Contains([]string{
+		metricname.RecordsLostAcked, metricname.RecordsLostUnconfirmed,
+		metricname.RecordsTruncated, metricname.LossBoundAcked, metricname.LossProbability, metricname.DurabilityAcked, metricname.DurabilityAckedNines,
+	}, name)
 }
 
 // isCloserToObjective reports whether the larger of two failing clusters has reduced the gap to the
@@ -137,7 +141,7 @@ func (pv *PlanVerification) SimulatedEgressUtilization(d *plan.Demand) float64 {
 	from, to := d.OutageWindow()
 	grid, most := pv.Results.Grid, math.NaN()
 	for b := 1; b <= pv.Plan.Brokers; b++ {
-		series, found := pv.Results.SeriesByName(fmt.Sprintf("network.out{broker=%d}", b))
+		series, found := pv.Results.SeriesByName(metricname.NetworkOut + metricname.OfBroker(b))
 		if !found {
 			return most
 		}
@@ -155,7 +159,7 @@ func (pv *PlanVerification) SimulatedEgressUtilization(d *plan.Demand) float64 {
 // under-replicated.
 func (pv *PlanVerification) ResyncSeconds(d *plan.Demand) float64 {
 	_, to := d.OutageWindow()
-	series, found := pv.Results.SeriesByName("under_replicated")
+	series, found := pv.Results.SeriesByName(metricname.UnderReplicated)
 	if !found {
 		return math.NaN()
 	}
@@ -171,7 +175,7 @@ func (pv *PlanVerification) ResyncSeconds(d *plan.Demand) float64 {
 // MonthlyConsumerCost returns the monthly cost of the simulated consumers, given the hourly price
 // of one consumer and the simulated duration.
 func (pv *PlanVerification) MonthlyConsumerCost(hourlyPrice float64, length time.Duration) float64 {
-	m, found := pv.Results.Metric("consumers.time")
+	m, found := pv.Results.Metric(metricname.ConsumersTime)
 	if !found {
 		return 0
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // NoIndex is used in place of an index when there is no node, batch or broker.
@@ -139,23 +140,23 @@ func LossOutcomes() []RecordOutcome {
 func (o RecordOutcome) MetricName() string {
 	switch o {
 	case Delivered:
-		return "records.delivered"
+		return metricname.RecordsDelivered
 	case InFlight:
-		return "records.in_flight_at_end"
+		return metricname.RecordsInFlightAtEnd
 	case LostAcked:
-		return "records.lost.acked"
+		return metricname.RecordsLostAcked
 	case LostToFullBuffer:
-		return "records.lost.buffer"
+		return metricname.RecordsLostBuffer
 	case LostExpired:
-		return "records.lost.expired"
+		return metricname.RecordsLostExpired
 	case LostUnconfirmed:
-		return "records.lost.unconfirmed"
+		return metricname.RecordsLostUnconfirmed
 	case LostToClientCrash:
-		return "records.lost.client_crash"
+		return metricname.RecordsLostClientCrash
 	case LostToRetention:
-		return "records.lost.retention"
+		return metricname.RecordsLostRetention
 	case LostSkipped:
-		return "records.lost.skipped"
+		return metricname.RecordsLostSkipped
 	case OutcomeUndetermined:
 	}
 	return ""

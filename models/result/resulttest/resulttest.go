@@ -8,6 +8,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -74,13 +76,13 @@ func (r *RunBuilder) Build(index int) result.Replication {
 	for _, text := range r.warnings {
 		out.AddWarnings(diag.Unclassified.Warning(text))
 	}
-	generated := r.recordCountByName["records.delivered"] + r.recordCountByName["records.in_flight_at_end"]
+	generated := r.recordCountByName[metricname.RecordsDelivered] + r.recordCountByName[metricname.RecordsInFlightAtEnd]
 	for _, name := range result.LostRecordMetricNames() {
 		generated += r.recordCountByName[name]
 	}
 	for _, name := range result.RecordCountMetricNames() {
 		v, isSet := r.recordCountByName[name]
-		if name == "records.generated" && !isSet {
+		if name == metricname.RecordsGenerated && !isSet {
 			v = generated
 		}
 		out.Observations = append(out.Observations, result.Observation{Name: name, Observed: true, Value: v})
@@ -105,7 +107,7 @@ func NewResultSet(t *testing.T, header result.Header, runs ...*RunBuilder) *resu
 // series.
 func NewExampleHeader() result.Header {
 	return result.Header{
-		Version: "0.1.0", Origin: result.Simulated, Plane: "batch", Scenario: "leader-crash-acks-1",
+		Version: "0.1.0", Origin: result.Simulated, Plane: modelname.Batch, Scenario: "leader-crash-acks-1",
 		SpecSHA256: "9f2c4ab1d07e55c3a8b6e1f4d2903c7715ee8a04b3c9d6f1207a5b8c4e3d2f10", Seed: 1,
 		Guarantees: []result.Guarantee{
 			{Kind: "copies", Subjects: []string{"playback → events"}, Level: 1, Words: "a record may have 1 copy when it is acknowledged, and is lost with that broker", Settings: []string{"acks=1"}},

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // A MetricFamily is a Prometheus metric family, named as a particular exporter names it.
@@ -40,7 +41,10 @@ func MetricFamilies() []MetricFamily {
 		withJob(scenario.JobKafka, brokerFamilies()), withJob(scenario.JobKafka, controllerFamilies()), withJob(scenario.JobKafkaExporter, maskFailedExporterScrapes(exporterFamilies())),
 		withJob(scenario.JobBurrow, burrowFamilies()), withJob(scenario.JobKMinion, kminionFamilies()), withJob(scenario.JobKubelet, kubeletFamilies()),
 		withJob(scenario.JobClients, []MetricFamily{
-			{Name: kafkaMetricName("records.acked", "producer") + "_total", LabelNames: []string{"client_id"}, Description: "records acknowledged to a producer", buildRows: (*Exposition).ackedRecordMetricRows},
+			{
+				Name: kafkaMetricName(metricname.RecordsAcked, "producer") + "_total", LabelNames: []string{"client_id"},
+				Description: "records acknowledged to a producer", buildRows: (*Exposition).ackedRecordMetricRows,
+			},
 		}),
 	)
 }
@@ -69,19 +73,42 @@ func brokerFamilies() []MetricFamily {
 	topic, partition := []string{"topic"}, []string{"topic", "partition"}
 	handlersIdle, networkIdle := (*Exposition).requestHandlerIdleRows, perBrokerMetricRows(func(n *Node) TimeSeries { return n.NetworkThreadIdleFraction })
 	return []MetricFamily{
-		{Name: kafkaMetricName("under_replicated", ""), Description: "partitions led by the broker whose ISR is smaller than the replica set", buildRows: perLeaderSumMetricRows(underReplicatedIndicator)},
-		{Name: kafkaMetricName("under_min_isr", ""), Description: "partitions led by the broker whose ISR is below min.insync.replicas", buildRows: perLeaderSumMetricRows(underMinISRIndicator)},
+		{
+			Name:        kafkaMetricName(metricname.UnderReplicated, ""),
+			Description: "partitions led by the broker whose ISR is smaller than the replica set",
+			buildRows:   perLeaderSumMetricRows(underReplicatedIndicator),
+		},
+		{
+			Name:        kafkaMetricName(metricname.UnderMinISR, ""),
+			Description: "partitions led by the broker whose ISR is below min.insync.replicas",
+			buildRows:   perLeaderSumMetricRows(underMinISRIndicator),
+		},
 		{Name: replicas + "atminisrpartitioncount", Description: "partitions led by the broker whose ISR is exactly at min.insync.replicas", buildRows: perLeaderSumMetricRows(atMinISRIndicator)},
-		{Name: kafkaMetricName("leaders", ""), Description: "partitions led by the broker", buildRows: perLeaderSumMetricRows(func(*Partition) TimeSeries { return ConstantSeries(1) })},
+		{
+			Name: kafkaMetricName(metricname.Leaders, ""), Description: "partitions led by the broker",
+			buildRows: perLeaderSumMetricRows(func(*Partition) TimeSeries { return ConstantSeries(1) }),
+		},
 		{Name: replicas + "partitioncount", Description: "replicas hosted by the broker", buildRows: perBrokerReplicaSumMetricRows(func(c *ReplicaLog) TimeSeries { return c.SizeBytes.indicator(hasValue) })},
-		{Name: kafkaMetricName("isr.shrinks", "") + "_total", Description: "ISR shrinks of partitions led by the broker", buildRows: perLeaderCounterMetricRows(func(p *Partition) TimeSeries { return p.ISRShrinks })},
-		{Name: kafkaMetricName("isr.expands", "") + "_total", Description: "ISR expansions of partitions led by the broker", buildRows: perLeaderCounterMetricRows(func(p *Partition) TimeSeries { return p.ISRExpands })},
+		{
+			Name:        kafkaMetricName(metricname.ISRShrinks, "") + "_total",
+			Description: "ISR shrinks of partitions led by the broker",
+			buildRows:   perLeaderCounterMetricRows(func(p *Partition) TimeSeries { return p.ISRShrinks }),
+		},
+		{
+			Name:        kafkaMetricName(metricname.ISRExpands, "") + "_total",
+			Description: "ISR expansions of partitions led by the broker",
+			buildRows:   perLeaderCounterMetricRows(func(p *Partition) TimeSeries { return p.ISRExpands }),
+		},
 		{Name: "kafka_cluster_partition_underreplicated", LabelNames: partition, Description: "1 at the leader of a partition that is under-replicated", buildRows: perReplicaMetricRows(underReplicatedIndicator)},
 		{Name: "kafka_cluster_partition_underminisr", LabelNames: partition, Description: "1 at the leader of a partition that is below min.insync.replicas", buildRows: perReplicaMetricRows(underMinISRIndicator)},
 		{Name: "kafka_cluster_partition_atminisr", LabelNames: partition, Description: "1 at the leader of a partition that is exactly at min.insync.replicas", buildRows: perReplicaMetricRows(atMinISRIndicator)},
 		{Name: "kafka_cluster_partition_insyncreplicascount", LabelNames: partition, Description: "the size of the ISR at the leader, 0 at followers", buildRows: perReplicaMetricRows(isrSizeSeries)},
 		{Name: "kafka_cluster_partition_replicascount", LabelNames: partition, Description: "replicas at the leader, 0 at followers", buildRows: perReplicaMetricRows(assignedReplicaCountSeries)},
-		{Name: kafkaMetricName("records.acked", "topic") + "_total", LabelNames: topic, Description: "records that the broker appended as a leader, by topic; without the label, of all topics", buildRows: brokerIngressRows(false)},
+		{
+			Name: kafkaMetricName(metricname.RecordsAcked, "topic") + "_total", LabelNames: topic,
+			Description: "records that the broker appended as a leader, by topic; without the label, of all topics",
+			buildRows:   brokerIngressRows(false),
+		},
 		{Name: "kafka_server_brokertopicmetrics_bytesin_total", LabelNames: topic, Description: "bytes that the broker appended as a leader, by topic; without the label, of all topics", buildRows: brokerIngressRows(true)},
 		{Name: "kafka_server_kafkaserver_brokerstate", Description: "1 starting, 3 running, 6 shutting down", buildRows: perBrokerMetricRows(func(n *Node) TimeSeries { return n.BrokerState })},
 		{Name: handlers + "percent", Description: "idle fraction of the I/O threads since the broker started (`MeanRate`), 0 to 1", buildRows: handlersIdle},
@@ -100,11 +127,18 @@ func controllerFamilies() []MetricFamily {
 	const controller = "kafka_controller_kafkacontroller_"
 	return []MetricFamily{
 		{Name: controller + "activecontrollercount", Description: "1 at the active controller, 0 at the others", buildRows: (*Exposition).activeControllerRows},
-		{Name: kafkaMetricName("leaderless", ""), Description: "partitions for which no leader is registered, at each controller", buildRows: perControllerMetricRows(sumOverPartitions(offlinePartitionIndicator))},
+		{
+			Name:        kafkaMetricName(metricname.Leaderless, ""),
+			Description: "partitions for which no leader is registered, at each controller",
+			buildRows:   perControllerMetricRows(sumOverPartitions(offlinePartitionIndicator)),
+		},
 		{Name: controller + "preferredreplicaimbalancecount", Description: "partitions that the preferred replica does not lead", buildRows: perControllerMetricRows(sumOverPartitions(nonPreferredLeaderIndicator))},
 		{Name: controller + "activebrokercount", Description: "brokers that are not fenced", buildRows: perControllerMetricRows(countBrokersByFenced(0))},
 		{Name: controller + "fencedbrokercount", Description: "fenced brokers", buildRows: perControllerMetricRows(countBrokersByFenced(1))},
-		{Name: kafkaMetricName("elections.unclean", "") + "_total", Description: "unclean elections", buildRows: perControllerMetricRows(sumOverPartitions(func(p *Partition) TimeSeries { return p.UncleanElections }))},
+		{
+			Name: kafkaMetricName(metricname.ElectionsUnclean, "") + "_total", Description: "unclean elections",
+			buildRows: perControllerMetricRows(sumOverPartitions(func(p *Partition) TimeSeries { return p.UncleanElections })),
+		},
 	}
 }
 
@@ -124,8 +158,15 @@ func exporterFamilies() []MetricFamily {
 		{Name: partitions + "under_replicated_partition", LabelNames: partition, Description: "1 if a replica is not in the ISR, which includes new replicas during a reassignment", buildRows: perPartitionMetricRows(exporterUnderReplicatedIndicator)},
 		{Name: "kafka_consumergroup_current_offset", LabelNames: groupLabels, Description: "the committed offset; absent while the coordinator is unavailable", buildRows: committedOffsetRows(hideValuesDuringOutage)},
 		{Name: "kafka_consumergroup_current_offset_sum", LabelNames: groupLabels[:2], Description: "committed offsets, summed per topic", buildRows: sumByTopic(committedOffsetRows(hideValuesDuringOutage))},
-		{Name: kafkaMetricName("lag.committed", "group"), LabelNames: groupLabels, Description: "high watermark minus committed offset; absent while the leader or coordinator is unavailable", buildRows: consumerLagRows(hideValuesDuringOutage)},
-		{Name: kafkaMetricName("lag.committed", "group") + "_sum", LabelNames: groupLabels[:2], Description: "lag, summed per topic", buildRows: sumByTopic(consumerLagRows(hideValuesDuringOutage))},
+		{
+			Name: kafkaMetricName(metricname.LagCommitted, "group"), LabelNames: groupLabels,
+			Description: "high watermark minus committed offset; absent while the leader or coordinator is unavailable",
+			buildRows:   consumerLagRows(hideValuesDuringOutage),
+		},
+		{
+			Name: kafkaMetricName(metricname.LagCommitted, "group") + "_sum", LabelNames: groupLabels[:2],
+			Description: "lag, summed per topic", buildRows: sumByTopic(consumerLagRows(hideValuesDuringOutage)),
+		},
 		{Name: "kafka_consumergroup_members", LabelNames: groupLabels[:1], Description: "members of a classic group; 0 for a KIP-848 group", buildRows: memberCountRows(0)},
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/compaction"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // Compaction holds the size of a compacted topic and the log cleaners' work on it, summed over its
@@ -35,7 +36,7 @@ func (c *Counts) addCompactionMetrics(l *metricValueList) {
 	all, byTopic := c.consumptionByTopic()
 	l.addSupersededRecords("", all)
 	l.addCompaction("", &sum, c.Cleaner.Known)
-	l.addUtilization("cleaner.utilization", "", c.Cleaner)
+	l.addUtilization(metricname.CleanerUtilization, "", c.Cleaner)
 	for t, label := range topicLabels(c.Spec) {
 		if c.Spec.Topics[t].Config.IsCompacted() {
 			l.addSupersededRecords(label, byTopic[t])
@@ -44,7 +45,7 @@ func (c *Counts) addCompactionMetrics(l *metricValueList) {
 	}
 	longest := 0.0
 	for g := range c.Groups {
-		label, overrun := FormatLabel("group", c.Spec.Groups[g].Name), c.tombstoneOverrun(g).Seconds()
+		label, overrun := metricname.OfGroup(c.Spec.Groups[g].Name), c.tombstoneOverrun(g).Seconds()
 		l.addSupersededRecords(label, c.Groups[g].ConsumptionByTopic)
 		l.addValue(result.MetricTombstoneOverrun, label, overrun)
 		longest = max(longest, overrun)
@@ -75,15 +76,15 @@ func (l *metricValueList) addSupersededRecords(label string, consumption []Topic
 	for i := range consumption {
 		sum += consumption[i].SupersededRecords
 	}
-	l.addCount("records.superseded", label, sum)
+	l.addCount(metricname.RecordsSuperseded, label, sum)
 }
 
 func (l *metricValueList) addCompaction(label string, c *Compaction, isCleanerKnown bool) {
-	l.addValue("compaction.size", label, math.Round(c.LogBytes))
-	l.addOptionalValue("compaction.backlog", label, math.Round(c.BacklogBytes), isCleanerKnown)
-	l.addOptionalValue("cleaner.passes", label, math.Round(c.Passes), isCleanerKnown)
-	l.addOptionalValue("cleaner.read", label, math.Round(c.ReadBytes), isCleanerKnown)
-	l.addOptionalValue("cleaner.written", label, math.Round(c.WrittenBytes), isCleanerKnown)
+	l.addValue(metricname.CompactionSize, label, math.Round(c.LogBytes))
+	l.addOptionalValue(metricname.CompactionBacklog, label, math.Round(c.BacklogBytes), isCleanerKnown)
+	l.addOptionalValue(metricname.CleanerPasses, label, math.Round(c.Passes), isCleanerKnown)
+	l.addOptionalValue(metricname.CleanerRead, label, math.Round(c.ReadBytes), isCleanerKnown)
+	l.addOptionalValue(metricname.CleanerWritten, label, math.Round(c.WrittenBytes), isCleanerKnown)
 }
 
 func (c *Counts) totalCompaction() (sum Compaction) {

@@ -1,6 +1,9 @@
 package tally
 
-import "github.com/kafkasim/kafkasim/scenarios/scenario"
+import (
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+)
 
 // CrossZoneTraffic holds the bytes that passed between the racks of a cluster, summed over all
 // clusters, from the end of the warm-up to the end of the load.
@@ -20,10 +23,10 @@ func (c *Counts) addCrossZoneMetrics(l *metricValueList) {
 		if t.Seconds > 0 {
 			bytes /= t.Seconds
 		}
-		l.addOptionalValue("network.cross_zone", label, bytes, t.Seconds > 0)
+		l.addOptionalValue(metricname.NetworkCrossZone, label, bytes, t.Seconds > 0)
 	}
 	add("", t.Producers+t.Replication+t.Consumers)
 	for i, bytes := range []float64{t.Producers, t.Replication, t.Consumers} {
-		add(FormatLabel("traffic", scenario.TrafficKinds()[i]), bytes)
+		add(metricname.OfTraffic(scenario.TrafficKinds()[i]), bytes)
 	}
 }

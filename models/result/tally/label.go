@@ -1,19 +1,9 @@
 package tally
 
 import (
-	"strconv"
-
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
-
-// FormatLabel formats a label as it appears in a metric name: {key=value}.
-func FormatLabel(key, value string) string { return "{" + key + "=" + value + "}" }
-
-// formatLabelWithCluster formats a label together with a cluster label, for names that are not unique across
-// clusters, such as broker 1.
-func formatLabelWithCluster(cluster, key, value string) string {
-	return "{cluster=" + cluster + "," + key + "=" + value + "}"
-}
 
 // brokerLabels returns the label of every broker, cluster by cluster.
 func brokerLabels(spec *scenario.Spec) []string {
@@ -21,12 +11,11 @@ func brokerLabels(spec *scenario.Spec) []string {
 	for i := range spec.Clusters {
 		c := &spec.Clusters[i]
 		for b := range c.Brokers {
-			number := strconv.Itoa(c.Brokers[b].ID)
-			if len(spec.Clusters) == 1 {
-				labels = append(labels, FormatLabel("broker", number))
-				continue
+			label := metricname.OfBroker(c.Brokers[b].ID)
+			if len(spec.Clusters) > 1 {
+				label = metricname.InCluster(c.Name, label)
 			}
-			labels = append(labels, formatLabelWithCluster(c.Name, "broker", number))
+			labels = append(labels, label)
 		}
 	}
 	return labels
@@ -42,9 +31,9 @@ func topicLabels(spec *scenario.Spec) []string {
 	labels := make([]string, len(spec.Topics))
 	for i := range spec.Topics {
 		t := &spec.Topics[i]
-		labels[i] = FormatLabel("topic", t.Name)
+		labels[i] = metricname.OfTopic(t.Name)
 		if nameCounts[t.Name] > 1 {
-			labels[i] = formatLabelWithCluster(spec.Clusters[t.Cluster].Name, "topic", t.Name)
+			labels[i] = metricname.InCluster(spec.Clusters[t.Cluster].Name, labels[i])
 		}
 	}
 	return labels

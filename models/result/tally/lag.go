@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // MaxLagSeries is the maximum number of time series of committed-offset lag. Normally there is one
@@ -35,7 +36,7 @@ func newLagSeriesLayout(spec *scenario.Spec, firstIndex int) (l lagSeriesLayout,
 		l.keys = lagSeriesKeys(spec, false)
 	}
 	for _, x := range l.keys {
-		name := fmt.Sprintf("lag.committed{group=%s,topic=%s", spec.Groups[x.group].Name, spec.Topics[x.topic].Name)
+		name := fmt.Sprintf(metricname.LagCommitted+"{group=%s,topic=%s", spec.Groups[x.group].Name, spec.Topics[x.topic].Name)
 		if x.partition != allPartitions {
 			name += fmt.Sprintf(",partition=%d", x.partition)
 		}
@@ -43,7 +44,7 @@ func newLagSeriesLayout(spec *scenario.Spec, firstIndex int) (l lagSeriesLayout,
 	}
 	if l.keys == nil {
 		for g := range spec.Groups {
-			names = append(names, "lag.committed"+FormatLabel("group", spec.Groups[g].Name))
+			names = append(names, metricname.LagCommitted+metricname.OfGroup(spec.Groups[g].Name))
 		}
 	}
 	return l, names

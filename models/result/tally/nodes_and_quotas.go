@@ -1,6 +1,10 @@
 package tally
 
-import "time"
+import (
+	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+)
 
 // addKubernetesNodeMetrics adds two metrics about the Kubernetes nodes that run consumers: the
 // longest wait for a node, and the total running time of the nodes. It adds nothing if no consumer
@@ -11,13 +15,14 @@ func (c *Counts) addKubernetesNodeMetrics(l *metricValueList) {
 	for i := range c.Groups {
 		if g := &c.Spec.Groups[i]; g.Nodes != nil {
 			longest = max(longest, c.Groups[i].LongestWaitForKubernetesNode)
-			labelled.addValue("nodes.wait", FormatLabel("group", g.Name), c.Groups[i].LongestWaitForKubernetesNode.Seconds())
-			labelled.addValue("nodes.time", FormatLabel("group", g.Name), c.Groups[i].NodeSeconds)
+			labelled.addValue(metricname.NodesWait, metricname.OfGroup(g.Name),
+				c.Groups[i].LongestWaitForKubernetesNode.Seconds())
+			labelled.addValue(metricname.NodesTime, metricname.OfGroup(g.Name), c.Groups[i].NodeSeconds)
 		}
 	}
 	if len(labelled.items) > 0 {
-		l.addValue("nodes.time", "", c.ConsumerNodeSeconds)
-		l.addValue("nodes.wait", "", longest.Seconds())
+		l.addValue(metricname.NodesTime, "", c.ConsumerNodeSeconds)
+		l.addValue(metricname.NodesWait, "", longest.Seconds())
 		l.items = append(l.items, labelled.items...)
 	}
 }
@@ -29,20 +34,20 @@ func (c *Counts) addQuotaMetrics(l *metricValueList) {
 	longest := time.Duration(0)
 	add := func(label string, throttled time.Duration) {
 		longest = max(longest, throttled)
-		labelled.addOptionalValue("throttled.time", label, throttled.Seconds(), c.HasThrottledTimes)
+		labelled.addOptionalValue(metricname.ThrottledTime, label, throttled.Seconds(), c.HasThrottledTimes)
 	}
 	for i := range c.Producers {
 		if p := &c.Spec.Producers[i]; p.Config.Quota.LimitsProducers() {
-			add(FormatLabel("producer", p.Name), c.Producers[i].ThrottledTime)
+			add(metricname.OfProducer(p.Name), c.Producers[i].ThrottledTime)
 		}
 	}
 	for i := range c.Groups {
 		if g := &c.Spec.Groups[i]; g.Config.Quota.LimitsConsumers() || g.Writer != nil && g.Writer.Config.Quota.LimitsProducers() {
-			add(FormatLabel("group", g.Name), c.Groups[i].ThrottledTime)
+			add(metricname.OfGroup(g.Name), c.Groups[i].ThrottledTime)
 		}
 	}
 	if len(labelled.items) > 0 {
-		l.addOptionalValue("throttled.time", "", longest.Seconds(), c.HasThrottledTimes)
+		l.addOptionalValue(metricname.ThrottledTime, "", longest.Seconds(), c.HasThrottledTimes)
 		l.items = append(l.items, labelled.items...)
 	}
 }

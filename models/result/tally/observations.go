@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -89,7 +90,7 @@ func (c *Counts) UnfinishedActivityWarnings() (warnings []diag.Warning) {
 // addWorstCaseLossMetrics adds loss.bound.acked, the worst-case loss of acknowledged records.
 func (c *Counts) addWorstCaseLossMetrics(l *metricValueList) {
 	c.forEachProducerGrouping(func(label string, sum *recordSum) {
-		l.addOptionalValue("loss.bound.acked", label, float64(sum.MaxPossibleAckedLoss), c.HasMaxPossibleLoss)
+		l.addOptionalValue(metricname.LossBoundAcked, label, float64(sum.MaxPossibleAckedLoss), c.HasMaxPossibleLoss)
 	})
 }
 
@@ -129,7 +130,7 @@ func (c *Counts) forEachProducerGrouping(visit func(label string, sum *recordSum
 		visit(label, &byTopic[t])
 	}
 	for i := range byProducer {
-		visit(FormatLabel("producer", c.Spec.Producers[i].Name), &byProducer[i])
+		visit(metricname.OfProducer(c.Spec.Producers[i].Name), &byProducer[i])
 	}
 }
 
@@ -150,7 +151,8 @@ func (c *Counts) producerIndices() (all []int, byTopic [][]int) {
 func (c *Counts) addRecordAndRebalanceCounts(l *metricValueList) {
 	c.forEachProducerGrouping(func(label string, sum *recordSum) {
 		l.addRecordCounts(label, &sum.RecordCounts)
-		l.addOptionalValue("produce.rate", label, float64(sum.ackedOfSynchronous)/c.LoadPhaseDuration.Seconds(), sum.hasSynchronous && c.LoadPhaseDuration > 0)
+		l.addOptionalValue(metricname.ProduceRate, label, float64(sum.ackedOfSynchronous)/c.LoadPhaseDuration.Seconds(),
+			sum.hasSynchronous && c.LoadPhaseDuration > 0)
 		if label == "" {
 			l.addRebalanceMetrics("", c.Groups)
 		}
@@ -158,21 +160,21 @@ func (c *Counts) addRecordAndRebalanceCounts(l *metricValueList) {
 }
 
 func (l *metricValueList) addRecordCounts(label string, r *RecordCounts) {
-	l.addCount("records.generated", label, r.Generated)
-	l.addCount("records.acked", label, r.Acked)
-	l.addCount("records.delivered", label, r.Delivered)
-	l.addCount("records.lost.acked", label, r.LostAcked)
-	l.addCount("records.lost.buffer", label, r.LostToFullBuffer)
-	l.addCount("records.lost.expired", label, r.LostExpired)
-	l.addCount("records.lost.unconfirmed", label, r.LostUnconfirmed)
-	l.addCount("records.lost.client_crash", label, r.LostToClientCrash)
-	l.addCount("records.lost.retention", label, r.LostToRetention)
-	l.addCount("records.lost.skipped", label, r.LostSkipped)
-	l.addCount("records.in_flight_at_end", label, r.InFlightAtEnd)
-	l.addCount("records.truncated", label, r.Truncated)
-	l.addCount("records.phantom", label, r.WrittenButReportedFailed)
-	l.addCount("records.duplicated.produced", label, r.DuplicatedWrites)
-	l.addRatio("produce.success", label, float64(r.Generated-r.LostToFullBuffer-r.LostExpired-r.WrittenButReportedFailed), float64(r.Generated))
+	l.addCount(metricname.RecordsGenerated, label, r.Generated)
+	l.addCount(metricname.RecordsAcked, label, r.Acked)
+	l.addCount(metricname.RecordsDelivered, label, r.Delivered)
+	l.addCount(metricname.RecordsLostAcked, label, r.LostAcked)
+	l.addCount(metricname.RecordsLostBuffer, label, r.LostToFullBuffer)
+	l.addCount(metricname.RecordsLostExpired, label, r.LostExpired)
+	l.addCount(metricname.RecordsLostUnconfirmed, label, r.LostUnconfirmed)
+	l.addCount(metricname.RecordsLostClientCrash, label, r.LostToClientCrash)
+	l.addCount(metricname.RecordsLostRetention, label, r.LostToRetention)
+	l.addCount(metricname.RecordsLostSkipped, label, r.LostSkipped)
+	l.addCount(metricname.RecordsInFlightAtEnd, label, r.InFlightAtEnd)
+	l.addCount(metricname.RecordsTruncated, label, r.Truncated)
+	l.addCount(metricname.RecordsPhantom, label, r.WrittenButReportedFailed)
+	l.addCount(metricname.RecordsDuplicatedProduced, label, r.DuplicatedWrites)
+	l.addRatio(metricname.ProduceSuccess, label, float64(r.Generated-r.LostToFullBuffer-r.LostExpired-r.WrittenButReportedFailed), float64(r.Generated))
 }
 
 // addRebalanceMetrics adds the total number of rebalances and the longest rebalance pause of the given
@@ -184,8 +186,8 @@ func (l *metricValueList) addRebalanceMetrics(label string, groups []Group) {
 		pause = max(pause, groups[g].LongestRebalancePause)
 		paused = paused || groups[g].HasRebalancePause
 	}
-	l.addCount("rebalances", label, count)
-	l.addOptionalValue("rebalance.pause", label, pause.Seconds(), paused)
+	l.addCount(metricname.Rebalances, label, count)
+	l.addOptionalValue(metricname.RebalancePause, label, pause.Seconds(), paused)
 }
 
 // addLatencyAndPartitionMetrics adds the latency, consumption, stall, fencing and election metrics,
@@ -193,18 +195,18 @@ func (l *metricValueList) addRebalanceMetrics(label string, groups []Group) {
 func (c *Counts) addLatencyAndPartitionMetrics(l *metricValueList) {
 	spec := c.Spec
 	all, producersByTopic := c.producerIndices()
-	l.addDistribution("produce.latency", "", c.mergedProduceLatency(all))
+	l.addDistribution(metricname.ProduceLatency, "", c.mergedProduceLatency(all))
 	allConsumption, byTopic := c.consumptionByTopic()
 	l.addConsumptionMetrics("", allConsumption)
-	l.addCount("fencings", "", c.BrokerFencingCount)
+	l.addCount(metricname.Fencings, "", c.BrokerFencingCount)
 	c.addPartitionMetrics(l, "", 0, len(c.Topics))
 	for t, label := range topicLabels(spec) {
 		c.addPartitionMetrics(l, label, t, t+1)
 		l.addConsumptionMetrics(label, byTopic[t])
-		l.addDistribution("produce.latency", label, c.mergedProduceLatency(producersByTopic[t]))
+		l.addDistribution(metricname.ProduceLatency, label, c.mergedProduceLatency(producersByTopic[t]))
 	}
 	for p := range spec.Producers {
-		l.addDistribution("produce.latency", FormatLabel("producer", spec.Producers[p].Name), c.Producers[p].Latency)
+		l.addDistribution(metricname.ProduceLatency, metricname.OfProducer(spec.Producers[p].Name), c.Producers[p].Latency)
 	}
 }
 
@@ -241,11 +243,11 @@ func (l *metricValueList) addConsumptionMetrics(label string, consumption []Topi
 		outOfOrder += consumption[i].OutOfOrderRecords
 		delivery.Merge(consumption[i].DeliveryLatency)
 	}
-	l.addCount("records.duplicated.consumed", label, duplicated)
-	l.addCount("records.out_of_order", label, outOfOrder)
-	l.addOptionalValue("records.retried", label, float64(retried), canFail)
-	l.addOptionalValue("records.dead_lettered", label, float64(dead), canFail)
-	l.addDistribution("delivery.latency", label, delivery)
+	l.addCount(metricname.RecordsDuplicatedConsumed, label, duplicated)
+	l.addCount(metricname.RecordsOutOfOrder, label, outOfOrder)
+	l.addOptionalValue(metricname.RecordsRetried, label, float64(retried), canFail)
+	l.addOptionalValue(metricname.RecordsDeadLettered, label, float64(dead), canFail)
+	l.addDistribution(metricname.DeliveryLatency, label, delivery)
 }
 
 // totalPartitionLifetimeNanos returns how long a topic's partitions existed during the load phase, in ns
@@ -288,17 +290,17 @@ func (c *Counts) addPartitionMetrics(l *metricValueList, label string, from, to 
 		failover.Merge(x.FailoverTimes)
 		totalTime += c.totalPartitionLifetimeNanos(t)
 	}
-	l.addValue("produce.stall", label, sum.LongestProduceStall.Seconds())
-	l.addRatio("produce.availability", label, totalTime-float64(sum.UnavailableTime), totalTime)
-	l.addValue("leaderless.time", label, sum.LeaderlessTime.Seconds())
-	l.addValue("under_replicated.time", label, sum.UnderReplicatedTime.Seconds())
+	l.addValue(metricname.ProduceStall, label, sum.LongestProduceStall.Seconds())
+	l.addRatio(metricname.ProduceAvailability, label, totalTime-float64(sum.UnavailableTime), totalTime)
+	l.addValue(metricname.LeaderlessTime, label, sum.LeaderlessTime.Seconds())
+	l.addValue(metricname.UnderReplicatedTime, label, sum.UnderReplicatedTime.Seconds())
 	l.markLastUnfinished(sum.UnderReplicatedTime, sum.HasRecoveringReplica)
-	l.addValue("under_min_isr.time", label, sum.UnderMinISRTime.Seconds())
-	l.addCount("elections.clean", label, sum.CleanElections)
-	l.addCount("elections.unclean", label, sum.UncleanElections)
-	l.addCount("isr.shrinks", label, sum.ISRShrinks)
-	l.addCount("isr.expands", label, sum.ISRExpands)
-	l.addDistribution("leader.failover", label, failover)
+	l.addValue(metricname.UnderMinISRTime, label, sum.UnderMinISRTime.Seconds())
+	l.addCount(metricname.ElectionsClean, label, sum.CleanElections)
+	l.addCount(metricname.ElectionsUnclean, label, sum.UncleanElections)
+	l.addCount(metricname.ISRShrinks, label, sum.ISRShrinks)
+	l.addCount(metricname.ISRExpands, label, sum.ISRExpands)
+	l.addDistribution(metricname.LeaderFailover, label, failover)
 	l.markLastUnfinished(sum.LongestPendingFailover, sum.LongestPendingFailover > 0)
 }
 
@@ -306,9 +308,10 @@ func (c *Counts) addPartitionMetrics(l *metricValueList, label string, from, to 
 // Depending on the metric, the overall value is that of the worst group, the merged distribution of
 // all groups, or their sum.
 func (c *Counts) addGroupMetrics(l *metricValueList) {
-	l.addDistribution("lag.records", "", c.groupSketchWithLargestMax(func(g *Group) *stats.Sketch { return g.LagRecords }))
-	l.addDistribution("lag.time", "", c.groupSketchWithLargestMax(func(g *Group) *stats.Sketch { return g.LagTime }))
-	l.addDistribution("lag.committed", "", c.groupSketchWithLargestMax(func(g *Group) *stats.Sketch { return g.CommittedOffsetLag }))
+	l.addDistribution(metricname.LagRecords, "", c.groupSketchWithLargestMax(func(g *Group) *stats.Sketch { return g.LagRecords }))
+	l.addDistribution(metricname.LagTime, "", c.groupSketchWithLargestMax(func(g *Group) *stats.Sketch { return g.LagTime }))
+	l.addDistribution(metricname.LagCommitted, "",
+		c.groupSketchWithLargestMax(func(g *Group) *stats.Sketch { return g.CommittedOffsetLag }))
 	drain, drained, undrained := time.Duration(0), false, false
 	used, members := time.Duration(0), new(stats.Sketch)
 	for i := range c.Groups {
@@ -320,25 +323,25 @@ func (c *Counts) addGroupMetrics(l *metricValueList) {
 		used += c.totalPodRunTime(i)
 		members.Merge(g.MemberCountDistribution)
 	}
-	l.addOptionalValue("lag.drain", "", drain.Seconds(), drained && !undrained)
+	l.addOptionalValue(metricname.LagDrain, "", drain.Seconds(), drained && !undrained)
 	for i := range c.Groups {
 		l.markLastUnfinished(c.Groups[i].LagPeak.TimeSincePeak(), c.Groups[i].LagPeak.IsUndrained())
 	}
-	l.addDistribution("consumers.members", "", members)
-	l.addValue("consumers.time", "", used.Seconds())
+	l.addDistribution(metricname.ConsumersMembers, "", members)
+	l.addValue(metricname.ConsumersTime, "", used.Seconds())
 	for i := range c.Groups {
 		g := &c.Groups[i]
-		label := FormatLabel("group", c.Spec.Groups[i].Name)
+		label := metricname.OfGroup(c.Spec.Groups[i].Name)
 		l.addRebalanceMetrics(label, c.Groups[i:i+1])
 		l.addConsumptionMetrics(label, g.ConsumptionByTopic)
-		l.addDistribution("lag.records", label, g.LagRecords)
-		l.addDistribution("lag.time", label, g.LagTime)
-		l.addDistribution("lag.committed", label, g.CommittedOffsetLag)
+		l.addDistribution(metricname.LagRecords, label, g.LagRecords)
+		l.addDistribution(metricname.LagTime, label, g.LagTime)
+		l.addDistribution(metricname.LagCommitted, label, g.CommittedOffsetLag)
 		d, ok := g.LagPeak.DrainTime()
-		l.addOptionalValue("lag.drain", label, d.Seconds(), ok)
+		l.addOptionalValue(metricname.LagDrain, label, d.Seconds(), ok)
 		l.markLastUnfinished(g.LagPeak.TimeSincePeak(), g.LagPeak.IsUndrained())
-		l.addDistribution("consumers.members", label, g.MemberCountDistribution)
-		l.addValue("consumers.time", label, c.totalPodRunTime(i).Seconds())
+		l.addDistribution(metricname.ConsumersMembers, label, g.MemberCountDistribution)
+		l.addValue(metricname.ConsumersTime, label, c.totalPodRunTime(i).Seconds())
 	}
 }
 
@@ -368,24 +371,24 @@ func (c *Counts) addBrokerMetrics(l *metricValueList) {
 		}
 		return sum
 	}
-	l.addDistribution("network.in", "", merge(func(b *Broker) *stats.Sketch { return b.NetworkInBytesPerSecond }))
-	l.addDistribution("network.out", "", merge(func(b *Broker) *stats.Sketch { return b.NetworkOutBytesPerSecond }))
-	l.addDistribution("disk.write", "", merge(func(b *Broker) *stats.Sketch { return b.DiskWriteBytesPerSecond }))
-	l.addUtilization("broker.utilization", "", c.MeanUtilization)
+	l.addDistribution(metricname.NetworkIn, "", merge(func(b *Broker) *stats.Sketch { return b.NetworkInBytesPerSecond }))
+	l.addDistribution(metricname.NetworkOut, "", merge(func(b *Broker) *stats.Sketch { return b.NetworkOutBytesPerSecond }))
+	l.addDistribution(metricname.DiskWrite, "", merge(func(b *Broker) *stats.Sketch { return b.DiskWriteBytesPerSecond }))
+	l.addUtilization(metricname.BrokerUtilization, "", c.MeanUtilization)
 	for _, r := range c.UtilizationByResource {
-		l.addUtilization("broker.utilization", FormatLabel("resource", r.Name), r.MeanUtilization)
+		l.addUtilization(metricname.BrokerUtilization, metricname.OfResource(r.Name), r.MeanUtilization)
 	}
-	l.addUtilization("broker.utilization.peak", "", c.PeakUtilization)
+	l.addUtilization(metricname.BrokerUtilizationPeak, "", c.PeakUtilization)
 	for _, r := range c.UtilizationByResource {
-		l.addUtilization("broker.utilization.peak", FormatLabel("resource", r.Name), r.PeakUtilization)
+		l.addUtilization(metricname.BrokerUtilizationPeak, metricname.OfResource(r.Name), r.PeakUtilization)
 	}
 	labels := brokerLabels(c.Spec)
 	for i := range c.Brokers {
 		b, label := &c.Brokers[i], labels[i]
-		l.addUtilization("broker.utilization", label, b.MeanUtilization)
-		l.addUtilization("broker.utilization.peak", label, b.PeakUtilization)
-		l.addDistribution("network.in", label, b.NetworkInBytesPerSecond)
-		l.addDistribution("network.out", label, b.NetworkOutBytesPerSecond)
-		l.addDistribution("disk.write", label, b.DiskWriteBytesPerSecond)
+		l.addUtilization(metricname.BrokerUtilization, label, b.MeanUtilization)
+		l.addUtilization(metricname.BrokerUtilizationPeak, label, b.PeakUtilization)
+		l.addDistribution(metricname.NetworkIn, label, b.NetworkInBytesPerSecond)
+		l.addDistribution(metricname.NetworkOut, label, b.NetworkOutBytesPerSecond)
+		l.addDistribution(metricname.DiskWrite, label, b.DiskWriteBytesPerSecond)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // ClusterOperations records the maintenance tasks that ran on a cluster and its disk usage. Times are
@@ -60,14 +61,14 @@ func (o *ClusterOperations) RecordDiskUsage(at time.Duration, usedFraction float
 func (c *Counts) addMaintenanceAndDiskMetrics(l *metricValueList) {
 	o := &c.ClusterOperations
 	if c.Spec.HasReplicaMoves() {
-		c.addLongestTaskDuration(l, "reassign.time", o.Reassignments)
+		c.addLongestTaskDuration(l, metricname.ReassignTime, o.Reassignments)
 	}
 	if slices.ContainsFunc(c.Spec.Clusters, func(cluster scenario.Cluster) bool { return cluster.Operator != nil }) {
-		c.addLongestTaskDuration(l, "restart.time", o.RollingRestarts)
+		c.addLongestTaskDuration(l, metricname.RestartTime, o.RollingRestarts)
 	}
 	if c.Spec.HasDiskCapacityLimit() {
-		l.addValue("disk.used", "", o.MaxDiskUsedFraction)
-		l.addOptionalValue("disk.full.after", "", o.DiskFullAt.Seconds(), o.MaxDiskUsedFraction >= 1)
+		l.addValue(metricname.DiskUsed, "", o.MaxDiskUsedFraction)
+		l.addOptionalValue(metricname.DiskFullAfter, "", o.DiskFullAt.Seconds(), o.MaxDiskUsedFraction >= 1)
 	}
 }
 
@@ -101,9 +102,9 @@ func (l *metricValueList) markLastUnfinished(elapsed time.Duration, inProgress b
 func (c *Counts) maintenanceAndDiskWarnings() (warnings []diag.Warning) {
 	o := &c.ClusterOperations
 	for i, t := range slices.Concat(o.Reassignments, o.RollingRestarts) {
-		kind, metric := diag.ReassignmentUnfinished, "reassign.time"
+		kind, metric := diag.ReassignmentUnfinished, metricname.ReassignTime
 		if i >= len(o.Reassignments) {
-			kind, metric = diag.RestartUnfinished, "restart.time"
+			kind, metric = diag.RestartUnfinished, metricname.RestartTime
 		}
 		warning := kind.Warningf("%s had not finished when the load ended, so %s has no value", t.Name, metric)
 		if t.FinishedAt > c.Spec.Duration && !slices.Contains(warnings, warning) {

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -38,18 +39,21 @@ func (c *Counts) addRegionMetrics(l *metricValueList) {
 		for _, p := range producers {
 			sum.add(&c.Producers[p].RecordCounts)
 		}
-		l.addCount("regions.lost", "", sum.LostAcked+sum.LostToFullBuffer+sum.LostExpired+sum.LostUnconfirmed+sum.LostToClientCrash+sum.LostToRetention+sum.LostSkipped)
-		l.addOptionalValue("regions.late", "", float64(countAbove(c.Regions.Delay, lateArrivalThreshold)), c.Regions.Delay != nil)
-		l.addDistribution("regions.delay", "", c.Regions.Delay)
+		l.addCount(metricname.RegionsLost, "", sum.LostAcked+sum.LostToFullBuffer+sum.LostExpired+sum.LostUnconfirmed+sum.LostToClientCrash+sum.LostToRetention+sum.LostSkipped)
+		l.addOptionalValue(metricname.RegionsLate, "", float64(countAbove(c.Regions.Delay, lateArrivalThreshold)),
+			c.Regions.Delay != nil)
+		l.addDistribution(metricname.RegionsDelay, "", c.Regions.Delay)
 	}
 	if c.Spec.CanMoveSessions() {
-		l.addValue("sessions.moved", "", math.Round(c.Regions.MovedSessions))
-		l.addValue("sessions.split", "", math.Round(c.Regions.SplitSessions))
+		l.addValue(metricname.SessionsMoved, "", math.Round(c.Regions.MovedSessions))
+		l.addValue(metricname.SessionsSplit, "", math.Round(c.Regions.SplitSessions))
 	}
 	if c.Spec.HasStandby() {
 		c.addRecoveryPointMetrics(l)
-		c.addRecoveryTime(l, "rto.producers", func(r *Recovery) (time.Duration, bool) { return r.ProducersResumeAt, true })
-		c.addRecoveryTime(l, "rto.consumers", func(r *Recovery) (time.Duration, bool) { return r.ConsumersResumeAt, r.HasConsumers })
+		c.addRecoveryTime(l, metricname.RTOProducers,
+			func(r *Recovery) (time.Duration, bool) { return r.ProducersResumeAt, true })
+		c.addRecoveryTime(l, metricname.RTOConsumers,
+			func(r *Recovery) (time.Duration, bool) { return r.ConsumersResumeAt, r.HasConsumers })
 	}
 }
 
@@ -97,10 +101,10 @@ func (c *Counts) addRecoveryPointMetrics(l *metricValueList) {
 			unmirrored += r.MissingAckedRecords
 		}
 	}
-	l.addOptionalValue("rpo.records", "", math.Round(sum.MissingRecords), sum.HasFailedOver)
-	l.addOptionalValue("rpo.acked", "", math.Round(sum.MissingAckedRecords), sum.HasFailedOver)
-	l.addOptionalValue("rpo.no_mirror", "", math.Round(unmirrored), sum.HasFailedOver)
-	l.addOptionalValue("rpo.time", "", sum.MissingPeriod.Seconds(), sum.HasFailedOver)
+	l.addOptionalValue(metricname.RPORecords, "", math.Round(sum.MissingRecords), sum.HasFailedOver)
+	l.addOptionalValue(metricname.RPOAcked, "", math.Round(sum.MissingAckedRecords), sum.HasFailedOver)
+	l.addOptionalValue(metricname.RPONoMirror, "", math.Round(unmirrored), sum.HasFailedOver)
+	l.addOptionalValue(metricname.RPOTime, "", sum.MissingPeriod.Seconds(), sum.HasFailedOver)
 }
 
 // addRecoveryTime adds the longest time from a failure until clients resume. The metric has no value

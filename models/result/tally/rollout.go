@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"strconv"
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // RolloutCounts holds the outcome of one request source's rollout.
@@ -34,7 +34,7 @@ func (c *Counts) addRolloutMetrics(l *metricValueList) {
 	}
 	c.addRolloutTotals(l, "", all)
 	for i := range all {
-		c.addRolloutTotals(l, FormatLabel("caller", c.Spec.Requests[i].Name), all[i:i+1])
+		c.addRolloutTotals(l, metricname.OfCaller(c.Spec.Requests[i].Name), all[i:i+1])
 	}
 	for step := 0; ; step++ {
 		callers := slices.DeleteFunc(slices.Clone(all), func(i int) bool {
@@ -67,16 +67,16 @@ func (c *Counts) addRolloutTotals(l *metricValueList, label string, callers []in
 		users += affectedUsers(q.Rollout.Users, q.Rollout.Steps, r.Steps)
 		shadowRequests, overhead = shadowRequests+r.ShadowRequests, max(overhead, r.ShadowOverhead)
 	}
-	l.addOptionalValue("requests.wrong", label, float64(wrong), len(callers) > 0)
+	l.addOptionalValue(metricname.RequestsWrong, label, float64(wrong), len(callers) > 0)
 	if !hasRollout {
 		return
 	}
-	l.addOptionalValue("rollout.detection_time", label, detection, alarms > 0)
-	l.addCount("rollout.alarms", label, alarms)
-	l.addValue("rollout.share", label, share)
-	l.addValue("rollout.users_affected", label, users)
-	l.addCount("rollout.shadow.requests", label, shadowRequests)
-	l.addValue("rollout.shadow.overhead", label, overhead)
+	l.addOptionalValue(metricname.RolloutDetectionTime, label, detection, alarms > 0)
+	l.addCount(metricname.RolloutAlarms, label, alarms)
+	l.addValue(metricname.RolloutShare, label, share)
+	l.addValue(metricname.RolloutUsersAffected, label, users)
+	l.addCount(metricname.RolloutShadowRequests, label, shadowRequests)
+	l.addValue(metricname.RolloutShadowOverhead, label, overhead)
 }
 
 // addRolloutStep adds the metrics of one step, summed over the callers. rollout.share has no value
@@ -93,10 +93,10 @@ func (c *Counts) addRolloutStep(l *metricValueList, step int, callers []int) {
 		wrong += r.Steps[step].Wrong
 		users += affectedUsers(plan.Users, plan.Steps[step:step+1], r.Steps[step:step+1])
 	}
-	label := FormatLabel("step", strconv.Itoa(step+1))
-	l.addCount("requests.wrong", label, wrong)
-	l.addOptionalValue("rollout.share", label, share, isReached)
-	l.addValue("rollout.users_affected", label, users)
+	label := metricname.OfStep(step + 1)
+	l.addCount(metricname.RequestsWrong, label, wrong)
+	l.addOptionalValue(metricname.RolloutShare, label, share, isReached)
+	l.addValue(metricname.RolloutUsersAffected, label, users)
 }
 
 func (r *RolloutCounts) hasReached(plan *scenario.Rollout, step scenario.RolloutStep) bool {

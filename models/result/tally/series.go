@@ -1,6 +1,9 @@
 package tally
 
-import "github.com/kafkasim/kafkasim/scenarios/scenario"
+import (
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+)
 
 // Indices of the time series that every run has. The series of consumer groups, brokers and
 // services come after them (see TimeSeriesLayout).
@@ -47,34 +50,38 @@ type TimeSeriesLayout struct {
 // NewTimeSeriesLayout returns the layout of a scenario's time series.
 func NewTimeSeriesLayout(spec *scenario.Spec) TimeSeriesLayout {
 	l := TimeSeriesLayout{
-		Names:      []string{"records.generated", "records.acked", "leaderless", "under_replicated"},
+		Names: []string{
+			metricname.RecordsGenerated, metricname.RecordsAcked, metricname.Leaderless,
+			metricname.UnderReplicated,
+		},
 		groupCount: len(spec.Groups),
 	}
 	for g := range spec.Groups {
-		label := FormatLabel("group", spec.Groups[g].Name)
-		l.Names = append(l.Names, "lag.records"+label, "lag.time"+label)
+		label := metricname.OfGroup(spec.Groups[g].Name)
+		l.Names = append(l.Names, metricname.LagRecords+label, metricname.LagTime+label)
 	}
-	l.Names = append(l.Names, "records.delivered", "under_min_isr")
+	l.Names = append(l.Names, metricname.RecordsDelivered, metricname.UnderMinISR)
 	l.firstBrokerSeriesIndex = len(l.Names)
 	brokers := brokerLabels(spec)
 	if n := len(brokers); n <= MaxBrokersWithSeries {
 		l.brokerCount = n
 	}
 	for _, label := range brokers[:l.brokerCount] {
-		l.Names = append(l.Names, "leaders"+label, "network.in"+label, "network.out"+label, "disk.write"+label)
+		l.Names = append(l.Names, metricname.Leaders+label, metricname.NetworkIn+label, metricname.NetworkOut+label,
+			metricname.DiskWrite+label)
 	}
 	var lag []string
 	l.committedLagSeries, lag = newLagSeriesLayout(spec, len(l.Names))
 	l.Names = append(l.Names, lag...)
 	l.firstServiceSeriesIndex = len(l.Names)
 	if len(spec.Services) > 0 {
-		l.Names = append(l.Names, "requests.total", "requests.answered")
+		l.Names = append(l.Names, metricname.RequestsTotal, metricname.RequestsAnswered)
 	}
 	for i := range spec.Services {
-		l.Names = append(l.Names, "service.busy"+FormatLabel("service", spec.Services[i].Name))
+		l.Names = append(l.Names, metricname.ServiceBusy+metricname.OfService(spec.Services[i].Name))
 	}
 	if spec.CountsWrongResults() {
-		l.wrongResultsSeriesIndex, l.Names = len(l.Names), append(l.Names, "requests.wrong")
+		l.wrongResultsSeriesIndex, l.Names = len(l.Names), append(l.Names, metricname.RequestsWrong)
 	}
 	return l
 }

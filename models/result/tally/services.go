@@ -1,5 +1,7 @@
 package tally
 
+import "github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+
 // addServiceMetrics adds the outcomes of service requests and the utilization of each service.
 func (c *Counts) addServiceMetrics(l *metricValueList) {
 	var all RequestCounts
@@ -12,10 +14,11 @@ func (c *Counts) addServiceMetrics(l *metricValueList) {
 	}
 	l.addRequestCounts("", &all, len(c.RequestCountsByCaller) > 0)
 	for i := range c.RequestCountsByCaller {
-		l.addRequestCounts(FormatLabel("caller", c.Spec.Requests[i].Name), &c.RequestCountsByCaller[i], true)
+		l.addRequestCounts(metricname.OfCaller(c.Spec.Requests[i].Name), &c.RequestCountsByCaller[i], true)
 	}
 	for i := range c.Services {
-		l.addRatio("service.busy", FormatLabel("service", c.Spec.Services[i].Name), c.Services[i].BusyThreadSeconds, c.Services[i].AvailableThreadSeconds)
+		l.addRatio(metricname.ServiceBusy, metricname.OfService(c.Spec.Services[i].Name),
+			c.Services[i].BusyThreadSeconds, c.Services[i].AvailableThreadSeconds)
 	}
 }
 
@@ -28,7 +31,7 @@ func (l *metricValueList) addRequestCounts(label string, r *RequestCounts, obser
 	} {
 		l.addOptionalValue("requests."+c.name, label, float64(c.count), observed)
 	}
-	l.addRatio("requests.availability", label, float64(r.Answered), float64(r.Answered+r.Failed+r.Dropped))
-	l.addDistribution("requests.latency", label, &r.Latency)
-	l.addDistribution("view.age", label, &r.TimeUntilWriteVisible)
+	l.addRatio(metricname.RequestsAvailability, label, float64(r.Answered), float64(r.Answered+r.Failed+r.Dropped))
+	l.addDistribution(metricname.RequestsLatency, label, &r.Latency)
+	l.addDistribution(metricname.ViewAge, label, &r.TimeUntilWriteVisible)
 }

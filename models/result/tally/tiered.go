@@ -1,5 +1,7 @@
 package tally
 
+import "github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+
 // TieredStorage holds the sizes and traffic of tiered topics, in bytes.
 type TieredStorage struct {
 	LocalBytes, RemoteBytes, UploadedBytes float64 // when the load ends
@@ -18,14 +20,14 @@ func (c *Counts) addTieredStorageMetrics(l *metricValueList) {
 	if !isKnown {
 		t = new(TieredStorage)
 	}
-	l.addOptionalValue("tiered.local.size", "", t.LocalBytes, isKnown)
-	l.addOptionalValue("tiered.remote.size", "", t.RemoteBytes, isKnown)
-	l.addOptionalValue("tiered.uploaded", "", t.UploadedBytes, isKnown)
-	l.addOptionalValue("tiered.upload.lag", "", t.PeakUploadLagBytes, isKnown && !t.IsUploadLagUnknown)
-	l.addOptionalValue("tiered.read", "", t.ReadBytes, isKnown)
+	l.addOptionalValue(metricname.TieredLocalSize, "", t.LocalBytes, isKnown)
+	l.addOptionalValue(metricname.TieredRemoteSize, "", t.RemoteBytes, isKnown)
+	l.addOptionalValue(metricname.TieredUploaded, "", t.UploadedBytes, isKnown)
+	l.addOptionalValue(metricname.TieredUploadLag, "", t.PeakUploadLagBytes, isKnown && !t.IsUploadLagUnknown)
+	l.addOptionalValue(metricname.TieredRead, "", t.ReadBytes, isKnown)
 	read := make([]float64, len(c.Spec.Groups))
 	known := copy(read, t.ReadBytesByGroup)
 	for g, bytes := range read {
-		l.addOptionalValue("tiered.read", FormatLabel("group", c.Spec.Groups[g].Name), bytes, g < known)
+		l.addOptionalValue(metricname.TieredRead, metricname.OfGroup(c.Spec.Groups[g].Name), bytes, g < known)
 	}
 }

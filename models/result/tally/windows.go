@@ -2,6 +2,7 @@ package tally
 
 import (
 	"github.com/kafkasim/kafkasim/models/windows"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // addWindowMetrics adds the metrics of the groups with windows, in total and per group.
@@ -9,7 +10,7 @@ func (c *Counts) addWindowMetrics(l *metricValueList) {
 	l.addWindowCounts("", c.Groups)
 	for i := range c.Groups {
 		if c.Spec.Groups[i].Windows != nil {
-			l.addWindowCounts(FormatLabel("group", c.Spec.Groups[i].Name), c.Groups[i:i+1])
+			l.addWindowCounts(metricname.OfGroup(c.Spec.Groups[i].Name), c.Groups[i:i+1])
 		}
 	}
 }
@@ -32,15 +33,15 @@ func (l *metricValueList) addWindowCounts(label string, groups []Group) {
 		}
 		sum.Delay.Merge(&w.Delay)
 	}
-	l.addOptionalValue("windows.total", label, float64(sum.Total), isObserved)
-	l.addOptionalValue("windows.wrong", label, float64(sum.Wrong), isObserved)
+	l.addOptionalValue(metricname.WindowsTotal, label, float64(sum.Total), isObserved)
+	l.addOptionalValue(metricname.WindowsWrong, label, float64(sum.Wrong), isObserved)
 	for cause, n := range sum.WrongByCause {
 		l.addOptionalValue("windows.wrong."+windows.Cause(cause).String(), label, float64(n), sum.HasDetails)
 	}
-	l.addOptionalValue("windows.missing", label, float64(sum.Missing), isObserved)
-	l.addOptionalValue("windows.no_stop", label, float64(sum.NoStop), sum.HasDetails)
-	l.addOptionalValue("records.late", label, float64(sum.LateRecords), isObserved)
-	l.addOptionalValue("windows.state", label, float64(sum.StateBytes), sum.HasDetails)
-	l.addOptionalValue("windows.state.deduplication", label, float64(sum.DeduplicationBytes), sum.HasDetails)
-	l.addDistribution("windows.delay", label, &sum.Delay)
+	l.addOptionalValue(metricname.WindowsMissing, label, float64(sum.Missing), isObserved)
+	l.addOptionalValue(metricname.WindowsNoStop, label, float64(sum.NoStop), sum.HasDetails)
+	l.addOptionalValue(metricname.RecordsLate, label, float64(sum.LateRecords), isObserved)
+	l.addOptionalValue(metricname.WindowsState, label, float64(sum.StateBytes), sum.HasDetails)
+	l.addOptionalValue(metricname.WindowsStateDeduplication, label, float64(sum.DeduplicationBytes), sum.HasDetails)
+	l.addDistribution(metricname.WindowsDelay, label, &sum.Delay)
 }

@@ -25,6 +25,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -55,9 +56,9 @@ func New(ctx context.Context, spec *scenario.Spec, options Options) (*Drill, err
 		return nil, problems[0]
 	}
 	base.Faults, base.Warnings = nil, nil // Remove randomly occurring faults too, so that the simulated healthy days have none.
-	d := &Drill{Options: options, userSpec: spec, faultFreeSpec: base, modelName: "flow"}
-	if _, err := models.ChooseModel(base, "flow"); err != nil {
-		d.modelName = "batch"
+	d := &Drill{Options: options, userSpec: spec, faultFreeSpec: base, modelName: modelname.Flow}
+	if _, err := models.ChooseModel(base, modelname.Flow); err != nil {
+		d.modelName = modelname.Batch
 	}
 	if d.HealthyDayCount == 0 {
 		d.HealthyDayCount = d.defaultHealthyDays()
@@ -122,7 +123,7 @@ func (d *Drill) optionsCollectingScrapes(model string, runs *[]*scrape.Run) mode
 func (d *Drill) runFailure(ctx context.Context, f *failure) error {
 	model := d.modelName
 	if f.isUserDefined {
-		model = "auto"
+		model = modelname.Auto
 	}
 	set, err := models.Simulate(ctx, f.spec, d.optionsCollectingScrapes(model, &f.scrapedRuns))
 	if err != nil {

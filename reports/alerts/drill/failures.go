@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/scrape"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -33,7 +34,7 @@ type failure struct {
 // observationPeriod returns how long rules are evaluated after a failure starts. Published rule
 // sets wait up to 15 minutes before firing.
 func (d *Drill) observationPeriod() time.Duration {
-	if d.modelName == "batch" {
+	if d.modelName == modelname.Batch {
 		return d.DetectionDeadline + time.Minute
 	}
 	return max(2*d.DetectionDeadline, 20*time.Minute)
@@ -43,7 +44,7 @@ func (d *Drill) observationPeriod() time.Duration {
 // or all consumer groups, at once.
 func (d *Drill) planFailures() {
 	at := time.Minute
-	if d.modelName == "flow" {
+	if d.modelName == modelname.Flow {
 		at = 10 * time.Minute // Start the failures later, to give autoscalers time to stabilize.
 	}
 	peak := func(c *scenario.RateCurve) unit.Rate { return slices.Max(d.recordRatesOverDay(c)) }

@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/reports/alerts/quality"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -50,7 +51,7 @@ func gcPauseWindowStarts() []float64 { return []float64{0.02, 0.15, 0.78, 0.89} 
 // less for a large cluster, so that the simulation takes about as long as a month with 150
 // partitions. It is 3 for the batch model.
 func (d *Drill) defaultHealthyDays() int {
-	if d.modelName == "batch" {
+	if d.modelName == modelname.Batch {
 		return 3
 	}
 	partitions := 0
@@ -93,7 +94,7 @@ func (d *Drill) recordRatesOverDay(c *scenario.RateCurve) []unit.Rate {
 	for i := range levels {
 		levels[i] = curve.Rate(sim.Time(time.Duration(i) * loadChangeInterval))
 	}
-	if d.modelName == "flow" && (d.faultFreeSpec.Duration >= 6*time.Hour || c.Shape == scenario.DiurnalRate && c.Period >= time.Hour) {
+	if d.modelName == modelname.Flow && (d.faultFreeSpec.Duration >= 6*time.Hour || c.Shape == scenario.DiurnalRate && c.Period >= time.Hour) {
 		return levels
 	}
 	level := curve.Rate(0)
@@ -107,7 +108,7 @@ func (d *Drill) recordRatesOverDay(c *scenario.RateCurve) []unit.Rate {
 // the scenario's seed, so that they share cached batch model results.
 func (d *Drill) healthyDaySpec(number int) *scenario.Spec {
 	spec := d.cloneFaultFreeSpec(day)
-	if d.modelName == "batch" {
+	if d.modelName == modelname.Batch {
 		spec.Duration = batchModelDayLength
 	}
 	random := rng.New(spec.Seed, fmt.Sprint("healthy day/", number), "events")
@@ -178,7 +179,7 @@ func (d *Drill) describeHealthyDay() string {
 	text := fmt.Sprintf("traffic with %s noise, a deployment of each group, a GC pause of %s on one broker, and %d GC "+
 		"pauses of %s in each group; once a week, a rolling restart stops each broker for %s",
 		format.Percent(relativeLoadStdDev), format.Duration(brokerGCPause), len(gcPauseWindowStarts()), format.Duration(consumerGCPause), format.Duration(d.rollingRestartFault(scenario.Target{}, 0).Duration))
-	if d.modelName == "batch" {
+	if d.modelName == modelname.Batch {
 		text += "; all of this is compressed into " + format.Duration(batchModelDayLength) + ", because the flow model cannot run this scenario"
 	}
 	return text

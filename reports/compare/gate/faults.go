@@ -8,6 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -115,6 +116,6 @@ func describeHiddenFault(l *scenarioLink, kind scenario.FaultKind, was, is fault
 func hasObjectiveExcludingWarmup(spec *scenario.Spec) bool {
 	return slices.ContainsFunc(spec.Objectives, func(o scenario.Objective) bool {
 		name, _ := result.SplitMetricName(o.Metric)
-		return strings.HasPrefix(name, "lag.") || strings.HasSuffix(name, ".latency") || name == "produce.stall"
+		return strings.HasPrefix(name, "lag.") || strings.HasSuffix(name, ".latency") || name == metricname.ProduceStall
 	})
 }

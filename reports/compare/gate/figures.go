@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -23,31 +24,31 @@ type metricStatistic struct {
 // and duplicated records, window results, producer stalls, latency, consumer lag and consumer cost.
 func keyMetricStatistics() []metricStatistic {
 	return []metricStatistic{
-		{"records.generated", 0, ""},
-		{"records.lost.acked", 0, ""},
-		{"records.lost.buffer", 0, ""},
-		{"records.lost.expired", 0, ""},
-		{"records.lost.unconfirmed", 0, ""},
-		{"records.lost.client_crash", 0, ""},
-		{"records.lost.retention", 0, ""},
-		{"records.lost.skipped", 0, ""},
-		{"records.duplicated.produced", 0, ""},
-		{"records.duplicated.consumed", 0, ""},
-		{"records.out_of_order", 0, ""},
-		{"records.late", 0, ""},
-		{"windows.wrong", 0, ""},
-		{"windows.missing", 0, ""},
-		{"windows.state", 0, ""},
-		{"windows.delay", 0.99, "p99"},
-		{"durability.acked", 0, ""},
-		{"durability.end_to_end", 0, ""},
-		{"produce.availability", 0, ""},
-		{"produce.stall", 0, ""},
-		{"produce.latency", 0.99, "p99"},
-		{"delivery.latency", 0.99, "p99"},
-		{"lag.time", 1, "max"},
-		{"lag.drain", 0, ""},
-		{"consumers.time", 0, ""},
+		{metricname.RecordsGenerated, 0, ""},
+		{metricname.RecordsLostAcked, 0, ""},
+		{metricname.RecordsLostBuffer, 0, ""},
+		{metricname.RecordsLostExpired, 0, ""},
+		{metricname.RecordsLostUnconfirmed, 0, ""},
+		{metricname.RecordsLostClientCrash, 0, ""},
+		{metricname.RecordsLostRetention, 0, ""},
+		{metricname.RecordsLostSkipped, 0, ""},
+		{metricname.RecordsDuplicatedProduced, 0, ""},
+		{metricname.RecordsDuplicatedConsumed, 0, ""},
+		{metricname.RecordsOutOfOrder, 0, ""},
+		{metricname.RecordsLate, 0, ""},
+		{metricname.WindowsWrong, 0, ""},
+		{metricname.WindowsMissing, 0, ""},
+		{metricname.WindowsState, 0, ""},
+		{metricname.WindowsDelay, 0.99, "p99"},
+		{metricname.DurabilityAcked, 0, ""},
+		{metricname.DurabilityEndToEnd, 0, ""},
+		{metricname.ProduceAvailability, 0, ""},
+		{metricname.ProduceStall, 0, ""},
+		{metricname.ProduceLatency, 0.99, "p99"},
+		{metricname.DeliveryLatency, 0.99, "p99"},
+		{metricname.LagTime, 1, "max"},
+		{metricname.LagDrain, 0, ""},
+		{metricname.ConsumersTime, 0, ""},
 	}
 }
 

@@ -21,7 +21,7 @@ type normalizedObjective struct {
 func normalizeObjective(o *scenario.Objective) normalizedObjective {
 	c := normalizedObjective{Objective: *o}
 	if o.Alert != nil {
-		c.metricOrAlertName, c.labels = "alert("+o.Alert.Rule+")", o.Alert.Labels
+		c.metricOrAlertName, c.labels = "alert("+o.Alert.Rule+")", o.Alert.Labels // name: an alert in place of a metric
 		return c
 	}
 	subject, labels := result.SplitMetricName(o.Metric)

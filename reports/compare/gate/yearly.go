@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -14,7 +15,10 @@ import (
 // The yearly model computes expected losses, so it reveals losses that are too rare to appear in
 // most runs. A regression is reported together with the cause whose losses grew most.
 func (c *ScenarioReport) compareYearlyDurability(before, now *result.Set) {
-	for _, x := range []struct{ name, lossPrefix string }{{"durability.acked.nines", "lost.acked"}, {"durability.end_to_end.nines", "lost."}} {
+	for _, x := range []struct{ name, lossPrefix string }{
+		{metricname.DurabilityAckedNines, "lost.acked"},
+		{metricname.DurabilityEndToEndNines, "lost."},
+	} {
 		was, _ := before.Metric(x.name)
 		is, _ := now.Metric(x.name)
 		if was == nil || is == nil {

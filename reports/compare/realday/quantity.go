@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/scenarios/timeseries"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -38,18 +39,30 @@ type quantityNames struct {
 func (q Quantity) names() quantityNames {
 	switch q {
 	case RecordRate:
-		return quantityNames{"records.generated", "records", "incoming records", "rate of incoming records", "Incoming records per second", "records/s", "records/s"}
+		return quantityNames{
+			metricname.RecordsGenerated, "records", "incoming records", "rate of incoming records",
+			"Incoming records per second", "records/s", "records/s",
+		}
 	case ByteRate:
-		return quantityNames{"bytes", "bytes", "incoming bytes", "rate of incoming bytes", "Incoming bytes per second", "bytes/s", "bytes/s"}
+		return quantityNames{"bytes", "bytes", "incoming bytes", "rate of incoming bytes", "Incoming bytes per second", "bytes/s", "bytes/s"} // name: no metric counts the incoming bytes
 	case TotalLagRecords:
-		return quantityNames{"lag.records", "lag", "lag", "lag", "Lag, in records", "records", "lag"}
+		return quantityNames{metricname.LagRecords, "lag", "lag", "lag", "Lag, in records", "records", "lag"}
 	case MaxPartitionLag:
 		const name = "lag of the worst partition"
-		return quantityNames{"lag.committed", "", name, name, "Lag of the worst partition, in records", "records", "records_lag_max"}
+		return quantityNames{
+			metricname.LagCommitted, "", name, name, "Lag of the worst partition, in records",
+			"records", "records_lag_max",
+		}
 	case LagTime:
-		return quantityNames{"lag.time", "lag.time", "lag in time", "lag in time", "Lag, in time", "s", "lag (seconds)"}
+		return quantityNames{
+			metricname.LagTime, metricname.LagTime, "lag in time", "lag in time", "Lag, in time", "s",
+			"lag (seconds)",
+		}
 	case ConsumerCount:
-		return quantityNames{"consumers.members", "members", "members", "number of members", "Members", "members", "members"}
+		return quantityNames{
+			metricname.ConsumersMembers, "members", "members", "number of members", "Members",
+			"members", "members",
+		}
 	}
 	return quantityNames{}
 }

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -31,7 +32,7 @@ func (d *Comparison) compareColumnWithSimulation(set *result.Set, c *MeasuredCol
 	spans := c.gapFreePeriods(d.OverlapStart, d.OverlapEnd)
 	measured := c.summarize(spans)
 	if run.times == nil {
-		if m, found := set.Metric("consumers.members"); found && series.Quantity == ConsumerCount {
+		if m, found := set.Metric(metricname.ConsumersMembers); found && series.Quantity == ConsumerCount {
 			series.SummaryRows = []SummaryRow{{Statistic: StatisticAverage, SimulatedValue: m.Mean, MeasuredValue: measured.mean}}
 		}
 		return series

@@ -13,6 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -115,10 +116,10 @@ func tenantResultOf(x *scenario.Tenant, run *ClusterRun) TenantResult {
 		}
 	}
 	for _, i := range x.ProducerIndexes {
-		label := "{producer=" + run.Spec.Producers[i].Name + "}"
-		updateMax(&out.ProduceLatencyP50, "produce.latency"+label, "p50")
-		updateMax(&out.ProduceLatencyP99, "produce.latency"+label, "p99")
-		updateMax(&out.ThrottledSeconds, "throttled.time"+label, "value")
+		label := metricname.OfProducer(run.Spec.Producers[i].Name)
+		updateMax(&out.ProduceLatencyP50, metricname.ProduceLatency+label, "p50")
+		updateMax(&out.ProduceLatencyP99, metricname.ProduceLatency+label, "p99")
+		updateMax(&out.ThrottledSeconds, metricname.ThrottledTime+label, "value")
 		for _, name := range result.LostRecordMetricNames() {
 			if lost := meanOverRuns(run.Set, name+label, "value"); lost > 0 {
 				out.LostRecords += result.Figure(lost)
@@ -126,9 +127,9 @@ func tenantResultOf(x *scenario.Tenant, run *ClusterRun) TenantResult {
 		}
 	}
 	for _, i := range x.GroupIndexes {
-		label := "{group=" + run.Spec.Groups[i].Name + "}"
-		updateMax(&out.MaxLagSeconds, "lag.time"+label, "max")
-		updateMax(&out.ThrottledSeconds, "throttled.time"+label, "value")
+		label := metricname.OfGroup(run.Spec.Groups[i].Name)
+		updateMax(&out.MaxLagSeconds, metricname.LagTime+label, "max")
+		updateMax(&out.ThrottledSeconds, metricname.ThrottledTime+label, "value")
 	}
 	return out
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -13,7 +14,8 @@ import (
 func (t *Table) DescribeConstantColumns() []string {
 	var out []string
 	for k := range t.Columns {
-		if c := &t.Columns[k]; t.looksConstant(k) && c.Name != totalLostColumnName && c.Metric != "consumers.time" && (c.IsLoss() || t.Rows[0].ColumnValues[k] > 0) {
+		if c := &t.Columns[k]; t.looksConstant(k) && c.Name != totalLostColumnName &&
+			c.Metric != metricname.ConsumersTime && (c.IsLoss() || t.Rows[0].ColumnValues[k] > 0) {
 			out = append(out, c.Title+" ("+t.FormatCell(0, k)+")")
 		}
 	}
@@ -30,7 +32,7 @@ func (t *Table) looksConstant(column int) bool {
 // records.
 func (t *Table) IsColumnShown(column int) bool {
 	c := &t.Columns[column]
-	repeats := c.Name == "records.lost.acked" &&
+	repeats := c.Name == metricname.RecordsLostAcked &&
 		slices.ContainsFunc(t.Columns, func(c Column) bool { return c.Name == silentlyLostColumn().Name && !c.IsSameInAllVariants }) &&
 		!slices.ContainsFunc(t.Rows, func(r Row) bool {
 			return r.ColumnValues[column] != r.Losses.SilentlyLostRecords && !math.IsNaN(float64(r.Losses.SilentlyLostRecords))
@@ -58,9 +60,9 @@ func (t *Table) DescribeLossColumns() string {
 			}
 		case c.Name == windowDelayColumn().Name:
 			sentences = append(sentences, "Result delay: the median time from the end of a window until its result is final.")
-		case c.Metric == "durability.end_to_end.nines":
+		case c.Metric == metricname.DurabilityEndToEndNines:
 			sentences = append(sentences, "End-to-end nines: durability if rejected records count as lost.")
-		case c.Metric == "produce.stall" && t.Runs[0].Set.Years != nil:
+		case c.Metric == metricname.ProduceStall && t.Runs[0].Set.Years != nil:
 			sentences = append(sentences, "Longest stall: the longest in any simulated year. It comes from rare incidents, so it varies widely by chance.")
 		}
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // maxColumns is the number of columns that fit in an 80-character terminal. maxYearlyColumns is the
@@ -74,33 +75,33 @@ func isConstantAcrossRuns(c *Column, runs []VariantRun) bool {
 // results and rollouts with their costs, lost records, producer stalls, consumer lag and consumer cost.
 func defaultColumns() []Column {
 	return []Column{
-		newMeanColumn("windows.wrong", "wrong window results"),
-		newMeanColumn("windows.missing", "missing window results"),
+		newMeanColumn(metricname.WindowsWrong, "wrong window results"),
+		newMeanColumn(metricname.WindowsMissing, "missing window results"),
 		windowStateColumn(),
 		windowDelayColumn(),
-		newMeanColumn("requests.wrong", "wrong results"),
-		newMeanColumn("rollout.users_affected", "users affected"),
-		newMeanColumn("rollout.detection_time", "time to alarm"),
-		newMeanColumn("rollout.shadow.overhead", "cost of shadowing"),
+		newMeanColumn(metricname.RequestsWrong, "wrong results"),
+		newMeanColumn(metricname.RolloutUsersAffected, "users affected"),
+		newMeanColumn(metricname.RolloutDetectionTime, "time to alarm"),
+		newMeanColumn(metricname.RolloutShadowOverhead, "cost of shadowing"),
 		withNaNForIncompleteLossCounts(Column{Name: totalLostColumnName, Title: "records lost", Metric: totalLostColumnName, Unit: "records", valueOf: totalLostRecords}),
 		silentlyLostColumn(),
 		rejectedRecordsColumn(),
-		newMeanColumn("produce.rate", "throughput"),
-		newMeanColumn("reassign.time", "reassignment"),
-		newMeanColumn("restart.time", "restart"),
-		newMaxColumn("produce.stall", "longest stall"),
-		newMaxColumn("lag.time", "peak lag"),
-		newMeanColumn("consumers.time", consumerHoursTitle),
-		newMaxColumn("nodes.wait", "node wait"),
-		newMeanColumn("nodes.time", "node-hours"),
-		newMeanColumn("rebalances", "rebalances"),
-		newMeanColumn("records.duplicated.consumed", "processed twice"),
+		newMeanColumn(metricname.ProduceRate, "throughput"),
+		newMeanColumn(metricname.ReassignTime, "reassignment"),
+		newMeanColumn(metricname.RestartTime, "restart"),
+		newMaxColumn(metricname.ProduceStall, "longest stall"),
+		newMaxColumn(metricname.LagTime, "peak lag"),
+		newMeanColumn(metricname.ConsumersTime, consumerHoursTitle),
+		newMaxColumn(metricname.NodesWait, "node wait"),
+		newMeanColumn(metricname.NodesTime, "node-hours"),
+		newMeanColumn(metricname.Rebalances, "rebalances"),
+		newMeanColumn(metricname.RecordsDuplicatedConsumed, "processed twice"),
 	}
 }
 
-func windowStateColumn() Column { return newMeanColumn("windows.state", "window state") }
+func windowStateColumn() Column { return newMeanColumn(metricname.WindowsState, "window state") }
 
-func windowDelayColumn() Column { return newMedianColumn("windows.delay", "result delay") }
+func windowDelayColumn() Column { return newMedianColumn(metricname.WindowsDelay, "result delay") }
 
 // consumerHoursTitle is the title of consumers.time, unless the result counts pods.
 const consumerHoursTitle = "consumer-hours"
@@ -135,13 +136,13 @@ func yearlyModelColumns() []Column {
 		silentlyLostColumn(),
 		rejectedRecordsColumn(),
 		{Name: PriceColumnName, Title: "monthly price", Metric: PriceColumnName, Unit: "USD", valueOf: func(run *VariantRun) float64 { return nanIfZero(run.MonthlyPriceUSD) }},
-		newMaxColumn("produce.stall", "longest stall"),
-		newMeanColumn("durability.acked.nines", "durability (nines)"),
+		newMaxColumn(metricname.ProduceStall, "longest stall"),
+		newMeanColumn(metricname.DurabilityAckedNines, "durability (nines)"),
 		{Name: LatencyColumnName, Title: "p99 latency", Metric: "years.quiet_produce_latency", Unit: "s", valueOf: func(run *VariantRun) float64 {
 			return nanIfZero(run.Set.Years.Latency.P99)
 		}},
-		newMeanColumn("produce.availability", "write availability"),
-		newMeanColumn("durability.end_to_end.nines", "end-to-end nines"),
+		newMeanColumn(metricname.ProduceAvailability, "write availability"),
+		newMeanColumn(metricname.DurabilityEndToEndNines, "end-to-end nines"),
 	}
 }
 
@@ -160,7 +161,7 @@ func candidateColumns(runs []VariantRun) (columns []Column, limit int) {
 	case runs[0].Set.Years != nil:
 		return slices.Concat(yearlyModelColumns(), defaultColumns()), maxYearlyColumns
 	case slices.ContainsFunc(runs, setsDeliverySemantics):
-		return append([]Column{newMedianColumn("delivery.latency", "median delivery")}, defaultColumns()...), maxColumns
+		return append([]Column{newMedianColumn(metricname.DeliveryLatency, "median delivery")}, defaultColumns()...), maxColumns
 	}
 	return defaultColumns(), maxColumns
 }
@@ -258,13 +259,18 @@ func columnTitle(name string) string {
 		return name
 	}
 	return strings.NewReplacer(
-		"records.lost.acked", "acked records lost", "records.duplicated.consumed", "processed twice", "records.", "",
-		"produce.availability", "write availability", "requests.availability", "requests answered",
-		"produce.latency", "produce latency", "delivery.latency", "delivery latency", "requests.latency", "request latency",
+		metricname.RecordsLostAcked, "acked records lost", metricname.RecordsDuplicatedConsumed, "processed twice",
+		"records.", "",
+		metricname.ProduceAvailability, "write availability", metricname.RequestsAvailability, "requests answered",
+		metricname.ProduceLatency, "produce latency", metricname.DeliveryLatency, "delivery latency",
+		metricname.RequestsLatency, "request latency",
 		"windows.wrong)", "wrong window results", // The parenthesis excludes metrics such as windows.wrong.late.
-		"windows.missing", "missing window results", "windows.state", "window state", "windows.delay", "result delay",
-		"rollout.users_affected", "users affected", "rollout.detection_time", "time to alarm", "requests.wrong", "wrong results",
-		"produce.stall", "stall", "lag.time", "lag", "view.age", "staleness", "reassign.time", "reassignment", "restart.time", "restart",
-		"consumers.time", consumerHoursTitle, "nodes.time", "node-hours", "(", " ", ")", "", "{", " {",
+		metricname.WindowsMissing, "missing window results", metricname.WindowsState, "window state",
+		metricname.WindowsDelay, "result delay",
+		metricname.RolloutUsersAffected, "users affected", metricname.RolloutDetectionTime, "time to alarm",
+		metricname.RequestsWrong, "wrong results",
+		metricname.ProduceStall, "stall", metricname.LagTime, "lag", metricname.ViewAge, "staleness",
+		metricname.ReassignTime, "reassignment", metricname.RestartTime, "restart",
+		metricname.ConsumersTime, consumerHoursTitle, metricname.NodesTime, "node-hours", "(", " ", ")", "", "{", " {",
 	).Replace(name)
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // variesProtocolOrClient reports whether a key selects a group protocol or a client library. Those
@@ -19,9 +20,9 @@ func variesProtocolOrClient(keys []string) bool {
 func consumptionColumns() []Column {
 	columns := []Column{
 		{Name: deliveryRateColumnName, Title: "throughput (records/s)", Metric: deliveryRateColumnName, Unit: "records", valueOf: deliveryRate},
-		newMaxColumn("lag.time", "peak lag"),
-		newMeanColumn("records.duplicated.consumed", "processed twice"),
-		newMeanColumn("records.out_of_order", "out of order"),
+		newMaxColumn(metricname.LagTime, "peak lag"),
+		newMeanColumn(metricname.RecordsDuplicatedConsumed, "processed twice"),
+		newMeanColumn(metricname.RecordsOutOfOrder, "out of order"),
 	}
 	for i := range columns {
 		columns[i].minValueToShow, columns[i].isAlwaysShown = 0, true
@@ -47,7 +48,7 @@ const deliveryRateColumnName = "delivery.rate"
 // deliveryRate returns the distinct records per second that all groups processed between the
 // warm-up and the end of the load. Records that they process afterwards do not count.
 func deliveryRate(run *VariantRun) float64 {
-	series, found := run.Set.SeriesByName("records.delivered")
+	series, found := run.Set.SeriesByName(metricname.RecordsDelivered)
 	if !found {
 		return math.NaN()
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -37,7 +38,7 @@ func (t *Table) summarizeYear(row int) []SummaryLine {
 	}
 	if rejected := float64(t.Rows[row].Losses.RejectedRecords); rejected >= 1 {
 		text := format.RoundedCount(rejected) + " records " + t.RecordCountPeriod() + "." + t.describeMainRejectionCause(row)
-		if t.Runs[row].Set.MeanOrZero("records.lost.client_crash") < rejected/2 {
+		if t.Runs[row].Set.MeanOrZero(metricname.RecordsLostClientCrash) < rejected/2 {
 			text += " The application gets an error and can send these records again."
 		}
 		lines = append(lines, SummaryLine{"Rejected", text})
@@ -62,7 +63,7 @@ func (t *Table) describeSilentLoss(row int, rows []int) string {
 	silent := func(i int) float64 { return float64(t.Rows[i].Losses.SilentlyLostRecords) }
 	describe := func(i int) string {
 		text := format.RoundedCount(silent(i))
-		if all, ok := t.Runs[i].Set.Metric("records.acked"); ok {
+		if all, ok := t.Runs[i].Set.Metric(metricname.RecordsAcked); ok {
 			text += " of " + format.RoundedCount(all.Mean)
 		}
 		return text + " acknowledged records " + t.RecordCountPeriod() + "."

@@ -7,6 +7,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
 // LostRecordCounts splits a run's lost records by whether the producing application was notified. Both counts
@@ -23,7 +25,7 @@ type LostRecordCounts struct {
 
 // rejectedLossMetrics returns the metrics of losses that are visible to the producing application.
 func rejectedLossMetrics() []string {
-	return []string{"records.lost.buffer", "records.lost.expired", "records.lost.client_crash"}
+	return []string{metricname.RecordsLostBuffer, metricname.RecordsLostExpired, metricname.RecordsLostClientCrash}
 }
 
 func lostRecordCountsOf(run *VariantRun) LostRecordCounts {
@@ -53,15 +55,16 @@ func usesAcksZero(run *VariantRun) bool {
 // HasCompleteLossCounts reports whether the run's result includes all producer losses. The flow and
 // yearly models miss some records that are lost with acks=0.
 func HasCompleteLossCounts(run *VariantRun) bool {
-	return run.Set.Plane == "batch" || !usesAcksZero(run)
+	return run.Set.Plane == modelname.Batch || !usesAcksZero(run)
 }
 
 // isLossMetric reports whether a metric measures data loss, either directly or as delivered records
 // or durability.
 func isLossMetric(metric string) bool {
-	return metric == "records.delivered" || slices.ContainsFunc([]string{"records.lost", "durability.", "loss."}, func(prefix string) bool {
-		return strings.HasPrefix(metric, prefix)
-	})
+	return metric == metricname.RecordsDelivered ||
+		slices.ContainsFunc([]string{"records.lost", "durability.", "loss."}, func(prefix string) bool {
+			return strings.HasPrefix(metric, prefix)
+		})
 }
 
 // withNaNForIncompleteLossCounts returns a copy of a loss column whose value is NaN for runs that
@@ -81,6 +84,6 @@ func withNaNForIncompleteLossCounts(c Column) Column {
 // written while their partitions were unavailable.
 func rejectsWritesToAvailablePartitions(run *VariantRun) bool {
 	const minRatio = 1.5
-	unavailable := 1 - run.Set.MeanOrZero("produce.availability")
-	return unavailable > 0 && run.Set.MeanOrZero("records.lost.buffer") > minRatio*unavailable*run.Set.MeanOrZero("records.generated")
+	unavailable := 1 - run.Set.MeanOrZero(metricname.ProduceAvailability)
+	return unavailable > 0 && run.Set.MeanOrZero(metricname.RecordsLostBuffer) > minRatio*unavailable*run.Set.MeanOrZero(metricname.RecordsGenerated)
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -48,17 +49,39 @@ type rankingCriterion struct {
 // lost records weigh more than all other criteria together.
 func rankingCriteria() []rankingCriterion {
 	return []rankingCriterion{
-		{"silently loses %s", "silently lose far more records", "records", 0.1, 4, []string{"records.lost.acked", "durability."}, silentlyLostColumn().valueOf},
-		{"rejects %s", "reject far more records", "records", 1, 1, []string{"records.lost.buffer", "records.lost.expired", "produce.success"}, rejectedRecordsColumn().valueOf},
-		{"stalls writes for up to %s", "stall writes far longer", "s", noticeableDelaySeconds, 1, []string{"produce.stall"}, newMaxColumn("produce.stall", "").valueOf},
-		{"has a peak lag of %s", "have far more lag", "s", noticeableDelaySeconds, 1, []string{"lag.", "delivery.latency"}, newMaxColumn("lag.time", "").valueOf},
-		{"duplicates %s", "", "records", 1, 0, nil, newMeanColumn("records.duplicated.consumed", "").valueOf},
-		{"reorders %s", "", "records", 1, 0, nil, newMeanColumn("records.out_of_order", "").valueOf},
+		{
+			"silently loses %s", "silently lose far more records", "records", 0.1, 4,
+			[]string{metricname.RecordsLostAcked, "durability."},
+			silentlyLostColumn().valueOf,
+		},
+		{
+			"rejects %s", "reject far more records", "records", 1, 1,
+			[]string{metricname.RecordsLostBuffer, metricname.RecordsLostExpired, metricname.ProduceSuccess},
+			rejectedRecordsColumn().valueOf,
+		},
+		{
+			"stalls writes for up to %s", "stall writes far longer", "s", noticeableDelaySeconds, 1,
+			[]string{metricname.ProduceStall},
+			newMaxColumn(metricname.ProduceStall, "").valueOf,
+		},
+		{
+			"has a peak lag of %s", "have far more lag", "s", noticeableDelaySeconds, 1,
+			[]string{"lag.", metricname.DeliveryLatency},
+			newMaxColumn(metricname.LagTime, "").valueOf,
+		},
+		{"duplicates %s", "", "records", 1, 0, nil, newMeanColumn(metricname.RecordsDuplicatedConsumed, "").valueOf},
+		{"reorders %s", "", "records", 1, 0, nil, newMeanColumn(metricname.RecordsOutOfOrder, "").valueOf},
 		{"has a p99 produce latency of %s", "", "s", 0.001, 0, nil, produceLatencyP99},
 		{"keeps %s of window state", "", "bytes", 1, 0, nil, windowStateColumn().valueOf},
 		{"delays window results by %s", "", "s", noticeableDelaySeconds, 0, nil, windowDelayColumn().valueOf},
-		{"finishes the reassignment in %s", "", "s", noticeableDelaySeconds, 0, nil, newMeanColumn("reassign.time", "").valueOf},
-		{"finishes the rolling restart in %s", "", "s", noticeableDelaySeconds, 0, nil, newMeanColumn("restart.time", "").valueOf},
+		{
+			"finishes the reassignment in %s", "", "s", noticeableDelaySeconds, 0, nil,
+			newMeanColumn(metricname.ReassignTime, "").valueOf,
+		},
+		{
+			"finishes the rolling restart in %s", "", "s", noticeableDelaySeconds, 0, nil,
+			newMeanColumn(metricname.RestartTime, "").valueOf,
+		},
 	}
 }
 
@@ -66,7 +89,7 @@ func produceLatencyP99(run *VariantRun) float64 {
 	if run.Set.Years != nil {
 		return nanIfZero(run.Set.Years.Latency.P99)
 	}
-	return quantileOf(run, "produce.latency", 0.99)
+	return quantileOf(run, metricname.ProduceLatency, 0.99)
 }
 
 // isWorseByFactor reports whether the criterion's value is more than factor times as large in run a as in
@@ -143,7 +166,7 @@ func (t *Table) describeRecommendationReason() string {
 	}) {
 		text += " The recommended option does lose some acknowledged records, but few enough to meet your objectives."
 	}
-	if stall := newMaxColumn("produce.stall", "").valueOf(&t.Runs[chosen]); stall >= longStallSeconds {
+	if stall := newMaxColumn(metricname.ProduceStall, "").valueOf(&t.Runs[chosen]); stall >= longStallSeconds {
 		format := " With the recommended option, the longest write stall is %s."
 		if t.Runs[chosen].Set.Years != nil {
 			format = " Even with the recommended option, the worst simulated incident stalls writes for %s."
@@ -213,7 +236,7 @@ func (t *Table) alternativeRows() (rows []int) {
 }
 
 func (t *Table) consumerSeconds(row int) float64 {
-	return newMeanColumn("consumers.time", "").valueOf(&t.Runs[row])
+	return newMeanColumn(metricname.ConsumersTime, "").valueOf(&t.Runs[row])
 }
 
 // bestRowBy returns the row with the lowest value of the first criterion. Later criteria break ties.

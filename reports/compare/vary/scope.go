@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // WithSwitchesLast moves the PATH=VALUE overrides that select a client or a group protocol to the end,
@@ -50,7 +51,7 @@ func scopeOf(keys []string, spec *scenario.Spec) (scope variedScope) {
 // restrict makes the columns of consumptionColumns describe the varied group, and adds one for the
 // varied producer's stall.
 func (s variedScope) restrict(columns []Column) []Column {
-	if label := "{group=" + s.group + "}"; s.group != "" {
+	if label := metricname.OfGroup(s.group); s.group != "" {
 		columns[0].valueOf = s.groupDeliveryRate
 		columns[1].valueOf = newMaxColumn(columns[1].Metric+label, "").valueOf
 		for i := 2; i < len(columns); i++ {
@@ -58,7 +59,8 @@ func (s variedScope) restrict(columns []Column) []Column {
 		}
 	}
 	if s.topic != "" {
-		columns = slices.Insert(columns, 0, newMaxColumn("produce.stall{topic="+s.topic+"}", "stall of "+s.topic))
+		columns = slices.Insert(columns, 0, newMaxColumn(metricname.ProduceStall+metricname.OfTopic(s.topic),
+			"stall of "+s.topic))
 	}
 	return columns
 }
@@ -69,7 +71,7 @@ func (s variedScope) notes(columns []Column) (notes []string) {
 		switch c := &columns[i]; {
 		case c.Name == deliveryRateColumnName:
 			notes = append(notes, "Throughput, lag, duplicates and ordering are those of group "+s.group+", unless an objective uses the column.")
-		case c.Name == "consumers.time" && !c.IsSameInAllVariants:
+		case c.Name == metricname.ConsumersTime && !c.IsSameInAllVariants:
 			notes = append(notes, "The "+c.Title+" include all groups.")
 		}
 	}
@@ -80,7 +82,7 @@ func (s variedScope) notes(columns []Column) (notes []string) {
 // were lost or still waiting at the end of the load.
 func (s variedScope) groupDeliveryRate(run *VariantRun) float64 {
 	i := slices.IndexFunc(run.Spec.Groups, func(g scenario.Group) bool { return g.Name == s.group })
-	lag, found := run.Set.SeriesByName("lag.records{group=" + s.group + "}")
+	lag, found := run.Set.SeriesByName(metricname.LagRecords + metricname.OfGroup(s.group))
 	if i < 0 || !found {
 		return math.NaN()
 	}
@@ -91,8 +93,8 @@ func (s variedScope) groupDeliveryRate(run *VariantRun) float64 {
 		}
 	}
 	for _, t := range run.Spec.Groups[i].Topics {
-		label := "{topic=" + run.Spec.Topics[t].Name + "}"
-		records += run.Set.MeanOrZero("records.delivered"+label) + run.Set.MeanOrZero("records.in_flight_at_end"+label)
+		label := metricname.OfTopic(run.Spec.Topics[t].Name)
+		records += run.Set.MeanOrZero(metricname.RecordsDelivered+label) + run.Set.MeanOrZero(metricname.RecordsInFlightAtEnd+label)
 	}
 	return max(0, records) / run.Spec.Duration.Seconds()
 }

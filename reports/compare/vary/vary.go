@@ -51,9 +51,9 @@ type Table struct {
 
 // A Column is one statistic that the comparison table shows for every scenario variant.
 type Column struct {
-	Name                string `json:"name"`   // name of the statistic in objective syntax, such as max(lag.time)
+	Name                string `json:"name"`   // name: the statistic in objective syntax, such as max(lag.time)
 	Title               string `json:"title"`  // column heading shown to the user
-	Metric              string `json:"metric"` // metric name, including labels
+	Metric              string `json:"metric"` // name: a metric with its labels, or a derived figure such as price
 	Unit                string `json:"unit"`
 	IsUsedByObjective   bool   `json:"objective"` // whether an objective refers to this statistic
 	IsSameInAllVariants bool   `json:"same"`      // whether all rows have the same value; always false for a column that an objective uses

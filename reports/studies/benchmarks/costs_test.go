@@ -9,13 +9,15 @@ import (
 	"github.com/kafkasim/kafkasim/models/plan"
 )
 
+const planCommand = "plan" // name: kafkasim plan, which calculates in place of a model
+
 // busyCores returns the cores per broker that a model uses for StreamNative's cluster at 100 MB/s.
 func busyCores(t *testing.T, model string, overrides ...string) float64 {
 	t.Helper()
 	b := benchmark{Source: "StreamNative", Figures: []figure{{Statistic: "cores"}}, Set: slices.Concat([]string{
 		"duration=3s", "producers.p.rate=1000/s", "producers.p.record_size=100000 B", "topics.t.partitions=6",
 	}, overrides)}
-	if model != "plan" {
+	if model != planCommand {
 		_, cores, _ := b.Figures[0].predict(b.simulate(t, model))
 		return cores
 	}
@@ -33,7 +35,7 @@ func busyCores(t *testing.T, model string, overrides ...string) float64 {
 // TLS costs 1 ms per MB. The tolerance allows for fetches that merge when requests take longer.
 func TestTLSCostsTheSameInEveryModel(t *testing.T) {
 	effort.SkipIfShort(t)
-	for _, model := range []string{"batch", "flow", "plan"} {
+	for _, model := range []string{"batch", "flow", planCommand} {
 		plaintext := busyCores(t, model)
 		for setting, want := range map[string]float64{
 			"producers.p.config.security.protocol=SSL":          0.0333,
@@ -54,7 +56,7 @@ func TestPartitionsCostCPUInEveryModel(t *testing.T) {
 	added := func(model string) float64 {
 		return busyCores(t, model, "topics.t.partitions=1200") - busyCores(t, model)
 	}
-	if batch, flow, planned := added("batch"), added("flow"), added("plan"); batch < planned || !(math.Abs(flow/batch-1) <= 0.25) || !(math.Abs(planned-0.239) <= 0.001) {
+	if batch, flow, planned := added("batch"), added("flow"), added(planCommand); batch < planned || !(math.Abs(flow/batch-1) <= 0.25) || !(math.Abs(planned-0.239) <= 0.001) {
 		t.Errorf("the partitions add %.2f cores in the batch model, %.2f in the flow model and %.3f in a plan", batch, flow, planned)
 	}
 }
