@@ -202,6 +202,12 @@ func (g *consumerGroup) evenArrivalsUntil(end sim.Time) sim.Time {
 	return end
 }
 
+// drawsHealthyLag reports whether the drawn arrivals of this step account for the lag of members that keep up. The
+// lag of short jobs falls between the ends of the steps.
+func (g *consumerGroup) drawsHealthyLag() bool {
+	return g.drawn.isActive && (g.drawn.isPermanent || g.spec.Processing.Time >= shortestGroupStep)
+}
+
 // isDisturbed reports whether the group rebalances, or has a member that is slow or unresponsive.
 func (g *consumerGroup) isDisturbed() bool {
 	return !g.membership.IsQuiescent() || g.membership.NextDeadline() != sim.Never || g.slowedMemberCount > 0 ||

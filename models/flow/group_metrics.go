@@ -150,17 +150,26 @@ func (gm *groupMetrics) recordStep(g *consumerGroup, next sim.Time, laggingArriv
 	if next <= gm.warmupEnd {
 		return
 	}
-	usual, all := -laggingArrivals, 0.0
+	readable, all := 0.0, 0.0
 	for k, n := range g.arrivalsByStream {
-		usual += g.readableFractionByStream[k] * n
+		readable += g.readableFractionByStream[k] * n
 		all += n
 	}
+	usual := readable - laggingArrivals
 	if usual <= backlog.Epsilon { // A rounding error must not cause a baseline to be sampled.
 		usual = 0
 	}
 	d := next.Sub(g.now)
-	gm.lagFreeLoadHistogram.add(all/d.Seconds(), 0, usual)
-	part := min(1, usual/max(all, backlog.Epsilon))
+	part, lagFree := min(1, usual/max(all, backlog.Epsilon)), time.Duration(0)
+	if max(lag, before.lagRecords, (age+before.oldestRecordAge).Seconds()) <= backlog.Epsilon &&
+		readable > backlog.Epsilon && !g.drawsHealthyLag() {
+		// The step shows no lag, so the readable partitions have the lag of the baseline.
+		part, lagFree = 0, timespan.Scale(d, min(1, readable/all))
+	}
+	gm.lagFreeLoadHistogram.add(all/d.Seconds(), lagFree, usual)
+	if d -= lagFree; d < time.Microsecond { // The rest is a rounding error.
+		return
+	}
 	backlog.AddUniformDistribution(&gm.backlogSizesByLagFreeFraction[int(part*
 		float64(len(gm.backlogSizesByLagFreeFraction)-1)+0.5)], time.Duration(before.lagRecords+0.5), time.Duration(lag+0.5), float64(d))
 	backlog.AddUniformDistribution(&gm.lagTime, before.oldestRecordAge, age, float64(d))
