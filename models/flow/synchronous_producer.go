@@ -292,6 +292,13 @@ func (sp *synchronousProducer) applyCrashes(now sim.Time) {
 		if c.From != now || c.To == now {
 			continue
 		}
+		if sp.dueRecords >= 1 {
+			// An instance that is behind always holds a record, which is unsent during linger.ms. unsentRecords
+			// covers only the regular rate.
+			active, linger := float64(sp.spec.Instances)-sp.blockedInstances, sp.spec.Config.Linger.Seconds()
+			extraRate := max(0, 1/max(sp.secondsPerRecord, linger)-float64(sp.demand.Rate(now-1))/float64(sp.spec.Instances))
+			sp.outcome.CrashedRecords += float64(active * c.runningFraction * linger * extraRate)
+		}
 		sp.blockedInstances += float64(len(c.instances))
 		for k := range sp.stalls {
 			for n := range sp.stalls[k].waiting {
