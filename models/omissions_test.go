@@ -48,7 +48,7 @@ func evaluateAtMost(spec *scenario.Spec, set *result.Set, metric string, limit f
 }
 
 // checkNoFalsePass checks that the flow model does not confirm that a metric is 0 if it is above 0 in every run
-// of the batch model, and returns these metrics. It skips traffic, because the flow model counts only records.
+// of the batch model, and returns these metrics.
 func checkNoFalsePass(t *testing.T, spec *scenario.Spec, batch, flow *result.Set) (harmed []string) {
 	t.Helper()
 	for i := range batch.Metrics {
@@ -57,7 +57,7 @@ func checkNoFalsePass(t *testing.T, spec *scenario.Spec, batch, flow *result.Set
 		if m.Kind == result.Distribution {
 			values = m.PerRunValues("max")
 		}
-		if !(slices.Min(values) > 0) || m.Unit == "bytes/s" {
+		if !(slices.Min(values) > 0) {
 			continue
 		}
 		harmed = append(harmed, m.Name)
@@ -138,6 +138,15 @@ func TestFlowModelNeverPassesWhatItDidNotCompute(t *testing.T) {
 			"duration=40 s", "producers.app.config={acks: 1, delivery.timeout.ms: 10000, request.timeout.ms: 5000}",
 			"faults=[{at: 10 s, kind: partition, between: [[producer app], [broker 1, broker 2, broker 3]], duration: 15 s}]",
 		}},
+		{"restart during a group switch", "records.lost.skipped", []string{
+			"duration=45 s", "producers.app.rate=50/s",
+			"faults=[{at: 5 s, kind: group_switch, offsets: latest, target: members of g, duration: 35 s}, " +
+				"{at: 10 s, kind: rolling_restart, protocol: consumer, target: members of g, duration: 3 s}]",
+		}},
+		{"broker without partitions", "network.in{broker=4}", []string{
+			"duration=10 s", "cluster.brokers=4", "topics.events.partitions=1", "topics.copies.partitions=1",
+			"topics.events.assignment=[[1, 2, 3]]",
+		}},
 		{"no drain", "records.in_flight_at_end", []string{"duration=10 s", "drain=0 s", "consumers.g.processing.time=8 ms"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
@@ -148,6 +157,27 @@ func TestFlowModelNeverPassesWhatItDidNotCompute(t *testing.T) {
 				t.Errorf("%s is not above 0 in the batch model, so the scenario tests nothing", c.harmed)
 			}
 		})
+	}
+}
+
+// Heartbeats and empty fetches are left out. They matter only for an objective that expects no traffic at all.
+func TestIdleTrafficIsWithheldOnlyForALimitOfZero(t *testing.T) {
+	t.Parallel()
+	spec, set := simulateOmissionScenario(t, "flow", "replications=1", "cluster.racks=3", "consumers=[]")
+	for limit, want := range map[float64]result.Verdict{0: result.NoData, 1e6: result.Pass} {
+		if got := evaluateAtMost(spec, set, "network.cross_zone{traffic=consumers}", limit); got.Verdict != want {
+			t.Errorf("limit %v: %v (%s), want %v", limit, got.Verdict, got.Words, want)
+		}
+	}
+}
+
+// Without a quorum, a producer without idempotence writes its batch again after every request timeout.
+func TestDuplicatesWithoutAQuorumHaveNoData(t *testing.T) {
+	t.Parallel()
+	spec, set := runRegressionScenario(t, "rack-loss-after-its-brokers-crashed",
+		"replications=1", "producers.app.config={enable.idempotence: false}")
+	if got := evaluateAtMost(spec, set, "records.duplicated.produced", 1e6); got.Verdict != result.NoData {
+		t.Errorf("%v (%s), want no data", got.Verdict, got.Words)
 	}
 }
 

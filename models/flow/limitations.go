@@ -127,6 +127,6 @@ func (sm *simulation) overloads() (all []result.Overload) {
 func (sm *simulation) omissions() []result.Omission {
 	return append(slices.Clone(sm.scenarioOmissions), limitations.RunOmissions(sm.spec, limitations.RunFacts{
 		IsOverloaded: len(sm.overloads()) > 0, HasUnsimulatedOverload: sm.hasUnsimulatedOverload,
-		ProducersBehindCatchUp: sm.producersBehindCatchUp,
+		ProducersBehindCatchUp: sm.producersBehindCatchUp, LongestStallsWithoutQuorum: sm.longestStallsWithoutQuorum,
 	})...)
 }

@@ -78,6 +78,8 @@ func expiryCutoff(p *scenario.Producer, stall timespan.Span, gap float64) sim.Ti
 // connection has one request in the purgatory and each sampled partition has a leader of its own.
 func (sm *simulation) countExpiredAppends(at sim.Time, class *affectedPartitionSet, o *impact.Outcome) {
 	stall := timespan.Span{From: at.Add(o.ProduceStall.From), To: at.Add(o.ProduceStall.To)}
+	_, last := sm.loadAndRunEnd()
+	isNeverRead := stall.To > last && len(o.ConsumerGroupOutcomes) > 0 // The high watermark stays below the records.
 	var leaders []kafka.BrokerID
 	for _, p := range class.partitions {
 		if topic, number := sm.cluster.TopicOf(p); sm.recordExpiryCutoff(topic, number, stall) <= stall.From {
@@ -87,6 +89,55 @@ func (sm *simulation) countExpiredAppends(at sim.Time, class *affectedPartitionS
 		if leader := sm.cluster.LeaderAt(p, at); !slices.Contains(leaders, leader) {
 			leaders, records = append(leaders, leader), max(records, o.Backlog.EarlyRecords)
 		}
-		sm.distributeLosses(p, class.ackedRecordsSafeByStream, at, stall.To, recordLosses{expiredButWritten: records})
+		sm.distributeLosses(p, class.ackedRecordsSafeByStream, at, stall.To, expiredAppends(records, isNeverRead))
+	}
+	for _, p := range class.partitions {
+		if o.Backlog.EarlyRecords > 0 || o.DuplicatedRecords > 0 { // Otherwise no leader appends records during the stall.
+			sm.countAppendsWithoutQuorum(p, stall, isNeverRead)
+		}
+	}
+}
+
+func expiredAppends(records float64, isNeverRead bool) recordLosses {
+	if isNeverRead {
+		return recordLosses{expiredButWritten: records, neverRead: records}
+	}
+	return recordLosses{expiredButWritten: records}
+}
+
+// countAppendsWithoutQuorum counts the batches that a leader appends while no controller can remove its failed
+// followers from the ISR. Every request then times out. A Java producer retries its oldest batch, so once batches
+// begin to expire, each instance writes a new one per request.timeout.ms.
+func (sm *simulation) countAppendsWithoutQuorum(p int32, stall timespan.Span, isNeverRead bool) {
+	topic, number := sm.cluster.TopicOf(p)
+	cluster := sm.spec.Topics[topic].Cluster
+	_, last := sm.loadAndRunEnd()
+	session := sm.spec.Clusters[cluster].Config.SessionTimeout
+	fencingDue := stall.From.Add(session)
+	elected := sm.nextActiveControllerTime(cluster, fencingDue)
+	if elected == fencingDue {
+		return
+	}
+	end := min(stall.To, last, elected.Add(session)) // A new controller gives every broker a full session.
+	for i := range sm.brokerFaults {                 // A later fault may hit the leader.
+		if b := &sm.brokerFaults[i]; b.at > fencingDue && b.affectsAnyBroker(sm.cluster.Replicas(p)) {
+			end = min(end, b.at)
+		}
+	}
+	for _, i := range sm.streamIndexesByTopic[topic] {
+		s := &sm.streams[i]
+		if s.ForwardingGroupIndex != noIndex || s.Config.Acks != scenario.AcksAll {
+			continue
+		}
+		sm.longestStallsWithoutQuorum[s.ProducerIndex] = max(sm.longestStallsWithoutQuorum[s.ProducerIndex], end.Sub(stall.From))
+		spec := &sm.spec.Producers[s.ProducerIndex]
+		cutoff := min(end.Add(-s.Config.DeliveryTimeout), s.RateCurve().End())
+		if spec.Client != scenario.Java || s.Config.Transactional || cutoff <= stall.From {
+			continue
+		}
+		requests := float64(spec.Instances) * cutoff.Sub(stall.From).Seconds() / s.Config.RequestTimeout.Seconds()
+		expired := s.RecordFractionOfPartition(number) * s.RecordsBetween(stall.From, cutoff)
+		l, more := sm.lossesOf(s), expiredAppends(min(expired, requests*recordsPerFullBatch(spec)), isNeverRead)
+		l.expiredButWritten, l.neverRead = l.expiredButWritten+more.expiredButWritten, l.neverRead+more.neverRead
 	}
 }

@@ -81,9 +81,11 @@ func (sm *simulation) producerResults(i int, unprocessed []unprocessedRecords) t
 	skipped := roundKeepingSum(unprocessed, func(u *unprocessedRecords) float64 { return u.skipped })
 	pending := roundKeepingSum(unprocessed, func(u *unprocessedRecords) float64 { return u.pending })
 	expiredButWritten := roundKeepingSum(losses, func(l *recordLosses) float64 { return l.expiredButWritten })
+	neverRead := roundKeepingSum(losses, func(l *recordLosses) float64 { return l.neverRead })
 	for k, aborted := range sm.fractionsLostToAborts(i) {
 		r := &out.ByTopic[k]
 		written := min(expiredButWritten[k], r.LostExpired)
+		pending[k] += min(neverRead[k], written)
 		r.LostExpired, r.WrittenButReportedFailed = r.LostExpired-written, r.WrittenButReportedFailed+written
 		sm.assignOutcomes(r, aborted, &tally.TopicRecords{RecordCounts: tally.RecordCounts{
 			LostAcked: lostAcked[k], LostUnconfirmed: unconfirmed[k], Truncated: truncated[k], WrittenButReportedFailed: phantom[k],

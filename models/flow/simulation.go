@@ -43,6 +43,7 @@ type simulation struct {
 	readLimits                        []sendqueue.Limit          // limits on the rate at which each group can read a record stream
 	overloadedResourcesByBroker       [][resourcesPerBroker]bool // resources that the regular traffic overloads; nil if it cannot
 	producersBehindCatchUp            []int                      // producers that queued up for longer than the sample of a catch-up can measure
+	longestStallsWithoutQuorum        map[int]time.Duration      // by producer, its longest wait for an ISR that no controller can shrink
 	hasUnsimulatedOverload            bool                       // catch-up traffic or reads from disk overloaded a broker
 	forwardingStallsByGroup           [][]streamStall            // write stalls of the records that each consumer group forwards
 	topicResults                      []tally.Topic
@@ -91,6 +92,7 @@ type simulation struct {
 type recordLosses struct {
 	lostAcked, truncated, writtenButReportedFailed, duplicated, lostUnconfirmed float64
 	expiredButWritten                                                           float64 // records that their producer counts as expired
+	neverRead                                                                   float64 // those of expiredButWritten that are above the high watermark when the run ends
 }
 
 func (p *precomputedScenario) newSimulation(ctx context.Context, sampler *impact.Sampler, seed uint64) *simulation {
@@ -103,7 +105,7 @@ func (p *precomputedScenario) newSimulation(ctx context.Context, sampler *impact
 		producers: slices.Clone(p.producers), losses: newByProducerTopic[recordLosses](p.spec), duplicatedWritesByTopic: make([]float64, len(p.spec.Topics)),
 		topicResults: make([]tally.Topic, len(p.spec.Topics)), readOutagesByGroup: make([][]readOutage, len(p.spec.Groups)), groups: make([]*consumerGroup, len(p.spec.Groups)),
 		forwardingStallsByGroup: make([][]streamStall, len(p.spec.Groups)), nodePools: nodes.New(p.spec, 0),
-		partitionReleasesByGroup: map[int][]partitionRelease{},
+		partitionReleasesByGroup: map[int][]partitionRelease{}, longestStallsWithoutQuorum: map[int]time.Duration{},
 	}
 	d.resolveProducerCrashes()
 	d.spec = d.cluster.ApplyTopicFaults(d.spec, seed)
@@ -500,6 +502,7 @@ func (sm *simulation) distributeLosses(p int32, safe []bool, at, last sim.Time, 
 		l.truncated += lossFraction * o.truncated
 		l.writtenButReportedFailed += part * o.writtenButReportedFailed
 		l.expiredButWritten += float64(part * o.expiredButWritten)
+		l.neverRead += float64(part * o.neverRead)
 		sm.countDuplicatedWrites(s, float64(part*o.duplicated))
 		sm.noteTruncation(number, truncation{
 			stream: s, at: at, recordFraction: s.RecordFractionOfPartition(number), truncated: lossFraction * o.truncated, lost: lossFraction * o.lostAcked,

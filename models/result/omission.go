@@ -19,6 +19,9 @@ type Omission struct {
 	// OnlyFor lists the topics, producers and groups that are affected, as labels such as {group=billing}. It is
 	// empty if all are. Totals and metrics with other labels are always affected.
 	OnlyFor []string `json:"only_for,omitempty"`
+	// IsNegligible marks an effect that matters only for the claim that a metric is exactly 0. The metrics keep their
+	// values, and objectives with another limit keep their verdicts.
+	IsNegligible bool `json:"negligible,omitempty"`
 	// AppliesOnlyToZero limits the omission to metrics that are 0 in all runs. Set.SetOmissions resolves it.
 	AppliesOnlyToZero bool `json:"-"`
 }
@@ -58,10 +61,18 @@ func (o *Omission) String() string {
 	return text + ": " + o.Reason + "."
 }
 
-// FindOmission returns the first omission that covers one of the metrics, which may have labels, or nil.
-func (s *Set) FindOmission(metrics ...string) *Omission {
+// FindOmission returns the first omission that covers one of the metrics, which may have labels, or nil. It
+// ignores negligible omissions.
+func (s *Set) FindOmission(metrics ...string) *Omission { return s.findOmission(false, metrics) }
+
+// FindNegligibleOmission returns the first negligible omission that covers a metric, or nil.
+func (s *Set) FindNegligibleOmission(metric string) *Omission {
+	return s.findOmission(true, []string{metric})
+}
+
+func (s *Set) findOmission(isNegligible bool, metrics []string) *Omission {
 	for i := range s.Omissions {
-		if o := &s.Omissions[i]; slices.ContainsFunc(metrics, o.covers) {
+		if o := &s.Omissions[i]; o.IsNegligible == isNegligible && slices.ContainsFunc(metrics, o.covers) {
 			return o
 		}
 	}

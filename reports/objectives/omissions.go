@@ -22,10 +22,21 @@ func (ev *objectiveEvaluator) withholdOmitted(out objectiveOutcome) objectiveOut
 		}
 	}
 	omission := ev.results.FindOmission(append(losses, ev.metric.Name)...)
+	if omission == nil && comparesWithZero(ev.objective) {
+		omission = ev.results.FindNegligibleOmission(ev.metric.Name)
+	}
 	if omission == nil || out.verdict == result.Fail && ev.isTooHarmful(out.estimate.Value) {
 		return out
 	}
 	return objectiveOutcome{reason: omission.Reason + ev.batchModelAdvice()}
+}
+
+// comparesWithZero reports whether an objective compares its metric with 0.
+func comparesWithZero(o *scenario.Objective) bool {
+	if o.Aggregate == scenario.AggregateProbability {
+		return o.InnerValue == 0
+	}
+	return o.Value == 0
 }
 
 // isTooHarmful reports whether a failed objective fails because its metric shows too much harm, and not

@@ -48,8 +48,13 @@ func (c *conditions) producerApproximations() []approximation {
 		{
 			applies: c.mayLoseQuorum && c.hasWriteStall, bias: result.TooHigh,
 			metrics: []string{metricname.RecordsLostExpired}, factor: 3,
-			reason: "Without a controller, the ISR cannot shrink. Records that expire meanwhile count as lost, " +
-				"although many are in the log.",
+			reason: "Without a controller, the ISR cannot shrink. Some of the records that expire meanwhile count as " +
+				"lost, although they are in the log.",
+		},
+		{
+			applies: mayExpireWithoutQuorum(c.spec), metrics: []string{metricname.RecordsPhantom}, factor: 3,
+			reason: "Without a controller, requests time out and are retried. The model estimates how many of their " +
+				"batches reach the log before they expire.",
 		},
 		{
 			applies: c.stopsCombinedQuorum, bias: result.TooHigh,

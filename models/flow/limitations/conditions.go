@@ -114,6 +114,24 @@ func canLoseQuorum(spec *scenario.Spec, f *scenario.Fault) bool {
 		classify.StopsBrokers(f) && (c.Controllers == 0 || f.Kind == scenario.RackLoss))
 }
 
+// mayExpireWithoutQuorum reports whether enough controllers can be down for longer than a producer's delivery timeout.
+func mayExpireWithoutQuorum(spec *scenario.Spec) bool {
+	outages := 0
+	for i := range spec.Faults {
+		f := &spec.Faults[i]
+		stopsController := classify.IsControllerFault(f) ||
+			classify.StopsBrokers(f) && (spec.Clusters[f.Target.Cluster].Controllers == 0 || f.Kind == scenario.RackLoss)
+		expires := func(p scenario.Producer) bool { return expiresIn(&p, f.Duration) }
+		if !stopsController || !slices.ContainsFunc(spec.Producers, expires) {
+			continue
+		}
+		if outages++; outages > 1 || canLoseQuorum(spec, f) {
+			return true
+		}
+	}
+	return false
+}
+
 // canStopCombinedQuorum reports whether a fault cleanly stops a broker that the quorum may depend on.
 func canStopCombinedQuorum(c *scenario.Cluster, kind scenario.FaultKind) bool {
 	return c.Controllers == 0 && c.VoterCount() < 3 && (kind == scenario.BrokerStop || kind == scenario.RollingRestart)

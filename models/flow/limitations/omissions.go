@@ -31,7 +31,14 @@ func Omissions(spec *scenario.Spec, isOverloaded bool) (list []result.Omission) 
 		o.AppliesOnlyToZero = true
 		list = append(list, o)
 	}
-	return list
+	return append(list, result.Omission{
+		Metrics: []string{
+			"network.in", "network.out", "network.cross_zone", "disk.write", "broker.utilization",
+			"broker.utilization.peak",
+		},
+		Reason:            "the flow model does not count the traffic of heartbeats, commits and empty fetches",
+		AppliesOnlyToZero: true, IsNegligible: true,
+	})
 }
 
 // allOmissions returns the same omissions for every scenario, each marked with whether it applies.
@@ -66,10 +73,45 @@ type RunFacts struct {
 	IsOverloaded           bool  // the regular traffic overloaded a broker
 	HasUnsimulatedOverload bool  // catch-up traffic or reads from disk overloaded a broker
 	ProducersBehindCatchUp []int // producers that queued up for longer than the sample of a catch-up can measure
+	// LongestStallsWithoutQuorum holds, by producer, its longest wait for an ISR that no controller can shrink.
+	LongestStallsWithoutQuorum map[int]time.Duration
+}
+
+// quorumLossOmissions returns the omissions of a run in which writes stall without a controller.
+func quorumLossOmissions(spec *scenario.Spec, stalls map[int]time.Duration) (list []result.Omission) {
+	if len(stalls) == 0 {
+		return nil
+	}
+	add := func(matches func(*scenario.Producer, time.Duration) bool, o result.Omission) {
+		producers := slices.DeleteFunc(allIndexesOf(spec.Producers), func(p int) bool {
+			return !matches(&spec.Producers[p], stalls[p])
+		})
+		if len(producers) > 0 {
+			o.OnlyFor = labelsDownstreamOf(spec, producers)
+			list = append(list, o)
+		}
+	}
+	add(expiresIn, result.Omission{
+		Metrics:           []string{"records.lost.expired", "records.phantom", "records.in_flight_at_end"},
+		Reason:            "without a controller quorum, the flow model only estimates which expired records are in the log",
+		AppliesOnlyToZero: true,
+	})
+	add(func(p *scenario.Producer, stall time.Duration) bool {
+		return canRetryWithoutIdempotence(p) && stall > p.Config.RequestTimeout
+	}, result.Omission{
+		Metrics: []string{"records.duplicated.produced", "records.duplicated.consumed"},
+		Reason:  "the flow model does not count every request that is retried while there is no controller quorum",
+	})
+	return append(list, result.Omission{
+		Metrics:           []string{"isr.shrinks", "isr.expands"},
+		Reason:            "the flow model does not simulate all changes of the ISR after the controller quorum was lost",
+		AppliesOnlyToZero: true,
+	})
 }
 
 // RunOmissions returns what the flow model did not compute in one run, in addition to Omissions.
-func RunOmissions(spec *scenario.Spec, run RunFacts) (list []result.Omission) {
+func RunOmissions(spec *scenario.Spec, run RunFacts) []result.Omission {
+	list := quorumLossOmissions(spec, run.LongestStallsWithoutQuorum)
 	if run.IsOverloaded {
 		list = append(list, overloadOmissions(spec)...)
 	}
@@ -193,6 +235,13 @@ func commitsEarly(g *scenario.Group) bool {
 	return g.Commit == scenario.CommitBeforeProcessing || g.StoresOffsetsBeforeProcessing()
 }
 
+// mayBeEvictedBeforeFirstCommit reports whether a member's first poll can exceed max.poll.interval.ms while its
+// partitions have no offset, so that their next owner skips to the end of the log.
+func mayBeEvictedBeforeFirstCommit(g *scenario.Group) bool {
+	return g.Commit == scenario.CommitAfterEachPoll && !g.IsShareGroup() && !g.Config.ResetEarliest &&
+		g.FullPollTime() >= g.Config.MaxPollInterval
+}
+
 func stopsMember(f *scenario.Fault) bool {
 	return f.Target.Kind == scenario.TargetGroupMember && f.Kind != scenario.SlowDownstream ||
 		f.Kind == scenario.NodeLoss
@@ -243,6 +292,11 @@ func (s scopeQuery) consumerOmissions() []omission {
 			}),
 			[]string{metricname.RecordsLostSkipped},
 			"the flow model does not count the records that librdkafka skips when its polls exceed max.poll.interval.ms",
+		},
+		{
+			s.hasGroup(mayBeEvictedBeforeFirstCommit),
+			[]string{"records.lost.skipped"},
+			"the flow model does not apply auto.offset.reset=latest to a member that is evicted before its first commit",
 		},
 		{
 			s.hasGroup(isShareGroupWithQuota),

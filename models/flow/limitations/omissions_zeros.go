@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
@@ -155,8 +156,19 @@ func (s scopeQuery) clusterZeroRules() []zeroRule {
 			[]string{metricname.ThrottledTime},
 			when(!s.hasGroup(isShareGroupWithQuota), undisturbed) | when(!isThrottled, anyKnownFault),
 		},
+		{"unsent batches", []string{metricname.RecordsLostClientCrash}, when(!s.crashesProducer(), anyKnownFault)},
 		{"logs that are due for compaction", []string{metricname.CompactionBacklog}, when(!compactsByAge, anyKnownFault)},
 	}
+}
+
+// crashesProducer reports whether a fault can kill a producer instance. The flow model computes the mean number of
+// its unsent records, which can round to 0.
+func (s scopeQuery) crashesProducer() bool {
+	return s.HasFault(func(f *scenario.Fault) bool {
+		return f.Kind == scenario.ProducerCrash ||
+			f.Kind == scenario.ServiceCrash && s.Services[f.Target.Service].Publishes != nil ||
+			s.hasProducer(func(p *scenario.Producer) bool { return zones.StopsProducer(s.Spec, f, p) })
+	})
 }
 
 // cutsOffProducer reports whether a network partition cuts off a producer for long enough to match. A request
@@ -200,6 +212,10 @@ func (s scopeQuery) consumerZeroRules() []zeroRule {
 		areBasic, serverFaults)
 	drain := when(!s.hasGroup(isShareGroupWithQuota), undisturbed) | when(!s.hasGroup(hasQuota),
 		mildFaults|serverOutage|onlyReplicaLoss)
+	// A member that another fault restarts during a group switch keeps its offsets from being moved.
+	mayRestartInSwitch := s.HasFault(func(f *scenario.Fault) bool {
+		return stopsMember(f) && f.Kind != scenario.GroupSwitchToMirror
+	})
 	return []zeroRule{
 		{"rebalances", []string{metricname.Rebalances}, mildFaults | lateConsumerFault | when(haveFixedSize, serverFaults)},
 		{
@@ -216,7 +232,8 @@ func (s scopeQuery) consumerZeroRules() []zeroRule {
 		{
 			"skipped records",
 			[]string{metricname.RecordsLostSkipped},
-			mildFaults | lateConsumerFault | when(commitLate, serverOutage|lateOutage),
+			mildFaults&^when(mayRestartInSwitch, switchToMirror) | lateConsumerFault |
+				when(commitLate, serverOutage|lateOutage),
 		},
 		{"deleted records", []string{metricname.RecordsLostRetention}, anyKnownFault &^ earlyConsumerFault},
 		{

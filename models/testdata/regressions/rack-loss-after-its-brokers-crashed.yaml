@@ -1,5 +1,7 @@
 # The brokers of rack 1 are already down when the rack is lost, but its controller is not. The loss of
 # rack 2 at 90 s therefore ends the quorum, and only the 1,800 earlier records are delivered.
+# Two or three partitions keep their leader. From 210 s on, each gets a new batch of 15 records per request
+# timeout of 30 s, which expires in the log: 150 to 225 phantom records. The batch model shows about 210.
 # model: flow
 scenario: rack-loss-after-its-brokers-crashed
 duration: 5 min
@@ -17,3 +19,6 @@ faults:
 expect:
   - min(records.delivered) > 1750
   - max(records.delivered) < 1850
+  - min(records.phantom) > 140
+  - max(records.phantom) < 280
+  - max(records.lost.expired) < 2950
