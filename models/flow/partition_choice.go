@@ -54,6 +54,7 @@ type stallRecovery struct {
 	slack       time.Duration         // the result of timeoutSlack
 	lostUntil   sim.Time              // the result of leaderMachineLostUntil
 	flushStarts []impact.TimeInterval // see impact.Backlog; empty if all instances resume together
+	requests    pendingRequests
 }
 
 const (
@@ -137,14 +138,21 @@ func (sm *simulation) timeoutSlack(at sim.Time, class *affectedPartitionSet, o *
 // leaderMachineLostUntil returns when the machine of a partition's leader returns, if a stall begins with its
 // loss. Otherwise it returns 0.
 func (sm *simulation) leaderMachineLostUntil(p int32, stalledAt sim.Time) sim.Time {
-	for i := range sm.brokerFaults {
-		b := &sm.brokerFaults[i]
-		if (b.kind == scenario.MachineLoss || b.kind == scenario.RackLoss) && b.at.Sub(stalledAt).Abs() <= metadataRefreshDelay &&
-			slices.Contains(b.brokers, sm.cluster.LeaderAt(p, b.at)) {
-			return b.restartAt()
-		}
+	if b := sm.leaderFaultAt(p, stalledAt); b != nil && (b.kind == scenario.MachineLoss || b.kind == scenario.RackLoss) {
+		return b.restartAt()
 	}
 	return 0
+}
+
+// leaderFaultAt returns the fault of a partition's leader with which a stall begins, or nil.
+func (sm *simulation) leaderFaultAt(p int32, stalledAt sim.Time) *brokerFault {
+	for i := range sm.brokerFaults {
+		b := &sm.brokerFaults[i]
+		if b.at.Sub(stalledAt).Abs() <= metadataRefreshDelay && slices.Contains(b.brokers, sm.cluster.LeaderAt(p, b.at)) {
+			return b
+		}
+	}
+	return nil
 }
 
 // maxRecordsOfQuietTopic is the most records that a topic receives during an outage for it to count as

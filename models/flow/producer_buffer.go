@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -21,21 +22,44 @@ type fullBuffer struct {
 	drops []timespan.Span
 }
 
-// stalledBatches describes how a Java producer batches the records of a stall. Both values are means over
+// pendingRequests describes the produce requests that get no response during a stall.
+type pendingRequests struct {
+	// brokers is the number of brokers that share the load when the stall begins. It is 0 if requests fail at once.
+	brokers int
+	// areResent is true if the leader also leaves the retries unanswered, because it waits for a follower.
+	areResent bool
+}
+
+// pendingRequestsOf returns the unanswered requests for a partition whose stall begins at the given time.
+func (sm *simulation) pendingRequestsOf(p int32, at sim.Time, keepsLeader, isBelowMinISR bool) pendingRequests {
+	if b := sm.leaderFaultAt(p, at); !keepsLeader && (b == nil || !b.isSilent()) {
+		return pendingRequests{}
+	}
+	topic, _ := sm.cluster.TopicOf(p)
+	running := slices.DeleteFunc(sm.cluster.BrokersOf(sm.spec.Topics[topic].Cluster), func(b kafka.BrokerID) bool {
+		return isDown(sm.brokerFaults, b, at.Add(-metadataRefreshDelay))
+	})
+	return pendingRequests{len(running), keepsLeader && !isBelowMinISR}
+}
+
+// stalledBatches describes how a Java producer batches the records of a stall. All values are means over
 // the records, and are 0 for other clients.
 type stalledBatches struct {
 	recordGap float64 // seconds between the records of a batch; see recordGapInBatch
 	// blockedConnections is the number of connections of an instance that would wait for a response if all of
 	// its records stalled in this way.
 	blockedConnections float64
+	resentConnections  float64 // those of blockedConnections whose retries get no response either
 }
 
 func (sm *simulation) stalledBatchesOf(x *streamStall) stalledBatches {
 	s := &sm.streams[x.streamIndex]
 	b := stalledBatches{recordGap: sm.recordGapInBatch(s, x.partitionNumber, x.From)}
-	if b.recordGap > 0 && x.keepsLeader {
-		brokers := len(sm.spec.Clusters[sm.spec.Topics[s.TopicIndex].Cluster].Brokers)
-		b.blockedConnections = min(float64(brokers), float64(s.PartitionCount())/s.FractionOfProducerRate)
+	if b.recordGap > 0 && s.Config.Acks != scenario.AcksNone {
+		b.blockedConnections = min(float64(x.requests.brokers), float64(s.PartitionCount())/s.FractionOfProducerRate)
+	}
+	if x.requests.areResent {
+		b.resentConnections = b.blockedConnections
 	}
 	return b
 }
@@ -44,6 +68,13 @@ func (sm *simulation) stalledBatchesOf(x *streamStall) stalledBatches {
 func (b *stalledBatches) moveTowards(other stalledBatches, fraction float64) {
 	b.recordGap += float64(fraction * (other.recordGap - b.recordGap))
 	b.blockedConnections += float64(fraction * (other.blockedConnections - b.blockedConnections))
+	b.resentConnections += float64(fraction * (other.resentConnections - b.resentConnections))
+}
+
+// requestsOn returns how many requests of a stall all instances have in flight. connections is one of the
+// counts in stalledBatches.
+func (ps *producerState) requestsOn(x *writeStall, connections float64) float64 {
+	return x.recordFraction * connections * float64(ps.spec.Config.MaxInFlight) * float64(ps.spec.Instances)
 }
 
 // spaceOf returns the buffer space, in records, that some records of a stall occupy. The requests in flight on a
@@ -54,8 +85,13 @@ func (ps *producerState) spaceOf(x *writeStall, records float64) float64 {
 	}
 	full := recordsPerFullBatch(ps.spec)
 	sent := min(full, 1+ps.spec.Config.Linger.Seconds()/x.batches.recordGap)
-	requests := x.recordFraction * x.batches.blockedConnections * float64(ps.spec.Config.MaxInFlight) * float64(ps.spec.Instances)
-	return records + float64(min(records/sent, requests)*(full-sent))
+	return records + float64(min(records/sent, ps.requestsOn(x, x.batches.blockedConnections))*(full-sent))
+}
+
+// spaceAfterExpiry is like spaceOf for a stall whose first records have expired. Retries carry the oldest batches,
+// so those expire in flight. They keep their memory until the request ends (Sender.failBatch, KAFKA-19012).
+func (ps *producerState) spaceAfterExpiry(x *writeStall, records float64) float64 {
+	return records + min(records, float64(ps.requestsOn(x, x.batches.resentConnections)*recordsPerFullBatch(ps.spec)))
 }
 
 // fullBuffers returns the periods in which overlapping stalls fill a producer's buffers, in time order.
@@ -175,10 +211,11 @@ func (ps *producerState) occupiedSpace(stalls []writeStall, refused []timespan.S
 				records += float64(x.recordFraction * ps.offeredRecords(from, to))
 			}
 		}
-		if x.From >= period.From { // Otherwise the first requests have expired.
-			records = ps.spaceOf(x, records)
+		if x.From >= period.From {
+			space += ps.spaceOf(x, records)
+		} else {
+			space += ps.spaceAfterExpiry(x, records)
 		}
-		space += records
 	}
 	return space
 }

@@ -138,6 +138,7 @@ type streamStall struct {
 	kind                  stallKind
 	keepsLeader           bool // whether the leader only waited for a follower, so that no producer has to look for it
 	partitionNumber       int  // the stalled partition, or noIndex if the stall covers several
+	requests              pendingRequests
 }
 
 // computeStalledRecordOutcomes computes whether stalled records are eventually acknowledged, dropped or expired.

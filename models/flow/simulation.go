@@ -358,6 +358,7 @@ func (sm *simulation) applyIncidentOutcome(at sim.Time, class *affectedPartition
 		reroute.leaderlessAt = sm.advanceForShutdown(class, at.Add(stall.From), reroute.leaderlessAt)
 		for _, p := range class.partitions {
 			recovery.lostUntil = sm.leaderMachineLostUntil(p, at.Add(stall.From))
+			recovery.requests = sm.pendingRequestsOf(p, at.Add(stall.From), recovery.keepsLeader, o.UnderMinISRTime > 0)
 			t.LongestProduceStall = max(t.LongestProduceStall,
 				sm.stallPartition(p, timespan.Span{From: at.Add(stall.From), To: at.Add(stall.To)}, reroute, recovery))
 		}
@@ -444,7 +445,9 @@ func (sm *simulation) stallPartition(p int32, gap timespan.Span, others partitio
 				waited = min(waited, until.Sub(sm.measuredPartOf(gap).From)+limit)
 			}
 		}
-		sm.recordStall(streamStall{gap, until, i, s.RecordFractionOfPartition(number), waitsInBuffer, recovery.keepsLeader, number})
+		sm.recordStall(streamStall{
+			gap, until, i, s.RecordFractionOfPartition(number), waitsInBuffer, recovery.keepsLeader, number, recovery.requests,
+		})
 		if !s.IsRerouted { // Skip records that may go to another cluster, which recordReroutedStalls handles later.
 			longest = max(longest, waited)
 		}

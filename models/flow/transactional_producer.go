@@ -99,10 +99,14 @@ func (sm *simulation) recordTransactionStalls(stream int, h instanceHistory, sha
 				from, stalled = x.records.From, 1
 			}
 		}
-		sm.recordStall(streamStall{timespan.Span{From: from, To: x.flushedAt}, min(x.records.To, x.flushedAt), stream, share * stalled, kind, false, noIndex})
+		sm.recordStall(streamStall{
+			timespan.Span{From: from, To: x.flushedAt}, min(x.records.To, x.flushedAt), stream, share * stalled, kind,
+			false, noIndex, pendingRequests{},
+		})
 		if x.records.To <= x.sentAt { // The other records have waited for the previous transaction.
 			sm.recordStall(streamStall{
-				timespan.Span{From: x.records.From, To: x.sentAt}, x.records.To, stream, share * (1 - stalled), waitsForCommit, false, noIndex,
+				timespan.Span{From: x.records.From, To: x.sentAt}, x.records.To, stream, share * (1 - stalled), waitsForCommit,
+				false, noIndex, pendingRequests{},
 			})
 		}
 	}
