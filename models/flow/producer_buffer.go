@@ -233,5 +233,5 @@ func (ps *producerState) bufferCapacityRecords() float64 {
 
 // recordsPerFullBatch returns how many records of the mean size fit into one batch of a producer.
 func recordsPerFullBatch(p *scenario.Producer) float64 {
-	return max(1, math.Floor(float64(p.Config.BatchSize-producer.JavaBatchOverhead)/producer.EstimatedCompressedSize(&p.Config, float64(max(1, p.RecordSize.Mean)))))
+	return producer.RecordsPerFullBatch(p.Client, &p.Config, max(1, p.RecordSize.Mean))
 }

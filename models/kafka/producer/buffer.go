@@ -1,6 +1,8 @@
 package producer
 
 import (
+	"math"
+
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -241,6 +243,19 @@ func (a *accumulator) hasRoomFor(r Record) bool {
 // fitsInBatch reports whether batch b can take r, if batch.size counts bytes before compression.
 func (a *accumulator) fitsInBatch(b BatchID, r Record) bool {
 	return a.batches[b].flags&batchClosed == 0 && kgoBatchOverhead+a.batches[b].uncompressedBytes+r.Size <= a.config.BatchSize
+}
+
+// RecordsPerFullBatch returns how many records of the given size fit into one batch. Only the Java client counts
+// them after compression. librdkafka also limits their number (batch.num.messages).
+func RecordsPerFullBatch(client scenario.Client, c *scenario.ProducerConfig, size unit.Bytes) float64 {
+	if client == scenario.Java {
+		return max(1, math.Floor(float64(c.BatchSize-JavaBatchOverhead)/EstimatedCompressedSize(c, float64(size))))
+	}
+	records := float64((c.BatchSize - kgoBatchOverhead) / size)
+	if client == scenario.Librdkafka {
+		records = min(records, float64(c.Librdkafka.BatchRecords))
+	}
+	return max(1, records)
 }
 
 // appendAndReserve adds r to batch b, reserves its memory and returns the batch's previous last record.
