@@ -278,16 +278,16 @@ func (s *servers) unusedOffsetsReplicasPerBroker() int {
 	return (t.configuredPartitionCount - t.partitionCount) * t.replicationFactor / s.topology.brokerCount
 }
 
-// controlledShutdownTimeout is how long a stopping broker waits for the controller's approval. It
+// ControlledShutdownTimeout is how long a stopping broker waits for the controller's approval. It
 // then exits anyway, and its partitions have no working leader until it is fenced
 // (KafkaBroker.shutdown, BrokerServer.shutdown).
-const controlledShutdownTimeout = 5 * time.Minute
+const ControlledShutdownTimeout = 5 * time.Minute
 
 // onShutdownRequested makes a broker request a controlled shutdown from the controller
 // (BrokerLifecycleManager.BeginControlledShutdownEvent).
 func (s *servers) onShutdownRequested(now sim.Time, b nodeID) {
 	s.net.brokers[b].wantsShutdown = true
-	s.engine.Schedule(now.Add(controlledShutdownTimeout), evBrokerExit, b, int64(s.net.processes[b].incarnation))
+	s.engine.Schedule(now.Add(ControlledShutdownTimeout), evBrokerExit, b, int64(s.net.processes[b].incarnation))
 	s.sendHeartbeatImmediately(now, b)
 }
 

@@ -153,15 +153,17 @@ func (sm *simulation) appendBrokerFault(all []brokerFault, group []int, random *
 
 // appendRestartsUntil appends the steps of rolling restarts that begin by the given time. A rolling
 // restart waits until the previous broker is running again, pauses, and then waits while the next broker
-// is paused or not running (advanceBrokerRollingRestart in models/batch).
+// is paused or not running (advanceBrokerRollingRestart in models/batch). A network partition can delay both
+// brokers further.
 func (sm *simulation) appendRestartsUntil(all []brokerFault, until sim.Time) []brokerFault {
 	for i, steps := range sm.pendingRestarts {
 		for ; len(steps) > 0; steps = steps[1:] {
 			at, pause := steps[0].at, steps[0].scenarioFault.Pause
 			if previous := steps[0].previousBroker; previous != kafka.NoBroker {
-				at = nextRunningTime(&sm.cluster, all, previous, at.Add(-pause)).Add(pause)
+				at = sm.registrationTime(all, previous, nextRunningTime(&sm.cluster, all, previous, at.Add(-pause))).Add(pause)
 			}
-			if at = nextRunningTime(&sm.cluster, all, steps[0].brokers[0], at); at > until || at == sim.Never {
+			next := steps[0].brokers[0]
+			if at = sm.handoverTime(all, next, nextRunningTime(&sm.cluster, all, next, at)); at > until || at == sim.Never {
 				break
 			}
 			delay := at.Sub(steps[0].at)
@@ -184,7 +186,7 @@ func nextRunningTime(c *topology.Topology, all []brokerFault, broker kafka.Broke
 		}
 		runsAt := b.logRecoveryEnd()
 		if !b.keepsRunning() {
-			runsAt = runsAt.Add(c.Broker(broker).Hardware.CleanLoad.Median + classify.ControllerHeartbeatWait)
+			runsAt = runsAt.Add(c.Broker(broker).Hardware.CleanLoad.Median)
 		}
 		at = max(at, runsAt)
 	}

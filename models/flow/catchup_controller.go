@@ -57,12 +57,7 @@ func (cs *catchUpSimulator) delayRegistration(b *brokerFault) {
 	}
 	_, runEnd := cs.loadAndRunEnd()
 	ready := fetchResumeTime(&cs.cluster, b)
-	at := cs.quorum.NextActiveTime(ready)
-	for _, p := range cs.networkPartitions { // They are sorted by start.
-		if p.clusterIndex == cs.clusterIndex && p.Contains(at) && cs.isCutOffFromController(p, b.brokers[0], cs.quorum.PeriodAt(at).Voter) {
-			at = cs.quorum.NextActiveTime(p.To)
-		}
-	}
+	at := cs.nextControllerContact(cs.quorum, b.brokers[0], ready)
 	b.registrationWait = max(0, min(at, runEnd).Sub(ready))
 	timeout := cs.spec.Clusters[cs.clusterIndex].Config.RegistrationTimeout
 	if b.registrationWait == 0 || min(at, runEnd).Sub(b.restartAt()) <= timeout {
@@ -75,6 +70,18 @@ func (cs *catchUpSimulator) delayRegistration(b *brokerFault) {
 			"broker %d found no controller to register with for %s (initial.broker.registration.timeout.ms), exited and was not restarted",
 			int(x)-cs.cluster.BrokerIDOffset(cs.clusterIndex), timeout))
 	}
+}
+
+// nextControllerContact returns the first time, from the given one on, at which a broker reaches an active controller.
+func (sm *simulation) nextControllerContact(history quorum.History, b kafka.BrokerID, at sim.Time) sim.Time {
+	at = history.NextActiveTime(at)
+	for _, p := range sm.networkPartitions { // They are sorted by start.
+		if p.clusterIndex == sm.cluster.ClusterOf(b) && p.Contains(at) &&
+			sm.isCutOffFromController(p, b, history.PeriodAt(at).Voter) {
+			at = history.NextActiveTime(p.To)
+		}
+	}
+	return at
 }
 
 // hasController reports whether a controller is active now.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/flow/topology"
@@ -27,9 +28,39 @@ func (sm *simulation) appendRollingRestart(all []brokerFault, f *scenario.Fault,
 		step := restartStep(c, f, b, at)
 		step.previousBroker, previous = previous, b
 		all = sm.appendFaultWithLogRecovery(all, step)
-		at = at.Add(step.downtime + c.Broker(b).Hardware.CleanLoad.Median + classify.ControllerHeartbeatWait + f.Pause)
+		at = at.Add(step.downtime + c.Broker(b).Hardware.CleanLoad.Median + f.Pause)
 	}
 	return all
+}
+
+// handoverTime returns when a broker that is asked to stop at the given time stops serving. While a network
+// partition keeps it from the active controller, it waits for the permission to shut down.
+func (sm *simulation) handoverTime(all []brokerFault, broker kafka.BrokerID, at sim.Time) sim.Time {
+	if !sm.spec.Clusters[sm.cluster.ClusterOf(broker)].Config.ControlledShutdown {
+		return at
+	}
+	return min(sm.contactAfterPartition(all, broker, at), at.Add(batch.ControlledShutdownTimeout))
+}
+
+// registrationTime returns when a broker that has started at the given time can register, or Never if a network
+// partition outlasts initial.broker.registration.timeout.ms.
+func (sm *simulation) registrationTime(all []brokerFault, broker kafka.BrokerID, at sim.Time) sim.Time {
+	contact := sm.contactAfterPartition(all, broker, at)
+	if contact > at.Add(sm.spec.Clusters[sm.cluster.ClusterOf(broker)].Config.RegistrationTimeout) {
+		return sim.Never
+	}
+	return contact
+}
+
+// contactAfterPartition returns when a broker next reaches an active controller, if the given time is in a network
+// partition. Otherwise it returns that time.
+func (sm *simulation) contactAfterPartition(all []brokerFault, broker kafka.BrokerID, at sim.Time) sim.Time {
+	cluster := sm.cluster.ClusterOf(broker)
+	isActive := func(p *networkPartition) bool { return p.clusterIndex == cluster && p.Contains(at) }
+	if !slices.ContainsFunc(sm.networkPartitions, isActive) {
+		return at
+	}
+	return sm.nextControllerContact(sm.simulateQuorum(cluster, all), broker, at)
 }
 
 // hasRequestInPurgatory reports whether a produce request waits at the leader of a partition that

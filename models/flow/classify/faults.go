@@ -50,6 +50,6 @@ func NeedsQuorumHistory(spec *scenario.Spec) bool {
 }
 
 // ControllerHeartbeatWait approximates how long a broker waits for the controller's permission to shut down,
-// and again to be unfenced after it starts. Each wait is one broker.heartbeat.interval.ms (kafka.md
-// I).
+// and for an operator to see it unfenced after it has begun to fetch. Each wait is one
+// broker.heartbeat.interval.ms (kafka.md I).
 const ControllerHeartbeatWait = 2 * time.Second
