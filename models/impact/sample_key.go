@@ -83,6 +83,7 @@ func (s *Sampler) recordRateBracketFor(incident *Incident, t *compressedTimeline
 		low.log2Rate = minLog2Rate
 	}
 	if !s.isRateSensitive(incident) {
+		s.scaleUpShutdown(incident, &low)
 		low.log2ConnectionLoad = s.log2ConnectionLoad(incident, &low)
 		return recordRateBracket{lowerRateKey: low, recordCountMultiplier: float64(incident.RatePerPartition / low.rate())}
 	}
@@ -110,20 +111,56 @@ func (s *Sampler) log2ConnectionLoad(incident *Incident, k *sampleKey) int {
 		return (f.Kind == scenario.MachineLoss || isPause(f)) && f.Duration != scenario.Forever
 	}
 	usesLibrdkafka := func(p scenario.Producer) bool { return p.Client == scenario.Librdkafka }
-	clients, topic := &s.topicClientsByIndex[incident.TopicIndex], &s.spec.Topics[incident.TopicIndex]
+	clients := &s.topicClientsByIndex[incident.TopicIndex]
 	if !slices.ContainsFunc(k.faults, isSilent) || !slices.ContainsFunc(clients.distinctProducerConfigs, usesLibrdkafka) {
 		return 0
 	}
+	const minRatio = 1.0 / 1024 // A record of 1 MiB becomes one of 1 KiB.
+	return int(math.Round(math.Log2(min(1, max(minRatio, s.connectionLoadRatio(incident, k))))))
+}
+
+// connectionLoadRatio returns the ratio between the records that a producer instance sends to the first affected
+// broker in the full scenario and in the reduced one.
+func (s *Sampler) connectionLoadRatio(incident *Incident, k *sampleKey) float64 {
 	simulated := 0
 	for _, c := range k.placementClasses {
 		if c[0] == 1 {
 			simulated += k.partitionCountForPlacement(c)
 		}
 	}
-	led := max(1, float64(topic.Partitions)/float64(len(s.spec.Clusters[topic.Cluster].Brokers)))
-	ratio := led * float64(incident.RatePerPartition) * clients.simulatedProducerFraction() / (float64(max(1, simulated)) * float64(k.rate()))
-	const minRatio = 1.0 / 1024 // A record of 1 MiB becomes one of 1 KiB.
-	return int(math.Round(math.Log2(min(1, max(minRatio, ratio)))))
+	clients, led := &s.topicClientsByIndex[incident.TopicIndex], s.ledPartitionCount(incident.TopicIndex)
+	full := led * float64(incident.RatePerPartition) * clients.simulatedProducerFraction()
+	return full / (float64(max(1, simulated)) * float64(k.rate()))
+}
+
+// ledPartitionCount returns how many partitions of a topic a broker leads on average, but at least 1.
+func (s *Sampler) ledPartitionCount(topic int) float64 {
+	t := &s.spec.Topics[topic]
+	return max(1, float64(t.Partitions)/float64(len(s.spec.Clusters[t.Cluster].Brokers)))
+}
+
+// scaleUpShutdown adds partitions to the simulation of one broker's short controlled shutdown, and then raises its
+// rate, until the connections to the broker are as busy as in the full scenario.
+//
+// The broker gives up its partitions one by one. A producer's first rejected request triggers a metadata refresh,
+// which moves all of its partitions and ends its acks=1 losses. That happens sooner if it writes to more partitions,
+// or more often. Without keys, an instance writes to one partition at a time, so the usual sample is close enough.
+func (s *Sampler) scaleUpShutdown(incident *Incident, k *sampleKey) {
+	const maxGrowth = 8 // The cost of a simulation grows with its records.
+	clients := &s.topicClientsByIndex[incident.TopicIndex]
+	isStop := func(f scenario.Fault) bool { return f.Kind == scenario.BrokerStop }
+	if k.affectedBrokerCount != 1 || k.log2Rate != stallTimingLog2Rate || !clients.hasAcksOneProducer() ||
+		clients.canAvoidSlowPartitions() || !allBrokerFaultsMatchAndStartTogether(k.faults, isStop) {
+		return
+	}
+	growth := min(maxGrowth, s.connectionLoadRatio(incident, k))
+	led := s.ledPartitionCount(incident.TopicIndex)
+	partitions := int(math.Round(roundToPowerOfSqrt2(min(led, growth*partitionsPerFailedLeaderPlacement))))
+	if partitions > partitionsPerFailedLeaderPlacement {
+		k.partitionsPerLeader = map[PlacementClass]int{k.placementClasses[len(k.placementClasses)-1]: partitions}
+		growth *= partitionsPerFailedLeaderPlacement / float64(partitions)
+	}
+	k.log2Rate = min(k.log2Rate+int(math.Round(math.Log2(max(1, growth)))), s.maxLog2Rate)
 }
 
 // reducedPartitionsPerLeader scales Incident.PartitionsPerLeader like the producer instances.
