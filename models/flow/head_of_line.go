@@ -60,7 +60,8 @@ func (sm *simulation) stallUnaffectedPartitions(topic int, at sim.Time, leaders 
 				}
 				wait.From += sm.meanUnblockedTime(s, share, timespan.Span{From: at.Add(wait.From), To: at.Add(wait.To)})
 				sm.recordStall(streamStall{
-					timespan.Span{From: at.Add(wait.From), To: at.Add(wait.To)}, at.Add(wait.To), i, s.RecordFractionOfPartition(n), waitsInBuffer, true, n,
+					timespan.Span{From: at.Add(wait.From), To: at.Add(wait.To)},
+					at.Add(wait.To), i, s.RecordFractionOfPartition(n), waitsInBuffer, true, n,
 					sm.pendingRequestsOf(p, at.Add(leader.stall.From), true, false),
 				})
 				sm.addReadOutages(p, at, &impact.Outcome{ProduceStall: wait, Backlog: leader.backlog, ConsumerGroupOutcomes: sm.readStallsForAllGroups(topic, wait)}, 0, 0)

@@ -100,13 +100,15 @@ func (sm *simulation) recordTransactionStalls(stream int, h instanceHistory, sha
 			}
 		}
 		sm.recordStall(streamStall{
-			timespan.Span{From: from, To: x.flushedAt}, min(x.records.To, x.flushedAt), stream, share * stalled, kind,
-			false, noIndex, pendingRequests{},
+			timespan.Span{From: from, To: x.flushedAt},
+			min(x.records.To, x.flushedAt), stream, share * stalled, kind, false, noIndex,
+			pendingRequests{},
 		})
 		if x.records.To <= x.sentAt { // The other records have waited for the previous transaction.
 			sm.recordStall(streamStall{
-				timespan.Span{From: x.records.From, To: x.sentAt}, x.records.To, stream, share * (1 - stalled), waitsForCommit,
-				false, noIndex, pendingRequests{},
+				timespan.Span{From: x.records.From, To: x.sentAt},
+				x.records.To, stream, share * (1 - stalled), waitsForCommit, false, noIndex,
+				pendingRequests{},
 			})
 		}
 	}
