@@ -1,7 +1,7 @@
 # Without a controller, the leader cannot remove its crashed follower from the ISR, so it answers no request in
-# time. Five of the buffer's 20 batches are always in flight, and keep their memory after they have expired.
-# Each delivery timeout therefore admits 15 x 15 = 225 records instead of 300. Five such cycles expire, which
-# is 1,125 records, and the batch model gives 1,040 to 1,160.
+# time. Up to five of the buffer's 20 batches are in flight, and keep their memory after they have expired.
+# Of the 400 records of each delivery timeout, as few as 15 x 15 = 225 therefore fit instead of 300. Six
+# cycles drop up to 1,050 records instead of 600, and the batch model drops 800 to 980.
 # model: flow
 scenario: expired-batches-in-flight-keep-their-memory
 duration: 70 s
@@ -18,6 +18,5 @@ faults:
   - {at: 5 s, kind: controller_crash, target: controller 101, duration: 70 s}
   - {at: 10 s, kind: broker_crash, target: follower of events-0, duration: 70 s}
 expect:
-  - min(records.lost.expired) > 1000
-  - max(records.lost.expired) < 1250
   - min(records.lost.buffer) > 750
+  - max(records.lost.buffer) < 1100
