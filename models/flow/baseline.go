@@ -93,7 +93,10 @@ func (sm *simulation) addBaselineProduceLatency(producer int) error {
 		}
 		latency := q.ProduceLatencyByProducer[sm.producerIndexInTopic(producer)]
 		w.latency.MergeScaled(latency, 1, c.buckets[i].recordCount*max(0, 1-(w.delayedRecords+contended)/total))
-		sm.raiseProduceStalls(w.spec, q.LongestProduceStall)
+		// Forwarded writes have no baseline of their own, and are assumed to wait as long as those of their source.
+		for _, t := range sm.spec.TopicsReachedFrom(w.spec.TopicIndexes()...) {
+			sm.topicResults[t].LongestProduceStall = max(sm.topicResults[t].LongestProduceStall, q.LongestProduceStall)
+		}
 	}
 	return nil
 }
