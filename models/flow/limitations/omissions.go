@@ -33,8 +33,9 @@ func Omissions(spec *scenario.Spec, isOverloaded bool) (list []result.Omission) 
 	}
 	return append(list, result.Omission{
 		Metrics: []string{
-			"network.in", "network.out", "network.cross_zone", "disk.write", "broker.utilization",
-			"broker.utilization.peak",
+			metricname.NetworkIn, metricname.NetworkOut, metricname.NetworkCrossZone, metricname.DiskWrite,
+			metricname.BrokerUtilization,
+			metricname.BrokerUtilizationPeak,
 		},
 		Reason:            "the flow model does not count the traffic of heartbeats, commits and empty fetches",
 		AppliesOnlyToZero: true, IsNegligible: true,
@@ -92,18 +93,18 @@ func quorumLossOmissions(spec *scenario.Spec, stalls map[int]time.Duration) (lis
 		}
 	}
 	add(expiresIn, result.Omission{
-		Metrics:           []string{"records.lost.expired", "records.phantom", "records.in_flight_at_end"},
+		Metrics:           []string{metricname.RecordsLostExpired, metricname.RecordsPhantom, metricname.RecordsInFlightAtEnd},
 		Reason:            "without a controller quorum, the flow model only estimates which expired records are in the log",
 		AppliesOnlyToZero: true,
 	})
 	add(func(p *scenario.Producer, stall time.Duration) bool {
 		return canRetryWithoutIdempotence(p) && stall > p.Config.RequestTimeout
 	}, result.Omission{
-		Metrics: []string{"records.duplicated.produced", "records.duplicated.consumed"},
+		Metrics: []string{metricname.RecordsDuplicatedProduced, metricname.RecordsDuplicatedConsumed},
 		Reason:  "the flow model does not count every request that is retried while there is no controller quorum",
 	})
 	return append(list, result.Omission{
-		Metrics:           []string{"isr.shrinks", "isr.expands"},
+		Metrics:           []string{metricname.ISRShrinks, metricname.ISRExpands},
 		Reason:            "the flow model does not simulate all changes of the ISR after the controller quorum was lost",
 		AppliesOnlyToZero: true,
 	})
@@ -295,7 +296,7 @@ func (s scopeQuery) consumerOmissions() []omission {
 		},
 		{
 			s.hasGroup(mayBeEvictedBeforeFirstCommit),
-			[]string{"records.lost.skipped"},
+			[]string{metricname.RecordsLostSkipped},
 			"the flow model does not apply auto.offset.reset=latest to a member that is evicted before its first commit",
 		},
 		{
