@@ -6,6 +6,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/consumers"
+	"github.com/kafkasim/kafkasim/models/flow/faults"
+	"github.com/kafkasim/kafkasim/models/flow/flowtest"
+	"github.com/kafkasim/kafkasim/models/flow/incidents"
+	"github.com/kafkasim/kafkasim/models/flow/load"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
@@ -25,7 +30,7 @@ consumers: [{group: g, topics: [t], members: 4, processing: {time: 0.01 ms}}]
 // newTestSimulation returns a simulation without an incident sampler.
 func newTestSimulation(t *testing.T, text string, overrides ...string) *simulation {
 	t.Helper()
-	return New(parseSpec(t, text, overrides...)).precomputed.newSimulation(context.Background(), nil, 1)
+	return newSimulation(context.Background(), &New(flowtest.ParseSpec(t, text, overrides...)).precomputed, nil, 1)
 }
 
 // TestReturningBrokerCatchUpTime checks that the catch-up time is the missed data divided by the
@@ -36,34 +41,50 @@ func TestReturningBrokerCatchUpTime(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct {
 		name          string
-		fault         brokerFault
+		fault         faults.BrokerFault
 		overrides     []string
 		wantDuration  time.Duration
 		wantDiskReads bool
 	}{
-		{"one broker", brokerFault{downtime: 10 * time.Minute, brokers: []kafka.BrokerID{2}}, []string{"cluster.config.num.replica.fetchers", "8"}, (12100 - 7900) * time.Second / 80, false},
-		{"after half an hour with 10 GiB of memory", brokerFault{downtime: 30 * time.Minute, brokers: []kafka.BrokerID{2}}, []string{"cluster.hardware.page_cache", "10 GiB"}, (36100 - 1600) * time.Second / 80, true},
-		{"one without its disks, after three hours", brokerFault{kind: scenario.DiskLoss, downtime: time.Hour, brokers: []kafka.BrokerID{2}}, nil, (216100 - 7900) * time.Second / 80, true},
-		{"a moment", brokerFault{downtime: 2 * time.Second, brokers: []kafka.BrokerID{2}}, []string{"producers.p.rate", "100/s"}, 0, false},
+		{
+			"one broker", faults.BrokerFault{Downtime: 10 * time.Minute, Brokers: []kafka.BrokerID{2}}, []string{
+				"cluster.config.num.replica.fetchers", "8",
+			}, (12100 - 7900) * time.Second / 80, false,
+		},
+		{
+			"after half an hour with 10 GiB of memory", faults.BrokerFault{
+				Downtime: 30 * time.Minute, Brokers: []kafka.BrokerID{2},
+			}, []string{"cluster.hardware.page_cache", "10 GiB"}, (36100 - 1600) * time.Second / 80, true,
+		},
+		{
+			"one without its disks, after three hours", faults.BrokerFault{
+				Kind: scenario.DiskLoss, Downtime: time.Hour, Brokers: []kafka.BrokerID{2},
+			}, nil, (216100 - 7900) * time.Second / 80, true,
+		},
+		{
+			"a moment", faults.BrokerFault{Downtime: 2 * time.Second, Brokers: []kafka.BrokerID{2}}, []string{
+				"producers.p.rate", "100/s",
+			}, 0, false,
+		},
 		// The one surviving broker of three sends the 2 x 40 MB/s that the others missed. Its
 		// network has 200 MB/s, minus 40 for consumers and 80 for new records.
 		{
 			"all but one",
-			brokerFault{downtime: 10 * time.Minute, brokers: []kafka.BrokerID{1, 2}},
+			faults.BrokerFault{Downtime: 10 * time.Minute, Brokers: []kafka.BrokerID{1, 2}},
 			[]string{"cluster.brokers", "3", "cluster.hardware.network", "200 MB/s", "cluster.config.num.replica.fetchers", "8"},
 			605 * time.Second * 80 / 80, false,
 		},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			d := newTestSimulation(t, sixBrokerScenario, c.overrides...)
-			c.fault.at = 2 * 3600e9
-			d.brokerFaults = []brokerFault{c.fault}
-			d.simulateCatchUp()
-			if got := d.brokerFaults[0].catchUpTime; !isNear(got, c.wantDuration, c.wantDuration/50+time.Second) {
+			c.fault.At = 2 * 3600e9
+			d.faults.ReplaceBrokerFaults([]faults.BrokerFault{c.fault})
+			d.catchUp.Simulate()
+			if got := d.faults.BrokerFaults()[0].CatchUpTime; !flowtest.IsNear(got, c.wantDuration, c.wantDuration/50+time.Second) {
 				t.Errorf("it copies for %v, want %v", got, c.wantDuration)
 			}
-			reads := slices.ContainsFunc(d.extraLoads, func(s extraBrokerLoad) bool {
-				return slices.ContainsFunc(s.trafficByBroker, func(t traffic) bool { return t.diskRead > 0 })
+			reads := slices.ContainsFunc(d.load.Extra(), func(s load.Extra) bool {
+				return slices.ContainsFunc(s.TrafficByBroker, func(t load.Traffic) bool { return t.DiskRead > 0 })
 			})
 			if reads != c.wantDiskReads {
 				t.Errorf("others read from their disks: %t, want %t", reads, c.wantDiskReads)
@@ -80,9 +101,9 @@ func TestDiskOverloadsWhenBurstCreditRunsOut(t *testing.T) {
 	use := func(overrides ...string) (*tally.Counts, []string) {
 		d := newTestSimulation(t, sixBrokerScenario, append(overrides, "cluster.hardware.disk_write", "10 MB/s")...)
 		s := new(tally.Counts)
-		d.applyWriteLimits()
-		d.fillBrokerLoad(s, d.steadyIntervals())
-		return s, diag.Texts(d.warnings)
+		d.producers.ApplyWriteLimits()
+		d.results.FillBrokerLoad(s, d.load.SteadyIntervals(nil))
+		return s, diag.Texts(d.Warnings())
 	}
 	_, warnings := use("cluster.hardware.disk_burst", "30 MB/s", "cluster.hardware.disk_credit", "30 min")
 	const want = "6 brokers are overloaded (bottleneck: disk), first about 1 h into the run, after their burst credits run out"
@@ -91,7 +112,8 @@ func TestDiskOverloadsWhenBurstCreditRunsOut(t *testing.T) {
 	}
 	s, warnings := use("cluster.hardware.disk_burst", "30 MB/s", "cluster.hardware.disk_credit", "30 min", "duration", "50 min")
 	if len(warnings) > 0 || s.PeakUtilization.BusyFraction > 0.7 {
-		t.Errorf("as long as there is credit the day warns %q, and %.0f %% of the disk are in use; want two thirds", warnings, 100*s.PeakUtilization.BusyFraction)
+		t.Errorf("as long as there is credit the day warns %q, and %.0f %% of the disk are in use; want two thirds",
+			warnings, 100*s.PeakUtilization.BusyFraction)
 	}
 }
 
@@ -109,19 +131,19 @@ producers: [{name: p, topic: t, instances: 6, rate: 20k/s, record_size: 1 KB}]
 consumers: [{group: g, topics: [t], members: 12, processing: {time: 0.12 ms}, client: java, protocol: cooperative}]
 faults: [{at: 10 min, kind: consumer_stop, target: members of g, duration: 10 min}]
 `
-	catchUpTime := func(overrides ...string) (time.Duration, *consumerGroup) {
+	catchUpTime := func(overrides ...string) (time.Duration, *consumers.Group) {
 		d := newTestSimulation(t, text, overrides...)
-		g := newConsumerGroup(d.spec, 0, d.streams, d.networkDelayByCluster[0], 1)
-		g.metrics.initialize(d.precomputedScenario, 0)
-		g.coldReads = d.newColdReadModel(0)
-		g.formGroup()
-		loadEnds, last := d.loadAndRunEnd()
-		g.scheduleFaults(d.spec, 0)
-		g.timeline = groupTimeline{nil, loadEnds, last}
-		runGroups(g)
-		for i, x := range slices.Backward(g.metrics.lagSeries) {
-			if x.lagRecords > 20_000 {
-				return time.Duration(i)*g.metrics.timeSeriesInterval - 20*time.Minute, g
+		g := consumers.NewConsumerGroup(d.Spec, 0, d.Streams, d.NetworkDelayByCluster[0], 1)
+		g.Metrics.Initialize(d.Scenario, 0)
+		g.ColdReads = d.consumers.NewColdReadModel(0)
+		g.FormGroup()
+		loadEnds, last := d.LoadAndRunEnd()
+		g.ScheduleFaults(d.Spec, 0)
+		g.Timeline = consumers.GroupTimeline{ReadOutages: nil, LoadEnd: loadEnds, RunEnd: last}
+		consumers.RunGroups(g)
+		for i, x := range slices.Backward(g.Metrics.LagSeries) {
+			if x.LagRecords > 20_000 {
+				return time.Duration(i)*g.Metrics.TimeSeriesInterval - 20*time.Minute, g
 			}
 		}
 		return 0, g
@@ -129,17 +151,19 @@ faults: [{at: 10 min, kind: consumer_stop, target: members of g, duration: 10 mi
 	// The lag starts at 600 s. The group reads 45,000 records/s while 20,000 arrive, so the lag
 	// shrinks by 1.25 s per second. The last 5 s of the backlog come from the page cache.
 	fromDisk, g := catchUpTime()
-	if want := 480 * time.Second; !isNear(fromDisk, want, 30*time.Second) {
+	if want := 480 * time.Second; !flowtest.IsNear(fromDisk, want, 30*time.Second) {
 		t.Errorf("it is level after %v, want %v", fromDisk, want)
 	}
-	if most := time.Duration(g.metrics.lagTime.Max()); !isNear(most, 10*time.Minute, 15*time.Second) {
+	if most := time.Duration(g.Metrics.LagTime.Max()); !flowtest.IsNear(most, 10*time.Minute, 15*time.Second) {
 		t.Errorf("it is up to %v behind, want the ten minutes", most)
 	}
-	if n := len(g.coldReads.diskReadLoads); n != 1 || !isNear(time.Duration(g.coldReads.diskReadLoads[0].uniformTraffic.diskRead), 15e6, 1e6) {
-		t.Errorf("disks have %d surges, want one of 15 MB/s: %v", n, g.coldReads.diskReadLoads)
+	if n := len(g.ColdReads.DiskReadLoads); n != 1 ||
+		!flowtest.IsNear(time.Duration(g.ColdReads.DiskReadLoads[0].UniformTraffic.DiskRead), 15e6, 1e6) {
+		t.Errorf("disks have %d surges, want one of 15 MB/s: %v", n, g.ColdReads.DiskReadLoads)
 	}
-	if fromMemory, g := catchUpTime("cluster.hardware.page_cache", "100 GB"); !isNear(fromMemory, 150*time.Second, 20*time.Second) || len(g.coldReads.diskReadLoads) > 0 {
-		t.Errorf("from memory it is level after %v, want 2m30s; disks: %v", fromMemory, g.coldReads.diskReadLoads)
+	if fromMemory, g := catchUpTime("cluster.hardware.page_cache",
+		"100 GB"); !flowtest.IsNear(fromMemory, 150*time.Second, 20*time.Second) || len(g.ColdReads.DiskReadLoads) > 0 {
+		t.Errorf("from memory it is level after %v, want 2m30s; disks: %v", fromMemory, g.ColdReads.DiskReadLoads)
 	}
 }
 
@@ -149,10 +173,12 @@ faults: [{at: 10 min, kind: consumer_stop, target: members of g, duration: 10 mi
 func TestRackLossIncidentIncludesAllBrokersOfRack(t *testing.T) {
 	t.Parallel()
 	d := newTestSimulation(t, sixBrokerScenario)
-	lost := brokerFault{kind: scenario.RackLoss, downtime: time.Minute, brokers: []kafka.BrokerID{1, 4}, scenarioFault: new(scenario.Fault)}
-	x := incident{brokerFaults: []brokerFault{lost}}
-	_, numbers := x.classifyPartitions(&d.cluster)
-	if faults, brokers := x.batchModelFaults(numbers, 0, 0); numbers[0] != 1 || brokers != 2 || len(faults) != 2 {
+	lost := faults.BrokerFault{
+		Kind: scenario.RackLoss, Downtime: time.Minute, Brokers: []kafka.BrokerID{1, 4}, ScenarioFault: new(scenario.Fault),
+	}
+	x := incidents.Incident{BrokerFaults: []faults.BrokerFault{lost}}
+	_, numbers := x.ClassifyPartitions(&d.Cluster)
+	if faults, brokers := x.BatchModelFaults(numbers, 0, 0); numbers[0] != 1 || brokers != 2 || len(faults) != 2 {
 		t.Errorf("a partition stands on %d of them, and %d die by %d faults; want 1, 2 and 2", numbers[0], brokers, len(faults))
 	}
 }

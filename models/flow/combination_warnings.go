@@ -4,35 +4,37 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/flow/classify"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // combinationWarnings returns a warning for each combination of features in the scenario whose
 // interaction the flow model leaves out, and which can change the result by a large factor.
-func (p *precomputedScenario) combinationWarnings() (warnings []diag.Warning) {
-	movesOffsets := slices.ContainsFunc(p.spec.Faults, func(f scenario.Fault) bool {
+func combinationWarnings(p *setup.Scenario) (warnings []diag.Warning) {
+	movesOffsets := slices.ContainsFunc(p.Spec.Faults, func(f scenario.Fault) bool {
 		return f.Kind == scenario.AddPartitions || f.Kind == scenario.GroupSwitchToMirror
 	})
-	changesMessageLimit := slices.ContainsFunc(p.spec.Faults, func(f scenario.Fault) bool {
+	changesMessageLimit := slices.ContainsFunc(p.Spec.Faults, func(f scenario.Fault) bool {
 		return slices.ContainsFunc(f.Change, func(v scenario.ConfigChangeValue) bool { return v.Name == "max.message.bytes" })
 	})
-	hasFullLogs := slices.ContainsFunc(p.spec.Clusters, func(c scenario.Cluster) bool { return c.FullLogs })
-	hasProducer := func(matches func(scenario.Producer) bool) bool { return slices.ContainsFunc(p.spec.Producers, matches) }
+	hasFullLogs := slices.ContainsFunc(p.Spec.Clusters, func(c scenario.Cluster) bool { return c.FullLogs })
+	hasProducer := func(matches func(scenario.Producer) bool) bool { return slices.ContainsFunc(p.Spec.Producers, matches) }
 	for _, c := range []struct {
 		applies bool
 		text    string
 	}{
 		{
-			p.hasGroup(classify.HasPollsLongerThanTransactionTimeout),
+			p.HasGroup(classify.HasPollsLongerThanTransactionTimeout),
 			"A full poll of an exactly-once group takes longer than transaction.timeout.ms, so the group may never work off a backlog. This is not simulated. Lower max.poll.records or raise the timeout.",
 		},
 		{
-			movesOffsets && p.hasGroup(func(g *scenario.Group) bool { return g.Config.ResetDuration > 0 }),
+			movesOffsets && p.HasGroup(func(g *scenario.Group) bool { return g.Config.ResetDuration > 0 }),
 			"auto.offset.reset=by_duration is simulated as earliest for added partitions and after a group switch, so too few records may count as skipped.",
 		},
 		{
-			changesMessageLimit && (len(p.spec.Services) > 0 || p.hasGroup(func(g *scenario.Group) bool { return g.Forward != nil })),
+			changesMessageLimit &&
+				(len(p.Spec.Services) > 0 || p.HasGroup(func(g *scenario.Group) bool { return g.Forward != nil })),
 			"The change of max.message.bytes is not simulated for service calls or for groups that forward records.",
 		},
 		{

@@ -32,7 +32,7 @@ faults: [{at: 1 h, kind: add_partitions, topic: t, partitions: 6}]
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}
-		got := strings.Join(diag.Texts(New(spec).precomputed.combinationWarnings()), "\n")
+		got := strings.Join(diag.Texts(combinationWarnings(&New(spec).precomputed)), "\n")
 		if (got == "") != (c.want == "") || !strings.Contains(got, c.want) {
 			t.Errorf("%s=%s: got the warnings %q, want %q", c.path, c.value, got, c.want)
 		}

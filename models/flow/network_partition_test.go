@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/flowtest"
+	"github.com/kafkasim/kafkasim/models/flow/load"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -20,9 +22,9 @@ producers: [{name: p, topic: t, rate: 30 MB/s, record_size: 10 KB}]
 // resolveOutages resolves the faults of threeBrokerScenario without sampling their impact.
 func resolveOutages(t *testing.T, faults string) *simulation {
 	t.Helper()
-	sm := New(parseSpec(t, threeBrokerScenario, "faults", faults)).precomputed.newSimulation(t.Context(), nil, 1)
+	sm := newSimulation(t.Context(), &New(flowtest.ParseSpec(t, threeBrokerScenario, "faults", faults)).precomputed, nil, 1)
 	sm.resolveFaults()
-	sm.simulateQuorums()
+	sm.faults.SimulateQuorums()
 	return sm
 }
 
@@ -41,8 +43,9 @@ func TestOnlyBrokersWithoutControllerAreFenced(t *testing.T) {
 		{"[rack 1], [rack 2, rack 3]", "5 min", []kafka.BrokerID{1}},
 	} {
 		var fenced []kafka.BrokerID
-		for _, b := range resolveOutages(t, "[{at: 10 min, kind: partition, between: ["+c.sides+"], duration: "+c.duration+"}]").brokerFaults {
-			fenced = append(fenced, b.brokers...)
+		for _, b := range resolveOutages(t,
+			"[{at: 10 min, kind: partition, between: ["+c.sides+"], duration: "+c.duration+"}]").faults.BrokerFaults() {
+			fenced = append(fenced, b.Brokers...)
 		}
 		if !slices.Equal(fenced, c.fenced) {
 			t.Errorf("%s for %s: brokers %v are fenced, want %v", c.sides, c.duration, fenced, c.fenced)
@@ -57,15 +60,15 @@ func TestFollowerCatchesUpAfterPartition(t *testing.T) {
 	t.Parallel()
 	sm := resolveOutages(t, "[{at: 10 min, kind: partition, between: [[broker 1], [broker 2, broker 3]], duration: 10 min}]")
 	var partitions []int32
-	for _, c := range sm.networkPartitions[0].catchUp.partitionCatchUps {
-		partitions = append(partitions, c.partition)
+	for _, c := range sm.faults.NetworkPartitions()[0].CatchUp.PartitionCatchUps {
+		partitions = append(partitions, c.Partition)
 	}
 	if !slices.Equal(partitions, []int32{1, 2}) {
 		t.Errorf("partitions %v catch up, want 1 and 2", partitions)
 	}
-	intervals := sm.steadyIntervals()
-	during := intervals[slices.IndexFunc(intervals, func(w steadyInterval) bool { return w.to > sim.Time(15*time.Minute) })]
-	if share := during.streamSharesByBroker[0][0]; share.receivedAsFollower != 0 || share.receivedAsLeader == 0 {
+	intervals := sm.load.SteadyIntervals(nil)
+	during := intervals[slices.IndexFunc(intervals, func(w load.SteadyInterval) bool { return w.To > sim.Time(15*time.Minute) })]
+	if share := during.StreamSharesByBroker[0][0]; share.ReceivedAsFollower != 0 || share.ReceivedAsLeader == 0 {
 		t.Errorf("broker 1 carries %+v during the partition, want only the traffic of a leader", share)
 	}
 }
@@ -76,10 +79,10 @@ func TestActiveControllerFailsRepeatedly(t *testing.T) {
 	t.Parallel()
 	sm := resolveOutages(t, `[{at: 10 min, kind: controller_crash, target: active controller, duration: 30 min},
 		{at: 20 min, kind: controller_crash, target: active controller}, {at: 30 min, kind: controller_crash, target: active controller}]`)
-	if len(sm.controllerOutages) != 2 || len(sm.warnings) != 2 {
-		t.Fatalf("outages %+v with warnings %q, want two of each", sm.controllerOutages, sm.warnings)
+	if len(sm.faults.ControllerOutages()) != 2 || len(sm.Warnings()) != 2 {
+		t.Fatalf("outages %+v with warnings %q, want two of each", sm.faults.ControllerOutages(), sm.Warnings())
 	}
-	if at := sm.quorumOf(0).NextActiveTime(sim.Time(20 * time.Minute)).Sub(0); at < 40*time.Minute || at > 41*time.Minute {
+	if at := sm.faults.QuorumOf(0).NextActiveTime(sim.Time(20 * time.Minute)).Sub(0); at < 40*time.Minute || at > 41*time.Minute {
 		t.Errorf("a controller is active again at %v, want just after 40 min", at)
 	}
 }

@@ -2,18 +2,12 @@ package flow
 
 import (
 	"context"
-	"slices"
 
-	"github.com/kafkasim/kafkasim/models/impact"
-	"github.com/kafkasim/kafkasim/sim/rng"
+	"github.com/kafkasim/kafkasim/models/flow/incidents"
 )
 
-// SampledIncident identifies the batch model run from which the flow model took the impact of an
-// incident. impact.Sampler.Replay can repeat that run.
-type SampledIncident struct {
-	Incident    impact.Incident
-	SampleIndex int
-}
+// SampledIncident identifies the batch model run from which the flow model took the impact of an incident.
+type SampledIncident = incidents.SampledIncident
 
 // FirstIncident returns the first broker incident of a run, together with the batch model run that
 // provides its impact in Run. number selects the run, counting from 0. The result is nil if no
@@ -29,25 +23,13 @@ func (r *Runner) FirstIncidentOfSummarizedRun(ctx context.Context, number int) (
 }
 
 func (r *Runner) firstIncident(ctx context.Context, number, forcedSample int) (*SampledIncident, error) {
-	d := r.model.precomputed.newSimulation(ctx, r.sampler, rng.DeriveSeed(r.model.precomputed.spec.Seed, uint64(number)))
-	d.forcedSampleNumberOfFirstIncident = forcedSample
+	d := newSimulation(ctx, &r.model.precomputed, r.sampler, number)
+	d.incidents.ForceFirstSample(forcedSample)
 	err := d.simulateBrokerFaults()
-	if d.firstIncident != nil {
-		x := &d.firstIncident.Incident
-		x.FullDiskBrokers = d.fullDiskBrokers(x)
-		x.IsObjectStoreDown = d.clusterLifetime > 0 && len(x.FullDiskBrokers) > 0 // Nothing else fills a disk in the yearly model.
+	if d.incidents.FirstIncident() != nil {
+		x := &d.incidents.FirstIncident().Incident
+		x.FullDiskBrokers = d.incidents.FullDiskBrokers(x)
+		x.IsObjectStoreDown = d.ClusterLifetime > 0 && len(x.FullDiskBrokers) > 0 // Nothing else fills a disk in the yearly model.
 	}
-	return d.firstIncident, err
-}
-
-// fullDiskBrokers returns the brokers of an incident whose crash stands in for a full disk.
-func (sm *simulation) fullDiskBrokers(x *impact.Incident) (brokers []int) {
-	for i := range x.Faults {
-		f := &x.Faults[i]
-		isSameCrash := func(b brokerFault) bool { return b.isDiskFull && b.kind == f.Kind && b.at.Sub(0) == x.ClientAge+f.At }
-		if slices.ContainsFunc(sm.brokerFaults, isSameCrash) {
-			brokers = append(brokers, f.Target.Node)
-		}
-	}
-	return brokers
+	return d.incidents.FirstIncident(), err
 }

@@ -34,12 +34,12 @@ func (r *Runner) Summarize(ctx context.Context, number int) (Summary, error) {
 	if err != nil {
 		return Summary{}, err
 	}
-	counts := d.buildCounts()
-	if len(d.spec.Faults) == 0 { // The yearly model reports the traffic of a healthy cluster.
-		counts.CrossZone = d.crossZoneTraffic(d.steadyIntervals())
-		d.fillCompaction(counts)
+	counts := d.results.BuildCounts()
+	if len(d.Spec.Faults) == 0 { // The yearly model reports the traffic of a healthy cluster.
+		counts.CrossZone = d.results.CrossZoneTraffic(d.load.SteadyIntervals(d.degradation.Spans()))
+		d.results.FillCompaction(counts)
 	}
-	return Summary{Counts: counts, Outages: d.outages(), Overloads: d.overloads()}, nil
+	return Summary{Counts: counts, Outages: d.outages(), Overloads: d.overload.Overloads()}, nil
 }
 
 // SimulateRecordCounts runs one replication and returns only its record counts and stall times, as
@@ -49,13 +49,13 @@ func (r *Runner) SimulateRecordCounts(ctx context.Context, number int) (*tally.C
 	if err != nil {
 		return nil, err
 	}
-	return d.buildCounts(), nil
+	return d.results.BuildCounts(), nil
 }
 
 // Outages returns the broker outages of a run. It samples no incident and simulates no client, so
 // it is much faster than Runner.Summarize.
 func (m *Model) Outages(ctx context.Context, number int) []Outage {
-	d := m.precomputed.newSimulation(ctx, nil, rng.DeriveSeed(m.precomputed.spec.Seed, uint64(number)))
+	d := newSimulation(ctx, &m.precomputed, nil, number)
 	d.resolveFaults()
 	return d.outages()
 }
@@ -63,16 +63,16 @@ func (m *Model) Outages(ctx context.Context, number int) []Outage {
 // DiskUsage returns the peak used fraction of the fullest disk in a run without broker faults. If the
 // fraction is 1, fullAt is when the first disk is full. Like Outages, it simulates no client.
 func (m *Model) DiskUsage(ctx context.Context, number int) (used float64, fullAt time.Duration) {
-	d := m.precomputed.newSimulation(ctx, nil, rng.DeriveSeed(m.precomputed.spec.Seed, uint64(number)))
-	d.simulateUploads()
-	d.simulateDiskUsage()
-	return d.clusterOperations.MaxDiskUsedFraction, d.clusterOperations.DiskFullAt
+	d := newSimulation(ctx, &m.precomputed, nil, number)
+	d.uploads.Simulate(d.disks.LogSizes)
+	d.disks.SimulateDiskUsage()
+	return d.disks.PeakDiskUsage()
 }
 
 func (sm *simulation) outages() (all []Outage) {
-	for i := range sm.brokerFaults {
-		b := &sm.brokerFaults[i]
-		all = append(all, Outage{Brokers: b.brokers, From: b.at, To: b.inSyncAt()})
+	for i := range sm.faults.BrokerFaults() {
+		b := &sm.faults.BrokerFaults()[i]
+		all = append(all, Outage{Brokers: b.Brokers, From: b.At, To: b.InSyncAt()})
 	}
 	return all
 }
@@ -80,6 +80,6 @@ func (sm *simulation) outages() (all []Outage) {
 // ReplicaPlacement returns the replicas of every partition in a replication, topic by topic, with the
 // preferred leader first. Brokers are numbered consecutively across all clusters.
 func (m *Model) ReplicaPlacement(number int) [][]kafka.BrokerID {
-	initial := topology.New(m.precomputed.spec, rng.DeriveSeed(m.precomputed.spec.Seed, uint64(number)))
+	initial := topology.New(m.precomputed.Spec, rng.DeriveSeed(m.precomputed.Spec.Seed, uint64(number)))
 	return initial.Placement()
 }

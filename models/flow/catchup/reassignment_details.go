@@ -1,0 +1,122 @@
+package catchup
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/format"
+)
+
+// copyLimits records which resources have limited the replicas of a catch-up job.
+type copyLimits struct {
+	secondsByBudget   [budgetKindCount]float64 // time for which each resource was the scarcest, summed over the replicas
+	fetcherBytes      float64                  // bytes that the fetchers could copy while they were the scarcest resource
+	idleLeaderSeconds float64                  // part of the time limited by a leader in which hasIdleLeader was true
+	hasIdleLeader     bool                     // in the current step, a move waits for a slot although its leader sends nothing
+}
+
+// record adds a step in which a replica fetched at the rate that divideBandwidthFairly granted.
+func (l *copyLimits) record(d *bandwidthDemand, step time.Duration) {
+	scarcest := sourceNetworkBudget
+	for kind, b := range d.budgets {
+		if b != nil && b.remainingBytesPerSecond < d.budgets[scarcest].remainingBytesPerSecond {
+			scarcest = kind
+		}
+	}
+	l.secondsByBudget[scarcest] += step.Seconds()
+	if scarcest == fetcherThreadBudget {
+		l.fetcherBytes += float64(d.fetcherPool.maxBytesPerSecondPerFetcher * step.Seconds())
+	}
+	if l.hasIdleLeader && isLeaderBudget(scarcest) {
+		l.idleLeaderSeconds += step.Seconds()
+	}
+}
+
+func isLeaderBudget(kind int) bool {
+	return kind == sourceNetworkBudget || kind == sourceDiskBudget || kind == leaderThrottleBudget
+}
+
+// recordCopyLimits records what limits each lagging replica in a step.
+func (cs *catchUpSimulator) recordCopyLimits(step time.Duration) {
+	for i := range cs.jobs {
+		j := &cs.jobs[i]
+		j.limits.hasIdleLeader = j.limiter != nil && slices.ContainsFunc(j.moves, func(t partitionMove) bool {
+			return t.StartedAt == sim.Never && cs.bandwidthByBroker[t.OldReplicas[0]].outboundCatchUp.replicaCount == 0
+		})
+	}
+	for i := range cs.bandwidthDemands {
+		cs.bandwidthDemands[i].limits.record(&cs.bandwidthDemands[i], step)
+	}
+}
+
+// recordJobDetails stores the progress and the main limit of a job that has finished, or that is
+// still running when the load ends.
+func (cs *catchUpSimulator) recordJobDetails(j *catchUpJob) {
+	for _, i := range j.taskIndexes {
+		task, copied := &cs.clusterOperations.Reassignments[i], cs.copiedFraction(j)
+		task.Details = &result.ReassignmentDetails{CopiedFraction: copied, LimitedBy: cs.describeCopyLimit(j)}
+		// Logs that still grow have no fixed total.
+		if copied >= 0.01 && copied < 0.99 && cs.Spec.Clusters[cs.clusterIndex].FullLogs {
+			task.Details.ProjectedSeconds = (cs.now.Sub(0) - task.StartedAt).Seconds() / copied
+		}
+	}
+}
+
+// copiedFraction returns the fraction of their logs that the new replicas of a started job hold.
+func (cs *catchUpSimulator) copiedFraction(j *catchUpJob) float64 {
+	total, missing := 0.0, 0.0
+	for i := range j.moves {
+		t := &j.moves[i]
+		size := cs.logSize(t.Partition)
+		if t.StartedAt == sim.Never {
+			bytes := float64(size * float64(len(t.AddedBrokers())))
+			total, missing = total+bytes, missing+bytes
+		}
+		for k := range t.replicas {
+			total, missing = total+size, missing+min(size, t.replicas[k].missingBytes)
+		}
+	}
+	return 1 - missing/max(total, 1)
+}
+
+// describeCopyLimit names the resource that limited a job's replicas for the longest time. It
+// returns "" if the job copied nothing.
+func (cs *catchUpSimulator) describeCopyLimit(j *catchUpJob) string {
+	seconds := slices.Max(j.limits.secondsByBudget[:])
+	if seconds == 0 {
+		return ""
+	}
+	cluster := &cs.Spec.Clusters[cs.clusterIndex]
+	kind, slots := slices.Index(j.limits.secondsByBudget[:], seconds), ""
+	if isLeaderBudget(kind) && j.limits.idleLeaderSeconds > seconds/2 { // More slots would let more leaders send.
+		slots = fmt.Sprintf("moves_per_broker: %d, which lets only some leaders send at a time, and by ",
+			*j.fault.Move.MovesPerBroker)
+	}
+	switch kind {
+	case sourceNetworkBudget:
+		return slots + "the network of the leaders"
+	case sourceDiskBudget:
+		return slots + "the disks of the leaders"
+	case destinationBrokerBudget:
+		if rate := cluster.ReReplicationRate(); rate > 0 {
+			return "the brokers that receive the data, whose failure preset allows at most " + format.ByteRate(float64(rate), 2)
+		}
+		if h := cluster.Brokers[0].Hardware; h.DiskBurst < h.NetworkBase {
+			return "the disks of the brokers that receive the data"
+		}
+		return "the disks or network of the brokers that receive the data"
+	case leaderThrottleBudget:
+		return slots + "the throttle on the leaders"
+	case followerThrottleBudget:
+		return "the throttle on the brokers that receive the data"
+	}
+	setting := fmt.Sprintf("num.replica.fetchers=%d", cluster.Config.ReplicaFetchers)
+	// Some moves waited for a slot.
+	if slices.ContainsFunc(j.moves, func(t partitionMove) bool { return t.StartedAt != j.moves[0].StartedAt }) {
+		setting = fmt.Sprintf("moves_per_broker: %d", *j.fault.Move.MovesPerBroker)
+	}
+	return setting + ", because a replica fetcher copies only about " + format.ByteRate(j.limits.fetcherBytes/seconds, 2)
+}

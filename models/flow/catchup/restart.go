@@ -1,0 +1,162 @@
+package catchup
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/faults"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/topology"
+	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// CatchUpSampleInterval is the usual time between load samples while replicas catch up.
+const CatchUpSampleInterval = time.Minute
+
+// fetchResumeTime returns the time at which the brokers of a fault start fetching again.
+func fetchResumeTime(c *topology.Topology, b *faults.BrokerFault) sim.Time {
+	if b.KeepsRunning() && b.ReplacementFault == nil {
+		return b.RestartAt()
+	}
+	return b.LogRecoveryEnd().Add(c.Broker(b.Brokers[0]).Hardware.CleanLoad.Median + b.RegistrationWait)
+}
+
+// activeFaultsByBrokerAt returns the fault that keeps each broker from fetching at the given time, or nil. The
+// result is indexed by broker ID.
+func (cs *catchUpSimulator) activeFaultsByBrokerAt(at sim.Time) []*faults.BrokerFault {
+	all := make([]*faults.BrokerFault, len(cs.bandwidthByBroker))
+	for _, b := range cs.faults {
+		if b.At <= at && at < fetchResumeTime(&cs.Cluster, b) {
+			for _, x := range b.Brokers {
+				all[x] = b
+			}
+		}
+	}
+	return all
+}
+
+// partitionsToCatchUp returns the partitions in which the returning brokers of a job have missed
+// data.
+func (cs *catchUpSimulator) partitionsToCatchUp(j *catchUpJob) (moves []partitionMove) {
+	b := j.brokerFault
+	written := cs.BytesByPartition(func(s *recordstream.Stream) float64 { return s.RecordsBetween(b.At, cs.now) })
+	before := cs.activeFaultsByBrokerAt(cs.now - 1)
+	var hosted []int32
+	for _, x := range b.Brokers {
+		hosted = append(hosted, cs.bandwidthByBroker[x].hostedPartitions...)
+	}
+	slices.Sort(hosted)
+	estimatedSeconds := 0.0 // time to fetch the backlog at the brokers' spare bandwidth
+	for _, p := range slices.Compact(hosted) {
+		if cs.allReplicasLost(p, before) {
+			cs.logEmptiedAtByPartition[p] = cs.now
+		}
+		missing := cs.logSize(p)
+		// The log was emptied during the outage, so fetch only the data written since then.
+		if cs.logEmptiedAtByPartition[p] > b.At {
+			missing = min(missing, cs.regularLoad.bytesPerSecondByPartition[p]*cs.now.Sub(cs.logEmptiedAtByPartition[p]).Seconds())
+		} else if !b.LosesLogs() {
+			missing = min(missing, written[p]*cs.writableTimeFraction(p, b, before))
+		}
+		t := partitionMove{Reassignment: topology.Reassignment{Partition: p, NewReplicas: cs.replicasByPartition[p]}}
+		for _, x := range t.NewReplicas {
+			switch earlier := cs.findLaggingReplica(p, x); {
+			case !cs.missedRecords(b, p, x):
+				t.OldReplicas = append(t.OldReplicas, x)
+			case earlier != nil: // The broker failed again while catching up, so update its existing lagging replica.
+				earlier.missingBytes = max(earlier.missingBytes, missing)
+			default:
+				t.replicas = append(t.replicas, laggingReplica{broker: x, missingBytes: missing})
+			}
+		}
+		hasSource := slices.ContainsFunc(t.NewReplicas, func(x kafka.BrokerID) bool {
+			return !cs.missedRecords(b, p, x) && cs.isInSync(p, x)
+		})
+		if missing >= 1 && len(t.replicas) > 0 && (hasSource || cs.waitsForLastLeader(p, b)) {
+			moves = append(moves, t)
+			estimatedSeconds += missing / cs.spareBandwidth(t.replicas[0].broker)
+		}
+	}
+	if j.fault == nil && estimatedSeconds < faults.MinCatchUpTime.Seconds() &&
+		!cs.Spec.IsObjectStoreDown(cs.clusterIndex, cs.now.Sub(0)) {
+		return nil
+	}
+	return moves
+}
+
+// waitsForLastLeader reports whether the returning brokers of b cannot lead an offline partition, and
+// therefore stay out of its ISR until a replica that failed later is back. They are not eligible if
+// the ISR still had min.insync.replicas members after they left (KIP-966). Only an operator needs
+// this distinction, because the batch model decides the election itself.
+func (cs *catchUpSimulator) waitsForLastLeader(p int32, b *faults.BrokerFault) bool {
+	topic, _ := cs.Cluster.TopicOf(p)
+	if cs.operator == nil || cs.Spec.Topics[topic].Config.UncleanElection {
+		return false
+	}
+	failedLater, oneReturns := 0, false
+	for _, x := range cs.replicasByPartition[p] {
+		if later := cs.regularLoad.activeFaultByBroker[x]; later != nil && later.At > b.At && cs.findLaggingReplica(p, x) == nil {
+			failedLater, oneReturns = failedLater+1, oneReturns || later.Downtime != scenario.Forever && !later.LosesLogs()
+		}
+	}
+	return oneReturns && failedLater >= cs.Spec.Topics[topic].EffectiveMinISR()
+}
+
+// allReplicasLost reports whether all replicas of a partition are down and will return with empty
+// disks.
+func (cs *catchUpSimulator) allReplicasLost(p int32, outages []*faults.BrokerFault) bool {
+	return !slices.ContainsFunc(cs.replicasByPartition[p], func(x kafka.BrokerID) bool {
+		return outages[x] == nil || !outages[x].LosesLogs()
+	})
+}
+
+// writableTimeFraction returns the fraction of a fault's duration in which a partition had enough replicas
+// to accept writes.
+func (cs *catchUpSimulator) writableTimeFraction(p int32, b *faults.BrokerFault, outages []*faults.BrokerFault) float64 {
+	up, since := 0, b.At
+	for _, x := range cs.replicasByPartition[p] {
+		if outages[x] == nil {
+			up++
+		} else {
+			since = max(since, outages[x].At)
+		}
+	}
+	if b.Partition != nil {
+		up, since = cs.inSyncCountDuringPartition(b, p), b.At
+	}
+	if cs.Faults.AcceptsWrites(p, up) {
+		return cs.writableFractionAfterFencing(p, b)
+	}
+	return float64(since-b.At) / float64(cs.now-b.At)
+}
+
+// awaitsReturningLeader reports whether a leaderless partition is waiting for a replica that will
+// return with its log intact.
+func (cs *catchUpSimulator) awaitsReturningLeader(p int32) bool {
+	topic, _ := cs.Cluster.TopicOf(p)
+	return !cs.Spec.Topics[topic].Config.UncleanElection &&
+		slices.ContainsFunc(cs.replicasByPartition[p], func(x kafka.BrokerID) bool {
+			b := cs.regularLoad.activeFaultByBroker[x]
+			return cs.findLaggingReplica(p, x) == nil && (b == nil || b.Downtime != scenario.Forever && !b.LosesLogs())
+		})
+}
+
+// recordCatchUpTimes stores each partition's catch-up time in the job's broker fault. It is called when
+// the job finishes or the load ends.
+func (cs *catchUpSimulator) recordCatchUpTimes(j *catchUpJob) {
+	b := j.brokerFault
+	_, last := cs.LoadAndRunEnd()
+	b.CatchUpTime, b.PartitionCatchUps = 0, nil
+	for i := range j.moves {
+		t := &j.moves[i]
+		if takes := min(t.CompletedAt, last.Add(faults.MinRejoinTime)).Sub(j.dueAt); takes >= faults.MinCatchUpTime {
+			b.PartitionCatchUps = append(b.PartitionCatchUps, faults.PartitionCatchUp{Partition: t.Partition, Duration: takes})
+			b.CatchUpTime = max(b.CatchUpTime, takes)
+		}
+	}
+	if j.pendingMoveCount > 0 {
+		b.CatchUpTime = scenario.Forever
+	}
+}

@@ -1,0 +1,117 @@
+package consumers
+
+import (
+	"math"
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// unevenArrivals holds what makes records reach a group's partitions at other rates than usual.
+type unevenArrivals struct {
+	flushes        []flush
+	nextDeliveryAt sim.Time  // time of the latest scheduled call of deliverFlushes
+	withheldShares []float64 // by partition, the share of new records that wait for a flush; nil if none ever did
+	gainByStream   []float64 // factor by which avoided partitions raise the others' share; nil if none ever did
+}
+
+// avoidedRecords returns by how many records the stream's total since a partition was blocked must be
+// reduced, so that the partition's current share of the rest is what it has received.
+func (s ConsumedStream) avoidedRecords(x *GroupPartition, now sim.Time) float64 {
+	blocked, extra := timespan.Span{From: x.BlockedSince, To: now}, 0.0
+	for i := range s.Steerings() {
+		if s.Steerings()[i].Overlaps(blocked) {
+			extra += s.Steerings()[i].ExtraRecords(s.Stream, x.PartitionNumber, blocked)
+		}
+	}
+	if extra == 0 && (s.currentFractions == nil || s.Partitioning() != nil) {
+		return 0
+	}
+	total, scale := s.UnabortedRecordsBetween(blocked.From, blocked.To), 1.0
+	if current := s.CurrentFractionOfPartition(x.PartitionNumber); s.Partitioning() == nil && current > 0 {
+		scale = s.Stream.RecordFractionOfPartition(x.PartitionNumber) / current
+	}
+	if total+extra <= total*backlog.Epsilon { // A rounding error would count with its full age in lag.time.
+		return total
+	}
+	return total - float64((total+extra)*scale)
+}
+
+// gainStep is the precision of the gains of readable partitions. Smaller changes get no event.
+const gainStep = 0.05
+
+// scheduleGains schedules the periods in which a group's readable partitions receive the records that
+// avoid stalled ones.
+func (g *Group) scheduleGains() {
+	for k := 0; k < len(g.Streams) && g.Share == nil; k++ {
+		for _, x := range g.Streams[k].Steerings() {
+			current := 1.0
+			change := func(at sim.Time, gain float64) {
+				if gain = 1 + float64(gainStep*math.Round((gain-1)/gainStep)); gain != current {
+					current = gain
+					g.scheduleAction(at, func() { g.setGain(k, gain) })
+				}
+			}
+			for i, gain := range x.Gains {
+				if change(gain.From, gain.Multiple); i+1 == len(x.Gains) || x.Gains[i+1].From > gain.To {
+					change(gain.To, 1)
+				}
+			}
+		}
+	}
+}
+
+func (g *Group) setGain(stream int, gain float64) {
+	a := &g.connectivity.arrivals
+	if a.gainByStream == nil {
+		a.gainByStream = slices.Repeat([]float64{1}, len(g.Streams))
+	}
+	a.gainByStream[stream] = gain
+	for p := range g.Partitions {
+		if g.Partitions[p].TopicIndex == g.Streams[stream].GroupTopicIndex {
+			g.updateArrivalShare(int32(p))
+		}
+	}
+}
+
+// withhold changes the share of a partition's new records that wait in their producers.
+func (g *Group) withhold(p int32, change float64) {
+	a := &g.connectivity.arrivals
+	if a.withheldShares == nil {
+		a.withheldShares = make([]float64, len(g.Partitions))
+	}
+	if a.withheldShares[p] += change; a.withheldShares[p] < backlog.Epsilon {
+		a.withheldShares[p] = 0
+	}
+	g.updateArrivalShare(p)
+}
+
+// updateArrivalShare applies the current gains and withheld share to a partition. It leaves out the topics
+// that gain partitions, whose shares follow their Partitioning.
+func (g *Group) updateArrivalShare(p int32) {
+	a, x := &g.connectivity.arrivals, &g.Partitions[p]
+	if x.BlockedSince == sim.Never {
+		g.adjustMemberShares(p, x.OwnerIndex, -1)
+		defer g.adjustMemberShares(p, x.OwnerIndex, 1)
+	}
+	for k := range g.Streams {
+		s := &g.Streams[k]
+		if s.GroupTopicIndex != x.TopicIndex || s.Partitioning() != nil {
+			continue
+		}
+		for n := len(s.currentFractions); n < s.PartitionCount(); n++ {
+			s.currentFractions = append(s.currentFractions, s.Stream.RecordFractionOfPartition(n))
+		}
+		share := s.Stream.RecordFractionOfPartition(x.PartitionNumber)
+		if a.gainByStream != nil {
+			share *= a.gainByStream[k]
+		}
+		if a.withheldShares != nil {
+			share *= max(backlog.Epsilon, 1-a.withheldShares[p])
+		}
+		s.currentFractions[x.PartitionNumber] = share
+	}
+	g.identicalMemberSetsStale = true
+}

@@ -1,0 +1,195 @@
+package consumers
+
+import (
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/autoscale"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// autoscalerState connects an autoscaler to a group. The autoscaler observes the metrics that
+// brokers and members would report, and its decisions start and stop members.
+type autoscalerState struct {
+	scaler          autoscale.Scaler
+	decisionHistory autoscale.History
+	observedState   autoscale.GroupState
+	// end and committed offsets of each partition; nil if the autoscaler ignores offsets
+	offsetsByPartition         []autoscale.PartitionOffsets
+	desiredPodCount            int       // number of pods that are running or starting
+	lastObservedAt             sim.Time  // time at which the autoscaler last observed the group
+	arrivedRecordsByStream     []float64 // records received up to lastObservedAt, for each producer and topic
+	ratesByStream              []float64 // records/s of each producer and topic at the current observation
+	previousBacklogRecords     float64   // unprocessed records at the autoscaler's previous observation
+	secondsSinceCommitByMember []float64 // seconds since each member's last offset commit
+	// false if the autoscaler needs only the offsets summed over all partitions
+	needsPerPartitionOffsets bool
+	totalOffsets             [1]autoscale.PartitionOffsets
+}
+
+// newAutoscalerState returns the autoscaler of a group, or nil if the group has none.
+func newAutoscalerState(config *scenario.Group, streams, partitions int, seed uint64) *autoscalerState {
+	if config.Autoscaler == nil {
+		return nil
+	}
+	s := &autoscalerState{
+		scaler:                 autoscale.NewForGroup(config.Name, config.Autoscaler, seed),
+		desiredPodCount:        config.InitialPodCount(),
+		arrivedRecordsByStream: make([]float64, streams), ratesByStream: make([]float64, streams),
+		secondsSinceCommitByMember: make([]float64, config.MaxMembers()),
+	}
+	if autoscale.NeedsOffsets(config.Autoscaler) {
+		s.offsetsByPartition, s.needsPerPartitionOffsets = make([]autoscale.PartitionOffsets, partitions),
+			autoscale.NeedsPerPartitionOffsets(config.Autoscaler)
+	}
+	return s
+}
+
+// nextEvaluation returns the time of the autoscaler's next evaluation, or Never if s is nil.
+func (s *autoscalerState) nextEvaluation() sim.Time {
+	if s == nil {
+		return sim.Never
+	}
+	return sim.Time(s.scaler.NextEvaluationAt())
+}
+
+// evaluateAutoscaler runs the autoscaler once and starts or stops pods according to its decision.
+func (g *Group) evaluateAutoscaler() {
+	s := g.autoscaler
+	g.updateAutoscalerView()
+	d := s.scaler.Evaluate(&s.observedState)
+	s.decisionHistory.AddIfChanged(time.Duration(g.Now), s.desiredPodCount, d)
+	for s.desiredPodCount < d.Members && s.desiredPodCount < g.Spec.MaxPods() {
+		g.deployment.PlacePod(s.desiredPodCount, g.Now.Sub(0))
+		g.schedulePod(s.desiredPodCount)
+		s.desiredPodCount++
+	}
+	for s.desiredPodCount > d.Members && s.desiredPodCount > 0 {
+		// Kubernetes removes pods that are not ready first, and then the youngest
+		// (ActivePodsWithRanks in pkg/controller/controller_utils.go).
+		s.desiredPodCount--
+		g.cancelPodStart(s.desiredPodCount)
+		g.releasePod(s.desiredPodCount)
+		for i := range g.Spec.ConsumersOfPod(s.desiredPodCount) {
+			if g.Membership.Members[i].Up {
+				g.applyEvent(&memberEvent{at: g.Now, member: int32(i), kind: memberLeaves})
+			}
+		}
+	}
+}
+
+// updateAutoscalerView fills in the metrics that the autoscaler observes.
+func (g *Group) updateAutoscalerView() {
+	s := g.autoscaler
+	v := &s.observedState
+	arrived := 0.0
+	for k := range g.Streams {
+		n := g.Streams[k].UnabortedRecordsBetween(s.lastObservedAt, g.Now)
+		s.arrivedRecordsByStream[k] += n
+		arrived += n
+	}
+	backlog, _ := g.totalLag(g.Now)
+	seconds := g.Now.Sub(s.lastObservedAt).Seconds()
+	v.RequestedMembers, v.ReadyMembers, v.OldestRecordAge = s.desiredPodCount,
+		g.Spec.PodCountForConsumers(g.Metrics.runningMemberCount), g.oldestRecordAge()
+	v.ProcessedRecordsPerSecond, v.Utilization, v.CPUUtilization = 0, 0, 0
+	if seconds > 0 && v.ReadyMembers > 0 {
+		v.ProcessedRecordsPerSecond = max(0, arrived+s.previousBacklogRecords-backlog) / seconds
+		perMember := v.ProcessedRecordsPerSecond / float64(g.Metrics.runningMemberCount)
+		v.Utilization = min(1, perMember/g.maxThroughput(&Member{slowdownFactor: g.meanSlowdownFactor()}))
+		v.CPUUtilization = g.Spec.Autoscaler.CPUUsage(v.Utilization, min(1, perMember*g.cpuSecondsPerRecordAndThread()))
+	}
+	s.lastObservedAt, s.previousBacklogRecords = g.Now, backlog
+	switch {
+	case s.offsetsByPartition == nil:
+	case s.needsPerPartitionOffsets || len(g.LaggingMembers) > 0 || len(g.BlockedPartitions) > 0:
+		g.observeOffsets()
+	default:
+		g.observeTotalOffsets()
+	}
+}
+
+// cpuSecondsPerRecordAndThread returns the CPU time of a record, divided by a member's threads. Service
+// calls, slow_downstream faults, backoffs and commits are waits, so they add nothing.
+func (g *Group) cpuSecondsPerRecordAndThread() float64 {
+	c := &g.processingCost
+	return c.attemptsPerRecord * (c.workSecondsPerRecord + c.clientOverheadSecondsPerRecord) /
+		float64(max(1, g.Spec.Processing.Threads))
+}
+
+// meanSlowdownFactor returns the mean factor by which faults slow down the running members.
+func (g *Group) meanSlowdownFactor() float64 {
+	sum, count := 0.0, 0.0
+	for i := range g.Members {
+		if g.Membership.Members[i].Up {
+			sum, count = sum+g.Members[i].slowdownFactor, count+1
+		}
+	}
+	return max(1, sum/max(1, count))
+}
+
+// observeOffsets computes the end offset and the committed offset of each partition. The lag is the
+// partition's share of its owner's backlog plus the records processed since the owner's last
+// commit.
+func (g *Group) observeOffsets() {
+	s := g.autoscaler
+	for i := range g.Members {
+		s.secondsSinceCommitByMember[i] = g.Now.Sub(g.Members[i].LastCommitTime(g, g.Now)).Seconds()
+	}
+	s.observedState.Partitions = s.offsetsByPartition
+	from := 0
+	for topic := range g.Spec.Topics {
+		to := from
+		for to < len(g.Partitions) && g.Partitions[to].TopicIndex == topic {
+			to++
+		}
+		g.observeTopicOffsets(topic, from, to)
+		from = to
+	}
+	s.observedState.Partitions = g.withoutUncreatedPartitions(s.offsetsByPartition)
+}
+
+// observeTopicOffsets computes the end offsets and committed offsets of one topic. The topic's
+// partitions are g.partitions[from:to].
+func (g *Group) observeTopicOffsets(topic, from, to int) {
+	s := g.autoscaler
+	end, rate, uneven := 0.0, 0.0, false // Sum the end offset and records/s per partition over the producers without keys.
+	for k := range g.Streams {
+		x := &g.Streams[k]
+		s.ratesByStream[k] = x.UnabortedRateAt(g.Now)
+		switch {
+		case x.GroupTopicIndex != topic:
+		case x.PartitionFractions() != nil:
+			uneven = true
+		default:
+			end += s.arrivedRecordsByStream[k] * x.CurrentFractionOfPartition(0)
+			rate += s.ratesByStream[k] * x.CurrentFractionOfPartition(0)
+		}
+	}
+	for p := from; p < to; p++ {
+		x, end, rate := &g.Partitions[p], end, rate
+		for k := 0; uneven && k < len(g.Streams); k++ {
+			if stream := &g.Streams[k]; stream.GroupTopicIndex == topic && stream.PartitionFractions() != nil {
+				end += stream.CurrentFractionOfPartition(x.PartitionNumber) * s.arrivedRecordsByStream[k]
+				rate += stream.CurrentFractionOfPartition(x.PartitionNumber) * s.ratesByStream[k]
+			}
+		}
+		behind, hasBacklog := g.PartitionBacklog(int32(p), g.Now)
+		if !hasBacklog {
+			behind = rate * s.secondsSinceCommitByMember[x.OwnerIndex]
+		}
+		s.observedState.Partitions[p] = autoscale.PartitionOffsets{LogEnd: int64(end), Committed: int64(max(0, end-behind))}
+	}
+}
+
+// ScalingDecisions returns the decisions that the groups' autoscalers have made.
+func (st *Stage) ScalingDecisions() []result.Decision {
+	records := make([]autoscale.History, len(st.groups))
+	for i, g := range st.groups {
+		if g.autoscaler != nil {
+			records[i] = g.autoscaler.decisionHistory
+		}
+	}
+	return result.CollectScalingDecisions(st.Spec, records)
+}

@@ -1,0 +1,240 @@
+package consumers
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/effects"
+	"github.com/kafkasim/kafkasim/models/flow/incidents"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// A flush holds the records that some producer instances have not yet sent to a partition of a group.
+type flush struct {
+	records  backlog.Range
+	span     timespan.Span // when the records reach the log
+	hasBegun bool
+	delays   []time.Duration // those of the FlushSchedule that begin together; nil once the flush has begun
+	// withheldShare is the share of the partition's new records that join the flush until it begins.
+	withheldShare float64
+	withheldSince sim.Time
+}
+
+// scheduleReleases schedules the arrival of the records that waited in the write stalls of a group's topics.
+func (st *Stage) scheduleReleases(group int, g *Group) {
+	releases := st.Effects.PartitionReleasesByGroup()[group]
+	for len(releases) > 0 { // Use one event for the partitions whose stalls end together.
+		n := 1
+		for n < len(releases) && releases[n].StallEnd == releases[0].StallEnd {
+			n++
+		}
+		together := releases[:n]
+		g.scheduleAction(together[0].StallEnd.Add(-incidents.StallEndTolerance), func() {
+			for i := range together {
+				st.releasePartition(g, &together[i])
+			}
+			g.scheduleFlushes()
+		})
+		releases = releases[n:]
+	}
+	for _, r := range st.Effects.RecordReleases() {
+		s := &st.Streams[r.StreamIndex]
+		p := g.partitionIndexOf(s.TopicIndex, r.PartitionNumber)
+		from := r.To.Add(-min(s.Config.DeliveryTimeout, r.To.Sub(r.From)))
+		if count := r.RecordFraction * s.RecordsBetween(from, r.To); p >= 0 && count >= 1 {
+			g.scheduleAction(r.To, func() {
+				g.addFlushes(backlog.Range{
+					Count: count, From: from, To: r.To, Partition: p,
+				}, &r.Schedule, s.Config.DeliveryTimeout, false)
+				g.scheduleFlushes()
+			})
+		}
+	}
+}
+
+// partitionIndexOf returns the index of a topic's partition in g.partitions, or -1.
+func (g *Group) partitionIndexOf(topic, number int) int32 {
+	position := slices.Index(g.Spec.Topics, topic)
+	return int32(slices.IndexFunc(g.Partitions, func(x GroupPartition) bool {
+		return x.PartitionNumber == number && x.TopicIndex == position
+	}))
+}
+
+// releasePartition turns the records that wait for a blocked partition into flushes, just before its
+// write stall ends.
+func (st *Stage) releasePartition(g *Group, r *effects.PartitionRelease) {
+	x := &g.Partitions[r.Partition]
+	if x.BlockedSince == sim.Never {
+		return
+	}
+	count := g.arrivedWhileBlocked(r.Partition, g.Now)
+	if count <= backlog.Epsilon { // The producers have avoided the partition, so its first records are new.
+		x.BlockedSince = max(x.BlockedSince, g.Now)
+	}
+	if x.recordsVisibleAt <= g.Now || x.recordsVisibleAt > r.StallEnd.Add(r.Delays[0]+incidents.StallEndTolerance) {
+		return // The records are already in the log, or are hidden for another reason.
+	}
+	if count < 1 || r.Delays[len(r.Delays)-1].Seconds()+float64(count*r.SecondsPerRecord) < setup.ShortestGroupStep.Seconds() {
+		return
+	}
+	timeout := time.Duration(0)
+	for _, i := range st.StreamIndexesByTopic[g.Spec.Topics[x.TopicIndex]] {
+		timeout = max(timeout, st.Streams[i].Config.DeliveryTimeout)
+	}
+	g.addFlushes(backlog.Range{
+		Count: count, From: x.BlockedSince, To: g.Now, Partition: r.Partition,
+	}, &r.FlushSchedule, timeout, true)
+	x.BlockedSince = g.Now
+}
+
+// addFlushes divides a backlog among the parts of a schedule. If withholds is set, the late parts also
+// hold back their new records.
+func (g *Group) addFlushes(backlog backlog.Range, f *effects.FlushSchedule, deliveryTimeout time.Duration, withholds bool) {
+	duration := timespan.Scale(time.Second, backlog.Count*f.SecondsPerRecord)
+	maxAge := min(deliveryTimeout, cmp.Or(f.LongestWait, deliveryTimeout))
+	for rest := f.Delays; len(rest) > 0; {
+		n := 1 // Merge the parts that begin in the same step.
+		for n < len(rest) && rest[n]-rest[0] < setup.ShortestGroupStep {
+			n++
+		}
+		start, share := f.StallEnd.Add(rest[0]), float64(n)/float64(len(f.Delays))
+		x := flush{records: backlog, span: timespan.Span{From: start, To: start.Add(duration)}, delays: rest[:n]}
+		x.records.Count *= share
+		x.records.From = min(backlog.To, max(backlog.From, start.Add(-maxAge)))
+		if withholds && len(rest) < len(f.Delays) {
+			x.withheldShare, x.withheldSince = share, g.Now
+			g.withhold(backlog.Partition, share)
+		}
+		g.connectivity.arrivals.flushes, rest = append(g.connectivity.arrivals.flushes, x), rest[n:]
+	}
+}
+
+// awaitsFlushes reports whether producers still hold records of a write stall for the group's partitions.
+func (g *Group) awaitsFlushes() bool { return len(g.connectivity.arrivals.flushes) > 0 }
+
+// scheduleFlushes schedules the next delivery of flushed records, unless one is scheduled by then.
+func (g *Group) scheduleFlushes() {
+	next := sim.Never
+	for i := range g.connectivity.arrivals.flushes {
+		next = min(next, max(g.connectivity.arrivals.flushes[i].span.From, g.Now))
+	}
+	if next == sim.Never {
+		return
+	}
+	// Deliver at the end of a step, so that all partitions share their events.
+	next += sim.Time(setup.ShortestGroupStep) - next%sim.Time(setup.ShortestGroupStep)
+	if a := &g.connectivity.arrivals; a.nextDeliveryAt <= g.Now || next < a.nextDeliveryAt {
+		a.nextDeliveryAt = next
+		g.scheduleAction(next, g.deliverFlushes)
+	}
+}
+
+// latestFlushStart returns when the last of the flushes before a given time began, or 0 if none has.
+func latestFlushStart(flushes []flush, before sim.Time) (latest sim.Time) {
+	for i := range flushes {
+		if start := flushes[i].span.From; start < before {
+			latest = max(latest, start)
+		}
+	}
+	return latest
+}
+
+// deliverFlushes passes the records that have reached the log by now to their consumers.
+func (g *Group) deliverFlushes() {
+	a, hasDelivered, flushTime := &g.connectivity.arrivals, false, time.Duration(0)
+	var starts []sim.Time      // when each instance begins to send to each partition
+	var spread []backlog.Range // records that arrive one batch at a time, or well before the step's last flush
+	latest := latestFlushStart(a.flushes, g.Now)
+	for i := range a.flushes {
+		f := &a.flushes[i]
+		if f.span.From >= g.Now {
+			continue
+		}
+		g.addWithheldRecords(f)
+		remainingTime := f.span.To.Sub(f.span.From)
+		for _, d := range f.delays {
+			starts = append(starts, f.span.From.Add(d-f.delays[0]))
+		}
+		f.delays = nil
+		sent, isSpread := f.records, remainingTime > setup.ShortestGroupStep || f.hasBegun
+		if f.records.Count = 0; f.span.To > g.Now {
+			f.records.Count = sent.Count
+			sent, f.records = f.records.Split(sent.Count * float64(g.Now-f.span.From) / float64(f.span.To-f.span.From))
+			f.span.From, f.hasBegun = g.Now, true
+		}
+		if !isSpread && g.canProcessWithin(&sent, latest.Sub(f.span.From)) {
+			spread = append(spread, sent)
+			continue
+		}
+		// A consumer that keeps up with a flush lags by the records that arrive during one fetch.
+		waiting := max(1, sent.Count*float64(2*g.oneWayNetworkDelay)/float64(setup.ShortestGroupStep))
+		if isSpread && sent.Count > waiting && !g.usesBatchCalls() {
+			first, rest := sent.Split(waiting)
+			sent, spread = first, append(spread, rest)
+		}
+		if g.deliver(sent) {
+			hasDelivered, flushTime = true, max(flushTime, remainingTime)
+		}
+	}
+	a.flushes = slices.DeleteFunc(a.flushes, func(f flush) bool { return f.records.Count <= 0 })
+	if hasDelivered {
+		g.hasJustUnblockedPartition = true
+		g.Metrics.recordLagAfterUnblock(g, flushTime)
+		g.Metrics.recordAgeOfFurtherFlushes(g, starts)
+	}
+	for _, records := range spread { // They count as lag only if consumers have not processed them by the end of the step.
+		g.deliver(records)
+	}
+	g.scheduleFlushes()
+}
+
+// canProcessWithin reports whether the owner of a readable partition can fetch and process its records in the
+// given time. A batch call waits for further records instead.
+func (g *Group) canProcessWithin(records *backlog.Range, d time.Duration) bool {
+	x := &g.Partitions[records.Partition]
+	return x.BlockedSince == sim.Never && !g.usesBatchCalls() &&
+		records.Count < (d-2*g.oneWayNetworkDelay).Seconds()*g.maxThroughput(&g.Members[x.OwnerIndex])
+}
+
+// addWithheldRecords adds to a flush that begins now the records that its instances have held back since the
+// end of the stall. A blocked partition counts them itself.
+func (g *Group) addWithheldRecords(f *flush) {
+	if f.withheldShare == 0 {
+		return
+	}
+	if x := &g.Partitions[f.records.Partition]; x.BlockedSince == sim.Never {
+		from := min(max(f.withheldSince, x.consumableAt), g.Now)
+		for k := range g.Streams {
+			if s := &g.Streams[k]; s.GroupTopicIndex == x.TopicIndex && s.Partitioning() == nil {
+				f.records.Count += float64(
+					f.withheldShare * s.Stream.RecordFractionOfPartition(x.PartitionNumber) * s.UnabortedRecordsBetween(from,
+						g.Now))
+			}
+		}
+		f.records.To = g.Now
+	}
+	g.withhold(f.records.Partition, -f.withheldShare)
+	f.withheldShare = 0
+}
+
+// deliver adds records to the backlog of their partition, and reports whether a member can fetch them now.
+func (g *Group) deliver(records backlog.Range) bool {
+	x := &g.Partitions[records.Partition]
+	if g.Share != nil {
+		g.blockPartition(&effects.ReadOutage{Partition: records.Partition})
+	}
+	if x.BlockedSince != sim.Never {
+		x.backlog = append(x.backlog, records)
+		return g.Share != nil && g.Share.isServed(records.Partition)
+	}
+	g.markLagging(x.OwnerIndex)
+	m := &g.Members[x.OwnerIndex]
+	m.brokerBacklog.Add(records)
+	g.awaitFullBatch(m)
+	m.isDrainingWriteStall, g.identicalMemberSetsStale = true, true
+	return true
+}

@@ -1,0 +1,69 @@
+package consumers
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/faults"
+	"github.com/kafkasim/kafkasim/models/flow/incidents"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// scheduleBlockedCommits stalls a group that commits after each poll while a broker fault delays its commits.
+// A consumer does not poll during a synchronous commit, so its healthy partitions lag too.
+func (st *Stage) scheduleBlockedCommits(g *Group) {
+	if g.Spec.Commit != scenario.CommitAfterEachPoll || g.Spec.Delivery == scenario.ExactlyOnce || g.Share != nil ||
+		len(st.Faults.BrokerFaults()) == 0 {
+		return
+	}
+	periods, replicas := st.Incidents.CoordinatorPeriods(g.Spec), st.Incidents.OffsetsReplicasOf(g.Spec)
+	for i := range st.Faults.BrokerFaults() {
+		b := &st.Faults.BrokerFaults()[i]
+		coordinator := periods[slices.IndexFunc(periods, func(p incidents.CoordinatorPeriod) bool { return b.At <= p.To })].Broker
+		wait := time.Duration(0)
+		switch {
+		case b.Partition != nil || b.Kind == scenario.BrokerStop:
+		case slices.Contains(b.Brokers, coordinator):
+			wait = g.commitWaitForFailedCoordinator(b)
+		case b.AffectsAnyBroker(replicas): // The commit times out before the controller removes the follower from the ISR.
+			config := &st.Spec.Clusters[g.Spec.Cluster].Config
+			wait = min(config.OffsetsCommitTimeout, config.SessionTimeout, b.OutOfSyncTime())
+		}
+		if wait > 0 {
+			g.scheduleAction(b.At, func() { g.blockNextCommits(b.At.Add(wait)) })
+		}
+	}
+}
+
+// commitWaitForFailedCoordinator returns how long after a fault of the coordinator a commit fails or completes.
+// It fails at once if the connection closes, and otherwise when the connection's first request times out
+// (onCoordinatorLost in models/batch). A machine that returns resets the connection at the next heartbeat,
+// but the consumer protocol sends none while one is unanswered.
+func (g *Group) commitWaitForFailedCoordinator(b *faults.BrokerFault) time.Duration {
+	timeout := g.Membership.HeartbeatTimeout()
+	switch {
+	case !b.IsSilent():
+		return 0
+	case !b.KeepsRunning() && g.Spec.Protocol == scenario.ConsumerProtocol:
+		return timeout
+	}
+	return min(timeout, b.Downtime)
+}
+
+// blockNextCommits keeps each member from polling between its next commit and the given time. That commit
+// follows the member's next record.
+func (g *Group) blockNextCommits(until sim.Time) {
+	for i := range g.Members {
+		m := &g.Members[i]
+		records, wait := g.arrivalsBetween(m, g.Now, until), until.Sub(g.Now)
+		first := g.Now.Add(timespan.Scale(wait, 1/max(1, records)) + g.Spec.Processing.Time)
+		if m.pollRecordCount > 0 {
+			first = max(g.Now, m.pollEnd)
+		}
+		if first < until {
+			g.scheduleFault(&scenario.Fault{Kind: scenario.ConsumerHang, Duration: until.Sub(first)}, int32(i), first)
+		}
+	}
+}

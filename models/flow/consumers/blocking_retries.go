@@ -1,0 +1,370 @@
+package consumers
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/retry"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// blockingRetries simulates on_failure: block, one failing record at a time. A failing record
+// blocks a retryQueue: its partition, or its whole member if the consumer sleeps during the backoff
+// (retry_sleep.go).
+//
+// A partition is held from just before a failure until it has caught up again. A held partition is
+// one of the group's BlockedPartitions, so lag, retention, autoscalers and scrapes see its backlog.
+// Its owner processes that backlog in advanceHeldPartitions.
+type blockingRetries struct {
+	queues           []retryQueue // one per partition, or one per member; nil if no record blocks
+	failuresPerEvent float64      // number of failures that are simulated as one longer failure
+	minStepLength    time.Duration
+	heldCount        int           // number of held partitions
+	oldestRecordAge  time.Duration // age of the oldest blocked record at the end of the last step
+	budgets          []memberBudget
+	peakRateByStream []float64 // scratch buffer of limitToNextFailure
+
+	// The remaining fields are used only if consumers sleep.
+	failedRecords map[int32]failedRecord // failed records that wait for their next attempt, by partition
+	seeksBack     bool                   // each attempt is a poll of its own
+}
+
+// A retryQueue is a sequence of records that a failing record blocks.
+type retryQueue struct {
+	recordsUntilFailure float64
+	retryEnd            sim.Time // when the current or last failing record is finished
+	failingRecordTime   sim.Time // creation time of that record
+	isHeld              bool
+	sleep               retrySleep
+}
+
+// A memberBudget is the capacity that a member has for its held partitions in one step.
+type memberBudget struct {
+	heldRecords  float64 // arrivals in its held partitions
+	seconds      float64 // processing time that is left
+	speed        float64 // records per second at which a held partition catches up
+	startSeconds float64 // processing time at the start of the step
+}
+
+// These limits keep the simulation of blocking retries to a few seconds per run.
+const (
+	maxSimulatedFailures = 6_000_000
+	maxRetryQueueSteps   = 6_000_000 // steps multiplied by retry queues
+)
+
+// RetryQueueCount returns how many failing records can block a group at the same time.
+func RetryQueueCount(g *scenario.Group, partitions int) int {
+	if g.Processing.Failing.BackoffBlocksConsumer() {
+		return g.MaxMembers()
+	}
+	return partitions
+}
+
+// RetryResolution returns how many failures to merge and the shortest step that keep a run within
+// maxSimulatedFailures and maxRetryQueueSteps. Each failure blocks one queue for the time blocked.
+func RetryResolution(failures float64, queues int, blocked, run time.Duration) (failuresPerEvent float64, minStep time.Duration) {
+	failures = min(failures, float64(queues)*run.Seconds()/blocked.Seconds())
+	busySeconds := min(run.Seconds(), failures*blocked.Seconds())
+	return max(1, math.Ceil(failures/maxSimulatedFailures)),
+		min(setup.LongestGroupStep, time.Duration(busySeconds*float64(queues)/maxRetryQueueSteps*float64(time.Second)))
+}
+
+func (g *Group) prepareBlockingRetries() {
+	f, b := &g.failing, &g.failing.blocking
+	b.queues = make([]retryQueue, RetryQueueCount(g.Spec, len(g.Partitions)))
+	failures, run := f.policy.Share*g.recordsBetween(0, g.Timeline.LoadEnd), g.Timeline.RunEnd.Sub(0)
+	b.failuresPerEvent, b.minStepLength = RetryResolution(failures, len(b.queues), f.schedule.Duration, run)
+	b.seeksBack = b.failuresPerEvent == 1 && canSimulateSeeks(g.Spec, failures, len(g.Partitions), run)
+	b.failedRecords = map[int32]failedRecord{}
+	for i := range b.queues {
+		b.queues[i] = retryQueue{recordsUntilFailure: f.drawFailureGap() - 1, sleep: retrySleep{missedPollAt: sim.Never}}
+	}
+	b.budgets, b.peakRateByStream = make([]memberBudget, len(g.Members)), make([]float64, len(g.Streams))
+}
+
+// drawFailureGap returns the number of records from one simulated failure to the next. For merged
+// failures it is the sum of their gaps, which is nearly normal from maxSummedGaps on.
+func (f *failingRecords) drawFailureGap() (records float64) {
+	const maxSummedGaps = 16
+	n, p := f.blocking.failuresPerEvent, f.policy.Share
+	if n > maxSummedGaps {
+		return max(n, (n+float64(f.random.Norm()*math.Sqrt(n*(1-p))))/p)
+	}
+	for range int(n) {
+		records += drawGeometric(&f.random, p)
+	}
+	return records
+}
+
+// beginRetries blocks a queue from the given time, and counts the outcome if the run includes it.
+func (g *Group) beginRetries(q *retryQueue, at sim.Time, s *retry.Schedule) {
+	f := &g.failing
+	q.retryEnd = g.Timeline.RunEnd.Add(time.Second)
+	if seconds := s.Duration.Seconds() * f.blocking.failuresPerEvent; seconds <= g.Timeline.RunEnd.Sub(at).Seconds() {
+		q.retryEnd = at.Add(timespan.Scale(s.Duration, f.blocking.failuresPerEvent))
+		f.counts.addOutcome(s.Outcome, f.blocking.failuresPerEvent)
+	}
+}
+
+// recordsOfQueue returns the part of the given records per stream that goes to retry queue i.
+func (g *Group) recordsOfQueue(i int, recordsByStream []float64) (sum float64) {
+	for k, n := range recordsByStream {
+		if g.failing.policy.BackoffBlocksConsumer() {
+			sum += float64(g.Members[i].recordFractionByStream[k] * n)
+		} else if x, s := &g.Partitions[i], &g.Streams[k]; s.GroupTopicIndex == x.TopicIndex {
+			sum += float64(s.CurrentFractionOfPartition(x.PartitionNumber) * n)
+		}
+	}
+	return sum
+}
+
+// limitToNextFailure returns a time, at most end, before which no record blocks a group that keeps
+// up.
+func (g *Group) limitToNextFailure(end sim.Time) sim.Time {
+	b := &g.failing.blocking
+	if b.queues == nil || len(g.LaggingMembers) > 0 || len(g.BlockedPartitions) > 0 {
+		return end
+	}
+	end = min(end, g.Now.Add(keepUpLookahead))
+	for k := range g.Streams {
+		b.peakRateByStream[k] = g.Streams[k].peakRate(g.Now, end)
+	}
+	seconds := end.Sub(g.Now).Seconds()
+	for i := range b.queues {
+		if rate := g.recordsOfQueue(i, b.peakRateByStream); rate*seconds > b.queues[i].recordsUntilFailure {
+			if seconds = b.queues[i].recordsUntilFailure / max(rate,
+				backlog.Epsilon); seconds < max(setup.ShortestGroupStep, b.minStepLength).Seconds() {
+				return g.Now
+			}
+			end = g.Now.Add(time.Duration(seconds * float64(time.Second)))
+		}
+	}
+	return end
+}
+
+// skipSuccessfulRecords counts the records of a lag-free period towards the next failures.
+func (g *Group) skipSuccessfulRecords(until sim.Time) {
+	b := &g.failing.blocking
+	if b.queues == nil {
+		return
+	}
+	for k := range g.Streams {
+		g.arrivalsByStream[k] = g.Streams[k].UnabortedRecordsBetween(g.Now, until)
+	}
+	for i := range b.queues {
+		b.queues[i].recordsUntilFailure = max(0, b.queues[i].recordsUntilFailure-g.recordsOfQueue(i, g.arrivalsByStream))
+	}
+	b.oldestRecordAge = 0
+}
+
+// beginRetryStep finds the queues that reach a failing record in the step that ends at next.
+func (g *Group) beginRetryStep(next sim.Time) {
+	switch {
+	case g.failing.blocking.queues == nil:
+	case g.failing.policy.BackoffBlocksConsumer():
+		g.markMembersThatWillSleep()
+	default:
+		g.holdPartitionsThatWillFail(next.Sub(g.Now).Seconds())
+	}
+}
+
+// endRetryStep completes a step after the lagging members have been advanced.
+func (g *Group) endRetryStep(next sim.Time) {
+	switch {
+	case g.failing.blocking.queues == nil:
+	case g.failing.policy.BackoffBlocksConsumer():
+		g.measureSleepingMembers(next)
+	default:
+		g.advanceHeldPartitions(next)
+	}
+}
+
+func (g *Group) isConsuming(member int32) bool {
+	c := &g.Membership.Members[member]
+	return c.Up && !c.Paused && !g.isHung(member)
+}
+
+// holdPartitionsThatWillFail moves the partitions that reach a failing record in this step, with
+// their backlog, from their owners to the held partitions.
+func (g *Group) holdPartitionsThatWillFail(seconds float64) {
+	b := &g.failing.blocking
+	for p := range g.Partitions {
+		x, q := &g.Partitions[p], &b.queues[p]
+		if x.BlockedSince != sim.Never || !g.isConsuming(x.OwnerIndex) {
+			continue
+		}
+		m, records, share := &g.Members[x.OwnerIndex], g.recordsOfQueue(p, g.arrivalsByStream), 0.0
+		if m.isLagging {
+			share = g.partitionFractionOfMember(int32(p), m)
+			records = min(records+float64(share*m.queuedRecords()), share*seconds*g.maxThroughput(m))
+		}
+		if records <= q.recordsUntilFailure {
+			q.recordsUntilFailure -= records
+			continue
+		}
+		if m.isLagging {
+			x.backlog = m.fetchBuffer.RemovePartition(int32(p), share, x.backlog)
+			x.backlog = m.brokerBacklog.RemovePartition(int32(p), share, x.backlog)
+		}
+		g.adjustMemberShares(int32(p), x.OwnerIndex, -1)
+		x.BlockedSince, q.isHeld = g.Now, true
+		g.BlockedPartitions, b.heldCount = append(g.BlockedPartitions, int32(p)), b.heldCount+1
+	}
+}
+
+// staysBlockedForRetries is called when a blocked partition is readable, and reports whether it is
+// held. A partition whose backlog contains a failing record becomes held.
+func (g *Group) staysBlockedForRetries(p int32) bool {
+	b, x := &g.failing.blocking, &g.Partitions[p]
+	if b.queues == nil || g.failing.policy.BackoffBlocksConsumer() {
+		return false
+	}
+	q := &b.queues[p]
+	if isHeld := !x.resetsToLatest && (q.isHeld || g.blockedBacklog(p, g.Now) > q.recordsUntilFailure); isHeld && !q.isHeld {
+		q.isHeld, b.heldCount = true, b.heldCount+1
+	} else if !isHeld && q.isHeld {
+		q.isHeld, q.retryEnd, b.heldCount = false, 0, b.heldCount-1
+	}
+	return q.isHeld
+}
+
+// canProcessHeldPartition reports whether p is held and its owner can read it.
+func (g *Group) canProcessHeldPartition(p int32) bool {
+	return g.failing.blocking.queues[p].isHeld && g.isReadableAt(p, g.Now) && g.isConsuming(g.Partitions[p].OwnerIndex)
+}
+
+// advanceHeldPartitions processes the held partitions until next, and gives those that have caught
+// up back to their owners.
+func (g *Group) advanceHeldPartitions(next sim.Time) {
+	b := &g.failing.blocking
+	if b.oldestRecordAge = 0; b.heldCount == 0 {
+		return
+	}
+	g.computeMemberBudgets(next.Sub(g.Now).Seconds())
+	undelayed, n := 0.0, len(g.BlockedPartitions)
+	first := g.failing.random.IntN(n) // Vary the order, because the first partitions may use up the budget.
+	for i := range n {
+		if p := g.BlockedPartitions[(first+i)%n]; g.canProcessHeldPartition(p) {
+			undelayed += g.processHeldPartition(p, next)
+			b.oldestRecordAge = max(b.oldestRecordAge, next.Sub(backlog.OldestTimestamp(g.Partitions[p].backlog, next)))
+		}
+	}
+	if next > g.Metrics.warmupEnd {
+		g.Metrics.LagFreeLoadHistogram.Add(g.recordsBetween(g.Now, next)/next.Sub(g.Now).Seconds(), 0, undelayed)
+	}
+	for _, i := range g.LaggingMembers { // The time spent on held partitions delays the member's current poll.
+		if m, x := &g.Members[i], &b.budgets[i]; m.pollRecordCount > 0 {
+			m.pollEnd = m.pollEnd.Add(time.Duration((x.startSeconds - x.seconds) * float64(time.Second)))
+		}
+	}
+	g.BlockedPartitions = slices.DeleteFunc(g.BlockedPartitions, func(p int32) bool {
+		x := &g.Partitions[p]
+		if len(x.backlog) > 0 || x.BlockedSince != next || !g.canProcessHeldPartition(p) {
+			return false
+		}
+		x.BlockedSince, b.queues[p].isHeld, b.heldCount = sim.Never, false, b.heldCount-1
+		g.adjustMemberShares(p, x.OwnerIndex, 1)
+		return true
+	})
+}
+
+// computeMemberBudgets determines how much of a step each member has for its held partitions: the
+// time that its other partitions leave, and at least their fair share.
+func (g *Group) computeMemberBudgets(seconds float64) {
+	b := &g.failing.blocking
+	clear(b.budgets)
+	for _, p := range g.BlockedPartitions {
+		if owner := g.Partitions[p].OwnerIndex; b.queues[p].isHeld && owner != noOwner {
+			b.budgets[owner].heldRecords += g.recordsOfQueue(int(p), g.arrivalsByStream) + backlog.Epsilon
+		}
+	}
+	for i := range b.budgets {
+		m, x := &g.Members[i], &b.budgets[i]
+		if x.heldRecords == 0 {
+			continue
+		}
+		other, throughput := g.recordsArrivingFor(m), g.maxThroughput(m)
+		share := x.heldRecords / (x.heldRecords + other)
+		if m.unprocessedRecords() <= backlog.Epsilon {
+			share = max(share, 1-other/(throughput*seconds))
+		}
+		x.seconds, x.startSeconds, x.speed = share*seconds, share*seconds, share*throughput
+	}
+}
+
+// processHeldPartition processes a held partition's records in order until next. It returns the
+// number of records that did not wait.
+func (g *Group) processHeldPartition(p int32, next sim.Time) (undelayed float64) {
+	f, x := &g.failing, &g.Partitions[p]
+	q, budget, throughput := &f.blocking.queues[p], &f.blocking.budgets[x.OwnerIndex], g.maxThroughput(&g.Members[x.OwnerIndex])
+	g.Metrics.endRebalancePause(x, g.Now)
+	if x.BlockedSince < next {
+		x.backlog = backlog.Extend(x.backlog, backlog.Range{
+			Count: g.arrivedWhileBlocked(p, next), From: min(next,
+				max(x.BlockedSince, x.earliestAppendTime)), To: next, Partition: p,
+		})
+		x.BlockedSince, x.baselineInFlightRecords = next, 0
+	}
+	if backlog.OldestTimestamp(x.backlog, next) > q.failingRecordTime { // Retention has deleted the failing record.
+		q.retryEnd = 0
+	}
+	done := 0
+	for at := max(g.Now, q.retryEnd); done < len(x.backlog) && at < next; {
+		l := &x.backlog[done]
+		switch {
+		case l.Count <= backlog.Epsilon:
+			done++
+		case q.recordsUntilFailure <= backlog.Epsilon && !l.Redelivered:
+			g.beginRetries(q, max(at, l.From), &f.schedule)
+			at, q.failingRecordTime, q.recordsUntilFailure = q.retryEnd, l.From, f.drawFailureGap()
+			f.counts.retried += f.blocking.failuresPerEvent
+		default:
+			limit := min(next.Sub(at).Seconds()*budget.speed, budget.seconds*throughput)
+			if limit <= backlog.Epsilon {
+				at = next
+				continue
+			}
+			end, records, hadToWait := g.processHeldRange(l, q, at, limit, budget.speed)
+			at = end
+			if budget.seconds -= records / throughput; !hadToWait {
+				undelayed += records
+			}
+		}
+	}
+	x.backlog = slices.DeleteFunc(x.backlog, func(l backlog.Range) bool { return l.Count <= backlog.Epsilon })
+	return undelayed
+}
+
+// NegligibleWait is the wait below which a held partition counts as having caught up.
+const NegligibleWait = time.Millisecond
+
+// processHeldRange processes up to limit records from the front of l at the given records per
+// second. It stops at a failing record, and when it has caught up with the arrivals.
+func (g *Group) processHeldRange(
+	l *backlog.Range, q *retryQueue, at sim.Time, limit, speed float64,
+) (end sim.Time, records float64, hadToWait bool) {
+	records, wait := min(l.Count, limit), at.Sub(l.From)
+	if gain := l.To.Sub(l.From).Seconds()/l.Count - 1/speed; wait > NegligibleWait && gain > 0 {
+		records = min(records, max(1, wait.Seconds()/gain))
+	}
+	if !l.Redelivered {
+		records = min(records, q.recordsUntilFailure)
+		q.recordsUntilFailure -= records
+	}
+	first, rest := l.Split(records)
+	*l, end = rest, max(first.To, at.Add(time.Duration(records/speed*float64(time.Second))))
+	hadToWait = first.Redelivered || max(wait, end.Sub(first.To)) > NegligibleWait
+	switch topic := g.Partitions[first.Partition].TopicIndex; {
+	case first.Redelivered:
+		g.Metrics.duplicatesByTopic[topic] += records
+		g.noteReplay(&first, records, 0)
+	case hadToWait && first.From >= g.Metrics.warmupEnd:
+		backlog.AddUniformDistribution(&g.Metrics.DeliveryLatencyByTopic[topic], wait, end.Sub(first.To), records)
+	}
+	return end, records, hadToWait
+}

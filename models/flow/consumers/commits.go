@@ -1,0 +1,158 @@
+package consumers
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/scenarios/autoscale"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// A commitTracker computes the uncommitted records of a group that keeps up, for all members at
+// once. Each member commits at a fixed interval and has not committed the records that arrived
+// since its last commit.
+type commitTracker struct {
+	membersByCommitPhase  []int32      // member indexes, sorted by when they commit within the commit interval
+	sumsByStream          []commitSums // precomputed sums for the records of each producer and topic
+	needsRebuild          bool         // the partition assignment has changed since the sums were computed
+	lastQueryPhase        sim.Time     // offset into the commit interval at the last query
+	nextCommitterPosition int          // position of the first member that commits later in the interval than lastQueryPhase
+}
+
+// commitSums holds precomputed sums from which the uncommitted records of one record stream are
+// calculated. The members are ordered by commit phase, which is the offset of their commits within
+// the commit interval.
+type commitSums struct {
+	recordFractionSuffixSums []float64 // entry i is the fraction of the records that go to members i and later
+	weightedPhaseSeconds     float64   // sum over members of record fraction × commit phase, in seconds
+}
+
+// rebuild recomputes the sums from the current assignment.
+func (c *commitTracker) rebuild(g *Group) {
+	if c.membersByCommitPhase == nil {
+		for i := range g.Members {
+			c.membersByCommitPhase = append(c.membersByCommitPhase, int32(i))
+		}
+		slices.SortFunc(c.membersByCommitPhase, func(a, b int32) int {
+			return cmp.Or(int(g.Members[a].commitPhase-g.Members[b].commitPhase), int(a-b))
+		})
+		c.sumsByStream, c.lastQueryPhase = make([]commitSums, len(g.Streams)), sim.Never
+	}
+	for k := range c.sumsByStream {
+		s := &c.sumsByStream[k]
+		s.recordFractionSuffixSums = slices.Grow(s.recordFractionSuffixSums[:0],
+			len(c.membersByCommitPhase)+1)[:len(c.membersByCommitPhase)+1]
+		s.weightedPhaseSeconds = 0
+		s.recordFractionSuffixSums[len(c.membersByCommitPhase)] = 0
+		for at := len(c.membersByCommitPhase) - 1; at >= 0; at-- {
+			m := &g.Members[c.membersByCommitPhase[at]]
+			s.recordFractionSuffixSums[at] = s.recordFractionSuffixSums[at+1] + m.recordFractionByStream[k]
+			s.weightedPhaseSeconds += m.recordFractionByStream[k] * m.commitPhase.Sub(0).Seconds()
+		}
+	}
+	c.needsRebuild = false
+}
+
+// uncommittedRecords returns how many records of one producer and topic are uncommitted at the
+// given time, assuming that all members keep up.
+func (c *commitTracker) uncommittedRecords(g *Group, stream int, at sim.Time) float64 {
+	if c.membersByCommitPhase == nil || c.needsRebuild {
+		c.rebuild(g)
+	}
+	interval := g.commitInterval()
+	since := at % sim.Time(interval)
+	if since != c.lastQueryPhase { // Find the next member to commit, unless the offset into the interval is unchanged.
+		c.lastQueryPhase = since
+		c.nextCommitterPosition, _ = slices.BinarySearchFunc(c.membersByCommitPhase, since+1, func(i int32, at sim.Time) int {
+			return int(g.Members[i].commitPhase - at)
+		})
+	}
+	s := &c.sumsByStream[stream]
+	// Multiply the record rate by the members' mean time since their last commit. Members that have
+	// yet to commit in the current interval last committed one interval earlier.
+	return (s.recordFractionSuffixSums[0]*since.Sub(0).Seconds() - s.weightedPhaseSeconds +
+		s.recordFractionSuffixSums[c.nextCommitterPosition]*interval.Seconds()) * g.Streams[stream].UnabortedRateAt(at)
+}
+
+// observeTotalOffsets gives the autoscaler the offsets of a group that keeps up, summed over all
+// partitions. It is a faster form of observeOffsets.
+func (g *Group) observeTotalOffsets() {
+	end, behind := 0.0, 0.0
+	for k := range g.Streams {
+		behind += g.commitTracker.uncommittedRecords(g, k, g.Now)
+		end += g.autoscaler.arrivedRecordsByStream[k]
+	}
+	g.autoscaler.totalOffsets[0] = autoscale.PartitionOffsets{
+		LogEnd: int64(end), Committed: int64(max(0, end-behind)), MergedPartitionCount: g.createdPartitionCount() - 1,
+	}
+	g.autoscaler.observedState.Partitions = g.autoscaler.totalOffsets[:]
+}
+
+// PartitionBacklog returns the number of uncommitted records of a partition that is blocked or
+// whose owner lags. If the owner keeps up, hasBacklog is false.
+func (g *Group) PartitionBacklog(p int32, now sim.Time) (records float64, hasBacklog bool) {
+	x := &g.Partitions[p]
+	if x.BlockedSince != sim.Never {
+		return g.blockedBacklog(p, now), true
+	}
+	m := &g.Members[x.OwnerIndex]
+	if !m.isLagging {
+		return 0, false
+	}
+	return (m.unprocessedRecords() + m.uncommittedRecords) * g.partitionFractionOfMember(p, m), true
+}
+
+// appendCommittedLag appends the number of visible, uncommitted records at the given time, for each
+// partition or for each topic. waiting is the group's total number of unprocessed records.
+func (g *Group) appendCommittedLag(lags []float64, at sim.Time, waiting float64) []float64 {
+	if g.Metrics.TracksLagByPartition {
+		return g.appendCommittedLagByPartition(lags, at)
+	}
+	lags = append(lags, make([]float64, len(g.Spec.Topics))...)
+	lag := lags[len(lags)-len(g.Spec.Topics):]
+	for k := range g.Streams {
+		lag[g.Streams[k].GroupTopicIndex] += g.commitTracker.uncommittedRecords(g, k, at)
+	}
+	if len(lag) == 1 {
+		lag[0] += waiting
+		return lags
+	}
+	for _, i := range g.LaggingMembers {
+		m := &g.Members[i]
+		for topic := range lag {
+			lag[topic] += m.unprocessedRecords() * g.topicFraction(&backlog.Range{
+				From: g.Now, To: at, Partition: backlog.AllPartitions,
+			}, m, topic)
+		}
+	}
+	for _, p := range g.BlockedPartitions {
+		x := &g.Partitions[p]
+		if lag[x.TopicIndex] += g.blockedBacklog(p, at); x.recordsVisibleAt > at {
+			lag[x.TopicIndex] -= g.arrivedWhileBlocked(p, at)
+		}
+	}
+	return lags
+}
+
+func (g *Group) appendCommittedLagByPartition(lags []float64, at sim.Time) []float64 {
+	rates := make([]float64, len(g.Streams))
+	for k := range rates {
+		rates[k] = g.Streams[k].UnabortedRateAt(at)
+	}
+	for p := range g.Partitions {
+		x := &g.Partitions[p]
+		behind, hasBacklog := g.PartitionBacklog(int32(p), at)
+		if x.recordsVisibleAt > at {
+			behind -= g.arrivedWhileBlocked(int32(p), at)
+		}
+		for k := 0; !hasBacklog && k < len(rates); k++ {
+			if s := &g.Streams[k]; s.GroupTopicIndex == x.TopicIndex {
+				behind += s.CurrentFractionOfPartition(x.PartitionNumber) * rates[k] *
+					at.Sub(g.Members[x.OwnerIndex].LastCommitTime(g, at)).Seconds()
+			}
+		}
+		lags = append(lags, behind)
+	}
+	return lags
+}

@@ -1,0 +1,117 @@
+package consumers
+
+import (
+	"math"
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/rebalance"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// A member that cannot reach its coordinator keeps processing the partitions whose leaders it can reach,
+// but commits nothing. Its client decides when it gives them up (groups.Member.OnSessionTimeout).
+
+// updateCoordinatorConnection suspends or resumes the heartbeats and commits of a member.
+func (g *Group) updateCoordinatorConnection(member int32) {
+	previous, wasCutOff := g.connectivity.coordinatorOutageAt(member, g.Now-1)
+	outage, isCutOff := g.connectivity.coordinatorOutageAt(member, g.Now)
+	switch {
+	case isCutOff && !wasCutOff:
+		g.awaitCommit(member, outage)
+	case wasCutOff && !isCutOff:
+		g.processReassignedPartitions(member, previous)
+	}
+	g.Membership.SetDisconnected(member, isCutOff, g.Now.Sub(g.Members[member].LastCommitTime(g, g.Now)))
+}
+
+// awaitCommit stops a member that commits after each poll until its first commit in an outage times out.
+// Its later commits fail at once while it looks for the coordinator (commitPositions in models/batch).
+func (g *Group) awaitCommit(member int32, outage timespan.Span) {
+	if g.Spec.Commit == scenario.CommitAfterEachPoll && g.Share == nil && g.Membership.Members[member].Up {
+		g.markLagging(member)
+		g.Members[member].commitReturnsAt = min(outage.From.Add(g.Spec.Config.RequestTimeout), outage.To)
+		g.identicalMemberSetsStale = true
+	}
+}
+
+// redeliverAfterCoordinatorOutage adds to the backlog of a lost partition the records that its owner processed
+// but could not commit. processedUntil is when the owner stopped consuming the partition. A member that
+// reconnects learns of its removal with its next heartbeat.
+func (g *Group) redeliverAfterCoordinatorOutage(v *rebalance.OwnershipChange, processedUntil sim.Time) {
+	outage, ok := g.connectivity.coordinatorOutageAt(v.Member, g.Now)
+	if !ok {
+		outage, ok = g.connectivity.coordinatorOutageAt(v.Member, g.Now.Add(-g.Spec.Config.HeartbeatInterval))
+	}
+	if !ok || v.CommitAt != sim.Never {
+		return
+	}
+	x, m := &g.Partitions[v.Partition], &g.Members[v.Member]
+	m.lostPartitionsAt = v.At
+	uncommitted := timespan.Span{From: max(0, m.LastCommitTime(g, outage.From)), To: processedUntil}
+	if !g.connectivity.canFetchDuring(v.Member, v.Partition, timespan.Span{From: outage.From, To: min(outage.To, v.At)}) {
+		uncommitted.To = min(uncommitted.To, outage.From)
+	}
+	arrived := g.partitionArrivals(x, uncommitted)
+	records := arrived
+	for _, l := range x.backlog { // These records are unprocessed, or already marked for redelivery.
+		if l.From < uncommitted.To && l.To > uncommitted.From {
+			records -= l.Count
+		}
+	}
+	if records > backlog.Epsilon {
+		end := uncommitted.From.Add(timespan.Scale(uncommitted.To.Sub(uncommitted.From), records/arrived))
+		x.backlog = slices.Insert(x.backlog, 0,
+			backlog.Range{Count: records, From: uncommitted.From, To: end, Partition: v.Partition, Redelivered: true})
+	}
+}
+
+// processReassignedPartitions counts the duplicates of a Java member that reconnects after other members
+// have taken over its partitions. The first broker that it reaches serves its fetches at once. The member
+// finds the coordinator retry.backoff.ms later, and handles its removal after the poll that is then in
+// progress (AbstractCoordinator.ensureCoordinatorReady).
+func (g *Group) processReassignedPartitions(member int32, outage timespan.Span) {
+	m, c := &g.Members[member], &g.Membership.Members[member]
+	if !g.rules.FetchesOnlyInPoll || g.Share != nil || !c.Up || c.Paused || g.isHung(member) {
+		return
+	}
+	lost := slices.DeleteFunc(slices.Clone(g.Membership.OwnedPartitions(member)), func(p int32) bool {
+		return g.Partitions[p].OwnerIndex == member
+	})
+	onFirstBroker := max(1, float64(len(lost))/float64(g.connectivity.brokerCount))
+	poll := g.recordsPerStalePoll(onFirstBroker)
+	limit := poll * max(1, math.Ceil(g.Spec.Config.RetryBackoff.Seconds()/(poll*g.secondsPerRecord(m))))
+	for _, p := range lost {
+		x := &g.Partitions[p]
+		if g.connectivity.canFetchDuring(member, p, outage) { // The member has consumed it along with the new owner.
+			reassigned := timespan.Span{From: max(outage.From, m.lostPartitionsAt), To: g.Now}
+			g.countStaleRecords(x, reassigned.From, g.partitionArrivals(x, reassigned))
+			continue
+		}
+		records := min(g.partitionArrivals(x, outage)*onFirstBroker, limit) / float64(len(lost))
+		g.countStaleRecords(x, outage.From, records)
+	}
+}
+
+// recordsPerStalePoll returns the size of a poll after one fetch from partitions with a long backlog.
+func (g *Group) recordsPerStalePoll(partitions float64) float64 {
+	return min(g.maxPollRecords(), partitions*max(1, float64(g.Spec.Config.PartitionFetchMax)/g.meanRecordBytes))
+}
+
+// countStaleRecords counts the duplicates that a member processes from a partition that it no longer owns.
+func (g *Group) countStaleRecords(x *GroupPartition, createdAt sim.Time, records float64) {
+	g.Metrics.duplicatesByTopic[x.TopicIndex] += records
+	g.Metrics.replayedRecords.add(createdAt, createdAt, records)
+}
+
+// partitionArrivals returns the number of records that arrive in a partition during a period.
+func (g *Group) partitionArrivals(x *GroupPartition, period timespan.Span) (records float64) {
+	for k := 0; k < len(g.Streams) && period.From < period.To; k++ {
+		if s := &g.Streams[k]; s.GroupTopicIndex == x.TopicIndex {
+			records += s.CurrentFractionOfPartition(x.PartitionNumber) * s.UnabortedRecordsBetween(period.From, period.To)
+		}
+	}
+	return records
+}

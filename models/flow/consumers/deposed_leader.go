@@ -1,0 +1,96 @@
+package consumers
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/flow/faults"
+	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// scheduleMetadataRefresh schedules a group's first periodic metadata refresh after the given time.
+func (st *Stage) scheduleMetadataRefresh(p *faults.NetworkPartition, group int, g *Group, after sim.Time) {
+	interval := max(g.Spec.Config.MetadataMaxAge, time.Second)
+	if interval == scenario.Forever {
+		return
+	}
+	age := after.Sub(st.lastMetadataRefreshBefore(p, g))
+	if at := after.Add(interval - age%interval); at < p.To {
+		g.scheduleEvent(memberEvent{at: at, action: func() {
+			if !st.refreshMetadata(p, group, g) {
+				st.scheduleMetadataRefresh(p, group, g, at)
+			}
+		}})
+	}
+}
+
+// lastMetadataRefreshBefore returns the time from which a group's periodic metadata refreshes are
+// counted during a network partition. It is the mean start time of the consumers, unless an earlier
+// fault made their fetches fail: every refresh restarts the interval (Metadata.timeToNextUpdate). A
+// deposed leader returns its first error when its network partition heals.
+func (st *Stage) lastMetadataRefreshBefore(p *faults.NetworkPartition, g *Group) sim.Time {
+	last := sim.Time(-batch.MeanConsumerAgeAtStart(g.Spec.Config.HeartbeatInterval))
+	for i := range st.Faults.BrokerFaults() {
+		b := &st.Faults.BrokerFaults()[i]
+		at := b.At
+		if b.Partition != nil {
+			at = b.Partition.To
+		}
+		if at <= p.From && st.Cluster.ClusterOf(b.Brokers[0]) == p.ClusterIndex {
+			last = max(last, at)
+		}
+	}
+	return last
+}
+
+// refreshMetadata lets each member that fetches from a deposed leader request metadata, and resumes
+// the partitions of those that find the new leader. It reports whether all members have found it.
+func (st *Stage) refreshMetadata(p *faults.NetworkPartition, group int, g *Group) (isDone bool) {
+	leaders, stalled := make([][]kafka.BrokerID, len(g.Members)), make([][]*GroupPartition, len(g.Members))
+	isDone = true
+	for i := range g.Partitions {
+		x := &g.Partitions[i]
+		global := st.Cluster.FirstPartition(g.Spec.Topics[x.TopicIndex]) + x.PartitionNumber
+		isStalled := p.Deposed.IsDeposed[global] && x.consumableAt > g.Now
+		if x.OwnerIndex == noOwner {
+			isDone = isDone && !isStalled
+			continue
+		}
+		if leaders[x.OwnerIndex] = append(leaders[x.OwnerIndex], p.Deposed.LeaderBefore[global]); isStalled {
+			stalled[x.OwnerIndex] = append(stalled[x.OwnerIndex], x)
+		}
+	}
+	for m := range stalled {
+		if len(stalled[m]) == 0 {
+			continue
+		}
+		if slices.Contains(p.FencedBrokers, st.pickMetadataBroker(p, p.SidesOfMember(group, m), g, leaders[m])) {
+			isDone = false
+			continue
+		}
+		for _, x := range stalled[m] {
+			x.consumableAt = g.Now
+		}
+	}
+	return isDone
+}
+
+// pickMetadataBroker returns the broker from which a consumer on the given sides receives metadata,
+// or NoBroker. A Java consumer prefers its open connections, which are those to the leaders of its
+// partitions. franz-go takes the next of all brokers in a random order.
+func (st *Stage) pickMetadataBroker(
+	p *faults.NetworkPartition, sides faults.SideSet, g *Group, leaders []kafka.BrokerID,
+) kafka.BrokerID {
+	brokers := slices.DeleteFunc(st.Cluster.BrokersOf(p.ClusterIndex), func(b kafka.BrokerID) bool {
+		return sides.IsCutOffFrom(p.BrokerSides[b])
+	})
+	if len(brokers) == 0 {
+		return kafka.NoBroker
+	}
+	return brokers[kafka.LeastLoadedNode(len(brokers), g.random.IntN(len(brokers)), func(i int) kafka.NodeConnectionState {
+		return kafka.NodeConnectionState{Ready: g.Spec.Client == scenario.Java && slices.Contains(leaders, brokers[i])}
+	})]
+}

@@ -1,0 +1,423 @@
+package consumers
+
+import (
+	"math"
+	"slices"
+	"sort"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/classify"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/kafka/producer"
+	"github.com/kafkasim/kafkasim/models/workload"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/rng"
+)
+
+// drawnArrivals replaces a group's even flow of records with random arrivals where the difference
+// decides the lag. If records are rare or take long, a member is either idle or busy with a whole
+// record, and a rebalance waits for the busy ones. A producer without keys sends a long run of records
+// to one partition, and none to the others.
+//
+// Arrivals are drawn around the faults of members, and throughout the run if records or runs take long.
+// Meanwhile every member counts as lagging, so that its polls are simulated.
+type drawnArrivals struct {
+	sources        []arrivalSource // one per consumed stream; nil if the group's arrivals are never drawn
+	isPerRecord    bool            // single records are drawn; otherwise only the partition of each run is
+	hasEvictions   bool            // a slowdown makes a full poll exceed max.poll.interval.ms
+	isPermanent    bool
+	isActive       bool
+	activeUntil    sim.Time
+	settlingTime   time.Duration // how long before and after a fault arrivals are drawn
+	shortestStep   time.Duration // outside a rebalance
+	remainingSteps int
+	rangesByMember [][]backlog.Range // arrivals of the current step, in time order
+	threadTimes    []time.Duration   // scratch buffer of drawPollTime
+	random         rng.Stream
+}
+
+// An arrivalSource draws the arrivals of one record stream.
+type arrivalSource struct {
+	firstPartition   int32 // index of the topic's first partition in the group
+	isEvenlySpaced   bool
+	recordsUntilNext float64 // expected number of records until the next one arrives
+	runLength        float64 // records that an instance sends to one partition in a row
+	hasLongRuns      bool
+	waitAfterRun     time.Duration // backlog that one run leaves at an idle member
+	instances        []stickyRun
+}
+
+// A stickyRun is the partition that a producer instance currently writes to.
+type stickyRun struct {
+	partition        int32
+	remainingRecords float64
+}
+
+// These limits select the groups whose arrivals are drawn, and bound the cost.
+const (
+	maxRareRecordRate     = 2         // records/s per member; gaps of up to a few seconds are common below it
+	maxLongJobRate        = 20        // records/s per member, which several threads can reach
+	maxEvictedRecordRate  = 50        // records/s per member; limits the cost of drawing them around evictions
+	maxStickyInstances    = 16        // the runs of more instances add up to an even flow
+	maxDrawnMemberSteps   = 1_000_000 // steps multiplied by members, which take about 0.2 s
+	maxDrawnRanges        = 256       // chance hardly affects a longer backlog, which grows evenly instead
+	maxDrawnPollRecords   = 1000
+	settlingJobCount      = 30 // a queue at a utilization of 60 % forgets its start after about 25 records
+	minSettlingTime       = 10 * time.Second
+	shortestDrawnStepTime = 500 * time.Millisecond
+
+	// minNoticeableRun is the duration from which the runs of a producer are drawn. With shorter runs,
+	// even the shortest step contains several of them.
+	minNoticeableRun = shortestDrawnStepTime / 2
+	// minNoticeableWait is the peak wait from which arrivals are drawn without a fault too. The
+	// sample of the fault-free lag (impact.GroupBaseline) lasts 6 s, so it contains a shorter backlog
+	// twice, but may cut off a longer one.
+	minNoticeableWait = 3 * time.Second
+	// stepsPerJob is the number of steps per processing time. Lag is observed once per step, so its error
+	// is at most a tenth of that time.
+	stepsPerJob = 10
+)
+
+// prepareDrawnArrivals decides whether and when the group's arrivals are drawn. Blocking retries draw
+// their own records, and a share group draws them only for its RandomQueue.
+func (g *Group) prepareDrawnArrivals(spec *scenario.Spec, loadEnd sim.Time, seed uint64) {
+	g.drawn.hasEvictions = classify.IsEvictedBySlowdown(spec, g.Spec)
+	if classify.BlocksOnFailingRecords(g.Spec) || g.failedToForm || g.Merger != nil || g.compacted != nil ||
+		len(g.Spec.Processing.Calls) > 0 || len(g.Streams) == 0 {
+		return
+	}
+	d, job, rate := &g.drawn, g.Spec.Processing.Time, 0.0
+	for k := range g.Streams {
+		rate += g.Streams[k].peakRate(0, loadEnd) / g.activeMemberCount()
+	}
+	hasLongJobs := job >= classify.LongJob && rate <= maxLongJobRate
+	if !hasLongJobs && g.autoscaler != nil {
+		return
+	}
+	d.random = rng.New(seed, "group/"+g.Spec.Name, "drawn arrivals")
+	sources, longestWait := make([]arrivalSource, len(g.Streams)), time.Duration(0)
+	for k := range sources {
+		sources[k] = g.newArrivalSource(&g.Streams[k])
+		longestWait = max(longestWait, sources[k].waitAfterRun)
+	}
+	peakWait := max(longestWait, g.estimatePeakWait(sources, loadEnd))
+	hasQueues := hasLongJobs || peakWait >= minNoticeableWait
+	if hasQueues {
+		g.prepareRandomQueue(sources, peakWait)
+	}
+	if g.Share != nil {
+		return
+	}
+	// Each poll of a slowed member is a multiple of the previous one, so chance in the first small polls decides
+	// when it is evicted. With an even flow, all members would leave and rejoin together.
+	d.isPerRecord = hasLongJobs || rate <= maxRareRecordRate || rate <= maxEvictedRecordRate && d.hasEvictions
+	if !d.isPerRecord && !slices.ContainsFunc(sources, func(s arrivalSource) bool { return s.hasLongRuns }) {
+		return
+	}
+	d.sources, d.rangesByMember = sources, make([][]backlog.Range, len(g.Members))
+	d.settlingTime = max(minSettlingTime, settlingJobCount*min(job, time.Hour), longestWait)
+	d.shortestStep = min(max(job/stepsPerJob, longestWait/stepsPerJob/2, shortestDrawnStepTime), setup.LongestGroupStep)
+	d.remainingSteps = maxDrawnMemberSteps / max(1, len(g.Members))
+	d.isPermanent = hasQueues && loadEnd.Sub(0)/d.shortestStep <= time.Duration(d.remainingSteps/2)
+}
+
+func (g *Group) activeMemberCount() float64 {
+	return float64(max(1, g.Spec.ActiveMembers(len(g.Members), len(g.Partitions))))
+}
+
+// typicalRate returns the mean records per second that the scenario offers to the group.
+func (g *Group) typicalRate() (rate float64) {
+	for k := range g.Streams {
+		rate += g.Streams[k].TypicalRate
+	}
+	return rate
+}
+
+// estimatePeakWait returns roughly the longest wait of a record behind the runs that meet at one member by
+// chance. Runs are the jobs of an M/D/1 queue. Its waits are about exponential (Kingman's heavy-traffic
+// approximation), so the longest of n waits is ln n times their mean.
+func (g *Group) estimatePeakWait(sources []arrivalSource, loadEnd sim.Time) time.Duration {
+	job, rate, runLength := g.secondsPerRecord(&Member{slowdownFactor: 1}), g.typicalRate(), 0.0
+	load := rate * job / g.activeMemberCount()
+	if load <= 0 || load >= 1 { // The backlog of an overloaded group is not random.
+		return 0
+	}
+	for k := range sources {
+		runLength += sources[k].runLength * g.Streams[k].TypicalRate / rate
+	}
+	meanWait, runs := runLength*job*load/(2*(1-load)), rate*loadEnd.Sub(0).Seconds()/runLength
+	return timespan.Scale(time.Second, min(meanWait*math.Log(max(1, runs)), time.Hour.Seconds()))
+}
+
+func (g *Group) newArrivalSource(s *ConsumedStream) arrivalSource {
+	p := &g.producerSpecs[s.ProducerIndex]
+	first := slices.IndexFunc(g.Partitions, func(x GroupPartition) bool { return x.TopicIndex == s.GroupTopicIndex })
+	source := arrivalSource{
+		firstPartition: int32(first), isEvenlySpaced: p.Arrivals == scenario.EvenlySpacedArrivals,
+		recordsUntilNext: g.drawn.random.Float64(), runLength: 1, instances: make([]stickyRun, 1),
+	}
+	instances := max(1, p.Instances)
+	if p.Keys.Count > 0 || s.ForwardingGroupIndex != setup.NoIndex {
+		return source
+	}
+	rate := s.TypicalRate / float64(instances)
+	source.runLength = producer.StickyRunAtRate(p.Client, s.Config, s.MeanRecordBytes, rate)
+	if p.Client == scenario.Java && rate*s.Config.Linger.Seconds() < 1 { // Most records have a batch of their own.
+		source.runLength = producer.RecordsPerStickyPartition(p.Client, s.Config, p.RecordSize.Mean)
+	}
+	source.instances = make([]stickyRun, instances)
+	if instances > maxStickyInstances {
+		return source
+	}
+	source.hasLongRuns = source.runLength >= rate*minNoticeableRun.Seconds()
+	job := g.secondsPerRecord(&Member{slowdownFactor: 1})
+	wait := max(0, source.runLength*(job-1/rate))
+	// Random arrivals also queue at a member that only just keeps up. The mean wait is that of an M/D/1 queue
+	// (Pollaczek-Khinchine formula), but a run of n records deviates from its mean rate by only √n records.
+	if load := rate * job; load < 1 && !source.isEvenlySpaced {
+		wait = job * min(load/(2*(1-load)), math.Sqrt(source.runLength))
+	}
+	if wait > 0 {
+		source.waitAfterRun = timespan.Scale(time.Second, min(wait, time.Hour.Seconds()))
+	}
+	return source
+}
+
+// evenArrivalsUntil returns the time, at most end, from which arrivals must be drawn.
+func (g *Group) evenArrivalsUntil(end sim.Time) sim.Time {
+	d := &g.drawn
+	switch {
+	case d.sources == nil || d.remainingSteps <= 0 || g.Now >= g.Timeline.LoadEnd:
+		return end
+	case d.isPermanent || g.Now < d.activeUntil:
+		return g.Now
+	}
+	for i := 0; i < len(g.pendingEvents) && g.pendingEvents[i].at < end.Add(d.settlingTime); i++ {
+		if e := &g.pendingEvents[i]; e.action == nil && e.kind != connectivityChanges && e.kind != clusterGoesDown {
+			return max(g.Now, e.at.Add(-d.settlingTime))
+		}
+	}
+	return end
+}
+
+// drawsHealthyLag reports whether the drawn arrivals of this step account for the lag of members that keep up. The
+// lag of short jobs falls between the ends of the steps.
+func (g *Group) drawsHealthyLag() bool {
+	return g.drawn.isActive && (g.drawn.isPermanent || g.Spec.Processing.Time >= setup.ShortestGroupStep)
+}
+
+// isDisturbed reports whether the group rebalances, or has a member that is slow or unresponsive.
+func (g *Group) isDisturbed() bool {
+	return !g.Membership.IsQuiescent() || g.Membership.NextDeadline() != sim.Never || g.slowedMemberCount > 0 ||
+		slices.ContainsFunc(g.LaggingMembers, func(i int32) bool { return g.isHung(i) || g.Membership.Members[i].Paused })
+}
+
+// drawnStepLength returns the length of a step outside a rebalance while arrivals are drawn. Polls are
+// timed exactly within such a step, so it can be long unless a partition or a session is due.
+func (g *Group) drawnStepLength(slice time.Duration) time.Duration {
+	until := min(g.Now.Add(max(slice, g.drawn.shortestStep)), g.Membership.NextDeadline())
+	for _, p := range g.BlockedPartitions {
+		if x := &g.Partitions[p]; x.OwnerIndex != noOwner && max(x.consumableAt, x.recordsVisibleAt) > g.Now {
+			until = min(until, max(x.consumableAt, x.recordsVisibleAt))
+		}
+	}
+	return max(until.Sub(g.Now), setup.ShortestGroupStep)
+}
+
+// drawArrivals draws the arrivals of the step that ends at next, if they are drawn at this time.
+func (g *Group) drawArrivals(next sim.Time) {
+	d := &g.drawn
+	if d.sources == nil {
+		return
+	}
+	if g.isDisturbed() {
+		d.activeUntil = next.Add(d.settlingTime)
+	}
+	if d.isActive = g.evenArrivalsUntil(next) < next; !d.isActive {
+		return
+	}
+	d.remainingSteps--
+	for i := range g.Members {
+		if d.rangesByMember[i] = d.rangesByMember[i][:0]; g.Membership.Members[i].Up || g.recordsArrivingFor(&g.Members[i]) > 0 {
+			g.markLagging(int32(i))
+		}
+	}
+	for k := range d.sources {
+		switch step := (timespan.Span{From: g.Now, To: next}); {
+		case d.isPerRecord:
+			g.drawRecords(&d.sources[k], k, step, g.arrivalsByStream[k], g.deliverDrawn)
+		case d.sources[k].hasLongRuns:
+			g.drawRuns(k, step)
+		default:
+			g.spreadEvenly(k, step)
+		}
+	}
+	for _, ranges := range d.rangesByMember {
+		slices.SortStableFunc(ranges, func(a, b backlog.Range) int { return int(a.From - b.From) })
+	}
+	for _, p := range g.BlockedPartitions {
+		if x := &g.Partitions[p]; g.collectsDrawnArrivals(x) {
+			x.BlockedSince = next
+		}
+	}
+}
+
+// drawRecords draws the single records of stream k, given their expected number in the step.
+func (g *Group) drawRecords(s *arrivalSource, k int, step timespan.Span, expected float64, deliver func(backlog.Range)) {
+	d := &g.drawn
+	for s.recordsUntilNext < expected {
+		at := step.From.Add(timespan.Scale(step.To.Sub(step.From), s.recordsUntilNext/expected))
+		run := g.currentRun(s, k, d.random.IntN(len(s.instances)))
+		if run.remainingRecords--; run.remainingRecords > 0 && run.remainingRecords < 1 { // Keep the mean length of a run.
+			run.remainingRecords = math.Floor(run.remainingRecords + d.random.Float64())
+		}
+		deliver(backlog.Range{Count: 1, From: at, To: at, Partition: run.partition})
+		if s.isEvenlySpaced {
+			s.recordsUntilNext++
+		} else {
+			s.recordsUntilNext += d.random.Exp()
+		}
+	}
+	s.recordsUntilNext -= expected
+}
+
+// drawRuns divides the records of stream k among the partitions that its instances write to.
+func (g *Group) drawRuns(k int, step timespan.Span) {
+	instances := len(g.drawn.sources[k].instances)
+	for i := range instances {
+		rest := backlog.Range{Count: g.arrivalsByStream[k] / float64(instances), From: step.From, To: step.To}
+		for rest.Count > backlog.Epsilon {
+			run := g.currentRun(&g.drawn.sources[k], k, i)
+			var first backlog.Range
+			first, rest = rest.Split(min(rest.Count, run.remainingRecords))
+			first.Partition, run.remainingRecords = run.partition, run.remainingRecords-first.Count
+			g.deliverDrawn(first)
+		}
+	}
+}
+
+// spreadEvenly delivers the records of stream k as an even flow, beside the runs of other streams.
+func (g *Group) spreadEvenly(k int, step timespan.Span) {
+	s, records := &g.Streams[k], g.arrivalsByStream[k]
+	for _, i := range g.LaggingMembers {
+		l := backlog.Range{
+			Count: records * g.Members[i].recordFractionByStream[k], From: step.From, To: step.To, Partition: backlog.AllPartitions,
+		}
+		g.drawn.rangesByMember[i] = append(g.drawn.rangesByMember[i], l)
+	}
+	for _, p := range g.BlockedPartitions {
+		if x := &g.Partitions[p]; x.TopicIndex == s.GroupTopicIndex {
+			g.deliverDrawn(backlog.Range{
+				Count: records * s.CurrentFractionOfPartition(x.PartitionNumber), From: step.From, To: step.To, Partition: p,
+			})
+		}
+	}
+}
+
+// currentRun returns the run of a producer instance, and starts a new one if the last has ended.
+func (g *Group) currentRun(s *arrivalSource, k, instance int) *stickyRun {
+	stream, run := &g.Streams[k], &s.instances[instance]
+	if run.remainingRecords > backlog.Epsilon {
+		return run
+	}
+	draw, number := g.drawn.random.Float64(), 0
+	for ; number < g.createdPartitionCountOf(stream)-1; number++ {
+		if draw -= stream.CurrentFractionOfPartition(number); draw < 0 {
+			break
+		}
+	}
+	*run = stickyRun{s.firstPartition + int32(number), s.runLength}
+	return run
+}
+
+// deliverDrawn passes drawn records to the owner or the backlog of their partition. It drops them if
+// an even flow of records arrives there instead.
+func (g *Group) deliverDrawn(l backlog.Range) {
+	switch x := &g.Partitions[l.Partition]; {
+	case x.BlockedSince == sim.Never:
+		g.drawn.rangesByMember[x.OwnerIndex] = append(g.drawn.rangesByMember[x.OwnerIndex], l)
+	case g.collectsDrawnArrivals(x):
+		x.backlog = backlog.Extend(x.backlog, l)
+	}
+}
+
+// collectsDrawnArrivals reports whether the backlog of a blocked partition receives the drawn records of
+// this step. A partition that a broker outage blocks does not.
+func (g *Group) collectsDrawnArrivals(x *GroupPartition) bool {
+	return x.BlockedSince == g.Now && max(x.recordsVisibleAt, x.earliestAppendTime) <= g.Now && len(x.backlog) < maxDrawnRanges
+}
+
+// receivesDrawnArrivals reports whether a member gets the drawn records of this step.
+func (g *Group) receivesDrawnArrivals(m *Member) bool {
+	return g.drawn.isActive &&
+		len(m.brokerBacklog.Ranges())+len(m.fetchBuffer.Ranges()) < maxDrawnRanges
+}
+
+// roundToDrawnRecords rounds an expected number of records to a whole number with the same mean, if
+// single records are drawn.
+func (g *Group) roundToDrawnRecords(records float64) float64 {
+	if d := &g.drawn; d.isActive && d.isPerRecord && records > 0 {
+		return math.Floor(records + d.random.Float64())
+	}
+	return records
+}
+
+// advanceMemberWithDrawnArrivals is advanceMember for a member whose arrivals are drawn.
+func (g *Group) advanceMemberWithDrawnArrivals(i int32, next sim.Time) {
+	m, c, arrivals := &g.Members[i], &g.Membership.Members[i], g.drawn.rangesByMember[i]
+	receive := func(until sim.Time) {
+		n := sort.Search(len(arrivals), func(k int) bool { return arrivals[k].From > until })
+		for _, l := range arrivals[:n] {
+			m.brokerBacklog.Add(l)
+		}
+		arrivals = arrivals[n:]
+	}
+	defer receive(next)
+	for at := g.Now; c.Up && !c.Paused && at < next; {
+		if receive(at); m.pollRecordCount == 0 {
+			if at >= m.nextCommitAt && at >= m.busy.To && g.Membership.CanCommit(i) {
+				g.commit(m, at)
+			}
+			if !g.tryPoll(i, at, next) {
+				if len(arrivals) == 0 {
+					return
+				}
+				at = arrivals[0].From
+				continue
+			}
+		}
+		if at = m.pollEnd; at > next || !g.endPoll(i) {
+			return
+		}
+	}
+}
+
+// drawPollTime returns how long a member's threads need for whole records with random processing
+// times. As in the batch model, a record takes the speed that the member has when it begins.
+func (g *Group) drawPollTime(m *Member, at sim.Time, records float64) time.Duration {
+	d, c := &g.drawn, &g.processingCost
+	d.threadTimes = append(d.threadTimes[:0], make([]time.Duration, int(min(c.threadCount, math.Ceil(records))))...)
+	worker, events := Member{slowdownFactor: m.slowdownFactor}, g.pendingEvents
+	for ; records > backlog.Epsilon; records-- {
+		free := &d.threadTimes[slices.Index(d.threadTimes, slices.Min(d.threadTimes))]
+		for ; len(events) > 0 && events[0].at <= at.Add(*free); events = events[1:] {
+			g.applySpeedChange(&events[0], m, &worker)
+		}
+		work := float64(workload.DrawProcessingTime(&d.random, &g.Spec.Processing).Seconds()*worker.slowdownFactor) +
+			c.clientOverheadSecondsPerRecord
+		*free += timespan.Scale(time.Second, min(work*c.attemptsPerRecord*min(1, records), scenario.Year.Seconds()/10))
+	}
+	return slices.Max(d.threadTimes)
+}
+
+// pollTime returns how long a member needs for the records of a poll that it begins at the given time.
+func (g *Group) pollTime(m *Member, at sim.Time, records float64) time.Duration {
+	isLimitedByFetches := m.diskSecondsPerRecord > 0 || m.throttleSecondsPerRecord > 0
+	if g.drawn.isPerRecord && records > backlog.Epsilon && records <= maxDrawnPollRecords && !isLimitedByFetches {
+		return g.drawPollTime(m, at, records)
+	}
+	return g.processingTime(m, at, records)
+}

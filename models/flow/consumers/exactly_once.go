@@ -1,0 +1,133 @@
+package consumers
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/effects"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// roundTripsPerTransactionCommit is the number of round trips for which an exactly-once consumer
+// waits in a commit. It flushes its records, sends its offsets and ends the transaction, and a
+// broker replicates each of these (endTransaction in models/batch).
+const roundTripsPerTransactionCommit = 6
+
+// transactionCommitLatency returns the time per full poll that an exactly-once consumer spends on
+// commits. It commits after the first poll that ends after its commit interval.
+func transactionCommitLatency(group *scenario.Group, pollSeconds float64, oneWayDelay time.Duration) time.Duration {
+	pollsPerCommit := max(1, math.Ceil(group.Writer.CommitEvery.Seconds()/max(pollSeconds, backlog.Epsilon)))
+	return timespan.Scale(2*roundTripsPerTransactionCommit*oneWayDelay, 1/pollsPerCommit)
+}
+
+// leaveTransactionOpen records the open transaction of an exactly-once member that stops now.
+// The transaction ends when the member resumes or restarts
+// (TransactionCoordinator.handleInitProducerId), or at the coordinator's first check after
+// transaction.timeout.ms (TransactionCoordinator.abortTimedOutTransactions).
+func (g *Group) leaveTransactionOpen(member int32, resumesAt sim.Time) {
+	sm, m, w := g.nodes.stage, &g.Members[member], g.Spec.Writer
+	if g.Spec.Delivery != scenario.ExactlyOnce || !g.isConsuming(member) ||
+		resumesAt <= m.transactionStalledUntil && g.Now < m.transactionStalledUntil {
+		return
+	}
+	began := max(0, m.LastCommitTime(g, g.Now))
+	check := g.random.UniformDuration(0, sm.Spec.Clusters[g.Spec.Cluster].Config.TransactionCheckInterval)
+	t := effects.OpenTransaction{
+		Span: timespan.Span{
+			From: began, To: min(resumesAt, began.Add(w.Config.TransactionTimeout+check)),
+		}, TopicIndex: *g.Spec.Forward,
+	}
+	m.transactionStalledUntil = resumesAt
+	if t.PartitionNumbers = g.drawTransactionPartitions(member, g.Now.Sub(began)); len(t.PartitionNumbers) > 0 {
+		sm.Effects.AddOpenTransaction(t)
+	}
+}
+
+// drawTransactionPartitions returns the output partitions to which a member has written in a
+// transaction of the given age. A member without recent records has no open transaction.
+func (g *Group) drawTransactionPartitions(member int32, age time.Duration) (numbers []int) {
+	sm, total := g.nodes.stage, 0.0
+	outputs, hasKeys := sm.Spec.Topics[*g.Spec.Forward].Partitions, sm.Incidents.ForwardsKeys(g.nodes.groupIndex)
+	for p := range g.Partitions {
+		x := &g.Partitions[p]
+		if x.OwnerIndex != member {
+			continue
+		}
+		records := 0.0
+		for k := range g.Streams {
+			if s := &g.Streams[k]; s.GroupTopicIndex == x.TopicIndex {
+				records += s.CurrentFractionOfPartition(x.PartitionNumber) * s.UnabortedRateAt(g.Now) * age.Seconds()
+			}
+		}
+		// No record has arrived, assuming Poisson arrivals.
+		if g.Members[member].unprocessedRecords() < 1 && g.random.Exp() >= records {
+			continue
+		}
+		if total += max(1, records); hasKeys {
+			numbers = append(numbers, x.PartitionNumber%outputs)
+		}
+	}
+	if !hasKeys { // The sticky partitioner switches to a random partition after each batch.size bytes.
+		batches := math.Ceil(total * g.meanRecordBytes / float64(max(1, g.Spec.Writer.Config.BatchSize)))
+		for range min(int(batches), maxDrawsPerPartition*outputs) {
+			numbers = append(numbers, g.random.IntN(outputs))
+		}
+	}
+	slices.Sort(numbers)
+	return slices.Compact(numbers)
+}
+
+// leaveTransactionOpenUntilEvent is like leaveTransactionOpen for a member that resumes with its
+// next event of the given kind.
+func (g *Group) leaveTransactionOpenUntilEvent(member int32, kind memberEventKind) {
+	if g.Spec.Delivery != scenario.ExactlyOnce {
+		return
+	}
+	resumesAt := sim.Never
+	if i := slices.IndexFunc(g.pendingEvents, func(e memberEvent) bool { return e.kind == kind && e.member == member }); i >= 0 {
+		resumesAt = g.pendingEvents[i].at
+	}
+	g.leaveTransactionOpen(member, resumesAt)
+}
+
+// maxDrawsPerPartition is a number of random draws per partition that hits nearly every partition.
+const maxDrawsPerPartition = 10
+
+// blockOnOpenTransactions adds the read outages that open transactions cause for a group.
+func (st *Stage) blockOnOpenTransactions(group int) {
+	g, first := &st.Spec.Groups[group], 0
+	if !g.Config.ReadCommitted {
+		return
+	}
+	for _, topic := range g.Topics {
+		for _, t := range st.Effects.OpenTransactions() {
+			if t.TopicIndex != topic {
+				continue
+			}
+			for _, n := range t.PartitionNumbers {
+				st.Effects.AddReadOutage(group, effects.ReadOutage{
+					From: t.From, Partition: int32(first + n), MemberResumeTimes: []effects.ConsumerResumeTime{{At: t.To}},
+					RecordsUnreadAtStart: 1, // The transaction's first record ages even if no other record arrives.
+				})
+			}
+		}
+		first += st.Spec.Topics[topic].Partitions
+	}
+}
+
+// countUncommittableRecords counts all records of an exactly-once group as pending if every one of
+// its transactions times out.
+func (st *Stage) countUncommittableRecords(g *Group) {
+	if g.Spec.Delivery != scenario.ExactlyOnce ||
+		g.Spec.Writer.AbortedRecordFraction(&st.Spec.Clusters[g.Spec.Cluster].Config) < 1 {
+		return
+	}
+	processed, _ := g.processedByStream()
+	for k, n := range processed {
+		g.UnprocessedCountsByStream[k].Pending += n
+	}
+}

@@ -1,0 +1,280 @@
+package consumers
+
+import (
+	"math"
+	"slices"
+	"sort"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/classify"
+	"github.com/kafkasim/kafkasim/models/flow/retry"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/result/tally"
+	"github.com/kafkasim/kafkasim/models/services/timelapse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/rng"
+	"github.com/kafkasim/kafkasim/sim/stats"
+)
+
+// failingRecords tracks the records that a group fails to process, because of processing.failures
+// or a failed service call. Its zero value describes a group without failures.
+type failingRecords struct {
+	policy      *scenario.ProcessingFailures
+	schedule    retry.Schedule
+	attemptTime time.Duration
+	random      rng.Stream
+	blocking    blockingRetries
+
+	counts           failureCounts
+	retryTopicDelays []retryTopicDelay
+
+	callsCountedUntil   sim.Time // end of the periods whose failed service calls have been counted
+	backlogAtCallsCount float64  // the group's backlog at callsCountedUntil
+}
+
+// failureCounts holds the numbers of failed records by outcome. The outcomes overlap: a retried
+// record may also be skipped or dead-lettered.
+type failureCounts struct{ retried, skipped, deadLettered, outOfOrder, awaitingRetry float64 }
+
+// addOutcome counts records that the consumer gave up on. It ignores any other outcome.
+func (c *failureCounts) addOutcome(outcome scenario.FailureAction, records float64) {
+	switch outcome {
+	case scenario.SkipRecord:
+		c.skipped += records
+	case scenario.DeadLetter:
+		c.deadLettered += records
+	case scenario.BlockAndRetry, scenario.RetryTopic:
+	}
+}
+
+// A retryTopicDelay is a number of records that spend the same time in the retry topic.
+type retryTopicDelay struct {
+	records float64
+	delay   time.Duration
+}
+
+// prepareFailingRecords sets up the group's processing failures, if it has any.
+func (g *Group) prepareFailingRecords(seed uint64) {
+	policy, f := g.Spec.Processing.Failing, &g.failing
+	if policy == nil {
+		return
+	}
+	f.policy, f.random = policy, rng.New(seed, "group/"+g.Spec.Name, "failures")
+	f.attemptTime = g.Spec.Processing.Time + 2*g.oneWayNetworkDelay + 1 // The consumer fetches the record again for each attempt.
+	if g.Share != nil {
+		f.attemptTime += g.Share.redeliveryWait()
+	}
+	f.schedule = retry.ScheduleOf(g.Spec, f.attemptTime)
+	// A consumer that sleeps makes its attempts during the blocked time. Retries without a backoff
+	// add only one record to each poll.
+	if len(policy.Pauses) > 0 && !policy.BackoffBlocksConsumer() || g.Share != nil {
+		g.processingCost.attemptsPerRecord += float64(policy.Share * f.schedule.Retries)
+	}
+	if classify.BlocksOnFailingRecords(g.Spec) {
+		g.prepareBlockingRetries()
+	}
+}
+
+// secondsForFailedCalls returns the time per record that a member spends on retries of failed
+// service calls. The calling thread sleeps during a blocking backoff, and under Spring the whole
+// consumer does (onServiceCallFailed in models/batch).
+func (g *Group) secondsForFailedCalls(x *timelapse.ProcessingTime) float64 {
+	if x.FailedFraction == 0 {
+		return 0
+	}
+	policy := g.Spec.Processing.Failing
+	r := retry.ExpectedForCalls(policy, func(time.Duration) float64 { return x.FailedFraction })
+	attempts := r.Retries * x.SecondsPerRecordAlone
+	switch {
+	// Records from the retry topic wait for no thread, and fail at most once per backoff.
+	case policy.Then != scenario.BlockAndRetry:
+		return min(r.Retries, float64(len(policy.Pauses))) * x.SecondsPerRecordAlone
+	case policy.Backoff != scenario.SleepBetweenPolls:
+		r.BackoffSeconds /= g.processingCost.threadCount
+	}
+	return min(attempts+r.BackoffSeconds, time.Hour.Seconds()) // The limit keeps the length of a poll from overflowing.
+}
+
+// callFailureSamples is the number of first attempts, spread evenly over a period, from which the
+// outcomes of the period's failed calls are averaged. Late attempts are retried after the period.
+const callFailureSamples = 64
+
+// countFailedCalls counts the records whose service calls have failed since the last count. It must
+// be called before the services' current behavior is replaced by the next one.
+func (g *Group) countFailedCalls() {
+	f, periods := &g.failing, g.processingCost.serviceLatencies
+	if f.policy == nil || len(periods) == 0 {
+		return
+	}
+	from, length := f.callsCountedUntil, g.Now.Sub(f.callsCountedUntil)
+	available := f.backlogAtCallsCount + g.recordsBetween(from, g.Now)
+	f.callsCountedUntil = g.Now
+	f.backlogAtCallsCount, _ = g.totalLag(g.Now)
+	if periods[0].FailedFraction == 0 || length <= 0 {
+		return
+	}
+	capacity := float64(g.Spec.ActiveMembers(g.Metrics.runningMemberCount, len(g.Partitions))) * length.Seconds() *
+		g.maxThroughput(&Member{slowdownFactor: 1})
+	records := min(available, capacity) / callFailureSamples
+	for i := range callFailureSamples {
+		at := from.Add(timespan.Scale(length, (float64(i)+0.5)/callFailureSamples))
+		r := retry.ExpectedForCalls(f.policy, func(elapsed time.Duration) float64 {
+			next := sort.Search(len(periods), func(k int) bool { return periods[k].From > at.Add(elapsed) })
+			return periods[max(0, next-1)].FailedFraction
+		})
+		f.counts.retried += float64(records * r.Retried)
+		f.counts.addOutcome(f.policy.Then, records*r.Abandoned)
+		f.counts.addOutcome(f.policy.Last, records*r.Abandoned)
+		if f.policy.Then == scenario.RetryTopic && r.Retried > 0 {
+			g.countCallsInRetryTopic(records, r, length)
+		}
+	}
+}
+
+// countCallsInRetryTopic counts the delays and the reordering among records whose failed service
+// calls are retried through the retry topic. length is how long the services behave as they do now.
+func (g *Group) countCallsInRetryTopic(records float64, r retry.Calls, length time.Duration) {
+	f := &g.failing
+	longest := max(length, timespan.Scale(slices.Max(f.policy.Pauses), float64(len(f.policy.Pauses))))
+	delay := time.Duration(min(r.BackoffSeconds/r.Retried, longest.Seconds()) * float64(time.Second))
+	delivered := records * (r.Retried - r.Abandoned)
+	// Abandoned records stay in order, because the records behind them also fail every attempt.
+	g.countReorderedRecords(delivered, delay)
+	if f.policy.Last != scenario.SkipRecord {
+		delivered = records * r.Retried
+	}
+	f.retryTopicDelays = append(f.retryTopicDelays, retryTopicDelay{delivered, delay})
+}
+
+// recordsBetween returns the number of records that arrive for the group between two times.
+func (g *Group) recordsBetween(from, to sim.Time) (sum float64) {
+	for k := range g.Streams {
+		sum += g.Streams[k].UnabortedRecordsBetween(from, to)
+	}
+	return sum
+}
+
+// countReorderedRecords counts how many of the records that wait for delay in the retry topic are
+// processed out of order. That happens if the record's producer instance writes another record to
+// its partition in the meantime.
+func (g *Group) countReorderedRecords(records float64, delay time.Duration) {
+	instances := 0
+	for k := range g.Streams {
+		instances += g.nodes.stage.Spec.Producers[g.Streams[k].ProducerIndex].Instances
+	}
+	end := g.Timeline.LoadEnd
+	rate := g.recordsBetween(0, end) / end.Sub(0).Seconds() / float64(max(1, instances)*len(g.Partitions))
+	g.failing.counts.outOfOrder -= float64(records * math.Expm1(-rate*delay.Seconds())) // Poisson arrivals
+}
+
+// countFailedRecords completes the failure counts at the end of the run, and moves the records that
+// were skipped or still wait in the retry topic to the group's unprocessed records.
+func (g *Group) countFailedRecords() {
+	f := &g.failing
+	if f.policy == nil {
+		return
+	}
+	g.countFailedCalls()
+	processed, total := g.processedByStream()
+	if total <= 0 {
+		return
+	}
+	if f.policy.Then != scenario.BlockAndRetry || g.Share != nil {
+		g.countNonBlockingFailures(total)
+	}
+	for k, n := range processed {
+		g.UnprocessedCountsByStream[k].Skipped += min(n, f.counts.skipped*n/total)
+		g.UnprocessedCountsByStream[k].Pending += min(n, f.counts.awaitingRetry*n/total)
+	}
+}
+
+// processedByStream returns how many records of each stream the group has attempted to process, and
+// their sum.
+func (g *Group) processedByStream() (counts []float64, total float64) {
+	for k, e := range g.UnprocessedCountsByStream {
+		n := max(0, g.Streams[k].UnabortedRecordsBetween(0, g.Now)-e.Pending-e.Skipped-e.Deleted-e.superseded)
+		counts, total = append(counts, n), total+n
+	}
+	return counts, total
+}
+
+// countNonBlockingFailures draws how many of the processed records failed, and counts their
+// outcomes.
+func (g *Group) countNonBlockingFailures(processed float64) {
+	f := &g.failing
+	failed := drawBinomial(&f.random, processed, f.policy.Share)
+	if !retry.GivesUp(f.policy.Then) { // The record goes to a retry topic, or a share consumer releases it.
+		f.counts.retried += failed
+		finishedBefore := g.Timeline.RunEnd.Add(-min(f.schedule.Duration, g.Timeline.RunEnd.Sub(0)))
+		f.counts.awaitingRetry = failed * min(1, g.recordsBetween(min(finishedBefore, g.Now), g.Now)/processed)
+		if failed -= f.counts.awaitingRetry; failed > 0 && f.schedule.Outcome != scenario.SkipRecord {
+			g.countReorderedRecords(failed, f.schedule.Duration)
+			f.retryTopicDelays = append(f.retryTopicDelays, retryTopicDelay{failed, f.schedule.Duration})
+		}
+	}
+	f.counts.addOutcome(f.schedule.Outcome, failed)
+}
+
+// drawBinomial returns the number of successes in n trials with probability p each. It uses the
+// normal approximation if at least minMeanForNormalApproximation successes are expected.
+func drawBinomial(random *rng.Stream, n, p float64) (successes float64) {
+	const minMeanForNormalApproximation = 100
+	if mean := n * p; mean >= minMeanForNormalApproximation {
+		return min(n, max(0, math.Round(mean+float64(random.Norm()*math.Sqrt(mean*(1-p))))))
+	}
+	for p > 0 {
+		if n -= drawGeometric(random, p); n < 0 {
+			break
+		}
+		successes++
+	}
+	return successes
+}
+
+// drawGeometric returns the number of trials up to and including the first success.
+func drawGeometric(random *rng.Stream, p float64) float64 {
+	return 1 + math.Floor(random.Exp()/-math.Log1p(-p))
+}
+
+// addFailureResults adds the counts of failed records to the group's results, divided among its
+// topics by their processed records, and adds the delays of the retry topic to the latencies.
+func (g *Group) addFailureResults(topics []tally.TopicConsumption) {
+	f := &g.failing
+	if f.policy == nil {
+		return
+	}
+	all := max(g.recordsBetween(0, g.Now), backlog.Epsilon)
+	for t := range topics {
+		share, out := 0.0, &topics[t]
+		for k := range g.Streams {
+			if g.Streams[k].GroupTopicIndex == t {
+				share += g.Streams[k].UnabortedRecordsBetween(0, g.Now) / all
+			}
+		}
+		out.CanProcessingFail, out.RetriedRecords, out.DeadLetteredRecords = true, setup.RoundToInt(share*f.counts.retried),
+			setup.RoundToInt(share*f.counts.deadLettered)
+		out.OutOfOrderRecords += setup.RoundToInt(share * f.counts.outOfOrder)
+		out.DeliveryLatency = f.withRetryTopicDelays(out.DeliveryLatency, all)
+	}
+}
+
+// withRetryTopicDelays returns a copy of a latency distribution in which the retried fraction of
+// all records is delayed.
+func (f *failingRecords) withRetryTopicDelays(latency *stats.Sketch, allRecords float64) *stats.Sketch {
+	if len(f.retryTopicDelays) == 0 {
+		return latency
+	}
+	out, weight := new(stats.Sketch), float64(latency.Count())
+	undelayed := weight
+	for _, d := range f.retryTopicDelays {
+		var delayed stats.Sketch
+		MergeWithOffset(&delayed, latency, float64(d.delay))
+		out.MergeScaled(&delayed, 1, weight*d.records/allRecords)
+		undelayed -= weight * d.records / allRecords
+	}
+	out.MergeScaled(latency, 1, max(0, undelayed))
+	return out
+}

@@ -1,0 +1,197 @@
+package consumers
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/faults"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/kafka/groups"
+	"github.com/kafkasim/kafkasim/scenarios/autoscale"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// groupGrowth holds the state of a group whose topics gain partitions during the run.
+type groupGrowth struct {
+	createdCounts []groups.PartitionCount // partitions that exist now, by topic of the group; nil if no topic gains any
+	// unwrittenPartitions lists the added partitions that no producer writes to yet. They are not in
+	// BlockedPartitions, so that the group can skip the time in which it keeps up.
+	unwrittenPartitions []int32
+}
+
+// CurrentFractionOfPartition returns the fraction of the record stream that goes to a partition at
+// the group's current time.
+func (s ConsumedStream) CurrentFractionOfPartition(partition int) float64 {
+	if s.currentFractions != nil {
+		return s.currentFractions[partition]
+	}
+	return s.Stream.RecordFractionOfPartition(partition)
+}
+
+// partitionCountsAt returns how many partitions each of a group's topics has at the given time.
+func (st *Stage) partitionCountsAt(g *scenario.Group, at sim.Time) (counts []groups.PartitionCount) {
+	for _, t := range g.Topics {
+		counts = append(counts, groups.PartitionCount(st.TopicAt(t, at).Partitions))
+	}
+	return counts
+}
+
+// scheduleAddedPartitions schedules the effects of add_partitions faults on a group that has not
+// formed yet.
+func (st *Stage) scheduleAddedPartitions(g *Group) {
+	for _, t := range g.Spec.Topics {
+		for _, x := range st.Cluster.Topics().ChangesOf(scenario.AddPartitions, t) {
+			counts := st.partitionCountsAt(g.Spec, x.From)
+			g.scheduleAction(x.From, func() {
+				g.growth.createdCounts = counts
+				g.resumeMembershipClock()
+				g.Membership.SetPartitionCounts(counts)
+			})
+			// Only the group's leader starts a rebalance for new partitions, so only its refresh matters.
+			g.scheduleAction(faults.NextMetadataRefresh(st.Seed, "member/"+g.Spec.Name+"/0", g.Spec.Config.MetadataMaxAge,
+				x.From), g.refreshMetadata)
+			g.growth.createdCounts = st.partitionCountsAt(g.Spec, -1)
+		}
+	}
+	if g.growth.createdCounts == nil {
+		return
+	}
+	g.Membership.SetPartitionCounts(g.growth.createdCounts)
+	if t := g.stateTracker; t != nil { // The state is that of the initial partitions.
+		t.restoreTime = timespan.Scale(t.restoreTime, float64(len(g.Partitions))/float64(g.createdPartitionCount()))
+		if t.taskStores != nil {
+			t.taskStores.fullRestoreTime = t.restoreTime
+			st.Warn(diag.StreamsPartitionsAdded.Warning(
+				"group " + g.Spec.Name + " is assumed to own the added partitions from the start, but a stateful Kafka Streams " +
+					"application stops when its input topic has more partitions than its changelog topics"))
+		}
+	}
+	for k := range g.Streams {
+		if h := g.Streams[k].Partitioning(); h != nil {
+			g.Streams[k].currentFractions = h.Steps()[0].Fractions
+			for _, step := range h.Steps()[1:] {
+				g.scheduleAction(step.From, func() { g.repartition(k, step.Fractions) })
+			}
+		}
+	}
+}
+
+// isCreated reports whether one of the group's partitions exists at the group's current time.
+func (g *Group) isCreated(p int) bool {
+	return g.growth.createdCounts == nil ||
+		g.Partitions[p].PartitionNumber < int(g.growth.createdCounts[g.Partitions[p].TopicIndex])
+}
+
+// setAsideAddedPartitions removes the partitions that do not exist yet from the blocked partitions
+// of a group that has just formed.
+func (g *Group) setAsideAddedPartitions() {
+	g.BlockedPartitions = slices.DeleteFunc(g.BlockedPartitions, func(p int32) bool {
+		if g.isCreated(int(p)) {
+			return false
+		}
+		g.Partitions[p].unownedSince, g.growth.unwrittenPartitions = sim.Never, append(g.growth.unwrittenPartitions, p)
+		return true
+	})
+}
+
+// resumeMembershipClock lets the group protocol run, at a random point of the heartbeat interval.
+func (g *Group) resumeMembershipClock() {
+	if !g.failedToForm {
+		g.Membership.ResumeClock(time.Duration(g.random.Float64() * float64(g.Spec.Config.HeartbeatInterval)))
+	}
+}
+
+// refreshMetadata lets the members discover the partitions that exist now. A paused member
+// discovers them at a later refresh.
+func (g *Group) refreshMetadata() {
+	if g.failedToForm {
+		return
+	}
+	g.resumeMembershipClock()
+	if !g.Membership.RefreshMetadata() {
+		g.scheduleAction(g.Now.Add(max(g.Spec.Config.MetadataMaxAge, time.Second)), g.refreshMetadata)
+	}
+}
+
+// repartition changes how one of the group's record streams is divided among its partitions.
+func (g *Group) repartition(stream int, fractions []float64) {
+	for _, p := range g.BlockedPartitions { // Store the records that have arrived with the old shares.
+		if x := &g.Partitions[p]; x.TopicIndex == g.Streams[stream].GroupTopicIndex && x.recordsVisibleAt <= g.Now {
+			g.moveArrivalsToBacklog(p)
+		}
+	}
+	adjustShares := func(sign float64) {
+		for p := range g.Partitions {
+			if x := &g.Partitions[p]; x.BlockedSince == sim.Never && x.TopicIndex == g.Streams[stream].GroupTopicIndex {
+				g.adjustMemberShares(int32(p), x.OwnerIndex, sign)
+			}
+		}
+	}
+	adjustShares(-1)
+	g.Streams[stream].currentFractions = fractions
+	adjustShares(1)
+	g.identicalMemberSetsStale = true
+	g.growth.unwrittenPartitions = slices.DeleteFunc(g.growth.unwrittenPartitions, func(p int32) bool {
+		x := &g.Partitions[p]
+		if x.TopicIndex != g.Streams[stream].GroupTopicIndex || fractions[x.PartitionNumber] == 0 {
+			return false
+		}
+		// The first owner of a partition finds no committed offset and follows auto.offset.reset.
+		x.resetsToLatest = x.OwnerIndex == noOwner && x.unownedSince == sim.Never && resetsToLatest(&g.Spec.Config)
+		x.BlockedSince, x.unownedSince, g.BlockedPartitions = g.Now, sim.Never, append(g.BlockedPartitions, p)
+		return true
+	})
+}
+
+// moveArrivalsToBacklog adds the records that have arrived in a blocked partition to its backlog.
+func (g *Group) moveArrivalsToBacklog(p int32) {
+	x := &g.Partitions[p]
+	if n := g.arrivedWhileBlocked(p, g.Now); n > backlog.Epsilon {
+		x.backlog = append(x.backlog, backlog.Range{
+			Count: n, From: max(x.BlockedSince, x.earliestAppendTime), To: g.Now, Partition: p,
+		})
+	}
+	x.BlockedSince = max(x.BlockedSince, g.Now)
+}
+
+// withoutUncreatedPartitions removes the partitions that do not exist yet from a list that has one
+// entry for each of the group's partitions.
+func (g *Group) withoutUncreatedPartitions(offsets []autoscale.PartitionOffsets) []autoscale.PartitionOffsets {
+	if g.growth.createdCounts == nil {
+		return offsets
+	}
+	created := offsets[:0]
+	for p := range offsets {
+		if g.isCreated(p) {
+			created = append(created, offsets[p])
+		}
+	}
+	return created
+}
+
+// createdPartitionCount returns how many of the group's partitions exist now.
+func (g *Group) createdPartitionCount() (count int) {
+	if g.growth.createdCounts == nil {
+		return len(g.Partitions)
+	}
+	for _, n := range g.growth.createdCounts {
+		count += int(n)
+	}
+	return count
+}
+
+// createdPartitionCountOf returns how many partitions the topic of a record stream has now.
+func (g *Group) createdPartitionCountOf(s *ConsumedStream) int {
+	if g.growth.createdCounts == nil {
+		return s.PartitionCount()
+	}
+	return int(g.growth.createdCounts[s.GroupTopicIndex])
+}
+
+// scheduleAction schedules a function to run when the group reaches the given time.
+func (g *Group) scheduleAction(at sim.Time, action func()) {
+	g.scheduleEvent(memberEvent{at: at, action: action})
+}

@@ -1,0 +1,22 @@
+package consumers
+
+import (
+	"testing"
+
+	"github.com/kafkasim/kafkasim/internal/large"
+	"github.com/kafkasim/kafkasim/scenarios"
+)
+
+// BenchmarkConsumerGroup measures only the consumer group of the 24-hour scenario from the Netflix
+// talk, with about 200 rebalances: one when a member leaves and two when it returns.
+func BenchmarkConsumerGroup(b *testing.B) {
+	spec, problems := scenarios.Parse("day.yaml", []byte(large.NetflixDayScenario(1, 1000, 67)), nil)
+	if len(problems) > 0 {
+		b.Fatal(problems)
+	}
+	spec.Faults = spec.Faults[3:] // Drop the first three faults, which target brokers.
+	b.ReportAllocs()
+	for b.Loop() {
+		simulateGroup(spec)
+	}
+}

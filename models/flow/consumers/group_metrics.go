@@ -1,0 +1,298 @@
+package consumers
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/result/tally"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/rng"
+	"github.com/kafkasim/kafkasim/sim/stats"
+)
+
+// GroupMetrics accumulates the measurements of one consumer group during a run.
+type GroupMetrics struct {
+	warmupEnd            sim.Time // end of the warm-up; latency and lag before this time are not measured
+	LagFreeLoadHistogram LoadHistogram
+	Baselines            []WeightedBaseline // fault-free latency and lag at each load level; set only if the group never lagged
+	LagAndLatencyDistributions
+	backlogSizesByLagFreeFraction [5]stats.Sketch // backlog sizes, by the fraction of the load read without lag: 0, 1/4, ..., 1
+	lagPeak                       tally.LagPeakTracker
+	duplicatesByTopic             []float64 // records processed twice, by topic
+	rewoundByTopic                []float64 // committed records that a group_switch makes the group process again, by topic
+	identicalMemberCount          float64   // number of identical members that the member being simulated stands for
+	longestRebalancePause         time.Duration
+	hadRebalancePause             bool
+
+	// These hold when the records that the group drops or processes again were written. They are nil
+	// unless the scenario has windows.
+	droppedRecords, replayedRecords *recordHistogram
+
+	random   rng.Stream
+	observer Observer // nil if the group is not observed
+
+	initialRebalanceCount int
+
+	TimeSeriesInterval   time.Duration // interval between time series points
+	LagSeries            []LagPoint    // lag and member count at each time series point, starting at time 0
+	CommittedLags        []float64     // uncommitted records at each time series point, by partition or by topic
+	TracksLagByPartition bool          // CommittedLags has one value per partition
+	maxLagSinceLastPoint LagPoint      // highest lag since the previous time series point
+	PreviousStepLag      LagPoint      // lag at the end of the previous step
+
+	DeliveryProgress DeliveryProgress
+	callActivity     callActivity
+
+	memberCountDistribution stats.Sketch
+	totalMemberUptime       time.Duration
+	runningMemberCount      int        // number of running members, without those that are closing
+	closingTimes            []sim.Time // when the closing members finish their last poll, in ascending order
+	memberCountChangedAt    sim.Time
+}
+
+// LagAndLatencyDistributions holds a group's lag distributions, weighted by time, and its latency
+// distributions, weighted by records.
+type LagAndLatencyDistributions struct {
+	LagRecords, LagTime, CommittedLag stats.Sketch
+	DeliveryLatencyByTopic            []stats.Sketch // delivery latency by topic
+}
+
+// A LagPoint is one point of a consumer group's time series. It holds the maximum lag since the
+// previous point, and the number of members.
+type LagPoint struct {
+	LagRecords      float64
+	OldestRecordAge time.Duration
+	MemberCount     int
+}
+
+// appendTimeSeriesPoints appends all time series points that are due by until.
+func (gm *GroupMetrics) appendTimeSeriesPoints(g *Group, until sim.Time, lag float64, age time.Duration) {
+	gm.maxLagSinceLastPoint.LagRecords = max(gm.maxLagSinceLastPoint.LagRecords, lag)
+	gm.maxLagSinceLastPoint.OldestRecordAge = max(gm.maxLagSinceLastPoint.OldestRecordAge, age)
+	for gm.TimeSeriesInterval > 0 {
+		at := sim.Time(time.Duration(len(gm.LagSeries)) * gm.TimeSeriesInterval)
+		if at > until {
+			break
+		}
+		gm.maxLagSinceLastPoint.MemberCount = gm.memberCountAt(at)
+		gm.LagSeries = append(gm.LagSeries, gm.maxLagSinceLastPoint)
+		gm.DeliveryProgress.appendTimeSeriesPoint(g, at, until)
+		gm.CommittedLags = g.appendCommittedLag(gm.CommittedLags, at, lag)
+		gm.maxLagSinceLastPoint = LagPoint{LagRecords: lag, OldestRecordAge: age}
+	}
+	gm.PreviousStepLag = LagPoint{LagRecords: lag, OldestRecordAge: age}
+	if gm.observer != nil {
+		gm.observer.ObserveUntil(g, until, age)
+	}
+}
+
+// memberCountAt returns the number of members at a time since the last recordMemberCount. As in the
+// batch model, it includes the closing members that have not finished their last poll.
+func (gm *GroupMetrics) memberCountAt(at sim.Time) int {
+	closed, _ := slices.BinarySearch(gm.closingTimes, at+1)
+	return gm.runningMemberCount + len(gm.closingTimes) - closed
+}
+
+// addMemberUptime records a period in which the number of members is constant.
+func (gm *GroupMetrics) addMemberUptime(until sim.Time) {
+	count := gm.memberCountAt(gm.memberCountChangedAt)
+	gm.totalMemberUptime += time.Duration(count) * until.Sub(gm.memberCountChangedAt)
+	if from := max(gm.memberCountChangedAt, gm.warmupEnd); until > from {
+		gm.memberCountDistribution.Add(int64(count), uint64(until.Sub(from)))
+	}
+	gm.memberCountChangedAt = until
+}
+
+// recordMemberCount records the number of members that are running from now on.
+func (gm *GroupMetrics) recordMemberCount(g *Group) {
+	for _, at := range gm.closingTimes {
+		gm.addMemberUptime(min(at, g.Now))
+	}
+	gm.addMemberUptime(g.Now)
+	gm.runningMemberCount, gm.closingTimes = 0, gm.closingTimes[:0]
+	for i := range g.Membership.Members {
+		if m := &g.Membership.Members[i]; m.Up && (!m.Leaving || m.RestartPending) {
+			gm.runningMemberCount++
+		} else if m.Up && m.ClosesAt > g.Now {
+			gm.closingTimes = append(gm.closingTimes, m.ClosesAt)
+		}
+	}
+	slices.Sort(gm.closingTimes)
+	gm.DeliveryProgress.maxRunningMembers = max(gm.DeliveryProgress.maxRunningMembers, gm.runningMemberCount)
+	g.updateServiceWait()
+}
+
+// recordLagFreePeriod records that all members keep up from now until the given time.
+func (gm *GroupMetrics) recordLagFreePeriod(g *Group, until sim.Time) {
+	for at := max(g.Now, gm.warmupEnd); at < until; {
+		next := min(at.Add(setup.BaselineSampleInterval), until)
+		records := 0.0
+		for k := range g.Streams {
+			records += g.Streams[k].UnabortedRecordsBetween(at, next)
+		}
+		level := gm.LagFreeLoadHistogram.Add(records/next.Sub(at).Seconds(), next.Sub(at), records)
+		g.drawRandomQueue(timespan.Span{From: at, To: next}, level)
+		at = next
+	}
+	gm.callActivity.record(g, 0, true)
+	gm.lagPeak.Observe(time.Duration(until), 0, until <= gm.warmupEnd)
+	gm.appendTimeSeriesPoints(g, until, 0, 0)
+}
+
+// recordStep records the lag at the end of a step in which lagging members received laggingArrivals
+// records. age is that of the oldest waiting record.
+func (gm *GroupMetrics) recordStep(g *Group, next sim.Time, laggingArrivals float64, age time.Duration) {
+	_, lag := g.totalLag(next)
+	gm.lagPeak.Observe(time.Duration(next), int64(lag+0.5), next <= gm.warmupEnd)
+	gm.callActivity.record(g, lag, false)
+	before := gm.PreviousStepLag
+	gm.appendTimeSeriesPoints(g, next, lag, age)
+	if next <= gm.warmupEnd {
+		return
+	}
+	readable, all := 0.0, 0.0
+	for k, n := range g.arrivalsByStream {
+		readable += g.readableFractionByStream[k] * n
+		all += n
+	}
+	usual := readable - laggingArrivals
+	if usual <= backlog.Epsilon { // A rounding error must not cause a baseline to be sampled.
+		usual = 0
+	}
+	d := next.Sub(g.Now)
+	part, lagFree := min(1, usual/max(all, backlog.Epsilon)), time.Duration(0)
+	if max(lag, before.LagRecords, (age+before.OldestRecordAge).Seconds()) <= backlog.Epsilon &&
+		readable > backlog.Epsilon && !g.drawsHealthyLag() {
+		// The step shows no lag, so the readable partitions have the lag of the baseline.
+		part, lagFree = 0, timespan.Scale(d, min(1, readable/all))
+	}
+	gm.LagFreeLoadHistogram.Add(all/d.Seconds(), lagFree, usual)
+	if d -= lagFree; d < time.Microsecond { // The rest is a rounding error.
+		return
+	}
+	backlog.AddUniformDistribution(&gm.backlogSizesByLagFreeFraction[int(part*
+		float64(len(gm.backlogSizesByLagFreeFraction)-1)+0.5)], time.Duration(before.LagRecords+0.5), time.Duration(lag+0.5),
+		float64(d))
+	backlog.AddUniformDistribution(&gm.LagTime, before.OldestRecordAge, age, float64(d))
+}
+
+// recordLagAfterUnblock records the lag of members whose partitions have just been unblocked, as
+// the batch model's next periodic lag measurement would observe it. It allows for the round trips and
+// the transfer of the fetches. flushTime is how long the producers take to write the backlog. Records are
+// written and processed oldest first, so the slower side determines the age that is left.
+func (gm *GroupMetrics) recordLagAfterUnblock(g *Group, flushTime time.Duration) {
+	measuredAt := g.Now.Add(timespan.Scale(setup.ShortestGroupStep, gm.random.Float64()))
+	total, remaining, ageShare := 0.0, 0.0, 0.0
+	if unsent := flushTime - measuredAt.Sub(g.Now); unsent > 0 {
+		ageShare = float64(unsent) / float64(flushTime)
+	}
+	fetchRecords := max(1, float64(g.Spec.Config.PartitionFetchMax)/g.meanRecordBytes)
+	pollRecords := min(g.maxPollRecords(), fetchRecords)
+	fetchSecondsPerRecord := float64(g.meanRecordBytes*g.processingCost.fetchSecondsPerByte) +
+		(2*g.oneWayNetworkDelay).Seconds()/fetchRecords
+	add := func(records, recordsPerSecond float64, readyAt sim.Time) {
+		work := max(0, measuredAt.Sub(max(g.Now.Add(2*g.oneWayNetworkDelay), readyAt)))
+		done := work.Seconds() / (1/recordsPerSecond + fetchSecondsPerRecord)
+		if total += records; records-done > backlog.Epsilon { // A record lags until its whole poll is processed.
+			remaining, ageShare = remaining+records-done, max(ageShare, 1-(done-math.Mod(done, pollRecords))/records)
+		}
+	}
+	for _, i := range g.LaggingMembers {
+		m := &g.Members[i]
+		add(m.unprocessedRecords(), g.maxThroughput(m), m.batchCallEndsAt)
+	}
+	for _, p := range g.BlockedPartitions {
+		if g.Share != nil && g.Share.isServed(p) {
+			add(g.blockedBacklog(p, g.Now)-g.arrivedWhileBlocked(p, g.Now), g.Share.evenThroughput(p), g.Now)
+		}
+	}
+	if ageShare == 0 {
+		return
+	}
+	age := timespan.Scale(g.oldestRecordAge(), ageShare)
+	_, lag := g.totalLag(g.Now) // Include the partitions whose owners have not found their leaders yet.
+	lag -= total - remaining
+	gm.PreviousStepLag.LagRecords = max(gm.PreviousStepLag.LagRecords, lag)
+	gm.PreviousStepLag.OldestRecordAge = max(gm.PreviousStepLag.OldestRecordAge, age)
+	gm.lagPeak.Observe(time.Duration(g.Now), int64(lag+0.5), g.Now <= gm.warmupEnd)
+}
+
+// recordAgeOfFurtherFlushes gives each flush after the first one of a step its own chance to meet the lag
+// measurement. The oldest records of a flush lag until they are fetched and their poll is committed.
+func (gm *GroupMetrics) recordAgeOfFurtherFlushes(g *Group, starts []sim.Time) {
+	slices.Sort(starts)
+	lagging := time.Duration(0)
+	for i := 1; i < len(starts); i++ {
+		lagging += min(starts[i].Sub(starts[i-1]), 2*g.oneWayNetworkDelay+g.commitLatency())
+	}
+	if lagging > 0 && timespan.Scale(setup.ShortestGroupStep, gm.random.Float64()) < lagging {
+		gm.PreviousStepLag.OldestRecordAge = max(gm.PreviousStepLag.OldestRecordAge, g.oldestRecordAge())
+	}
+}
+
+// endRebalancePause ends a partition's rebalance pause, if the partition had no owner.
+func (gm *GroupMetrics) endRebalancePause(x *GroupPartition, at sim.Time) {
+	if x.unownedSince != sim.Never {
+		gm.longestRebalancePause, gm.hadRebalancePause = max(gm.longestRebalancePause, at.Sub(x.unownedSince)), true
+		x.unownedSince = sim.Never
+	}
+}
+
+// recordPoll records the delivery latency and the duplicates of the poll that a member starts to
+// process.
+func (gm *GroupMetrics) recordPoll(g *Group, m *Member, at sim.Time) {
+	if m.pollRecordCount <= 0 {
+		return
+	}
+	took := m.pollEnd.Sub(at)
+	for k := range m.currentPollRecords {
+		l := &m.currentPollRecords[k]
+		if l.Redelivered {
+			g.divideAmongTopics(l, m, l.Count*gm.identicalMemberCount, gm.addDuplicates)
+			g.noteReplay(l, l.Count*gm.identicalMemberCount, g.Merger.streamTime(g, l.Partition, at))
+			continue
+		}
+		end := at.Add(time.Duration(float64(took) * l.Count / m.pollRecordCount))
+		if g.drawn.isPerRecord && l.Count == 1 { // A whole record is delivered when its processing ends.
+			at = end
+		}
+		switch {
+		case l.From >= gm.warmupEnd:
+			gm.addDeliveryLatency(g, l, m, at.Sub(l.From), end.Sub(l.To), l.Count*gm.identicalMemberCount)
+		case l.To > gm.warmupEnd: // Measure only the records that were created after the warm-up.
+			share := float64(l.To-gm.warmupEnd) / float64(l.To-l.From)
+			gm.addDeliveryLatency(g, l, m, end.Sub(gm.warmupEnd)-timespan.Scale(end.Sub(at), share), end.Sub(l.To),
+				share*l.Count*gm.identicalMemberCount)
+		}
+		at = end
+	}
+}
+
+func (gm *GroupMetrics) addDuplicates(topic int, records float64) {
+	gm.duplicatesByTopic[topic] += records
+}
+
+// addDeliveryLatency adds records of a range whose latencies are spread evenly between two values.
+func (gm *GroupMetrics) addDeliveryLatency(g *Group, l *backlog.Range, m *Member, first, last time.Duration, records float64) {
+	sum := 0.0
+	g.divideAmongTopics(l, m, records, func(topic int, part float64) {
+		if part < records { // Round the running total, so that parts of less than one record still add up.
+			sum, part = sum+part, float64(setup.RoundToInt(sum+part)-setup.RoundToInt(sum))
+		}
+		backlog.AddUniformDistribution(&gm.DeliveryLatencyByTopic[topic], first, last, part)
+	})
+}
+
+// Initialize prepares the metrics of a group for a run.
+func (gm *GroupMetrics) Initialize(p *setup.Scenario, group int) {
+	topics := len(p.Spec.Groups[group].Topics)
+	gm.warmupEnd, gm.TimeSeriesInterval, gm.TracksLagByPartition, gm.identicalMemberCount = sim.Time(p.Spec.Warmup),
+		p.TimeGrid.Step, p.SeriesLayout.HasLagPerPartition(), 1
+	gm.droppedRecords, gm.replayedRecords = newRecordHistogram(p.Spec), newRecordHistogram(p.Spec)
+	gm.rewoundByTopic = make([]float64, topics)
+	gm.DeliveryLatencyByTopic, gm.duplicatesByTopic = make([]stats.Sketch, topics), make([]float64, topics)
+}

@@ -1,0 +1,222 @@
+package consumers
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/faults"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/kafka/mirror"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// A groupSwitch is a group_switch fault: the members stop, and then restart at the offsets that
+// they find in a mirror of their topics. As in the batch model, the mirror has every record, so the
+// group's own topics stand for it.
+type groupSwitch struct {
+	stage             *Stage
+	group             *Group
+	fault             *scenario.Fault
+	stoppedMembers    []int32
+	translatedOffsets []kafka.Offset // by partition, the highest offset that MirrorMaker 2 has translated; -1 if there is none
+}
+
+// denseCheckpointCount is the number of MirrorMaker 2's most recent checkpoints that are all
+// simulated. Earlier ones are an eighth of their age apart, because they matter only for a group
+// that has made little progress since then.
+const denseCheckpointCount = 64
+
+// scheduleGroupSwitches schedules the group_switch faults of a group.
+func (st *Stage) scheduleGroupSwitches(group int, g *Group) {
+	for i := range st.Spec.Faults {
+		f := &st.Spec.Faults[i]
+		if f.Kind != scenario.GroupSwitchToMirror || f.Target.Group != group {
+			continue
+		}
+		s := &groupSwitch{stage: st, group: g, fault: f, translatedOffsets: slices.Repeat([]kafka.Offset{-1}, len(g.Partitions))}
+		g.scheduleAction(sim.Time(f.At), func() {
+			if !s.stopMembers() {
+				st.Warn(faults.SkippedFaultWarning(i, f))
+			}
+		})
+		if f.Switch.Offsets != scenario.TranslatedOffsets || f.Duration == scenario.Forever {
+			continue
+		}
+		last := f.At + f.Duration - mirror.DrawCheckpointAge(st.Seed, g.Spec.Name, f.Switch.Every)
+		for n := 0; time.Duration(n)*f.Switch.Every < last; n++ { // n counts checkpoints backward from the last one.
+			g.scheduleAction(sim.Time(last-time.Duration(n)*f.Switch.Every), s.translateOffsets)
+			if n >= denseCheckpointCount {
+				n += n / 8
+			}
+		}
+	}
+}
+
+// stopMembers closes the running members, and reports whether there were any.
+func (s *groupSwitch) stopMembers() bool {
+	g := s.group
+	for i := range g.Membership.Members {
+		if m := &g.Membership.Members[i]; m.Up && !m.Paused && !m.Leaving {
+			s.stoppedMembers = append(s.stoppedMembers, int32(i))
+			g.applyEvent(&memberEvent{at: g.Now, member: int32(i), kind: memberLeaves})
+		}
+	}
+	if len(s.stoppedMembers) > 0 {
+		g.scheduleAction(g.Now.Add(s.fault.Duration), s.finish)
+	}
+	return len(s.stoppedMembers) > 0
+}
+
+// translateOffsets simulates one checkpoint of MirrorMaker 2, which never moves an offset backward.
+func (s *groupSwitch) translateOffsets() {
+	g := s.group
+	for p := range g.Partitions {
+		end := g.logEndOffset(p, g.Now)
+		uncommitted, hasBacklog := g.PartitionBacklog(int32(p), g.Now)
+		if !hasBacklog {
+			uncommitted = end - g.logEndOffset(p, max(0, g.Members[g.Partitions[p].OwnerIndex].LastCommitTime(g, g.Now)))
+		}
+		if committed := kafka.Offset(end - uncommitted); committed > 0 {
+			s.translatedOffsets[p] = max(s.translatedOffsets[p], mirror.TranslateOffset(committed, kafka.Offset(end)))
+		}
+	}
+}
+
+// finish moves the group's offsets and restarts the members, as soon as they have all stopped.
+func (s *groupSwitch) finish() {
+	g := s.group
+	if slices.ContainsFunc(s.stoppedMembers, func(i int32) bool {
+		return g.Membership.Members[i].Up && g.Membership.Members[i].Leaving
+	}) {
+		// Check less often as the wait grows, because a member that retries a record may never stop.
+		waited := g.Now.Sub(sim.Time(s.fault.At)) - s.fault.Duration
+		g.scheduleAction(
+			g.Now.Add(min(max(waited/setup.LagAgeToStepRatio, setup.ShortestGroupStep), setup.LongestGroupStep)), s.finish)
+		return
+	}
+	g.applyOwnershipChanges()
+	for topic := range g.retentionByTopic {
+		g.catchUpOnRetention(topic)
+	}
+	for _, p := range g.BlockedPartitions {
+		if g.Partitions[p].OwnerIndex == noOwner {
+			s.moveOffset(p)
+		}
+	}
+	for _, i := range s.stoppedMembers {
+		g.scheduleEvent(memberEvent{at: g.Now.Add(g.Spec.Startup), member: i, kind: memberStarts})
+	}
+}
+
+// moveOffset sets the offset at which the next owner of a partition starts.
+func (s *groupSwitch) moveOffset(p int32) {
+	g, x := s.group, &s.group.Partitions[p]
+	logStart := g.logEndOffset(int(p), max(0, g.retentionByTopic[x.TopicIndex].deletedBefore))
+	switch translated := float64(s.translatedOffsets[p]); {
+	case s.fault.Switch.Offsets == scenario.LatestOffsets:
+		g.seekToEnd(p)
+	case s.fault.Switch.Offsets == scenario.EarliestOffsets:
+		g.rewind(p, logStart)
+		s.rewindBeforeRun(p)
+		// With full logs, offsets were translated before the run.
+	case translated >= logStart, logStart == 0 && g.retentionByTopic[x.TopicIndex].priorRate > 0:
+		g.rewind(p, max(0, translated))
+	case !resetsToLatest(&g.Spec.Config): // Without a valid offset, the consumer follows auto.offset.reset.
+		g.rewind(p, logStart)
+	default:
+		x.resetsToLatest = true
+	}
+}
+
+// rewindBeforeRun adds the records that a full log still holds from before the run to the front of
+// a partition's backlog.
+func (s *groupSwitch) rewindBeforeRun(p int32) {
+	sm, g, x := s.stage, s.group, &s.group.Partitions[p]
+	topic, tracker := g.Spec.Topics[x.TopicIndex], &g.retentionByTopic[x.TopicIndex]
+	if tracker.priorRate == 0 || tracker.deletedBefore > 0 || x.PartitionNumber >= sm.TopicAt(topic, -1).Partitions {
+		return
+	}
+	bytes := sm.SpecAt(g.Now).RetainedBytes(topic, tracker.priorRate, g.Now.Sub(0), setup.MeanRetentionExcess)
+	seconds := sm.LimitByEarlierRetention(bytes, topic, tracker.priorRate, g.Now,
+		setup.MeanRetentionExcess)/tracker.priorRate - g.Now.Sub(0).Seconds()
+	if l := sm.Cleaners.CleanedLog(topic, x.PartitionNumber); l != nil && l.Bytes.PriorRate > 0 {
+		seconds = (l.Size(g.Now.Seconds()) - l.SizeSince(0, g.Now.Seconds())) / l.Bytes.PriorRate
+	}
+	if seconds <= 0 {
+		return
+	}
+	tracker.deletedBefore = -sim.Time(timespan.Scale(time.Second, seconds))
+	old := backlog.Range{From: tracker.deletedBefore, Partition: p, Redelivered: true}
+	for k := range g.Streams {
+		if in := &g.Streams[k]; in.GroupTopicIndex == x.TopicIndex {
+			meanRate := in.UnabortedRecordsBetween(0, sim.Time(sm.Spec.Duration)) / sm.Spec.Duration.Seconds()
+			old.Count += float64(in.CurrentFractionOfPartition(x.PartitionNumber) * meanRate * seconds)
+		}
+	}
+	g.Metrics.rewoundByTopic[x.TopicIndex] += old.Count
+	x.backlog = slices.Insert(x.backlog, 0, old)
+}
+
+// logEndOffset returns how many of the run's records one of the group's partitions has received by
+// the given time, without those that the group skips because they are aborted.
+func (g *Group) logEndOffset(p int, at sim.Time) (offset float64) {
+	x := &g.Partitions[p]
+	for k := range g.Streams {
+		if s := &g.Streams[k]; s.GroupTopicIndex == x.TopicIndex {
+			offset += float64((1 - s.AbortedFraction) * s.RecordsInPartition(x.PartitionNumber, at))
+		}
+	}
+	return offset
+}
+
+// seekToEnd makes the next owner of a blocked partition start at the current end of the log. Until
+// then, the records before it still count as lag.
+func (g *Group) seekToEnd(p int32) {
+	x := &g.Partitions[p]
+	if x.recordsVisibleAt <= g.Now { // Otherwise the new records are still waiting in their producers.
+		g.moveArrivalsToBacklog(p)
+	}
+	x.skipsUntil, x.resetsToLatest = g.Now, false
+}
+
+// applySeek skips the part of a newly assigned partition's backlog that seekToEnd has passed.
+func (g *Group) applySeek(x *GroupPartition) {
+	if x.skipsUntil == 0 {
+		return
+	}
+	x.backlog = slices.DeleteFunc(x.backlog, func(l backlog.Range) bool {
+		if l.To <= x.skipsUntil {
+			g.dropRecords(&l, nil, x.TopicIndex, countAsSkipped)
+		}
+		return l.To <= x.skipsUntil
+	})
+	x.skipsUntil, x.baselineInFlightRecords = 0, 0
+}
+
+// rewind moves the position in a blocked partition back to the given offset, so that the records
+// from there on are processed again.
+func (g *Group) rewind(p int32, offset float64) {
+	x := &g.Partitions[p]
+	x.skipsUntil, x.resetsToLatest = 0, false
+	position := g.logEndOffset(int(p), g.Now) - g.blockedBacklog(p, g.Now)
+	if position-offset <= backlog.Epsilon {
+		return
+	}
+	g.Metrics.rewoundByTopic[x.TopicIndex] += position - offset
+	timeOf := func(offset float64) sim.Time {
+		return setup.FirstTimeAbove(0, g.Now, offset, func(at sim.Time) float64 { return g.logEndOffset(int(p), at) })
+	}
+	x.backlog = slices.Insert(x.backlog, 0, backlog.Range{
+		Count: position - offset, From: timeOf(offset), To: timeOf(max(offset, position-1)), Partition: p, Redelivered: true,
+	})
+}
+
+// resetsToLatest reports whether a group's consumers skip to the end of a partition for which they
+// find no offset.
+func resetsToLatest(c *scenario.ConsumerConfig) bool {
+	return !c.ResetEarliest && !c.ResetNone && c.ResetDuration == 0
+}

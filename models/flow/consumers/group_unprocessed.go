@@ -1,0 +1,161 @@
+package consumers
+
+import (
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
+)
+
+// UnprocessedRecords counts the records of a record stream that a group has not processed: those
+// still pending, those skipped, and those that retention or compaction removed before the group
+// read them.
+type UnprocessedRecords struct{ Pending, Skipped, Deleted, superseded float64 }
+
+// gone returns the number of records that the group will never process.
+func (e *UnprocessedRecords) gone() float64 { return e.Skipped + e.Deleted + e.superseded }
+
+// UnprocessedByProducer sums the unprocessed records of each producer and topic. Pending and deleted
+// records are those of the slowest group. Skipped records are summed over the groups, because each
+// group skips different records.
+func (st *Stage) UnprocessedByProducer() setup.ByProducerTopic[UnprocessedRecords] {
+	totals := setup.NewByProducerTopic[UnprocessedRecords](st.Spec)
+	for i := range st.Streams {
+		var all UnprocessedRecords
+		for _, g := range st.groups {
+			for k := range g.Streams {
+				if g.Streams[k].Stream != &st.Streams[i] {
+					continue
+				}
+				e := &g.UnprocessedCountsByStream[k]
+				all.Pending, all.Deleted = max(all.Pending, e.Pending), max(all.Deleted, e.Deleted)
+				all.Skipped += e.Skipped
+			}
+		}
+		e := totals.Of(st.Scenario, &st.Streams[i])
+		e.Pending, e.Deleted, e.Skipped = e.Pending+all.Pending, e.Deleted+all.Deleted, e.Skipped+all.Skipped
+	}
+	return totals
+}
+
+// countAsPending, countAsSkipped and countAsDeleted each add records to one counter of
+// UnprocessedRecords. They are callbacks for attributeRecordsToStreams.
+func countAsPending(e *UnprocessedRecords, amount float64) { e.Pending += amount }
+
+func countAsSkipped(e *UnprocessedRecords, amount float64) { e.Skipped += amount }
+
+func countAsDeleted(e *UnprocessedRecords, amount float64) { e.Deleted += amount }
+
+// countRemainingBacklog counts the group's remaining backlog as pending at the end of the run.
+func (g *Group) countRemainingBacklog() {
+	for _, i := range g.LaggingMembers {
+		m := &g.Members[i]
+		for _, ranges := range [][]backlog.Range{m.currentPollRecords, m.fetchBuffer.Ranges(), m.brokerBacklog.Ranges()} {
+			g.countPendingRanges(ranges, m)
+		}
+	}
+	for _, p := range g.BlockedPartitions {
+		x := &g.Partitions[p]
+		g.countPendingRanges(x.backlog, nil)
+		g.attributeRecordsToStreams(&backlog.Range{
+			Count: x.neverVisibleRecords, To: g.Now, Partition: p,
+		}, nil, anyTopic, countAsPending)
+		g.attributeRecordsToStreams(&backlog.Range{
+			Count: g.arrivedWhileBlocked(p, g.Now), From: x.BlockedSince, To: g.Now, Partition: p,
+		}, nil, anyTopic, countAsPending)
+	}
+}
+
+// countPendingRanges counts the ranges of a backlog as pending. A forwarding group calls it in most
+// steps, so the case of a single record stream has its own loop.
+func (g *Group) countPendingRanges(ranges []backlog.Range, m *Member) {
+	if len(g.Streams) != 1 {
+		for k := range ranges {
+			g.attributeRecordsToStreams(&ranges[k], m, anyTopic, countAsPending)
+		}
+		return
+	}
+	pending := g.UnprocessedCountsByStream[0].Pending
+	for k := range ranges {
+		if l := &ranges[k]; !l.Redelivered && l.Count > 0 {
+			pending += l.Count
+		}
+	}
+	g.UnprocessedCountsByStream[0].Pending = pending
+}
+
+const anyTopic = -1
+
+// attributeRecordsToStreams divides the records of a backlog range among the record streams of a
+// topic (or of all topics, for anyTopic) and counts them with add. If the range covers
+// AllPartitions, m is the member that owns them. Redelivered records are ignored because they have
+// already been processed.
+func (g *Group) attributeRecordsToStreams(l *backlog.Range, m *Member, topic int, add func(e *UnprocessedRecords, amount float64)) {
+	if l.Redelivered || l.Count <= 0 {
+		return
+	}
+	// Weighing the streams integrates their rate curves, which is slow for a backlog of many ranges.
+	if len(g.Streams) == 1 && topic == anyTopic {
+		add(&g.UnprocessedCountsByStream[0], l.Count)
+		return
+	}
+	total := g.topicWeightInRange(l, m, topic)
+	if total == 0 { // No record in the range belongs to the topic, so there is nothing to count.
+		return
+	}
+	for k := range g.Streams {
+		if topic == anyTopic || g.Streams[k].GroupTopicIndex == topic {
+			add(&g.UnprocessedCountsByStream[k], l.Count*g.streamWeightInRange(l, m, k)/total)
+		}
+	}
+}
+
+// divideAmongTopics divides some of a range's records among the group's topics, and counts them with
+// add. If the range covers AllPartitions, m is the member that owns them.
+func (g *Group) divideAmongTopics(l *backlog.Range, m *Member, records float64, add func(topic int, records float64)) {
+	switch {
+	case l.Partition != backlog.AllPartitions:
+		add(g.Partitions[l.Partition].TopicIndex, records)
+	case len(g.Spec.Topics) == 1:
+		add(0, records)
+	default:
+		total := g.topicWeightInRange(l, m, anyTopic)
+		for k := range g.Streams {
+			add(g.Streams[k].GroupTopicIndex, records*g.streamWeightInRange(l, m, k)/total)
+		}
+	}
+}
+
+// topicFraction returns the fraction of a range's records that belong to a topic.
+func (g *Group) topicFraction(l *backlog.Range, m *Member, topic int) float64 {
+	if l.Partition != backlog.AllPartitions {
+		if g.Partitions[l.Partition].TopicIndex == topic {
+			return 1
+		}
+		return 0
+	}
+	return g.topicWeightInRange(l, m, topic) / g.topicWeightInRange(l, m, anyTopic)
+}
+
+func (g *Group) topicWeightInRange(l *backlog.Range, m *Member, topic int) float64 {
+	sum := 0.0
+	for k := range g.Streams {
+		if topic == anyTopic || g.Streams[k].GroupTopicIndex == topic {
+			sum += g.streamWeightInRange(l, m, k)
+		}
+	}
+	return sum
+}
+
+// streamWeightInRange returns a value proportional to the number of records that record stream k
+// contributed to a range.
+func (g *Group) streamWeightInRange(l *backlog.Range, m *Member, k int) float64 {
+	s := &g.Streams[k]
+	rate := s.UnabortedRecordsBetween(l.From, l.To) + backlog.Epsilon
+	switch {
+	case l.Partition == backlog.AllPartitions:
+		// Add epsilon, because the member may have no readable partition at the moment.
+		return (m.recordFractionByStream[k] + backlog.Epsilon) * rate
+	case s.GroupTopicIndex == g.Partitions[l.Partition].TopicIndex:
+		return s.CurrentFractionOfPartition(g.Partitions[l.Partition].PartitionNumber) * rate
+	}
+	return 0
+}

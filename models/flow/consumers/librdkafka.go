@@ -1,0 +1,194 @@
+package consumers
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/effects"
+	"github.com/kafkasim/kafkasim/models/flow/rebalance"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
+	"github.com/kafkasim/kafkasim/models/kafka/producer"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/rng"
+)
+
+// commitsInBackground reports whether the group's commits fire in the middle of a poll, as
+// librdkafka's do (commitStoredOffsets in models/batch).
+func (g *Group) commitsInBackground() bool {
+	return g.rules.AutoCommit == clientrules.CommitStoredOffsets && g.Spec.Commit == scenario.CommitAfterProcessing &&
+		g.stateTracker == nil
+}
+
+// storedRecordsAt returns how many records of a member's current poll a background commit covers.
+// The poll may combine several calls, and the automatic offset store covers each call from its start.
+func (g *Group) storedRecordsAt(m *Member, at sim.Time) float64 {
+	if at < m.pollStart || m.pollEnd <= m.pollStart {
+		return 0
+	}
+	stored := m.pollRecordCount * at.Sub(m.pollStart).Seconds() / m.pollEnd.Sub(m.pollStart).Seconds()
+	if g.Spec.StoresOffsetsBeforeProcessing() {
+		stored = math.Ceil(stored/g.maxPollRecords()) * g.maxPollRecords()
+	}
+	return min(stored, m.pollRecordCount)
+}
+
+// committedPollFraction returns the part of its current poll that a member has committed in the
+// background when it crashes or exceeds max.poll.interval.ms.
+func (g *Group) committedPollFraction(m *Member, v *rebalance.OwnershipChange) float64 {
+	missed := g.missedPollTime(m)
+	if !g.commitsInBackground() || m.pollRecordCount == 0 || g.Membership.Members[v.Member].Up && missed == 0 {
+		return 0
+	}
+	return g.storedRecordsAt(m, m.LastCommitTime(g, min(v.At, cmp.Or(missed, sim.Never)))) / m.pollRecordCount
+}
+
+// skipCallInProgress draws the records that the automatic offset store loses when a member without
+// a backlog crashes. The model has no polls for such a member. The rest of its call is lost if a
+// commit has fired since the call returned.
+func (g *Group) skipCallInProgress(m *Member, v *rebalance.OwnershipChange) {
+	if !g.Spec.StoresOffsetsBeforeProcessing() || g.Membership.Members[v.Member].Up || v.CommitAt != sim.Never ||
+		m.pollRecordCount > 0 || m.crashedAt == v.At ||
+		g.drawn.isActive && g.drawn.isPerRecord {
+		return
+	}
+	m.crashedAt = v.At
+	uncommitted := g.drawUncommittedRecords(m, m.LastCommitTime(g, v.At), v.At)
+	if m.queuedRecords() <= backlog.Epsilon {
+		m.uncommittedRecords = max(0, uncommitted)
+	}
+	if uncommitted < 0 {
+		g.dropRecords(&backlog.Range{
+			Count: math.Ceil(-uncommitted), From: v.At, To: v.At, Partition: v.Partition,
+		}, m, anyTopic, countAsSkipped)
+	}
+}
+
+// callHistoryBursts is how many bursts are replayed. A queue forgets its start after about
+// 4/(1 − ρ)² arrivals, which is 400 at a utilization ρ of 90 %.
+const callHistoryBursts = 400
+
+// drawUncommittedRecords returns how far a member that keeps up has processed beyond its last commit.
+// The result is negative if the commit is ahead. A call returns everything that arrived during the
+// previous one, so the sizes of calls vary far more than the rate does. They are drawn by replaying
+// the member's recent arrivals as Poisson bursts.
+func (g *Group) drawUncommittedRecords(m *Member, commit, until sim.Time) (uncommitted float64) {
+	rate := g.arrivalsBetween(m, commit.Add(-time.Second), until) / until.Sub(max(0, commit.Add(-time.Second))).Seconds()
+	if !(rate > backlog.Epsilon) {
+		return 0
+	}
+	// Finer arrivals would not change a call.
+	burst := math.Round(max(g.burstRecords(m, until), rate*scenario.BatchCallTimeout.Seconds()/10))
+	q := callQueue{burst: burst, limit: g.maxPollRecords(), gap: timespan.Scale(time.Second, min(burst/rate, time.Hour.Seconds()))}
+	end, perRecord := max(0, commit.Add(-callHistoryBursts*q.gap)), g.secondsPerRecord(m)
+	for q.nextBurstAt = end.Add(g.random.ExpDuration(q.gap)); end <= until; {
+		start, boundary := q.waitForCall(end, &g.random), commit
+		if start > until {
+			return uncommitted
+		}
+		if start >= commit {
+			boundary = until
+		}
+		// They are combined to save time.
+		fullCalls := math.Floor(min(q.records, boundary.Sub(start).Seconds()/perRecord) / q.limit)
+		records := min(q.records, max(1, fullCalls)*q.limit)
+		if start >= commit {
+			uncommitted += records
+		}
+		q.records, end = q.records-records, start.Add(timespan.Scale(time.Second, records*perRecord))
+	}
+	return uncommitted - end.Sub(until).Seconds()/perRecord
+}
+
+// A callQueue is a prefetch queue that receives bursts of records at random times.
+type callQueue struct {
+	records, burst, limit float64       // queued records, and those of a burst and of a full call
+	gap                   time.Duration // mean time between bursts
+	nextBurstAt           sim.Time
+}
+
+// waitForCall returns when a call that begins at the given time is full or times out with records.
+func (q *callQueue) waitForCall(at sim.Time, random *rng.Stream) sim.Time {
+	if q.records == 0 { // Skip the calls that return nothing.
+		at = at.Add(max(0, q.nextBurstAt.Sub(at)).Truncate(scenario.BatchCallTimeout))
+	}
+	timeout := at.Add(scenario.BatchCallTimeout)
+	for ; q.records < q.limit; q.nextBurstAt = q.nextBurstAt.Add(random.ExpDuration(q.gap)) {
+		if q.nextBurstAt > timeout {
+			return timeout
+		}
+		q.records, at = q.records+q.burst, max(at, q.nextBurstAt)
+	}
+	return at
+}
+
+// burstRecords returns how many records reach a member at once, averaged over its records. Without
+// keys, a producer instance writes to one partition at a time. Only the part of that run that arrives
+// faster than the member processes it forms a burst.
+func (g *Group) burstRecords(m *Member, at sim.Time) float64 {
+	sum, total := 0.0, backlog.Epsilon
+	for k := range g.Streams {
+		s := &g.Streams[k]
+		p, rate := &g.producerSpecs[s.ProducerIndex], max(s.UnabortedRateAt(at), backlog.Epsilon)
+		instanceRate := rate / float64(max(1, p.Instances))
+		burst := 1 + instanceRate*s.Config.Linger.Seconds()/float64(s.PartitionCount())
+		if p.Keys.Count == 0 {
+			burst = producer.StickyRunAtRate(p.Client, &p.Config, s.MeanRecordBytes,
+				instanceRate) * (1 - 1/(instanceRate*g.secondsPerRecord(m)))
+		}
+		sum, total = sum+float64(rate*max(1, burst)), total+rate
+	}
+	return max(1, sum/total)
+}
+
+// starvedSecondsPerRecord returns the least time per record of a librdkafka member with a backlog.
+// Its prefetch queue fills up, so it receives one queue and one fetch per fetch.queue.backoff.ms. A
+// smaller backlog arrives without any backoff.
+func (g *Group) starvedSecondsPerRecord(m *Member) float64 {
+	c := &g.Spec.Config
+	partitions := math.Ceil(float64(len(g.Partitions)) / float64(max(1, g.Metrics.runningMemberCount)))
+	queue := min(float64(c.Librdkafka.QueueRecords), float64(c.Librdkafka.QueueBytes)/g.meanRecordBytes)
+	if m.unprocessedRecords() <= queue {
+		return 0
+	}
+	return c.Librdkafka.QueueBackoff.Seconds() / (queue + partitions*max(1, float64(c.PartitionFetchMax)/g.meanRecordBytes))
+}
+
+// blockOnSilentCoordinator stops a classic librdkafka group whose coordinator neither responds nor
+// closes its connections. The members give up their partitions one session timeout after their last
+// heartbeat, and rejoin with new member ids. Their resent commits keep the old ids in the group for
+// another session timeout (resumeBackgroundCommits in models/batch). A static member replaces its
+// old id at once.
+func (st *Stage) blockOnSilentCoordinator(group int, g *Group) {
+	if !g.commitsInBackground() || g.Spec.Protocol == scenario.ConsumerProtocol || g.Spec.Config.StaticMembership {
+		return
+	}
+	session, heartbeat := g.Spec.Config.SessionTimeout, g.Spec.Config.HeartbeatInterval
+	for i := range st.Faults.BrokerFaults() {
+		b := &st.Faults.BrokerFaults()[i]
+		if !b.IsSilent() || b.Downtime < session || !slices.Contains(b.Brokers, st.Incidents.CoordinatorAt(g.Spec, b.At-1)) {
+			continue
+		}
+		from := b.At.Add(session - heartbeat/2)
+		resumes := []effects.ConsumerResumeTime{{At: from.Add(heartbeat + session)}}
+		for p := range g.Partitions {
+			st.Effects.AddReadOutage(group, effects.ReadOutage{From: from, Partition: int32(p), MemberResumeTimes: resumes})
+		}
+		g.scheduleAction(from, func() { g.delayUnownedPartitions(resumes[0].At) })
+	}
+}
+
+// delayUnownedPartitions keeps the partitions of failed members unread until the given time. A ReadOutage
+// delays only partitions that have an owner.
+func (g *Group) delayUnownedPartitions(until sim.Time) {
+	for p := range g.Partitions {
+		if x := &g.Partitions[p]; x.OwnerIndex == noOwner {
+			x.endReplicaWait()
+			x.consumableAt = max(x.consumableAt, until)
+		}
+	}
+}

@@ -1,0 +1,79 @@
+package consumers
+
+import (
+	"math"
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/effects"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// linkLimitsOf returns the limit that links put on the rate at which a group reads and forwards
+// records, or nil if it uses no link.
+func (st *Stage) linkLimitsOf(group int, g *Group) effects.GroupRateLimits {
+	spec := g.Spec
+	if !st.Spec.CrossesLink(spec) || len(g.Streams) == 0 {
+		return nil
+	}
+	var records, readBytes, rawBytes float64
+	for k := range g.Streams {
+		s := &g.Streams[k]
+		n := s.UnabortedRecordsBetween(0, s.RateCurve().End()) + backlog.Epsilon
+		records, readBytes, rawBytes = records+n, readBytes+float64(n*float64(s.MeanRecordBytes)),
+			rawBytes+float64(n*float64(st.Spec.Producers[s.ProducerIndex].RecordSize.Mean))
+	}
+	members, rate := spec.ActiveMembers(spec.MaxMembers(), st.GroupPartitionCount(group)), math.Inf(1)
+	if st.Spec.RoundTripTime(spec.Location, spec.Cluster) > 0 {
+		bytes, _ := st.Spec.FetchThroughputAcrossLink(spec)
+		rate = bytes * records / readBytes
+	}
+	if spec.Forward != nil {
+		if to := &st.Spec.Topics[*spec.Forward]; st.Spec.RoundTripTime(spec.Location, to.Cluster) > 0 {
+			bytes, leaders, _ := st.Spec.ProducerThroughputPerLeader(spec.Writer, spec.Location, to)
+			rate = min(rate, float64(members*leaders)*bytes*records/(rawBytes*spec.Writer.Config.CompressionRatio))
+		}
+	}
+	var limits effects.GroupRateLimits
+	from := sim.Time(0)
+	for _, x := range g.PeriodsWithoutFetches {
+		limits, from = append(limits, effects.GroupRateLimit{
+			Span: timespan.Span{From: from, To: x.From}, MaxRecordsPerSecond: max(effects.MinGroupRate, rate),
+		}, effects.GroupRateLimit{Span: x, MaxRecordsPerSecond: cutOffRate(spec)}), x.To
+		for _, at := range []sim.Time{x.From, x.To} {
+			if at < sim.Time(st.Spec.Duration) {
+				g.scheduleAction(at, func() {}) // End a step here, because the lowest limit applies to a whole step.
+			}
+		}
+	}
+	return append(limits, effects.GroupRateLimit{
+		Span: timespan.Span{From: from, To: sim.Never}, MaxRecordsPerSecond: max(effects.MinGroupRate, rate),
+	})
+}
+
+// cutOffRate is the limit of a group that cannot fetch, so that it saves up no throughput. It is not 0,
+// because the time per record must be finite.
+func cutOffRate(g *scenario.Group) float64 { return effects.MinGroupRate * float64(g.MaxMembers()) }
+
+// isCutOffFromSource reports whether the group cannot fetch now.
+func (g *Group) isCutOffFromSource() bool {
+	return slices.ContainsFunc(g.PeriodsWithoutFetches, func(x timespan.Span) bool { return x.Contains(g.Now) })
+}
+
+// canPoll reports whether a member can get records. While its group cannot fetch, it still processes
+// its fetch buffer, unless the group uses a link: the link's rate limit applies at the poll, so the
+// buffered records have yet to cross it.
+func (g *Group) canPoll(m *Member) bool {
+	return !g.isCutOffFromSource() || g.quota.linkLimits == nil && m.fetchBuffer.Count() > backlog.Epsilon
+}
+
+// linkCreditRecords returns how much unused throughput a group keeps from one step to the next: one
+// poll per lagging member if it uses a link. Otherwise steps without a new poll would leave the link idle.
+func (g *Group) linkCreditRecords() float64 {
+	if g.quota.linkLimits == nil || g.isCutOffFromSource() {
+		return 0
+	}
+	return g.maxPollRecords() * float64(len(g.LaggingMembers))
+}

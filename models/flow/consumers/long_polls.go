@@ -1,0 +1,95 @@
+package consumers
+
+import (
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// A Java or librdkafka client takes part in a rebalance only inside poll, and leaves the group if
+// the application does not poll for max.poll.interval.ms (kafka.md C.1). This file passes the times
+// between the members' polls to the group protocol. While a client needs the next poll, a step ends
+// when that poll is due, so that the member revokes its partitions before it takes more records.
+
+// minLongPoll is the shortest time between two polls that the group protocol sees. A shorter one
+// delays a rebalance by less than a simulation step.
+const minLongPoll = 4 * setup.ShortestGroupStep
+
+// noteTimeBetweenPolls sets the busy period of a member that has just begun to process one poll.
+func (g *Group) noteTimeBetweenPolls(m *Member) {
+	if policy := g.failing.policy; policy != nil && policy.Backoff == scenario.SleepBetweenPolls && m.pollStart >= m.hangsUntil {
+		return // The consumer keeps polling while it retries.
+	}
+	unthrottled := Member{slowdownFactor: m.slowdownFactor}
+	period := timespan.Span{From: m.pollStart, To: m.pollEnd}
+	if own, all := g.secondsPerRecord(&unthrottled), g.secondsPerRecord(m); own < all && m.pollStart >= m.hangsUntil {
+		// A quota or the broker's disk delays the fetch, so the member waits inside poll at first.
+		period.From = period.To.Add(-timespan.Scale(period.To.Sub(period.From), own/all))
+	}
+	g.setBusy(m, period)
+}
+
+// setBusy sets the period in which a member does not call poll, unless its client does not notice it.
+func (g *Group) setBusy(m *Member, period timespan.Span) {
+	if m.busy = (timespan.Span{}); !g.rules.RunsInBackground && period.To.Sub(period.From) >= minLongPoll {
+		m.busy = period
+	}
+}
+
+// missedPollTime returns when a member exceeds max.poll.interval.ms in its busy period, or 0 if it
+// polls in time.
+func (g *Group) missedPollTime(m *Member) sim.Time {
+	if limit := g.Spec.Config.MaxPollInterval; m.busy.To.Sub(m.busy.From) >= limit {
+		return m.busy.From.Add(limit)
+	}
+	return 0
+}
+
+// runMembershipUntil advances the group protocol to the end of a step for which the lagging members
+// have been simulated.
+func (g *Group) runMembershipUntil(next sim.Time) {
+	for _, i := range g.LaggingMembers {
+		if m := &g.Members[i]; m.busy.To > next && m.busy.From < next {
+			g.Membership.StartProcessing(i, g.missedPollTime(m))
+		}
+	}
+	g.Membership.RunUntil(next)
+	for _, i := range g.LaggingMembers {
+		if m := &g.Members[i]; (m.busy.To <= next || m.busy.From >= next) && !g.Membership.Members[i].Paused {
+			if g.Membership.AwaitsPoll(i) {
+				g.RebalanceProgressAt = next
+			}
+			if g.Membership.Poll(i); m.busy.To <= next {
+				m.busy = timespan.Span{}
+			}
+		}
+	}
+}
+
+// timeToAwaitedPoll returns the time until a client next exceeds max.poll.interval.ms or gets the poll
+// that it needs. It returns Forever if no client needs a poll.
+func (g *Group) timeToAwaitedPoll() time.Duration {
+	wait := scenario.Forever
+	for _, i := range g.LaggingMembers {
+		if m := &g.Members[i]; m.busy.To != 0 && g.Membership.AwaitsPoll(i) {
+			at := m.busy.To
+			if missed := g.missedPollTime(m); missed > g.Now {
+				at = missed
+			}
+			wait = min(wait, max(at.Sub(g.Now), setup.ShortestGroupStep))
+		}
+	}
+	return wait
+}
+
+// limitStepToPolls shortens a step so that it ends with the next poll that a client needs. A poll that
+// exceeds max.poll.interval.ms must also span the end of a step, or the group protocol would miss it.
+func (g *Group) limitStepToPolls(step time.Duration) time.Duration {
+	if len(g.LaggingMembers) == 0 {
+		return step
+	}
+	return min(step, g.timeToAwaitedPoll(), max(g.Spec.Config.MaxPollInterval, setup.ShortestGroupStep))
+}

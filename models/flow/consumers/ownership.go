@@ -1,0 +1,413 @@
+package consumers
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/effects"
+	"github.com/kafkasim/kafkasim/models/flow/rebalance"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// applyOwnershipChanges applies the partition assignments and revocations that the group protocol
+// has produced since the last call.
+func (g *Group) applyOwnershipChanges() {
+	for k := range g.Membership.OwnershipChanges {
+		v := &g.Membership.OwnershipChanges[k]
+		if g.Share != nil {
+			g.Share.applyAssignment(v)
+			continue
+		}
+		x := &g.Partitions[v.Partition]
+		g.RebalanceProgressAt = g.Now
+		// Revoke the partition on behalf of an owner that has not noticed its removal from the group.
+		if v.IsAssignment && x.OwnerIndex != noOwner && (x.OwnerIndex != v.Member || g.Membership.IsUnresponsive(v.Member)) {
+			g.revokePartition(&rebalance.OwnershipChange{
+				At: v.At, Partition: v.Partition, Member: x.OwnerIndex, CommitAt: sim.Never,
+			})
+		}
+		switch {
+		case v.IsAssignment && x.OwnerIndex == noOwner:
+			x.OwnerIndex = v.Member
+			x.endReplicaWait()
+			g.applySeek(x)
+			// The new owner fetches the committed offset and then records, which takes two round
+			// trips.
+			g.delayUntilRestored(v.Partition, v.Member,
+				g.staleMetadata.readyTime(v.Partition, v.Member, v.At).Add(4*g.oneWayNetworkDelay))
+		case !v.IsAssignment && x.OwnerIndex == v.Member:
+			g.revokePartition(v)
+		}
+	}
+	g.Membership.OwnershipChanges = g.Membership.OwnershipChanges[:0]
+}
+
+// revokePartition takes a partition from its owner. Records that were processed but not committed
+// will be delivered again.
+func (g *Group) revokePartition(v *rebalance.OwnershipChange) {
+	x, m := &g.Partitions[v.Partition], &g.Members[v.Member]
+	processedUntil := min(x.BlockedSince, v.At)
+	if x.BlockedSince == sim.Never { // The partition was being consumed, so move its records from the member to its backlog.
+		g.identicalMemberSetsStale = true
+		share := g.partitionFractionOfMember(v.Partition, m)
+		g.passOnFailingRecord(v.Partition, v.Member)
+		g.skipCallInProgress(m, v)
+		done, since := g.processedSinceCommit(m, v)
+		m.uncommittedPolls.KeepLast(done)
+		earlier := max(0, done-m.uncommittedPolls.Count())
+		if redelivered := earlier * share; redelivered > backlog.Epsilon {
+			x.backlog = append(x.backlog, backlog.Range{
+				Count: redelivered, From: max(0, since), To: v.At, Partition: v.Partition, Redelivered: true,
+			})
+		}
+		x.backlog = m.uncommittedPolls.RemovePartition(v.Partition, share, x.backlog)
+		m.uncommittedRecords = earlier*(1-share) + m.uncommittedPolls.Count()
+		x.backlog = g.returnInFlightRecords(v, m, share, x.backlog)
+		x.backlog = m.fetchBuffer.RemovePartition(v.Partition, share, x.backlog)
+		x.backlog = m.brokerBacklog.RemovePartition(v.Partition, share, x.backlog)
+		if x.laggingReplay = (laggingReplay{}); m.isLagging {
+			g.noteLaggingReplay(x, timespan.Span{From: max(0, since), To: v.At}, done*share)
+		}
+		g.adjustMemberShares(v.Partition, v.Member, -1)
+		x.BlockedSince = g.Now
+		g.BlockedPartitions = append(g.BlockedPartitions, v.Partition)
+	}
+	g.redeliverAfterCoordinatorOutage(v, processedUntil)
+	x.OwnerIndex, x.unownedSince = noOwner, min(x.unownedSince, v.At)
+}
+
+// returnInFlightRecords appends to backlog the records of a revoked partition that are in the
+// owner's current poll and must be read again. A live Java or librdkafka member gives up partitions
+// only between polls, so it has no such records (ConsumerCoordinator.onJoinPrepare, called from poll). A
+// franz-go member, or one that was paused, continues to process them. A crashed member never
+// processes the rest of its poll.
+func (g *Group) returnInFlightRecords(
+	v *rebalance.OwnershipChange, m *Member, share float64, returned []backlog.Range,
+) []backlog.Range {
+	alive := g.Membership.Members[v.Member].Up
+	done := 1.0
+	if !alive && m.pollEnd > m.pollStart {
+		done = min(1, v.At.Sub(m.pollStart).Seconds()/m.pollEnd.Sub(m.pollStart).Seconds())
+	}
+	committed := g.Spec.Commit == scenario.CommitBeforeProcessing || alive && v.CommitAt != sim.Never && !g.rules.RunsInBackground
+	committed = committed && (g.stateTracker == nil || alive && g.Spec.UsesWarmupReplicas())
+	stored := 1.0
+	if !committed {
+		stored = g.committedPollFraction(m, v)
+	}
+	for i := range m.currentPollRecords {
+		l := &m.currentPollRecords[i]
+		part := *l
+		switch l.Partition {
+		case backlog.AllPartitions:
+			part.Count *= share
+		case v.Partition:
+		default:
+			continue
+		}
+		l.Count -= part.Count
+		m.revokedRecordCount += part.Count
+		part.Partition = v.Partition
+		if skipped := part; stored > done {
+			skipped.Count *= stored - done
+			g.dropRecords(&skipped, m, anyTopic, countAsSkipped)
+		}
+		if redelivered := part; done > stored {
+			redelivered.Count *= done - stored
+			redelivered.Redelivered = true
+			returned = append(returned, redelivered)
+		}
+		if part.Count *= 1 - max(done, stored); part.Count > 0 {
+			returned = append(returned, part)
+		}
+	}
+	return returned
+}
+
+// partitionFractionOfMember returns the fraction of a member's records that come from partition p.
+func (g *Group) partitionFractionOfMember(p int32, m *Member) float64 {
+	x := &g.Partitions[p]
+	part, total := 0.0, 0.0
+	for k := range g.Streams {
+		s := &g.Streams[k]
+		// a nonzero rate avoids dividing zero by zero after the load has ended
+		rate := max(s.UnabortedRateAt(g.Now), backlog.Epsilon)
+		total += m.recordFractionByStream[k] * rate
+		if s.GroupTopicIndex == x.TopicIndex {
+			part += s.CurrentFractionOfPartition(x.PartitionNumber) * rate
+		}
+	}
+	if total == 0 {
+		return 0
+	}
+	return min(part/total, 1)
+}
+
+// processedSinceCommit returns how many records a member has processed since its last commit,
+// excluding the current poll, and the time of that commit. It is called when the member gives up a
+// partition. The count can be positive even in an orderly rebalance: a cooperative Java member
+// commits before it rejoins, and then keeps processing while the coordinator rejects its commits.
+func (g *Group) processedSinceCommit(m *Member, v *rebalance.OwnershipChange) (done float64, since sim.Time) {
+	since = m.LastCommitTime(g, v.At)
+	switch {
+	// Nothing is uncommitted, because Kafka Streams commits a task when it revokes it.
+	case v.CommitAt != sim.Never && g.Spec.UsesWarmupReplicas():
+		return 0, v.At
+	case g.stateTracker != nil && m.isLagging: // A stateful group resumes from its last checkpoint, whatever the rebalance commits.
+		return m.uncommittedRecords, since
+	case g.stateTracker != nil:
+	case v.CommitAt != sim.Never && m.isLagging:
+		if m.rebalanceCommitAt != v.CommitAt {
+			available := max(m.uncommittedRecords, g.arrivalsBetween(m, v.CommitAt, v.At))
+			m.rebalanceCommitAt, m.uncommittedRecords = v.CommitAt,
+				min(available, v.At.Sub(v.CommitAt).Seconds()/g.secondsPerRecord(m))
+		}
+		return m.uncommittedRecords, v.CommitAt
+	case v.CommitAt != sim.Never:
+		return g.arrivalsBetween(m, v.CommitAt, v.At), v.CommitAt
+	case g.Spec.Commit == scenario.CommitAfterEachPoll && m.hasFailedCommit:
+		return m.uncommittedRecords, since
+	case g.Spec.Commit != scenario.CommitAfterProcessing && g.Spec.Delivery != scenario.ExactlyOnce:
+		return 0, since // No earlier poll is uncommitted, because the member commits each poll.
+	case g.committedPollFraction(m, v) > 0:
+		return 0, since
+	case m.isLagging:
+		return m.uncommittedRecords, since
+	}
+	return g.arrivalsBetween(m, since, v.At), since
+}
+
+// LastCommitTime returns the time of the member's latest periodic commit, assuming that the member
+// keeps up.
+func (m *Member) LastCommitTime(g *Group, at sim.Time) sim.Time {
+	interval := g.commitInterval()
+	elapsed := at.Sub(m.commitPhase) % interval
+	if elapsed < 0 {
+		elapsed += interval
+	}
+	return at.Add(-elapsed)
+}
+
+// blockPartition applies a read outage to a partition. Each consumer discovers the new leader
+// independently, so members resume at different times, but all partitions of one member resume
+// together.
+func (g *Group) blockPartition(t *effects.ReadOutage) {
+	x := &g.Partitions[t.Partition]
+	if t.BlocksAllOwnerPartitions && x.OwnerIndex != noOwner {
+		g.blockAllPartitionsOfOwner(t)
+		return
+	}
+	if t.ChangesLeader && g.Share != nil {
+		g.Share.onLeaderChange(t.Partition)
+	}
+	hidden, wasHidden := t.RecordsVisibleAt, x.recordsVisibleAt > g.Now
+	if t.IsForwarded {
+		x.earliestAppendTime = max(x.recordsVisibleAt, hidden)
+	}
+	if x.OwnerIndex != noOwner && len(t.MemberResumeTimes) > 0 {
+		resume := t.MemberResumeTimes[(int(x.OwnerIndex)+t.FirstMemberResumeIndex)%len(t.MemberResumeTimes)]
+		if g.Share != nil && len(g.Share.shared[t.Partition].members) > 1 { // One late member does not stall a shared partition.
+			resume = effects.MedianResumeTime(t.MemberResumeTimes)
+		}
+		if x.consumableAt = max(x.consumableAt, resume.At); resume.LagVisibleAt > 0 {
+			hidden = resume.LagVisibleAt
+		}
+	}
+	if hidden > x.recordsVisibleAt {
+		x.recordsVisibleAt, x.flushSecondsPerRecord = hidden, t.FlushSecondsPerRecord
+	}
+	if x.BlockedSince == sim.Never {
+		g.adjustMemberShares(t.Partition, x.OwnerIndex, -1)
+		x.BlockedSince = g.Now
+		g.BlockedPartitions = append(g.BlockedPartitions, t.Partition)
+	}
+	if t.RecordsUnreadAtStart > 0 {
+		x.backlog = append(x.backlog, backlog.Range{Count: t.RecordsUnreadAtStart, From: g.Now, To: g.Now, Partition: t.Partition})
+		x.baselineInFlightRecords += t.RecordsUnreadAtStart
+	}
+	if t.AppendedRecords > 0 {
+		x.aboveHighWatermark = backlog.Range{Count: t.AppendedRecords, From: g.Now, To: g.Now, Partition: t.Partition}
+	}
+	if t.ProducerExpiryCutoff > x.BlockedSince {
+		g.keepArrivals(t, wasHidden)
+		g.recordExpired(x, timespan.Span{From: max(x.BlockedSince, g.Now), To: max(t.ProducerExpiryCutoff, g.Now)})
+		x.BlockedSince = max(t.ProducerExpiryCutoff, min(x.recordsVisibleAt, g.nextAdmissionTime(x, t.ProducerExpiryCutoff)))
+	}
+}
+
+// nextAdmissionTime returns the first time, from the given one on, at which a producer admits a record for a
+// partition whose write stall begins now. A full buffer has room again whenever its records expire, which is
+// once per delivery.timeout.ms.
+func (g *Group) nextAdmissionTime(x *GroupPartition, from sim.Time) sim.Time {
+	first := sim.Never
+	for k := range g.Streams {
+		s := &g.Streams[k]
+		if s.GroupTopicIndex != x.TopicIndex {
+			continue
+		}
+		i := slices.IndexFunc(s.DropPeriods, func(full timespan.Span) bool { return full.Contains(from) })
+		timeout := s.Config.DeliveryTimeout
+		if i < 0 || timeout <= 0 {
+			return from
+		}
+		first = min(first, s.DropPeriods[i].To, from.Add(timeout-from.Sub(g.Now)%timeout))
+	}
+	return first
+}
+
+// blockAllPartitionsOfOwner extends a read outage to the other partitions of the same member.
+func (g *Group) blockAllPartitionsOfOwner(t *effects.ReadOutage) {
+	x := &g.Partitions[t.Partition]
+	g.leaveTransactionOpen(x.OwnerIndex, t.MemberResumeTimes[0].At)
+	for p := range g.Partitions {
+		if g.Partitions[p].OwnerIndex == x.OwnerIndex {
+			g.blockPartition(&effects.ReadOutage{Partition: int32(p), MemberResumeTimes: t.MemberResumeTimes})
+		}
+	}
+}
+
+// nextMeasurementAroundUnblock returns the next lag measurement that comes just before or just after a blocked
+// partition becomes readable, or Never. A longer step would miss the peak of the partition's lag, and would
+// release the backlogs of several partitions together although they arrive one after another.
+func (g *Group) nextMeasurementAroundUnblock() sim.Time {
+	const interval = sim.Time(setup.ShortestGroupStep)
+	first := sim.Never
+	for _, p := range g.BlockedPartitions {
+		x := &g.Partitions[p]
+		if at := max(x.consumableAt, x.recordsVisibleAt); x.OwnerIndex != noOwner && at > g.Now {
+			first = min(first, at)
+		}
+	}
+	if first == sim.Never {
+		return first
+	}
+	return max(first-first%interval, g.Now-g.Now%interval+interval)
+}
+
+// unblockPartitions resumes the blocked partitions that have become readable. Their owners receive
+// the accumulated backlog at once.
+func (g *Group) unblockPartitions() {
+	before, flushTime := len(g.BlockedPartitions), time.Duration(0)
+	defer func() {
+		if g.hasJustUnblockedPartition = len(g.BlockedPartitions) < before; g.hasJustUnblockedPartition {
+			g.Metrics.recordLagAfterUnblock(g, flushTime)
+		}
+	}()
+	g.BlockedPartitions = slices.DeleteFunc(g.BlockedPartitions, func(p int32) bool {
+		x := &g.Partitions[p]
+		if !g.isReadableAt(p, g.Now) || g.staysBlockedForRetries(p) {
+			return false
+		}
+		g.applyOffsetReset(p)
+		g.markLagging(x.OwnerIndex)
+		g.identicalMemberSetsStale = true
+		m := &g.Members[x.OwnerIndex]
+		for _, l := range x.backlog {
+			m.brokerBacklog.Add(l)
+		}
+		arrived := g.roundToDrawnRecords(g.arrivedWhileBlocked(p, g.Now))
+		if g.fetchesAtOnce(m) || len(x.backlog) == 0 && arrived <= backlog.Epsilon {
+			g.Metrics.endRebalancePause(x, g.Now)
+		}
+		m.brokerBacklog.Add(x.aboveHighWatermark)
+		x.backlog, x.baselineInFlightRecords, x.aboveHighWatermark = x.backlog[:0], 0, backlog.Range{}
+		m.brokerBacklog.Add(backlog.Range{Count: arrived, From: max(x.BlockedSince, x.earliestAppendTime), To: g.Now, Partition: p})
+		g.awaitFullBatch(m)
+		x.BlockedSince, x.fetchesToSkip = sim.Never, g.random.IntN(maxSkippedFetches+1)
+		switch delay := g.Now.Sub(x.recordsVisibleAt); {
+		case delay <= 2*setup.ShortestGroupStep: // The owner's fetch was waiting when writes resumed.
+			m.isDrainingWriteStall, x.fetchesToSkip = true, 0
+			flushTime = max(flushTime, timespan.Scale(time.Second, arrived*x.flushSecondsPerRecord))
+		case delay <= maxSkippedFetches*g.Spec.Config.FetchMaxWait+2*setup.ShortestGroupStep:
+			// A sampled consumer waits out its pending fetches, so the delay already includes them.
+			x.fetchesToSkip = max(0, x.fetchesToSkip-int(delay/max(setup.ShortestGroupStep, g.Spec.Config.FetchMaxWait))-1)
+		}
+		g.adjustMemberShares(p, x.OwnerIndex, 1)
+		return true
+	})
+}
+
+// fetchesAtOnce reports whether a member fetches from a new partition without waiting for the
+// application to take its buffered records or to poll again (maybeFetch in models/batch).
+func (g *Group) fetchesAtOnce(m *Member) bool {
+	return g.rules.Prefetches ||
+		m.fetchBuffer.Count() <= backlog.Epsilon && (m.pollRecordCount == 0 || !g.rules.FetchesOnlyInPoll)
+}
+
+// applyOffsetReset skips the whole backlog of a partition whose offset is reset to the end of the log.
+func (g *Group) applyOffsetReset(p int32) {
+	x := &g.Partitions[p]
+	if !x.resetsToLatest {
+		return
+	}
+	for k := range x.backlog {
+		g.dropRecords(&x.backlog[k], nil, x.TopicIndex, countAsSkipped)
+	}
+	g.dropRecords(&backlog.Range{
+		Count: g.arrivedWhileBlocked(p, g.Now), From: x.BlockedSince, To: g.Now, Partition: p,
+	}, nil, x.TopicIndex, countAsSkipped)
+	x.resetsToLatest, x.backlog, x.BlockedSince = false, x.backlog[:0], g.Now
+}
+
+// isReadableAt reports whether a blocked partition has an owner that can read it at the given time.
+func (g *Group) isReadableAt(p int32, now sim.Time) bool {
+	x := &g.Partitions[p]
+	return x.OwnerIndex != noOwner && max(x.consumableAt, x.recordsVisibleAt) <= now &&
+		g.connectivity.canFetch(x.OwnerIndex, p, now)
+}
+
+// arrivedWhileBlocked returns how many records have arrived in a partition since it became blocked.
+func (g *Group) arrivedWhileBlocked(p int32, now sim.Time) float64 {
+	x := &g.Partitions[p]
+	if now <= x.BlockedSince { // Nothing has arrived, because the records sent so far expire in their producers.
+		return 0
+	}
+	// Cache the arrivals, because many partitions are blocked for the same period.
+	if x.BlockedSince != g.blockedArrivalsPeriod.From || now != g.blockedArrivalsPeriod.To {
+		g.blockedArrivalsPeriod = timespan.Span{From: x.BlockedSince, To: now}
+		for k := range g.Streams {
+			g.blockedArrivalsByStream[k] = g.Streams[k].UnabortedRecordsBetween(x.BlockedSince, now)
+		}
+	}
+	sum := 0.0
+	for k := range g.Streams {
+		if s := &g.Streams[k]; s.GroupTopicIndex == x.TopicIndex {
+			sum += s.CurrentFractionOfPartition(x.PartitionNumber) * (g.blockedArrivalsByStream[k] - s.avoidedRecords(x, now))
+		}
+	}
+	return sum
+}
+
+// blockedBacklog returns how many records a blocked partition holds for its next consumer.
+func (g *Group) blockedBacklog(p int32, now sim.Time) float64 {
+	sum := g.arrivedWhileBlocked(p, now)
+	for _, l := range g.Partitions[p].backlog {
+		sum += l.Count
+	}
+	return sum
+}
+
+// totalLag returns the number of records that the group has not processed, and how many of them
+// count as lag. Records that are not readable yet do not count if a waiting consumer will receive
+// them as soon as they are.
+func (g *Group) totalLag(now sim.Time) (all, visible float64) {
+	for _, i := range g.LaggingMembers {
+		all += g.Members[i].unprocessedRecords()
+	}
+	visible = all
+	for _, p := range g.BlockedPartitions {
+		n := max(0, g.blockedBacklog(p, now)-g.Partitions[p].baselineInFlightRecords)
+		if all += n + g.Partitions[p].neverVisibleRecords; g.Partitions[p].recordsVisibleAt > now || g.isReadableAt(p, now) {
+			n -= g.arrivedWhileBlocked(p, now)
+		}
+		if g.Share != nil {
+			n += g.Share.openPolls[p].processedRecords
+		}
+		visible += n
+	}
+	return all, visible
+}

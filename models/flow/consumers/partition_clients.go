@@ -1,0 +1,160 @@
+package consumers
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/effects"
+	"github.com/kafkasim/kafkasim/models/flow/faults"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// groupConnectivity holds the effects of network partitions on the members of a group.
+type groupConnectivity struct {
+	cuts               []effects.MemberCut
+	withoutCoordinator [][]timespan.Span // for each member, the periods in which it cannot reach the coordinator; nil if all can
+	arrivals           unevenArrivals
+	brokerCount        int
+}
+
+// scheduleConnectivityChanges schedules an event wherever a member of a group loses or regains a
+// partition leader or its coordinator.
+func (st *Stage) scheduleConnectivityChanges(group int, g *Group) {
+	if st.Effects.MemberCutsByGroup() != nil {
+		g.connectivity.cuts = st.Effects.MemberCutsByGroup()[group]
+	}
+	var times []sim.Time
+	st.scheduleReleases(group, g)
+	g.scheduleGains()
+	for i := range g.connectivity.cuts {
+		for _, s := range slices.Concat(g.connectivity.cuts[i].FetchStalls...) {
+			times = append(times, s.From, s.To)
+		}
+	}
+	for _, p := range st.Faults.NetworkPartitions() {
+		if p.ClusterIndex != g.Spec.Cluster || g.failedToForm {
+			continue
+		}
+		if slices.Contains(p.Deposed.IsDeposed, true) {
+			st.scheduleMetadataRefresh(p, group, g, p.FencedAt)
+		}
+		if p.AnyClientSides() != 0 {
+			times = append(times, st.cutOffFromCoordinator(p, group, g)...)
+		}
+	}
+	slices.Sort(times)
+	for _, at := range slices.Compact(times) {
+		g.scheduleEvent(memberEvent{at: at, kind: connectivityChanges})
+	}
+}
+
+// cutOffFromCoordinator records the periods in which a network partition separates the members of a
+// group from their coordinator, and returns the times at which they start and end.
+func (st *Stage) cutOffFromCoordinator(p *faults.NetworkPartition, group int, g *Group) (times []sim.Time) {
+	c := &g.connectivity
+	c.brokerCount = len(st.Spec.Clusters[g.Spec.Cluster].Brokers)
+	for _, coordinator := range st.Incidents.CoordinatorPeriods(g.Spec) {
+		for m := range g.Members {
+			if !coordinator.Overlaps(p.Span) || !p.SidesOfMember(group, m).IsCutOffFrom(p.BrokerSides[coordinator.Broker]) {
+				continue
+			}
+			if c.withoutCoordinator == nil {
+				c.withoutCoordinator = make([][]timespan.Span, len(g.Members))
+			}
+			period := timespan.Span{From: max(p.From, coordinator.From), To: min(c.reconnectTime(int32(m), p.To), coordinator.To)}
+			c.withoutCoordinator[m] = timespan.Union(append(c.withoutCoordinator[m], period))
+			times = append(times, period.From, period.To)
+		}
+	}
+	return times
+}
+
+// reconnectTime returns when a member reaches a broker again after a network partition heals. The
+// connection to the coordinator is assumed to recover together with the first one to a leader.
+func (c *groupConnectivity) reconnectTime(member int32, healsAt sim.Time) sim.Time {
+	at := sim.Never
+	for i := range c.cuts {
+		for p := range c.cuts[i].FetchStalls {
+			if s := c.cuts[i].StallOf(member, int32(p)); s.From < healsAt && healsAt <= s.To {
+				at = min(at, s.To)
+			}
+		}
+	}
+	if at == sim.Never {
+		return healsAt
+	}
+	return at
+}
+
+// canFetch reports whether a member can reach the leader of a partition at the given time.
+func (c *groupConnectivity) canFetch(member, p int32, at sim.Time) bool {
+	for i := range c.cuts {
+		if c.cuts[i].StallOf(member, p).Contains(at) {
+			return false
+		}
+	}
+	return true
+}
+
+// coordinatorOutageAt returns the period without a coordinator that a member is in at the given
+// time, or false if there is none.
+func (c *groupConnectivity) coordinatorOutageAt(member int32, at sim.Time) (timespan.Span, bool) {
+	if c.withoutCoordinator != nil {
+		for _, s := range c.withoutCoordinator[member] {
+			if s.Contains(at) {
+				return s, true
+			}
+		}
+	}
+	return timespan.Span{}, false
+}
+
+// updateConnectivity blocks the partitions whose owners cannot reach their
+// leaders, and suspends or resumes the heartbeats of members.
+func (g *Group) updateConnectivity() {
+	for i := range g.Partitions {
+		if x := &g.Partitions[i]; x.OwnerIndex != noOwner && !g.connectivity.canFetch(x.OwnerIndex, int32(i), g.Now) {
+			g.blockPartition(&effects.ReadOutage{Partition: int32(i), RecordsUnreadAtStart: g.drawUnconsumedRecords(int32(i))})
+		}
+	}
+	for i := range int32(len(g.Members)) {
+		g.updateCoordinatorConnection(i)
+	}
+	g.applyOwnershipChanges()
+	// Wake the group when a session expires, because it may have no lag.
+	if at := g.Membership.NextDeadline(); g.Now < at && at != sim.Never {
+		g.scheduleEvent(memberEvent{at: at, kind: connectivityChanges})
+	}
+}
+
+// drawUnconsumedRecords returns how many written records of a partition its owner has not received, if it
+// is cut off from the leader now. They wait for the owner even if later records expire in their producers.
+func (g *Group) drawUnconsumedRecords(p int32) float64 {
+	for i := range g.connectivity.cuts {
+		c := &g.connectivity.cuts[i]
+		if s := c.StallOf(g.Partitions[p].OwnerIndex, p); s.From == g.Now && s.To > s.From &&
+			g.Partitions[p].BlockedSince >= g.Now.Add(-time.Second) {
+			return float64(c.Unconsumed.DrawRecordCount(g.random.Float64()))
+		}
+	}
+	return 0
+}
+
+// deferStartUntilReconnect postpones the start of a member that could not reach its coordinator, and
+// reports whether it did.
+func (g *Group) deferStartUntilReconnect(f *memberEvent) bool {
+	s, isCutOff := g.connectivity.coordinatorOutageAt(f.member, g.Now)
+	if !isCutOff || f.kind != memberStarts {
+		return false
+	}
+	later := *f
+	later.at = s.To
+	g.scheduleEvent(later)
+	return true
+}
+
+// canFetchDuring reports whether a member can reach the leader of a partition in the middle of a period.
+func (c *groupConnectivity) canFetchDuring(member, p int32, period timespan.Span) bool {
+	return c.canFetch(member, p, period.From+(period.To-period.From)/2)
+}

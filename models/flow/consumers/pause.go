@@ -1,0 +1,141 @@
+package consumers
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// pauseState describes a member whose process is paused.
+type pauseState struct {
+	since              sim.Time
+	wasWaitingForFetch bool // the member had a fetch pending and no records to process
+}
+
+// pauseMember records that a member stops consuming its partitions now.
+func (g *Group) pauseMember(member int32) {
+	m := &g.Members[member]
+	g.leaveTransactionOpenUntilEvent(member, memberResumes)
+	g.markLagging(member)
+	g.Membership.PauseMember(member, g.Now.Sub(m.LastCommitTime(g, g.Now)))
+	m.pause = pauseState{
+		since: g.Now, wasWaitingForFetch: g.idleWhenPausedProbability > 0 && m.pollRecordCount == 0 &&
+			g.random.Float64() < g.idleWhenPausedProbability,
+	}
+	g.identicalMemberSetsStale = true
+	for p := range g.Partitions {
+		if x := &g.Partitions[p]; x.OwnerIndex == member {
+			x.unownedSince = min(x.unownedSince, g.Now)
+		}
+	}
+}
+
+// resumeMember resumes a paused member in the middle of its poll, with the partitions that it still
+// owns. A fetch returns a partition's whole backlog, so the member works through its partitions one
+// at a time.
+func (g *Group) resumeMember(member int32) {
+	m := &g.Members[member]
+	pausedFor := g.Now.Sub(m.pause.since)
+	m.pollStart, m.pollEnd, g.identicalMemberSetsStale = m.pollStart.Add(pausedFor), m.pollEnd.Add(pausedFor), true
+	if m.busy.To != 0 {
+		m.busy.To = m.busy.To.Add(pausedFor)
+	}
+	var waiting []backlog.Range
+	for p := range g.Partitions {
+		x := &g.Partitions[p]
+		if x.OwnerIndex != member || x.BlockedSince != sim.Never {
+			continue
+		}
+		x.fetchesToSkip = 0
+		g.Metrics.endRebalancePause(x, g.Now)
+		share := g.partitionFractionOfMember(int32(p), m)
+		for _, l := range m.brokerBacklog.Ranges() {
+			if l.Partition == backlog.AllPartitions {
+				l.Partition, l.Count = int32(p), l.Count*share
+				waiting = append(waiting, l)
+			}
+		}
+	}
+	if len(waiting) > 0 {
+		waiting = append(waiting,
+			slices.DeleteFunc(m.brokerBacklog.Ranges(), func(l backlog.Range) bool {
+				return l.Partition == backlog.AllPartitions
+			})...)
+		m.brokerBacklog.SetRanges(waiting)
+	}
+	work := g.processStaleFetch(member)
+	if work > 0 {
+		g.setBusy(m, timespan.Span{From: g.Now, To: g.Now.Add(work)})
+	}
+	if m.busy.To > g.Now {
+		g.Membership.StartProcessing(member, g.missedPollTime(m))
+	}
+	g.Membership.ResumeMember(member, max(work, m.remainingPollTime(g.Now)))
+}
+
+// hangMember keeps a member from starting work on another record until the given time. Its heartbeats
+// continue, so the group removes it only max.poll.interval.ms after the poll that is stuck.
+func (g *Group) hangMember(member int32, until sim.Time) {
+	m, c := &g.Members[member], &g.Membership.Members[member]
+	if !c.Up || c.Paused || c.Leaving || until <= m.hangsUntil {
+		return
+	}
+	g.leaveTransactionOpenUntilEvent(member, memberHangEnds)
+	g.markLagging(member)
+	from := max(g.Now, m.hangsUntil)
+	m.hangsUntil, g.identicalMemberSetsStale = until, true
+	recordEnd := from.Add(timespan.Scale(time.Second, g.secondsPerRecord(m)*g.processingCost.threadCount))
+	switch {
+	case g.Share != nil:
+		g.setBusy(m, timespan.Span{From: g.Now, To: until})
+		g.Membership.StartProcessing(member, g.missedPollTime(m))
+	case m.pollRecordCount > 1 && m.pollEnd > from && (from > g.Now || m.pollEnd > recordEnd): // The rest of the poll waits.
+		m.pollEnd = m.pollEnd.Add(until.Sub(from))
+		g.setBusy(m, timespan.Span{From: m.pollStart, To: m.pollEnd})
+	}
+}
+
+// endHang lets a member of a share group poll again. Other members poll when their stuck poll ends.
+func (g *Group) endHang(member int32) {
+	if g.Share != nil && !g.isHung(member) {
+		g.Membership.Poll(member)
+	}
+	g.identicalMemberSetsStale = true
+}
+
+func (g *Group) isHung(member int32) bool { return g.Now < g.Members[member].hangsUntil }
+
+// processStaleFetch counts the duplicates that a resumed member processes from partitions that it
+// lost while paused, and returns their processing time. A member with a pending fetch receives the
+// response before it learns of its removal from the group. A Java client handles the removal only
+// between polls.
+func (g *Group) processStaleFetch(member int32) time.Duration {
+	m, owned := &g.Members[member], g.Membership.OwnedPartitions(member)
+	if !m.pause.wasWaitingForFetch || len(owned) == 0 || g.Partitions[owned[0]].OwnerIndex == member {
+		return 0
+	}
+	x := &g.Partitions[owned[0]]
+	records := min(g.partitionArrivals(x, timespan.Span{From: m.pause.since, To: g.Now}), g.recordsPerStalePoll(1))
+	g.countStaleRecords(x, m.pause.since, records)
+	return time.Duration(records * g.secondsPerRecord(m) * float64(time.Second))
+}
+
+// idleWhenPausedProbability returns the probability that a member of a group is waiting for a fetch when it
+// is paused. It returns 0 if this cannot affect the results.
+func (st *Stage) idleWhenPausedProbability(group int) (float64, error) {
+	g := &st.Spec.Groups[group]
+	i := slices.IndexFunc(st.Spec.Faults, func(f scenario.Fault) bool {
+		hits := f.Target.Kind == scenario.TargetClients || f.Target.Kind == scenario.TargetGroupMember && f.Target.Group == group
+		return f.Kind == scenario.ConsumerPause && hits && f.Duration > g.Config.SessionTimeout
+	})
+	if i < 0 || g.IsShareGroup() || g.Client != scenario.Java {
+		return 0, nil
+	}
+	topic := g.Topics[0]
+	return st.Sampler.IdleProbability(st.Ctx, topic, group, st.MeanPartitionRate(topic, sim.Time(st.Spec.Faults[i].At)),
+		st.Producers.PeakPartitionRate(topic))
+}

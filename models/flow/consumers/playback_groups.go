@@ -1,0 +1,36 @@
+package consumers
+
+import (
+	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/result/playback"
+)
+
+// MemberState returns the playback state of a member whose previous state is given.
+func (g *Group) MemberState(i int32, previous int64) int64 {
+	switch m := &g.Membership.Members[i]; {
+	case !m.Up && (previous == playback.Absent || m.Leaving || g.Now <= 0):
+		return playback.Absent
+	case !m.Up:
+		return playback.Down
+	case m.Leaving:
+		return playback.Stopping
+	case m.Paused || g.isHung(i):
+		return playback.Paused
+	case g.Members[i].slowdownFactor > 1:
+		return playback.Slow
+	}
+	return playback.Running
+}
+
+func (g *Group) SampleMembers(members []playback.Member, stepStart, at playback.Millis) {
+	counts := make([]int64, len(members))
+	for p := range g.Partitions {
+		if owner := g.Partitions[p].OwnerIndex; owner != noOwner {
+			counts[owner]++
+		}
+	}
+	for i := range members {
+		members[i].Partitions.Set(stepStart, counts[i])
+		members[i].Lag.Set(at, setup.RoundToInt(g.Members[i].unprocessedRecords()))
+	}
+}

@@ -1,0 +1,154 @@
+package consumers
+
+import (
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/host"
+	"github.com/kafkasim/kafkasim/models/services/timelapse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/unit"
+)
+
+// processingCost holds the time that a group's members spend per record. It is precomputed because
+// every step of every member needs it.
+type processingCost struct {
+	workSecondsPerRecord           float64 // application's processing time per record on one thread, in seconds
+	threadCount                    float64
+	attemptsPerRecord              float64 // mean number of attempts, including the retries of processing.failures
+	clientOverheadSecondsPerRecord float64 // client library overhead per record
+	maxPollRecords                 float64 // value of the consumer setting max.poll.records
+	commitLatency                  time.Duration
+	commitSecondsPerRecord         float64 // commit latency, amortized per record
+	fetchSecondsPerByte            float64 // time that a broker takes to send records over one connection
+
+	serviceWaitSecondsPerRecord float64 // current wait for downstream services per record
+	// current and future latencies of downstream services; nil if the group calls none
+	serviceLatencies            []timelapse.ProcessingTime
+	maxConcurrentServiceCallers float64 // number of members that can call downstream services at the same time
+}
+
+func newProcessingCost(group *scenario.Group, cluster *scenario.Cluster, oneWayDelay time.Duration) processingCost {
+	h := cluster.Brokers[0].Hardware
+	connection := scenario.ConnectionLoad{Window: cluster.Windows().Fetch(&group.Config), RTT: cluster.MedianRTT()}
+	p := processingCost{
+		workSecondsPerRecord: group.Processing.Time.Seconds(), threadCount: float64(max(1, group.Processing.Threads)),
+		attemptsPerRecord:              1,
+		clientOverheadSecondsPerRecord: host.ClientCPUCostOf(group.Client).PerConsumedRecord.Seconds(),
+		maxPollRecords:                 float64(max(1, group.Config.MaxPollRecords)),
+		fetchSecondsPerByte: 1/min(connection.Limit(), float64(h.NetworkBurst)) +
+			h.InlineCPUPerMB().Seconds()/float64(unit.MB),
+	}
+	p.threadCount = min(p.threadCount, p.maxPollRecords) // A poll cannot keep more threads busy than it has records.
+	if group.Delivery == scenario.ExactlyOnce {
+		p.commitLatency = transactionCommitLatency(group,
+			p.maxPollRecords*(p.workSecondsPerRecord/p.threadCount+p.clientOverheadSecondsPerRecord), oneWayDelay)
+	} else if group.Commit == scenario.CommitAfterEachPoll {
+		p.commitLatency = 4 * oneWayDelay // A commit takes one round trip to the coordinator and another to replicate the offsets.
+	}
+	p.commitSecondsPerRecord = p.commitLatency.Seconds() / p.maxPollRecords
+	return p
+}
+
+// secondsPerRecord returns the time that a member currently needs for one record.
+func (g *Group) secondsPerRecord(m *Member) float64 {
+	return g.secondsPerRecordWithServiceWait(m, g.processingCost.serviceWaitSecondsPerRecord)
+}
+
+func (g *Group) secondsPerRecordWithServiceWait(m *Member, serviceWaitSeconds float64) float64 {
+	c, starved := &g.processingCost, 0.0
+	if m.isLagging && g.rules.Prefetches {
+		starved = g.starvedSecondsPerRecord(m)
+	}
+	return max(starved,
+		c.attemptsPerRecord*
+			(c.workSecondsPerRecord*m.slowdownFactor/c.threadCount+c.clientOverheadSecondsPerRecord+serviceWaitSeconds),
+		m.diskSecondsPerRecord, m.throttleSecondsPerRecord)
+}
+
+// maxThroughput returns how many records per second a member can process.
+func (g *Group) maxThroughput(m *Member) float64 {
+	return 1 / (g.secondsPerRecord(m) + g.processingCost.commitSecondsPerRecord)
+}
+
+// maxPollRecords returns the maximum number of records in one poll.
+func (g *Group) maxPollRecords() float64 { return g.processingCost.maxPollRecords }
+
+// commitLatency returns how long a member waits to commit a poll.
+func (g *Group) commitLatency() time.Duration { return g.processingCost.commitLatency }
+
+// serviceWaitSeconds returns how long a member waits for downstream services per record, beyond its
+// own processing time. The running members share the capacity of the services.
+func (g *Group) serviceWaitSeconds(x *timelapse.ProcessingTime) float64 {
+	return g.secondsForFailedCalls(x) +
+		max(0,
+			max(x.SecondsPerRecordAlone,
+				x.SecondsPerRecordAllBacklogged*min(1,
+					float64(g.Metrics.runningMemberCount)/g.processingCost.maxConcurrentServiceCallers))-
+				g.processingCost.workSecondsPerRecord/g.processingCost.threadCount)
+}
+
+// updateServiceWait recomputes the service wait after the service latency or the number of running
+// members has changed.
+func (g *Group) updateServiceWait() {
+	if len(g.processingCost.serviceLatencies) == 0 {
+		return
+	}
+	for len(g.processingCost.serviceLatencies) > 1 && g.processingCost.serviceLatencies[1].From <= g.Now {
+		g.countFailedCalls()
+		g.processingCost.serviceLatencies = g.processingCost.serviceLatencies[1:]
+	}
+	if waits := g.serviceWaitSeconds(&g.processingCost.serviceLatencies[0]); waits != g.processingCost.serviceWaitSecondsPerRecord {
+		g.processingCost.serviceWaitSecondsPerRecord, g.keepsUpUntil = waits, 0
+	}
+}
+
+// processingTime returns how long a member needs for the given number of records, starting at the
+// given time. A slow_downstream fault that starts or ends in the meantime changes the speed of the
+// remaining work.
+func (g *Group) processingTime(m *Member, at sim.Time, records float64) time.Duration {
+	took := g.processingTimeAtCurrentSpeed(m, at, records)
+	worker := Member{
+		slowdownFactor: m.slowdownFactor, diskSecondsPerRecord: m.diskSecondsPerRecord,
+		throttleSecondsPerRecord: m.throttleSecondsPerRecord,
+	}
+	for i := 0; i < len(g.pendingEvents) && g.pendingEvents[i].at < at.Add(took); i++ {
+		f := &g.pendingEvents[i]
+		before, done := g.secondsPerRecord(&worker), max(0, f.at.Sub(at))
+		if g.applySpeedChange(f, m, &worker) {
+			took = done + timespan.Scale(took-done, g.secondsPerRecord(&worker)/before)
+		}
+	}
+	return took
+}
+
+// applySpeedChange applies an event to worker if it starts or ends a slowdown of member m, and reports
+// whether it does.
+func (g *Group) applySpeedChange(f *memberEvent, m, worker *Member) bool {
+	switch {
+	case f.kind != memberSlowdownStarts && f.kind != memberSlowdownEnds || &g.Members[f.member] != m:
+		return false
+	case f.kind == memberSlowdownStarts:
+		worker.slowdownFactor *= f.slowdownFactor
+	default:
+		worker.slowdownFactor /= f.slowdownFactor
+	}
+	return true
+}
+
+// processingTimeAtCurrentSpeed is like processingTime but ignores future slow_downstream faults. It
+// does account for changes in service latency.
+func (g *Group) processingTimeAtCurrentSpeed(m *Member, at sim.Time, records float64) time.Duration {
+	perRecord, from := g.secondsPerRecord(m), at
+	for i := 1; i < len(g.processingCost.serviceLatencies); i++ {
+		next := &g.processingCost.serviceLatencies[i]
+		done := max(0, next.From.Sub(from).Seconds()) / perRecord
+		if done >= records {
+			break
+		}
+		records, from = records-done, max(from, next.From)
+		perRecord = g.secondsPerRecordWithServiceWait(m, g.serviceWaitSeconds(next))
+	}
+	return from.Sub(at) + time.Duration(records*perRecord*float64(time.Second))
+}

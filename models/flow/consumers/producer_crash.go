@@ -1,0 +1,53 @@
+package consumers
+
+import (
+	"github.com/kafkasim/kafkasim/models/flow/producers"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// omitCrashedRecordsFromOutages keeps the records that producers lose during a write stall from
+// reaching a group afterwards. It treats them as the oldest of the waiting records, like those that
+// expire.
+func (st *Stage) omitCrashedRecordsFromOutages(group int, g *Group) {
+	for k := 0; st.Faults.CrashesByProducer() != nil && k < len(st.Effects.ReadOutagesByGroup()[group]); k++ {
+		x := &st.Effects.ReadOutagesByGroup()[group][k]
+		start, p := max(x.From, x.ProducerExpiryCutoff), &g.Partitions[x.Partition]
+		streams, lost := st.StreamIndexesByTopic[g.Spec.Topics[p.TopicIndex]], 0.0
+		for _, i := range streams {
+			s := &st.Streams[i]
+			// Without acks=all, the records are already in the log.
+			if s.ForwardingGroupIndex != setup.NoIndex || x.WaitsForFollower && s.Config.Acks != scenario.AcksAll {
+				continue
+			}
+			records := st.recordsCrashedDuring(s, timespan.Span{From: start, To: x.RecordsVisibleAt})
+			if lost += records; x.WaitsForFollower {
+				x.AppendedRecords += min(float64(producers.AppendedRequestsPerConnection*
+					st.Spec.Producers[s.ProducerIndex].Instances), records*s.RecordFractionOfPartition(p.PartitionNumber))
+			}
+		}
+		if lost > 0 {
+			x.ProducerExpiryCutoff = setup.FirstTimeAbove(start, x.RecordsVisibleAt, lost, func(at sim.Time) (records float64) {
+				for _, i := range streams {
+					records += st.Streams[i].RecordsBetween(start, at)
+				}
+				return records
+			})
+		}
+	}
+}
+
+// recordsCrashedDuring returns how many records of a stream are lost in crashes if all of them wait
+// in their producer for the given period.
+func (st *Stage) recordsCrashedDuring(s *recordstream.Stream, stall timespan.Span) float64 {
+	lostUntil := stall.From
+	for _, c := range st.Faults.CrashesOf(s.ProducerIndex) {
+		if stall.From < c.From && c.From < stall.To {
+			lostUntil = lostUntil.Add(timespan.Scale(c.From.Sub(lostUntil), c.RunningFraction))
+		}
+	}
+	return s.RecordsBetween(stall.From, lostUntil)
+}

@@ -1,0 +1,130 @@
+package consumers
+
+import (
+	"math"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/effects"
+	"github.com/kafkasim/kafkasim/models/flow/quota"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// A consumerQuota enforces a group's fetch quota and the limits that brokers put on its rate.
+// Members that keep up receive all their records.
+// Lagging members divide the rest of the quota in proportion to their partitions.
+type consumerQuota struct {
+	allowance                    *quota.Allowance      // the group's fetch limits; nil if it has no quota
+	streams                      []recordstream.Stream // all record streams of the simulation, including those of other clients
+	readLimits, forwardingLimits effects.GroupRateLimits
+	linkLimits                   effects.GroupRateLimits
+	isStepLimited                bool     // a quota or limit applies in the current step
+	burstCreditRecords           float64  // records that may be fetched in a burst; negative if overdrawn
+	backlogAtStepStart           float64  // records waiting for lagging members when the step began
+	stepBudgetRecords            float64  // records that lagging members may fetch in the step
+	lastLaggingStepEnd           sim.Time // end of the last step in which a member lagged
+	throttledTime                time.Duration
+}
+
+// maxRate returns the records per second that the group may consume throughout a period, or +Inf,
+// and whether a quota is the tightest limit.
+func (q *consumerQuota) maxRate(from, to sim.Time) (rate float64, isQuota bool) {
+	if rate = min(q.readLimits.MinRate(from, to), q.forwardingLimits.MinRate(from, to),
+		q.linkLimits.MinRate(from, to)); q.allowance == nil {
+		return rate, false
+	}
+	allowed := q.allowance.MinAllowedRate(q.streams, from, to)
+	return min(rate, allowed), allowed <= rate
+}
+
+// isExceededBefore reports whether the arrival rate may exceed the quota before end.
+// g.arrivalsByStream must hold the peak rates up to that time.
+func (q *consumerQuota) isExceededBefore(g *Group, end sim.Time) bool {
+	rate, _ := q.maxRate(g.Now, end)
+	return g.totalArrivingRecords() > rate
+}
+
+// totalArrivingRecords returns the number of records that arrive for all members in the current step.
+func (g *Group) totalArrivingRecords() float64 {
+	sum := 0.0
+	for k, n := range g.arrivalsByStream {
+		sum += g.readableFractionByStream[k] * n
+	}
+	return sum
+}
+
+// beginStep sets the throttle of each lagging member for the next step.
+func (q *consumerQuota) beginStep(g *Group, next sim.Time) {
+	maxRate, isQuota := q.maxRate(g.Now, next)
+	if q.isStepLimited = !math.IsInf(maxRate, 1); !q.isStepLimited {
+		return
+	}
+	seconds := next.Sub(g.Now).Seconds()
+	if g.totalArrivingRecords() > maxRate*seconds {
+		for i := range g.Members {
+			if g.recordsArrivingFor(&g.Members[i]) > 0 {
+				g.markLagging(int32(i))
+			}
+		}
+	}
+	window := time.Duration(0)
+	if isQuota {
+		window = q.allowance.BurstWindow()
+	}
+	// No member lagged before this step, so derive the burst credit from recent arrivals.
+	if q.lastLaggingStepEnd < g.Now || g.Now == 0 {
+		q.burstCreditRecords = window.Seconds() * maxRate
+		for k := range g.Streams {
+			q.burstCreditRecords = max(0,
+				q.burstCreditRecords-
+					g.readableFractionByStream[k]*g.Streams[k].UnabortedRecordsBetween(max(0, g.Now.Add(-window)), g.Now))
+		}
+	}
+	weights := 0.0
+	q.stepBudgetRecords, q.backlogAtStepStart = maxRate*seconds-g.totalArrivingRecords(), 0
+	for _, i := range g.LaggingMembers {
+		m := &g.Members[i]
+		q.stepBudgetRecords, q.backlogAtStepStart, weights = q.stepBudgetRecords+g.recordsArrivingFor(m),
+			q.backlogAtStepStart+m.queuedRecords(), weights+m.totalStreamShare()
+	}
+	// A member fetches a whole poll at once, which may overdraw the quota, but processes it over
+	// many steps. The overdraft is therefore repaid gradually.
+	rate := max(q.stepBudgetRecords/seconds+q.burstCreditRecords/max(seconds, 1), q.stepBudgetRecords/seconds/2,
+		maxRate/float64(len(g.Members)+1))
+	throttled := false
+	for _, i := range g.LaggingMembers {
+		if m := &g.Members[i]; m.totalStreamShare() > 0 {
+			unthrottled := g.secondsPerRecord(m)
+			m.throttleSecondsPerRecord = weights / m.totalStreamShare() / rate
+			throttled = throttled || m.throttleSecondsPerRecord > unthrottled
+		} else if q.linkLimits != nil { // All its partitions are blocked, but its backlog must still cross the link.
+			m.throttleSecondsPerRecord = float64(g.Spec.MaxMembers()) / maxRate
+		}
+	}
+	if q.burstCreditRecords = min(q.burstCreditRecords, max(window.Seconds()*maxRate, g.linkCreditRecords())); throttled &&
+		isQuota {
+		q.throttledTime += next.Sub(g.Now)
+	}
+}
+
+// endStep charges the records that lagging members fetched in a step to the quota.
+func (q *consumerQuota) endStep(g *Group, next sim.Time) {
+	if !q.isStepLimited || len(g.LaggingMembers) == 0 {
+		return
+	}
+	q.burstCreditRecords, q.lastLaggingStepEnd = q.burstCreditRecords+q.stepBudgetRecords-q.backlogAtStepStart, next
+	for _, i := range g.LaggingMembers {
+		m := &g.Members[i]
+		q.burstCreditRecords, m.throttleSecondsPerRecord = q.burstCreditRecords+m.queuedRecords()-g.recordsArrivingFor(m), 0
+	}
+}
+
+// totalStreamShare returns the sum of the fractions of all record streams that the member receives.
+// The sum is proportional to its number of partitions.
+func (m *Member) totalStreamShare() float64 {
+	sum := 0.0
+	for _, w := range m.recordFractionByStream {
+		sum += w
+	}
+	return sum
+}

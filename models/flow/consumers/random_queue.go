@@ -1,0 +1,211 @@
+package consumers
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/stats"
+)
+
+// A RandomQueue measures the lag and latency that random arrivals cause while a group keeps up on average. The peak
+// of that lag differs between runs and grows with their length, so it cannot come from the short sample
+// that all runs share (impact.GroupBaseline). The queue covers the periods that the group skips as
+// lag-free, and adds nothing to the group's backlog. It shares its sources and its random stream with the group's
+// drawnArrivals, so it does change which arrivals those draw later. Each load level gets a limited number of records.
+type RandomQueue struct {
+	sources         []arrivalSource // one per consumed stream; nil if the sample provides the lag
+	maxLevelRecords int
+	levels          []drawnLag // indexed like the buckets of a LoadHistogram
+
+	now                sim.Time
+	waitingByPartition [][]sim.Time // creation times of the records that are not fetched yet
+	members            []queueMember
+	recordCount        int             // records that wait or are being processed
+	arrivals           []backlog.Range // scratch buffer of drawRandomQueue
+}
+
+// A drawnLag holds the lag at one load level, weighted by time, and the latency of each record.
+type drawnLag struct {
+	lagTime, lagRecords stats.Sketch
+	deliveryLatency     stats.Sketch
+	recordCount         int
+}
+
+type queueMember struct {
+	partitions    []int32
+	nextPartition int        // index into partitions at which the next fetch begins
+	fetched       []sim.Time // creation times of the current poll's records, followed by the fetch buffer
+	oldest        sim.Time   // minimum of fetched
+	polledCount   int        // 0 if the member is idle
+	pollEnd       sim.Time
+}
+
+const (
+	// maxQueueWork limits the records of a load level, multiplied by the members and partitions that each
+	// record inspects. It takes about 20 ms.
+	maxQueueWork = 1_000_000
+	// minQueueCoverage is the number of peak waits that a level's records must span. A shorter simulation
+	// says less than the sample, because it starts with an empty queue.
+	minQueueCoverage = 10
+)
+
+// prepareRandomQueue gives a group a RandomQueue, unless it is autoscaled, its members also wait for
+// fetches or transactions, or it has too many records.
+func (g *Group) prepareRandomQueue(sources []arrivalSource, peakWait time.Duration) {
+	c, records := &g.Spec.Config, maxQueueWork/(len(g.Members)+len(g.Partitions))
+	hasTransactions := g.Spec.Delivery == scenario.ExactlyOnce ||
+		c.ReadCommitted && slices.ContainsFunc(g.Streams, func(s ConsumedStream) bool { return s.Config.Transactional })
+	if g.autoscaler != nil || c.FetchMinBytes > 1 || hasTransactions ||
+		g.typicalRate()*peakWait.Seconds()*minQueueCoverage > float64(records) {
+		return
+	}
+	g.Queue = RandomQueue{
+		sources: sources, maxLevelRecords: records,
+		waitingByPartition: make([][]sim.Time, len(g.Partitions)), members: make([]queueMember, len(g.Members)),
+	}
+}
+
+// drawRandomQueue simulates a lag-free period at the given load level.
+func (g *Group) drawRandomQueue(period timespan.Span, level int) {
+	q := &g.Queue
+	if q.sources == nil {
+		return
+	}
+	for len(q.levels) <= level {
+		q.levels = append(q.levels, drawnLag{})
+	}
+	lag := &q.levels[level]
+	left, expected := float64(q.maxLevelRecords-lag.recordCount), g.recordsBetween(period.From, period.To)
+	if left <= 0 {
+		return
+	}
+	if expected > left {
+		period.To = period.From.Add(timespan.Scale(period.To.Sub(period.From), left/expected))
+	}
+	g.resumeRandomQueue(period.From)
+	q.arrivals = q.arrivals[:0]
+	for k := range q.sources {
+		records := g.Streams[k].UnabortedRecordsBetween(period.From, period.To)
+		g.drawRecords(&q.sources[k], k, period, records, func(l backlog.Range) { q.arrivals = append(q.arrivals, l) })
+	}
+	slices.SortStableFunc(q.arrivals, func(a, b backlog.Range) int { return int(a.From - b.From) })
+	for _, l := range q.arrivals {
+		g.advanceRandomQueue(l.From, lag)
+		q.waitingByPartition[l.Partition] = append(q.waitingByPartition[l.Partition], l.From)
+		q.recordCount++
+	}
+	g.advanceRandomQueue(period.To, lag)
+	lag.recordCount += len(q.arrivals)
+}
+
+// resumeRandomQueue copies the group's assignment. It also empties the queue if the group has simulated
+// a backlog of its own in the meantime.
+func (g *Group) resumeRandomQueue(at sim.Time) {
+	q := &g.Queue
+	if q.now != at {
+		clear(q.waitingByPartition)
+		clear(q.members)
+		q.now, q.recordCount = at, 0
+	}
+	for i := range q.members {
+		m := &q.members[i]
+		if m.partitions = m.partitions[:0]; g.Share != nil && g.Share.isWorking(int32(i)) {
+			m.partitions = append(m.partitions, g.Share.sharers[i].partitions...)
+		}
+	}
+	for p := 0; g.Share == nil && p < len(g.Partitions); p++ {
+		if owner := g.Partitions[p].OwnerIndex; owner != noOwner {
+			q.members[owner].partitions = append(q.members[owner].partitions, int32(p))
+		}
+	}
+}
+
+// advanceRandomQueue runs the members' polls until the given time, and records the lag. As in the batch
+// model, a record lags until its poll ends.
+func (g *Group) advanceRandomQueue(until sim.Time, lag *drawnLag) {
+	q := &g.Queue
+	for q.now < until {
+		next, oldest := until, sim.Never
+		for i := range q.members {
+			m := &q.members[i]
+			if m.polledCount == 0 || m.pollEnd <= q.now {
+				g.pollRandomQueue(i, lag)
+			}
+			if m.polledCount > 0 {
+				next, oldest = min(next, m.pollEnd), min(oldest, m.oldest)
+			}
+		}
+		for _, waiting := range q.waitingByPartition {
+			if len(waiting) > 0 {
+				oldest = min(oldest, waiting[0])
+			}
+		}
+		weight := next.Sub(q.now)
+		lag.lagRecords.Add(int64(q.recordCount), uint64(weight))
+		backlog.AddUniformDistribution(&lag.lagTime, q.now.Sub(min(oldest, q.now)), next.Sub(min(oldest, next)), float64(weight))
+		q.now = next
+	}
+}
+
+// pollRandomQueue ends a member's poll, and starts the next one if records are available.
+func (g *Group) pollRandomQueue(member int, lag *drawnLag) {
+	q, m := &g.Queue, &g.Queue.members[member]
+	q.recordCount -= m.polledCount
+	m.fetched = m.fetched[m.polledCount:]
+	available := len(m.fetched)
+	if available == 0 && q.recordCount > 0 {
+		available = g.fetchFromRandomQueue(m)
+	}
+	if m.polledCount = min(available, int(g.maxPollRecords())); m.polledCount > 0 {
+		m.oldest = slices.Min(m.fetched)
+		m.pollEnd = q.now.Add(g.drawPollTime(&g.Members[member], q.now, float64(m.polledCount)))
+		rounds := func(records int) float64 { return math.Ceil(float64(records) / g.processingCost.threadCount) }
+		for k, createdAt := range m.fetched[:m.polledCount] { // Latency ends with the record, not with its poll.
+			processedAt := q.now.Add(timespan.Scale(m.pollEnd.Sub(q.now), rounds(k+1)/rounds(m.polledCount)))
+			lag.deliveryLatency.Add(int64(processedAt.Sub(createdAt)), 1)
+		}
+	}
+}
+
+// fetchFromRandomQueue fills a member's buffer, and returns the number of records that its next poll can
+// get. A share consumer acquires up to max.poll.records from each broker, and starts with the first response.
+func (g *Group) fetchFromRandomQueue(m *queueMember) (available int) {
+	fetches, limit := len(m.partitions), math.MaxInt
+	if g.Share != nil {
+		fetches, limit = g.Share.concurrentFetches(), int(g.maxPollRecords())
+	}
+	for k := 0; k < len(m.partitions) && fetches > 0; k++ {
+		m.nextPartition = (m.nextPartition + 1) % len(m.partitions)
+		waiting := &g.Queue.waitingByPartition[m.partitions[m.nextPartition]]
+		if n := min(len(*waiting), limit); n > 0 {
+			m.fetched, *waiting, fetches = append(m.fetched, (*waiting)[:n]...), (*waiting)[n:], fetches-1
+			if available == 0 || g.Share == nil {
+				available += n
+			}
+		}
+	}
+	return available
+}
+
+// WithDrawnLag returns the baseline of a load level with the lag and latency of the group's RandomQueue, if it has any.
+func (q *RandomQueue) WithDrawnLag(b WeightedBaseline, level int) WeightedBaseline {
+	if level >= len(q.levels) || q.levels[level].lagTime.Count() == 0 {
+		return b
+	}
+	drawn, committed := *b.Baseline, new(stats.Sketch)
+	committed.MergeScaled(drawn.CommittedLag, b.MemberCountRatio, float64(drawn.CommittedLag.Count()))
+	drawn.LagTime, drawn.LagRecords, drawn.CommittedLag = &q.levels[level].lagTime, &q.levels[level].lagRecords, committed
+	if latency := &q.levels[level].deliveryLatency; latency.Count() > 0 {
+		// The queue omits the time from the producer to the consumer, which the sample's fastest record includes.
+		drawn.DeliveryLatency = new(stats.Sketch)
+		MergeWithOffset(drawn.DeliveryLatency, latency, float64(max(0, b.Baseline.DeliveryLatency.Min()-latency.Min())))
+	}
+	drawn.MemberCount *= b.MemberCountRatio
+	b.Baseline, b.MemberCountRatio = &drawn, 1
+	return b
+}

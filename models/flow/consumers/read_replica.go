@@ -1,0 +1,67 @@
+package consumers
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/flow/effects"
+	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// A replicaWait records that a partition's owner waits for the replica that it fetches from.
+type replicaWait struct{ until, otherwiseConsumableAt sim.Time }
+
+// scheduleReplicaStalls schedules one action for each time at which stalls of a group begin.
+func (st *Stage) scheduleReplicaStalls(group int, g *Group) {
+	stalls := st.Effects.ReplicaStallsByGroup()[group]
+	slices.SortStableFunc(stalls, func(a, b effects.ReplicaStall) int { return cmp.Compare(a.From, b.From) })
+	for first := range stalls {
+		if at := stalls[first].From; first == 0 || stalls[first-1].From < at {
+			g.scheduleAction(at, func() {
+				for i := first; i < len(stalls) && stalls[i].From == at; i++ {
+					st.applyReplicaStall(g, &stalls[i])
+				}
+			})
+		}
+	}
+}
+
+// applyReplicaStall blocks a partition if its current owner fetches from an affected replica.
+func (st *Stage) applyReplicaStall(g *Group, s *effects.ReplicaStall) {
+	x := &g.Partitions[s.Partition]
+	if x.OwnerIndex == noOwner || int(x.OwnerIndex)%s.MemberClassCount != s.MemberClass {
+		return
+	}
+	source, until := st.readReplicaIndex(g, int(x.OwnerIndex), s.Replicas), s.To
+	if source > 0 && s.LeavesISRAt < until {
+		until = min(until, st.Incidents.NextLeaseExpiry(g.Spec, int(x.OwnerIndex), max(s.From, s.LeavesISRAt)))
+	}
+	if s.Replicas[source] == s.Source && until > x.consumableAt {
+		x.endReplicaWait()
+		x.replicaWait = replicaWait{until, x.consumableAt}
+		g.blockPartition(&effects.ReadOutage{Partition: s.Partition, MemberResumeTimes: []effects.ConsumerResumeTime{{At: until}}})
+	}
+}
+
+// endReplicaWait undoes a ReplicaStall, because a new owner begins by fetching from the leader.
+func (x *GroupPartition) endReplicaWait() {
+	if x.consumableAt == x.replicaWait.until {
+		x.consumableAt = x.replicaWait.otherwiseConsumableAt
+	}
+}
+
+// reportedRackOf returns the client.rack of a member.
+func (g *Group) reportedRackOf(member int) string {
+	pod, zones := g.Spec.PodOfConsumer(member), g.Spec.Zones
+	if len(zones) == 0 { // A group in another region names a rack.
+		return g.Spec.Config.Rack
+	}
+	return g.Spec.ReportedRack(cmp.Or(g.deployment.ZoneOf(pod), zones[pod%len(zones)]))
+}
+
+// readReplicaIndex returns the index of the first replica in a member's rack, or else 0 for the leader.
+func (st *Stage) readReplicaIndex(g *Group, member int, replicas []kafka.BrokerID) int {
+	rack := g.reportedRackOf(member)
+	return max(0, slices.IndexFunc(replicas, func(b kafka.BrokerID) bool { return st.Cluster.Broker(b).Rack == rack }))
+}

@@ -1,0 +1,36 @@
+package consumers
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// observeRecovery schedules the observations of a group from which the RPO and the RTO follow.
+func (st *Stage) observeRecovery(group int, g *Group) {
+	loadEnd, _ := st.LoadAndRunEnd()
+	for i := range st.Standby.PrimaryOutages() {
+		o := &st.Standby.PrimaryOutages()[i]
+		if o.From < loadEnd && slices.Contains(st.Standby.MirrorsToStandby(o), group) {
+			k := slices.IndexFunc(g.Streams, func(s ConsumedStream) bool { return s.Stream == &st.Streams[o.PrimaryStream] })
+			g.scheduleAction(o.From, func() {
+				gone := g.UnprocessedCountsByStream[k]
+				o.UnreadByGroup[group] = g.unprocessedByStream()[k] - gone.Skipped - gone.Deleted - gone.superseded
+			})
+		}
+		if groups, from := st.Standby.RecoveringGroups(o); from < loadEnd && slices.Contains(groups, group) {
+			g.scheduleAction(from, func() { g.noteWhenReadable(from, loadEnd, &o.ReadableAtByGroup[group]) })
+		}
+	}
+}
+
+// noteWhenReadable stores the first time before until at which the group can read all its partitions.
+// It checks at intervals of 1 % of the time since the given start.
+func (g *Group) noteWhenReadable(since, until sim.Time, at *sim.Time) {
+	if len(g.BlockedPartitions) == 0 {
+		*at = g.Now
+	} else if next := g.Now.Add(max(g.Now.Sub(since)/100, time.Second)); next < until {
+		g.scheduleAction(next, func() { g.noteWhenReadable(since, until, at) })
+	}
+}

@@ -1,0 +1,44 @@
+package consumers
+
+import (
+	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/result/tally"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// GroupResults returns the consumer group's rebalance, lag and delivery results for the run. Its
+// duplicates include the records that were written twice, because it reads both copies.
+func (g *Group) GroupResults(duplicatedWritesByTopic []float64) tally.Group {
+	v := &g.Metrics
+	for p := range g.Partitions { // End any rebalance pause that is still open, so that it counts until the end of the run.
+		if x := &g.Partitions[p]; x.OwnerIndex == noOwner && x.unownedSince > 0 && x.unownedSince != sim.Never &&
+			g.arrivedWhileBlocked(int32(p), g.Now) >= 1 {
+			v.endRebalancePause(x, g.Now)
+		}
+	}
+	out := tally.Group{
+		Rebalances:            int64(g.Membership.RebalanceCount() - v.initialRebalanceCount),
+		LongestRebalancePause: v.longestRebalancePause, HasRebalancePause: v.hadRebalancePause, LagPeak: v.lagPeak,
+		LagRecords: &v.LagRecords, LagTime: &v.LagTime, CommittedOffsetLag: &v.CommittedLag,
+		MemberCountDistribution: &v.memberCountDistribution, TotalMemberRunTime: v.totalMemberUptime,
+		ThrottledTime: g.quota.throttledTime, LongestRestore: g.changelog.longestRestore(),
+	}
+	// Records are processed again only after their transaction was aborted, or after a group_switch.
+	if g.Spec.Delivery == scenario.ExactlyOnce {
+		for k, rewound := range v.rewoundByTopic {
+			v.duplicatesByTopic[k] = min(v.duplicatesByTopic[k], rewound)
+		}
+	}
+	for k, t := range g.Spec.Topics {
+		out.ConsumptionByTopic = append(out.ConsumptionByTopic, tally.TopicConsumption{
+			DuplicatedRecords: setup.RoundToInt(v.duplicatesByTopic[k] + duplicatedWritesByTopic[t]),
+			SupersededRecords: setup.RoundToInt(g.supersededRecords(k)), DeliveryLatency: &v.DeliveryLatencyByTopic[k],
+		})
+	}
+	if g.Share != nil {
+		g.Share.addResults(&out)
+	}
+	g.addFailureResults(out.ConsumptionByTopic)
+	return out
+}

@@ -1,0 +1,404 @@
+package consumers
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/effects"
+	"github.com/kafkasim/kafkasim/models/flow/rebalance"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// A ShareGroup holds what a share group needs beyond its Group. Its backlog belongs to
+// partitions, not to members: a partition with a backlog is listed in BlockedPartitions, where lag,
+// retention and autoscalers find it, and each step drains it with the capacity of its members. No
+// member is ever marked as lagging, and a partition's OwnerIndex is any one of its members.
+type ShareGroup struct {
+	*Group
+	shared       []sharedPartition // indexed like partitions
+	sharers      []shareMember     // indexed like members
+	heldLocks    []heldLock
+	brokerCount  int
+	batchRecords float64 // records per producer batch
+	shortestStep time.Duration
+	pollTime     time.Duration // longest poll of the last step
+	outOfOrder   float64
+	// interruptedPolls counts, by topic, the polls without a backlog whose acknowledgement was lost.
+	// Their size is known only from the baselines.
+	interruptedPolls []float64
+	latencies        latencyRun
+	collapse         collapseTimer
+	stalledBatches   [][]stalledBatch  // indexed like partitions
+	openPolls        []openPolls       // indexed like partitions
+	failingWrites    [][]timespan.Span // when the writes of each partition's state use up their attempts
+	expiryDurations  []time.Duration   // how long each partition's polls have been too long for their locks
+	// firstRecordTime draws when a partition receives its next record. It is the current time unless
+	// records are rare.
+	firstRecordTime func(p int32) sim.Time
+	// drawArrivalRate draws the rate per second at which a partition receives its next record.
+	drawArrivalRate func(p int32) float64
+}
+
+type sharedPartition struct {
+	members []int32
+	// The remaining fields describe the current step, in records.
+	backlog, arrivals, wanted, delivered float64
+	pollRecords                          float64 // size of a fetch
+	workers                              float64 // members that process the partition at the same time
+	deliveriesPerRecord                  float64
+	hasStalledBatch                      bool // the next fetch is a batch that grew beyond a poll during a write stall
+}
+
+type shareMember struct {
+	partitions   []int32
+	rate         float64 // records per second
+	spare, offer float64 // unused capacity in the current step, and the part of it offered to each partition
+}
+
+// A share group's step is an eighth of the age of its backlog, because a fluid queue changes
+// linearly between events. The shortest step is 1 s in a simulated day.
+const (
+	shareLagAgeToStepRatio = 8
+	maxShareSteps          = 86_400
+)
+
+// newShareGroup returns nil for a consumer group.
+func newShareGroup(spec *scenario.Spec, g *Group) *ShareGroup {
+	if !g.Spec.IsShareGroup() {
+		return nil
+	}
+	return &ShareGroup{
+		Group: g, shared: make([]sharedPartition, len(g.Partitions)), sharers: make([]shareMember, len(g.Members)),
+		interruptedPolls: make([]float64, len(g.Spec.Topics)), expiryDurations: make([]time.Duration, len(g.Partitions)),
+		stalledBatches: make([][]stalledBatch, len(g.Partitions)), openPolls: make([]openPolls, len(g.Partitions)),
+		failingWrites:   make([][]timespan.Span, len(g.Partitions)),
+		firstRecordTime: func(int32) sim.Time { return g.Now },
+		brokerCount:     len(spec.Clusters[g.Spec.Cluster].Brokers), batchRecords: estimateBatchRecords(spec, g),
+		shortestStep: min(max(2*setup.ShortestGroupStep, spec.Duration/maxShareSteps), setup.LongestGroupStep),
+	}
+}
+
+// prepareShareGroup adds the stalls and backlogs that only a share group has.
+func (st *Stage) prepareShareGroup(group int, g *Group) {
+	if g.Share != nil {
+		st.blockOnShareState(group, g)
+		st.attachCollapseTimer(group, g)
+		st.addStalledBatches(g)
+		g.Share.firstRecordTime = func(p int32) sim.Time {
+			x := effects.ReadOutage{From: g.Now, RecordsVisibleAt: g.Now.Add(g.Spec.Config.Share.LockDuration)}
+			st.Incidents.StartAtFirstRecord(&x, g.Spec.Topics[g.Partitions[p].TopicIndex], g.Partitions[p].PartitionNumber, 0)
+			return x.From
+		}
+		g.Share.drawArrivalRate = func(p int32) (rate float64) {
+			x := &g.Partitions[p]
+			for _, i := range st.StreamIndexesByTopic[g.Spec.Topics[x.TopicIndex]] {
+				rate += st.drawArrivalRate(&st.Streams[i], x.PartitionNumber, g.Now, &g.random)
+			}
+			return rate
+		}
+	}
+}
+
+// stallPartition blocks a partition that no member serves. Its lag begins with its next record.
+func (s *ShareGroup) stallPartition(p int32) {
+	if x := &s.Partitions[p]; x.BlockedSince == sim.Never {
+		s.blockPartition(&effects.ReadOutage{Partition: p})
+		x.BlockedSince = s.firstRecordTime(p)
+	}
+}
+
+// trackAssignment updates the members of a partition and the partitions of a member.
+func (s *ShareGroup) trackAssignment(v *rebalance.OwnershipChange) {
+	x, m := &s.shared[v.Partition], &s.sharers[v.Member]
+	x.members = slices.DeleteFunc(x.members, func(i int32) bool { return i == v.Member })
+	m.partitions = slices.DeleteFunc(m.partitions, func(p int32) bool { return p == v.Partition })
+	if v.IsAssignment {
+		x.members, m.partitions = append(x.members, v.Member), append(m.partitions, v.Partition)
+	}
+}
+
+// applyAssignment applies a change of the assignment, which does not interrupt the partition's other members.
+func (s *ShareGroup) applyAssignment(v *rebalance.OwnershipChange) {
+	s.trackAssignment(v)
+	x, members := &s.Partitions[v.Partition], s.shared[v.Partition].members
+	if len(members) == 0 {
+		s.stallPartition(v.Partition)
+		x.OwnerIndex = noOwner
+		return
+	}
+	if x.BlockedSince == sim.Never {
+		s.adjustMemberShares(v.Partition, x.OwnerIndex, -1)
+		s.adjustMemberShares(v.Partition, members[0], 1)
+	}
+	x.OwnerIndex = members[0]
+	s.applyOffsetReset(v.Partition)
+}
+
+// advance simulates the group up to the given time.
+func (s *ShareGroup) advance(end sim.Time) {
+	for s.Now < end {
+		until := min(end, s.checkForCollapses())
+		if deadline := s.Membership.NextDeadline(); deadline > s.Now { // A session can expire without any lag.
+			until = min(until, deadline)
+		}
+		if at := s.lagFreeUntil(until); at > s.Now && s.holdsNoLocks() {
+			s.skipLagFreePeriod(at)
+			s.applyOwnershipChanges()
+			continue
+		}
+		s.runShareStep(min(until, s.stepEnd()))
+	}
+}
+
+// stepEnd returns the end of the next step, which is no later than the end of a stall.
+func (s *ShareGroup) stepEnd() sim.Time {
+	end := s.Now.Add(s.shortestStep)
+	if s.Membership.IsQuiescentUntilPoll() {
+		end = max(end, s.Now.Add(min(s.oldestRecordAge()/shareLagAgeToStepRatio, setup.LongestGroupStep)))
+	}
+	stopAt := func(at sim.Time) {
+		if at > s.Now-sim.Time(setup.ShortestGroupStep) { // The step after a stall is short too, to observe the peak of the lag.
+			end = min(end, max(at, s.Now.Add(setup.ShortestGroupStep)))
+		}
+	}
+	for _, h := range s.heldLocks {
+		stopAt(h.expiresAt)
+	}
+	for _, p := range s.BlockedPartitions {
+		stopAt(s.Partitions[p].consumableAt)
+		stopAt(s.Partitions[p].recordsVisibleAt)
+	}
+	return end
+}
+
+func (s *ShareGroup) runShareStep(next sim.Time) {
+	defer s.ForwardBacklog.recordStep(s.Group, s.Now)
+	for k := range s.Streams {
+		s.arrivalsByStream[k] = s.Streams[k].UnabortedRecordsBetween(s.Now, next)
+	}
+	s.keepsUpUntil = 0
+	s.RemoteReads.beginStep(s.Group)
+	s.allocateCapacity(next.Sub(s.Now).Seconds())
+	s.applyRateLimit(next)
+	for p := range int32(len(s.shared)) {
+		if x := &s.shared[p]; x.isStalled() {
+			s.stallPartition(p)
+		} else if x.hasFallenBehind() {
+			s.blockPartition(&effects.ReadOutage{Partition: p})
+		}
+	}
+	for k := range s.heldLocks {
+		s.heldLocks[k].room -= s.shared[s.heldLocks[k].partition].delivered
+	}
+	for _, p := range s.BlockedPartitions {
+		if s.isRemote(p) {
+			s.RemoteReads.recordReads(s.Group, next, s.shared[p].delivered, s.shared[p].arrivals)
+		}
+		s.countFailedAcknowledgements(p, next)
+		s.drainBacklog(p, next)
+		s.advancePolls(p)
+	}
+	s.latencies.flush()
+	start := s.Now
+	s.Now = next
+	age := s.oldestRecordAge()
+	s.Now = start
+	s.Metrics.recordStep(s.Group, next, 0, age)
+	s.applyRetention(s.Now, next)
+	s.BlockedPartitions = slices.DeleteFunc(s.BlockedPartitions, s.resumeIfDrained)
+	s.Now = next
+	s.mergeOldBacklog()
+	s.Membership.RunUntil(next)
+	s.applyOwnershipChanges()
+	s.releaseStalledRecords()
+}
+
+// hasJustResumed reports whether a partition's write stall has just ended while its members were waiting.
+func (s *ShareGroup) hasJustResumed(p int32) bool {
+	if s == nil || !s.isServed(p) {
+		return false
+	}
+	x := &s.Partitions[p]
+	return x.BlockedSince < x.recordsVisibleAt && s.Now.Sub(x.recordsVisibleAt) <= setup.ShortestGroupStep
+}
+
+// releaseStalledRecords moves the records of the write stalls that have just ended to their partitions'
+// backlogs. They count as lag only if the members have not processed them by the next measurement.
+func (s *ShareGroup) releaseStalledRecords() {
+	hasReleased, flushTime := false, time.Duration(0)
+	for _, p := range s.BlockedPartitions {
+		if s.hasJustResumed(p) {
+			arrived := s.moveArrivalsToBacklog(p, s.Now)
+			hasReleased = true
+			flushTime = max(flushTime, timespan.Scale(time.Second, arrived*s.Partitions[p].flushSecondsPerRecord))
+		}
+	}
+	if hasReleased {
+		s.Metrics.recordLagAfterUnblock(s.Group, flushTime)
+	}
+}
+
+// moveArrivalsToBacklog appends the records that a blocked partition has received by the given time to its
+// backlog, and returns their number.
+func (s *ShareGroup) moveArrivalsToBacklog(p int32, until sim.Time) float64 {
+	x, arrived := &s.Partitions[p], s.arrivedWhileBlocked(p, until)
+	x.backlog = backlog.Extend(x.backlog, x.aboveHighWatermark)
+	x.backlog = backlog.Extend(x.backlog, backlog.Range{
+		Count: arrived, From: max(x.BlockedSince, x.earliestAppendTime), To: until, Partition: p,
+	})
+	x.BlockedSince, x.baselineInFlightRecords, x.aboveHighWatermark = max(x.BlockedSince, until), 0, backlog.Range{}
+	return arrived
+}
+
+// isServed reports whether a partition has members and a leader that delivers records.
+func (s *ShareGroup) isServed(p int32) bool {
+	x := &s.Partitions[p]
+	return x.OwnerIndex != noOwner && max(x.consumableAt, x.recordsVisibleAt) <= s.Now
+}
+
+// drainBacklog adds a step's arrivals to a partition's backlog and removes the delivered records.
+func (s *ShareGroup) drainBacklog(p int32, next sim.Time) {
+	x, step := &s.Partitions[p], &s.shared[p]
+	if !s.isServed(p) || step.isStalled() && !s.isReadableAt(p, s.Now) {
+		return
+	}
+	s.moveArrivalsToBacklog(p, next)
+	at, left, ranges := s.Now, step.delivered, x.backlog
+	for len(ranges) > 0 && (left > backlog.Epsilon || ranges[0].Count <= backlog.Epsilon) {
+		done := ranges[0]
+		switch {
+		case s.compacted != nil && done.Count > backlog.Epsilon:
+			done, ranges[0] = s.compacted.read(done, nil, left)
+		case done.Count > left+backlog.Epsilon:
+			done, ranges[0] = done.Split(left)
+		default:
+			ranges = ranges[1:]
+		}
+		end := at.Add(timespan.Scale(next.Sub(s.Now), done.Count/max(step.delivered, backlog.Epsilon)))
+		if work := s.Spec.Processing.Time; done.To > s.Metrics.warmupEnd {
+			s.latencies.add(&s.Metrics.DeliveryLatencyByTopic[x.TopicIndex], max(0, at.Sub(done.From))+work,
+				max(0, end.Sub(done.To))+work, done.Count)
+		}
+		at, left = end, left-done.Count
+	}
+	x.backlog = append(x.backlog[:0], ranges...)
+	s.countExpiredLocks(p, next.Sub(s.Now))
+	// Only the member with the newest fetch is in order, apart from the last record of each fetch.
+	s.outOfOrder += float64(step.delivered * (1 - 1/max(1, step.workers)) * (1 - 1/step.pollRecords))
+}
+
+func (s *ShareGroup) resumeIfDrained(p int32) bool {
+	x := &s.Partitions[p]
+	if !s.isServed(p) || len(x.backlog) > 0 || s.shared[p].isStalled() {
+		return false
+	}
+	x.BlockedSince, s.shared[p].backlog, s.expiryDurations[p] = sim.Never, 0, 0
+	s.openPolls[p] = openPolls{}
+	s.adjustMemberShares(p, x.OwnerIndex, 1)
+	return true
+}
+
+// openPolls describes the polls in progress of a partition with a backlog. The fluid queue has served their
+// processed records, but a record lags until its poll ends. The members begin together when a backlog appears.
+type openPolls struct{ records, processedRecords float64 }
+
+// advancePolls adds the deliveries of a step to a partition's polls, and ends those that are complete.
+func (s *ShareGroup) advancePolls(p int32) {
+	polls, step := &s.openPolls[p], &s.shared[p]
+	if polls.processedRecords == 0 {
+		polls.records = min(step.pollRecords*s.concurrentPolls(p), step.backlog)
+		if polls.records <= s.evenThroughput(p)*s.shortestStep.Seconds() { // Steps cannot time polls this short.
+			return
+		}
+	}
+	isRepeated := step.deliveriesPerRecord > 1 // The fluid queue then serves a record after its first poll has ended.
+	if polls.processedRecords += step.delivered; polls.processedRecords >= polls.records || step.delivered == 0 || isRepeated {
+		polls.processedRecords = 0
+	}
+}
+
+// concurrentPolls returns the mean number of polls that process a partition's backlog at the same time.
+func (s *ShareGroup) concurrentPolls(p int32) (polls float64) {
+	for _, i := range s.shared[p].members {
+		if s.isWorking(i) {
+			polls += 1 / float64(len(s.sharers[i].partitions))
+		}
+	}
+	return min(polls, float64(s.Spec.Config.Share.MaxRecordLocks)/s.fetchSize(p))
+}
+
+// nextPollTime returns how long a poll that begins now takes. It speeds up when a slowdown ends.
+func (s *ShareGroup) nextPollTime() time.Duration {
+	for i := 0; s.slowedMemberCount > 0 && i < len(s.pendingEvents) && s.pendingEvents[i].at < s.Now.Add(s.pollTime); i++ {
+		if e := &s.pendingEvents[i]; e.kind == memberSlowdownEnds {
+			slow := max(0, e.at.Sub(s.Now))
+			return slow + timespan.Scale(s.pollTime-slow, 1/e.slowdownFactor)
+		}
+	}
+	return s.pollTime
+}
+
+// oldestAgeWithLocks extends the age of the backlog by the records that members hold. A record lags
+// until its poll ends, which is up to one poll after the fluid queue has served it, or until its lock
+// expires and another member takes it.
+func (s *ShareGroup) oldestAgeWithLocks(backlogAge time.Duration) time.Duration {
+	age := min(backlogAge+min(backlogAge, s.nextPollTime(), s.Spec.Config.Share.LockDuration), max(backlogAge, s.Now.Sub(0)))
+	for _, h := range s.heldLocks {
+		if s.Now <= h.expiresAt {
+			age = max(age, s.Now.Sub(h.createdAt))
+		}
+	}
+	return age
+}
+
+// onMemberEvent accounts for the records that a member holds when it fails or recovers.
+func (s *ShareGroup) onMemberEvent(e *memberEvent) {
+	isWorking := s.isWorking(e.member)
+	switch e.kind { //nolint:exhaustive // other events do not affect locks
+	case memberPauses, memberHangs:
+		if isWorking {
+			s.holdLocks(e.member, e.member, e.kind == memberHangs)
+		}
+	case connectivityChanges:
+		s.holdLocksOfCutOffMembers()
+	case memberSlowdownEnds:
+		if isWorking {
+			s.countRestOfExpiredPolls(e.member)
+		}
+	case memberResumes, memberHangEnds:
+		s.releaseLocks(e.member, true)
+	case memberCrashes:
+		s.releaseLocks(e.member, false)
+		// The processed part of the poll was not acknowledged.
+		if own := s.sharers[e.member].partitions; isWorking && len(own) > 0 {
+			s.redeliverPolls(own[0], s.random.Float64()*(1-1/max(s.batchRecords, s.maxPollRecords())))
+		}
+		if isWorking && (e.isHostLost || s.deployment.OutageOf(s.Spec.PodOfConsumer(int(e.member)), s.Now.Sub(0)) != nil) {
+			s.holdLocks(e.member, noOwner, false)
+		}
+	}
+}
+
+// onLeaderChange redelivers a partition's polls in progress, because locks exist only in the memory
+// of the leader.
+func (s *ShareGroup) onLeaderChange(p int32) {
+	s.redeliverPolls(p, s.concurrentPolls(p))
+}
+
+// redeliverPolls counts a number of processed polls of a partition as duplicates.
+func (s *ShareGroup) redeliverPolls(p int32, polls float64) {
+	if topic := s.Partitions[p].TopicIndex; s.shared[p].backlog > 0 {
+		s.Metrics.duplicatesByTopic[topic] += float64(polls * s.fetchSize(p))
+	} else {
+		s.interruptedPolls[topic] += polls
+	}
+}
+
+func (s *ShareGroup) isWorking(i int32) bool {
+	m := &s.Membership.Members[i]
+	return m.Up && !m.Paused && !m.Leaving && !s.isHung(i)
+}

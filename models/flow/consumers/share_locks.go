@@ -1,0 +1,128 @@
+package consumers
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/rng"
+)
+
+// A heldLock is a fetch that a member has acquired but does not process. The other members can
+// process one in-flight window before the partition stalls.
+type heldLock struct {
+	member, partition int32
+	records, room     float64
+	createdAt         sim.Time // creation time of the oldest held record; Never if the member has processed them
+	expiresAt         sim.Time
+}
+
+func (s *ShareGroup) isLockHeld(h heldLock) bool { return s.Now < h.expiresAt }
+
+func (s *ShareGroup) holdsNoLocks() bool {
+	return s == nil || !slices.ContainsFunc(s.heldLocks, s.isLockHeld)
+}
+
+// fetchedPartitions returns one partition for each fetch that a member can have at a time.
+func (s *ShareGroup) fetchedPartitions(member int32) []int32 {
+	own := s.sharers[member].partitions
+	return own[:min(len(own), s.concurrentFetches())]
+}
+
+// holdLocks locks the records that a member has acquired when it stops, and those that its pending fetches
+// still acquire. A member that hangs keeps fetching until it has records. holder is noOwner if the locks can
+// only expire.
+func (s *ShareGroup) holdLocks(member, holder int32, hangs bool) {
+	for _, p := range s.fetchedPartitions(member) {
+		if hangs && s.recordsBetween(s.Now, s.Now.Add(time.Second)) > 0 || s.drawIsProcessing(member, p) ||
+			s.drawFetchSuccess(member, p) {
+			s.addLock(holder, p, backlog.OldestTimestamp(s.Partitions[p].backlog, s.Now), sim.Never)
+		}
+	}
+}
+
+// holdLocksOfCutOffMembers locks the records of the members that lose a leader now. Such a member finishes its
+// poll but cannot acknowledge it, or never receives the response to its pending fetch. The locks do not matter
+// if no other member can reach the leader.
+func (s *ShareGroup) holdLocksOfCutOffMembers() {
+	for i := range s.connectivity.cuts {
+		for member := range int32(len(s.sharers)) {
+			for _, p := range s.fetchedPartitions(member) {
+				s.holdLocksDuring(s.connectivity.cuts[i].StallOf(member, p), member, p)
+			}
+		}
+	}
+}
+
+// holdLocksDuring locks a member's records of one partition, if the member's stall begins now.
+func (s *ShareGroup) holdLocksDuring(stall timespan.Span, member, p int32) {
+	canFetch := func(other int32) bool { return s.connectivity.canFetchDuring(other, p, stall) }
+	if stall.From != s.Now || stall.To <= s.Now || !s.isWorking(member) || !slices.ContainsFunc(s.shared[p].members, canFetch) {
+		return
+	}
+	if s.drawIsProcessing(member, p) {
+		if s.addLock(noOwner, p, sim.Never, stall.To); stall.To.Sub(s.Now) > s.Spec.Config.Share.LockDuration {
+			s.redeliverPolls(p, 1)
+		}
+	} else if s.drawFetchSuccess(member, p) {
+		s.addLock(noOwner, p, s.Now, stall.To)
+	}
+}
+
+// addLock locks one fetch of a partition until it is released or expires.
+func (s *ShareGroup) addLock(holder, p int32, createdAt, releasedAt sim.Time) {
+	config := &s.Spec.Config.Share
+	s.heldLocks = append(s.heldLocks, heldLock{
+		member: holder, partition: p, records: s.fetchSize(p), room: float64(config.MaxRecordLocks),
+		createdAt: createdAt, expiresAt: min(releasedAt, s.Now.Add(config.LockDuration)),
+	})
+}
+
+// drawIsProcessing reports whether a member is processing the fetch that contains a partition.
+func (s *ShareGroup) drawIsProcessing(member, p int32) bool {
+	if s.shared[p].backlog > 0 {
+		return true
+	}
+	capacity := s.maxThroughput(&s.Members[member]) * float64(max(1, s.Metrics.runningMemberCount))
+	busyFraction := s.recordsBetween(s.Now, s.Now.Add(time.Second)) / capacity
+	return s.random.Float64()*float64(len(s.fetchedPartitions(member))) < busyFraction
+}
+
+// drawFetchSuccess reports whether a member's pending fetch acquires records before fetch.max.wait.ms ends it.
+// If x records arrive per wait as a Poisson process, a fetch times out with probability e^−x, and lasts
+// (1 − e^−x) / x waits on average. The member therefore spends x / (e^x − 1) of its idle time in such fetches.
+func (s *ShareGroup) drawFetchSuccess(member, p int32) bool {
+	partitionsPerFetch := float64(len(s.sharers[member].partitions)) / float64(len(s.fetchedPartitions(member)))
+	x := s.drawArrivalRate(p) * partitionsPerFetch * s.Spec.Config.FetchMaxWait.Seconds()
+	return x > 0 && s.random.Float64() >= x/math.Expm1(x)
+}
+
+// drawArrivalRate returns the rate per second at which the next record of a stream reaches a partition. Without
+// keys, it depends on whether an instance is writing to the partition or has yet to choose it.
+func (st *Stage) drawArrivalRate(s *recordstream.Stream, partition int, at sim.Time, random *rng.Stream) float64 {
+	perChoice, perRecord := st.Incidents.SecondsPerChoice(s, at)
+	instances, share := float64(st.Spec.Producers[s.ProducerIndex].Instances), s.RecordFractionOfPartition(partition)
+	if perChoice <= perRecord {
+		return s.RateAt(at) * share
+	}
+	rate := instances * share / perChoice
+	if !random.Bernoulli(math.Pow(1-share, instances)) {
+		rate += 1 / perRecord
+	}
+	return rate
+}
+
+// releaseLocks ends a member's locks. A member that resumes processes its records even if their
+// locks have expired and another member has processed them.
+func (s *ShareGroup) releaseLocks(member int32, resumes bool) {
+	s.heldLocks = slices.DeleteFunc(s.heldLocks, func(h heldLock) bool {
+		if h.member == member && resumes && !s.isLockHeld(h) {
+			s.Metrics.duplicatesByTopic[s.Partitions[h.partition].TopicIndex] += h.records
+		}
+		return h.member == member || h.member == noOwner && !s.isLockHeld(h)
+	})
+}

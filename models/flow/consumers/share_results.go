@@ -1,0 +1,89 @@
+package consumers
+
+import (
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/result/tally"
+	"github.com/kafkasim/kafkasim/sim/stats"
+)
+
+// A latencyRun merges consecutive equal latency ranges, which most partitions of a step have, so
+// that they are added to their sketch only once.
+type latencyRun struct {
+	sketch      *stats.Sketch
+	first, last time.Duration
+	records     float64
+}
+
+func (r *latencyRun) add(sketch *stats.Sketch, first, last time.Duration, records float64) {
+	if sketch != r.sketch || (first-r.first).Abs()+(last-r.last).Abs() > first/100 { // 1 % is the precision of a sketch.
+		r.flush()
+		*r = latencyRun{sketch, first, last, 0}
+	}
+	r.records += records
+}
+
+func (r *latencyRun) flush() {
+	if r.records > 0 {
+		backlog.AddUniformDistribution(r.sketch, r.first, r.last, r.records)
+	}
+	r.records = 0
+}
+
+// CountBaselineRecords adds the records that were processed out of order or twice while the group
+// kept up on average.
+func (s *ShareGroup) CountBaselineRecords(baselines []WeightedBaseline) {
+	duplicates, held, duration := 0.0, 0.0, backlog.Epsilon
+	for _, b := range baselines {
+		s.outOfOrder += float64(b.RecordCount * b.Baseline.OutOfOrderFraction)
+		duplicates += float64(b.RecordCount * b.Baseline.DuplicateFraction)
+		lag := b.Baseline.LagRecords // Without a backlog, the lag consists mostly of the polls in progress.
+		held = held + b.DurationNanos*lag.Sum()/max(1, float64(lag.Count()))/b.Baseline.MemberCount
+		duration = duration + b.DurationNanos
+	}
+	for topic, polls := range s.interruptedPolls {
+		s.Metrics.duplicatesByTopic[topic] += duplicates/float64(len(s.interruptedPolls)) +
+			float64(polls*min(held/duration, max(s.batchRecords, s.maxPollRecords())))
+	}
+}
+
+// addResults adds the reordered records to the group's results. A share group has no rebalance pauses.
+func (s *ShareGroup) addResults(out *tally.Group) {
+	out.LongestRebalancePause, out.HasRebalancePause = 0, false
+	all := max(s.recordsBetween(0, s.Now), backlog.Epsilon)
+	for k := range s.Streams {
+		out.ConsumptionByTopic[s.Streams[k].GroupTopicIndex].OutOfOrderRecords += setup.RoundToInt(
+			s.outOfOrder * s.Streams[k].UnabortedRecordsBetween(0, s.Now) / all)
+	}
+}
+
+// countExpiredLocks counts the duplicates of a step. No lock expires until polls have been too long for a
+// whole lock duration, but the batch of a write stall is repeated in full.
+func (s *ShareGroup) countExpiredLocks(p int32, length time.Duration) {
+	step, duration := &s.shared[p], &s.expiryDurations[p]
+	if *duration += length; step.deliveriesPerRecord <= 1 {
+		*duration = 0
+	}
+	fraction := min(1, max(0, float64(*duration-s.Spec.Config.Share.LockDuration)/float64(length)))
+	if step.hasStalledBatch {
+		fraction = 1
+	}
+	s.Metrics.duplicatesByTopic[s.Partitions[p].TopicIndex] += float64(fraction * step.delivered * (step.deliveriesPerRecord - 1))
+}
+
+// countRestOfExpiredPolls counts the records with expired locks that a member still holds when it regains
+// its speed. If it needs c seconds for its fetches, it is at a random point of them, and holds
+// (c − lock duration)² / 2c seconds of such records on average.
+func (s *ShareGroup) countRestOfExpiredPolls(member int32) {
+	m, lock, held := &s.sharers[member], s.Spec.Config.Share.LockDuration, 0.0
+	for _, p := range s.fetchedPartitions(member) {
+		if s.expiryDurations[p] >= lock {
+			held += s.shared[p].pollRecords
+		}
+	}
+	if late := held - float64(m.rate*lock.Seconds()); late > 0 {
+		s.Metrics.duplicatesByTopic[s.Partitions[m.partitions[0]].TopicIndex] += late * late / (2 * held)
+	}
+}

@@ -1,0 +1,45 @@
+package consumers
+
+import (
+	"github.com/kafkasim/kafkasim/models/flow/calls"
+	"github.com/kafkasim/kafkasim/models/flow/cleaners"
+	"github.com/kafkasim/kafkasim/models/flow/degradation"
+	"github.com/kafkasim/kafkasim/models/flow/disks"
+	"github.com/kafkasim/kafkasim/models/flow/effects"
+	"github.com/kafkasim/kafkasim/models/flow/faults"
+	"github.com/kafkasim/kafkasim/models/flow/incidents"
+	"github.com/kafkasim/kafkasim/models/flow/load"
+	"github.com/kafkasim/kafkasim/models/flow/producers"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/standby"
+	"github.com/kafkasim/kafkasim/models/flow/uploads"
+	"github.com/kafkasim/kafkasim/models/nodes"
+)
+
+// Input holds the stages that this one uses.
+type Input struct {
+	*setup.Run
+	Faults      *faults.Stage
+	Cleaners    *cleaners.Stage
+	Load        *load.Stage
+	Uploads     *uploads.Stage
+	Disks       *disks.Stage
+	Effects     *effects.Log
+	Incidents   *incidents.Stage
+	Degradation *degradation.Stage
+	Producers   *producers.Stage
+	Standby     *standby.Stage
+	Calls       *calls.Stage
+}
+
+// A Stage holds the state of this stage in one run.
+type Stage struct {
+	Input
+	groups      []*Group
+	nodePools   *nodes.NodePools                   // nodes on which group members run
+	newObserver func(group int, g *Group) Observer // nil if the groups are not observed
+}
+
+func (st *Stage) Groups() []*Group { return st.groups }
+
+func (st *Stage) NodePools() *nodes.NodePools { return st.nodePools }

@@ -1,0 +1,119 @@
+package consumers
+
+import (
+	"math"
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/effects"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// observeTruncations schedules an observation of the group's backlog just before each truncation,
+// while the incident has not yet blocked any partition. If a mirror reads the topic, only mirrors
+// count, because the records that they have copied survive.
+func (st *Stage) observeTruncations(g *Group) {
+	for i := range st.Effects.Truncations() {
+		t := &st.Effects.Truncations()[i]
+		k := slices.IndexFunc(g.Streams, func(s ConsumedStream) bool { return s.Stream == t.Stream })
+		if k < 0 || !st.Spec.IsMirror(g.Spec) && st.isMirrored(t.Stream.TopicIndex) {
+			continue
+		}
+		g.scheduleAction(max(0, t.At-1), func() { t.Unfetched = max(t.Unfetched, g.unfetchedRecords(k)) })
+	}
+	// The backlog of a mirror, or of a group whose cluster is destroyed or replaced by a standby, is
+	// needed later to count what the group has missed (CountUnreadLosses).
+	_, last := st.LoadAndRunEnd()
+	if len(st.Effects.Truncations()) == 0 || st.Spec.IsMirror(g.Spec) || st.Faults.IsClusterDestroyed(g.Spec.Cluster, last) ||
+		slices.ContainsFunc(g.Streams, func(s ConsumedStream) bool { return s.IsRerouted }) {
+		return
+	}
+	for i := range st.Effects.Truncations() {
+		if at := st.Effects.Truncations()[i].At; i == 0 || at != st.Effects.Truncations()[i-1].At {
+			g.scheduleAction(max(0, at-1), func() { g.truncateBacklogs(st.Effects.Truncations(), at) })
+		}
+	}
+}
+
+// truncatedByPartition returns the records that the incident at the given time truncates in each of
+// the group's partitions.
+func (g *Group) truncatedByPartition(all []effects.Truncation, at sim.Time) []float64 {
+	truncated := make([]float64, len(g.Partitions))
+	for i := range all {
+		topic := slices.Index(g.Spec.Topics, all[i].Stream.TopicIndex)
+		if all[i].At != at || topic < 0 {
+			continue
+		}
+		for p := range g.Partitions {
+			if x := &g.Partitions[p]; x.TopicIndex == topic {
+				truncated[p] += all[i].ByPartition[x.PartitionNumber]
+			}
+		}
+	}
+	return truncated
+}
+
+// truncateBacklogs removes the records that the incident at the given time truncates from the
+// backlogs of the group's members. They keep the records that they have already fetched.
+func (g *Group) truncateBacklogs(all []effects.Truncation, at sim.Time) {
+	truncated := g.truncatedByPartition(all, at)
+	for _, i := range g.LaggingMembers {
+		m, records, share := &g.Members[i], 0.0, 0.0
+		for p := range g.Partitions {
+			if x := &g.Partitions[p]; x.OwnerIndex == i && truncated[p] > 0 && x.BlockedSince == sim.Never {
+				records, share = records+truncated[p], share+g.partitionFractionOfMember(int32(p), m)
+			}
+		}
+		if records == 0 {
+			continue
+		}
+		g.identicalMemberSetsStale = true
+		m.brokerBacklog.RemoveNewest(records, func(partition int32) float64 {
+			if partition == backlog.AllPartitions {
+				return min(1, share)
+			}
+			return min(1, math.Ceil(truncated[partition]))
+		})
+	}
+}
+
+func (st *Stage) isMirrored(topic int) bool {
+	for g := range st.GroupsConsuming(topic, 0) {
+		if st.Spec.IsMirror(&st.Spec.Groups[g]) {
+			return true
+		}
+	}
+	return false
+}
+
+// unfetchedRecords returns the group's backlog in record stream k, without the records that its
+// members have already fetched. It divides the fetched records among the streams by their backlog.
+func (g *Group) unfetchedRecords(k int) float64 {
+	backlogs, total, fetched := g.unprocessedByStream(), 0.0, 0.0
+	for i, gone := range g.UnprocessedCountsByStream {
+		backlogs[i] = max(0, backlogs[i]-gone.Skipped-gone.Deleted-gone.superseded)
+		total += backlogs[i]
+	}
+	for _, i := range g.LaggingMembers {
+		fetched += g.Members[i].fetchBuffer.Count() + g.Members[i].pollRecordCount
+	}
+	if total <= fetched {
+		return 0
+	}
+	return backlogs[k] * (total - fetched) / total
+}
+
+// LostWithUnfetchedTruncations returns the acknowledged records that each producer loses in incidents,
+// including the truncated records that a lagging group had not fetched. Both the truncated and the
+// unfetched records are the newest of their partitions, so the smaller number is lost.
+func (st *Stage) LostWithUnfetchedTruncations() setup.ByProducerTopic[float64] {
+	lost := make(setup.ByProducerTopic[float64], len(st.Effects.Losses()))
+	for i := range lost {
+		lost[i] = setup.MapSlice(st.Effects.Losses()[i], func(l *effects.RecordLosses) float64 { return l.LostAcked })
+	}
+	for _, t := range st.Effects.Truncations() {
+		*lost.Of(st.Scenario, t.Stream) += max(0, min(t.Truncated, float64(t.RecordFraction*t.Unfetched))-t.Lost)
+	}
+	return lost
+}

@@ -1,0 +1,140 @@
+package consumers
+
+import (
+	"slices"
+	"sort"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/classify"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/windows"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/rng"
+)
+
+// A PartitionMerger finds the records that a forwarding group writes out of order. A keyed record
+// keeps its partition number, modulo the number of output partitions, as in the batch model. If an
+// input partition is held up, the others that share its output partition advance stream time there.
+//
+// The methods of a nil PartitionMerger do nothing.
+type PartitionMerger struct {
+	newestByOutput   []sim.Time        // highest event time that each output partition has by the end of the current step
+	overtakenByInput [][]overtakenSpan // in time order
+	resolution       sim.Time          // delays that differ by less are not distinguished
+}
+
+// An overtakenSpan holds consecutive records of a partition that were forwarded behind newer ones.
+type overtakenSpan struct {
+	timespan.Span          // event times
+	streamTime    sim.Time // of the output partition when the records reached it
+}
+
+// newPartitionMerger returns nil unless a group merges partitions on the way to a group with windows.
+func newPartitionMerger(p *setup.Scenario, g *Group) *PartitionMerger {
+	const maxSpans, finestResolution = 1 << 14, 100 * time.Millisecond
+	if !classify.MergesPartitionsForWindows(p.Spec, g.Spec) {
+		return nil
+	}
+	return &PartitionMerger{
+		newestByOutput: make([]sim.Time, p.Spec.Topics[*g.Spec.Forward].Partitions),
+		resolution:     sim.Time(max(finestResolution, p.Spec.Duration/maxSpans)),
+	}
+}
+
+func (pm *PartitionMerger) newest(x *GroupPartition) *sim.Time {
+	return &pm.newestByOutput[x.PartitionNumber%len(pm.newestByOutput)]
+}
+
+// beginStep lets the partitions that are forwarded without lag advance stream time until next.
+func (pm *PartitionMerger) beginStep(g *Group, next sim.Time) {
+	for p := 0; pm != nil && p < len(g.Partitions); p++ {
+		if x := &g.Partitions[p]; x.BlockedSince == sim.Never && x.OwnerIndex != noOwner && !g.Members[x.OwnerIndex].isLagging {
+			*pm.newest(x) = next
+		}
+	}
+}
+
+// streamTime returns the stream time of an input partition's output at a time in the current step.
+func (pm *PartitionMerger) streamTime(g *Group, partition int32, at sim.Time) sim.Time {
+	if pm == nil || partition == backlog.AllPartitions {
+		return 0
+	}
+	return min(at, *pm.newest(&g.Partitions[partition]))
+}
+
+// forwardPoll writes the records of a lagging member's new poll to their output partitions.
+func (pm *PartitionMerger) forwardPoll(g *Group, member int32) {
+	if pm == nil {
+		return
+	}
+	m := &g.Members[member]
+	for _, l := range m.currentPollRecords {
+		switch {
+		case l.Redelivered:
+		case l.Partition != backlog.AllPartitions:
+			pm.forward(g, l.Partition, timespan.Span{From: l.From, To: l.To}, m.pollStart)
+		default:
+			for _, p := range g.Membership.OwnedPartitions(member) {
+				if g.Partitions[p].BlockedSince == sim.Never && !m.hasBacklogOf(p) {
+					pm.forward(g, p, timespan.Span{From: l.From, To: l.To}, m.pollStart)
+				}
+			}
+		}
+	}
+}
+
+// hasBacklogOf reports whether a member has a separate backlog of one partition. That partition's new
+// records wait behind it, although the member's other partitions deliver theirs.
+func (m *Member) hasBacklogOf(p int32) bool {
+	isOfPartition := func(l backlog.Range) bool { return l.Partition == p }
+	return slices.ContainsFunc(m.currentPollRecords, isOfPartition) || slices.ContainsFunc(m.fetchBuffer.Ranges(), isOfPartition) ||
+		slices.ContainsFunc(m.brokerBacklog.Ranges(), isOfPartition)
+}
+
+// forward writes the records of an input partition with the given event times.
+func (pm *PartitionMerger) forward(g *Group, p int32, events timespan.Span, at sim.Time) {
+	streamTime := pm.streamTime(g, p, at)
+	newest := pm.newest(&g.Partitions[p])
+	*newest = max(*newest, events.To)
+	if streamTime-events.From < pm.resolution || events.To <= events.From {
+		return
+	}
+	for int(p) >= len(pm.overtakenByInput) {
+		pm.overtakenByInput = append(pm.overtakenByInput, nil)
+	}
+	spans := pm.overtakenByInput[p]
+	if n := len(spans); n > 0 && spans[n-1].To == events.From && streamTime-spans[n-1].streamTime < pm.resolution {
+		spans[n-1].To = events.To
+		return
+	}
+	pm.overtakenByInput[p] = append(spans, overtakenSpan{events, streamTime})
+}
+
+// Delays returns one disturbance for each series of overtaken records of a stream that g forwards.
+func (pm *PartitionMerger) Delays(g *Group, input *recordstream.Stream, loadEnd sim.Time) (all []windows.Disturbance) {
+	for p := 0; pm != nil && p < len(pm.overtakenByInput); p++ {
+		x := &g.Partitions[p]
+		if g.Spec.Topics[x.TopicIndex] != input.TopicIndex {
+			continue
+		}
+		spans := pm.overtakenByInput[p]
+		for len(spans) > 0 {
+			n := 1
+			for n < len(spans) && spans[n].From == spans[n-1].To {
+				n++
+			}
+			series, share := spans[:n], 1/float64(input.PartitionCount())
+			all, spans = append(all, windows.Disturbance{
+				Kind: windows.Delay, From: series[0].From, To: series[n-1].To,
+				FirstPosition: float64(x.PartitionNumber) * share, SessionShare: share, RecordShare: 1,
+				StreamTime: func(at sim.Time, _ *rng.Stream) sim.Time {
+					return min(loadEnd-1, series[sort.Search(n-1, func(i int) bool { return series[i].To > at })].streamTime)
+				},
+			}), spans[n:]
+		}
+	}
+	return all
+}

@@ -1,0 +1,59 @@
+package consumers
+
+import (
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/windows"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// InputBetween returns the number of records that reach the group's topics between two times.
+func (g *Group) InputBetween(from, to sim.Time) (records float64) {
+	for k := range g.Streams {
+		records += g.Streams[k].UnabortedRecordsBetween(from, to)
+	}
+	return records
+}
+
+// DropsAndReplays returns the records that the group never processes, and those that it processes
+// twice, as disturbances of the kind replayKind. The numbers equal those of the group's record counts.
+func (g *Group) DropsAndReplays(replayKind windows.DisturbanceKind) []windows.Disturbance {
+	dropped, replayed := 0.0, 0.0
+	for _, e := range g.UnprocessedCountsByStream {
+		dropped += e.Skipped + e.Deleted
+	}
+	for _, n := range g.Metrics.duplicatesByTopic {
+		replayed += n
+	}
+	convert := func(kind windows.DisturbanceKind, h *recordHistogram, records float64) []windows.Disturbance {
+		switch {
+		case records <= backlog.Epsilon:
+			return nil
+		case h.total == 0: // Records whose processing fails are spread over the whole run.
+			return []windows.Disturbance{
+				DisturbRecords(kind, timespan.Span{From: 0, To: g.Now}, records/max(records, g.InputBetween(0, g.Now))),
+			}
+		}
+		return h.disturbances(kind, records/h.total, g.InputBetween)
+	}
+	return append(convert(windows.Loss, g.Metrics.droppedRecords, dropped),
+		convert(replayKind, g.Metrics.replayedRecords, replayed)...)
+}
+
+// PendingAtEnd returns the records that are still in the group's backlog when the run ends.
+func (g *Group) PendingAtEnd(duration time.Duration) []windows.Disturbance {
+	pending := 0.0
+	for _, e := range g.UnprocessedCountsByStream {
+		pending += e.Pending
+	}
+	from := max(0, g.Now.Add(-g.Metrics.PreviousStepLag.OldestRecordAge))
+	if pending < 1 || from >= sim.Time(duration) {
+		return nil
+	}
+	share := pending / max(pending, g.InputBetween(from, g.Now))
+	return []windows.Disturbance{
+		{Kind: windows.Delay, From: from, To: g.Now, SessionShare: share, RecordShare: 1, StreamTime: FixedStreamTime(sim.Never)},
+	}
+}

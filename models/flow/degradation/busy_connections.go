@@ -1,0 +1,151 @@
+package degradation
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// These utilizations decide only whether a cluster is sampled. They are well below 1, because a
+// connection is idle while a request is handled.
+const (
+	// minEstimatedUtilization applies to the estimates of scenario.ConnectionLoads, which the placement
+	// of a run can exceed.
+	minEstimatedUtilization = 0.4
+	// MinPlacedUtilization applies once the placement is known.
+	MinPlacedUtilization = 0.6
+)
+
+func mayLimitThroughput(b setup.BusyConnections) bool {
+	return b.AreSlow || b.HasQueuedRequests || b.Utilization() > minEstimatedUtilization
+}
+
+// EstimateBusyConnections returns the busiest connections of each cluster. It ignores those that are
+// faster than a broker's disk or network.
+func EstimateBusyConnections(p *setup.Scenario) []setup.BusyConnections {
+	all := make([]setup.BusyConnections, len(p.Spec.Clusters))
+	for _, l := range p.Spec.ConnectionLoads() {
+		b, brokers := &all[l.Cluster], p.Spec.Clusters[l.Cluster].Brokers
+		if l.IsReplication() {
+			l.BytesPerSecond = max(l.BytesPerSecond, hottestPartitionLoad(p, l.Cluster))
+		}
+		switch h := brokers[0].Hardware; {
+		case MinPlacedUtilization*l.Limit() > float64(min(h.NetworkBurst, max(h.DiskWrite, h.DiskBurst))):
+		case l.Producer != nil:
+			b.Produce = max(b.Produce, l.Utilization())
+		case l.Group != nil:
+			b.Fetch = max(b.Fetch, l.Utilization())
+		default:
+			b.Replication = l.Utilization()
+		}
+		if l.IsReplication() {
+			defaults := scenario.Cluster{Brokers: brokers, Config: kafkaconfig.DefaultBrokerConfig()}
+			b.FetcherLimit = l.Limit()
+			l.Window = min(l.Window, defaults.Windows().Replication())
+		}
+		b.AreSlow = b.AreSlow || l.IsSlow() && l.Utilization() > minEstimatedUtilization
+	}
+	return all
+}
+
+// hottestPartitionLoad returns the most bytes/s that the keys of one producer send to a replicated partition.
+func hottestPartitionLoad(p *setup.Scenario, cluster int) (hottest float64) {
+	for i := range p.Streams {
+		s := &p.Streams[i]
+		t, producer := &p.Spec.Topics[s.TopicIndex], &p.Spec.Producers[s.ProducerIndex]
+		if t.Cluster != cluster || t.ReplicationFactor == 1 || producer.Keys.Count == 0 ||
+			producer.Arrivals == scenario.SendAfterAck {
+			continue
+		}
+		bytes := producer.Rate.PeakWithoutBursts() * s.FractionOfProducerRate * float64(s.MeanRecordBytes)
+		for n := range s.PartitionCount() {
+			hottest = max(hottest, bytes*s.RecordFractionOfPartition(n))
+		}
+	}
+	return hottest
+}
+
+// busyConnectionFault returns a network delay of zero. With it, a cluster's throughput is sampled like
+// that of any degraded cluster.
+func busyConnectionFault(span timespan.Span) degradingFault {
+	clients := degradedNodes{others: []scenario.Target{{Kind: scenario.TargetClients}}}
+	return degradingFault{
+		Span: span, scenarioFault: &scenario.Fault{Kind: scenario.NetworkDelay}, sides: [2]degradedNodes{
+			clients,
+		}, isBusyConnection: true,
+	}
+}
+
+// busyConnectionFaults returns a busyConnectionFault for each period in which a cluster's connections
+// slow down its regular traffic.
+func (st *Stage) busyConnectionFaults(cluster int) ([]degradingFault, error) {
+	b := st.BusyConnectionsByCluster[cluster]
+	if !mayLimitThroughput(b) {
+		return nil, nil
+	}
+	_, last := st.LoadAndRunEnd()
+	wholeRun := []degradingFault{busyConnectionFault(timespan.Span{From: 0, To: last})}
+	x := st.newDegradedPeriod(cluster, wholeRun[0].Span, wholeRun, nil)
+	peak, _, _ := st.requestsAtPeakAndMean(&x)
+	if len(peak.Writers) == 0 || !b.AreSlow && !st.shouldSampleConnections(b, &peak) {
+		return nil, nil
+	}
+	state, err := st.Sampler.Degradation(st.Ctx, &peak, 0)
+	if err != nil {
+		return nil, err
+	}
+	if state.HasLaggingFollower() {
+		return st.faultsAboveLoad(&x, 1-state.LargestFollowerDeficit()), nil
+	}
+	return wholeRun, nil
+}
+
+// shouldSampleConnections reports whether the connections are busy with this run's placement, and one
+// sample can represent the run. It adds a warning if overloaded connections cannot be sampled.
+func (st *Stage) shouldSampleConnections(b setup.BusyConnections, peak *impact.Degradation) bool {
+	warning := diag.SocketBuffersIgnored.Warning(
+		"socket buffers may limit the throughput, but the flow model does not apply that limit " +
+			"if partitions move or at millions of records per second; simulate a few seconds of the peak with --plane batch")
+	busiest, _ := peak.BusiestFetcherLoad(st.Spec)
+	if b.Replication = busiest / b.FetcherLimit; b.Utilization() < MinPlacedUtilization && !b.HasQueuedRequests {
+		return false
+	}
+	if len(st.Cluster.Reassignments()) == 0 && st.Sampler.CanAfford(peak) {
+		return true
+	}
+	if b.Utilization() > 1 && !slices.Contains(st.Warnings(), warning) {
+		st.Warn(warning)
+	}
+	return false
+}
+
+// faultsAboveLoad returns a busyConnectionFault for each part of x in which its writers exceed a fraction
+// of their peak load. Followers fall behind only then.
+func (st *Stage) faultsAboveLoad(x *Period, fraction float64) (faults []degradingFault) {
+	const maxSteps = 2000
+	load := func(span timespan.Span) (bytes float64) {
+		span = st.loadSpanOf(span)
+		for _, i := range x.StreamIndexesByWriter {
+			bytes += float64(st.Streams[i].PeakRate(span.From, span.To) * float64(st.Streams[i].MeanRecordBytes))
+		}
+		return bytes
+	}
+	var spans []timespan.Span
+	limit, step := fraction*load(x.Span), max(time.Second, x.To.Sub(0)/maxSteps)
+	for at := sim.Time(0); at < x.To; at = at.Add(step) {
+		if span := (timespan.Span{From: at, To: min(x.To, at.Add(step))}); load(span) > limit {
+			spans = append(spans, span)
+		}
+	}
+	for _, span := range timespan.Union(spans) {
+		faults = append(faults, busyConnectionFault(span))
+	}
+	return faults
+}

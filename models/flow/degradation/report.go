@@ -1,0 +1,74 @@
+package degradation
+
+import (
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/flow/faults"
+	"github.com/kafkasim/kafkasim/models/host"
+	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// MachineSlowdown holds the factors by which faults slow down a broker's CPU and disk. A factor is 0
+// without a fault.
+type MachineSlowdown struct{ CPU, Disk float64 }
+
+// SlowdownOf returns the slowdown of a broker at the given time. The latest fault of each kind applies.
+func (st *Stage) SlowdownOf(broker kafka.BrokerID, at sim.Time) (s MachineSlowdown) {
+	clusterIndex := st.Cluster.ClusterOf(broker)
+	target := scenario.Target{Kind: scenario.TargetBroker, Node: int(broker) - st.Cluster.BrokerIDOffset(clusterIndex)}
+	for i := range st.degradedPeriods {
+		x := &st.degradedPeriods[i]
+		for k := 0; x.Request.ClusterIndex == clusterIndex && x.From <= at && at < x.To && k < len(x.Request.Faults); k++ {
+			switch f := &x.Request.Faults[k]; {
+			case !slices.Contains(f.Between[0], target):
+			case f.Kind == scenario.SlowCPU:
+				s.CPU = f.Factor
+			case f.Kind == scenario.SlowDisk:
+				s.Disk = f.Factor
+			}
+		}
+	}
+	return s
+}
+
+// Apply returns the utilization of a slowed machine, given that of a healthy one.
+func (s MachineSlowdown) Apply(use [4]float64, h *scenario.Hardware) [4]float64 {
+	use[host.CPU] = s.ApplyToCPU(use[host.CPU], h)
+	if s.Disk > 0 {
+		use[host.DiskBusyTime] = min(1, use[host.DiskBusyTime]*s.Disk)
+	}
+	return use
+}
+
+// ApplyToCPU returns the CPU utilization of a slowed broker, given that of a healthy one.
+func (s MachineSlowdown) ApplyToCPU(use float64, h *scenario.Hardware) float64 {
+	if s.CPU == 0 {
+		return use
+	}
+	idle := h.CPUIdle / float64(max(1, h.Cores))
+	return min(1, idle+float64((use-idle)*s.CPU))
+}
+
+// warnOfBrokerFaultsDuring warns if a broker fails while its cluster is degraded. The impact of
+// such a failure is sampled from a cluster that is otherwise healthy.
+func (st *Stage) warnOfBrokerFaultsDuring(periods []Period) {
+	warning := diag.FaultDuringDegradation.Warning(
+		"a broker is down while its cluster is degraded, and the two are simulated separately; " +
+			"slow followers can make a failover lose more records and leave fewer replicas in sync")
+	for i := range periods {
+		x := &periods[i]
+		if x.Request.IsFaultFree() && !x.AtPeakLoad.HasLaggingFollower() {
+			continue
+		}
+		if !slices.Contains(st.Warnings(), warning) &&
+			slices.ContainsFunc(st.Faults.BrokerFaults(), func(b faults.BrokerFault) bool {
+				return b.At < x.To && x.From < b.RestartAt() && len(b.Brokers) > 0 &&
+					st.Cluster.ClusterOf(b.Brokers[0]) == x.Request.ClusterIndex
+			}) {
+			st.Warn(warning)
+		}
+	}
+}

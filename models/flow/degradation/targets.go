@@ -1,0 +1,205 @@
+package degradation
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/flow/classify"
+	"github.com/kafkasim/kafkasim/models/flow/faults"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/rng"
+)
+
+// A degradingFault is a degradation with its targets resolved within one cluster. The second side
+// is empty unless the fault has the key between.
+type degradingFault struct {
+	timespan.Span
+	scenarioFault    *scenario.Fault
+	sides            [2]degradedNodes
+	isBusyConnection bool // see busyConnectionFault
+}
+
+// degradedNodes lists the nodes on one side of a degradingFault.
+type degradedNodes struct {
+	brokers       []kafka.BrokerID
+	others        []scenario.Target // dedicated controllers and clients
+	writerIndexes []int             // the writers of the current Period that the clients include
+}
+
+func (n *degradedNodes) isEmpty() bool { return len(n.brokers)+len(n.others) == 0 }
+
+func (f *degradingFault) namesBroker(b kafka.BrokerID) bool {
+	return slices.Contains(f.sides[0].brokers, b) || slices.Contains(f.sides[1].brokers, b)
+}
+
+// resolveDegradations returns the degradations of each cluster in time order.
+func (st *Stage) resolveDegradations() [][]degradingFault {
+	all := make([][]degradingFault, len(st.Spec.Clusters))
+	random := rng.New(st.Seed, "degradations", "random targets")
+	_, last := st.LoadAndRunEnd()
+	for i := range st.Spec.Faults {
+		f := &st.Spec.Faults[i]
+		span := timespan.Span{From: sim.Time(f.At), To: min(last, sim.Time(f.At).Add(f.Duration))}
+		if !classify.IsDegradation(f) || span.To <= span.From {
+			continue
+		}
+		st.Cluster.SetPlacementToTime(span.From)
+		targets, isSkipped := f.Between, true
+		if len(targets[0]) == 0 {
+			targets[0] = []scenario.Target{f.Target}
+		}
+		for c := range all {
+			x := degradingFault{Span: span, scenarioFault: f}
+			st.resolveDegradedSides(&x, targets, c, &random)
+			if !x.sides[0].isEmpty() && x.sides[1].isEmpty() == (len(targets[1]) == 0) {
+				all[c], isSkipped = append(all[c], x), false
+			}
+		}
+		if text := faults.DescribeSkippedFault(i, f, "its targets match no running node within one cluster"); isSkipped &&
+			!slices.Contains(st.Warnings(), text) {
+			st.Warn(text)
+		}
+	}
+	for c := range all {
+		slices.SortStableFunc(all[c], func(a, b degradingFault) int { return cmp.Compare(a.From, b.From) })
+	}
+	return all
+}
+
+// resolveDegradedSides adds the nodes that the targets select in one cluster to the sides of x.
+func (st *Stage) resolveDegradedSides(x *degradingFault, targets [2][]scenario.Target, cluster int, random *rng.Stream) {
+	for side := range targets {
+		for k := range targets[side] {
+			st.addDegradedNodes(&x.sides[side], x.scenarioFault, &targets[side][k], cluster, random)
+		}
+	}
+}
+
+// addDegradedNodes adds the nodes that a target names in one cluster, as resolveNetworkFaultTarget
+// does in the batch model.
+func (st *Stage) addDegradedNodes(n *degradedNodes, f *scenario.Fault, t *scenario.Target, clusterIndex int, random *rng.Stream) {
+	switch t.Kind { //nolint:exhaustive // all other targets are brokers
+	case scenario.TargetClients:
+		if t.IncludesAllClientsOf(clusterIndex) {
+			n.others = append(n.others, scenario.Target{Kind: scenario.TargetClients})
+		}
+	case scenario.TargetProducer:
+		n.others = append(n.others, scenario.Target{Kind: t.Kind, Producer: t.Producer, Node: t.Node})
+	case scenario.TargetService:
+		if producer := st.Spec.Services[t.Service].Publishes; producer != nil {
+			n.others = append(n.others, scenario.Target{Kind: scenario.TargetProducer, Producer: *producer, Node: t.Node})
+		}
+	case scenario.TargetGroupMember:
+		n.others = append(n.others, scenario.Target{Kind: t.Kind, Group: t.Group, Node: t.Node})
+	case scenario.TargetConsumerNode: // Pods are placed later, so only the first member is known to be on its own node.
+		n.others = append(n.others, scenario.Target{Kind: scenario.TargetGroupMember, Group: t.Group, Node: 1})
+	case scenario.TargetController, scenario.TargetActiveController:
+		if t.Cluster == clusterIndex {
+			st.addDegradedController(n, t, random)
+		}
+	default:
+		if t.Cluster != clusterIndex {
+			return
+		}
+		n.brokers = append(n.brokers, faults.TargetBrokers(&st.Cluster, t, st.Faults.BrokerFaults(), sim.Time(f.At), random)...)
+		for _, id := range f.AffectedControllerIDs(&st.Spec.Clusters[clusterIndex], t, 0) {
+			n.others = append(n.others, scenario.Target{Kind: scenario.TargetController, Node: id})
+		}
+	}
+}
+
+// addDegradedController adds a dedicated controller, or the broker that runs the controller in
+// combined mode.
+func (st *Stage) addDegradedController(n *degradedNodes, t *scenario.Target, random *rng.Stream) {
+	c, id := &st.Spec.Clusters[t.Cluster], t.Node
+	if c.Controllers > 0 {
+		n.others = append(n.others, scenario.Target{Kind: t.Kind, Node: id})
+		return
+	}
+	if voters := c.VoterBrokerIndexes(); t.Kind == scenario.TargetActiveController {
+		id = voters[random.IntN(len(voters))] + 1
+	}
+	n.brokers = append(n.brokers, kafka.BrokerID(st.Cluster.BrokerIDOffset(t.Cluster)+id))
+}
+
+// addWriters adds the clients of a record stream to a period's request. An instance that a fault
+// names is a writer of its own, and the other instances form another.
+func (st *Stage) addWriters(x *Period, streamIndex int, faults []degradingFault) {
+	s := &st.Streams[streamIndex]
+	w := impact.Writer{Producer: st.Spec.Producers[s.ProducerIndex], RecordFractionByPartition: make([]float64, s.PartitionCount())}
+	client := scenario.Target{Kind: scenario.TargetProducer, Producer: s.ProducerIndex}
+	if s.ForwardingGroupIndex != setup.NoIndex {
+		g := &st.Spec.Groups[s.ForwardingGroupIndex]
+		w.Client, w.Config, w.Instances = g.Writer.Client, g.Writer.Config, max(1, g.Members)
+		w.CommitEvery, w.Arrivals = g.Writer.CommitEvery, scenario.PoissonArrivals
+		client = scenario.Target{Kind: scenario.TargetGroupMember, Group: s.ForwardingGroupIndex}
+	}
+	w.Topic, w.Rate = len(x.Request.Topics), scenario.RateCurve{}
+	for n := range w.RecordFractionByPartition {
+		w.RecordFractionByPartition[n] = s.RecordFractionOfPartition(n)
+	}
+	instances, named := w.Instances, namedInstances(faults, client, w.Instances)
+	for _, number := range append(named, 0) {
+		if w.Instances = 1; number == 0 {
+			w.Instances = instances - len(named)
+		}
+		if w.Instances == 0 {
+			continue
+		}
+		instance := client
+		instance.Node = number
+		for i := range faults {
+			for side := range faults[i].sides {
+				if n := &faults[i].sides[side]; slices.Contains(n.others, client) || slices.Contains(n.others, instance) {
+					n.writerIndexes = append(n.writerIndexes, len(x.Request.Writers))
+				}
+			}
+		}
+		x.Request.Writers, x.StreamIndexesByWriter = append(x.Request.Writers, w), append(x.StreamIndexesByWriter, streamIndex)
+		x.StreamSharesByWriter = append(x.StreamSharesByWriter, float64(w.Instances)/float64(instances))
+	}
+}
+
+// namedInstances returns the sorted numbers of a client's instances that faults name individually.
+func namedInstances(faults []degradingFault, client scenario.Target, instances int) (numbers []int) {
+	for i := range faults {
+		for _, t := range slices.Concat(faults[i].sides[0].others, faults[i].sides[1].others) {
+			if client.Node = t.Node; t == client && t.Node > 0 && t.Node <= instances {
+				numbers = append(numbers, t.Node)
+			}
+		}
+	}
+	slices.Sort(numbers)
+	return slices.Compact(numbers)
+}
+
+// faultForSampler returns a fault in the form that impact.Degradation requires, without the brokers
+// that are down. ok is false if a side of the fault has no node left.
+func (st *Stage) faultForSampler(x *degradingFault, at sim.Time) (f scenario.Fault, ok bool) {
+	f = *x.scenarioFault
+	for side := range x.sides {
+		n := &x.sides[side]
+		f.Between[side] = slices.DeleteFunc(slices.Clone(n.others), func(t scenario.Target) bool {
+			return t.Kind == scenario.TargetProducer
+		})
+		for _, w := range n.writerIndexes {
+			f.Between[side] = append(f.Between[side], scenario.Target{Kind: scenario.TargetProducer, Producer: w})
+		}
+		for _, b := range n.brokers {
+			if !faults.IsDown(st.Faults.BrokerFaults(), b, at) {
+				f.Between[side] = append(f.Between[side], scenario.Target{
+					Kind: scenario.TargetBroker, Node: int(b) - st.Cluster.BrokerIDOffset(st.Cluster.ClusterOf(b)),
+				})
+			}
+		}
+		if len(f.Between[side]) == 0 && !n.isEmpty() {
+			return f, false
+		}
+	}
+	return f, true
+}

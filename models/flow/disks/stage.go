@@ -1,0 +1,25 @@
+package disks
+
+import (
+	"github.com/kafkasim/kafkasim/models/flow/cleaners"
+	"github.com/kafkasim/kafkasim/models/flow/faults"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/uploads"
+	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/result/tally"
+)
+
+// Input holds the stages that this one uses.
+type Input struct {
+	*setup.Run
+	Faults   *faults.Stage
+	Cleaners *cleaners.Stage
+	Uploads  *uploads.Stage
+}
+
+// A Stage holds the state of this stage in one run.
+type Stage struct {
+	Input
+	fullDiskLogs map[kafka.BrokerID][]float64 // sizes by partition when a broker's disk filled up; only with tiered storage
+	diskUsage    tally.ClusterOperations      // only its fields about disks are used
+}

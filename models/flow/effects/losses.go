@@ -1,0 +1,163 @@
+package effects
+
+import (
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/windows"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// RecordLosses counts the effects of incidents on a producer's records for one topic.
+type RecordLosses struct {
+	LostAcked, Truncated, WrittenButReportedFailed, Duplicated, LostUnconfirmed float64
+	// records that their producer counts as expired
+	ExpiredButWritten float64
+	// those of ExpiredButWritten that are above the high watermark when the run ends
+	NeverRead float64
+}
+
+// DistributeLosses divides the records that an incident loses in one partition among the
+// partition's producers. If only some producers have settings that allow acknowledged records to be
+// lost, those losses go to them alone.
+func (log *Log) DistributeLosses(p int32, safe []bool, at, last sim.Time, o RecordLosses) {
+	if o == (RecordLosses{}) {
+		return
+	}
+	topic, number := log.Cluster.TopicOf(p)
+	sum, unsafeRate := 0.0, 0.0
+	for i := range log.Streams {
+		if s := &log.Streams[i]; s.TopicIndex == topic {
+			writes := s.RecordFractionOfPartition(number) * s.RateAt(at)
+			sum += writes
+			if !safe[i] {
+				unsafeRate += writes
+			}
+		}
+	}
+	for i := range log.Streams {
+		s := &log.Streams[i]
+		if s.TopicIndex != topic || sum == 0 {
+			continue
+		}
+		l, writes := log.LossesOf(s), s.RecordFractionOfPartition(number)*s.RateAt(at)
+		part, lossFraction := writes/sum, writes/sum
+		if unsafeRate > 0 {
+			if lossFraction = writes / unsafeRate; safe[i] {
+				lossFraction = 0
+			}
+		}
+		// Cap the loss at the records in the partition's log, which the batch model may exceed.
+		if available := s.RecordFractionOfPartition(number) * (s.RecordsBetween(0, last) +
+			s.RateAt(at)*log.PriorUptime.Seconds()); lossFraction*o.LostAcked > available {
+			lossFraction = available / o.LostAcked
+			part = min(part, lossFraction)
+		}
+		l.LostAcked += lossFraction * o.LostAcked
+		l.Truncated += lossFraction * o.Truncated
+		l.WrittenButReportedFailed += part * o.WrittenButReportedFailed
+		l.ExpiredButWritten += float64(part * o.ExpiredButWritten)
+		l.NeverRead += float64(part * o.NeverRead)
+		log.CountDuplicatedWrites(s, float64(part*o.Duplicated))
+		log.noteTruncation(number, Truncation{
+			Stream: s, At: at, RecordFraction: s.RecordFractionOfPartition(number), Truncated: lossFraction *
+				o.Truncated, Lost: lossFraction * o.LostAcked,
+		})
+		log.notePartitionLoss(PartitionLoss{s, number, at, lossFraction * o.LostAcked, part * o.Duplicated})
+	}
+}
+
+// DistributeUnconfirmedLosses divides a partition's lost records among the producers that write to
+// it with acks=0.
+func (log *Log) DistributeUnconfirmedLosses(p int32, at sim.Time, records float64) {
+	if records == 0 {
+		return
+	}
+	topic, number := log.Cluster.TopicOf(p)
+	rates, total := make([]float64, len(log.StreamIndexesByTopic[topic])), 0.0
+	for k, i := range log.StreamIndexesByTopic[topic] {
+		if s := &log.Streams[i]; s.Config.Acks == scenario.AcksNone {
+			rates[k] = s.RecordFractionOfPartition(number) * s.RateAt(at)
+			total += rates[k]
+		}
+	}
+	for k, i := range log.StreamIndexesByTopic[topic] {
+		if rates[k] > 0 {
+			log.LossesOf(&log.Streams[i]).LostUnconfirmed += records * rates[k] / total
+			log.notePartitionLoss(PartitionLoss{
+				Stream: &log.Streams[i], partitionNumber: number, at: at, Lost: records * rates[k] / total,
+			})
+		}
+	}
+}
+
+// LossesOf returns the counts of the effects that incidents have on the records of a stream.
+func (log *Log) LossesOf(s *recordstream.Stream) *RecordLosses {
+	return log.losses.Of(log.Scenario, s)
+}
+
+// CountDuplicatedWrites counts records of a stream that are in the log twice.
+func (log *Log) CountDuplicatedWrites(s *recordstream.Stream, records float64) {
+	log.LossesOf(s).Duplicated += records
+	log.duplicatedWritesByTopic[s.TopicIndex] += records
+}
+
+// A Truncation holds the acknowledged records of a record stream that one incident removes from the
+// end of the logs. The sampled incident has no backlog, so it counts most of them as already read.
+type Truncation struct {
+	Stream          *recordstream.Stream
+	At              sim.Time
+	RecordFraction  float64         // share of the stream's records that go to the truncated partitions
+	Truncated, Lost float64         // lost is the part that the sampled incident counts as lost
+	Unfetched       float64         // records of the stream that the slowest group had yet to fetch
+	ByPartition     map[int]float64 // truncated records by partition number
+}
+
+// noteTruncation adds the truncation of one partition to that of its incident and record stream.
+func (log *Log) noteTruncation(partition int, t Truncation) {
+	if t.Truncated <= t.Lost {
+		return
+	}
+	for i := len(log.truncations) - 1; i >= 0 && log.truncations[i].At == t.At; i-- {
+		if x := &log.truncations[i]; x.Stream == t.Stream {
+			x.RecordFraction, x.Truncated, x.Lost = x.RecordFraction+t.RecordFraction, x.Truncated+t.Truncated, x.Lost+t.Lost
+			x.ByPartition[partition] += t.Truncated
+			return
+		}
+	}
+	t.ByPartition = map[int]float64{partition: t.Truncated}
+	log.truncations = append(log.truncations, t)
+}
+
+// A PartitionLoss holds the records of a record stream that one incident loses, or writes twice, in
+// one partition.
+type PartitionLoss struct {
+	Stream           *recordstream.Stream
+	partitionNumber  int
+	at               sim.Time
+	Lost, Duplicated float64
+}
+
+// Disturbance returns the disturbance of the given number of consecutive records around the
+// incident.
+func (l *PartitionLoss) Disturbance(kind windows.DisturbanceKind, records float64) windows.Disturbance {
+	share := l.Stream.RecordFractionOfPartition(l.partitionNumber)
+	d := windows.Disturbance{
+		Kind: kind, FirstPosition: float64(l.partitionNumber) / float64(l.Stream.PartitionCount()), SessionShare: share,
+		RecordShare: 1,
+	}
+	if rate := share * l.Stream.RateAt(l.at); rate > 0 {
+		length := time.Duration(min(records/rate, scenario.Year.Seconds()) * float64(time.Second))
+		d.From = max(0, l.at.Add(-length))
+		d.To = d.From.Add(length)
+	}
+	return d
+}
+
+// notePartitionLoss keeps the time and partition of a loss if the scenario has windows.
+func (log *Log) notePartitionLoss(l PartitionLoss) {
+	if l.Lost+l.Duplicated > 0 && log.Spec.HasWindows() {
+		log.partitionLosses = append(log.partitionLosses, l)
+	}
+}

@@ -1,0 +1,115 @@
+package effects
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// An OpenTransaction is a transaction that its consumer does not end, because it has crashed, is
+// paused or waits for a broker. Consumers with read_committed cannot read past its first record
+// in any partition.
+type OpenTransaction struct {
+	timespan.Span
+	TopicIndex       int
+	PartitionNumbers []int
+}
+
+// A ReadOutage is a period in which a group cannot consume a partition because of a broker problem.
+type ReadOutage struct {
+	From                 sim.Time
+	Partition            int32    // index into the group's partitions
+	RecordsVisibleAt     sim.Time // time before which consumers cannot see new records
+	IsForwarded          bool     // the records come from a forwarding group, so their age counts from when they reach the log
+	ProducerExpiryCutoff sim.Time // records produced before this time expire in their producers
+	RecordsUnreadAtStart float64  // number of records that were unread when the outage began
+	WaitsForFollower     bool     // the leader appends records, but a failed follower in the ISR holds back the high watermark
+	AppendedRecords      float64  // records from before ProducerExpiryCutoff that reach the log nevertheless
+	// time in which producers write each waiting record at the end; 0 if all become visible at once
+	FlushSecondsPerRecord    float64
+	MemberResumeTimes        []ConsumerResumeTime
+	FirstMemberResumeIndex   int  // index into MemberResumeTimes that the first member uses
+	ChangesLeader            bool // the partition gets a new leader
+	BlocksAllOwnerPartitions bool // the outage blocks all partitions of the member that owns this partition
+}
+
+// A ConsumerResumeTime is the time at which a consumer can read again after an outage.
+type ConsumerResumeTime struct {
+	At           sim.Time
+	LagVisibleAt sim.Time // when waiting records start to count as lag; 0 means ReadOutage.RecordsVisibleAt
+}
+
+// A MemberCut describes the members of a group that network partitions separate from the same
+// brokers, for one topic.
+type MemberCut struct {
+	IsAffected []bool // indexed by member
+	// for each of the group's partitions, the sampled stalls of several consumers; nil if it stays reachable
+	FetchStalls [][]timespan.Span
+	Draw        int
+	Unconsumed  impact.PendingRecordsDistribution // records that a partition holds for a member when it is cut off
+}
+
+// StallOf returns the period in which a member cannot fetch a partition. It is empty if the member
+// is not affected.
+func (c *MemberCut) StallOf(member, p int32) timespan.Span {
+	if stalls := c.FetchStalls[p]; c.IsAffected[member] && len(stalls) > 0 {
+		return stalls[(int(member)+c.Draw)%len(stalls)]
+	}
+	return timespan.Span{}
+}
+
+// A ReplicaStall is a period in which a partition's owner receives no records if it fetches from a
+// failed or lagging replica. It applies only to groups that fetch from followers (KIP-392).
+type ReplicaStall struct {
+	timespan.Span
+	Partition   int32            // index into the group's partitions
+	Replicas    []kafka.BrokerID // leader first
+	Source      kafka.BrokerID   // the failed or lagging replica
+	LeavesISRAt sim.Time         // from this time, an expired lease takes the consumer to the leader
+	// The stall applies to the members whose index is MemberClass modulo MemberClassCount.
+	MemberClass, MemberClassCount int
+}
+
+func (log *Log) AddReplicaStall(group int, stall ReplicaStall) {
+	if log.replicaStallsByGroup == nil {
+		log.replicaStallsByGroup = map[int][]ReplicaStall{}
+	}
+	if stall.From < stall.To && stall.From < sim.Time(log.Spec.Duration) {
+		log.replicaStallsByGroup[group] = append(log.replicaStallsByGroup[group], stall)
+	}
+}
+
+func MedianResumeTime(all []ConsumerResumeTime) ConsumerResumeTime {
+	return slices.SortedStableFunc(slices.Values(all), func(a, b ConsumerResumeTime) int {
+		return cmp.Compare(a.At, b.At)
+	})[(len(all)-1)/2]
+}
+
+// AddReadLimit caps the rate at which each group can read a record stream.
+func (log *Log) AddReadLimit(l sendqueue.Limit) { log.readLimits = append(log.readLimits, l) }
+
+// AddReadOutage adds a period in which a group cannot read a partition.
+func (log *Log) AddReadOutage(group int, x ReadOutage) {
+	log.readOutagesByGroup[group] = append(log.readOutagesByGroup[group], x)
+}
+
+// AddMemberCut adds a period in which members of a group cannot reach some brokers.
+func (log *Log) AddMemberCut(group int, cut MemberCut) {
+	if log.memberCutsByGroup == nil {
+		log.memberCutsByGroup = make([][]MemberCut, len(log.Spec.Groups))
+	}
+	log.memberCutsByGroup[group] = append(log.memberCutsByGroup[group], cut)
+}
+
+// AddOpenTransaction adds a transaction that a member of an exactly-once group left open.
+func (log *Log) AddOpenTransaction(t OpenTransaction) {
+	log.openTransactions = append(log.openTransactions, t)
+}
+
+// ReplaceOpenTransactions replaces the open transactions with those that a trial of the groups found.
+func (log *Log) ReplaceOpenTransactions(all []OpenTransaction) { log.openTransactions = all }

@@ -1,0 +1,250 @@
+package faults
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/classify"
+	"github.com/kafkasim/kafkasim/models/flow/quorum"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// FirstControllerID is the ID of the first dedicated controller. Elsewhere in this package, a
+// controller is identified by its index among the voters of its cluster.
+const FirstControllerID = 101
+
+// voterBroker returns the broker in which a controller runs, or NoBroker for a dedicated controller.
+func (st *Stage) voterBroker(clusterIndex, voter int) kafka.BrokerID {
+	c := &st.Spec.Clusters[clusterIndex]
+	if c.Controllers > 0 {
+		return kafka.NoBroker
+	}
+	return kafka.BrokerID(st.Cluster.BrokerIDOffset(clusterIndex) + c.VoterBrokerIndexes()[voter] + 1)
+}
+
+// targetVoter returns the controller that a target selects at the given time, or NoIndex if it
+// selects the active controller and there is none.
+func (st *Stage) targetVoter(t *scenario.Target, all []BrokerFault, at sim.Time) int {
+	c := &st.Spec.Clusters[t.Cluster]
+	switch {
+	case t.Kind == scenario.TargetActiveController:
+		if p := st.SimulateQuorum(t.Cluster, all).PeriodAt(at); p.IsActive {
+			return p.Voter
+		}
+		return setup.NoIndex
+	case c.Controllers > 0:
+		return t.Node - FirstControllerID
+	}
+	return slices.Index(c.VoterBrokerIndexes(), t.Node-1)
+}
+
+// appendControllerFault applies a fault that stops one controller. In combined mode, it is a fault
+// of the controller's broker and is appended to all. The second result is the reason why the fault
+// was skipped, if it was.
+func (st *Stage) appendControllerFault(all []BrokerFault, f *scenario.Fault) ([]BrokerFault, string) {
+	at, clusterIndex := sim.Time(f.At), f.Target.Cluster
+	voter := st.targetVoter(&f.Target, all, at)
+	if voter == setup.NoIndex {
+		return all, "no controller is active"
+	}
+	broker := st.voterBroker(clusterIndex, voter)
+	if broker == kafka.NoBroker {
+		if !st.stopController(f, voter) {
+			return all, targetIsDown
+		}
+		return all, ""
+	}
+	if IsDown(all, broker, at) {
+		return all, targetIsDown
+	}
+	b := BrokerFault{At: at, Kind: f.Kind, Downtime: f.Duration, Brokers: []kafka.BrokerID{broker}, ScenarioFault: f}
+	if f.Kind == scenario.ControllerCrash {
+		b.Kind = scenario.BrokerCrash
+	}
+	return st.appendFaultWithLogRecovery(all, b), ""
+}
+
+// stopController records that a fault stops a dedicated controller. It reports false if the
+// controller is already down.
+func (st *Stage) stopController(f *scenario.Fault, voter int) bool {
+	at := sim.Time(f.At)
+	if slices.ContainsFunc(st.controllerOutages, func(x quorum.Outage) bool {
+		return x.ClusterIndex == f.Target.Cluster && x.Voter == voter && x.Contains(at)
+	}) {
+		return false
+	}
+	st.controllerOutages = append(st.controllerOutages, quorum.Outage{
+		Span: timespan.Span{
+			From: at, To: at.Add(f.Duration),
+		}, ClusterIndex: f.Target.Cluster, Voter: voter, Kind: quorum.VoterFaultKind(f.Kind),
+	})
+	return true
+}
+
+// VoterOutages returns the outages of a cluster's controllers. In combined mode, they follow from
+// the broker faults in all.
+func (st *Stage) VoterOutages(clusterIndex int, all []BrokerFault) []quorum.Outage {
+	outages := slices.DeleteFunc(slices.Clone(st.controllerOutages), func(x quorum.Outage) bool {
+		return x.ClusterIndex != clusterIndex
+	})
+	for i := range all {
+		// A fault has no brokers left once an operator has replaced them.
+		if b := &all[i]; b.Partition == nil && len(b.Brokers) > 0 && st.Cluster.ClusterOf(b.Brokers[0]) == clusterIndex {
+			for _, id := range colocatedControllers(&st.Cluster, st.Spec, b) {
+				outages = append(outages, quorum.Outage{
+					Span: timespan.Span{From: b.At, To: b.RestartAt()}, ClusterIndex: clusterIndex,
+					Voter: id - FirstControllerID, Kind: quorum.VoterFaultKind(b.Kind),
+				})
+			}
+		}
+	}
+	return outages
+}
+
+// SimulateQuorum returns the quorum history of a cluster under the faults that have been resolved so far.
+func (st *Stage) SimulateQuorum(clusterIndex int, all []BrokerFault) quorum.History {
+	in := quorum.Input{
+		Cluster: &st.Spec.Clusters[clusterIndex], ClusterIndex: clusterIndex, Seed: st.Seed,
+		Outages:    st.VoterOutages(clusterIndex, all),
+		IsIsolated: func(voter int, at sim.Time) bool { return st.isVoterIsolated(clusterIndex, voter, at) },
+	}
+	for _, p := range st.networkPartitions {
+		in.NetworkChanges = append(in.NetworkChanges, p.From, p.To)
+	}
+	return quorum.Simulate(&in)
+}
+
+// isVoterIsolated reports whether network partitions keep a controller from reaching a majority of
+// the voters, counting itself.
+func (st *Stage) isVoterIsolated(clusterIndex, voter int, at sim.Time) bool {
+	voters, reachable := st.Spec.Clusters[clusterIndex].VoterCount(), 0
+	for other := range voters {
+		if other == voter || !slices.ContainsFunc(st.networkPartitions, func(p *NetworkPartition) bool {
+			return p.ClusterIndex == clusterIndex && p.Contains(at) && p.VoterSides[voter].IsCutOffFrom(p.VoterSides[other])
+		}) {
+			reachable++
+		}
+	}
+	return 2*reachable <= voters
+}
+
+// SimulateQuorums computes the quorum history of each cluster, once all faults are resolved.
+func (st *Stage) SimulateQuorums() {
+	for c := range st.Spec.Clusters {
+		st.quorumByCluster = append(st.quorumByCluster, st.SimulateQuorum(c, st.brokerFaults))
+	}
+	if st.hasQuorumFault = classify.NeedsQuorumHistory(st.Spec) || st.losesRackWithoutLiveBrokers(); st.hasQuorumFault {
+		st.Warn(st.quorumLossWarnings()...)
+	}
+}
+
+// losesRackWithoutLiveBrokers reports whether a rack loss stops a controller while the rack's brokers
+// are already down. No broker fault then carries the controller's failure into an incident.
+func (st *Stage) losesRackWithoutLiveBrokers() bool {
+	_, last := st.LoadAndRunEnd()
+	return slices.ContainsFunc(st.controllerOutages, func(o quorum.Outage) bool {
+		return o.From < last && !slices.ContainsFunc(st.brokerFaults, func(b BrokerFault) bool {
+			return b.At == o.From && slices.Contains(b.FailedControllerIDs, FirstControllerID+o.Voter)
+		})
+	})
+}
+
+// NextActiveControllerTime returns the first time, from the given one on, at which a cluster has an
+// active controller, or Never.
+func (st *Stage) NextActiveControllerTime(clusterIndex int, at sim.Time) sim.Time {
+	if !st.hasQuorumFault && !slices.ContainsFunc(st.brokerFaults, func(b BrokerFault) bool {
+		return len(b.FailedControllerIDs) > 0 && b.At <= at && at < b.RestartAt()
+	}) {
+		return at
+	}
+	return st.quorumByCluster[clusterIndex].NextActiveTime(at)
+}
+
+// QuorumOf returns the quorum history of a cluster. It is empty unless hasQuorumFault is set, because
+// sampled incidents already include the elections that broker faults cause.
+func (st *Stage) QuorumOf(clusterIndex int) quorum.History {
+	if !st.hasQuorumFault {
+		return nil
+	}
+	return st.quorumByCluster[clusterIndex]
+}
+
+// quorumLossWarnings returns a warning for each cluster whose controllers lose their majority. The
+// loss affects no metric unless a broker fails too, so it would otherwise go unnoticed.
+func (st *Stage) quorumLossWarnings() (warnings []diag.Warning) {
+	_, last := st.LoadAndRunEnd()
+	for c, h := range st.quorumByCluster {
+		if slices.ContainsFunc(h, func(p quorum.Period) bool {
+			return !p.HasMajority && min(p.To, last).Sub(p.From) > time.Second
+		}) {
+			name := ""
+			if len(st.Spec.Clusters) > 1 {
+				name = " of cluster " + st.Spec.Clusters[c].Name
+			}
+			warnings = append(warnings, diag.QuorumLost.Warning(
+				"the controllers"+name+" lost their quorum: no broker is fenced and no leader is elected until a majority is back"))
+		}
+	}
+	return warnings
+}
+
+// This file holds the effects of controller outages and network partitions on catch-up, reassignments
+// and operators. Without an active controller, no reassignment starts or completes, no ISR changes
+// and no restarted broker registers. Replicas do not fetch across a network partition.
+
+// QuorumForCatchUp returns the quorum history that a cluster's catch-up simulation observes. It is
+// empty if a controller is always active, apart from the elections that broker faults cause. It does
+// not include the controllers that an operator restarts. It cannot use quorumByCluster, because the
+// catch-up simulation still adds and prolongs broker faults.
+func (st *Stage) QuorumForCatchUp(clusterIndex int) quorum.History {
+	history := st.SimulateQuorum(clusterIndex, st.brokerFaults)
+	hasOperations := st.Spec.Clusters[clusterIndex].Operator != nil || st.Spec.HasReplicaMoves()
+	brokerFaultsEndMajority := slices.ContainsFunc(st.brokerFaults, func(b BrokerFault) bool {
+		return b.FailedControllerIDs != nil
+	}) &&
+		slices.ContainsFunc(history, func(p quorum.Period) bool { return !p.HasMajority })
+	if classify.NeedsQuorumHistory(st.Spec) || hasOperations && brokerFaultsEndMajority {
+		return history
+	}
+	return nil
+}
+
+// NextControllerContact returns the first time, from the given one on, at which a broker reaches an active controller.
+func (st *Stage) NextControllerContact(history quorum.History, b kafka.BrokerID, at sim.Time) sim.Time {
+	at = history.NextActiveTime(at)
+	for _, p := range st.networkPartitions { // They are sorted by start.
+		if p.ClusterIndex == st.Cluster.ClusterOf(b) && p.Contains(at) &&
+			st.isCutOffFromController(p, b, history.PeriodAt(at).Voter) {
+			at = history.NextActiveTime(p.To)
+		}
+	}
+	return at
+}
+
+// nextQuorumTime returns the first time, from the given one on, at which a majority of a cluster's
+// controllers is running. It returns sim.Never if there is no such time.
+func (st *Stage) nextQuorumTime(cluster int, at sim.Time) sim.Time {
+	if history := st.QuorumOf(cluster); history != nil {
+		return history.NextActiveTime(at)
+	}
+	for at != sim.Never {
+		var down []int
+		next := sim.Never
+		for i := range st.brokerFaults {
+			if b := &st.brokerFaults[i]; st.Cluster.ClusterOf(b.Brokers[0]) == cluster && b.At <= at && at < b.RestartAt() {
+				down = slices.Concat(down, b.FailedControllerIDs, colocatedControllers(&st.Cluster, st.Spec, b))
+				next = min(next, b.RestartAt())
+			}
+		}
+		if slices.Sort(down); 2*len(slices.Compact(down)) < st.Spec.Clusters[cluster].VoterCount() {
+			break
+		}
+		at = next
+	}
+	return at
+}

@@ -1,0 +1,98 @@
+package faults
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/flow/classify"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/flow/topology"
+	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/rng"
+)
+
+// appendRollingRestart appends one fault per broker. Each broker stops after the previous one has
+// restarted and the configured pause has passed. If the cluster has an operator, that adds the
+// faults later (operator.go).
+func (st *Stage) appendRollingRestart(all []BrokerFault, f *scenario.Fault, brokers []kafka.BrokerID) []BrokerFault {
+	if st.Spec.IsOperatorRestart(f) {
+		return all
+	}
+	c, at, previous := &st.Cluster, sim.Time(f.At), kafka.NoBroker
+	for _, b := range brokers {
+		step := RestartStep(c, f, b, at)
+		step.previousBroker, previous = previous, b
+		all = st.appendFaultWithLogRecovery(all, step)
+		at = at.Add(step.Downtime + c.Broker(b).Hardware.CleanLoad.Median + f.Pause)
+	}
+	return all
+}
+
+// handoverTime returns when a broker that is asked to stop at the given time stops serving. While a network
+// partition keeps it from the active controller, it waits for the permission to shut down.
+func (st *Stage) handoverTime(all []BrokerFault, broker kafka.BrokerID, at sim.Time) sim.Time {
+	if !st.Spec.Clusters[st.Cluster.ClusterOf(broker)].Config.ControlledShutdown {
+		return at
+	}
+	return min(st.contactAfterPartition(all, broker, at), at.Add(batch.ControlledShutdownTimeout))
+}
+
+// registrationTime returns when a broker that has started at the given time can register, or Never if a network
+// partition outlasts initial.broker.registration.timeout.ms.
+func (st *Stage) registrationTime(all []BrokerFault, broker kafka.BrokerID, at sim.Time) sim.Time {
+	contact := st.contactAfterPartition(all, broker, at)
+	if contact > at.Add(st.Spec.Clusters[st.Cluster.ClusterOf(broker)].Config.RegistrationTimeout) {
+		return sim.Never
+	}
+	return contact
+}
+
+// contactAfterPartition returns when a broker next reaches an active controller, if the given time is in a network
+// partition. Otherwise it returns that time.
+func (st *Stage) contactAfterPartition(all []BrokerFault, broker kafka.BrokerID, at sim.Time) sim.Time {
+	cluster := st.Cluster.ClusterOf(broker)
+	isActive := func(p *NetworkPartition) bool { return p.ClusterIndex == cluster && p.Contains(at) }
+	if !slices.ContainsFunc(st.networkPartitions, isActive) {
+		return at
+	}
+	return st.NextControllerContact(st.SimulateQuorum(cluster, all), broker, at)
+}
+
+// HasRequestInPurgatory reports whether a produce request waits at the leader of a partition that
+// falls below min.insync.replicas during a period. That is certain if a follower fails. A follower that
+// shuts down cleanly fetches until it leaves the ISR, so a request waits only if it arrives within the
+// last replication round trip. Arrivals are taken to be a Poisson process.
+func (st *Stage) HasRequestInPurgatory(p int32, during timespan.Span) bool {
+	if slices.ContainsFunc(st.brokerFaults, func(b BrokerFault) bool {
+		return b.Kind != scenario.BrokerStop && b.At <= during.To && during.From < b.InSyncAt()
+	}) {
+		return true
+	}
+	topic, number := st.Cluster.TopicOf(p)
+	roundTrip := 2 * st.NetworkDelayByCluster[st.Spec.Topics[topic].Cluster]
+	arrivals := float64(st.MeanPartitionRate(topic, during.From)) * roundTrip.Seconds()
+	random := rng.New(st.Seed, fmt.Sprint("partition/", st.Spec.Topics[topic].Name, "-", number, "/", int64(during.From)),
+		"requests in purgatory")
+	return random.Float64() >= math.Exp(-arrivals)
+}
+
+// RestartStep returns the fault with which the rolling restart f stops one broker. The configured
+// downtime starts only after the process has exited.
+func RestartStep(c *topology.Topology, f *scenario.Fault, broker kafka.BrokerID, at sim.Time) BrokerFault {
+	return BrokerFault{
+		At: at, Kind: scenario.BrokerStop, Downtime: ShutdownTime(c, broker) + f.Duration, Brokers: []kafka.BrokerID{
+			broker,
+		}, ScenarioFault: f,
+	}
+}
+
+// ShutdownTime returns the time from the request to stop a broker until its process has exited.
+// Exiting takes a fifth of the startup time (processExitLatency in models/batch).
+func ShutdownTime(c *topology.Topology, broker kafka.BrokerID) time.Duration {
+	return classify.ControllerHeartbeatWait + c.Broker(broker).Hardware.CleanLoad.Median/5
+}

@@ -1,0 +1,62 @@
+// Package flowtest builds scenarios and runs for the tests of the flow model's stages.
+package flowtest
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/workload"
+	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// OneHourScenario has 1,200 records/s on 12 partitions and four consumers that can each process
+// 1,000 records/s.
+const OneHourScenario = `scenario: hour
+duration: 1 h
+drain: 10 min
+cluster: {brokers: 3}
+topics: [{name: t, partitions: 12, replication_factor: 3}]
+producers: [{name: p, topic: t, rate: 1200/s, record_size: 1 KiB}]
+consumers: [{group: g, topics: [t], members: 4, processing: {time: 1 ms}, client: java, protocol: cooperative}]
+`
+
+// ParseSpec parses a scenario that the flow model supports. settings holds alternating override
+// paths and values.
+func ParseSpec(t *testing.T, text string, settings ...string) *scenario.Spec {
+	t.Helper()
+	var overrides []scenario.Override
+	for i := 0; i < len(settings); i += 2 {
+		overrides = append(overrides, scenario.Override{Path: settings[i], Value: settings[i+1]})
+	}
+	spec, problems := scenarios.Parse("hour.yaml", []byte(text), overrides)
+	if len(problems) > 0 {
+		t.Fatal(problems)
+	}
+	if unsupported := spec.UnsupportedBy(scenario.FlowModel); len(unsupported) > 0 {
+		t.Fatal(unsupported)
+	}
+	return spec
+}
+
+// IsNear reports whether got differs from want by less than within.
+func IsNear(got, want, within time.Duration) bool { return got > want-within && got < want+within }
+
+// NewScenario returns the clients and record streams of a scenario without services, quotas and synchronous
+// producers.
+func NewScenario(spec *scenario.Spec) *setup.Scenario {
+	return setup.New(spec, new(workload.PartitionFractionCache), func(_ *setup.Scenario, producer int) *workload.Curve {
+		return workload.NewCurve(spec.Producers[producer].Rate, spec.Duration)
+	})
+}
+
+// NewRun returns the first run of NewScenario(spec). It samples each incident once.
+func NewRun(spec *scenario.Spec) *setup.Run {
+	run := new(setup.Run)
+	sampler := impact.NewSampler(spec, impact.Options{Workers: 1, SamplesPerIncident: 1})
+	run.Start(context.Background(), NewScenario(spec), sampler, 0)
+	return run
+}

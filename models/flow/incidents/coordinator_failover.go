@@ -1,0 +1,104 @@
+package incidents
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/flow/faults"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// A failover holds how long an incident's brokers take to lose their leaderships.
+type failover struct {
+	incident *Incident
+	duration time.Duration
+}
+
+// recordFailover stores the shortest sampled failover of an incident. The partitions of
+// __consumer_offsets are not simulated, but the controller elects their leaders at the same time.
+func (st *Stage) recordFailover(x *Incident, outcomes []impact.Outcome) {
+	if n := len(st.failovers); n > 0 && st.failovers[n-1].incident == x {
+		return
+	}
+	shortest := scenario.Forever
+	for i := range outcomes {
+		if d := outcomes[i].FailoverTime; d > 0 {
+			shortest = min(shortest, d)
+		}
+	}
+	if shortest != scenario.Forever {
+		st.failovers = append(st.failovers, failover{x, shortest})
+	}
+}
+
+// SessionEnd returns when the session of a member expires if its last contact with the coordinator
+// is at the given time. A broker that takes over as coordinator restarts all session timeouts
+// (GroupMetadataManager.onLoaded).
+func (st *Stage) SessionEnd(g *scenario.Group, lastContact sim.Time, timeout time.Duration) sim.Time {
+	for _, f := range st.failovers {
+		for i := range f.incident.BrokerFaults {
+			b := &f.incident.BrokerFaults[i]
+			electedAt := b.At.Add(f.duration)
+			if b.Partition == nil && lastContact < electedAt && b.At < lastContact.Add(timeout) &&
+				slices.Contains(b.Brokers, st.CoordinatorAt(g, b.At-1)) {
+				lastContact = electedAt
+			}
+		}
+	}
+	return lastContact.Add(timeout)
+}
+
+// A CoordinatorPeriod is a period in which a group's coordinator does not change.
+type CoordinatorPeriod struct {
+	timespan.Span
+	Broker kafka.BrokerID
+}
+
+// CoordinatorAt returns a group's coordinator at the given time.
+func (st *Stage) CoordinatorAt(g *scenario.Group, at sim.Time) kafka.BrokerID {
+	periods := st.CoordinatorPeriods(g)
+	return periods[slices.IndexFunc(periods, func(p CoordinatorPeriod) bool { return at < p.To })].Broker
+}
+
+// OffsetsReplicasOf returns the replicas of a group's partition of __consumer_offsets.
+func (st *Stage) OffsetsReplicasOf(g *scenario.Group) []kafka.BrokerID {
+	c := &st.Spec.Clusters[g.Cluster].Config
+	return st.PlaceInternalTopic("__consumer_offsets", g.Cluster, c.OffsetsPartitions,
+		c.OffsetsReplicationFactor)[batch.CoordinatorPartitionFor(g.Name, c.OffsetsPartitions)]
+}
+
+// CoordinatorPeriods returns the consecutive leaders of a group's partition of __consumer_offsets. As in
+// electLeader, the first in-sync replica takes over at the start of a fault, and leads until it fails
+// or the preferred leader is restored.
+func (st *Stage) CoordinatorPeriods(g *scenario.Group) []CoordinatorPeriod {
+	c := &st.Spec.Clusters[g.Cluster].Config
+	replicas := st.OffsetsReplicasOf(g)
+	periods, restoredAt := []CoordinatorPeriod{{timespan.Span{From: 0, To: sim.Never}, replicas[0]}}, sim.Never
+	elect := func(at sim.Time, broker kafka.BrokerID) {
+		periods[len(periods)-1].To = at
+		periods, restoredAt = append(periods, CoordinatorPeriod{timespan.Span{From: at, To: sim.Never}, broker}), sim.Never
+	}
+	for i := range st.Faults.BrokerFaults() {
+		b := &st.Faults.BrokerFaults()[i]
+		if restoredAt <= b.At {
+			elect(restoredAt, replicas[0])
+		}
+		if !slices.Contains(b.Brokers, periods[len(periods)-1].Broker) || b.KeepsRunning() && b.Downtime < c.SessionTimeout {
+			continue
+		}
+		states := st.Faults.BrokerStatesAt(b.At)
+		next := max(0, slices.IndexFunc(replicas, func(r kafka.BrokerID) bool { return states[r] == faults.BrokerInSync }))
+		if elect(b.At, replicas[next]); next > 0 {
+			restoredAt = min(st.preferredElectionTime(replicas[0], b.At), st.CatchUp.OperatorElectionTime(replicas[0], b.At))
+		}
+	}
+	if restoredAt != sim.Never {
+		elect(restoredAt, replicas[0])
+	}
+	return periods
+}

@@ -1,0 +1,98 @@
+package incidents
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/flow/effects"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/rng"
+)
+
+// stallExactlyOnceGroups stalls the exactly-once consumers whose commits wait for a partition that
+// an incident affects. A consumer does not poll during a commit, so all of its partitions stall.
+//
+// The partitions of __transaction_state and __consumer_offsets are not simulated. Random partitions
+// of the group's largest topic stand in for them.
+func (st *Stage) stallExactlyOnceGroups(at sim.Time, classes []AffectedPartitionSet, outcomes []impact.Outcome) {
+	topic := classes[0].topicIndex
+	var stalls []impact.TimeInterval // write stall of each partition of the topic
+	for group := range st.Spec.Groups {
+		g := &st.Spec.Groups[group]
+		if g.Delivery != scenario.ExactlyOnce {
+			continue
+		}
+		if stalls == nil {
+			stalls = st.writeStallsByPartition(classes, outcomes)
+		}
+		stall := func(partition int, during impact.TimeInterval) {
+			// The next commit starts after half an interval on average.
+			if from := during.From + g.Writer.CommitEvery/2; during.To > from {
+				st.Effects.AddReadOutage(group, effects.ReadOutage{
+					From: at.Add(from), Partition: int32(partition), MemberResumeTimes: []effects.ConsumerResumeTime{
+						{At: at.Add(during.To)},
+					}, BlocksAllOwnerPartitions: true,
+				})
+			}
+		}
+		if *g.Forward == topic {
+			st.stallOnOutputPartitions(group, stalls, stall)
+		}
+		largest := slices.MaxFunc(append(slices.Clone(g.Topics), *g.Forward), func(a, b int) int {
+			return st.Spec.Topics[a].Partitions - st.Spec.Topics[b].Partitions
+		})
+		if largest != topic {
+			continue
+		}
+		random := rng.New(rng.DeriveSeed(st.Seed, uint64(at)), "group/"+g.Name, "coordinators")
+		inputs, groupCoordinator := st.GroupPartitionCount(group), stalls[random.IntN(len(stalls))]
+		for p := range inputs {
+			stall(p, groupCoordinator)
+		}
+		for range min(g.Members, inputs) {
+			stall(random.IntN(inputs), stalls[random.IntN(len(stalls))])
+		}
+	}
+}
+
+// writeStallsByPartition returns the write stall of each partition of the classes' topic.
+func (st *Stage) writeStallsByPartition(classes []AffectedPartitionSet, outcomes []impact.Outcome) []impact.TimeInterval {
+	stalls := make([]impact.TimeInterval, st.Spec.Topics[classes[0].topicIndex].Partitions)
+	for i := range classes {
+		for _, p := range classes[i].partitions {
+			_, number := st.Cluster.TopicOf(p)
+			stalls[number] = outcomes[i].ProduceStall
+		}
+	}
+	return stalls
+}
+
+// stallOnOutputPartitions calls stall for each input partition of a group with the write stall that
+// its records meet. A record with a key keeps its partition number. Other records reach every
+// output partition.
+func (st *Stage) stallOnOutputPartitions(
+	group int, stalls []impact.TimeInterval, stall func(partition int, during impact.TimeInterval),
+) {
+	longest := slices.MaxFunc(stalls, func(a, b impact.TimeInterval) int { return cmp.Compare(a.To, b.To) })
+	first, hasKeys := 0, st.ForwardsKeys(group)
+	for _, t := range st.Spec.Groups[group].Topics {
+		for n := range st.Spec.Topics[t].Partitions {
+			if hasKeys {
+				stall(first+n, stalls[n%len(stalls)])
+			} else {
+				stall(first+n, longest)
+			}
+		}
+		first += st.Spec.Topics[t].Partitions
+	}
+}
+
+// ForwardsKeys reports whether any record that a group forwards has a key.
+func (st *Stage) ForwardsKeys(group int) bool {
+	return slices.ContainsFunc(st.Streams, func(s recordstream.Stream) bool {
+		return s.ForwardingGroupIndex == group && s.PartitionFractions() != nil
+	})
+}

@@ -1,0 +1,89 @@
+package incidents
+
+import (
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/effects"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// A blockedLeader is a broker whose responses wait for a failed follower.
+type blockedLeader struct {
+	stall      impact.TimeInterval // its longest write stall
+	backlog    impact.Backlog      // how producers send the records that waited behind that stall
+	partitions []int               // numbers of its stalled partitions
+}
+
+// applyHeadOfLineBlocking stalls acks=all writes to healthy partitions that share a leader with a
+// stalled partition. A broker answers the requests of one connection in order, so one delayed
+// response delays everything that the client has sent to that leader.
+func (st *Stage) applyHeadOfLineBlocking(at sim.Time, classes []AffectedPartitionSet, outcomes []impact.Outcome) {
+	topic := classes[0].topicIndex
+	leaders := make([]blockedLeader, st.Cluster.BrokerCount()) // indexed by broker ID - 1
+	affected := map[int32]bool{}
+	for i := range classes {
+		for _, p := range classes[i].partitions {
+			affected[p] = true
+			wait, leader := outcomes[i].ProduceStall, &leaders[st.Cluster.LeaderAt(p, at)-1]
+			// Cap the wait at the request timeout, as the leader rejects new writes below min ISR at once.
+			if outcomes[i].UnderMinISRTime > 0 {
+				wait.To = min(wait.To, wait.From+st.maxRequestTimeout(topic))
+			}
+			if classes[i].placement[0] != 0 ||
+				outcomes[i].UnderMinISRTime > 0 && !st.Faults.HasRequestInPurgatory(p, timespan.Span{
+					From: at, To: at.Add(wait.To),
+				}) {
+				continue
+			}
+			_, number := st.Cluster.TopicOf(p)
+			if leader.partitions = append(leader.partitions, number); wait.To > leader.stall.To {
+				leader.stall, leader.backlog = wait, outcomes[i].Backlog.WithoutDelays()
+			}
+		}
+	}
+	st.stallUnaffectedPartitions(topic, at, leaders, affected)
+}
+
+// stallUnaffectedPartitions stalls the acks=all writes to each unaffected partition of a topic while
+// the connections to its leader are blocked.
+func (st *Stage) stallUnaffectedPartitions(topic int, at sim.Time, leaders []blockedLeader, affected map[int32]bool) {
+	for i := range st.Streams {
+		s := &st.Streams[i]
+		if s.TopicIndex != topic || s.Config.Acks != scenario.AcksAll {
+			continue
+		}
+		for n := range s.PartitionCount() {
+			p := int32(st.Cluster.FirstPartition(topic) + n)
+			leader := &leaders[st.Cluster.LeaderAt(p, at)-1]
+			if wait := leader.stall; wait.To > wait.From && !affected[p] {
+				share := 0.0
+				for _, number := range leader.partitions {
+					share += s.RecordFractionOfPartition(number)
+				}
+				wait.From += st.meanUnblockedTime(s, share, timespan.Span{From: at.Add(wait.From), To: at.Add(wait.To)})
+				st.Effects.RecordStall(effects.StreamStall{
+					Span:                  timespan.Span{From: at.Add(wait.From), To: at.Add(wait.To)},
+					StallsNewRecordsUntil: at.Add(wait.To), StreamIndex: i, RecordFraction: s.RecordFractionOfPartition(n),
+					Kind: effects.WaitsInBuffer, KeepsLeader: true, PartitionNumber: n,
+					Requests: st.pendingRequestsOf(p, at.Add(leader.stall.From), true, false),
+				})
+				st.AddReadOutages(p, at, &impact.Outcome{
+					ProduceStall: wait, Backlog: leader.backlog, ConsumerGroupOutcomes: st.ReadStallsForAllGroups(topic, wait),
+				}, 0, 0)
+			}
+		}
+	}
+}
+
+// maxRequestTimeout returns the longest time for which a leader keeps a produce request of a topic in
+// purgatory. The client's extra wait for an unresponsive broker does not apply.
+func (st *Stage) maxRequestTimeout(topic int) time.Duration {
+	longest := time.Duration(0)
+	for _, i := range st.StreamIndexesByTopic[topic] {
+		longest = max(longest, st.Streams[i].Config.RequestTimeout)
+	}
+	return longest
+}

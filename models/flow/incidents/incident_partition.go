@@ -1,0 +1,295 @@
+package incidents
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/faults"
+	"github.com/kafkasim/kafkasim/models/flow/quorum"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// An incidentContext holds the network partitions and controller outages that are simulated together
+// with the broker faults of an incident.
+type incidentContext struct {
+	partitions []*faults.NetworkPartition
+	outages    []quorum.Outage
+	// window is the period to simulate. It starts early enough for an election to be over, or a
+	// quorum to be lost, before the first broker is affected. Earlier faults are moved to its start,
+	// because a cluster without an active controller does not change.
+	window      timespan.Span
+	runEnd      sim.Time
+	voterCount  int
+	activeVoter int // the active controller at the start of the window; it is the reduced cluster's first
+	// producerSides and memberSides hold, for each partition, the sides that the clients of the
+	// reduced scenario are on.
+	producerSides, memberSides []faults.SideSet
+}
+
+// hasNetworkPartition reports whether a network partition is simulated with the incident.
+func (x *Incident) hasNetworkPartition() bool {
+	return x.context != nil && len(x.context.partitions) > 0
+}
+
+// partitionsPerLeader returns impact.Incident.PartitionsPerLeader for the affected partitions of a topic. It
+// is nil unless a network partition separates brokers without any of them being fenced.
+func (st *Stage) partitionsPerLeader(x *Incident, classes []AffectedPartitionSet) map[impact.PlacementClass]int {
+	if x.context == nil || !slices.ContainsFunc(x.context.partitions, func(p *faults.NetworkPartition) bool {
+		return len(p.FencedBrokers) == 0 && faults.UnionOfSides(p.BrokerSides) == faults.BothSides
+	}) {
+		return nil
+	}
+	most := map[impact.PlacementClass]int{}
+	for i := range classes {
+		c, counts := &classes[i], map[kafka.BrokerID]int{}
+		for _, p := range c.partitions {
+			leader := st.Cluster.LeaderAt(p, x.BrokerFaults[0].At)
+			counts[leader]++
+			most[c.placement] = max(most[c.placement], counts[leader])
+		}
+	}
+	return most
+}
+
+// incidents returns the incidents of a run, in the order in which they begin.
+func (st *Stage) incidents() []Incident { return st.incidentsOf(st.faultsToSample()) }
+
+// incidentsOf returns the incidents that the given faults form.
+func (st *Stage) incidentsOf(resolved []faults.BrokerFault) []Incident {
+	isPartition := func(b faults.BrokerFault) bool { return b.Partition != nil }
+	list := groupIntoIncidents(resolved, &st.Cluster)
+	for i := range list {
+		if all := list[i].BrokerFaults; slices.ContainsFunc(all, isPartition) {
+			list[i].withoutPartitions = st.incidentsOf(slices.DeleteFunc(slices.Clone(all), isPartition))
+		}
+		if st.Faults.HasQuorumFault() {
+			st.addContext(&list[i])
+		}
+		if list[i].context != nil || len(list[i].BrokerFaults) > 1 {
+			list[i].splitIntoInterchangeableBrokers()
+		}
+	}
+	return list
+}
+
+// sparesWritesTo reports whether an incident has network partitions, but they only cut off clients that do not
+// write to a topic. Such partitions count as faults of all brokers that the clients cannot reach. A sample would
+// merge those brokers into one leader, whose blocked connections would stall the whole topic.
+func (st *Stage) sparesWritesTo(x *Incident, topic int) bool {
+	return x.hasNetworkPartition() && !slices.ContainsFunc(x.context.partitions, func(p *faults.NetworkPartition) bool {
+		return faults.UnionOfSides(p.BrokerSides)|faults.UnionOfSides(p.VoterSides)|p.ClientSides == faults.BothSides ||
+			slices.ContainsFunc(st.StreamIndexesByTopic[topic], func(i int) bool {
+				sides, _ := p.SidesOfStream(&st.Streams[i])
+				return sides != 0
+			})
+	})
+}
+
+// faultsToSample returns the broker faults in time order. A network partition is a fault of all
+// brokers that it affects, and not only of the fenced ones.
+func (st *Stage) faultsToSample() []faults.BrokerFault {
+	if !st.Faults.HasQuorumFault() {
+		return st.Faults.BrokerFaults()
+	}
+	all := slices.DeleteFunc(slices.Clone(st.Faults.BrokerFaults()), func(b faults.BrokerFault) bool { return b.Partition != nil })
+	for _, p := range st.Faults.NetworkPartitions() {
+		if b := p.FaultOf(st.Faults.AffectedBrokers(p)); len(b.Brokers) > 0 {
+			b.CatchUpTime = p.CatchUp.CatchUpTime
+			all = append(all, b)
+		}
+	}
+	slices.SortStableFunc(all, compareFaultTimes)
+	for i := range all {
+		if b := &all[i]; b.InSyncAt() != sim.Never {
+			b.CanRejoinAt = st.Faults.QuorumOf(st.Cluster.ClusterOf(b.Brokers[0])).NextActiveTime(b.InSyncAt())
+		}
+	}
+	return all
+}
+
+// addContext adds the network partitions and controller outages that can affect an incident. It adds
+// none if a controller is active throughout and no broker is cut off.
+func (st *Stage) addContext(x *Incident) {
+	start, clusterIndex := x.BrokerFaults[0].At, st.Cluster.ClusterOf(x.BrokerFaults[0].Brokers[0])
+	cluster, history := &st.Spec.Clusters[clusterIndex], st.Faults.QuorumOf(clusterIndex)
+	_, runEnd := st.LoadAndRunEnd()
+	c := &incidentContext{runEnd: runEnd, voterCount: cluster.VoterCount()}
+	// An election takes one fetch timeout, and up to two election timeouts if the vote splits. Brokers
+	// then need up to a session to find the new controller.
+	c.window.From = max(0,
+		start.Add(-cluster.Config.QuorumFetchTimeout-2*cluster.Config.QuorumElectionTimeout-cluster.Config.SessionTimeout))
+	for i := range x.BrokerFaults {
+		b := &x.BrokerFaults[i]
+		b.FailedControllerIDs = nil
+		last := max(b.At, b.CanRejoinAt)
+		if b.Partition != nil {
+			c.partitions, last = append(c.partitions, b.Partition), max(last, b.Partition.To)
+		}
+		c.window.To = max(c.window.To, history.NextActiveTime(last.Add(cluster.Config.SessionTimeout+faults.MinRejoinTime)))
+	}
+	if len(c.partitions) == 0 && !slices.ContainsFunc(history, func(q quorum.Period) bool {
+		return !q.IsActive && q.Overlaps(c.window)
+	}) {
+		return
+	}
+	for _, p := range st.Faults.NetworkPartitions() {
+		if p.ClusterIndex == clusterIndex && p.Overlaps(c.window) && faults.UnionOfSides(p.VoterSides) == faults.BothSides &&
+			!slices.Contains(c.partitions, p) {
+			c.partitions = append(c.partitions, p)
+		}
+	}
+	c.outages = slices.DeleteFunc(st.Faults.VoterOutages(clusterIndex, st.Faults.BrokerFaults()), func(o quorum.Outage) bool {
+		losesQuorum := slices.ContainsFunc(history, func(q quorum.Period) bool { return !q.HasMajority && q.Overlaps(o.Span) })
+		// A controller that shuts down hands over at once.
+		return !o.Overlaps(c.window) || o.Kind == scenario.BrokerStop && !losesQuorum
+	})
+	c.activeVoter = history.PeriodAt(c.window.From - 1).Voter
+	c.producerSides, c.memberSides = make([]faults.SideSet, len(c.partitions)), make([]faults.SideSet, len(c.partitions))
+	x.context = c
+}
+
+// splitIntoInterchangeableBrokers splits the incident's faults so that the brokers of each are hit by
+// the same faults and are on the same sides of all network partitions.
+func (x *Incident) splitIntoInterchangeableBrokers() {
+	keys := map[kafka.BrokerID]string{}
+	for i := range x.BrokerFaults {
+		f := &x.BrokerFaults[i]
+		for _, b := range f.Brokers {
+			if keys[b] += fmt.Sprint(" ", i); f.Partition != nil {
+				keys[b] += fmt.Sprint(":", f.Partition.BrokerSides[b])
+			}
+		}
+	}
+	var split []faults.BrokerFault
+	for i := range x.BrokerFaults {
+		for rest := slices.Clone(x.BrokerFaults[i].Brokers); len(rest) > 0; {
+			part, key := x.BrokerFaults[i], keys[rest[0]]
+			part.Brokers = slices.DeleteFunc(slices.Clone(rest), func(b kafka.BrokerID) bool { return keys[b] != key })
+			split, rest = append(split, part), slices.DeleteFunc(rest, func(b kafka.BrokerID) bool { return keys[b] == key })
+			x.BrokerFaults[i].FailedControllerIDs = nil // The first part stops the fault's controllers.
+		}
+	}
+	x.BrokerFaults = split
+}
+
+// withContextFaults returns the faults of an incident's brokers, plus its network partitions and
+// controller outages. represented holds the broker that each broker of the incident stands for.
+func (x *Incident) withContextFaults(faults []scenario.Fault, represented []kafka.BrokerID) []scenario.Fault {
+	c, start := x.context, x.BrokerFaults[0].At
+	if c == nil {
+		return faults
+	}
+	faults = slices.DeleteFunc(faults, func(f scenario.Fault) bool { return f.Kind == scenario.NetworkPartition })
+	for i, p := range c.partitions {
+		if f := c.faultDuring(p.Span, scenario.NetworkPartition, start); c.setSides(&f, i, represented) {
+			faults = append(faults, f)
+		}
+	}
+	if len(faults) == 0 {
+		return nil
+	}
+	for _, o := range c.outages {
+		f, voter := c.faultDuring(o.Span, o.Kind, start), c.voterTarget(o.Voter)
+		switch o.Kind { //nolint:exhaustive // VoterFaultKind returns no other kinds
+		case scenario.BrokerPause: // The reduced cluster's controllers are dedicated and cannot be paused, so cut this one off.
+			f.Kind, f.Between[0] = scenario.NetworkPartition, []scenario.Target{voter}
+			f.Between[1] = slices.DeleteFunc(c.voterTargets(func(int) bool { return true }), func(t scenario.Target) bool {
+				return t == voter
+			})
+			f.Between[1] = append(f.Between[1], scenario.Target{Kind: scenario.TargetCluster})
+		case scenario.BrokerStop:
+			f.Kind, f.Target = scenario.ControllerCrash, voter
+		default:
+			f.Target = voter
+		}
+		faults = append(faults, f)
+	}
+	slices.SortStableFunc(faults, func(a, b scenario.Fault) int { return cmp.Compare(a.At, b.At) })
+	return faults
+}
+
+// faultDuring returns a fault for the part of a period that lies in the simulated window, with times
+// relative to start. A fault that outlasts the run ends just after it, because the batch model
+// measures a stall only when it ends.
+func (c *incidentContext) faultDuring(period timespan.Span, kind scenario.FaultKind, start sim.Time) scenario.Fault {
+	from := max(period.From, c.window.From)
+	f := scenario.Fault{Kind: kind, At: from.Sub(start), Duration: scenario.Forever, Topic: setup.NoIndex}
+	if period.To <= c.window.To {
+		f.Duration = min(period.To, max(from, c.runEnd).Add(time.Second)).Sub(from)
+	}
+	return f
+}
+
+// voterTarget returns the reduced cluster's controller that represents a voter.
+func (c *incidentContext) voterTarget(voter int) scenario.Target {
+	return scenario.Target{
+		Kind: scenario.TargetController, Node: faults.FirstControllerID + (voter-c.activeVoter+c.voterCount)%c.voterCount,
+	}
+}
+
+// voterTargets returns the reduced cluster's controllers that represent the selected voters, in
+// ascending order.
+func (c *incidentContext) voterTargets(isSelected func(voter int) bool) (targets []scenario.Target) {
+	for i := range c.voterCount {
+		if v := (c.activeVoter + i) % c.voterCount; isSelected(v) {
+			targets = append(targets, c.voterTarget(v))
+		}
+	}
+	return targets
+}
+
+// setSides fills in the reduced cluster's nodes on the two sides of partition i. It reports whether
+// both sides have any.
+func (c *incidentContext) setSides(f *scenario.Fault, i int, represented []kafka.BrokerID) bool {
+	p := c.partitions[i]
+	for s := range f.Between {
+		side := faults.FirstSide << s
+		add := func(sides faults.SideSet, t scenario.Target) {
+			if sides&side != 0 {
+				f.Between[s] = append(f.Between[s], t)
+			}
+		}
+		f.Between[s] = c.voterTargets(func(v int) bool { return p.VoterSides[v]&side != 0 })
+		for n, b := range represented {
+			add(p.BrokerSides[b], scenario.Target{Kind: scenario.TargetBroker, Node: n + 1})
+		}
+		add(p.OtherBrokerSides, scenario.Target{Kind: scenario.TargetEachBroker})
+		add(p.ClientSides, scenario.Target{Kind: scenario.TargetClients})
+		add(c.producerSides[i]&^p.ClientSides, scenario.Target{Kind: scenario.TargetProducer})
+		add(c.memberSides[i]&^p.ClientSides, scenario.Target{Kind: scenario.TargetGroupMember})
+	}
+	return len(f.Between[0]) > 0 && len(f.Between[1]) > 0
+}
+
+// adjustOutcome adds the catch-up after the incident's network partitions to a sampled outcome, and
+// removes the events that the sample has only because its faults end just after the run.
+func (x *Incident) adjustOutcome(partitions []int32, o *impact.Outcome) {
+	if x.context == nil {
+		return
+	}
+	catchUp, remaining := time.Duration(0), x.context.runEnd.Sub(x.BrokerFaults[0].At)
+	for _, p := range x.context.partitions {
+		catchUp = max(catchUp, p.MeanCatchUpTime(partitions))
+	}
+	for _, d := range []*time.Duration{&o.UnderReplicatedTime, &o.UnderMinISRTime} {
+		if *d > 0 && *d != scenario.Forever {
+			*d += catchUp
+		}
+	}
+	if o.FailoverTime > remaining {
+		o.FailoverTime, o.CleanElections, o.UncleanElections = 0, 0, 0
+	}
+	if o.ISRShrinkDelay > remaining {
+		o.ISRShrinks = 0
+	}
+	if o.UnderReplicatedTime > remaining-o.ISRShrinkDelay {
+		o.ISRExpands = 0
+	}
+}

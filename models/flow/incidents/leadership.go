@@ -1,0 +1,87 @@
+package incidents
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/flow/faults"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/flow/topology"
+	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/rng"
+)
+
+// electInterimLeaders records the new leaders of the partitions in which an incident causes a clean
+// election.
+func (st *Stage) electInterimLeaders(x *Incident, classes []AffectedPartitionSet, outcomes []impact.Outcome) {
+	for i := range x.BrokerFaults {
+		b := &x.BrokerFaults[i]
+		states, restoredAt := st.Faults.BrokerStatesAt(b.At), make([]sim.Time, st.Cluster.BrokerCount()+1)
+		for k := range classes {
+			if classes[k].placement[0] == 0 || outcomes[k].CleanElections == 0 {
+				continue
+			}
+			for _, p := range classes[k].partitions {
+				st.electLeader(p, b, states, restoredAt)
+			}
+		}
+	}
+}
+
+// electLeader makes the first in-sync replica the leader of a partition if the fault hits its
+// current leader. restoreEndByTask caches the time at which each broker regains its preferred leadership.
+func (st *Stage) electLeader(p int32, b *faults.BrokerFault, states []faults.BrokerState, restoredAt []sim.Time) {
+	replicas := st.Cluster.Replicas(p)
+	next := slices.IndexFunc(replicas, func(r kafka.BrokerID) bool { return states[r] == faults.BrokerInSync })
+	if next < 0 || !slices.Contains(b.Brokers, st.Cluster.LeaderAt(p, b.At)) {
+		return
+	}
+	first, until := replicas[0], b.At
+	if next > 0 {
+		if restoredAt[first] == 0 {
+			restoredAt[first] = min(st.preferredElectionTime(first, b.At), st.CatchUp.OperatorElectionTime(first, b.At))
+		}
+		until = restoredAt[first]
+	}
+	st.Cluster.AddInterimLeader(&topology.InterimLeaderPeriod{
+		Span: timespan.Span{From: b.At, To: until}, Partition: p, Leader: replicas[next], EndsWithPreferredElection: next > 0,
+	})
+}
+
+// preferredElectionTime returns when a failed broker regains leadership of its partitions. This
+// happens at the controller's first periodic check (leader.imbalance.check.interval.seconds) at
+// which the broker is in sync.
+func (st *Stage) preferredElectionTime(broker kafka.BrokerID, at sim.Time) sim.Time {
+	clusterIndex := st.Cluster.ClusterOf(broker)
+	config := &st.Spec.Clusters[clusterIndex].Config
+	if !config.AutoLeaderRebalance {
+		return sim.Never
+	}
+	random := rng.New(st.Seed, fmt.Sprint("cluster/", clusterIndex+1), "looks at leaders")
+	phase, interval := sim.Time(random.UniformDuration(0, config.LeaderImbalanceInterval)), sim.Time(config.LeaderImbalanceInterval)
+	for at != sim.Never {
+		at += interval - (at+interval-phase)%interval
+		i := slices.IndexFunc(st.Faults.BrokerFaults(), func(b faults.BrokerFault) bool {
+			return b.At <= at && at < b.InSyncAt() && slices.Contains(b.Brokers, broker)
+		})
+		if i < 0 {
+			return at
+		}
+		at = st.Faults.BrokerFaults()[i].InSyncAt()
+	}
+	return sim.Never
+}
+
+// countPreferredElections counts the preferred leader elections before the end of the load as clean
+// elections.
+func (st *Stage) countPreferredElections() {
+	ends, _ := st.LoadAndRunEnd()
+	for i := range st.Cluster.InterimLeaders() {
+		if r := &st.Cluster.InterimLeaders()[i]; r.EndsWithPreferredElection && r.To < ends {
+			topic, _ := st.Cluster.TopicOf(r.Partition)
+			st.Effects.TopicResults()[topic].CleanElections++
+		}
+	}
+}

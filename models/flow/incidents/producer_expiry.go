@@ -1,0 +1,136 @@
+package incidents
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/effects"
+	"github.com/kafkasim/kafkasim/models/flow/faults"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// RecordGapInBatch returns the mean seconds between two records of a stream in one batch, if a partition
+// stalls at the given time. It returns 0 if records expire one by one. Without keys, an instance fills one
+// batch at a time.
+func (st *Stage) RecordGapInBatch(s *recordstream.Stream, partition int, at sim.Time) float64 {
+	p := &st.Spec.Producers[s.ProducerIndex]
+	if p.Client != scenario.Java || partition == setup.NoIndex {
+		return 0
+	}
+	_, gap := st.SecondsPerChoice(s, at)
+	if share := s.RecordFractionOfPartition(partition); p.Keys.Count > 0 && share > 0 {
+		return gap / share
+	}
+	return gap
+}
+
+// ExpiryCutoff returns the mean time before which the records of a stall expire. gap is the result of
+// RecordGapInBatch.
+//
+// A Java batch expires with its oldest record (ProducerBatch.hasReachedDeliveryTimeout). The batch that
+// is open one delivery timeout before the stall ends therefore takes newer records with it. The first
+// record of a stall is sent alone. Each later batch stays open until it is full or expires, so the
+// time for which the current batch stays open is a sawtooth. Random arrivals blur its phase by a variance
+// of gap² per record, which damps it towards its mean like a wrapped normal distribution.
+func ExpiryCutoff(p *scenario.Producer, stall timespan.Span, gap float64) sim.Time {
+	cutoff := stall.To.Add(-p.Config.DeliveryTimeout)
+	if cutoff <= stall.From || gap == 0 {
+		return cutoff
+	}
+	elapsed := cutoff.Sub(stall.From).Seconds()
+	open := min(gap*(setup.RecordsPerFullBatch(p)-1), p.Config.DeliveryTimeout.Seconds())
+	period := open + gap
+	sawtooth, mean := max(0, open-math.Mod(max(0, elapsed-2*gap), period)), open*open/(2*period)
+	damping := math.Exp(-2 * math.Pi * math.Pi * elapsed * gap / (period * period))
+	hasTwoRecords := 1 - float64(math.Exp(-elapsed/gap)*(1+elapsed/gap))
+	return cutoff.Add(timespan.Scale(time.Second, hasTwoRecords*(mean+float64(damping*(sawtooth-mean)))))
+}
+
+// countExpiredAppends counts the records that reach the log of stalled partitions, but expire before they are
+// acknowledged. Sampled producers have no delivery timeout, so a sample shows these records as appended when the
+// stall begins, or as duplicated by a late request. The former are counted once per leader, because each
+// connection has one request in the purgatory and each sampled partition has a leader of its own.
+func (st *Stage) countExpiredAppends(at sim.Time, class *AffectedPartitionSet, o *impact.Outcome) {
+	stall := timespan.Span{From: at.Add(o.ProduceStall.From), To: at.Add(o.ProduceStall.To)}
+	_, last := st.LoadAndRunEnd()
+	isNeverRead := stall.To > last && len(o.ConsumerGroupOutcomes) > 0 // The high watermark stays below the records.
+	var leaders []kafka.BrokerID
+	for _, p := range class.partitions {
+		if topic, number := st.Cluster.TopicOf(p); st.recordExpiryCutoff(topic, number, stall) <= stall.From {
+			continue
+		}
+		records := o.DuplicatedRecords
+		if leader := st.Cluster.LeaderAt(p, at); !slices.Contains(leaders, leader) {
+			leaders, records = append(leaders, leader), max(records, o.Backlog.EarlyRecords)
+		}
+		st.Effects.DistributeLosses(p, class.ackedRecordsSafeByStream, at, stall.To, expiredAppends(records, isNeverRead))
+	}
+	for _, p := range class.partitions {
+		if o.Backlog.EarlyRecords > 0 || o.DuplicatedRecords > 0 { // Otherwise no leader appends records during the stall.
+			st.countAppendsWithoutQuorum(p, stall, isNeverRead)
+		}
+	}
+}
+
+func expiredAppends(records float64, isNeverRead bool) effects.RecordLosses {
+	if isNeverRead {
+		return effects.RecordLosses{ExpiredButWritten: records, NeverRead: records}
+	}
+	return effects.RecordLosses{ExpiredButWritten: records}
+}
+
+// countAppendsWithoutQuorum counts the batches that a leader appends while no controller can remove its failed
+// followers from the ISR. Every request then times out. A Java producer retries its oldest batch, so once batches
+// begin to expire, each instance writes a new one per request.timeout.ms.
+func (st *Stage) countAppendsWithoutQuorum(p int32, stall timespan.Span, isNeverRead bool) {
+	topic, number := st.Cluster.TopicOf(p)
+	cluster := st.Spec.Topics[topic].Cluster
+	_, last := st.LoadAndRunEnd()
+	session := st.Spec.Clusters[cluster].Config.SessionTimeout
+	fencingDue := stall.From.Add(session)
+	elected := st.Faults.NextActiveControllerTime(cluster, fencingDue)
+	if elected == fencingDue {
+		return
+	}
+	end := min(stall.To, last, elected.Add(session)) // A new controller gives every broker a full session.
+	for i := range st.Faults.BrokerFaults() {        // A later fault may hit the leader.
+		if b := &st.Faults.BrokerFaults()[i]; b.At > fencingDue && b.AffectsAnyBroker(st.Cluster.Replicas(p)) {
+			end = min(end, b.At)
+		}
+	}
+	for _, i := range st.StreamIndexesByTopic[topic] {
+		s := &st.Streams[i]
+		if s.ForwardingGroupIndex != setup.NoIndex || s.Config.Acks != scenario.AcksAll {
+			continue
+		}
+		st.longestStallsWithoutQuorum[s.ProducerIndex] = max(st.longestStallsWithoutQuorum[s.ProducerIndex], end.Sub(stall.From))
+		spec := &st.Spec.Producers[s.ProducerIndex]
+		cutoff := min(end.Add(-s.Config.DeliveryTimeout), s.RateCurve().End())
+		if spec.Client != scenario.Java || s.Config.Transactional || cutoff <= stall.From {
+			continue
+		}
+		requests := float64(spec.Instances) * cutoff.Sub(stall.From).Seconds() / s.Config.RequestTimeout.Seconds()
+		expired := s.RecordFractionOfPartition(number) * s.RecordsBetween(stall.From, cutoff)
+		l, more := st.Effects.LossesOf(s), expiredAppends(min(expired, requests*setup.RecordsPerFullBatch(spec)), isNeverRead)
+		l.ExpiredButWritten, l.NeverRead = l.ExpiredButWritten+more.ExpiredButWritten, l.NeverRead+more.NeverRead
+	}
+}
+
+// pendingRequestsOf returns the unanswered requests for a partition whose stall begins at the given time.
+func (st *Stage) pendingRequestsOf(p int32, at sim.Time, keepsLeader, isBelowMinISR bool) effects.PendingRequests {
+	if b := st.leaderFaultAt(p, at); !keepsLeader && (b == nil || !b.IsSilent()) {
+		return effects.PendingRequests{}
+	}
+	topic, _ := st.Cluster.TopicOf(p)
+	running := slices.DeleteFunc(st.Cluster.BrokersOf(st.Spec.Topics[topic].Cluster), func(b kafka.BrokerID) bool {
+		return faults.IsDown(st.Faults.BrokerFaults(), b, at.Add(-setup.MetadataRefreshDelay))
+	})
+	return effects.PendingRequests{Brokers: len(running), AreResent: keepsLeader && !isBelowMinISR}
+}

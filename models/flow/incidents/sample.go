@@ -1,0 +1,81 @@
+package incidents
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/faults"
+	"github.com/kafkasim/kafkasim/models/impact"
+)
+
+// A rankedIncident is the sample from which one topic took the impact of an incident, with its severity.
+type rankedIncident struct {
+	SampledIncident
+	lostRecords float64
+	stall       time.Duration
+}
+
+func (st *Stage) WorstIncidents() (worst []SampledIncident) {
+	slices.SortStableFunc(st.rankedIncidents, func(a, b rankedIncident) int {
+		return cmp.Or(cmp.Compare(b.lostRecords, a.lostRecords), cmp.Compare(b.stall, a.stall))
+	})
+	if st.firstIncident != nil { // It is missing so far if it affects only clients.
+		st.rankedIncidents = append(st.rankedIncidents, rankedIncident{SampledIncident: *st.firstIncident})
+	}
+	seen := map[time.Duration]bool{}
+	for i := range st.rankedIncidents {
+		if x := &st.rankedIncidents[i]; !seen[x.Incident.ClientAge] {
+			seen[x.Incident.ClientAge], worst = true, append(worst, x.SampledIncident)
+		}
+	}
+	return worst
+}
+
+// recordIncident notes the sample from which a topic took the impact of an incident, if impacts are kept.
+func (st *Stage) recordIncident(sample SampledIncident, outcomes []impact.Outcome) {
+	if st.Effects.ImpactsByPartition() == nil {
+		return
+	}
+	x := rankedIncident{SampledIncident: sample}
+	for i := range outcomes {
+		o := &outcomes[i]
+		x.lostRecords = x.lostRecords + o.LostAckedRecords + o.LostAcksZeroRecords
+		x.stall = max(x.stall, o.ProduceStall.To-o.ProduceStall.From)
+	}
+	st.rankedIncidents = append(st.rankedIncidents, x)
+}
+
+// SampledIncident identifies the batch model run from which the flow model took the impact of an
+// incident. impact.Sampler.Replay can repeat that run.
+type SampledIncident struct {
+	Incident    impact.Incident
+	SampleIndex int
+}
+
+// FullDiskBrokers returns the brokers of an incident whose crash stands in for a full disk.
+func (st *Stage) FullDiskBrokers(x *impact.Incident) (brokers []int) {
+	for i := range x.Faults {
+		f := &x.Faults[i]
+		isSameCrash := func(b faults.BrokerFault) bool {
+			return b.IsDiskFull && b.Kind == f.Kind && b.At.Sub(0) == x.ClientAge+f.At
+		}
+		if slices.ContainsFunc(st.Faults.BrokerFaults(), isSameCrash) {
+			brokers = append(brokers, f.Target.Node)
+		}
+	}
+	return brokers
+}
+
+// pickIncidentSampleIndex chooses which of the batch model's runs of an incident provides the next
+// incident's impact, and returns its index.
+func (st *Stage) pickIncidentSampleIndex() int {
+	n := st.random.IntN(st.Sampler.SampleCount())
+	if st.forcedSampleNumberOfFirstIncident > 0 {
+		n, st.forcedSampleNumberOfFirstIncident = (st.forcedSampleNumberOfFirstIncident-1)%st.Sampler.SampleCount(), 0
+	}
+	return n
+}
+
+// ForceFirstSample selects the batch model's run (from 1) that the first incident uses. 0 picks one at random.
+func (st *Stage) ForceFirstSample(number int) { st.forcedSampleNumberOfFirstIncident = number }

@@ -1,0 +1,122 @@
+package latency
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/consumers"
+	"github.com/kafkasim/kafkasim/models/flow/load"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/host"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/stats"
+)
+
+// A backlogStall is a period in which consumers read from the disks of a cluster, so that each broker's
+// appends stall once per scenario.WriteStallPeriod.
+type backlogStall struct {
+	timespan.Span
+	length time.Duration
+}
+
+// backlogStalls returns a cluster's periods with stalls after the warm-up, without overlaps. The
+// fastest reader determines the stall, because groups with a similar lag share their reads.
+func (st *Stage) backlogStalls(cluster int) (stalls []backlogStall) {
+	var reads []load.Extra
+	var boundaries []sim.Time
+	for _, g := range st.Consumers.Groups() {
+		for _, l := range g.ColdReads.DiskReadLoads {
+			if warm := sim.Time(st.Spec.Warmup); g.Spec.Cluster == cluster {
+				reads, boundaries = append(reads, l), append(boundaries, max(warm, l.From), max(warm, l.To))
+			}
+		}
+	}
+	slices.Sort(boundaries)
+	boundaries = slices.Compact(boundaries)
+	for i := 1; i < len(boundaries); i++ {
+		x := backlogStall{Span: timespan.Span{From: boundaries[i-1], To: boundaries[i]}}
+		for k := range reads {
+			if reads[k].From < x.To && x.From < reads[k].To {
+				x.length = max(x.length,
+					host.BacklogStall(st.Spec.Clusters[cluster].Brokers[0].Hardware, reads[k].UniformTraffic.DiskRead))
+			}
+		}
+		if x.length > 0 {
+			stalls = append(stalls, x)
+		}
+	}
+	return stalls
+}
+
+// addBacklogStalls adds the stalls that backlog reads cause to the latencies of all clients.
+func (st *Stage) addBacklogStalls() {
+	for c := range st.Spec.Clusters {
+		if stalls := st.backlogStalls(c); len(stalls) > 0 {
+			st.stallProducers(c, stalls)
+			st.stallConsumers(c, stalls)
+		}
+	}
+}
+
+func (st *Stage) stallProducers(cluster int, stalls []backlogStall) {
+	for i := range st.Producers.All() {
+		w, p := &st.Producers.All()[i], &st.Spec.Producers[i]
+		topic, brokers := &st.Spec.Topics[p.Topic], 1
+		if topic.Cluster != cluster || p.Config.Acks == scenario.AcksNone {
+			continue
+		}
+		if p.Config.Acks == scenario.AcksAll {
+			brokers = topic.ReplicationFactor
+		}
+		w.Latency = st.withStalls(&w.Latency, stalls, brokers, w.OfferedRecords)
+		for _, x := range stalls {
+			if x.From < w.RateCurve.End() {
+				st.Effects.RaiseProduceStalls(p, x.length)
+			}
+		}
+	}
+}
+
+func (st *Stage) stallConsumers(cluster int, stalls []backlogStall) {
+	for _, g := range st.Consumers.Groups() {
+		if g.Spec.Cluster != cluster || len(g.ColdReads.DiskReadLoads) > 0 { // The readers' own lag dwarfs the stalls.
+			continue
+		}
+		latencies := slices.Clone(g.Metrics.DeliveryLatencyByTopic) // Several groups may share the slice.
+		for k, t := range g.Spec.Topics {
+			latencies[k] = st.withStalls(&latencies[k], stalls, st.Spec.Topics[t].ReplicationFactor,
+				func(from, to sim.Time) (records float64) {
+					for _, i := range st.StreamIndexesByTopic[t] {
+						records += st.Streams[i].RecordsBetween(from, to)
+					}
+					return records
+				})
+		}
+		g.Metrics.DeliveryLatencyByTopic = latencies
+	}
+}
+
+// withStalls returns a latency distribution in which the records that meet a stall on any of the given
+// number of brokers also wait for the rest of that stall.
+func (st *Stage) withStalls(
+	latency *stats.Sketch, stalls []backlogStall, brokers int, recordsBetween func(from, to sim.Time) float64,
+) (sum stats.Sketch) {
+	const waits = 16 // number of equally likely waiting times per stall
+	end, _ := st.LoadAndRunEnd()
+	unaffected := float64(latency.Count())
+	weight := unaffected / max(1, recordsBetween(sim.Time(st.Spec.Warmup), end))
+	for _, x := range stalls {
+		probability := 1 - math.Pow(1-x.length.Seconds()/scenario.WriteStallPeriod.Seconds(), float64(brokers))
+		affected := min(unaffected, weight*probability*recordsBetween(min(x.From, end), min(x.To, end)))
+		var delayed stats.Sketch
+		for i := range waits {
+			consumers.MergeWithOffset(&delayed, latency, (float64(i)+0.5)/waits*float64(x.length))
+		}
+		sum.MergeScaled(&delayed, 1, affected)
+		unaffected -= affected
+	}
+	sum.MergeScaled(latency, 1, unaffected)
+	return sum
+}

@@ -1,0 +1,161 @@
+package latency
+
+import (
+	"math"
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/catchup"
+	"github.com/kafkasim/kafkasim/models/flow/classify"
+	"github.com/kafkasim/kafkasim/models/flow/consumers"
+	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/stats"
+	"github.com/kafkasim/kafkasim/sim/unit"
+)
+
+// minContendedFraction is the smallest fraction of a topic's records for which the latency added by
+// a restarted broker's catch-up traffic is simulated. If fewer records compete with that traffic,
+// they do not affect the 99.9th percentile. They do not affect the maximum latency either, which
+// the broker fault itself determines.
+const minContendedFraction = 5e-4
+
+// contentionLatencies holds the latencies of a topic's clients while their records share a fetcher
+// or a broker with catch-up traffic.
+type contentionLatencies struct {
+	*catchup.Contention
+	impact.Baseline
+}
+
+// sampleContentionLatencies uses the batch model to estimate the latencies of a topic's clients
+// while they compete with catch-up traffic. It returns one result for each kind of contention that
+// occurred.
+func (st *Stage) sampleContentionLatencies(topic int) (all []contentionLatencies, err error) {
+	if st.CatchUp.ContentionByTopic() == nil {
+		return nil, nil
+	}
+	least := 1.0
+	if !st.Spec.HasReplicaMoves() {
+		ends, _ := st.LoadAndRunEnd()
+		for _, i := range st.StreamIndexesByTopic[topic] {
+			least += minContendedFraction * st.Streams[i].RecordsBetween(0, ends)
+		}
+	}
+	for kind := range catchup.ContentionKindCount {
+		c := &st.CatchUp.ContentionByTopic()[topic][kind]
+		if c.AffectedRecords < least {
+			continue
+		}
+		q, err := st.Sampler.LatencyDuringReassignment(st.Ctx, topic, st.MeanPartitionRate(topic, c.Start),
+			impact.ReassignmentTraffic{
+				Rate:            unit.ByteRate(c.WeightedByteRate / c.AffectedRecords),
+				PeerBrokerCount: int(math.Round(c.WeightedPeerCount / c.AffectedRecords)),
+				FetchersPerPeer: int(math.Round(c.WeightedFetcherCount / c.WeightedPeerCount)),
+				PartitionCount:  int(math.Round(c.WeightedReplicaCount / c.AffectedRecords)), SharesReplicaFetcher: kind ==
+					catchup.SharedFetcherContention, Throttled: c.ThrottledRecords > c.AffectedRecords/2,
+			})
+		if err != nil {
+			return nil, err
+		}
+		all = append(all, contentionLatencies{c, q})
+	}
+	return all, nil
+}
+
+// addContendedProduceLatency adds the latencies of a producer's records that competed with catch-up
+// traffic, and returns their number.
+func (st *Stage) addContendedProduceLatency(producer int) (records float64, err error) {
+	topic := st.Spec.Producers[producer].Topic
+	all, err := st.sampleContentionLatencies(topic)
+	for i := range all {
+		n := 0.0
+		for k, s := range st.StreamIndexesByTopic[topic] {
+			if st.Streams[s].ProducerClientIndex == producer {
+				n += all[i].RecordsByStream[k]
+			}
+		}
+		latency := all[i].ProduceLatencyByProducer[st.ProducerIndexInTopic(producer)]
+		st.Producers.All()[producer].Latency.MergeScaled(latency, 1, n)
+		if records += n; n >= 1 && all[i].DurationNanos > float64(catchup.CatchUpSampleInterval) &&
+			latency.Max() > int64(impact.MaxMeasurableProduceLatency) {
+			st.reportQueueBehindCatchUp(producer)
+		}
+	}
+	return records, err
+}
+
+// reportQueueBehindCatchUp records that a producer queued up, and warns about it. Only reassignments and
+// replacements have a throttle. A broker that returns with its own replicas catches up without one.
+func (st *Stage) reportQueueBehindCatchUp(producer int) {
+	if slices.Contains(st.producersBehindCatchUp, producer) {
+		return
+	}
+	st.producersBehindCatchUp = append(st.producersBehindCatchUp, producer)
+	p := &st.Spec.Producers[producer]
+	advice := "to measure the effect, simulate a few minutes with a shorter fault and --plane batch"
+	if (classify.Query{Spec: st.Spec}).HasFault(func(f *scenario.Fault) bool { return f.Move != nil }) {
+		advice = "add or lower throttle: on the fault that moves replicas, or simulate a few minutes with --plane batch"
+	} else if st.Spec.Clusters[st.Spec.Topics[p.Topic].Cluster].HasAutomaticBrokerReplacement() {
+		advice = "add or lower throttle: under the cluster's operator, or simulate a few minutes with --plane batch"
+	}
+	st.Warn(diag.CatchUpContention.Warning(
+		"producer " + p.Name + " queues up behind replicas that catch up, so its latency is a lower bound " +
+			"and records may expire; " + advice))
+}
+
+// addContendedConsumerMetrics adds the delivery latency and lag of a group while its topics competed with
+// catch-up traffic. Consumers are affected because a record is visible only when all in-sync
+// followers have it. It returns the share of each topic's records and the share of the time that
+// were contended.
+func (st *Stage) addContendedConsumerMetrics(
+	group int, g *consumers.Group, baselines []consumers.WeightedBaseline,
+) (records []float64, time float64, err error) {
+	records = make([]float64, len(g.Spec.Topics))
+	if st.CatchUp.ContentionByTopic() == nil {
+		return records, 0, nil
+	}
+	delivery, lag := mergeBaselines(baselines)
+	ends, _ := st.LoadAndRunEnd()
+	for k, topic := range g.Spec.Topics {
+		all, err := st.sampleContentionLatencies(topic)
+		if err != nil {
+			return nil, 0, err
+		}
+		total, groupIndex := backlog.Epsilon, st.GroupIndexInTopic(group, topic)
+		for _, i := range st.StreamIndexesByTopic[topic] {
+			total += st.Streams[i].RecordsBetween(sim.Time(st.Spec.Warmup), ends)
+		}
+		for i := range all {
+			x := &all[i]
+			healthy, err := st.Sampler.Baseline(st.Ctx, topic, st.MeanPartitionRate(topic, x.Start), 0)
+			if err != nil {
+				return nil, 0, err
+			}
+			share := min(1-records[k], x.AffectedRecords/total)
+			consumers.MergeWithQuantileDelay(&g.Metrics.DeliveryLatencyByTopic[k], delivery,
+				x.DeliveryLatencyByGroup[groupIndex], healthy.DeliveryLatencyByGroup[groupIndex],
+				share*float64(delivery.Count())/float64(len(records)))
+			records[k] += share
+			// A group's lag is that of its worst partition, so time in which several topics are
+			// affected counts only once.
+			if more := min(1, x.DurationNanos/float64(ends.Sub(0)-st.Spec.Warmup)) - time; more > 0 {
+				consumers.MergeWithQuantileDelay(&g.Metrics.LagTime, lag, x.LagTimeByGroup[groupIndex],
+					healthy.LagTimeByGroup[groupIndex], more*float64(lag.Count()))
+				time += more
+			}
+		}
+	}
+	return records, time, nil
+}
+
+// mergeBaselines returns a group's delivery latency and time lag during healthy operation.
+func mergeBaselines(baselines []consumers.WeightedBaseline) (delivery, lag *stats.Sketch) {
+	delivery, lag = new(stats.Sketch), new(stats.Sketch)
+	for _, b := range baselines {
+		delivery.MergeScaled(b.Baseline.DeliveryLatency, 1, b.RecordCount)
+		lag.MergeScaled(b.Baseline.LagTime, 1, b.DurationNanos)
+	}
+	return delivery, lag
+}

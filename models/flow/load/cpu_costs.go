@@ -1,0 +1,98 @@
+package load
+
+import (
+	"math"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// requestCores returns, for each cluster, the cores per broker that requests and their partitions use at
+// the given bytes/s of each record stream, if the brokers have enough cores. Profiles without a cost per
+// partition count only bytes.
+func (st *Stage) requestCores(bytesPerSecond []float64) []float64 {
+	spec := st.Spec
+	cores := make([]float64, len(spec.Clusters))
+	followerWakeups := make([]float64, len(spec.Clusters))
+	requestsByTopic := make([]float64, len(spec.Topics))
+	for i := range st.Streams {
+		s := &st.Streams[i]
+		topic := &spec.Topics[s.TopicIndex]
+		brokers := spec.Clusters[topic.Cluster].Brokers
+		requests, batches := produceRequestRates(s, &spec.Producers[s.ProducerIndex], bytesPerSecond[i], len(brokers))
+		cores[topic.Cluster] += float64(requests*brokers[0].Hardware.CPUPerRequest.Seconds()) +
+			float64(batches*brokers[0].Hardware.CPUPerPartition.Seconds())
+		followerWakeups[topic.Cluster] += float64(requests * float64(topic.ReplicationFactor-1))
+		requestsByTopic[s.TopicIndex] += requests
+	}
+	for i := range spec.Groups {
+		g, partitions, requests := &spec.Groups[i], 0, 0.0
+		for _, t := range g.Topics {
+			partitions, requests = partitions+spec.Topics[t].Partitions, requests+requestsByTopic[t]
+		}
+		c := &spec.Clusters[g.Cluster]
+		sessions := float64(max(1, min(partitions, g.Members*len(c.Brokers))))
+		cores[g.Cluster] += fetchSessions{sessions, float64(partitions) / sessions, 1, g.Config.FetchMaxWait}.cores(c, requests)
+	}
+	for i := range spec.Clusters {
+		c := &spec.Clusters[i]
+		sessions, partitions := spec.FollowerSessions(i)
+		cores[i] += fetchSessions{sessions, partitions, 2, c.Config.ReplicaFetchWaitMax}.cores(c, followerWakeups[i])
+		if cores[i] /= float64(len(c.Brokers)); c.Brokers[0].Hardware.CPUPerPartition == 0 {
+			cores[i] = 0
+		}
+	}
+	return cores
+}
+
+// produceRequestRates returns the requests and batches per second of a stream. A request carries one
+// record and those that follow within linger.ms: for one partition if the records have no keys, and
+// otherwise for all partitions of a broker.
+func produceRequestRates(
+	s *recordstream.Stream, p *scenario.Producer, bytesPerSecond float64, brokers int,
+) (requests, batches float64) {
+	records, queues, partitions := bytesPerSecond/float64(s.MeanRecordBytes), float64(max(1, p.Instances)), 1.0
+	if p.Keys.Count > 0 {
+		leaders := float64(min(brokers, s.PartitionCount()))
+		queues, partitions = queues*leaders, float64(s.PartitionCount())/leaders
+	}
+	perRequest := min(1+float64(records/queues*s.Config.Linger.Seconds()),
+		partitions*float64(max(1, s.Config.BatchSize/s.MeanRecordBytes)))
+	return records / perRequest, records / perRequest * min(perRequest, partitions)
+}
+
+// fetchSessions describes the fetch sessions of one consumer group, or of all followers of a cluster.
+type fetchSessions struct {
+	count, partitionsEach float64
+	brokersPerFetch       float64 // 2 for followers, whose end of the connection is also a broker
+	maxWait               time.Duration
+}
+
+// cores returns the cores that the sessions use in the whole cluster if new records reach one of them
+// wakeups times per second. A session has one fetch in flight. With Poisson arrivals at rate λ, a fetch
+// that takes time t finds no records with probability exp(−λt), and then waits 1/λ.
+func (f fetchSessions) cores(c *scenario.Cluster, wakeups float64) float64 {
+	h := c.Brokers[0].Hardware
+	cpu := float64(f.brokersPerFetch*h.CPUPerRequest.Seconds()) + float64(f.partitionsEach*h.CPUPerPartition.Seconds())
+	if f.count == 0 || cpu == 0 {
+		return 0
+	}
+	rtt := h.RTTSameRack
+	if c.Brokers[0].Rack != c.Brokers[len(c.Brokers)/2].Rack || c.Brokers[0].Rack != c.Brokers[len(c.Brokers)-1].Rack {
+		rtt = h.RTTCrossRack
+	}
+	busy, rate := cpu+rtt.Median.Seconds(), wakeups/f.count
+	return f.count * cpu / (busy + min(f.maxWait.Seconds(), math.Exp(-rate*busy)/rate))
+}
+
+// WithRequestCPU adds the utilization that requests would cause on idle cores to the utilization by
+// bytes. Requests cannot overload the CPU, because they get larger and fewer as it gets busier. The
+// hyperbolic tangent interpolates between their full cost and the spare capacity.
+func WithRequestCPU(utilization, requests float64) float64 {
+	spare := 1 - utilization
+	if spare <= 0 || requests == 0 {
+		return utilization
+	}
+	return utilization + float64(spare*math.Tanh(requests/spare))
+}

@@ -1,0 +1,128 @@
+package overload
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/compaction"
+	"github.com/kafkasim/kafkasim/models/flow/load"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/host"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// A brokerResource is the CPU, one network direction or the disk of a broker's machine. Its amounts
+// are CPU seconds or bytes.
+type brokerResource struct {
+	hardware *scenario.Hardware
+	bucket   host.TokenBucket
+	// backlog holds the bytes that the resource has yet to handle: dirty pages of a disk beyond the
+	// usual ones, or records that consumers wait for on an outbound link.
+	backlog        float64
+	capacity, used float64       // amounts per second in the current period
+	reserved       float64       // amount per second that log cleaners use; not part of capacity or used
+	growth         float64       // increase of used per round, during allocateCapacity
+	roundDuration  time.Duration // time to serve one request of every connection; 0 unless the resource limits a lane
+	overloadedAt   sim.Time      // when the offered load first exceeded the capacity, or Never
+	limitedLeaders []*leaderLane // lanes that cannot write faster than this resource allows
+}
+
+// brokerResources holds the resources of all brokers.
+type brokerResources struct {
+	all     []brokerResource
+	indexes [][load.ResourcesPerBroker]int // index into all, by broker ID - 1 and resource; brokers on one machine share entries
+}
+
+// newBrokerResources returns idle resources with full burst credit, as host.NewMachines does.
+func (st *Stage) newBrokerResources() brokerResources {
+	brokers := st.Cluster.Brokers()
+	rs := brokerResources{
+		all:     make([]brokerResource, load.ResourcesPerBroker*len(brokers)),
+		indexes: make([][load.ResourcesPerBroker]int, len(brokers)),
+	}
+	for b := range brokers {
+		h := brokers[b].Hardware
+		first, sharers := st.HostOf(b)
+		credit, cores := load.NewBurstCredit(h), load.SpareCores(h, sharers)
+		buckets := [load.ResourcesPerBroker]host.TokenBucket{
+			host.NewTokenBucket(cores, cores, 0), credit.InboundBucket, credit.OutboundBucket, credit.DiskBucket,
+		}
+		for r, isShared := range [load.ResourcesPerBroker]bool{h.CPUShared, h.NetworkShared, h.NetworkShared, h.DiskShared} {
+			rs.all[load.ResourcesPerBroker*b+r] = brokerResource{hardware: h, bucket: buckets[r], overloadedAt: sim.Never}
+			if rs.indexes[b][r] = load.ResourcesPerBroker*b + r; isShared {
+				rs.indexes[b][r] = load.ResourcesPerBroker*first + r
+			}
+		}
+	}
+	return rs
+}
+
+// mayBeExceeded reports whether the peak rates of an interval need more of a resource than it can
+// sustain without burst credit.
+func (rs *brokerResources) mayBeExceeded(streams []recordstream.Stream, w *load.SteadyInterval) bool {
+	peaks := make([]float64, len(streams))
+	for i := range streams {
+		peaks[i] = streams[i].PeakRate(w.From, w.To)
+	}
+	rs.reserveForCleaners(w.CleanerTraffic)
+	for i := range rs.all {
+		rs.all[i].used = 0
+	}
+	for b, shares := range w.StreamSharesByBroker {
+		for k := range shares {
+			i := shares[k].StreamIndex
+			for r, amount := range load.ResourceDemand(&streams[i], &shares[k], rs.all[load.ResourcesPerBroker*b].hardware) {
+				rs.all[rs.indexes[b][r]].used += float64(peaks[i] * amount)
+			}
+		}
+	}
+	return slices.ContainsFunc(rs.all, func(r brokerResource) bool { return r.used+r.reserved > r.bucket.BaseRate })
+}
+
+// beginPeriod sets the capacity of each resource for the given number of seconds. A disk also
+// accepts the bytes that the page cache absorbs before Linux throttles writers.
+func (rs *brokerResources) beginPeriod(seconds float64) {
+	for i := range rs.all {
+		r := &rs.all[i]
+		amount := r.bucket.MaxAmountIn(seconds)
+		if host.Resource(i%load.ResourcesPerBroker) == host.DiskBusyTime {
+			amount += max(0, host.DirtyHeadroomBytes(r.hardware, r.bucket.BaseRate)-r.backlog)
+		}
+		r.capacity, r.used, r.growth = amount/seconds-r.reserved, 0, 0
+	}
+}
+
+// endPeriod charges the used amounts to the burst credit. The rest remains as backlog.
+func (rs *brokerResources) endPeriod(seconds float64) {
+	for i := range rs.all {
+		r := &rs.all[i]
+		due := r.backlog + float64((r.used+r.reserved)*seconds)
+		done := min(due, r.bucket.MaxAmountIn(seconds))
+		r.bucket.Advance(seconds, done)
+		if kind := host.Resource(i % load.ResourcesPerBroker); kind == host.DiskBusyTime ||
+			kind == host.NetworkOut && due-done > setup.SaturationTolerance*done {
+			r.backlog = due - done
+		} else {
+			r.backlog = 0
+		}
+	}
+}
+
+func (r *brokerResource) isSaturated() bool {
+	return r.used >= r.capacity*(1-setup.SaturationTolerance)
+}
+
+// reserveForCleaners withholds the mean disk and CPU load of each broker's log cleaner from clients, up to
+// compaction.ContendedShare.
+func (rs *brokerResources) reserveForCleaners(trafficByBroker []load.Traffic) {
+	for i := range rs.all {
+		rs.all[i].reserved = 0
+	}
+	for b := range trafficByBroker {
+		t, cpu, disk := &trafficByBroker[b], &rs.all[rs.indexes[b][host.CPU]], &rs.all[rs.indexes[b][host.DiskBusyTime]]
+		cpu.reserved = min(cpu.reserved+t.CleanerCores, compaction.ContendedShare*cpu.bucket.BaseRate)
+		disk.reserved = min(disk.reserved+t.DiskWriteEquivalent(disk.hardware), compaction.ContendedShare*disk.bucket.BaseRate)
+	}
+}

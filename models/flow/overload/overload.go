@@ -1,0 +1,302 @@
+package overload
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/load"
+	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/host"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// An overloadSimulator turns the capacity of the brokers' CPUs, networks and disks into write
+// limits. It advances together with the producers' backlogs, because a producer with a backlog asks
+// for more than its regular rate, and only accepted records use up burst credit.
+type overloadSimulator struct {
+	stage        *Stage
+	resources    brokerResources
+	backlogs     []*sendqueue.Queue // by producer client
+	writers      []overloadWriter   // by record stream
+	lanes        []*leaderLane
+	longestDelay time.Duration // longest time that a record waited in a producer in the previous period
+}
+
+// An overloadWriter is the writer of one record stream: a producer client or a forwarding group.
+type overloadWriter struct {
+	queue           *sendqueue.Stream // nil if a group forwards the records
+	lanes           []*leaderLane
+	ledFraction     float64 // fraction of the records whose partitions have a leader
+	instances       float64
+	isAdaptive      bool
+	hasFullBuffer   bool
+	isLimited       bool    // a saturated resource limits one of the lanes in the current period
+	heldRecords     float64 // records that wait in the producer, or in the source topic of a forwarding group
+	offered, demand float64 // records/s that arrive, and that the writer would write to clear its backlog as well
+	surplus         float64 // accepted minus offered records/s in the previous period
+	readRate        float64 // records/s that consumers got when their reads were last limited
+}
+
+// maxOverloadWork limits the number of periods times the number of resource uses in a run, so that
+// clusters with thousands of lanes get longer periods.
+const maxOverloadWork = 20_000_000
+
+// FindIntervals returns the intervals in which the leaders do not change, or nil if no
+// broker can be overloaded in this run.
+func (st *Stage) FindIntervals() (intervals []timespan.Span) {
+	busy := 0.0
+	for c := range st.Spec.Clusters {
+		busy = max(busy, load.PeakLoadInBrokers(st.Scenario, st.Streams, c))
+	}
+	if busy <= 1 {
+		return nil
+	}
+	steady, resources, mayBeExceeded := st.Load.SteadyIntervals(st.Degradation.Spans()), st.newBrokerResources(), false
+	for i := 0; i < len(steady); {
+		w := steady[i]
+		// Join intervals that differ only in their extra loads.
+		for i++; i < len(steady) && &steady[i].LeaderCountsByBroker[0] == &w.LeaderCountsByBroker[0]; i++ {
+			w.To = steady[i].To
+		}
+		intervals = append(intervals, timespan.Span{From: w.From, To: w.To})
+		mayBeExceeded = mayBeExceeded || resources.mayBeExceeded(st.Streams, &w)
+	}
+	if !mayBeExceeded {
+		return nil
+	}
+	_, intervals[len(intervals)-1].To = st.LoadAndRunEnd()
+	return intervals
+}
+
+// Simulate advances the backlogs of all producer clients under the brokers' capacity.
+func (st *Stage) Simulate(intervals []timespan.Span, backlogs []*sendqueue.Queue) {
+	o := &overloadSimulator{
+		stage: st, resources: st.newBrokerResources(), backlogs: backlogs, writers: make([]overloadWriter, len(st.Streams)),
+	}
+	var rateChanges []sim.Time
+	for client, b := range backlogs {
+		rateChanges = append(rateChanges, b.RateChanges()...)
+		for k := range b.Streams() {
+			s := &b.Streams()[k]
+			o.writers[s.Index()] = overloadWriter{
+				queue: s, instances: float64(st.Clients[client].Spec.Instances), isAdaptive: s.IsAdaptive(),
+			}
+		}
+	}
+	for i := range st.Streams {
+		if g := st.Streams[i].ForwardingGroupIndex; o.writers[i].queue == nil && g != setup.NoIndex {
+			o.writers[i].instances = float64(max(1, st.Spec.Groups[g].Members))
+		}
+	}
+	slices.Sort(rateChanges)
+	st.Cluster.RewindLeaders()
+	for _, x := range intervals {
+		st.Cluster.AdvanceLeadersTo(x.From)
+		st.Cluster.SetPlacementToTime(x.From)
+		o.buildLeaderLanes(x.From)
+		o.resources.reserveForCleaners(st.Load.CleanerTrafficByBroker(st.Faults.BrokerStatesAt(x.From)))
+		length := o.periodLength()
+		for at := x.From; at < x.To && (at < sim.Time(st.Spec.Duration) || o.hasBacklog()); {
+			next := min(x.To, at.Add(length))
+			if i, _ := slices.BinarySearch(rateChanges, at.Add(length/periodSubdivisions)); i < len(rateChanges) {
+				next = min(next, rateChanges[i])
+			}
+			o.runPeriod(timespan.Span{From: at, To: next})
+			at = next
+		}
+	}
+	o.reportOverloads()
+}
+
+// periodSubdivisions is the largest number of parts into which changes of the offered rates divide a
+// period.
+const periodSubdivisions = 16
+
+// periodLength returns for how long one division of the brokers' capacity applies.
+func (o *overloadSimulator) periodLength() time.Duration {
+	uses := 1
+	for _, l := range o.lanes {
+		uses += len(l.uses)
+	}
+	return max(time.Second,
+		o.stage.Spec.Duration/time.Duration(min(sendqueue.MinSteps, max(setup.LoadSamplesPerRun, maxOverloadWork/uses))))
+}
+
+func (o *overloadSimulator) hasBacklog() bool {
+	for i := range o.writers {
+		if o.writers[i].heldRecords > 0 {
+			return true
+		}
+	}
+	for i := range o.resources.indexes {
+		if o.resources.all[o.resources.indexes[i][host.NetworkOut]].backlog > 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// runPeriod divides the capacity for one period and advances the backlogs through it.
+func (o *overloadSimulator) runPeriod(x timespan.Span) {
+	seconds := x.To.Sub(x.From).Seconds()
+	o.resources.beginPeriod(seconds)
+	for i := range o.writers {
+		o.setDemand(i, x)
+	}
+	isContended := o.hasBacklog()
+	for i := range o.resources.all {
+		if r := &o.resources.all[i]; r.used > r.capacity*(1+setup.SaturationTolerance) {
+			r.overloadedAt, isContended = min(r.overloadedAt, x.From), true
+		}
+	}
+	limits := make([][]sendqueue.Limit, len(o.backlogs))
+	if isContended {
+		o.allocateCapacity()
+		for i := range o.writers {
+			if client := o.stage.Streams[i].ProducerClientIndex; o.writers[i].queue != nil {
+				limits[client] = o.appendWriteLimits(limits[client], i, x)
+			} else {
+				o.limitForwarding(i, x)
+			}
+		}
+	}
+	for client, b := range o.backlogs {
+		b.AdvanceTo(x.To, limits[client])
+	}
+	o.chargeAcceptedRecords(seconds)
+	o.limitReads(x)
+	o.resources.endPeriod(seconds)
+}
+
+// setDemand computes how many records per second the writer of stream i offers and wants to write
+// in a period, and adds the offered load to the resources.
+func (o *overloadSimulator) setDemand(i int, x timespan.Span) {
+	w, s, seconds := &o.writers[i], &o.stage.Streams[i], x.To.Sub(x.From).Seconds()
+	unassigned, allowed := w.heldRecords, math.Inf(1) // unassigned counts the held records that are not queued in a lane
+	if w.queue == nil {
+		source := &o.stage.Streams[s.SourceStreamIndex]
+		w.surplus = o.writers[s.SourceStreamIndex].surplus * s.FractionOfProducerRate / max(source.FractionOfProducerRate,
+			backlog.Epsilon)
+		w.offered = max(0, s.RecordsBetween(x.From, x.To)/seconds+w.surplus)
+	} else {
+		b := o.backlogs[s.ProducerClientIndex]
+		w.offered, unassigned = w.queue.OfferedRecords(x)/seconds, b.BlockedRecords(w.queue)
+		w.hasFullBuffer, allowed = b.IsFull(), b.QuotaRate(x)*s.FractionOfProducerRate
+	}
+	w.demand, w.isLimited = w.ledFraction*min(allowed, w.offered+w.heldRecords/seconds), false
+	for _, l := range w.lanes {
+		l.rate, l.demand = l.width*min(allowed, w.offered), math.Inf(1)
+		l.addLoad(l.rate)
+		if !w.isAdaptive {
+			l.demand = float64(l.width*(w.offered+unassigned/seconds)) + w.queue.QueuedIn(l.start, l.width)/seconds
+		}
+	}
+}
+
+// maxRate returns how many records per second the lane may write. This is its allocation, raised
+// until its busiest resource would be saturated.
+func (l *leaderLane) maxRate() float64 {
+	if l.rate == 0 {
+		return math.Inf(1)
+	}
+	return l.rate / min(1, l.utilization())
+}
+
+// appendWriteLimits appends the limits of stream i for a period. A producer that gets all that it
+// wants from a saturated broker has no rate limit, but its requests wait for one round of the
+// others.
+func (o *overloadSimulator) appendWriteLimits(limits []sendqueue.Limit, i int, x timespan.Span) []sendqueue.Limit {
+	w := &o.writers[i]
+	for _, l := range w.lanes {
+		limit := sendqueue.Limit{
+			Span: x, StreamIndex: i, FractionOffset: l.start, RecordFraction: l.width,
+			MaxRecordsPerSecond: math.Inf(1), SlowsFetches: l.outboundLink.isSaturated(),
+		}
+		if w.isLimited || w.heldRecords > 0 {
+			limit.MaxRecordsPerSecond = l.maxRate()
+		} else if limit.BrokerDelay = min(o.longestDelay, l.roundDuration()); limit.BrokerDelay == 0 {
+			continue
+		}
+		limits = append(limits, limit)
+	}
+	return limits
+}
+
+// roundDuration returns how long the lane's slowest saturated resource needs to serve a request of
+// every connection, or 0 if none is saturated.
+func (l *leaderLane) roundDuration() (longest time.Duration) {
+	for _, u := range l.uses {
+		if u.limitsWrite {
+			longest = max(longest, u.resource.roundDuration)
+		}
+	}
+	return longest
+}
+
+// limitForwarding limits the group that forwards stream i to the pace of its slowest lane.
+func (o *overloadSimulator) limitForwarding(i int, x timespan.Span) {
+	w := &o.writers[i]
+	if !w.isLimited && w.heldRecords == 0 {
+		return
+	}
+	rate, seconds := math.Inf(1), x.To.Sub(x.From).Seconds()
+	for _, l := range w.lanes {
+		rate = min(rate, l.maxRate()/l.width)
+	}
+	o.stage.Effects.AddWriteLimit(sendqueue.Limit{Span: x, StreamIndex: i, RecordFraction: 1, MaxRecordsPerSecond: rate})
+	accepted := min(rate, w.offered+w.heldRecords/seconds)
+	w.heldRecords, w.surplus, w.hasFullBuffer = max(0, w.heldRecords+float64((w.offered-rate)*seconds)),
+		w.surplus+accepted-w.offered, rate < w.offered+w.heldRecords/seconds
+	for _, l := range w.lanes {
+		l.rate = accepted * l.width
+	}
+}
+
+// chargeAcceptedRecords sets the load of the resources to what the brokers accepted in a period,
+// and updates the writers from their backlogs.
+func (o *overloadSimulator) chargeAcceptedRecords(seconds float64) {
+	for i := range o.resources.all {
+		o.resources.all[i].used = 0
+	}
+	o.longestDelay = 0
+	for i := range o.writers {
+		w, scale := &o.writers[i], 1.0
+		if s := w.queue; s != nil {
+			accepted := s.TakeAccepted() / seconds
+			blocked := o.backlogs[o.stage.Streams[i].ProducerClientIndex].BlockedRecords(s)
+			w.heldRecords, w.surplus = s.QueuedRecords()+blocked, accepted-w.offered
+			scale = min(1, accepted*w.ledFraction/max(w.allocatedRate(), backlog.Epsilon))
+			o.longestDelay = max(o.longestDelay, s.OldestRecordAge())
+		}
+		for _, l := range w.lanes {
+			l.rate *= scale
+			l.addLoad(l.rate)
+		}
+	}
+}
+
+// limitReads limits the consumers of the streams whose leaders accept more than they can send, which
+// happens only if some producers do not wait for replication. All readers of a link slow down by the
+// same factor, and a group is limited by its slowest leader.
+func (o *overloadSimulator) limitReads(x timespan.Span) {
+	for i := range o.writers {
+		w, factor, isLimited := &o.writers[i], math.Inf(1), false
+		for _, l := range w.lanes {
+			if r := l.outboundLink; r.backlog > 0 || r.used > r.capacity*(1+setup.SaturationTolerance) {
+				factor, isLimited = min(factor, r.capacity/r.used), true
+			}
+		}
+		if rate := w.allocatedRate(); isLimited && rate > 0 {
+			w.readRate = factor * rate / w.ledFraction
+		}
+		if isLimited && w.readRate > 0 {
+			o.stage.Effects.AddReadLimit(sendqueue.Limit{
+				Span: x, StreamIndex: i, RecordFraction: 1, MaxRecordsPerSecond: w.readRate,
+			})
+		}
+	}
+}

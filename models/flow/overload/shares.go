@@ -1,0 +1,225 @@
+package overload
+
+import (
+	"math"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/load"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/host"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// A leaderLane is the part of a record stream that goes to one leader. A broker answers the requests
+// of a connection in order, so the slowest replica of any of its partitions sets the pace of the
+// whole lane.
+type leaderLane struct {
+	writer          *overloadWriter
+	start, width    float64 // position and size of the lane, as fractions of the record stream
+	uses            []resourceUse
+	outboundLink    *brokerResource
+	recordsPerRound float64 // records in one full request from each producer instance
+	demand, rate    float64 // records/s that the lane wants to write, and that it may write
+	isSettled       bool    // allocateCapacity has found the lane's rate
+}
+
+// A resourceUse is the amount of a resource that one record of a lane needs.
+type resourceUse struct {
+	resource    *brokerResource
+	perRecord   float64
+	limitsWrite bool // the producer has to wait if the resource is saturated
+}
+
+// buildLeaderLanes divides every record stream by leader, for the broker states and leaders at the
+// given time. Partitions without a leader belong to no lane.
+func (o *overloadSimulator) buildLeaderLanes(at sim.Time) {
+	c, states, readers := &o.stage.Cluster, o.stage.Faults.BrokerStatesAt(at), o.stage.Load.ReadersAt(at)
+	for i := range o.resources.all {
+		o.resources.all[i].limitedLeaders = nil
+	}
+	o.lanes = nil
+	for i := range o.writers {
+		w, s := &o.writers[i], &o.stage.Streams[i]
+		trafficByLeader := make([]load.SteadyInterval, c.BrokerCount())
+		for n := range o.stage.TopicAt(s.TopicIndex, at).Partitions {
+			replicas := c.ReplicasLeaderFirst(int32(c.FirstPartition(s.TopicIndex)+n), at)
+			leader := replicas[0]
+			for _, b := range replicas {
+				if states[b] < states[leader] {
+					leader = b
+				}
+			}
+			t := &trafficByLeader[leader-1]
+			if t.StreamSharesByBroker == nil {
+				t.StreamSharesByBroker = make([][]load.BrokerStreamShare, c.BrokerCount())
+			}
+			leader = t.AddPartitionTraffic(replicas, states, i, s.RecordFractionOfPartition(n), &readers[s.TopicIndex])
+			o.stage.Load.AddUploadTraffic(t, leader, i, n, at)
+		}
+		w.lanes, w.ledFraction = nil, 0
+		for leader := range trafficByLeader {
+			if shares := trafficByLeader[leader].StreamSharesByBroker; shares != nil && len(shares[leader]) > 0 &&
+				shares[leader][0].ReceivedAsLeader > 0 {
+				o.addLeaderLane(w, s, leader, shares)
+			}
+		}
+	}
+}
+
+// addLeaderLane adds the lane of one leader (a broker ID - 1), given the traffic that the leader's
+// partitions cause on each broker.
+func (o *overloadSimulator) addLeaderLane(
+	w *overloadWriter, s *recordstream.Stream, leader int, shares [][]load.BrokerStreamShare,
+) {
+	rs, width := &o.resources, shares[leader][0].ReceivedAsLeader
+	l := &leaderLane{
+		writer: w, start: w.ledFraction, width: width, outboundLink: &rs.all[rs.indexes[leader][host.NetworkOut]],
+		recordsPerRound: w.instances * load.RecordsPerFullRequest(s, width),
+	}
+	for b := range shares {
+		if len(shares[b]) == 0 {
+			continue
+		}
+		for r, amount := range load.ResourceDemand(s, &shares[b][0], o.stage.Cluster.Brokers()[b].Hardware) {
+			if amount == 0 {
+				continue
+			}
+			// Only with acks=all does a producer wait until the leader has sent its records.
+			use := resourceUse{
+				&rs.all[rs.indexes[b][r]], amount / width, host.Resource(r) != host.NetworkOut || s.Config.Acks == scenario.AcksAll,
+			}
+			if l.uses = append(l.uses, use); use.limitsWrite {
+				use.resource.limitedLeaders = append(use.resource.limitedLeaders, l)
+			}
+		}
+	}
+	w.lanes, w.ledFraction, o.lanes = append(w.lanes, l), w.ledFraction+width, append(o.lanes, l)
+}
+
+// allocateCapacity divides the brokers' capacity among the lanes by weighted max-min fairness. A
+// broker handles one request per connection at a time, so a saturated broker serves its connections
+// in rounds. The function raises the number of rounds per second, and settles each lane when its
+// demand is met or one of its resources is saturated.
+func (o *overloadSimulator) allocateCapacity() {
+	for i := range o.resources.all {
+		o.resources.all[i].used, o.resources.all[i].growth, o.resources.all[i].roundDuration = 0, 0, 0
+	}
+	for _, l := range o.lanes {
+		l.rate, l.isSettled = 0, false
+		for _, u := range l.uses {
+			u.resource.growth += float64(l.recordsPerRound * u.perRecord)
+		}
+	}
+	for rounds := o.roundsUntilNextSettlement(); !math.IsInf(rounds, 1); rounds = o.roundsUntilNextSettlement() {
+		for _, l := range o.lanes {
+			if !l.isSettled {
+				l.rate += float64(rounds * l.recordsPerRound)
+			}
+		}
+		for i := range o.resources.all {
+			r := &o.resources.all[i]
+			r.used += float64(rounds * r.growth)
+		}
+		for i := range o.writers {
+			o.writers[i].settleSatisfiedLanes()
+		}
+		for i := range o.resources.all {
+			if r := &o.resources.all[i]; r.growth > 0 && r.isSaturated() {
+				r.settleLimitedLanes()
+			}
+		}
+	}
+}
+
+// roundsUntilNextSettlement returns by how much the rounds per second can rise before another lane
+// is settled, or +Inf if all lanes are settled.
+func (o *overloadSimulator) roundsUntilNextSettlement() float64 {
+	rounds := math.Inf(1)
+	for i := range o.writers {
+		w := &o.writers[i]
+		missing, growth := w.demand, 0.0
+		for _, l := range w.lanes {
+			if missing -= l.rate; !l.isSettled {
+				growth, rounds = growth+l.recordsPerRound, min(rounds, (l.demand-l.rate)/l.recordsPerRound)
+			}
+		}
+		if growth > 0 {
+			rounds = min(rounds, missing/growth)
+		}
+	}
+	if math.IsInf(rounds, 1) {
+		return rounds
+	}
+	for i := range o.resources.all {
+		if r := &o.resources.all[i]; r.growth > 0 && !r.isSaturated() {
+			rounds = min(rounds, (r.capacity-r.used)/r.growth)
+		}
+	}
+	return max(0, rounds)
+}
+
+// settle fixes the lane's rate.
+func (l *leaderLane) settle() {
+	if l.isSettled {
+		return
+	}
+	l.isSettled = true
+	for _, u := range l.uses {
+		u.resource.growth -= float64(l.recordsPerRound * u.perRecord)
+	}
+}
+
+// settleSatisfiedLanes settles the lanes whose demand, or whose writer's demand, is met.
+func (w *overloadWriter) settleSatisfiedLanes() {
+	isSatisfied := w.allocatedRate() >= w.demand*(1-setup.SaturationTolerance)
+	for _, l := range w.lanes {
+		if isSatisfied || l.rate >= l.demand*(1-setup.SaturationTolerance) {
+			l.settle()
+		}
+	}
+}
+
+// settleLimitedLanes settles the lanes that wait for a saturated resource. A full buffer also holds
+// the other lanes of a producer to the same pace, unless its partitioner can shift records to them.
+func (r *brokerResource) settleLimitedLanes() {
+	for _, l := range r.limitedLeaders {
+		if l.isSettled {
+			continue
+		}
+		l.settle()
+		r.roundDuration = time.Duration(min(l.recordsPerRound/l.rate, time.Hour.Seconds()) * float64(time.Second))
+		w := l.writer
+		if w.isLimited = true; !w.hasFullBuffer || w.isAdaptive {
+			continue
+		}
+		for _, other := range w.lanes {
+			other.demand = min(other.demand, max(other.rate, l.rate/l.width*other.width))
+		}
+	}
+}
+
+func (w *overloadWriter) allocatedRate() (rate float64) {
+	for _, l := range w.lanes {
+		rate += l.rate
+	}
+	return rate
+}
+
+// utilization returns the highest utilization among the resources that limit the lane's writes.
+func (l *leaderLane) utilization() (highest float64) {
+	for _, u := range l.uses {
+		if u.limitsWrite {
+			highest = max(highest, u.resource.used/u.resource.capacity)
+		}
+	}
+	return highest
+}
+
+// addLoad adds the lane's traffic at the given records per second to its resources.
+func (l *leaderLane) addLoad(rate float64) {
+	for _, u := range l.uses {
+		u.resource.used += float64(rate * u.perRecord)
+	}
+}

@@ -1,0 +1,131 @@
+package producers
+
+import (
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/flow/classify"
+	"github.com/kafkasim/kafkasim/models/flow/degradation"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/host"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/unit"
+)
+
+// isLimitedByRequests reports whether a producer's peak load exceeds the given fraction of
+// maxProducerThroughput, and the brokers' disks and networks could carry more than that throughput.
+func isLimitedByRequests(spec *scenario.Spec, p *scenario.Producer, fraction float64) bool {
+	if p.Arrivals == scenario.SendAfterAck || spec.PublishesRemotely(p) { // Other code limits these.
+		return false
+	}
+	topic, limit := &spec.Topics[p.Topic], maxProducerThroughput(spec, p)
+	brokers := spec.Clusters[topic.Cluster].Brokers
+	capacity := float64(min(brokers[0].Hardware.NetworkBase, brokers[0].Hardware.DiskWrite)) * float64(len(brokers)) /
+		float64(topic.ReplicationFactor)
+	return limit < capacity && fraction*limit < p.Rate.PeakWithoutBursts()*float64(p.RecordSize.Mean)*p.Config.CompressionRatio
+}
+
+// needsRequestSample reports whether a producer's requests queue up enough to sample its cluster. A
+// single instance is the default and often stands for a whole application, so it only gets a warning
+// unless its settings shrink its batches or turn off acknowledgements.
+func needsRequestSample(spec *scenario.Spec, p *scenario.Producer) bool {
+	if classify.HasManyPartitions(spec, p) {
+		return isLimitedByRequests(spec, p, degradation.MinPlacedUtilization)
+	}
+	const defaultBatchSize = 16 * unit.KiB // of the Java client, which has the smallest default
+	isTuned := p.Config.Acks == scenario.AcksNone || maxBatchBytes(p) < defaultBatchSize
+	return (p.Instances > 1 || isTuned) && isLimitedByRequests(spec, p, 1)
+}
+
+// maxBatchBytes returns the size of a producer's full batches.
+func maxBatchBytes(p *scenario.Producer) unit.Bytes {
+	bytes := max(1, p.Config.BatchSize, p.RecordSize.Mean)
+	if p.Client == scenario.Librdkafka { // batch.num.messages
+		bytes = min(bytes, unit.Bytes(p.Config.Librdkafka.BatchRecords)*recordstream.CompressedSize(p, &p.Config))
+	}
+	return bytes
+}
+
+func FindProducersLimitedByRequests(p *setup.Scenario) {
+	for i := range p.Spec.Producers {
+		x := &p.Spec.Producers[i]
+		if needsRequestSample(p.Spec, x) {
+			p.BusyConnectionsByCluster[p.Spec.Topics[x.Topic].Cluster].HasQueuedRequests = true
+		}
+		if isLimitedByRequests(p.Spec, x, 1) {
+			p.ProducersLimitedByRequests = append(p.ProducersLimitedByRequests, x)
+		}
+	}
+}
+
+// LimitProducersByRequests warns of each producer whose load exceeds maxProducerThroughput. It also applies
+// that limit if the cluster needed a sample but could not get one.
+func (st *Stage) LimitProducersByRequests() {
+	for _, p := range st.ProducersLimitedByRequests {
+		advice := "raise its instances or batch.size"
+		if classify.HasManyPartitions(st.Spec, p) {
+			advice = "raise its instances or use fewer partitions"
+		}
+		isSampled := slices.ContainsFunc(st.Degradation.Periods(), func(x degradation.Period) bool {
+			return x.Request.HasBusyConnections && x.Request.ClusterIndex == st.Spec.Topics[p.Topic].Cluster
+		})
+		switch {
+		case isSampled:
+		case needsRequestSample(st.Spec, p):
+			st.applyMaxThroughput(p)
+		default:
+			advice += ". The results ignore this limit; --plane batch applies it"
+		}
+		st.Warn(diag.ProducerConnectionLimit.Warningf(
+			"producer %s can send at most about %s with %s, because a broker handles one request per connection at a time; %s",
+			p.Name, format.ByteRate(maxProducerThroughput(st.Spec, p), 2), format.Count(p.Instances, "instance"), advice))
+	}
+}
+
+func (st *Stage) applyMaxThroughput(p *scenario.Producer) {
+	_, last := st.LoadAndRunEnd()
+	for i := range st.Streams {
+		if s := &st.Streams[i]; s.ForwardingGroupIndex == setup.NoIndex && &st.Spec.Producers[s.ProducerIndex] == p {
+			limit := s.FractionOfProducerRate * maxProducerThroughput(st.Spec, p) / float64(s.MeanRecordBytes)
+			st.Effects.AddWriteLimit(sendqueue.Limit{
+				Span: timespan.Span{From: 0, To: last + 1}, StreamIndex: i, RecordFraction: 1, MaxRecordsPerSecond: limit,
+			})
+		}
+	}
+}
+
+// maxProducerThroughput estimates the bytes/s that a producer's connections carry at most, with full
+// requests and idle brokers. A request has at most one batch per partition, and a broker handles one
+// request of a connection at a time. With acks=all, a request also waits for two follower fetches: one
+// returns its records, and the next confirms them.
+func maxProducerThroughput(spec *scenario.Spec, p *scenario.Producer) float64 {
+	topic := &spec.Topics[p.Topic]
+	cluster, partitions := &spec.Clusters[topic.Cluster], 0
+	for _, t := range p.TopicIndexes() {
+		partitions += spec.Topics[t].Partitions
+	}
+	leaders, leader := min(partitions, len(cluster.Brokers)), &cluster.Brokers[0]
+	follower := &cluster.Brokers[min(1, len(cluster.Brokers)-1)]
+	h, batchBytes := leader.Hardware, maxBatchBytes(p)
+	bytes := max(1, min(p.Config.MaxRequestSize, batchBytes*unit.Bytes(partitions)/unit.Bytes(leaders)))
+	if p.Client == scenario.Librdkafka { // Its requests carry one partition.
+		bytes = min(bytes, batchBytes)
+	}
+	refills := float64((bytes - 1) / cluster.Windows().Produce(&p.Config))
+	seconds := float64(refills*h.RTTSameRack.Median.Seconds()) +
+		(host.SenderDelay(spec, p, h, bytes) + host.RequestThreadTime(h, bytes) + 3*h.Wakeup.Median).Seconds()
+	if p.Config.Acks == scenario.AcksAll && topic.ReplicationFactor > 1 {
+		_, perSession := spec.FollowerSessions(topic.Cluster)
+		fetchers := min(float64(cluster.Config.ReplicaFetchers), max(1, float64(bytes/batchBytes)))
+		rtt := host.RTT(h, follower.Hardware, leader.Rack == follower.Rack).Median
+		fetch := (rtt + 2*h.CPUPerRequest + 4*h.Wakeup.Median).Seconds() + float64(perSession*h.CPUPerPartition.Seconds())
+		seconds += float64(bytes)/fetchers/
+			float64(batch.MaxFetcherThroughput(leader, follower, cluster.Windows().Replication())) + 2*fetch
+	}
+	return float64(p.Instances*leaders) * float64(bytes) / seconds
+}

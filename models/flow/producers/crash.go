@@ -1,0 +1,293 @@
+package producers
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/effects"
+	"github.com/kafkasim/kafkasim/models/flow/faults"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/workload"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/rng"
+)
+
+// CrashEffects holds what producer_crash faults do to one producer client.
+type CrashEffects struct {
+	Crashes       []faults.ProducerCrash // sorted by time
+	GeneratedRate *workload.Curve        // the application's rate, including the records that crashes lose
+	SurvivingRate *workload.Curve        // GeneratedRate without the records that are offered to a dead instance, unsent or aborted
+	stalledLosses []stalledLoss
+}
+
+// A stalledLoss is the number of records that were waiting for a stalled partition when their
+// producer crashed.
+type stalledLoss struct {
+	at      sim.Time
+	records float64
+}
+
+// ApplyProducerCrashes removes the records that crashes lose from the rates of the producers, so
+// that brokers and consumers never see them. These are the records that are offered to an instance
+// while it is down, and those that it has not sent or committed when it crashes.
+func (st *Stage) ApplyProducerCrashes() {
+	_, last := st.LoadAndRunEnd()
+	for producer, crashes := range st.Faults.CrashesByProducer() {
+		if len(crashes) == 0 {
+			continue
+		}
+		spec, generated := &st.Spec.Producers[producer], st.producers[producer].GeneratedRate()
+		surviving := generated
+		// The rate of a synchronous producer or of a crashed service already lacks the dead instances.
+		if offered := slices.DeleteFunc(slices.Clone(crashes), func(c faults.ProducerCrash) bool {
+			return c.StopsService
+		}); len(offered) > 0 && spec.Arrivals != scenario.SendAfterAck {
+			surviving = generated.WithBursts(downtimeFactors(offered, spec.Instances, generated.End()))
+		}
+		surviving = surviving.WithBursts(st.recordsInMemoryFactors(producer, crashes))
+		for i := range st.Streams {
+			if st.Streams[i].ProducerIndex == producer {
+				st.Streams[i].SetAcceptedRate(surviving, nil)
+			}
+		}
+		for client := range st.producers {
+			w := &st.producers[client]
+			if w.ProducerIndex != producer {
+				continue
+			}
+			w.RateCurve, w.Backlog = surviving, nil
+			w.CrashEffects = &CrashEffects{Crashes: crashes, GeneratedRate: generated, SurvivingRate: surviving}
+			if w.Quota != nil && spec.Arrivals != scenario.SendAfterAck {
+				b := st.newClientBacklog(client)
+				b.AdvanceTo(last, nil)
+				st.applyBacklog(client, b)
+			}
+		}
+		st.updateForwardedRates()
+	}
+}
+
+// downtimeFactors returns the fraction of a producer's records that reach a running instance, for
+// each period before end in which some do not.
+func downtimeFactors(crashes []faults.ProducerCrash, instances int, end sim.Time) (factors []scenario.Burst) {
+	type change struct {
+		at             sim.Time
+		down, rerouted int // change in the number of dead instances, and of those whose traffic moves to the others
+	}
+	changes := make([]change, 0, 2*len(crashes))
+	for _, c := range crashes {
+		rerouted := 0
+		if c.IsWithZone {
+			rerouted = len(c.Instances)
+		}
+		changes = append(changes, change{min(c.From, end), len(c.Instances), rerouted}, change{
+			min(c.To, end), -len(c.Instances), -rerouted,
+		})
+	}
+	slices.SortStableFunc(changes, func(a, b change) int { return cmp.Compare(a.at, b.at) })
+	down, rerouted := 0, 0
+	for i, x := range changes[:len(changes)-1] {
+		down, rerouted = down+x.down, rerouted+x.rerouted
+		unserved := down - rerouted
+		if down == instances {
+			unserved = down
+		}
+		if unserved > 0 && changes[i+1].at > x.at {
+			factors = append(factors, scenario.Burst{
+				At: x.at.Sub(0), Hold: changes[i+1].at.Sub(x.at), Factor: 1 - float64(unserved)/float64(instances),
+			})
+		}
+	}
+	return factors
+}
+
+// recordsInMemoryFactors returns the factors that remove the last records before each crash: those
+// of unsent batches, and those of the open transaction. It also holds back the read_committed
+// consumers of that transaction.
+func (st *Stage) recordsInMemoryFactors(producer int, crashes []faults.ProducerCrash) (factors []scenario.Burst) {
+	spec := &st.Spec.Producers[producer]
+	random := rng.New(st.Seed, "producer/"+spec.Name, "crashes")
+	for i := range crashes {
+		c := &crashes[i]
+		age := st.meanUnsentTime(producer, c.From)
+		if spec.Config.Transactional && c.RunningFraction > 0 {
+			if open := st.abortOpenTransactions(producer, c, &random); slices.ContainsFunc(spec.TopicIndexes(),
+				st.LosesAbortedRecords) {
+				age = max(age, open)
+			}
+		}
+		if age = min(age, c.From.Sub(0)); age > 0 {
+			factors = append(factors, scenario.Burst{At: c.From.Sub(0) - age, Hold: age, Factor: 1 - c.RunningFraction})
+		}
+	}
+	return factors
+}
+
+// meanUnsentTime returns the mean age of the oldest record that a healthy producer instance has not
+// sent. A batch is sent after linger.ms or when it is full (RecordAccumulator.batchReady), so on
+// average half of that time has passed. Without keys, an instance fills one batch at a time.
+func (st *Stage) meanUnsentTime(producer int, at sim.Time) time.Duration {
+	w := &st.producers[producer]
+	bytesPerSecond := float64(w.GeneratedRate().Rate(at-1)) * float64(recordstream.CompressedSize(w.Spec, &w.Spec.Config)) /
+		float64(w.Spec.Instances)
+	if bytesPerSecond == 0 {
+		return 0
+	}
+	if w.Spec.Arrivals == scenario.SendAfterAck { // Each record has a batch of its own, which waits for the whole of linger.ms.
+		return w.Spec.Config.Linger
+	}
+	if w.Spec.Keys.Count > 0 {
+		bytesPerSecond /= float64(st.TopicAt(w.Spec.Topic, at).Partitions)
+	}
+	return time.Duration(
+		min(w.Spec.Config.Linger.Seconds(), float64(w.Spec.Config.BatchSize)/bytesPerSecond) / 2 * float64(time.Second))
+}
+
+// abortOpenTransactions draws the transaction that each crashed instance leaves open, and returns
+// their mean age. A transaction holds the last stable offset of its partitions until the restarted
+// instance aborts it (TransactionCoordinator.handleInitProducerId), or the coordinator does at its
+// first check after transaction.timeout.ms (abortTimedOutTransactions).
+func (st *Stage) abortOpenTransactions(producer int, c *faults.ProducerCrash, random *rng.Stream) (meanAge time.Duration) {
+	spec := &st.Spec.Producers[producer]
+	check := st.Spec.Clusters[st.Spec.Topics[spec.Topic].Cluster].Config.TransactionCheckInterval
+	open := make([]timespan.Span, len(c.Instances))
+	for n := range open {
+		age := random.UniformDuration(0, min(spec.CommitEvery, spec.Config.TransactionTimeout, c.From.Sub(0)))
+		open[n].From, meanAge = c.From.Add(-age), meanAge+age/time.Duration(len(open))
+		open[n].To = min(c.To, open[n].From.Add(spec.Config.TransactionTimeout).Add(random.UniformDuration(0, check)))
+	}
+	st.Cluster.SetTopicsToTime(c.From)
+	for i := range st.Streams {
+		s := &st.Streams[i]
+		if s.ProducerIndex != producer || s.ForwardingGroupIndex != setup.NoIndex {
+			continue
+		}
+		for partition := range s.PartitionCount() {
+			held := timespan.Span{From: sim.Never}
+			for _, x := range open {
+				if random.Float64() < ChanceOfWriting(s, spec, partition,
+					s.RateAt(c.From-1)*c.From.Sub(x.From).Seconds()/float64(spec.Instances)) {
+					held = timespan.Span{From: min(held.From, x.From), To: max(held.To, x.To)}
+				}
+			}
+			st.HoldBackCommittedReads(s.TopicIndex, partition, held)
+		}
+	}
+	return meanAge
+}
+
+// ChanceOfWriting returns the probability that at least one of the given mean number of consecutive
+// records of one instance goes to a partition. Without keys, the partition changes once per batch.
+func ChanceOfWriting(s *recordstream.Stream, spec *scenario.Producer, partition int, records float64) float64 {
+	choices := records
+	if spec.Keys.Count == 0 {
+		choices = min(records, 1+records*float64(s.MeanRecordBytes)/float64(max(1, s.Config.BatchSize)))
+	}
+	// It switches by time, and an open transaction is half done on average.
+	if spec.Keys.Count == 0 && spec.Client == scenario.Librdkafka {
+		choices = min(records, 1+spec.CommitEvery.Seconds()/2/spec.Config.Librdkafka.StickyLinger.Seconds())
+	}
+	return 1 - math.Exp(-choices*s.RecordFractionOfPartition(partition))
+}
+
+// HoldBackCommittedReads blocks a partition for its read_committed groups during a period.
+func (st *Stage) HoldBackCommittedReads(topic, partition int, held timespan.Span) {
+	for g, index := range st.GroupsConsuming(topic, partition) {
+		if held.From < held.To && st.Spec.Groups[g].Config.ReadCommitted {
+			st.Effects.AddReadOutage(g, effects.ReadOutage{
+				From: held.From, Partition: index, MemberResumeTimes: []effects.ConsumerResumeTime{{At: held.To}},
+			})
+		}
+	}
+}
+
+// splitStallsAtCrashes ends a producer's stalls for the records that crashed instances hold, and
+// continues them for later records. It returns the parts that end in a crash.
+func (ps *Producer) splitStallsAtCrashes() (ended []WriteStall) {
+	if ps.CrashEffects == nil {
+		return nil
+	}
+	for _, c := range ps.CrashEffects.Crashes {
+		resumesAt := c.From
+		if len(c.Instances) == ps.Spec.Instances {
+			resumesAt = c.To
+		}
+		for i := range len(ps.WriteStalls) {
+			x := ps.WriteStalls[i]
+			if c.From <= x.From || c.From >= x.To {
+				continue
+			}
+			part := x.RecordFraction * c.RunningFraction
+			lost := WriteStall{
+				timespan.Span{
+					From: x.From, To: c.From,
+				}, min(x.StallsNewRecordsUntil, c.From), part, x.Kind, x.Topics.clone(), x.Batches,
+			}
+			ended, ps.WriteStalls[i].RecordFraction = append(ended, lost), x.RecordFraction-part
+			ps.WriteStalls = append(ps.WriteStalls, lost)
+			if resumesAt < x.StallsNewRecordsUntil {
+				ps.AddStall(WriteStall{
+					timespan.Span{From: resumesAt, To: x.To}, x.StallsNewRecordsUntil, part, x.Kind, x.Topics.clone(), x.Batches,
+				})
+			}
+		}
+		ps.WriteStalls = slices.DeleteFunc(ps.WriteStalls, func(x WriteStall) bool { return x.RecordFraction <= 0 })
+	}
+	return ended
+}
+
+// hasCrashAt reports whether instances crash at the given time.
+func (e *CrashEffects) hasCrashAt(at sim.Time) bool {
+	return e != nil && slices.ContainsFunc(e.Crashes, func(c faults.ProducerCrash) bool { return c.From == at })
+}
+
+// countStalledCrashLosses counts the records that were neither dropped nor expired when crashes
+// ended the given stalls.
+func (ps *Producer) countStalledCrashLosses(ended []WriteStall) {
+	drops := timespan.Union(ps.DropPeriods)
+	for _, x := range ended {
+		records := -ps.expiredRecords(&x, drops)
+		for _, admitted := range timespan.Subtract([]timespan.Span{{From: x.From, To: x.StallsNewRecordsUntil}}, drops) {
+			records += float64(x.RecordFraction * ps.OfferedRecords(admitted.From, admitted.To))
+		}
+		ps.CrashEffects.stalledLosses = append(ps.CrashEffects.stalledLosses, stalledLoss{x.To, max(0, records)})
+		ps.attributeToTopics(&x, sendqueue.TopicOutcome{Crashed: max(0, records)})
+	}
+}
+
+// StalledRecordsLostBy returns how many stalled records crashes have lost by the given time.
+func (e *CrashEffects) StalledRecordsLostBy(now sim.Time) (records float64) {
+	if e == nil {
+		return 0
+	}
+	for _, x := range e.stalledLosses {
+		if x.at <= now {
+			records += x.records
+		}
+	}
+	return records
+}
+
+// recordsLostToCrashes returns how many of a producer's records crashes lose in the whole run.
+func (ps *Producer) recordsLostToCrashes() float64 {
+	e := ps.CrashEffects
+	if e == nil {
+		return 0
+	}
+	records := e.GeneratedRate.Integral(sim.Never) - e.SurvivingRate.Integral(sim.Never) + e.StalledRecordsLostBy(sim.Never)
+	if ps.Backlog != nil {
+		records += ps.Backlog.CrashedRecords
+	}
+	return records
+}
+
+// AppendedRequestsPerConnection is how many requests of a crashed producer reach the log if they wait
+// for a failed follower. As in the batch model, the leader appends the request in its purgatory, and
+// reads one more before it notices the closed connection. Each counts as one record.
+const AppendedRequestsPerConnection = 2

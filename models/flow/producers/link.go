@@ -1,0 +1,90 @@
+package producers
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/sim/stats"
+)
+
+// LimitRemoteProducers limits each record stream that its producer sends across a link to the
+// throughput of its connections. Each instance has one connection to each leader, which its topics
+// share.
+func (st *Stage) LimitRemoteProducers() {
+	for i := range st.Streams {
+		s := &st.Streams[i]
+		p, cluster := &st.Spec.Producers[s.ProducerIndex], st.Spec.Topics[s.TopicIndex].Cluster
+		if s.ForwardingGroupIndex != setup.NoIndex || st.Spec.RoundTripTime(p.Location, cluster) == 0 {
+			continue
+		}
+		offset := 0.0
+		for _, l := range st.sharesByLeader(s) {
+			bytes, _ := st.Spec.ProducerConnectionThroughput(p, p.Location, cluster, l.partitions*len(p.TopicIndexes()))
+			for _, x := range st.PeriodsAtLocation(p) {
+				st.Effects.AddWriteLimit(sendqueue.Limit{
+					Span: x, StreamIndex: i, RecordFraction: l.recordFraction, FractionOffset: offset,
+					MaxRecordsPerSecond: s.FractionOfProducerRate * float64(p.Instances) * bytes / float64(s.MeanRecordBytes),
+				})
+			}
+			offset += l.recordFraction
+		}
+	}
+}
+
+// WriteDelaysOf divides the records of a stream by the round-trip time to their topic.
+func (st *Stage) WriteDelaysOf(s *recordstream.Stream) []LinkDelay {
+	total, remote := s.RecordsBetween(0, s.RateCurve().End()), 0.0
+	for _, x := range st.PeriodsAtLocation(&st.Spec.Producers[s.ProducerIndex]) {
+		remote += s.RecordsBetween(min(x.From, s.RateCurve().End()), min(x.To, s.RateCurve().End()))
+	}
+	return []LinkDelay{{st.WriteRoundTripTime(s), remote}, {0, max(0, total-remote)}}
+}
+
+// A leaderShare is the part of a record stream that one broker receives.
+type leaderShare struct {
+	partitions     int
+	recordFraction float64
+}
+
+// sharesByLeader divides a record stream among the preferred leaders of its partitions.
+func (st *Stage) sharesByLeader(s *recordstream.Stream) []leaderShare {
+	shares := make([]leaderShare, st.Cluster.BrokerCount())
+	for n := range s.PartitionCount() {
+		l := &shares[st.Cluster.ReplicasOf(s.TopicIndex, n)[0]-1]
+		l.partitions, l.recordFraction = l.partitions+1, l.recordFraction+s.RecordFractionOfPartition(n)
+	}
+	return slices.DeleteFunc(shares, func(l leaderShare) bool { return l.partitions == 0 })
+}
+
+// A LinkDelay is the time that links add to a number of records.
+type LinkDelay struct {
+	Delay   time.Duration
+	Records float64
+}
+
+// addStallLatency adds the latencies of a stall's records, which are spread evenly between two bounds.
+// regions.late and regions.delay read the latency of a producer with a location, so it gets a finer
+// distribution, and one without the records that it drops.
+func (ps *Producer) addStallLatency(x *WriteStall, shortest, longest time.Duration, records, expired, unmeasured float64) {
+	if ps.Spec.Location == nil {
+		backlog.AddUniformDistribution(&ps.Latency, shortest, longest, records-max(expired, unmeasured))
+		return
+	}
+	AddFineUniformDistribution(&ps.Latency, shortest, longest, records-max(expired+ps.droppedDuring(x), unmeasured))
+}
+
+// AddFineUniformDistribution is like AddUniformDistribution, whose 8 points put the maximum 6 % of the
+// range too low. With 32 times as many, the error is below the resolution of the sketch.
+func AddFineUniformDistribution(s *stats.Sketch, from, to time.Duration, records float64) {
+	const parts = 32
+	for i := 0.0; i < parts && records > 0; i++ {
+		n := math.Round(records*(i+1)/parts) - math.Round(records*i/parts)
+		backlog.AddUniformDistribution(s, from+timespan.Scale(to-from, i/parts), from+timespan.Scale(to-from, (i+1)/parts), n)
+	}
+}

@@ -1,0 +1,118 @@
+package producers
+
+import (
+	"math"
+	"slices"
+	"sort"
+
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/flow/topology"
+	"github.com/kafkasim/kafkasim/models/kafka/producer"
+	"github.com/kafkasim/kafkasim/models/workload"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/rng"
+	"github.com/kafkasim/kafkasim/sim/unit"
+)
+
+// OversizedFractions returns the fraction of records with the given sizes that producer p's client
+// rejects, and the fraction that the client or the topic rejects.
+func OversizedFractions(p *scenario.Producer, size scenario.RecordSize, topic *scenario.Topic) (byClient, total float64) {
+	sizes := workload.NewSizeSampler(size)
+	fractionWhere := func(isRejected func(size int) bool) float64 {
+		most := int(sizes.PracticalMaxSize())
+		if !isRejected(most) {
+			return 0
+		}
+		return sizes.FractionAbove(unit.Bytes(max(0, sort.Search(most, isRejected)-1)))
+	}
+	byClient = fractionWhere(func(size int) bool { return producer.IsRecordTooLarge(p.Client, &p.Config, unit.Bytes(size)) })
+	return byClient, max(byClient, fractionWhere(func(size int) bool { return topic.IsRecordTooLarge(p, unit.Bytes(size)) }))
+}
+
+// RejectOversizedRecords removes the records that are too large from the record streams, so that
+// logs and consumers never get them. A config_change can move the limit.
+func (st *Stage) RejectOversizedRecords() {
+	for i := range st.Streams {
+		s := &st.Streams[i]
+		if s.ForwardingGroupIndex != setup.NoIndex {
+			s.CopyRejections(&st.Streams[s.SourceStreamIndex])
+			continue
+		}
+		p, from := &st.Spec.Producers[s.ProducerIndex], sim.Time(0)
+		for _, next := range append(st.Cluster.Topics().ChangesOf(scenario.ConfigChange, s.TopicIndex), topology.TopicPeriod{
+			From: sim.Never,
+		}) {
+			if reported, total := OversizedFractions(p, p.RecordSize, st.TopicAt(s.TopicIndex, from)); total > 0 &&
+				from < next.From {
+				if p.Config.Acks != scenario.AcksNone {
+					reported = total
+				}
+				s.RejectOversized(timespan.Span{From: from, To: next.From}, total, reported)
+			}
+			from = next.From
+		}
+	}
+}
+
+// countOversizedRecords counts the records that are too large. As in the batch model they are
+// records.lost.expired, except that a producer with acks=0 does not learn of a broker's rejection.
+func (st *Stage) countOversizedRecords() {
+	for i := range st.Streams {
+		s := &st.Streams[i]
+		total, reported := s.OversizedRecords(0, s.RateCurve().End())
+		if total == 0 || s.ForwardingGroupIndex != setup.NoIndex {
+			continue
+		}
+		w := &st.producers[s.ProducerIndex]
+		w.oversizedStreams = append(w.oversizedStreams, s)
+		w.outcomesOfTopic(st.ProducerTopicOf(s)).Expired += reported
+		st.Effects.LossesOf(s).LostUnconfirmed += total - reported
+	}
+	for i := range st.producers {
+		w := &st.producers[i]
+		if len(w.oversizedStreams) == 0 {
+			continue
+		}
+		r, random := &w.recordCounts, rng.New(st.Seed, "producer/"+w.Spec.Name, "oversized records")
+		// Records that a stall or a backlog has lost or still holds are already counted.
+		open := float64(setup.RoundToInt(w.GeneratedRecords(0, w.RateCurve.End())) - r.LostToFullBuffer - r.LostExpired -
+			r.InFlightAtEnd)
+		fraction := w.RejectedRecords(w.RateCurve.End()) / max(backlog.Epsilon, st.recordsSentBy(i))
+		// Round at random, so that rare records count in some runs.
+		r.LostExpired += int64(max(0, min(open, math.Floor(float64(fraction*open)+random.Float64()))))
+	}
+}
+
+// recordsSentBy returns how many records leave the buffers of a producer.
+func (st *Stage) recordsSentBy(index int) (n float64) {
+	for i := range st.Streams {
+		if s := &st.Streams[i]; IsWrittenBy(s, index) {
+			n += s.SentRecords(0, s.RateCurve().End())
+		}
+	}
+	return n
+}
+
+// RejectedRecords returns how many records the application has seen fail as too large by now.
+func (ps *Producer) RejectedRecords(now sim.Time) (n float64) {
+	for _, s := range ps.oversizedStreams {
+		_, reported := s.OversizedRecords(0, now)
+		n += reported
+	}
+	return n
+}
+
+// HasOversizedRecordsThatFailOthers reports whether a rejected record can take other records with
+// it. franz-go fails the whole batch, and a transaction that contains a failed record is aborted.
+func HasOversizedRecordsThatFailOthers(p *setup.Scenario) bool {
+	return slices.ContainsFunc(p.Streams, func(s recordstream.Stream) bool {
+		x := &p.Spec.Producers[s.ProducerIndex]
+		byClient, total := OversizedFractions(x, x.RecordSize, &p.Spec.Topics[s.TopicIndex])
+		return s.ForwardingGroupIndex == setup.NoIndex && total < 1 &&
+			(total > byClient && x.Client != scenario.Java || total > 0 && x.Config.Transactional)
+	})
+}

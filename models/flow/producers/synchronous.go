@@ -1,0 +1,439 @@
+package producers
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/effects"
+	"github.com/kafkasim/kafkasim/models/flow/faults"
+	"github.com/kafkasim/kafkasim/models/flow/quota"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/kafka/producer"
+	"github.com/kafkasim/kafkasim/models/workload"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/stats"
+)
+
+// A SynchronousProducer simulates a producer with arrivals: after_ack. Each instance has one record
+// in flight, so it sends at most one record per acknowledgement latency (Little's law), and none
+// while it waits for a stalled partition. As in the batch model, records that the scenario's rate
+// asks for in the meantime are sent later. Instances are counted as fractions.
+type SynchronousProducer struct {
+	synchronousInput
+	blockedInstances           float64
+	dueRecords, blockedRecords float64 // records that active and blocked instances have yet to generate
+	resentRecords              float64 // records that blocked their instance at the start of the current step
+	rate                       recordstream.CurveBuilder
+	outcome                    sendqueue.Outcome
+	atFullSpeed, slowedDown    busyInstances
+}
+
+// A synchronousInput holds everything that determines the rate of a synchronous producer.
+type synchronousInput struct {
+	index             int // into Spec.Producers
+	spec              *scenario.Producer
+	demand            *workload.Curve // the scenario's rate, which is an upper limit
+	latency           *stats.Sketch   // acknowledgement latency at full speed
+	secondsPerRecord  float64         // its mean
+	degradedLatencies []degradedLatency
+	quota             quota.Budget
+	limits            []sendqueue.Limit // each for the whole producer
+	acceptedRates     []*workload.Curve // the most that the brokers accept, for each cluster in which a backlog would form
+	stalls            []blockingStall
+	crashes           []faults.ProducerCrash
+	unsentRecords     float64 // records that the crashes lose apart from stalled ones
+	warmupEnd         sim.Time
+}
+
+// A degradedLatency is the mean acknowledgement latency while a cluster is degraded.
+type degradedLatency struct {
+	timespan.Span
+	secondsPerRecord float64
+}
+
+// busyInstances sums the periods in which instances send without a pause.
+type busyInstances struct{ records, instanceSeconds float64 }
+
+// A blockingStall is a write stall and the instances that wait for it, oldest first.
+type blockingStall struct {
+	WriteStall
+	waiting []waitingInstances
+}
+
+type waitingInstances struct {
+	since sim.Time
+	count float64
+}
+
+const (
+	// Steps start short after each change, because instances block within a few records, and then
+	// last a fixed fraction of the time since the change.
+	shortestSynchronousStep = 20 * time.Millisecond
+	synchronousStepDivisor  = 4
+	// stepsPerDeliveryTimeout sets how exactly the records of a long stall expire.
+	stepsPerDeliveryTimeout = 32
+)
+
+// newSynchronousInput returns the input for a producer that only its estimated latency slows down.
+func newSynchronousInput(p *setup.Scenario, index int) synchronousInput {
+	spec := &p.Spec.Producers[index]
+	return synchronousInput{
+		index: index, spec: spec, demand: workload.NewCurve(spec.Rate, p.Spec.Duration), warmupEnd: sim.Time(p.Spec.Warmup),
+		secondsPerRecord: impact.EstimateSynchronousLatency(p.Spec, spec).Seconds() + p.LinkSecondsPerAck(spec),
+	}
+}
+
+// EstimateSynchronousRate returns the rate of a synchronous producer before its latency is sampled.
+func EstimateSynchronousRate(p *setup.Scenario, index int) *workload.Curve {
+	return (&SynchronousProducer{synchronousInput: newSynchronousInput(p, index)}).simulate()
+}
+
+// SimulateSynchronousProducers sets the rates of the synchronous producers from their sampled
+// latency and from the faults known so far. It removes their write stalls and write limits from the
+// simulation, because these cause no backlog in the client.
+func (st *Stage) SimulateSynchronousProducers() (all []*SynchronousProducer, err error) {
+	for i := range st.Spec.Producers {
+		if st.Spec.Producers[i].Arrivals != scenario.SendAfterAck {
+			continue
+		}
+		in, w := newSynchronousInput(st.Scenario, i), &st.producers[i]
+		if in.latency, err = st.Sampler.SynchronousLatency(st.Ctx, i, st.ProducerIndexInTopic(i)); err != nil {
+			return nil, err
+		}
+		if in.latency.Count() > 0 {
+			in.secondsPerRecord = time.Duration(in.latency.Mean()).Seconds() + st.LinkSecondsPerAck(in.spec)
+		}
+		in.quota = quota.NewBudget(w.Quota, st.Scenario.Streams)
+		in.stalls, in.limits, in.crashes, in.degradedLatencies = st.takeStallsOf(i), st.takeLimitsOf(i),
+			st.Faults.CrashesOf(i), st.degradedLatenciesOf(i)
+		if e := w.CrashEffects; e != nil {
+			in.unsentRecords = e.GeneratedRate.Integral(sim.Never) - e.SurvivingRate.Integral(sim.Never)
+		}
+		all = append(all, st.runSynchronousProducer(&in))
+	}
+	return all, nil
+}
+
+// runSynchronousProducer simulates a producer and stores its rate and outcome in the simulation.
+func (st *Stage) runSynchronousProducer(in *synchronousInput) *SynchronousProducer {
+	sp := &SynchronousProducer{synchronousInput: *in}
+	sp.stalls, sp.outcome.CrashedRecords = slices.Clone(in.stalls), in.unsentRecords
+	for i := range sp.stalls {
+		sp.stalls[i].waiting = nil
+	}
+	curve := sp.simulate()
+	_, last := st.LoadAndRunEnd()
+	sp.finish(last)
+	st.setProducerRateInRun(in.index, curve)
+	w := &st.producers[in.index]
+	if w.Backlog = &sp.outcome; w.CrashEffects != nil {
+		w.CrashEffects = &CrashEffects{GeneratedRate: curve, SurvivingRate: curve}
+	}
+	return sp
+}
+
+// LimitProducers applies all write limits. Overloaded brokers would give a synchronous producer a
+// backlog, so it is simulated again and slowed down to the rate that they accept.
+func (st *Stage) LimitProducers() error {
+	synchronous, err := st.SimulateSynchronousProducers()
+	if err != nil {
+		return err
+	}
+	st.ApplyWriteLimits()
+	for _, sp := range synchronous {
+		for client := range st.producers {
+			if w := &st.producers[client]; w.ProducerIndex == sp.index && w.Backlog != nil && w.Backlog != &sp.outcome {
+				sp.acceptedRates = append(sp.acceptedRates, w.RateCurve)
+			}
+		}
+		if len(sp.acceptedRates) > 0 {
+			st.runSynchronousProducer(&sp.synchronousInput)
+		}
+	}
+	return nil
+}
+
+// degradedLatenciesOf returns a producer's latency in each degraded period. Instances with different
+// latencies count by their rates.
+func (st *Stage) degradedLatenciesOf(producer int) (all []degradedLatency) {
+	for k := range st.Degradation.Periods() {
+		x, share, rate := &st.Degradation.Periods()[k], 0.0, 0.0
+		for w, i := range x.StreamIndexesByWriter {
+			if latency := &x.AtPeakLoad.Writers[w].Latency; IsWrittenBy(&st.Streams[i], producer) && latency.Count() > 0 {
+				share = share + x.StreamSharesByWriter[w]
+				rate = rate + x.StreamSharesByWriter[w]/time.Duration(latency.Mean()).Seconds()
+			}
+		}
+		if rate > 0 {
+			all = append(all, degradedLatency{x.Span, share/rate + st.LinkSecondsPerAck(&st.Spec.Producers[producer])})
+		}
+	}
+	return all
+}
+
+// IsWrittenBy reports whether a producer writes the record stream itself.
+func IsWrittenBy(s *recordstream.Stream, producer int) bool {
+	return s.ProducerIndex == producer && s.ForwardingGroupIndex == setup.NoIndex
+}
+
+// takeStallsOf removes a producer's write stalls from the simulation and returns them.
+func (st *Stage) takeStallsOf(producer int) (stalls []blockingStall) {
+	st.AssignStallsToProducers()
+	st.recordReroutedStalls()
+	for i := range st.producers {
+		for _, x := range st.producers[i].WriteStalls {
+			if st.producers[i].ProducerIndex == producer {
+				stalls = append(stalls, blockingStall{WriteStall: x})
+			}
+		}
+	}
+	st.Effects.RemoveWriteStalls(func(x effects.StreamStall) bool { return IsWrittenBy(&st.Streams[x.StreamIndex], producer) })
+	return stalls
+}
+
+// takeLimitsOf removes a producer's write limits from the simulation and returns them as limits on
+// its total rate. An instance waits for the slow partitions, so they set the pace for all.
+func (st *Stage) takeLimitsOf(producer int) (limits []sendqueue.Limit) {
+	for _, l := range st.Effects.WriteLimits() {
+		if s := &st.Streams[l.StreamIndex]; IsWrittenBy(s, producer) && l.RecordFraction > 0 {
+			l.MaxRecordsPerSecond /= l.RecordFraction * s.FractionOfProducerRate
+			limits = append(limits, l)
+		}
+	}
+	st.Effects.RemoveWriteLimits(func(l sendqueue.Limit) bool { return IsWrittenBy(&st.Streams[l.StreamIndex], producer) })
+	return limits
+}
+
+// simulate runs the producer until the load ends and returns the rate at which it generates records.
+func (sp *SynchronousProducer) simulate() *workload.Curve {
+	end := sp.demand.End()
+	changes := append(sp.demand.Breakpoints(), sp.warmupEnd, end)
+	for i := range sp.stalls {
+		changes = append(changes, sp.stalls[i].From, sp.stalls[i].StallsNewRecordsUntil, sp.stalls[i].To)
+	}
+	for _, x := range sp.degradedLatencies {
+		changes = append(changes, x.From, x.To)
+	}
+	for _, c := range sp.crashes {
+		changes = append(changes, c.From, c.To)
+	}
+	for _, l := range sp.limits {
+		changes = append(changes, l.From, l.To)
+	}
+	slices.Sort(changes)
+	now := sim.Time(0)
+	for _, next := range changes {
+		for changedAt := now; now < min(next, end); {
+			step := timespan.Span{From: now, To: min(next, end, now.Add(sp.stepLength(now, changedAt)))}
+			sp.applyCrashes(now)
+			sp.releaseInstances(step)
+			sp.runStep(step)
+			now = step.To
+		}
+	}
+	sp.outcome.OfferedRate = sp.rate.Curve()
+	return sp.outcome.OfferedRate
+}
+
+func (sp *SynchronousProducer) stepLength(now, changedAt sim.Time) time.Duration {
+	duration := sp.demand.End().Sub(0)
+	length := max(time.Second, duration/sendqueue.MinSteps)
+	isStalled := slices.ContainsFunc(sp.stalls, func(x blockingStall) bool { return x.Contains(now) })
+	if isStalled {
+		length = min(length, max(duration/sendqueue.MaxSteps, sp.spec.Config.DeliveryTimeout/stepsPerDeliveryTimeout))
+	}
+	if isStalled || len(sp.stalls)+len(sp.crashes)+len(sp.degradedLatencies) > 0 && sp.dueRecords+sp.blockedRecords > 0 {
+		length = min(length, now.Sub(changedAt)/synchronousStepDivisor)
+	}
+	return max(length, shortestSynchronousStep)
+}
+
+// recordsPerPartitionChoice returns how many records in a row an instance sends to one partition.
+// Without keys, both clients keep a partition for a number of bytes (models/kafka/producer).
+func (sp *SynchronousProducer) recordsPerPartitionChoice() float64 {
+	if sp.spec.Keys.Count > 0 {
+		return 1
+	}
+	return producer.RecordsPerStickyPartition(sp.spec.Client, &sp.spec.Config, sp.spec.RecordSize.Mean)
+}
+
+// releaseInstances resumes the instances whose stall has ended or whose record expires. An instance
+// that keeps its partition blocks again with its next record.
+func (sp *SynchronousProducer) releaseInstances(step timespan.Span) {
+	middle, stays := step.From+(step.To-step.From)/2, 1-1/sp.recordsPerPartitionChoice()
+	for i := range sp.stalls {
+		x, choosing := &sp.stalls[i], 0.0 // instances that are about to send a record to the stalled partitions
+		for len(x.waiting) > 0 && (x.To <= step.From || middle.Sub(x.waiting[0].since) > sp.spec.Config.DeliveryTimeout) {
+			choosing += sp.endWait(x.waiting[0], min(x.To, middle))
+			x.waiting = x.waiting[1:]
+		}
+		if x.From == step.From { // The instances that have just chosen a stalled partition block at once.
+			choosing = (float64(sp.spec.Instances) - sp.blockedInstances) * min(1, x.RecordFraction)
+		}
+		if again := min(stays*choosing, sp.dueRecords); again > 0 && step.From < x.StallsNewRecordsUntil {
+			sp.block(x, step.From, again)
+			sp.dueRecords, sp.resentRecords = sp.dueRecords-again, sp.resentRecords+again
+		}
+	}
+}
+
+// applyCrashes stops and restarts the instances whose crash begins or ends now. They count as blocked
+// while they are down, and lose the records that wait for a stalled partition.
+func (sp *SynchronousProducer) applyCrashes(now sim.Time) {
+	for i := range sp.crashes {
+		if c := &sp.crashes[i]; c.To == now && c.From < now {
+			sp.unblock(float64(len(c.Instances)))
+		}
+	}
+	for i := range sp.crashes {
+		c := &sp.crashes[i]
+		if c.From != now || c.To == now {
+			continue
+		}
+		if sp.dueRecords >= 1 {
+			// An instance that is behind always holds a record, which is unsent during linger.ms. unsentRecords
+			// covers only the regular rate.
+			active, linger := float64(sp.spec.Instances)-sp.blockedInstances, sp.spec.Config.Linger.Seconds()
+			extraRate := max(0, 1/max(sp.secondsPerRecord, linger)-float64(sp.demand.Rate(now-1))/float64(sp.spec.Instances))
+			sp.outcome.CrashedRecords += float64(active * c.RunningFraction * linger * extraRate)
+		}
+		sp.blockedInstances += float64(len(c.Instances))
+		for k := range sp.stalls {
+			for n := range sp.stalls[k].waiting {
+				w := &sp.stalls[k].waiting[n]
+				lost := float64(w.count * c.RunningFraction)
+				w.count, sp.blockedInstances = w.count-lost, sp.blockedInstances-lost
+				sp.outcome.CrashedRecords = sp.outcome.CrashedRecords + lost
+			}
+		}
+	}
+}
+
+// unblock resumes instances, which then owe their share of the records that were not generated.
+func (sp *SynchronousProducer) unblock(instances float64) {
+	due := sp.blockedRecords * instances / max(instances, sp.blockedInstances, backlog.Epsilon)
+	sp.dueRecords, sp.blockedRecords = sp.dueRecords+due, sp.blockedRecords-due
+	sp.blockedInstances = max(0, sp.blockedInstances-instances)
+}
+
+func (sp *SynchronousProducer) block(x *blockingStall, at sim.Time, instances float64) {
+	x.waiting, sp.blockedInstances = append(x.waiting, waitingInstances{at, instances}), sp.blockedInstances+instances
+}
+
+// endWait resumes instances at the given time, and returns the number of their records that expired.
+func (sp *SynchronousProducer) endWait(w waitingInstances, at sim.Time) (expired float64) {
+	sp.unblock(w.count)
+	o := &sp.outcome
+	if at.Sub(w.since) > sp.spec.Config.DeliveryTimeout {
+		o.ExpiredRecords += w.count
+		return w.count
+	}
+	if w.since >= sp.warmupEnd { // Round the running total, so that fractions of an instance add up.
+		backlog.AddUniformDistribution(&o.Latency, at.Sub(w.since), at.Sub(w.since),
+			float64(setup.RoundToInt(o.DelayedRecords+w.count)-setup.RoundToInt(o.DelayedRecords)))
+		o.DelayedRecords += w.count
+	}
+	return 0
+}
+
+// runStep generates the records of one step. Each choice of a partition blocks an instance with the
+// probability that the partition is stalled, so the number of active instances falls exponentially.
+func (sp *SynchronousProducer) runStep(step timespan.Span) {
+	seconds, instances := step.To.Sub(step.From).Seconds(), float64(sp.spec.Instances)
+	active, demand := max(backlog.Epsilon, instances-sp.blockedInstances), sp.demand.Integral(step.To)-sp.demand.Integral(step.From)
+	latency := sp.secondsPerRecord
+	degraded := slices.IndexFunc(sp.degradedLatencies, func(x degradedLatency) bool { return x.Contains(step.From) })
+	if degraded >= 0 {
+		latency = max(latency, sp.degradedLatencies[degraded].secondsPerRecord)
+	}
+	wanted, fullSpeed := sp.dueRecords+demand*active/instances, active*seconds/latency
+	records := min(wanted, fullSpeed, sp.quota.BeginStep(step), sp.maxAcceptedRecords(step))
+	busy := &sp.slowedDown
+	// Their latency comes from the baseline or the degraded cluster.
+	if records == wanted || step.From < sp.warmupEnd || degraded >= 0 {
+		busy = new(busyInstances)
+	} else if records == fullSpeed {
+		busy = &sp.atFullSpeed
+	}
+	activeShare := sp.blockInstances(step, active, records)
+	records, active = records*activeShare, active*activeShare
+	busy.records, busy.instanceSeconds = busy.records+records, busy.instanceSeconds+float64(active*seconds)
+	sp.dueRecords = max(0, sp.dueRecords+demand*active/instances-records)
+	sp.blockedRecords = sp.blockedRecords + float64(demand*(1-active/instances))
+	if sp.quota.EndStep(step, records) {
+		sp.outcome.ThrottledTime += step.To.Sub(step.From)
+	}
+	sp.rate.Add(step, records+sp.resentRecords)
+	sp.resentRecords = 0
+}
+
+// maxAcceptedRecords returns the most records that the brokers accept in a step.
+func (sp *SynchronousProducer) maxAcceptedRecords(step timespan.Span) float64 {
+	records := math.Inf(1)
+	for _, rate := range sp.acceptedRates {
+		records = min(records, rate.Integral(step.To)-rate.Integral(step.From))
+	}
+	for _, l := range sp.limits {
+		if l.Contains(step.From) {
+			records = min(records, l.MaxRecordsPerSecond*step.To.Sub(step.From).Seconds())
+		}
+	}
+	return records
+}
+
+// blockInstances blocks the instances that choose a stalled partition in a step, in which they would
+// otherwise send the given records. It returns the mean fraction of the step that they are active.
+func (sp *SynchronousProducer) blockInstances(step timespan.Span, active, records float64) float64 {
+	stalledFraction := func(x *blockingStall) float64 {
+		if x.From <= step.From && step.From < x.StallsNewRecordsUntil {
+			return x.RecordFraction
+		}
+		return 0
+	}
+	stalled := 0.0
+	for i := range sp.stalls {
+		stalled += stalledFraction(&sp.stalls[i])
+	}
+	exposure := min(1, stalled) * records / active / sp.recordsPerPartitionChoice()
+	if exposure <= 0 {
+		return 1
+	}
+	blockedShare := -math.Expm1(-exposure)
+	at := step.From.Add(timespan.Scale(step.To.Sub(step.From), min(0.5, 1/exposure)))
+	for i := range sp.stalls {
+		if f := stalledFraction(&sp.stalls[i]); f > 0 {
+			sp.block(&sp.stalls[i], at, active*blockedShare*f/stalled)
+		}
+	}
+	return blockedShare / exposure
+}
+
+// finish settles the records that still wait when the load ends, and adds the latency of the records
+// that were sent without a pause.
+func (sp *SynchronousProducer) finish(runEnd sim.Time) {
+	o := &sp.outcome
+	for i := range sp.stalls {
+		x := &sp.stalls[i]
+		for _, w := range x.waiting {
+			if x.To > runEnd && runEnd.Sub(w.since) <= sp.spec.Config.DeliveryTimeout {
+				o.QueuedRecords += w.count
+			} else {
+				sp.endWait(w, min(x.To, runEnd))
+			}
+		}
+	}
+	o.ExpiredRecords, o.QueuedRecords = math.Round(o.ExpiredRecords), math.Round(o.QueuedRecords)
+	for _, b := range []busyInstances{sp.atFullSpeed, sp.slowedDown} {
+		if b.records >= 1 {
+			o.Latency.MergeScaled(sp.latency, b.instanceSeconds/b.records/sp.secondsPerRecord, b.records)
+			o.DelayedRecords += b.records
+		}
+	}
+}

@@ -1,0 +1,104 @@
+package producers
+
+import (
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/result/tally"
+)
+
+// outcomesOfTopic returns the counts of the topic at a position among the producer's topics.
+func (ps *Producer) outcomesOfTopic(position int) *sendqueue.TopicOutcome {
+	if ps.outcomesByTopic == nil {
+		ps.outcomesByTopic = make([]sendqueue.TopicOutcome, len(ps.Spec.TopicIndexes()))
+	}
+	return &ps.outcomesByTopic[position]
+}
+
+// A TopicMix divides the records of a stall among the producer's topics. It lists only the stalled
+// topics, because a producer can have thousands. It is empty if the producer has only one.
+type TopicMix struct {
+	weights     []topicWeight // sorted by position
+	totalWeight float64
+}
+
+type topicWeight struct {
+	position int // among the producer's topics
+	weight   float64
+}
+
+func (m TopicMix) clone() TopicMix { return TopicMix{slices.Clone(m.weights), m.totalWeight} }
+
+// attributeToTopics divides the outcomes of a stall's records among the stalled topics.
+func (ps *Producer) attributeToTopics(x *WriteStall, o sendqueue.TopicOutcome) {
+	for _, t := range x.Topics.weights {
+		ps.outcomesOfTopic(t.position).AddScaled(o, t.weight/x.Topics.totalWeight)
+	}
+}
+
+// topicMixOf returns the topics of a stall of one record stream.
+func topicMixOf(p *setup.Scenario, s *recordstream.Stream) TopicMix {
+	if len(p.Spec.Producers[s.ProducerIndex].Topics) <= 1 {
+		return TopicMix{}
+	}
+	return TopicMix{[]topicWeight{{p.ProducerTopicOf(s), 1}}, 1}
+}
+
+// merge adds the records of another stall with the same times. It changes the weights in place, so
+// x must not share them with another stall.
+func (x *WriteStall) merge(other *WriteStall) {
+	if x.RecordFraction <= 0 { // A crash has ended all of its records.
+		*x = *other
+		return
+	}
+	x.Batches.moveTowards(other.Batches, other.RecordFraction/(x.RecordFraction+other.RecordFraction))
+	m := &x.Topics
+	added := m.totalWeight * other.RecordFraction / x.RecordFraction
+	for _, t := range other.Topics.weights {
+		k, found := slices.BinarySearchFunc(m.weights, t.position, func(w topicWeight, position int) int {
+			return w.position - position
+		})
+		if !found {
+			m.weights = slices.Insert(m.weights, k, topicWeight{position: t.position})
+		}
+		m.weights[k].weight += added * t.weight / other.Topics.totalWeight
+	}
+	m.totalWeight, x.RecordFraction = m.totalWeight+added, x.RecordFraction+other.RecordFraction
+}
+
+// ClientCountsByTopic divides the records that a producer generates, and those that its clients do not
+// get acknowledged, among its topics.
+func (ps *Producer) ClientCountsByTopic() []tally.TopicRecords {
+	counts := make([]tally.TopicRecords, len(ps.Spec.TopicIndexes()))
+	topics, total := float64(len(counts)), &ps.recordCounts
+	var sum sendqueue.TopicOutcome
+	for k := range counts {
+		sum.AddScaled(*ps.outcomesOfTopic(k), 1)
+	}
+	divide := func(records int64, weightOf func(o *sendqueue.TopicOutcome) float64) []int64 {
+		return setup.DivideByWeight(records, setup.MapSlice(ps.outcomesByTopic, weightOf))
+	}
+	// A full buffer and a dead instance affect all topics alike.
+	lostToCrashes := ps.recordsLostToCrashes()
+	offeredWhileDown := max(0, lostToCrashes-sum.Crashed) / topics
+
+	generated := divide(setup.RoundToInt(ps.GeneratedRecords(0, ps.RateCurve.End())), func(*sendqueue.TopicOutcome) float64 {
+		return 1
+	})
+	dropped := divide(total.LostToFullBuffer, func(*sendqueue.TopicOutcome) float64 { return 1 })
+	expired := divide(total.LostExpired, func(o *sendqueue.TopicOutcome) float64 { return o.Expired })
+	pending := divide(total.InFlightAtEnd, func(o *sendqueue.TopicOutcome) float64 { return o.Pending })
+	phantom := divide(total.WrittenButReportedFailed, func(o *sendqueue.TopicOutcome) float64 { return o.Phantom })
+	crashed := divide(setup.RoundToInt(lostToCrashes), func(o *sendqueue.TopicOutcome) float64 {
+		return offeredWhileDown + o.Crashed
+	})
+	for k := range counts {
+		counts[k].RecordCounts = tally.RecordCounts{
+			Generated: generated[k], LostToFullBuffer: dropped[k], LostExpired: expired[k], InFlightAtEnd: pending[k],
+			WrittenButReportedFailed: phantom[k], LostToClientCrash: crashed[k],
+		}
+	}
+	return counts
+}

@@ -1,0 +1,105 @@
+package producers
+
+import (
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/flow/faults"
+	"github.com/kafkasim/kafkasim/models/flow/quota"
+	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// ApplyWriteLimits simulates the backlog of every producer client whose writes are limited, by
+// st.writeLimits or by the capacity of the brokers. It replaces the rates of the client's record
+// streams with the rates that the brokers accept.
+func (st *Stage) ApplyWriteLimits() {
+	throttled := st.reroutedClientsWithQuotas()
+	intervals := st.Overload.FindIntervals()
+	if len(st.Effects.WriteLimits())+len(throttled) == 0 && intervals == nil {
+		return
+	}
+	backlogs := make([]*sendqueue.Queue, len(st.producers))
+	for client := range backlogs {
+		backlogs[client] = st.newClientBacklog(client)
+	}
+	if intervals != nil {
+		st.Overload.Simulate(intervals, backlogs)
+	}
+	_, last := st.LoadAndRunEnd()
+	for client, b := range backlogs {
+		if intervals != nil || b.HasFutureLimits() || slices.Contains(throttled, client) {
+			b.AdvanceTo(last, nil)
+			st.applyBacklog(client, b)
+		}
+	}
+	st.updateForwardedRates()
+}
+
+// newProducerBacklog returns the empty send queue of a producer client, without any record streams.
+func newProducerBacklog(p *setup.Scenario, w *setup.Client, crashes []faults.ProducerCrash) *sendqueue.Queue {
+	config := sendqueue.Config{
+		Producer: w.Spec, OfferedRate: w.GeneratedRate(), Quota: quota.NewBudget(w.Quota, p.Streams),
+		RecordsPerBuffer: w.BufferCapacityRecords(), RecordsPerBatch: setup.RecordsPerFullBatch(w.Spec),
+		RunningInstances: func(at sim.Time) float64 { return faults.RunningInstances(w.Spec, crashes, at) },
+		Warmup:           p.Spec.Warmup, Duration: p.Spec.Duration,
+	}
+	for _, c := range crashes {
+		config.Crashes = append(config.Crashes, sendqueue.Crash{Span: c.Span, Fraction: c.RunningFraction})
+	}
+	return sendqueue.New(&config)
+}
+
+// newClientBacklog returns the empty backlog of a producer client, with the write limits of its
+// record streams. It starts from the application's rate, because a quota and the write limits fill
+// the same buffer.
+func (st *Stage) newClientBacklog(client int) *sendqueue.Queue {
+	w := &st.producers[client]
+	var crashes []faults.ProducerCrash
+	if w.CrashEffects != nil {
+		crashes = w.CrashEffects.Crashes
+	}
+	b := newProducerBacklog(st.Scenario, &w.Client, crashes)
+	for i := range st.Streams {
+		if st.Streams[i].ProducerClientIndex == client {
+			b.AddStream(i, &st.Streams[i])
+		}
+	}
+	var limits []sendqueue.Limit
+	for _, l := range st.Effects.WriteLimits() {
+		if st.Streams[l.StreamIndex].ProducerClientIndex == client && l.From < l.To && l.RecordFraction > 0 {
+			limits = append(limits, l)
+		}
+	}
+	b.AddLimits(limits)
+	return b
+}
+
+// applyBacklog stores the results of a client's backlog in the client and its record streams.
+func (st *Stage) applyBacklog(client int, b *sendqueue.Queue) {
+	if !b.HasQueued() && !b.HasDelayedRecords() {
+		return
+	}
+	w := &st.producers[client]
+	w.Backlog, w.RateCurve = b.Finish(st.ProducerTopicOf)
+	for k := range b.Streams() {
+		x := &b.Streams()[k]
+		s := &st.Streams[x.Index()]
+		s.SetAcceptedRate(x.AcceptedRate(), x.Delay())
+		// LimitProducers discards the backlog of a synchronous producer.
+		if t := &st.Effects.TopicResults()[s.TopicIndex]; w.Spec.Arrivals != scenario.SendAfterAck {
+			t.LongestProduceStall = max(t.LongestProduceStall, x.LongestAckGap())
+		}
+	}
+}
+
+// updateForwardedRates gives each forwarded record stream the rate and the delay of its source.
+func (st *Stage) updateForwardedRates() {
+	for i := range st.Streams {
+		if s := &st.Streams[i]; s.ForwardingGroupIndex != setup.NoIndex {
+			source := &st.Streams[s.SourceStreamIndex]
+			s.SetAcceptedRate(source.RateCurve(), source.Delay())
+		}
+	}
+}

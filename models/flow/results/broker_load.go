@@ -1,0 +1,107 @@
+package results
+
+import (
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/load"
+	"github.com/kafkasim/kafkasim/models/flow/overload"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/tally"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/stats"
+)
+
+// FillBrokerLoad fills in the traffic and utilization of all brokers, and adds overload warnings.
+func (st *Stage) FillBrokerLoad(s *tally.Counts, intervals []load.SteadyInterval) {
+	brokers := st.Cluster.Brokers()
+	s.Brokers = make([]tally.Broker, len(brokers))
+	machines := make([]machineUsage, len(brokers))
+	for b := range brokers {
+		s.Brokers[b] = st.newBrokerCounts()
+		machines[b] = machineUsage{hardware: brokers[b].Hardware, burstCredit: load.NewBurstCredit(brokers[b].Hardware)}
+		machines[b].firstBrokerOnHost, machines[b].brokersOnHost = st.HostOf(b)
+		if st.Overload.OverloadedResourcesByBroker() != nil {
+			machines[b].wasOverloadedByResource = st.Overload.OverloadedResourcesByBroker()[b]
+		}
+	}
+	step := max(
+		st.Spec.Duration/time.Duration(min(setup.LoadSamplesPerRun, max(24, setup.MaxBrokerLoadSamples/len(brokers)))), time.Second)
+	var over overload.Stats
+	for i := range intervals {
+		w := &intervals[i]
+		samples := st.Load.SampleLoad(max(w.From, sim.Time(st.Spec.Warmup)), w.To, step)
+		for b := range machines {
+			machines[b].slowdown = st.Degradation.SlowdownOf(kafka.BrokerID(b+1), w.From)
+		}
+		hostLoads := sumHostLoads(w, machines, samples)
+		for b := range machines { // Process one broker at a time, for CPU cache locality.
+			clusterIndex := st.Cluster.ClusterOf(kafka.BrokerID(b + 1))
+			for k := range samples {
+				x := &samples[k]
+				var t load.Traffic
+				t.SetTotal(w, b, x.BytesPerSecond)
+				addToCounts(&t, &s.Brokers[b], uint64(x.Seconds+1))
+				var total *hostLoad
+				if loads := hostLoads[machines[b].firstBrokerOnHost]; loads != nil {
+					total = &loads[k]
+				}
+				// Simulate covers the regular traffic.
+				if use := machines[b].addTraffic(&t, total, x.RequestCores[clusterIndex],
+					x.Seconds); w.ExtraTrafficByBroker != nil && !w.UsesSpareCapacity {
+					recordOverloads(&over, x.At, &machines[b], &use)
+				}
+			}
+		}
+	}
+	st.Warn(over.Warnings(result.UnsimulatedOverloadWarning)...)
+	st.hasUnsimulatedOverload = over != overload.Stats{}
+	fillUtilization(s, machines)
+}
+
+// newBrokerCounts returns a broker's empty traffic distributions. Incoming traffic and disk writes share
+// one, unless a log cleaner or remote reads make them differ.
+func (st *Stage) newBrokerCounts() tally.Broker {
+	b := tally.Broker{NetworkInBytesPerSecond: new(stats.Sketch), NetworkOutBytesPerSecond: new(stats.Sketch)}
+	if b.DiskWriteBytesPerSecond = b.NetworkInBytesPerSecond; st.KeysByTopic != nil || st.HasTieredStorage {
+		b.DiskWriteBytesPerSecond = new(stats.Sketch)
+	}
+	return b
+}
+
+func addToCounts(t *load.Traffic, b *tally.Broker, weight uint64) {
+	b.NetworkInBytesPerSecond.Add(int64(t.NetworkIn), weight)
+	b.NetworkOutBytesPerSecond.Add(int64(t.NetworkOut), weight)
+	if b.DiskWriteBytesPerSecond != b.NetworkInBytesPerSecond {
+		b.DiskWriteBytesPerSecond.Add(int64(t.DiskWrite), weight)
+	}
+}
+
+// CrossZoneTraffic adds up the bytes between racks. Replicas that catch up are assumed to fetch from
+// another rack.
+func (st *Stage) CrossZoneTraffic(intervals []load.SteadyInterval) tally.CrossZoneTraffic {
+	sum := tally.CrossZoneTraffic{Seconds: (st.Spec.Duration - st.Spec.Warmup).Seconds()}
+	for i := range intervals {
+		w := &intervals[i]
+		span := st.MeasuredPartOf(timespan.Span{From: w.From, To: w.To})
+		if span.To <= span.From {
+			continue
+		}
+		for k, copies := range w.CrossZoneCopiesByStream {
+			bytes := st.Streams[k].RecordsBetween(span.From, span.To) * float64(st.Streams[k].MeanRecordBytes)
+			sum.Producers += float64(bytes * copies.Producers)
+			sum.Replication += float64(bytes * copies.Replication)
+			sum.Consumers += float64(bytes * copies.Consumers)
+		}
+		for b, extra := range w.ExtraTrafficByBroker {
+			if extra.NetworkIn != 0 && len(st.Racks.Names[st.Cluster.ClusterOf(kafka.BrokerID(b+1))]) > 1 {
+				sum.Replication += float64(
+					(extra.NetworkIn - st.Consumers.RemoteReadRate(kafka.BrokerID(b+1), w.From)) * span.To.Sub(span.From).Seconds())
+			}
+		}
+	}
+	sum.Replication = max(0, sum.Replication)
+	return sum
+}

@@ -1,0 +1,129 @@
+package results
+
+import (
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/flow/consumers"
+	"github.com/kafkasim/kafkasim/models/flow/effects"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/result/tally"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/rng"
+)
+
+// BuildCounts returns all counts of the run except the broker load. Every record is counted under
+// exactly one outcome.
+func (st *Stage) BuildCounts() *tally.Counts {
+	s := &tally.Counts{
+		Spec: st.SpecAt(-1), HasThrottledTimes: true, LoadPhaseDuration: st.Spec.Duration,
+		BrokerFencingCount: setup.RoundToInt(st.Incidents.FencedBrokerCount()), Topics: st.Effects.TopicResults(),
+	}
+	s.ClusterOperations.Reassignments = st.CatchUp.ClusterOperations().Reassignments
+	s.ClusterOperations.RollingRestarts = st.CatchUp.ClusterOperations().RollingRestarts
+	s.ClusterOperations.MaxDiskUsedFraction, s.ClusterOperations.DiskFullAt = st.Disks.PeakDiskUsage()
+	st.markRecoveringTopics()
+	unprocessed := st.Consumers.UnprocessedByProducer()
+	for i := range st.Producers.All() {
+		s.Producers = append(s.Producers, st.producerResults(i, unprocessed[i]))
+	}
+	for _, g := range st.Consumers.Groups() {
+		s.Groups = append(s.Groups, g.GroupResults(st.Effects.DuplicatedWritesByTopic()))
+	}
+	st.Windowing.FillWindowResults(s)
+	s.Tiered = st.tieredCounts()
+	st.fillServiceResults(s)
+	st.Regions.CountMovedSessions(&s.Regions)
+	_, last := st.LoadAndRunEnd()
+	st.Consumers.NodePools().FillNodeMetrics(last, s)
+	st.Regions.CountUnreadLosses(s)
+	st.fillLossBound(s)
+	return s
+}
+
+// markRecoveringTopics marks the topics with a replica that is still on its way back into the ISR when the load ends.
+func (st *Stage) markRecoveringTopics() {
+	end, _ := st.LoadAndRunEnd()
+	for i := range st.Faults.BrokerFaults() {
+		b := &st.Faults.BrokerFaults()[i]
+		if b.Downtime == scenario.Forever || b.At >= end || b.OutOfSyncTime() <= end.Sub(b.At) {
+			continue
+		}
+		returns := func(x kafka.BrokerID) bool {
+			return slices.Contains(b.Brokers, x) && !st.Faults.IsPermanentlyDown(x, end)
+		}
+		for t := range st.Spec.Topics {
+			first := int32(st.Cluster.FirstPartition(t))
+			last := first + int32(st.Spec.Topics[t].Partitions)
+			hosted := slices.ContainsFunc(st.Cluster.Placement()[first:last], func(replicas []kafka.BrokerID) bool {
+				return slices.ContainsFunc(replicas, returns)
+			})
+			if hosted && st.Effects.TopicResults()[t].UnderReplicatedTime > 0 &&
+				b.OutOfSyncTimeOfPartitions(first, last) > end.Sub(b.At) {
+				st.Effects.TopicResults()[t].HasRecoveringReplica = true
+			}
+		}
+	}
+}
+
+// producerResults assigns each of a producer's records to one final outcome.
+func (st *Stage) producerResults(i int, unprocessed []consumers.UnprocessedRecords) tally.Producer {
+	w, losses := &st.Producers.All()[i], st.Effects.Losses()[i]
+	out := tally.Producer{ByTopic: w.ClientCountsByTopic(), Latency: &w.Latency}
+	if w.Backlog != nil {
+		out.ThrottledTime = w.Backlog.ThrottledTime
+	}
+	// A mean loss of less than one record must not become a run without losses every time.
+	random := rng.New(st.Seed, "producer/"+w.Spec.Name, "rounding of losses")
+	uniform := random.Float64()
+	lostAcked := setup.RoundSumsDown(uniform, losses, func(l *effects.RecordLosses) float64 { return l.LostAcked })
+	unconfirmed := setup.RoundKeepingSum(losses, func(l *effects.RecordLosses) float64 { return l.LostUnconfirmed })
+	truncated := setup.RoundSumsDown(uniform, losses, func(l *effects.RecordLosses) float64 { return l.Truncated })
+	phantom := setup.RoundKeepingSum(losses, func(l *effects.RecordLosses) float64 { return l.WrittenButReportedFailed })
+	duplicated := setup.RoundKeepingSum(losses, func(l *effects.RecordLosses) float64 { return l.Duplicated })
+	deleted := setup.RoundKeepingSum(unprocessed, func(u *consumers.UnprocessedRecords) float64 { return u.Deleted })
+	skipped := setup.RoundKeepingSum(unprocessed, func(u *consumers.UnprocessedRecords) float64 { return u.Skipped })
+	pending := setup.RoundKeepingSum(unprocessed, func(u *consumers.UnprocessedRecords) float64 { return u.Pending })
+	expiredButWritten := setup.RoundKeepingSum(losses, func(l *effects.RecordLosses) float64 { return l.ExpiredButWritten })
+	neverRead := setup.RoundKeepingSum(losses, func(l *effects.RecordLosses) float64 { return l.NeverRead })
+	for k, aborted := range st.FractionsLostToAborts(i) {
+		r := &out.ByTopic[k]
+		written := min(expiredButWritten[k], r.LostExpired)
+		pending[k] += min(neverRead[k], written)
+		r.LostExpired, r.WrittenButReportedFailed = r.LostExpired-written, r.WrittenButReportedFailed+written
+		st.assignOutcomes(r, aborted, &tally.TopicRecords{RecordCounts: tally.RecordCounts{
+			LostAcked: lostAcked[k], LostUnconfirmed: unconfirmed[k], Truncated: truncated[k], WrittenButReportedFailed: phantom[k],
+			DuplicatedWrites: duplicated[k], LostToRetention: deleted[k], LostSkipped: skipped[k], InFlightAtEnd: pending[k],
+		}})
+	}
+	out.SumTopics()
+	return out
+}
+
+// assignOutcomes assigns each of a producer's records for one topic to one final outcome. r holds the
+// outcomes in the producer, and later those in the brokers and the consumers.
+func (st *Stage) assignOutcomes(r *tally.TopicRecords, abortedFraction float64, later *tally.TopicRecords) {
+	left := r.Generated
+	take := func(records int64) int64 { // The outcomes are estimated separately, so their sum can exceed the total.
+		records = min(records, max(0, left))
+		left -= records
+		return records
+	}
+	r.InFlightAtEnd, r.LostExpired, r.LostToFullBuffer = take(r.InFlightAtEnd), take(r.LostExpired), take(r.LostToFullBuffer)
+	r.LostToClientCrash = take(r.LostToClientCrash)
+	r.Acked, r.Truncated, r.DuplicatedWrites = left, later.Truncated, later.DuplicatedWrites
+	r.LostAcked = later.LostAcked
+	if st.PriorUptime == 0 { // Cap losses at the acknowledged records, because two incidents may count the same ones.
+		r.LostAcked = min(r.LostAcked, r.Acked)
+	}
+	left -= r.LostAcked
+	r.LostUnconfirmed = take(later.LostUnconfirmed)
+	aborted := setup.RoundToInt(abortedFraction * float64(left))
+	r.LostExpired, left = r.LostExpired+aborted, left-aborted
+	r.LostToRetention, r.LostSkipped = take(later.LostToRetention), take(later.LostSkipped)
+	r.InFlightAtEnd += take(later.InFlightAtEnd)
+	expiredInFlight := r.WrittenButReportedFailed
+	// A backlog counts its phantom records without regard to incidents, which may expire the same ones.
+	r.WrittenButReportedFailed = min(expiredInFlight+later.WrittenButReportedFailed, r.Generated-r.LostToFullBuffer-r.LostExpired)
+	r.Delivered, r.Acked = left, r.Acked-min(expiredInFlight, max(0, r.Acked-r.LostAcked))
+}

@@ -1,0 +1,51 @@
+package results
+
+import (
+	"github.com/kafkasim/kafkasim/models/result/tally"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// FillCompaction adds the sizes of the compacted topics and the cleaners' work to the counts.
+func (st *Stage) FillCompaction(counts *tally.Counts) {
+	if !st.Spec.HasCompactedTopic() {
+		return
+	}
+	counts.Cleaner.Known = true
+	sizes := st.Disks.LogSizesIncludingPriorData(sim.Time(st.Spec.Duration))
+	for t := range st.Spec.Topics {
+		var sum tally.Compaction
+		for n := 0; st.Spec.Topics[t].Config.IsCompacted() && n < st.Spec.Topics[t].Partitions; n++ {
+			p := st.Cluster.FirstPartition(t) + n
+			one := tally.Compaction{LogBytes: sizes[p]}
+			if l := st.Cleaners.CleanedLog(t, n); l != nil {
+				one.BacklogBytes, one.Passes = l.BacklogBytes, l.Work.Passes
+				one.ReadBytes, one.WrittenBytes = l.Work.ReadBytes, l.Work.WrittenBytes
+				counts.Cleaner.BusyFraction = st.Cleaners.Compacted().Utilization
+			}
+			for range st.Cluster.Replicas(int32(p)) {
+				sum.Add(&one)
+			}
+		}
+		counts.Topics[t].Compaction = sum
+	}
+}
+
+// tieredCounts returns the metrics of tiered storage, or nil if no topic is tiered.
+func (st *Stage) tieredCounts() *tally.TieredStorage {
+	if !st.HasTieredStorage {
+		return nil
+	}
+	c := &tally.TieredStorage{UploadedBytes: -st.Uploads.History().UnsentBytes}
+	for _, s := range st.Uploads.History().Samples {
+		sum := 0.0
+		for _, bytes := range s.ByTopic {
+			sum += bytes
+		}
+		c.PeakUploadLagBytes = max(c.PeakUploadLagBytes, sum)
+	}
+	st.Disks.AddTieredSizes(c)
+	for _, g := range st.Consumers.Groups() {
+		c.ReadBytes, c.ReadBytesByGroup = c.ReadBytes+g.RemoteReads.Bytes, append(c.ReadBytesByGroup, g.RemoteReads.Bytes)
+	}
+	return c
+}

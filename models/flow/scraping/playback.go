@@ -1,0 +1,158 @@
+package scraping
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/faults"
+	"github.com/kafkasim/kafkasim/models/flow/incidents"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/playback"
+	"github.com/kafkasim/kafkasim/models/result/scrape"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// regularSceneSamples is the number of evenly spaced samples while producers generate load: one
+// every ten minutes of a day.
+const regularSceneSamples = 144
+
+// A Recording is the state of one run over time.
+type Recording struct {
+	Scene     *playback.Scene
+	Spec      *scenario.Spec              // the scenario, including the random faults of this run
+	Incidents []incidents.SampledIncident // the worst affected topic of each incident, the worst incident first
+}
+
+// A SceneRecorder builds a Recording from the data that a scraper collects. It never affects the
+// results. A nil recorder does nothing.
+type SceneRecorder struct {
+	*Stage
+	scene    *playback.Scene
+	scraper  *Scraper
+	samplers []groupSampler
+}
+
+// start resets the recorder for a pass over the run, and makes the scraper use the scene's sample times.
+func (s *SceneRecorder) start(d *Stage, scraper *Scraper) {
+	if s == nil {
+		return
+	}
+	*s = SceneRecorder{
+		Stage: d, scraper: scraper, scene: playback.NewScene(d.Spec), samplers: make([]groupSampler, len(d.Spec.Groups)),
+	}
+	step := max(time.Millisecond, d.Spec.Duration/regularSceneSamples)
+	scraper.ScrapedMetrics.Clock = scrape.Clock{FirstScrapeAt: -step, ScrapeInterval: step, ScrapeCount: regularSceneSamples + 2}
+}
+
+// sortedTimes returns time 0 and those of the given times that are within the scene, in order.
+func (s *SceneRecorder) sortedTimes(times []sim.Time) []sim.Time {
+	times = slices.DeleteFunc(append(times, 0), func(at sim.Time) bool { return at < 0 || playback.MillisOf(at) > s.scene.End })
+	slices.Sort(times)
+	return slices.Compact(times)
+}
+
+// A statePeriod is a period in which a track has a value other than 0.
+type statePeriod struct {
+	timespan.Span
+	state int64
+}
+
+// trackOf converts periods to a track. Where they overlap, the earlier one in the list applies.
+func (s *SceneRecorder) trackOf(periods []statePeriod) (t playback.Track) {
+	var times []sim.Time
+	for _, p := range periods {
+		times = append(times, p.From, p.To)
+	}
+	for _, at := range s.sortedTimes(times) {
+		state := int64(0)
+		if i := slices.IndexFunc(periods, func(p statePeriod) bool { return p.From <= at && at < p.To }); i >= 0 {
+			state = periods[i].state
+		}
+		t.Set(playback.MillisOf(at), state)
+	}
+	return t
+}
+
+// recordNode records the state of a broker or controller. The active controller is left out, because
+// the flow model determines it only in some scenarios.
+func (s *SceneRecorder) recordNode(n int) {
+	node, cluster := &s.scene.Nodes[n], s.scraper.ScrapedMetrics.Nodes[n].ClusterIndex
+	var outages, starts, fenced []statePeriod
+	for _, x := range s.Faults.ControllerOutages() {
+		if node.IsControllerOnly && x.ClusterIndex == cluster && faults.FirstControllerID+x.Voter == node.ID {
+			outages = append(outages, statePeriod{x.Span, playback.Down})
+		}
+	}
+	for i := range s.Faults.BrokerFaults() {
+		b := &s.Faults.BrokerFaults()[i]
+		if !slices.Contains(b.Brokers, kafka.BrokerID(n+1)) {
+			continue
+		}
+		outage, fencing := statePeriod{timespan.Span{From: b.At, To: b.RestartAt()}, playback.Down}, s.Faults.FencedPeriod(b)
+		fencing.From = s.sampledFencingTime(b, n, fencing.From)
+		if b.IsDiskFull {
+			s.scene.AddFullDisk(playback.MillisOf(b.At))
+		}
+		switch {
+		case b.Partition != nil:
+			outage.state = playback.CutOff
+		case b.Kind == scenario.BrokerPause:
+			outage.state = playback.Paused
+		default:
+			starts = append(starts, statePeriod{timespan.Span{From: b.RestartAt(), To: fencing.To}, playback.Starting})
+		}
+		if outages = append(outages, outage); b.Partition == nil ||
+			slices.Contains(b.Partition.FencedBrokers, kafka.BrokerID(n+1)) {
+			fenced = append(fenced, statePeriod{fencing, 1})
+		}
+	}
+	node.State, node.Fenced = s.trackOf(slices.Concat(outages, starts, s.slowPeriods(cluster, node.ID))), s.trackOf(fenced)
+}
+
+// sampledFencingTime returns when broker n left its ISRs in the sample of a fault, if that was shortly
+// before the nominal fencing time. A session begins at the last heartbeat, which precedes the fault.
+func (s *SceneRecorder) sampledFencingTime(b *faults.BrokerFault, n int, nominal sim.Time) sim.Time {
+	first, heartbeat := nominal, s.Spec.Clusters[s.Cluster.ClusterOf(b.Brokers[0])].Config.HeartbeatInterval
+	for _, p := range s.Cluster.PartitionsOn(kafka.BrokerID(n + 1)) {
+		for i := range s.Effects.ImpactsByPartition()[p] {
+			if o := &s.Effects.ImpactsByPartition()[p][i]; o.At == b.At && nominal.Sub(o.At)-o.ISRShrinkDelay <= heartbeat {
+				first = min(first, o.At.Add(o.ISRShrinkDelay))
+			}
+		}
+	}
+	return first
+}
+
+// slowPeriods returns the periods in which a fault slows down a broker.
+func (s *SceneRecorder) slowPeriods(cluster, brokerID int) (periods []statePeriod) {
+	isTarget := func(f scenario.Fault) bool {
+		return slices.ContainsFunc(f.Between[0], func(t scenario.Target) bool {
+			return t.Kind == scenario.TargetBroker && t.Node == brokerID
+		})
+	}
+	for i := range s.Degradation.Periods() {
+		if x := &s.Degradation.Periods()[i]; x.Request.ClusterIndex == cluster && slices.ContainsFunc(x.Request.Faults, isTarget) {
+			periods = append(periods, statePeriod{x.Span, playback.Slow})
+		}
+	}
+	return periods
+}
+
+// Finish completes the recording of a run.
+func (s *SceneRecorder) Finish(out *result.Replication) *Recording {
+	s.scene.End = max(1, playback.MillisOf(s.Spec.Duration))
+	for _, g := range s.scene.Groups {
+		if n := len(g.Lag); n > 0 {
+			s.scene.End = max(s.scene.End, g.Lag[n-1].At)
+		}
+	}
+	for n := range s.scene.Nodes {
+		s.recordNode(n)
+	}
+	s.recordPartitions()
+	s.recordProducersAndLosses(out.Observations)
+	return &Recording{s.scene, s.Spec, s.Incidents.WorstIncidents()}
+}

@@ -1,0 +1,97 @@
+package scraping
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/flow/faults"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/flow/topology"
+	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/result/playback"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+func (s *SceneRecorder) recordPartitions() {
+	scraped := &s.scraper.ScrapedMetrics
+	for id, interimLeaders := range s.interimLeadersByPartition() {
+		series, h := &scraped.Partitions[id], s.scraper.historyOf(s.Stage, int32(id), interimLeaders)
+		var ids []int
+		for _, b := range h.allHostingBrokers() {
+			ids = append(ids, s.Cluster.Broker(b).ID)
+		}
+		p := playback.NewPartition(s.Spec, series.TopicIndex, series.Number, ids)
+		for k := 1; k < scraped.ScrapeCount; k++ {
+			p.HighWatermark.Set(playback.MillisOf(scraped.At(k)), int64(series.HighWatermark.At(k)))
+		}
+		for _, at := range s.sortedTimes(append(h.leaderOrISRChangeTimes(), s.Cluster.Topics().ChangeTimes()...)) {
+			s.recordMetadata(&p, &h, series.TopicIndex, at)
+		}
+		var stalls []statePeriod
+		var unclean playback.Increments
+		for i := range h.incidentOutcomes {
+			o := &h.incidentOutcomes[i]
+			unclean.Add(playback.MillisOf(o.ElectionTime()), math.Round(o.UncleanElections))
+			for _, x := range o.ProduceStalls() {
+				stalls = append(stalls, statePeriod{
+					timespan.Span{From: o.At.Add(x.From).Add(playback.MinStall), To: o.At.Add(x.To)}, 1,
+				})
+			}
+		}
+		p.Stalled, p.UncleanElections = s.trackOf(stalls), unclean.Accumulate()
+		s.scene.Partitions = append(s.scene.Partitions, p)
+	}
+}
+
+// recordMetadata records a partition's leader and ISR at one time.
+func (s *SceneRecorder) recordMetadata(p *playback.Partition, h *partitionHistory, topic int, now sim.Time) {
+	at, replicas, isrSize := playback.MillisOf(now), h.replicasAt(now), int(h.isrSizeAt(now))
+	isStillDown := func(b kafka.BrokerID) bool { return faults.IsDown(s.Faults.BrokerFaults(), b, now) }
+	// Outcomes end with the load, even if the outage does not.
+	if now.Sub(0) >= s.Spec.Duration && slices.ContainsFunc(replicas, isStillDown) {
+		return
+	}
+	leader, leaderID := kafka.BrokerID(h.leaderAt(now)+1), 0
+	if leader > 0 {
+		leaderID = s.Cluster.Broker(leader).ID
+	}
+	p.Leader.Set(at, int64(leaderID))
+	p.UnderReplicated.SetFlag(at, isrSize < len(replicas))
+	p.BelowMinISR.SetFlag(at, isrSize < s.TopicAt(topic, now).EffectiveMinISR())
+	missing := s.outOfSyncBrokers(replicas, len(replicas)-isrSize, at)
+	for i, b := range h.allHostingBrokers() {
+		state := int64(playback.InSync)
+		isBeingAdded := func(x topology.Reassignment) bool {
+			return x.StartedAt <= now && now < x.CompletedAt && slices.Contains(x.AddedBrokers(), b)
+		}
+		switch {
+		case slices.Contains(missing, b) && b != leader, slices.ContainsFunc(h.reassignments, isBeingAdded):
+			state = playback.OutOfSync
+		case !slices.Contains(replicas, b) || p.Number >= s.TopicAt(topic, now).Partitions:
+			state = playback.Unassigned
+		case b != leader && len(replicas)-len(missing) > isrSize:
+			state = playback.SyncUnknown
+		}
+		p.Replicas[i].State.Set(at, state)
+	}
+}
+
+// outOfSyncBrokers returns up to count replicas that are missing from the ISR. The model has only the
+// size of the ISR, so it chooses the brokers that are impaired, and then those that recovered last.
+func (s *SceneRecorder) outOfSyncBrokers(replicas []kafka.BrokerID, count int, at playback.Millis) []kafka.BrokerID {
+	impairedUntil := func(b kafka.BrokerID) (until playback.Millis) {
+		for _, change := range s.scene.Nodes[b-1].State {
+			if change.At > at {
+				break
+			}
+			if until = change.At; change.Value != playback.Running {
+				until = math.MaxInt64 - change.At // The broker that failed first left the ISR first.
+			}
+		}
+		return until
+	}
+	brokers := slices.DeleteFunc(slices.Clone(replicas), func(b kafka.BrokerID) bool { return impairedUntil(b) == 0 })
+	slices.SortStableFunc(brokers, func(a, b kafka.BrokerID) int { return cmp.Compare(impairedUntil(b), impairedUntil(a)) })
+	return brokers[:min(count, len(brokers))]
+}

@@ -1,0 +1,102 @@
+package setup
+
+import (
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/retry"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// topologicalGroupOrder returns the group indexes, ordered so that each group comes after the
+// groups that forward records to its topics.
+func topologicalGroupOrder(spec *scenario.Spec) []int {
+	forwardersByTopic := make([][]int, len(spec.Topics))
+	for g := range spec.Groups {
+		if to := spec.Groups[g].Forward; to != nil {
+			forwardersByTopic[*to] = append(forwardersByTopic[*to], g)
+		}
+	}
+	order, seen := make([]int, 0, len(spec.Groups)), make([]bool, len(spec.Groups))
+	var visit func(g int)
+	visit = func(g int) {
+		if seen[g] {
+			return
+		}
+		seen[g] = true
+		for _, t := range spec.Groups[g].Topics {
+			for _, f := range forwardersByTopic[t] {
+				visit(f)
+			}
+		}
+		order = append(order, g)
+	}
+	for g := range spec.Groups {
+		visit(g)
+	}
+	return order
+}
+
+// addForwardedStreams adds the record streams that forwarding groups write to their destination
+// topics.
+func (p *Scenario) addForwardedStreams() {
+	for _, g := range p.groupSimulationOrder {
+		to := p.Spec.Groups[g].Forward
+		if to == nil {
+			continue
+		}
+		for _, t := range p.Spec.Groups[g].Topics {
+			for i := range p.Streams {
+				if p.Streams[i].TopicIndex != t {
+					continue
+				}
+				read := (1 - AbortedFractionSkippedBy(&p.Streams[i], p.Spec, &p.Spec.Groups[g])) *
+					retry.ForwardedFraction(&p.Spec.Groups[g])
+				s := p.NewStream(p.Streams[i].ProducerIndex, *to, read*p.Streams[i].FractionOfProducerRate,
+					p.Streams[i].RateCurve())
+				s.ProducerClientIndex, s.ForwardingGroupIndex, s.SourceStreamIndex = NoIndex, g, i
+				s.Config = &p.Spec.Groups[g].Writer.Config
+				s.MeanRecordBytes = recordstream.CompressedSize(&p.Spec.Producers[s.ProducerIndex], s.Config)
+				s.CopyActiveAndDropPeriods(&p.Streams[i])
+				p.Streams = append(p.Streams, s)
+			}
+		}
+	}
+}
+
+// PooledForwardingDepth returns the largest number of groups with a shared node pool that forward a
+// record before some group reads it.
+func (p *Scenario) PooledForwardingDepth() (deepest int) {
+	depthByTopic := make([]int, len(p.Spec.Topics))
+	for _, i := range p.groupSimulationOrder {
+		g, depth := &p.Spec.Groups[i], 0
+		for _, t := range g.Topics {
+			depth = max(depth, depthByTopic[t])
+		}
+		if deepest = max(deepest, depth); g.Forward == nil {
+			continue
+		}
+		if p.Spec.SharesNodePool(i) {
+			depth++
+		}
+		depthByTopic[*g.Forward] = max(depthByTopic[*g.Forward], depth)
+	}
+	return deepest
+}
+
+// groupsToSimulateTogether returns the sets of consumer groups that are simulated together, in
+// simulation order. Groups that share a node pool compete for capacity, so they form one set. These
+// sets come last; estimateOutputOfPooledGroups provides the records that they forward.
+func groupsToSimulateTogether(spec *scenario.Spec, order []int) (all [][]int) {
+	var pools [][]int
+	for _, g := range order {
+		if !spec.SharesNodePool(g) {
+			all = append(all, []int{g})
+			continue
+		}
+		pool := spec.Groups[g].Nodes.Pool
+		for len(pools) <= pool {
+			pools = append(pools, nil)
+		}
+		pools[pool] = append(pools[pool], g)
+	}
+	return append(all, pools...)
+}

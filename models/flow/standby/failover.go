@@ -1,0 +1,135 @@
+package standby
+
+import (
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/flow/producers"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// A PrimaryOutage is a period in which the primary cluster acknowledges none of the records of a
+// record stream that can move to a standby. It determines the RPO and the RTO.
+type PrimaryOutage struct {
+	timespan.Span
+	PrimaryStream int
+	StandbyStream int      // NoIndex if the producer does not fail over
+	SwitchedAt    sim.Time // when the producer fails over, or else when the primary cluster recovers
+	// UnreadByGroup holds the stream's records that each group had yet to process when the outage
+	// began, and ReadableAtByGroup the time from which a group could read new records.
+	UnreadByGroup     []float64
+	ReadableAtByGroup []sim.Time
+	MirrorLag         float64 // acknowledged records that the slowest mirror had yet to copy when the outage began
+}
+
+// findPrimaryOutages returns the outages of the producers' primary clusters, before any failover.
+func (st *Stage) findPrimaryOutages() (outages []PrimaryOutage) {
+	loadEnd, _ := st.LoadAndRunEnd()
+	for i := range st.Streams {
+		if s := &st.Streams[i]; s.SourceStreamIndex == i && s.IsRerouted {
+			for _, x := range st.Producers.All()[s.ProducerIndex].PeriodsWithoutAcks(loadEnd) {
+				outages = append(outages, PrimaryOutage{
+					Span: x, PrimaryStream: i, StandbyStream: setup.NoIndex, SwitchedAt: x.To,
+					UnreadByGroup: make([]float64, len(st.Spec.Groups)), ReadableAtByGroup: slices.Repeat([]sim.Time{
+						sim.Never,
+					}, len(st.Spec.Groups)),
+				})
+			}
+		}
+	}
+	return outages
+}
+
+// findSwitchTimes sets the time at which the producer of each outage moves to another cluster. It
+// drops the outages that begin while the producer is already there.
+func (st *Stage) findSwitchTimes(outages []PrimaryOutage) []PrimaryOutage {
+	for i := range outages {
+		o := &outages[i]
+		for k := range st.Streams {
+			s := &st.Streams[k]
+			if k == o.PrimaryStream || s.SourceStreamIndex != o.PrimaryStream || s.ForwardingGroupIndex != setup.NoIndex {
+				continue
+			}
+			if active := timespan.Intersect([]timespan.Span{
+				o.Span,
+			}, s.ActivePeriods); len(active) > 0 && active[0].From < o.SwitchedAt {
+				o.StandbyStream, o.SwitchedAt = k, active[0].From
+			}
+		}
+	}
+	return slices.DeleteFunc(outages, func(o PrimaryOutage) bool {
+		return o.From > 0 && !st.Streams[o.PrimaryStream].IsActiveAt(o.From-1)
+	})
+}
+
+// MirrorsToStandby returns the groups that forward the primary topic to the standby's cluster, either
+// directly or through other clusters.
+func (st *Stage) MirrorsToStandby(o *PrimaryOutage) []int {
+	if o.StandbyStream == setup.NoIndex {
+		return nil
+	}
+	standby := st.Spec.Topics[st.Streams[o.StandbyStream].TopicIndex].Cluster
+	return slices.DeleteFunc(st.GroupsOfStream(o.PrimaryStream), func(i int) bool {
+		to := st.Spec.Groups[i].Forward
+		return to == nil || !slices.ContainsFunc(st.Spec.TopicsReachedFrom(*to), func(t int) bool {
+			return st.Spec.Topics[t].Cluster == standby
+		})
+	})
+}
+
+func (st *Stage) GroupsOfStream(stream int) (groups []int) {
+	for g := range st.GroupsConsuming(st.Streams[stream].TopicIndex, 0) {
+		groups = append(groups, g)
+	}
+	return groups
+}
+
+// RecoveringGroups returns the groups that process new records after an outage, and the earliest
+// time at which they can. If the standby has no consumers, they wait for the primary cluster.
+func (st *Stage) RecoveringGroups(o *PrimaryOutage) (groups []int, from sim.Time) {
+	if o.StandbyStream != setup.NoIndex {
+		if groups = st.GroupsOfStream(o.StandbyStream); len(groups) > 0 {
+			return groups, st.WritesResumeAt(o)
+		}
+	}
+	return st.GroupsOfStream(o.PrimaryStream), o.To
+}
+
+// WritesResumeAt returns when new records are acknowledged again. The standby may be down as well.
+func (st *Stage) WritesResumeAt(o *PrimaryOutage) sim.Time {
+	var standby producers.Producer
+	standby.Spec, standby.RateCurve = &st.Spec.Producers[st.Streams[o.PrimaryStream].ProducerIndex],
+		st.Streams[o.PrimaryStream].RateCurve()
+	for _, x := range st.Effects.WriteStalls() {
+		if x.StreamIndex == o.StandbyStream {
+			standby.AddStall(producers.WriteStall{
+				Span: x.Span, StallsNewRecordsUntil: x.StallsNewRecordsUntil, RecordFraction: x.RecordFraction, Kind: x.Kind,
+				Topics: producers.TopicMix{}, Batches: producers.StalledBatches{},
+			})
+		}
+	}
+	loadEnd, _ := st.LoadAndRunEnd()
+	for _, x := range standby.PeriodsWithoutAcks(loadEnd) {
+		if x.Contains(o.SwitchedAt) {
+			return x.To
+		}
+	}
+	return o.SwitchedAt
+}
+
+// RouteToStandbys determines the failovers before any write limit is computed, so that degradations,
+// overloads and quotas see the traffic of the standby topics.
+func (st *Stage) RouteToStandbys() {
+	if st.Spec.HasStandby() {
+		st.Producers.AssignStallsToProducers()
+		outages := st.findPrimaryOutages()
+		st.Producers.FailOverToStandbys()
+		for i := range st.Streams { // A mirror has nothing to forward while the producer writes to the standby.
+			if s := &st.Streams[i]; s.ForwardingGroupIndex != setup.NoIndex {
+				s.ActivePeriods = st.Streams[s.SourceStreamIndex].ActivePeriods
+			}
+		}
+		st.primaryOutages = st.findSwitchTimes(outages)
+	}
+}

@@ -1,0 +1,23 @@
+package transactions
+
+import (
+	"github.com/kafkasim/kafkasim/models/flow/effects"
+	"github.com/kafkasim/kafkasim/models/flow/faults"
+	"github.com/kafkasim/kafkasim/models/flow/incidents"
+	"github.com/kafkasim/kafkasim/models/flow/producers"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
+)
+
+// Input holds the stages that this one uses.
+type Input struct {
+	*setup.Run
+	Faults    *faults.Stage
+	Effects   *effects.Log
+	Incidents *incidents.Stage
+	Producers *producers.Stage
+}
+
+// A Stage holds the state of this stage in one run.
+type Stage struct {
+	Input
+}
