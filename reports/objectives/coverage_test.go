@@ -63,32 +63,35 @@ func evaluateOnRuns(t *testing.T, origin result.Origin, spec *scenario.Spec, run
 func TestObjectiveHasNoDataWithoutRecords(t *testing.T) {
 	t.Parallel()
 	greatest := scenario.AggregateMax
+	var words explanations
 	for _, c := range []struct {
 		name          string
 		checkout, web float64
 		objective     scenario.Objective
-		wantReason    string // expected reason why the metric has no data, or "" if it has data
+		hasData       bool
 	}{
-		{"both write", 9, 9, objectiveWithoutAggregate("records.lost.acked", opEqual, 0), ""},
-		{"no writes: loss objective", 0, 0, objectiveWithoutAggregate("records.lost.acked", opEqual, 0), "no records were written"},
-		{"no writes: stall objective", 0, 0, aggregateObjective(greatest, "produce.stall", opLess, 9), "no records were written"},
-		{"no writes: the objective expects none", 0, 0, objectiveWithoutAggregate("records.generated", opEqual, 0), ""},
-		{"one of two writes", 9, 0, objectiveWithoutAggregate("records.lost.acked", opEqual, 0), ""},
-		{"a topic", 9, 0, objectiveWithoutAggregate("records.lost.acked{topic=orders}", opEqual, 0), ""},
-		{"the other one", 9, 0, objectiveWithoutAggregate("records.lost.acked{topic=views}", opEqual, 0), "no records were written to topic views"},
-		{"a topic without a producer", 9, 9, objectiveWithoutAggregate("produce.availability{topic=invoices}", opGreater, 0.9), "no records were written to topic invoices"},
-		{"a producer that writes nothing", 0, 9, objectiveWithoutAggregate("records.lost.acked{producer=checkout}", opEqual, 0), "producer checkout wrote no records"},
-		{"a group", 9, 9, aggregateObjective(greatest, "lag.time{group=billing}", opLess, 1), ""},
-		{"a group of a topic without records", 9, 9, aggregateObjective(greatest, "lag.time{group=billing-2}", opLess, 1), "no records were written to the topics that group billing-2 reads"},
-		{"all groups, of which one reads", 9, 0, aggregateObjective(greatest, "lag.time", opLess, 1), ""},
-		{"all groups, and none reads", 0, 9, aggregateObjective(greatest, "lag.time", opLess, 1), "no records were written to a topic that a group reads"},
-		{"retention objective for a topic without consumers", 9, 9, objectiveWithoutAggregate("records.lost.retention{topic=views}", opEqual, 0), "no records were written to a topic that a group reads"},
+		{"both write", 9, 9, objectiveWithoutAggregate("records.lost.acked", opEqual, 0), true},
+		{"no writes: loss objective", 0, 0, objectiveWithoutAggregate("records.lost.acked", opEqual, 0), false},
+		{"no writes: stall objective", 0, 0, aggregateObjective(greatest, "produce.stall", opLess, 9), false},
+		{"no writes: the objective expects none", 0, 0, objectiveWithoutAggregate("records.generated", opEqual, 0), true},
+		{"one of two writes", 9, 0, objectiveWithoutAggregate("records.lost.acked", opEqual, 0), true},
+		{"a topic", 9, 0, objectiveWithoutAggregate("records.lost.acked{topic=orders}", opEqual, 0), true},
+		{"the other one", 9, 0, objectiveWithoutAggregate("records.lost.acked{topic=views}", opEqual, 0), false},
+		{"a topic without a producer", 9, 9, objectiveWithoutAggregate("produce.availability{topic=invoices}", opGreater, 0.9), false},
+		{"a producer that writes nothing", 0, 9, objectiveWithoutAggregate("records.lost.acked{producer=checkout}", opEqual, 0), false},
+		{"a group", 9, 9, aggregateObjective(greatest, "lag.time{group=billing}", opLess, 1), true},
+		{"a group of a topic without records", 9, 9, aggregateObjective(greatest, "lag.time{group=billing-2}", opLess, 1), false},
+		{"all groups, of which one reads", 9, 0, aggregateObjective(greatest, "lag.time", opLess, 1), true},
+		{"all groups, and none reads", 0, 9, aggregateObjective(greatest, "lag.time", opLess, 1), false},
+		{"retention objective for a topic without consumers", 9, 9, objectiveWithoutAggregate("records.lost.retention{topic=views}", opEqual, 0), false},
 	} {
 		got := evaluateOnRuns(t, result.Simulated, newThreeTopicSpec(scenario.AcksAll), losslessRuns(30, c.checkout, c.web, 5), c.objective)[0]
-		if (got.Verdict == result.NoData) != (c.wantReason != "") || !strings.Contains(got.Words, c.wantReason) {
-			t.Errorf("%s: %v: %s; want %q", c.name, got.Verdict, got.Words, c.wantReason)
+		if (got.Verdict != result.NoData) != c.hasData {
+			t.Errorf("%s: %v: %s", c.name, got.Verdict, got.Words)
 		}
+		words.add(c.name, &got)
 	}
+	words.checkGolden(t)
 }
 
 // With acks=0 no record is acknowledged, so the count of lost acknowledged records cannot reveal a
@@ -150,7 +153,7 @@ func TestProvenLosslessScenarioNeedsFewRuns(t *testing.T) {
 			if c.proven {
 				want = []result.Verdict{result.Pass, result.Pass, result.Pass, result.Pass, result.Fail}[i]
 			}
-			if o.Verdict != want || strings.Contains(o.Words, "proven") != c.proven {
+			if o.Verdict != want || (o.Basis == result.ByProof) != c.proven {
 				t.Errorf("%s: %s: %v: %s; want %v", c.name, o.Metric, o.Verdict, o.Words, want)
 			}
 		}
@@ -186,7 +189,7 @@ func TestInconclusiveVerdictReportsRunsNeeded(t *testing.T) {
 	few.Origin = result.Measured
 	for _, results := range [][]result.ObjectiveResult{objectives.Evaluate(few, spec)[:2], objectives.EvaluateExpectations(few, spec)} {
 		for _, o := range results {
-			if o.Verdict != result.Pass || o.Words != "held in 5 of 5 runs" || o.Needs != 0 {
+			if o.Verdict != result.Pass || o.Basis != result.ByRuns || o.Needs != 0 {
 				t.Errorf("%v: %s (%d more)", o.Verdict, o.Words, o.Needs)
 			}
 		}

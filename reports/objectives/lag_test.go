@@ -17,8 +17,8 @@ func TestLagQuantileMustHoldForEveryGroup(t *testing.T) {
 			WithDistribution("lag.records{group=spiky}", spiky...).WithDistribution("lag.records{group=steady}", steady...)
 	}
 	runVerdictCases(t, []verdictCase{
-		{"one group exceeds the limit", quantileObjective(0.9, "lag.records", opLess, 1000), runs, result.Fail, "the worst group is steady"},
-		{"both are within the limit", quantileObjective(0.9, "lag.records", opLess, 6000), runs, result.Pass, "the worst group is steady"},
-		{"a label selects one group", quantileObjective(0.9, "lag.records{group=spiky}", opLess, 1000), runs, result.Pass, ""},
+		{"one group exceeds the limit", quantileObjective(0.9, "lag.records", opLess, 1000), runs, result.Fail, 0},
+		{"both are within the limit", quantileObjective(0.9, "lag.records", opLess, 6000), runs, result.Pass, 0},
+		{"a label selects one group", quantileObjective(0.9, "lag.records{group=spiky}", opLess, 1000), runs, result.Pass, 0},
 	})
 }

@@ -2,6 +2,7 @@ package objectives_test
 
 import (
 	"bytes"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -18,6 +19,7 @@ func TestVerdictMustHoldWithFactorOfApproximation(t *testing.T) {
 	const stall, lag, lost = "produce.stall", "lag.time", "records.lost.acked"
 	const low, high, either = result.TooLow, result.TooHigh, result.TooHighOrLow
 	plain := objectiveWithoutAggregate
+	var words explanations
 	for i, c := range []struct {
 		metric, statistic string
 		bias              result.Bias
@@ -60,13 +62,17 @@ func TestVerdictMustHoldWithFactorOfApproximation(t *testing.T) {
 		list := []scenario.Objective{c.objective}
 		set, spec := resulttest.NewResultSet(t, h, runs...), &scenario.Spec{Objectives: list, Expectations: list}
 		got := objectives.Evaluate(set, spec)[0]
-		if got.Verdict != c.want || c.want == result.Inconclusive && !strings.Contains(got.Words, "by a factor of 3") {
+		if got.Verdict != c.want || (c.want == result.Inconclusive) != (got.Withheld != result.NoData) {
 			t.Errorf("case %d: %v (%s), want %v", i, got.Verdict, got.Words, c.want)
+		}
+		if got.Withheld != result.NoData {
+			words.add(fmt.Sprint("case ", i), &got)
 		}
 		if got := objectives.EvaluateExpectations(set, spec)[0]; got.Verdict == result.Inconclusive {
 			t.Errorf("case %d: an expectation needs no margin, but it is inconclusive: %s", i, got.Words)
 		}
 	}
+	words.checkGolden(t)
 }
 
 func TestFactorOfApproximationIsStored(t *testing.T) {

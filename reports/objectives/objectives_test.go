@@ -17,28 +17,36 @@ type verdictCase struct {
 	objective   scenario.Objective
 	runs        []*resulttest.RunBuilder
 	wantVerdict result.Verdict
-	wantReason  string // expected substring of the reason given for the verdict
+	wantNeeds   int // runs that would decide the objective, rounded up to two digits; or someRuns
 }
 
+// someRuns stands for any number of needed runs above the number simulated.
+const someRuns = -1
+
+// runVerdictCases checks each case's verdict, and compares the explanations with the test's golden file.
 func runVerdictCases(t *testing.T, cases []verdictCase) {
 	t.Helper()
+	var words explanations
 	for _, c := range cases {
-		t.Run(c.name, func(t *testing.T) {
-			t.Parallel()
-			set := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), c.runs...)
-			spec := &scenario.Spec{Objectives: []scenario.Objective{c.objective}}
-			got := objectives.Evaluate(set, spec)[0]
-			if got.Verdict != c.wantVerdict || !strings.Contains(got.Words, c.wantReason) {
-				t.Errorf("%v (observed %v %v): %s\nwant %v: %s", got.Verdict, got.Observed, got.CI95, got.Words, c.wantVerdict, c.wantReason)
-			}
-			if set.Objectives[0].Verdict != got.Verdict {
-				t.Error("the verdict is not in the set")
-			}
-			if got.Verdict == result.NoData && (!math.IsNaN(got.Observed) || got.CI95.Known()) {
-				t.Errorf("no data, and yet %v %v", got.Observed, got.CI95)
-			}
-		})
+		set := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), c.runs...)
+		got := objectives.Evaluate(set, &scenario.Spec{Objectives: []scenario.Objective{c.objective}})[0]
+		hasWantedNeeds := result.RoundUpToTwoDigits(got.Needs) == result.RoundUpToTwoDigits(c.wantNeeds)
+		if c.wantNeeds == someRuns {
+			hasWantedNeeds = got.Needs > len(c.runs)
+		}
+		if got.Verdict != c.wantVerdict || !hasWantedNeeds {
+			t.Errorf("%s: %v, needs %d runs (observed %v %v): %s\nwant %v and %d runs",
+				c.name, got.Verdict, got.Needs, got.Observed, got.CI95, got.Words, c.wantVerdict, c.wantNeeds)
+		}
+		if set.Objectives[0].Verdict != got.Verdict {
+			t.Errorf("%s: the verdict is not in the set", c.name)
+		}
+		if got.Verdict == result.NoData && (!math.IsNaN(got.Observed) || got.CI95.Known()) {
+			t.Errorf("%s: no data, and yet %v %v", c.name, got.Observed, got.CI95)
+		}
+		words.add(c.name, &got)
 	}
+	words.checkGolden(t)
 }
 
 func objectiveWithoutAggregate(metric string, op scenario.ComparisonOp, value float64) scenario.Objective {
@@ -108,27 +116,25 @@ func TestObjectivesWithoutAggregateFunction(t *testing.T) {
 	// for 5 degrees of freedom, the interval is 8.5159 … 11.4841.
 	stalls := runsWithValues("produce.stall", 8, 10, 12, 10, 9, 11)
 	runVerdictCases(t, []verdictCase{
-		{"the interval is below", objectiveWithoutAggregate("produce.stall", opLess, 11.5), stalls, result.Pass, ""},
-		{"the interval is above", objectiveWithoutAggregate("produce.stall", opLess, 8.5), stalls, result.Fail, ""},
+		{"the interval is below", objectiveWithoutAggregate("produce.stall", opLess, 11.5), stalls, result.Pass, 0},
+		{"the interval is above", objectiveWithoutAggregate("produce.stall", opLess, 8.5), stalls, result.Fail, 0},
 		// To exclude the limit of 11, the interval's half-width must shrink from 1.4841 to 1, which
 		// takes 6 · 1.4841² = 13.2 runs.
 		{
-			"the interval straddles", objectiveWithoutAggregate("produce.stall", opLess, 11), stalls, result.Inconclusive,
-			"after 6 runs, the true value may be above or below 11 s; it takes about 14 runs to decide",
+			"the interval straddles", objectiveWithoutAggregate("produce.stall", opLess, 11), stalls, result.Inconclusive, 14,
 		},
 		{
-			"the estimate is the limit", objectiveWithoutAggregate("produce.stall", opLess, 10), stalls, result.Inconclusive,
-			"more runs may not help",
+			"the estimate is the limit", objectiveWithoutAggregate("produce.stall", opLess, 10), stalls, result.Inconclusive, 0,
 		},
-		{"greater", objectiveWithoutAggregate("produce.stall", opGreater, 8.5), stalls, result.Pass, ""},
-		{"a gauge equal to a value inside", objectiveWithoutAggregate("produce.stall", opEqual, 10.5), stalls, result.Inconclusive, "above or below 10.5 s"},
-		{"a gauge equal to a value outside", objectiveWithoutAggregate("produce.stall", opEqual, 12), stalls, result.Fail, ""},
-		{"a gauge unequal to a value outside", objectiveWithoutAggregate("produce.stall", opNotEqual, 12), stalls, result.Pass, ""},
-		{"gaps are told", objectiveWithoutAggregate("lag.drain", opLess, 5), runsWithValues("lag.drain", 1, nan, 2, 1.5, nan), result.Pass, "3 of 5 runs had a value"},
-		{"only gaps", objectiveWithoutAggregate("lag.drain", opLess, 5), runsWithValues("lag.drain", nan, nan, nan), result.NoData, "no run has a value for this metric"},
-		{"one run", objectiveWithoutAggregate("produce.stall", opLess, 1000), runsWithValues("produce.stall", 1), result.Inconclusive, "1 run cannot give a confidence interval; at least 2 runs are needed"},
-		{"a metric that is not there", objectiveWithoutAggregate("rebalances", opLess, 1), stalls, result.NoData, "the result has no metric rebalances"},
-		{"a count by its mean", objectiveWithoutAggregate("fencings", opLess, 2), runsWithValues("fencings", 1, 2, 1, 1, 1, 1, 1, 1), result.Pass, ""},
+		{"greater", objectiveWithoutAggregate("produce.stall", opGreater, 8.5), stalls, result.Pass, 0},
+		{"a gauge equal to a value inside", objectiveWithoutAggregate("produce.stall", opEqual, 10.5), stalls, result.Inconclusive, someRuns},
+		{"a gauge equal to a value outside", objectiveWithoutAggregate("produce.stall", opEqual, 12), stalls, result.Fail, 0},
+		{"a gauge unequal to a value outside", objectiveWithoutAggregate("produce.stall", opNotEqual, 12), stalls, result.Pass, 0},
+		{"gaps are told", objectiveWithoutAggregate("lag.drain", opLess, 5), runsWithValues("lag.drain", 1, nan, 2, 1.5, nan), result.Pass, 0},
+		{"only gaps", objectiveWithoutAggregate("lag.drain", opLess, 5), runsWithValues("lag.drain", nan, nan, nan), result.NoData, 0},
+		{"one run", objectiveWithoutAggregate("produce.stall", opLess, 1000), runsWithValues("produce.stall", 1), result.Inconclusive, 2},
+		{"a metric that is not there", objectiveWithoutAggregate("rebalances", opLess, 1), stalls, result.NoData, 0},
+		{"a count by its mean", objectiveWithoutAggregate("fencings", opLess, 2), runsWithValues("fencings", 1, 2, 1, 1, 1, 1, 1, 1), result.Pass, 0},
 	})
 }
 
@@ -137,17 +143,17 @@ func TestObjectivesWithoutAggregateFunction(t *testing.T) {
 func TestExactCountMustHoldInEveryRun(t *testing.T) {
 	t.Parallel()
 	runVerdictCases(t, []verdictCase{
-		{"enough without an exception", objectiveWithoutAggregate("fencings", opEqual, 1), identicalRuns("fencings", 29, 1), result.Pass, "held in 29 of 29 runs"},
-		{"one too few", objectiveWithoutAggregate("fencings", opEqual, 1), identicalRuns("fencings", 28, 1), result.Inconclusive, "held in 28 of 28 runs; it takes 29 runs to decide"},
-		{"one run", objectiveWithoutAggregate("fencings", opEqual, 1), identicalRuns("fencings", 1, 1), result.Inconclusive, "held in 1 of 1 run; it takes 29 runs to decide"},
-		{"one exception of many", objectiveWithoutAggregate("fencings", opEqual, 1), append(identicalRuns("fencings", 99, 1), runsWithValues("fencings", 3)...), result.Fail, "exceeded in 1 of 100 runs; run 100 had 3"},
-		{"one exception of few", objectiveWithoutAggregate("fencings", opEqual, 1), runsWithValues("fencings", 1, 0, 3, 1), result.Fail, "exceeded in 2 of 4 runs; run 3 had 3"},
-		{"no more than 0 is 0", objectiveWithoutAggregate("fencings", opLessEqual, 0), identicalRuns("fencings", 20, 0), result.Inconclusive, "held in 20 of 20 runs; it takes 29 runs to decide"},
-		{"a gap is not a pass", objectiveWithoutAggregate("fencings", opEqual, 1), runsWithValues("fencings", 1, math.NaN()), result.Inconclusive, "held in 1 of 1 run; 1 other had no value; it takes 29"},
-		{"a gap does not hide an exception", objectiveWithoutAggregate("fencings", opEqual, 1), runsWithValues("fencings", math.NaN(), 2), result.Fail, "exceeded in 1 of 1 run; run 2 had"},
-		{"no loss that is known to be possible", objectiveWithoutAggregate("records.lost.acked", opEqual, 0), runsWithLoss(20, 1000), result.Inconclusive, "it takes 29 runs to decide"},
-		{"no loss in enough runs", objectiveWithoutAggregate("records.lost.acked", opEqual, 0), runsWithLoss(30, 1000), result.Pass, "held in 30 of 30 runs"},
-		{"a loss somewhere", objectiveWithoutAggregate("records.lost.acked", opEqual, 0), runsWithLoss(20, 1000, 0, 7), result.Fail, "exceeded in 1 of 20 runs; run 2 had 7"},
+		{"enough without an exception", objectiveWithoutAggregate("fencings", opEqual, 1), identicalRuns("fencings", 29, 1), result.Pass, 0},
+		{"one too few", objectiveWithoutAggregate("fencings", opEqual, 1), identicalRuns("fencings", 28, 1), result.Inconclusive, 29},
+		{"one run", objectiveWithoutAggregate("fencings", opEqual, 1), identicalRuns("fencings", 1, 1), result.Inconclusive, 29},
+		{"one exception of many", objectiveWithoutAggregate("fencings", opEqual, 1), append(identicalRuns("fencings", 99, 1), runsWithValues("fencings", 3)...), result.Fail, 0},
+		{"one exception of few", objectiveWithoutAggregate("fencings", opEqual, 1), runsWithValues("fencings", 1, 0, 3, 1), result.Fail, 0},
+		{"no more than 0 is 0", objectiveWithoutAggregate("fencings", opLessEqual, 0), identicalRuns("fencings", 20, 0), result.Inconclusive, 29},
+		{"a gap is not a pass", objectiveWithoutAggregate("fencings", opEqual, 1), runsWithValues("fencings", 1, math.NaN()), result.Inconclusive, 58},
+		{"a gap does not hide an exception", objectiveWithoutAggregate("fencings", opEqual, 1), runsWithValues("fencings", math.NaN(), 2), result.Fail, 0},
+		{"no loss that is known to be possible", objectiveWithoutAggregate("records.lost.acked", opEqual, 0), runsWithLoss(20, 1000), result.Inconclusive, 29},
+		{"no loss in enough runs", objectiveWithoutAggregate("records.lost.acked", opEqual, 0), runsWithLoss(30, 1000), result.Pass, 0},
+		{"a loss somewhere", objectiveWithoutAggregate("records.lost.acked", opEqual, 0), runsWithLoss(20, 1000, 0, 7), result.Fail, 0},
 	})
 }
 
@@ -156,14 +162,14 @@ func TestExactCountMustHoldInEveryRun(t *testing.T) {
 func TestMetricWithZeroVarianceNeedsMinimumRunCount(t *testing.T) {
 	t.Parallel()
 	runVerdictCases(t, []verdictCase{
-		{"a count within", objectiveWithoutAggregate("elections.clean", opLessEqual, 4), identicalRuns("elections.clean", 20, 4), result.Pass, "held in 20 of 20 runs"},
-		{"a count beyond", objectiveWithoutAggregate("elections.clean", opLess, 4), identicalRuns("elections.clean", 20, 4), result.Fail, "the same in 20 runs"},
-		{"a count of two runs", objectiveWithoutAggregate("rebalances", opLess, 1), identicalRuns("rebalances", 2, 0), result.Inconclusive, "held in 2 of 2 runs; it takes 6 runs to decide"},
-		{"a count of one run", objectiveWithoutAggregate("rebalances", opLess, 1), identicalRuns("rebalances", 1, 0), result.Inconclusive, "at least 2 runs are needed"},
-		{"a gauge of too few", objectiveWithoutAggregate("leaderless.time", opLess, 1), identicalRuns("leaderless.time", 5, 0), result.Inconclusive, "held in 5 of 5 runs; it takes 6 runs to decide"},
-		{"a gauge of enough", objectiveWithoutAggregate("leaderless.time", opLess, 1), identicalRuns("leaderless.time", 6, 0), result.Pass, "held in 6 of 6 runs"},
-		{"beyond in too few", objectiveWithoutAggregate("leaderless.time", opLess, 1), identicalRuns("leaderless.time", 5, 2), result.Inconclusive, "the same in 5 runs; it takes 6 runs to decide"},
-		{"its mean", aggregateObjective(scenario.AggregateMean, "leaderless.time", opLess, 1), identicalRuns("leaderless.time", 6, 0), result.Pass, "held"},
+		{"a count within", objectiveWithoutAggregate("elections.clean", opLessEqual, 4), identicalRuns("elections.clean", 20, 4), result.Pass, 0},
+		{"a count beyond", objectiveWithoutAggregate("elections.clean", opLess, 4), identicalRuns("elections.clean", 20, 4), result.Fail, 0},
+		{"a count of two runs", objectiveWithoutAggregate("rebalances", opLess, 1), identicalRuns("rebalances", 2, 0), result.Inconclusive, 6},
+		{"a count of one run", objectiveWithoutAggregate("rebalances", opLess, 1), identicalRuns("rebalances", 1, 0), result.Inconclusive, 2},
+		{"a gauge of too few", objectiveWithoutAggregate("leaderless.time", opLess, 1), identicalRuns("leaderless.time", 5, 0), result.Inconclusive, 6},
+		{"a gauge of enough", objectiveWithoutAggregate("leaderless.time", opLess, 1), identicalRuns("leaderless.time", 6, 0), result.Pass, 0},
+		{"beyond in too few", objectiveWithoutAggregate("leaderless.time", opLess, 1), identicalRuns("leaderless.time", 5, 2), result.Inconclusive, 6},
+		{"its mean", aggregateObjective(scenario.AggregateMean, "leaderless.time", opLess, 1), identicalRuns("leaderless.time", 6, 0), result.Pass, 0},
 	})
 }
 
@@ -174,22 +180,21 @@ func TestZeroObservedLossUsesLossBound(t *testing.T) {
 	t.Parallel()
 	none := runsWithLoss(20, 1000)
 	runVerdictCases(t, []verdictCase{
-		{"nines that the bound promises", objectiveWithoutAggregate("durability.acked.nines", opGreaterEqual, 2.4), none, result.Pass, ""},
+		{"nines that the bound promises", objectiveWithoutAggregate("durability.acked.nines", opGreaterEqual, 2.4), none, result.Pass, 0},
 		// Five nines require P(loss) = 1e-5 / (1000/40000) = 4e-4, which takes ln 0.05 / ln(1 −
 		// 4e-4) = 7487.8 runs.
 		{
-			"nines that it does not", objectiveWithoutAggregate("durability.acked.nines", opGreaterEqual, 5), none, result.Inconclusive,
-			"no loss in 20 runs, but a rare loss is not ruled out; it takes about 7,500 runs to decide",
+			"nines that it does not", objectiveWithoutAggregate("durability.acked.nines", opGreaterEqual, 5), none, result.Inconclusive, 7_500,
 		},
-		{"fewer nines than the bound", objectiveWithoutAggregate("durability.acked.nines", opLess, 2), none, result.Fail, ""},
-		{"the mean of nines", aggregateObjective(scenario.AggregateMean, "durability.acked.nines", opGreaterEqual, 5), none, result.Inconclusive, "7,500"},
-		{"the share kept", objectiveWithoutAggregate("durability.acked", opGreaterEqual, 0.99), none, result.Pass, ""},
-		{"a greater share kept", objectiveWithoutAggregate("durability.acked", opGreaterEqual, 0.99999), none, result.Inconclusive, "about 7,500"},
-		{"the mean loss is not 0", objectiveWithoutAggregate("records.lost.acked", opLess, 1), none, result.Inconclusive, "a rare loss is not ruled out; it takes about 3,000 runs"},
-		{"the mean loss is below", objectiveWithoutAggregate("records.lost.acked", opLess, 140), none, result.Pass, ""},
-		{"the worst run", aggregateObjective(scenario.AggregateMin, "durability.acked.nines", opGreaterEqual, 3), runsWithLoss(20, 1000, 400), result.Fail, "missed in 1 of 20 runs"},
-		{"a loss seen: an interval", objectiveWithoutAggregate("durability.acked.nines", opGreaterEqual, 1), runsWithLoss(20, 1000, 400, 300, 500), result.Pass, ""},
-		{"a loss seen: open above", objectiveWithoutAggregate("durability.acked.nines", opGreaterEqual, 4), runsWithLoss(20, 1000, 1), result.Pass, ""},
+		{"fewer nines than the bound", objectiveWithoutAggregate("durability.acked.nines", opLess, 2), none, result.Fail, 0},
+		{"the mean of nines", aggregateObjective(scenario.AggregateMean, "durability.acked.nines", opGreaterEqual, 5), none, result.Inconclusive, 7_500},
+		{"the share kept", objectiveWithoutAggregate("durability.acked", opGreaterEqual, 0.99), none, result.Pass, 0},
+		{"a greater share kept", objectiveWithoutAggregate("durability.acked", opGreaterEqual, 0.99999), none, result.Inconclusive, 7_500},
+		{"the mean loss is not 0", objectiveWithoutAggregate("records.lost.acked", opLess, 1), none, result.Inconclusive, 3_000},
+		{"the mean loss is below", objectiveWithoutAggregate("records.lost.acked", opLess, 140), none, result.Pass, 0},
+		{"the worst run", aggregateObjective(scenario.AggregateMin, "durability.acked.nines", opGreaterEqual, 3), runsWithLoss(20, 1000, 400), result.Fail, 0},
+		{"a loss seen: an interval", objectiveWithoutAggregate("durability.acked.nines", opGreaterEqual, 1), runsWithLoss(20, 1000, 400, 300, 500), result.Pass, 0},
+		{"a loss seen: open above", objectiveWithoutAggregate("durability.acked.nines", opGreaterEqual, 4), runsWithLoss(20, 1000, 1), result.Pass, 0},
 	})
 }
 
@@ -197,34 +202,33 @@ func TestMaxAndMinObjectives(t *testing.T) {
 	t.Parallel()
 	greatest, least := scenario.AggregateMax, scenario.AggregateMin
 	runVerdictCases(t, []verdictCase{
-		{"none beyond", aggregateObjective(greatest, "produce.stall", opLess, 60), identicalRuns("produce.stall", 20, 12), result.Pass, "held in 20 of 20 runs"},
-		{"one beyond is proof", aggregateObjective(greatest, "fencings", opLessEqual, 1), runsWithValues("fencings", 1, 1, 1, 1, 1, 1, 2), result.Fail, "exceeded in 1 of 7 runs"},
-		{"proof needs one run", aggregateObjective(greatest, "fencings", opLess, 1), runsWithValues("fencings", 2), result.Fail, "exceeded in 1 of 1 run; run 1 had 2"},
-		{"none at all, of few", aggregateObjective(greatest, "fencings", opLess, 1), identicalRuns("fencings", 20, 0), result.Inconclusive, "held in 20 of 20 runs; it takes 29 runs to decide"},
-		{"too few", aggregateObjective(greatest, "fencings", opLess, 9), runsWithValues("fencings", 1, 2, 3), result.Inconclusive, "held in 3 of 3 runs; it takes 6 runs to decide"},
-		{"a maximum that shall be high, seen", aggregateObjective(greatest, "fencings", opGreater, 1), runsWithValues("fencings", 1, 2), result.Pass, "reached in 1 of 2 runs"},
-		{"not seen", aggregateObjective(greatest, "fencings", opGreater, 5), runsWithValues("fencings", 1, 2, 3, 1, 2, 3), result.Fail, "reached in none of 6 runs"},
-		{"not seen in few", aggregateObjective(greatest, "fencings", opGreater, 5), runsWithValues("fencings", 1, 2), result.Inconclusive, "reached in none of 2 runs; it takes 6 runs to decide"},
-		{"a maximum that is one value", aggregateObjective(greatest, "fencings", opEqual, 2), identicalRuns("fencings", 6, 2), result.Pass, ""},
-		{"a maximum beyond it", aggregateObjective(greatest, "fencings", opEqual, 2), runsWithValues("fencings", 1, 2, 3), result.Fail, "exceeded in 1 of 3 runs"},
-		{"a minimum", aggregateObjective(least, "consumers.time", opGreaterEqual, 1), runsWithValues("consumers.time", 2, 3, 4, 5, 6, 7), result.Pass, "held in 6 of 6 runs"},
-		{"a minimum below", aggregateObjective(least, "consumers.time", opGreaterEqual, 3), runsWithValues("consumers.time", 2, 3, 4, 5, 6, 7), result.Fail, "missed in 1 of 6 runs"},
-		{"nothing", aggregateObjective(greatest, "lag.drain", opLess, 1), runsWithValues("lag.drain", math.NaN()), result.NoData, "no run"},
+		{"none beyond", aggregateObjective(greatest, "produce.stall", opLess, 60), identicalRuns("produce.stall", 20, 12), result.Pass, 0},
+		{"one beyond is proof", aggregateObjective(greatest, "fencings", opLessEqual, 1), runsWithValues("fencings", 1, 1, 1, 1, 1, 1, 2), result.Fail, 0},
+		{"proof needs one run", aggregateObjective(greatest, "fencings", opLess, 1), runsWithValues("fencings", 2), result.Fail, 0},
+		{"none at all, of few", aggregateObjective(greatest, "fencings", opLess, 1), identicalRuns("fencings", 20, 0), result.Inconclusive, 29},
+		{"too few", aggregateObjective(greatest, "fencings", opLess, 9), runsWithValues("fencings", 1, 2, 3), result.Inconclusive, 6},
+		{"a maximum that shall be high, seen", aggregateObjective(greatest, "fencings", opGreater, 1), runsWithValues("fencings", 1, 2), result.Pass, 0},
+		{"not seen", aggregateObjective(greatest, "fencings", opGreater, 5), runsWithValues("fencings", 1, 2, 3, 1, 2, 3), result.Fail, 0},
+		{"not seen in few", aggregateObjective(greatest, "fencings", opGreater, 5), runsWithValues("fencings", 1, 2), result.Inconclusive, 6},
+		{"a maximum that is one value", aggregateObjective(greatest, "fencings", opEqual, 2), identicalRuns("fencings", 6, 2), result.Pass, 0},
+		{"a maximum beyond it", aggregateObjective(greatest, "fencings", opEqual, 2), runsWithValues("fencings", 1, 2, 3), result.Fail, 0},
+		{"a minimum", aggregateObjective(least, "consumers.time", opGreaterEqual, 1), runsWithValues("consumers.time", 2, 3, 4, 5, 6, 7), result.Pass, 0},
+		{"a minimum below", aggregateObjective(least, "consumers.time", opGreaterEqual, 3), runsWithValues("consumers.time", 2, 3, 4, 5, 6, 7), result.Fail, 0},
+		{"nothing", aggregateObjective(greatest, "lag.drain", opLess, 1), runsWithValues("lag.drain", math.NaN()), result.NoData, 0},
 	})
 }
 
 func TestObjectivesOnQuantilesOverRuns(t *testing.T) {
 	t.Parallel()
 	runVerdictCases(t, []verdictCase{
-		{"the median", aggregateObjective(scenario.AggregateMedian, "produce.stall", opLess, 10), runsWithValues("produce.stall", 1, 2, 3, 4, 5, 6, 7, 8), result.Pass, ""},
-		{"the median straddles", aggregateObjective(scenario.AggregateMedian, "produce.stall", opLess, 5), runsWithValues("produce.stall", 1, 2, 3, 4, 5, 6, 7, 8), result.Inconclusive, "above or below 5 s"},
+		{"the median", aggregateObjective(scenario.AggregateMedian, "produce.stall", opLess, 10), runsWithValues("produce.stall", 1, 2, 3, 4, 5, 6, 7, 8), result.Pass, 0},
+		{"the median straddles", aggregateObjective(scenario.AggregateMedian, "produce.stall", opLess, 5), runsWithValues("produce.stall", 1, 2, 3, 4, 5, 6, 7, 8), result.Inconclusive, someRuns},
 		{
 			// An upper confidence bound on the p99 over n runs needs 0.99^n ≤ 0.025, so n must be
 			// at least 368.
-			"a high quantile of few", quantileObjective(0.99, "produce.stall", opLess, 60), identicalRuns("produce.stall", 20, 12), result.Inconclusive,
-			"20 runs cannot estimate such an extreme quantile; at least 368 runs are needed",
+			"a high quantile of few", quantileObjective(0.99, "produce.stall", opLess, 60), identicalRuns("produce.stall", 20, 12), result.Inconclusive, 368,
 		},
-		{"a high quantile that is too high anyway", quantileObjective(0.95, "produce.stall", opLess, 60), identicalRuns("produce.stall", 20, 70), result.Fail, ""},
+		{"a high quantile that is too high anyway", quantileObjective(0.95, "produce.stall", opLess, 60), identicalRuns("produce.stall", 20, 70), result.Fail, 0},
 	})
 }
 
@@ -236,34 +240,33 @@ func TestObjectivesOnDistributions(t *testing.T) {
 		runs = append(runs, resulttest.NewRunBuilder().WithDistribution("produce.latency", 10e6+d, 20e6+d, 100e6+d))
 	}
 	runVerdictCases(t, []verdictCase{
-		{"no aggregate", objectiveWithoutAggregate("produce.latency", opLess, 1), runs, result.NoData, "use mean(), median()"},
-		{"its mean", aggregateObjective(scenario.AggregateMean, "produce.latency", opLess, 0.06), runs, result.Pass, ""},
-		{"its median", aggregateObjective(scenario.AggregateMedian, "produce.latency", opLess, 0.05), runs, result.Pass, ""},
-		{"its p99", quantileObjective(0.99, "produce.latency", opLess, 0.1), runs, result.Fail, ""},
-		{"its maximum", aggregateObjective(scenario.AggregateMax, "produce.latency", opLess, 0.12), runs, result.Pass, "held in 20 of 20 runs"},
-		{"its minimum", aggregateObjective(scenario.AggregateMin, "produce.latency", opGreater, 0.02), runs, result.Fail, "missed in at least one run"},
-		{"no share of it", probabilityObjective("produce.latency", opLess, 1, opGreater, 0.5), runs, result.NoData, "needs one value per run"},
-		{"of few runs", quantileObjective(0.99, "produce.latency", opLess, 9), runs[:5], result.Inconclusive, "5 runs cannot give a confidence interval; at least 6 runs are needed"},
-		{"of none", quantileObjective(0.5, "produce.latency", opLess, 9), []*resulttest.RunBuilder{resulttest.NewRunBuilder().WithDistribution("produce.latency")}, result.NoData, "no run"},
+		{"no aggregate", objectiveWithoutAggregate("produce.latency", opLess, 1), runs, result.NoData, 0},
+		{"its mean", aggregateObjective(scenario.AggregateMean, "produce.latency", opLess, 0.06), runs, result.Pass, 0},
+		{"its median", aggregateObjective(scenario.AggregateMedian, "produce.latency", opLess, 0.05), runs, result.Pass, 0},
+		{"its p99", quantileObjective(0.99, "produce.latency", opLess, 0.1), runs, result.Fail, 0},
+		{"its maximum", aggregateObjective(scenario.AggregateMax, "produce.latency", opLess, 0.12), runs, result.Pass, 0},
+		{"its minimum", aggregateObjective(scenario.AggregateMin, "produce.latency", opGreater, 0.02), runs, result.Fail, 0},
+		{"no share of it", probabilityObjective("produce.latency", opLess, 1, opGreater, 0.5), runs, result.NoData, 0},
+		{"of few runs", quantileObjective(0.99, "produce.latency", opLess, 9), runs[:5], result.Inconclusive, 6},
+		{"of none", quantileObjective(0.5, "produce.latency", opLess, 9), []*resulttest.RunBuilder{resulttest.NewRunBuilder().WithDistribution("produce.latency")}, result.NoData, 0},
 	})
 }
 
 func TestProbabilityObjectives(t *testing.T) {
 	t.Parallel()
 	runVerdictCases(t, []verdictCase{
-		{"none of 20 is at most 16.84 %", probabilityObjective("records.lost.acked", opGreater, 0, opLessEqual, 0.17), runsWithLoss(20, 1000), result.Pass, ""},
+		{"none of 20 is at most 16.84 %", probabilityObjective("records.lost.acked", opGreater, 0, opLessEqual, 0.17), runsWithLoss(20, 1000), result.Pass, 0},
 		// Showing that a probability is at most 1e-6 takes ln 0.025 / ln(1 − 1e-6) = 3.69 million
 		// runs.
 		{
-			"a rare event", probabilityObjective("records.lost.acked", opGreater, 0, opLessEqual, 1e-6), runsWithLoss(20, 1000), result.Inconclusive,
-			"seen in 0 of 20 runs; it takes about 3,700,000 runs to decide",
+			"a rare event", probabilityObjective("records.lost.acked", opGreater, 0, opLessEqual, 1e-6), runsWithLoss(20, 1000), result.Inconclusive, 3_700_000,
 		},
-		{"never cannot be shown", probabilityObjective("records.lost.acked", opGreater, 0, opLessEqual, 0), runsWithLoss(20, 1000), result.Inconclusive, "may not help"},
+		{"never cannot be shown", probabilityObjective("records.lost.acked", opGreater, 0, opLessEqual, 0), runsWithLoss(20, 1000), result.Inconclusive, 0},
 		// The 95 % interval for 19 of 20 runs is 75.13 … 99.87 %.
-		{"too often", probabilityObjective("fencings", opGreater, 0, opLess, 0.7), append(identicalRuns("fencings", 19, 1), identicalRuns("fencings", 1, 0)...), result.Fail, ""},
-		{"perhaps", probabilityObjective("fencings", opGreater, 0, opLess, 0.9), append(identicalRuns("fencings", 19, 1), identicalRuns("fencings", 1, 0)...), result.Inconclusive, "seen in 19 of 20 runs"},
-		{"gaps are left out", probabilityObjective("lag.drain", opLess, 5, opGreater, 0.1), runsWithValues("lag.drain", 1, 1, 1, math.NaN()), result.Pass, "seen in 3 of 3 runs"},
-		{"loss.probability itself", objectiveWithoutAggregate("loss.probability", opLess, 0.1), runsWithLoss(20, 1000), result.Inconclusive, "about 36 runs"},
+		{"too often", probabilityObjective("fencings", opGreater, 0, opLess, 0.7), append(identicalRuns("fencings", 19, 1), identicalRuns("fencings", 1, 0)...), result.Fail, 0},
+		{"perhaps", probabilityObjective("fencings", opGreater, 0, opLess, 0.9), append(identicalRuns("fencings", 19, 1), identicalRuns("fencings", 1, 0)...), result.Inconclusive, someRuns},
+		{"gaps are left out", probabilityObjective("lag.drain", opLess, 5, opGreater, 0.1), runsWithValues("lag.drain", 1, 1, 1, math.NaN()), result.Pass, 0},
+		{"loss.probability itself", objectiveWithoutAggregate("loss.probability", opLess, 0.1), runsWithLoss(20, 1000), result.Inconclusive, 36},
 	})
 }
 
@@ -275,10 +278,10 @@ func TestObjectivesOnRatios(t *testing.T) {
 		alwaysAvailable = append(alwaysAvailable, resulttest.NewRunBuilder().WithRatio("produce.availability", 100, 100))
 	}
 	runVerdictCases(t, []verdictCase{
-		{"pooled", objectiveWithoutAggregate("produce.availability", opGreater, 0.9), varied, result.Pass, ""},
-		{"pooled, beyond", objectiveWithoutAggregate("produce.availability", opGreater, 0.95), varied, result.Fail, ""},
-		{"always available", objectiveWithoutAggregate("produce.availability", opGreaterEqual, 0.999), alwaysAvailable, result.Pass, "held in 6 of 6 runs"},
-		{"always available, of few", objectiveWithoutAggregate("produce.availability", opGreaterEqual, 0.999), alwaysAvailable[:3], result.Inconclusive, "it takes 6 runs to decide"},
+		{"pooled", objectiveWithoutAggregate("produce.availability", opGreater, 0.9), varied, result.Pass, 0},
+		{"pooled, beyond", objectiveWithoutAggregate("produce.availability", opGreater, 0.95), varied, result.Fail, 0},
+		{"always available", objectiveWithoutAggregate("produce.availability", opGreaterEqual, 0.999), alwaysAvailable, result.Pass, 0},
+		{"always available, of few", objectiveWithoutAggregate("produce.availability", opGreaterEqual, 0.999), alwaysAvailable[:3], result.Inconclusive, 6},
 	})
 }
 
@@ -309,9 +312,10 @@ func TestStoredResultIsEvaluatedWithoutQuantileSketches(t *testing.T) {
 			t.Errorf("objective %d: %v (%s), want %v", i, got[i].Verdict, got[i].Words, want[i])
 		}
 	}
-	if !strings.Contains(got[3].Words, "does not store the confidence interval") || !strings.Contains(got[4].Words, "does not store this quantile") {
-		t.Errorf("words: %q, %q", got[3].Words, got[4].Words)
-	}
+	var words explanations
+	words.add("a stored quantile", &got[3])
+	words.add("another quantile", &got[4])
+	words.checkGolden(t)
 }
 
 func TestExitCodes(t *testing.T) {
@@ -346,7 +350,11 @@ func TestYearlyLossDoesNotAskForMoreRuns(t *testing.T) {
 	set := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), runsWithLoss(20, 1000)...)
 	set.Years = &result.YearlyResult{}
 	spec := &scenario.Spec{Objectives: []scenario.Objective{objectiveWithoutAggregate("durability.acked.nines", opGreaterEqual, 5)}}
-	if got := objectives.Evaluate(set, spec)[0]; got.Verdict != result.Inconclusive || got.Needs != 0 || !strings.Contains(got.Words, "`precision` key") {
+	got := objectives.Evaluate(set, spec)[0]
+	if got.Verdict != result.Inconclusive || got.Needs != 0 {
 		t.Errorf("%v, needs %d runs: %s", got.Verdict, got.Needs, got.Words)
 	}
+	var words explanations
+	words.add("no loss in 20 years", &got)
+	words.checkGolden(t)
 }

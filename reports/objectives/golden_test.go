@@ -1,0 +1,38 @@
+package objectives_test
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/kafkasim/kafkasim/models/result"
+)
+
+// explanations collects the words of verdicts, so that only golden files depend on their wording.
+type explanations struct{ text strings.Builder }
+
+func (e *explanations) add(name string, o *result.ObjectiveResult) {
+	if o.Words != "" {
+		fmt.Fprintf(&e.text, "%s\n    %v: %s\n", name, o.Verdict, o.Words)
+	}
+}
+
+// checkGolden compares the explanations with the file in testdata that is named after the test.
+func (e *explanations) checkGolden(t *testing.T) {
+	t.Helper()
+	path, got := filepath.Join("testdata", strings.TrimPrefix(t.Name(), "Test")+".txt"), e.text.String()
+	if os.Getenv("GOLDEN") == "update" {
+		if err := os.WriteFile(path, []byte(got), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	want, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got != string(want) {
+		t.Errorf("the explanations differ from %s (GOLDEN=update rewrites it):\n%s", path, got)
+	}
+}
