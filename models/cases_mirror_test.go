@@ -1,7 +1,6 @@
 package models_test
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/effort"
@@ -32,7 +31,7 @@ func TestMirrorMakerStopsAtOversizedRecord(t *testing.T) {
 			}
 			spec := loadTestdataScenario(t, "mirror-of-large-records", overrides...)
 			set := simulateWithModel(t, spec, model, nil)
-			if warned := len(spec.Warnings) == 1 && strings.Contains(spec.Warnings[0].Message, "stops at its first record"); warned == fixed {
+			if warned := len(spec.Warnings) == 1 && spec.Warnings[0].Kind == "forwarded_record_too_large"; warned == fixed {
 				t.Errorf("%v: warnings %v", overrides, spec.Warnings)
 			}
 			lag, generated := metricValuesPerRun(t, set, "lag.time{group=mirror}"), metricValuesPerRun(t, set, "records.generated")

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"runtime"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -102,11 +101,11 @@ func TestShippedScenarios(t *testing.T) {
 			conclusive := effort.ByTestMode(false, i%8 == 0, true)
 			set := runAndCheckExpectations(t, e, spec, &cache, conclusive)
 			wantWarnings := expectedWarnings(e.Name)
-			for _, w := range diag.Texts(set.Warnings) {
-				if mayEndBeforeBrokerRejoinsISR(spec) && strings.Contains(w, "under_replicated.time is only a lower bound") {
+			for _, w := range set.Warnings {
+				if mayEndBeforeBrokerRejoinsISR(spec) && w.Kind == diag.ReplicasOutOfSync {
 					continue
 				}
-				if !slices.ContainsFunc(wantWarnings, func(fragment string) bool { return strings.Contains(w, fragment) }) {
+				if !slices.Contains(wantWarnings, w.Kind) {
 					t.Errorf("warning: %s", w)
 				}
 			}
@@ -185,25 +184,25 @@ func mayEndBeforeBrokerRejoinsISR(spec *scenario.Spec) bool {
 	})
 }
 
-// expectedWarnings returns fragments of the warnings that a scenario is designed to trigger.
-func expectedWarnings(name string) []string {
+// expectedWarnings returns the kinds of the warnings that a scenario is designed to trigger.
+func expectedWarnings(name string) []diag.Kind {
 	switch name {
 	case "stuck-below-the-partitions":
-		return []string{"stop growing", "KEDA kept group readers just below"}
+		return []diag.Kind{"autoscaler_may_stick", diag.AutoscalerStuck}
 	case "threshold-too-small":
-		return []string{"scales to its maximum even when it keeps up"}
+		return []diag.Kind{"autoscaler_target_too_low"}
 	case "poison-record", "cloud-follower-killed":
-		return []string{"had not drained"}
+		return []diag.Kind{diag.LagNotDrained}
 	case "throttle-below-the-traffic":
-		return []string{"is below the traffic", "had not finished"}
+		return []diag.Kind{diag.ThrottleTooLow, diag.ReassignmentUnfinished}
 	case "tiered-storage":
-		return []string{"its disk was full"}
+		return []diag.Kind{diag.DiskFull}
 	case "disk-fills":
-		return []string{"is full after about", "its disk was full"}
+		return []diag.Kind{diag.DisksTooSmall, diag.DiskFull}
 	case "playback-migration":
-		return []string{"calls pile up"}
+		return []diag.Kind{diag.ServiceBacklog}
 	case "never-woken":
-		return []string{"the group never starts", "had not drained"}
+		return []diag.Kind{"autoscaler_never_starts", diag.LagNotDrained}
 	}
 	return nil
 }

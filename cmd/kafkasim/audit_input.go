@@ -164,8 +164,8 @@ func (s *session) auditInputFromCluster(ctx context.Context, o *auditOptions, ov
 // liveClusterNotes returns what could not be read or simulated. Unreadable settings may hide a finding.
 func liveClusterNotes(c *describe.Cluster) (notes []inventory.Note) {
 	at := configfile.Location{File: c.BootstrapAddress}
-	for _, text := range c.FetchProblems {
-		notes = append(notes, inventory.Note{Location: at, Text: "could not read " + text, AffectsDurability: strings.Contains(text, "settings")})
+	for _, p := range c.FetchProblems {
+		notes = append(notes, inventory.Note{Location: at, Text: "could not read " + p.Text, AffectsDurability: p.IsAboutSettings})
 	}
 	for _, text := range slices.Concat(c.Omissions(), c.MetricHistoryWarnings) {
 		notes = append(notes, inventory.Note{Location: at, Text: text})

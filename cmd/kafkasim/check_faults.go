@@ -22,8 +22,8 @@ func (ck *scenarioChecker) evaluateStandardFaults(ctx context.Context, b *checke
 	if b.baselineSpec != nil {
 		baselineCases, _ = standard.FaultCasesFor(b.baselineSpec, parse.ReadFiles(b.changeFromBaseline.Entry.Files))
 	}
-	for _, reason := range skipped {
-		ck.reportNotes = append(ck.reportNotes, b.spec.Name+": skipped "+reason)
+	for _, c := range skipped {
+		ck.reportNotes = append(ck.reportNotes, b.spec.Name+": skipped "+c.String())
 	}
 	for i, c := range cases {
 		start := time.Now()

@@ -130,8 +130,8 @@ func (s *session) scenarioFromCluster(ctx context.Context, flags *fromClusterFla
 	for _, text := range cluster.Omissions() {
 		s.logWrapped("warning: ", text)
 	}
-	for _, text := range cluster.FetchProblems {
-		s.logf("could not read %s", text)
+	for _, p := range cluster.FetchProblems {
+		s.logf("could not read %s", p.Text)
 	}
 	for _, text := range cluster.MetricHistoryWarnings {
 		s.logf("warning: %s", text)

@@ -78,7 +78,7 @@ func (f *clusterFetcher) fetchBrokerConfigs(ctx context.Context) error {
 		b.Settings = filterByConfigSource(r.Configs, kmsg.ConfigSourceDynamicBrokerConfig, kmsg.ConfigSourceDynamicDefaultBrokerConfig, kmsg.ConfigSourceStaticBrokerConfig)
 	}
 	if len(unanswered) > 0 {
-		f.recordUnavailable("the settings of brokers "+formatIDs(unanswered), firstErr)
+		f.recordUnavailableSettings("the settings of brokers "+formatIDs(unanswered), firstErr)
 	}
 	return nil
 }
@@ -91,7 +91,11 @@ func (f *clusterFetcher) fetchTopicConfigs(ctx context.Context) error {
 	}
 	resp, err := f.admin.DescribeTopicConfigs(ctx, names...)
 	if err != nil {
-		return f.handleRequestError(ctx, "the topics' settings", err)
+		if ctx.Err() != nil {
+			return timeoutOrCancelError(ctx, f.cluster.BootstrapAddress)
+		}
+		f.recordUnavailableSettings("the topics' settings", err)
+		return nil
 	}
 	for i := range f.cluster.Topics {
 		t := &f.cluster.Topics[i]
@@ -100,7 +104,7 @@ func (f *clusterFetcher) fetchTopicConfigs(ctx context.Context) error {
 			continue // Skip a topic that is missing from the response: it is internal or has been deleted.
 		}
 		if r.Err != nil {
-			f.recordUnavailable("the settings of topic "+t.Name, r.Err)
+			f.recordUnavailableSettings("the settings of topic "+t.Name, r.Err)
 			continue
 		}
 		t.Settings = filterByConfigSource(r.Configs, kmsg.ConfigSourceDynamicTopicConfig)

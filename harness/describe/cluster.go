@@ -38,7 +38,7 @@ type Cluster struct {
 	Quotas      []ClientQuota // client quotas, sorted by entity
 
 	OffsetSampleInterval time.Duration // time between the two readings of the log end offsets; 0 if read once
-	FetchProblems        []string      // one message per detail that could not be fetched, with the reason
+	FetchProblems        []FetchProblem
 
 	MetricHistory         *monitor.History // metrics from Prometheus; nil if it was not queried
 	MetricHistoryWarnings []string         // warnings that the Prometheus metrics are incomplete
@@ -128,4 +128,10 @@ type PartitionLag struct {
 	Topic      string
 	Partition  int32
 	LagRecords int64
+}
+
+// A FetchProblem is a detail of a cluster that could not be fetched.
+type FetchProblem struct {
+	Text            string // the detail, followed by the reason
+	IsAboutSettings bool   // whether the detail is the settings of brokers or topics
 }

@@ -58,7 +58,9 @@ func Fetch(ctx context.Context, address string, credentials login.Login, sampleI
 		}
 	}
 	if f.clusterAccessDenied {
-		f.cluster.FetchProblems = append(f.cluster.FetchProblems, "topics and groups that this user has no Describe ACL for, if there are any")
+		f.cluster.FetchProblems = append(f.cluster.FetchProblems, FetchProblem{
+			Text: "topics and groups that this user has no Describe ACL for, if there are any",
+		})
 	}
 	if sampleInterval > 0 {
 		if err := f.resampleEndOffsets(ctx, sampleInterval); err != nil {
@@ -190,7 +192,9 @@ func (f *clusterFetcher) fetchVersions(ctx context.Context) error {
 		if guess := v.VersionGuess(); c.SoftwareVersion == "" {
 			c.SoftwareVersion = guess
 		} else if c.SoftwareVersion != guess {
-			c.FetchProblems = append(c.FetchProblems, fmt.Sprintf("a single Kafka version: broker %d seems to run %s, others %s", v.NodeID, guess, c.SoftwareVersion))
+			c.FetchProblems = append(c.FetchProblems, FetchProblem{
+				Text: fmt.Sprintf("a single Kafka version: broker %d seems to run %s, others %s", v.NodeID, guess, c.SoftwareVersion),
+			})
 		}
 		if _, supported := v.KeyMaxVersion(kmsg.DescribeClientQuotas.Int16()); supported {
 			f.quotaBrokerIDs = append(f.quotaBrokerIDs, v.NodeID)
@@ -242,7 +246,13 @@ func (f *clusterFetcher) recordUnavailable(what string, err error) {
 	case errors.Is(err, kerr.TopicAuthorizationFailed), errors.Is(err, kerr.GroupAuthorizationFailed):
 		why = "this user has no Describe ACL for them"
 	}
-	f.cluster.FetchProblems = append(f.cluster.FetchProblems, what+": "+why)
+	f.cluster.FetchProblems = append(f.cluster.FetchProblems, FetchProblem{Text: what + ": " + why})
+}
+
+// recordUnavailableSettings is like recordUnavailable for the settings of brokers or topics.
+func (f *clusterFetcher) recordUnavailableSettings(what string, err error) {
+	f.recordUnavailable(what, err)
+	f.cluster.FetchProblems[len(f.cluster.FetchProblems)-1].IsAboutSettings = true
 }
 
 // resampleEndOffsets reads the log end offsets a second time, sampleInterval after they were first

@@ -35,7 +35,10 @@ func (c *Cluster) FetchHistory(ctx context.Context, p *monitor.Prometheus, label
 	if err != nil {
 		return err
 	}
-	c.MetricHistory, c.FetchProblems, c.MetricHistoryWarnings = history, append(c.FetchProblems, history.MissingMetricDescriptions...), history.Warnings
+	c.MetricHistory, c.MetricHistoryWarnings = history, history.Warnings
+	for _, text := range history.MissingMetricDescriptions {
+		c.FetchProblems = append(c.FetchProblems, FetchProblem{Text: text})
+	}
 	return nil
 }
 

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -60,8 +61,9 @@ func (s *securedCluster) checkLogins() {
 			if len(found.userTopics()) != c.wantTopicCount || len(found.Brokers) != 3 || strings.Contains(string(text), "hunter2") {
 				t.Errorf("%d brokers, topics %v in\n%s", len(found.Brokers), found.userTopics(), text)
 			}
-			if gotFetchProblem := strings.Join(found.FetchProblems, "\n"); (gotFetchProblem == "") != (c.wantFetchProblem == "") || !strings.Contains(gotFetchProblem, c.wantFetchProblem) {
-				t.Errorf("unknown: %s", gotFetchProblem)
+			isWanted := func(p FetchProblem) bool { return strings.Contains(p.Text, c.wantFetchProblem) }
+			if slices.ContainsFunc(found.FetchProblems, isWanted) != (c.wantFetchProblem != "") {
+				t.Errorf("unknown: %v", found.FetchProblems)
 			}
 		})
 	}

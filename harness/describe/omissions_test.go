@@ -116,8 +116,8 @@ func TestFetchReportsClientQuotas(t *testing.T) {
 // quotaProblem returns the fetch problem that concerns quotas, or "" if there is none.
 func quotaProblem(c *Cluster) string {
 	for _, problem := range c.FetchProblems {
-		if strings.Contains(problem, "quotas") {
-			return problem
+		if strings.Contains(problem.Text, "quotas") {
+			return problem.Text
 		}
 	}
 	return ""

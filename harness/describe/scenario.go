@@ -76,8 +76,8 @@ func (w *scenarioWriter) writeHeader() {
 	w.Linef("# Snapshot of the Kafka cluster at %s%s taken on %s.", c.BootstrapAddress, idText, c.FetchedAt.UTC().Format("2006-01-02 at 15:04 UTC"))
 	w.Lines("# Some values cannot be read from a cluster. Check those marked as a guess, and replace")
 	w.Lines("# any placeholders. Then simulate the cluster with `kafkasim run`.")
-	for _, text := range c.FetchProblems {
-		w.Linef("# Could not read %s.", sanitizeLine(text))
+	for _, p := range c.FetchProblems {
+		w.Linef("# Could not read %s.", sanitizeLine(p.Text))
 	}
 	for _, text := range c.MetricHistoryWarnings {
 		w.Linef("# Warning: %s.", sanitizeLine(text))

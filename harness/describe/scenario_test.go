@@ -84,7 +84,7 @@ func unusualCluster() *Cluster {
 			{Name: "left\nlong ago", State: "Empty", Topics: []string{"moving"}, PartitionLags: []PartitionLag{{"moving", 0, 77}}},
 			{Name: "elsewhere", State: "Stable", Assignor: "range", Members: []Member{{}}, Topics: []string{"of-another"}},
 		},
-		FetchProblems: []string{"the controllers: CLUSTER_AUTHORIZATION_FAILED: no\nway"},
+		FetchProblems: []FetchProblem{{Text: "the controllers: CLUSTER_AUTHORIZATION_FAILED: no\nway"}},
 	}
 }
 
@@ -241,7 +241,7 @@ func TestScenarioIsValidForArbitraryNames(t *testing.T) {
 	}
 	for i := range 300 {
 		c := typicalCluster()
-		c.ID, c.SoftwareVersion, c.FetchProblems = word(), word(), []string{word()}
+		c.ID, c.SoftwareVersion, c.FetchProblems = word(), word(), []FetchProblem{{Text: word()}}
 		for b := range c.Brokers {
 			c.Brokers[b].Rack = word()
 			c.Brokers[b].Settings = []Setting{{Name: "num.io.threads", Value: word()}, {Name: "x" + sanitizeLine(word()), Value: word()}}

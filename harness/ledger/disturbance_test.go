@@ -9,26 +9,27 @@ import (
 	"github.com/kafkasim/kafkasim/harness/journal"
 	"github.com/kafkasim/kafkasim/harness/ledger"
 	"github.com/kafkasim/kafkasim/harness/metadatalog"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
 func TestExternalInterferenceProducesWarnings(t *testing.T) {
 	t.Parallel()
 	for want, disturb := range map[string]func(s *syntheticRun){
 		"": func(*syntheticRun) {},
-		"repetition 1 was disturbed: the load generator of producer p fell behind schedule by up to 250ms": func(s *syntheticRun) {
+		"the load generator of producer p fell behind schedule by up to 250ms": func(s *syntheticRun) {
 			p := s.addProducer(0)
 			s.observations.RecordScheduledTimes[0][0] = []time.Duration{millis(5)}
 			p.addEntry(millis(300), journal.Entry{Kind: journal.RecordSent, ScheduledAtUnixNanos: runStartTime().Add(millis(5)).UnixNano(), LoadGeneratorDelayNanos: int64(millis(250))})
 			p.shutDown()
 		},
-		"repetition 1 was disturbed: producer p was not running": func(s *syntheticRun) {
+		"producer p was not running": func(s *syntheticRun) {
 			p := s.addProducer(0)
 			s.observations.RecordScheduledTimes[0][0] = []time.Duration{millis(5)}
 			p.send(millis(10))
 			p.shutDown()
 		},
-		"repetition 1 was disturbed: member 1 of group g exited unexpectedly at -3s": func(s *syntheticRun) { s.addConsumer(1, 0) },
-		"repetition 1 was disturbed: group g was fully assigned only 200ms after the load began": func(s *syntheticRun) {
+		"member 1 of group g exited unexpectedly at -3s": func(s *syntheticRun) { s.addConsumer(1, 0) },
+		"group g was fully assigned only 200ms after the load began": func(s *syntheticRun) {
 			p, m := s.addProducer(0), s.addConsumer(1)
 			skipped, read := p.send(millis(100)), p.send(millis(300))
 			p.ackSend(millis(105), skipped, 0, 0)
@@ -39,23 +40,23 @@ func TestExternalInterferenceProducesWarnings(t *testing.T) {
 			m.shutDown()
 			s.setFinalLog(0, skipped, read)
 		},
-		"repetition 1 was disturbed: the wall clock jumped by -30ms": func(s *syntheticRun) {
+		"the wall clock jumped by -30ms": func(s *syntheticRun) {
 			for i := range s.observations.ClockSamples[100:] {
 				s.observations.ClockSamples[100+i].WallTime = s.observations.ClockSamples[100+i].WallTime.Add(-millis(30))
 			}
 		},
-		"repetition 1 was disturbed: the machine froze for 1.24s": func(s *syntheticRun) {
+		"the machine froze for 1.24s": func(s *syntheticRun) {
 			s.observations.ClockSamples = append(s.observations.ClockSamples[:100], s.observations.ClockSamples[130:]...)
 		},
-		"repetition 1 was disturbed: the high watermark of events-0 was not sampled for 1.24s, starting at 2.96s": func(s *syntheticRun) { s.removeWatermarks(3*time.Second, millis(4200)) },
-		"repetition 1 was disturbed: high watermarks were not sampled":                                            func(s *syntheticRun) { s.observations.Watermarks = nil },
+		"the high watermark of events-0 was not sampled for 1.24s, starting at 2.96s": func(s *syntheticRun) { s.removeWatermarks(3*time.Second, millis(4200)) },
+		"high watermarks were not sampled":                                            func(s *syntheticRun) { s.observations.Watermarks = nil },
 	} {
 		t.Run(want, func(t *testing.T) {
 			t.Parallel()
 			s := newBasicRun(t, "1", "[]")
 			disturb(s)
 			got := s.analyzeWithIdleClients()
-			if want == "" && len(got.Warnings) > 0 || want != "" && (len(got.Warnings) != 1 || !strings.HasPrefix(got.Warnings[0], want)) {
+			if want == "" && len(got.Warnings) > 0 || want != "" && !isDisturbedBy(got.TypedWarnings, want) {
 				t.Errorf("warnings %q, want %q", got.Warnings, want)
 			}
 		})
@@ -153,4 +154,10 @@ func TestBrokerUsageMetrics(t *testing.T) {
 	if o := got.metricByName("broker.utilization{resource=disk}"); o.Observed {
 		t.Errorf("disk: %v", o.Value)
 	}
+}
+
+// isDisturbedBy reports whether the only warning is a disturbance of repetition 1 whose reason starts as given.
+func isDisturbedBy(warnings []diag.Warning, reason string) bool {
+	return len(warnings) == 1 && warnings[0].Kind == diag.MeasurementDisturbed && warnings[0].Number == 1 &&
+		strings.HasPrefix(warnings[0].Detail, reason)
 }

@@ -112,7 +112,7 @@ func TestUnexpectedProducerCrashProducesWarning(t *testing.T) {
 	s.observations.RecordScheduledTimes[0][0] = append(s.observations.RecordScheduledTimes[0][0], millis(9000))
 	got := s.analyzeWithIdleClients()
 	got.checkRecordCounts(map[string]float64{"generated": 2, "lost.client_crash": 2})
-	if len(got.Warnings) != 1 || !strings.HasPrefix(got.Warnings[0], "repetition 1 was disturbed: producer p exited unexpectedly at 500ms") {
+	if !isDisturbedBy(got.TypedWarnings, "producer p exited unexpectedly at 500ms") {
 		t.Errorf("warnings: %q", got.Warnings)
 	}
 }

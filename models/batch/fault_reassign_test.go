@@ -102,7 +102,7 @@ func TestOperatorReplacesBrokerAndRestoresPreferredLeaders(t *testing.T) {
 	s := reassignmentScenario(dedicatedHardware+", operator: {replace_after: 20 s, throttle: 12 MB/s}", "  - {at: 10 s, kind: broker_crash, target: broker 1}\n").newRunner(t)
 	o := s.run(0)
 	assertBetween(t, "reassign.time", o.metricValue("reassign.time"), 17, 30)
-	if log := o.result.Operator; leaderBrokerID(&s.runner.world, 0) != 1 || log[len(log)-1].State != "all is well" {
+	if log := o.result.Operator; leaderBrokerID(&s.runner.world, 0) != 1 || !log[len(log)-1].Facts.IsHealthy {
 		t.Errorf("broker %d leads; %v", leaderBrokerID(&s.runner.world, 0), log)
 	}
 }

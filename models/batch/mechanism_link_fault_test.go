@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/reports/explain"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -98,7 +99,7 @@ func TestOverlappingNetworkFaultsHealIndependently(t *testing.T) {
 
 func TestNetworkFaultBetweenClientsIsSkipped(t *testing.T) {
 	_, rep, _ := runWithAndWithoutRecorder(t, mustParse(t, allClientKindsScenario+"  - {at: 1 s, kind: partition, between: [[producer app], [members of read]]}\n"), 0)
-	if !strings.Contains(strings.Join(rep.Warnings, "\n"), "there is no connection between its two sides") {
+	if diag.Index(rep.TypedWarnings, diag.FaultSkipped) < 0 {
 		t.Errorf("warnings: %q", rep.Warnings)
 	}
 }

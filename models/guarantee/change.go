@@ -17,6 +17,18 @@ type Change struct {
 	Settings                 []string // the settings that cause the change, such as acks=1
 }
 
+// SettingNames returns the names of the settings that can cause the change.
+func (c *Change) SettingNames() (names []string) {
+	for _, setting := range c.Settings {
+		name, _, _ := strings.Cut(setting, "=")
+		names = append(names, name)
+	}
+	if c.Kind == NoDuplicates || c.Kind == OrderedRetries { // Settings has it only if it is 0.
+		names = append(names, "retries")
+	}
+	return names
+}
+
 // A Diff is the result of comparing two setups.
 type Diff struct {
 	Weaker, Stronger []Change

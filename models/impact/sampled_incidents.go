@@ -149,7 +149,7 @@ func DescribeFaults(faults []scenario.Fault) string {
 	}
 	events, counts := make([]event, len(faults)), map[event]int{}
 	for i := range faults {
-		events[i] = event{faults[i].At, describeFault(&faults[i])}
+		events[i] = event{faults[i].At, describeFault(&faults[i]).one}
 		counts[events[i]]++
 	}
 	var phrases []string
@@ -160,7 +160,7 @@ func DescribeFaults(faults []scenario.Fault) string {
 		}
 		delete(counts, e)
 		if repeats > 1 {
-			text = describeSimultaneousFaults(text, repeats)
+			text = describeFault(&faults[i]).simultaneous(repeats)
 		}
 		if i > 0 && faults[i].At > faults[i-1].At {
 			text += fmt.Sprintf(", %v later", faults[i].At-faults[i-1].At)
@@ -170,43 +170,52 @@ func DescribeFaults(faults []scenario.Fault) string {
 	return strings.Join(phrases, ", and ")
 }
 
-// describeSimultaneousFaults puts the description of one fault into the plural.
-func describeSimultaneousFaults(one string, count int) string {
-	plural := strings.NewReplacer(
-		"a broker dies", "brokers die", "a broker's machine is", "broker machines are", "a broker is", "brokers are", "a broker loses its", "brokers lose their",
-		"a controller dies", "controllers die", "a controller's machine is", "controller machines are").Replace(one)
-	if plural == one {
-		return fmt.Sprintf("%s (%d at once)", one, count)
+// A faultPhrase describes one fault, and several equal ones. several follows a count, and is "" if there is
+// no plural.
+type faultPhrase struct{ one, several string }
+
+// simultaneous describes count equal faults that occur at the same time.
+func (p faultPhrase) simultaneous(count int) string {
+	if p.several == "" {
+		return fmt.Sprintf("%s (%d at once)", p.one, count)
 	}
-	return fmt.Sprintf("%d %s", count, plural)
+	return fmt.Sprintf("%d %s", count, p.several)
 }
 
-func describeFault(f *scenario.Fault) string {
+// followedBy returns the phrase with text appended to each of its forms.
+func (p faultPhrase) followedBy(text string) faultPhrase {
+	if p.one += text; p.several != "" {
+		p.several += text
+	}
+	return p
+}
+
+func describeFault(f *scenario.Fault) faultPhrase {
 	switch f.Kind { //nolint:exhaustive // the impact of other faults is not sampled
 	case scenario.BrokerCrash:
-		return "a broker dies"
+		return faultPhrase{"a broker dies", "brokers die"}
 	case scenario.BrokerStop:
-		return "a broker is stopped"
+		return faultPhrase{"a broker is stopped", "brokers are stopped"}
 	case scenario.BrokerPause:
-		return "a broker is paused " + describeDuration(f.Duration)
+		return faultPhrase{"a broker is paused ", "brokers are paused "}.followedBy(describeDuration(f.Duration))
 	case scenario.MachineLoss:
 		if affectsOnlyController(*f) {
-			return "a controller's machine is lost"
+			return faultPhrase{"a controller's machine is lost", "controller machines are lost"}
 		}
-		return "a broker's machine is lost"
+		return faultPhrase{"a broker's machine is lost", "broker machines are lost"}
 	case scenario.DiskLoss:
-		return "a broker loses its disks"
+		return faultPhrase{"a broker loses its disks", "brokers lose their disks"}
 	case scenario.NetworkPartition:
-		return describeIsolatedNodes(f) + " cut off " + describeDuration(f.Duration)
+		return describeIsolatedNodes(f).followedBy(" cut off " + describeDuration(f.Duration))
 	case scenario.ControllerCrash:
-		return "a controller dies"
+		return faultPhrase{"a controller dies", "controllers die"}
 	default:
-		return strings.ReplaceAll(f.Kind.String(), "_", " ")
+		return faultPhrase{one: strings.ReplaceAll(f.Kind.String(), "_", " ")}
 	}
 }
 
 // describeIsolatedNodes names the side of a network partition that has fewer brokers.
-func describeIsolatedNodes(f *scenario.Fault) string {
+func describeIsolatedNodes(f *scenario.Fault) faultPhrase {
 	var brokers [2]int
 	for s, side := range f.Between {
 		for _, t := range side {
@@ -220,13 +229,13 @@ func describeIsolatedNodes(f *scenario.Fault) string {
 	s := slices.Index(brokers[:], min(brokers[0], brokers[1]))
 	switch {
 	case brokers[s] == 1:
-		return "a broker is"
+		return faultPhrase{"a broker is", "brokers are"}
 	case brokers[s] > 1:
-		return "brokers are"
+		return faultPhrase{one: "brokers are"}
 	case slices.ContainsFunc(f.Between[s], func(t scenario.Target) bool { return t.Kind == scenario.TargetController }):
-		return "controllers are"
+		return faultPhrase{one: "controllers are"}
 	}
-	return "clients are"
+	return faultPhrase{one: "clients are"}
 }
 
 func describeDuration(d time.Duration) string {

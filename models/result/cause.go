@@ -14,8 +14,8 @@ type Cause struct {
 	Where    string        // description of the separately simulated incident that was diagnosed; "" if a whole run was
 	Title    string        // one-sentence summary of the loss or stall
 	Why      string        // the root cause in a few words, to be embedded in a line of output
-	Form     CauseForm     // what Why states besides the cause
-	Topics   []string      // topics that lost records because of this cause; empty if unknown
+	Facts    CauseFacts
+	Topics   []string // topics that lost records because of this cause; empty if unknown
 	Machines []Machine
 	Steps    []TimelineEvent // events that led to the problem, in chronological order
 	Rules    []KafkaBehavior
@@ -27,20 +27,33 @@ type Cause struct {
 
 // An OtherCause is the root cause of a problem other than the one that a Cause explains in detail.
 type OtherCause struct {
-	Metric string    `json:"metric"`
-	Why    string    `json:"why"`
-	Form   CauseForm `json:"-"`
+	Metric string
+	Why    string
+	Facts  CauseFacts
+}
+
+// CauseFacts records what the words of a root cause state, so that reports need not search them.
+type CauseFacts struct {
+	Form CauseForm `json:"form,omitempty"`
+	// Groups is set if Form.IsAboutLag. It lists the group that fell behind, and any other group whose
+	// fault is named as the reason.
+	Groups []string `json:"groups,omitempty"`
+	// Topic is set if the cause itself names no topic, so that the most affected one follows it.
+	// WhyWithoutTopic then holds the cause alone.
+	Topic           string `json:"topic,omitempty"`
+	WhyWithoutTopic string `json:"without_topic,omitempty"`
+	NamesOnlyFault  bool   `json:"names_fault,omitempty"` // whether the cause names the scenario's only fault
 }
 
 // A CauseForm indicates whether the words of a root cause also state the problem that it caused.
-type CauseForm uint8
+type CauseForm string
 
-// The values of CauseForm.
+// The values of CauseForm. Results store them.
 const (
-	CauseOnly       CauseForm = iota // the words do not state the problem
-	GroupFellBehind                  // they start with the name of a group and state that it fell behind
-	NamesLag                         // they state in another way that a group fell behind
-	NamesStall                       // they state that writes stalled
+	CauseOnly       CauseForm = ""          // the words do not state the problem
+	GroupFellBehind CauseForm = "group_lag" // they start with the name of a group and state that it fell behind
+	NamesLag        CauseForm = "lag"       // they state in another way that a group fell behind
+	NamesStall      CauseForm = "stall"     // they state that writes stalled
 )
 
 // IsAboutLag reports whether the words state that a group fell behind.
@@ -126,7 +139,13 @@ type (
 		Timeline            []timelineEventJSON `json:"steps"`
 		KafkaBehaviors      []KafkaBehavior     `json:"rules"`
 		Fixes               []Fix               `json:"cures"`
-		Others              []OtherCause        `json:"others,omitempty"`
+		Others              []otherCauseJSON    `json:"others,omitempty"`
+		Facts               *CauseFacts         `json:"facts,omitempty"`
+	}
+	otherCauseJSON struct {
+		Metric string      `json:"metric"`
+		Why    string      `json:"why"`
+		Facts  *CauseFacts `json:"facts,omitempty"`
 	}
 	timelineEventJSON struct {
 		AtSeconds   Figure `json:"at"`
@@ -140,7 +159,11 @@ func (c *Cause) toJSON() *causeJSON {
 	}
 	f := &causeJSON{
 		ExplainedMetric: c.Metric, RunNumber: c.Run, AtSeconds: Figure(c.At.Seconds()), IncidentDescription: c.Where, Title: c.Title, ShortReason: c.Why, Topics: c.Topics,
-		Machines: nonNilCopy(c.Machines), Timeline: []timelineEventJSON{}, KafkaBehaviors: nonNilCopy(c.Rules), Fixes: nonNilCopy(c.Cures), Others: c.Others,
+		Machines: nonNilCopy(c.Machines), Timeline: []timelineEventJSON{}, KafkaBehaviors: nonNilCopy(c.Rules),
+		Fixes: nonNilCopy(c.Cures), Facts: &c.Facts,
+	}
+	for _, o := range c.Others {
+		f.Others = append(f.Others, otherCauseJSON{o.Metric, o.Why, &o.Facts})
 	}
 	for _, s := range c.Steps {
 		f.Timeline = append(f.Timeline, timelineEventJSON{Figure(s.At.Seconds()), s.Words})
@@ -151,8 +174,9 @@ func (c *Cause) toJSON() *causeJSON {
 	return f
 }
 
-// decodeCause converts the cause in a result file to a Cause. It returns nil if the file has none.
-func (f *resultJSON) decodeCause(errs *decodeErrors) *Cause {
+// decodeCause converts the cause in a result file to a Cause. It returns nil if the file has none. s must
+// already have its metrics and faults.
+func (f *resultJSON) decodeCause(s *Set, errs *decodeErrors) *Cause {
 	in := f.RootCause
 	if in == nil {
 		return nil
@@ -162,13 +186,14 @@ func (f *resultJSON) decodeCause(errs *decodeErrors) *Cause {
 	}
 	c := &Cause{
 		Metric: in.ExplainedMetric, Run: in.RunNumber, At: secondsToDuration(in.AtSeconds), Where: in.IncidentDescription, Title: in.Title, Why: in.ShortReason, Topics: in.Topics,
-		Machines: in.Machines, Rules: in.KafkaBehaviors, Cures: in.Fixes, Others: in.Others, Form: ParseCauseForm(in.ShortReason),
+		Machines: in.Machines, Rules: in.KafkaBehaviors, Cures: in.Fixes,
 	}
-	for i := range c.Others {
-		c.Others[i].Form = ParseCauseForm(c.Others[i].Why)
+	for _, e := range in.Timeline {
+		c.Steps = append(c.Steps, TimelineEvent{secondsToDuration(e.AtSeconds), e.Description})
 	}
-	for _, s := range in.Timeline {
-		c.Steps = append(c.Steps, TimelineEvent{secondsToDuration(s.AtSeconds), s.Description})
+	c.Facts = s.storedCauseFacts(in.Facts, c.Why, c.Steps)
+	for _, o := range in.Others {
+		c.Others = append(c.Others, OtherCause{o.Metric, o.Why, s.storedCauseFacts(o.Facts, o.Why, nil)})
 	}
 	return c
 }

@@ -2,6 +2,7 @@ package result
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -88,6 +89,14 @@ func formOf(t *scenario.Target) TargetForm {
 	case scenario.NoTarget, scenario.TargetBroker, scenario.TargetController, scenario.TargetProducer, scenario.TargetService:
 	}
 	return NamedTarget
+}
+
+// ShortName returns the fault without its target, such as "broker crash".
+func (f *Fault) ShortName() string {
+	if f.Kind == 0 {
+		return f.Words
+	}
+	return strings.ReplaceAll(f.Kind.String(), "_", " ")
 }
 
 // HasScheduledFault reports whether a fault with a fixed time has one of the given kinds.

@@ -72,6 +72,7 @@ type (
 		RunFingerprints      []string                           `json:"fingerprints"`
 		Warnings             []string                           `json:"warnings"`
 		WarningKinds         []diag.Kind                        `json:"warning_kinds,omitzero"`
+		WarningFacts         []warningFactsJSON                 `json:"warning_facts,omitempty"`
 		RootCause            *causeJSON                         `json:"cause,omitempty"`
 		Guarantees           []Guarantee                        `json:"guarantees,omitempty"`
 		ScalingDecisions     []scalingDecisionJSON              `json:"decisions,omitempty"`
@@ -113,14 +114,16 @@ type (
 		ZoneClients        string      `json:"zone_clients,omitempty"`
 		Faults             []faultJSON `json:"faults"`
 		RandomFaults       []string    `json:"random_faults,omitempty"`
+		RandomFaultKinds   []string    `json:"random_fault_kinds,omitempty"`
 		Caveats            []string    `json:"doubts,omitempty"`
 		Overrides          []string    `json:"overrides"`
 		ScenarioSource     string      `json:"text"`
 	}
 	faultJSON struct {
-		StartSeconds Figure `json:"at"`
-		EndSeconds   Figure `json:"until"`
-		Description  string `json:"words"`
+		StartSeconds Figure      `json:"at"`
+		EndSeconds   Figure      `json:"until"`
+		Description  string      `json:"words"`
+		Facts        *FaultFacts `json:"facts,omitempty"`
 	}
 	objectiveJSON struct {
 		Expression    string  `json:"expression"`
@@ -134,6 +137,7 @@ type (
 		RunsNeeded    int     `json:"needs,omitempty"`
 		Caveat        string  `json:"caveat,omitempty"`
 		Withheld      string  `json:"withheld,omitempty"`
+		Basis         string  `json:"basis,omitempty"`
 	}
 	recordCountJSON struct {
 		MeanPerRun     Figure `json:"mean"`
@@ -166,7 +170,7 @@ func (f *resultJSON) decodeResult(errs *decodeErrors) *Set {
 		},
 		Replications:  f.Replications,
 		Partial:       f.IsIncomplete,
-		Warnings:      ParseStoredWarnings(f.Warnings, f.WarningKinds),
+		Warnings:      f.decodeWarnings(errs),
 		Incidents:     f.IncidentDescriptions,
 		Alerts:        f.Alerts,
 		HardwareGuess: f.HardwareGuess,
@@ -185,9 +189,6 @@ func (f *resultJSON) decodeResult(errs *decodeErrors) *Set {
 	if f.Replications < 0 {
 		errs.addf("replications is %d", f.Replications)
 	}
-	if f.WarningKinds != nil && len(f.WarningKinds) != len(f.Warnings) {
-		errs.addf("warning_kinds has %d entries, but warnings has %d", len(f.WarningKinds), len(f.Warnings))
-	}
 	s.About = f.ScenarioInfo.decode(errs)
 	for _, name := range slices.Sorted(maps.Keys(f.Metrics)) {
 		s.Metrics = append(s.Metrics, f.decodeMetric(name, errs))
@@ -205,7 +206,7 @@ func (f *resultJSON) decodeResult(errs *decodeErrors) *Set {
 			errs.addf("guarantees: number %d has no kind or no subject, or its level is below 0", i+1)
 		}
 	}
-	s.Cause, s.Replay = f.decodeCause(errs), f.Replay
+	s.Cause, s.Replay = f.decodeCause(s, errs), f.Replay
 	s.Years = f.decodeYearlyResult(errs)
 	return s
 }
@@ -278,10 +279,14 @@ func (o *objectiveJSON) decode(errs *decodeErrors) ObjectiveResult {
 		limit = float64(*o.Threshold)
 	}
 	withheld, _ := parseVerdict(o.Withheld)
+	basis := VerdictBasis(max(0, slices.Index(verdictBasisNames(), o.Basis)))
+	if o.Basis == "" {
+		basis = parseStoredBasis(o.Explanation)
+	}
 	return ObjectiveResult{
 		Expression: o.Expression, Metric: o.Metric, Limit: limit, Verdict: v, Observed: float64(o.ObservedValue),
 		CI95: decodeInterval(o.CI95, location, errs), Unit: o.Unit, Words: o.Explanation,
-		Basis: parseStoredBasis(o.Explanation), Needs: o.RunsNeeded, Caveat: o.Caveat,
+		Basis: basis, Needs: o.RunsNeeded, Caveat: o.Caveat,
 		Withheld: withheld,
 	}
 }

@@ -23,7 +23,11 @@ func (f *scenarioInfoJSON) decode(errs *decodeErrors) About {
 		if !math.IsNaN(float64(in.EndSeconds)) {
 			out.Until = secondsToDuration(in.EndSeconds)
 		}
+		out.SetFacts(in.Facts)
 		a.Faults = append(a.Faults, out)
+	}
+	for _, name := range f.RandomFaultKinds[:min(len(f.RandomFaultKinds), len(a.Random))] {
+		a.RandomKinds = append(a.RandomKinds, faultKindByName(name))
 	}
 	a.RestoreFaultKinds()
 	return a

@@ -6,15 +6,18 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/operator"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
-// This file derives kinds and fields from the sentences in stored results, parts and verifications,
-// once, when they are read. The wordings are those of released versions: add to them, but never edit
-// them to follow a reworded message.
+// This file derives kinds and fields from the sentences in results, parts and verifications that were
+// stored without them. The wordings are those of released versions, so never edit them to follow a
+// reworded message.
 
-// ParseStoredWarnings returns the warnings for stored sentences. kinds is nil if the file has none.
-// Only the kinds that code inspects are then derived, and the others are diag.Unclassified.
+// ParseStoredWarnings returns the warnings for sentences that were stored without their fields. kinds is
+// nil if the file has none either. Only the kinds that code inspects are then derived, and the others
+// are diag.Unclassified.
 func ParseStoredWarnings(texts []string, kinds []diag.Kind) []diag.Warning {
 	var warnings []diag.Warning
 	for i, text := range texts {
@@ -97,10 +100,7 @@ func (a *About) RestoreFaultKinds() {
 // Kinds and targets have the names that scenario files use.
 func (f *Fault) parseWords() {
 	kind, target, _ := strings.Cut(f.Words, ": ")
-	name := strings.ReplaceAll(kind, " ", "_")
-	f.Kind = scenario.FaultKind(1 + slices.IndexFunc(scenario.AllFaultTraits(), func(t scenario.FaultTraits) bool {
-		return t.Name == name
-	}))
+	f.Kind = faultKindByName(strings.ReplaceAll(kind, " ", "_"))
 	target, severity, _ := strings.Cut(target, " (")
 	f.Target, f.Severity = target, strings.TrimSuffix(severity, ")")
 	if f.Kind == scenario.NetworkPartition || f.Kind == scenario.NetworkDelay || f.Kind == scenario.NetworkLoss {
@@ -115,8 +115,30 @@ func (f *Fault) parseWords() {
 	f.SetsUncleanElection = strings.Contains(f.Target, uncleanElectionSetting)
 }
 
-// ParseCauseForm returns the form of a root cause from its words.
-func ParseCauseForm(why string) CauseForm {
+// storedCauseFacts returns the facts that were stored with a root cause. If there are none, it derives
+// them from the cause's words and timeline.
+func (s *Set) storedCauseFacts(stored *CauseFacts, why string, steps []TimelineEvent) CauseFacts {
+	if stored != nil {
+		return *stored
+	}
+	facts := CauseFacts{Form: parseStoredCauseForm(why)}
+	for _, m := range s.LabelledMetrics(metricname.LagTime) {
+		if group, found := LabelValue(m.Name, "group"); found && facts.Form.IsAboutLag() && strings.Contains(why, group+" ") {
+			facts.Groups = append(facts.Groups, group)
+		}
+	}
+	if cause, topic, found := strings.Cut(why, " (topic "); found {
+		facts.Topic, facts.WhyWithoutTopic = strings.TrimSuffix(topic, ")"), cause
+	}
+	if fault, _ := s.About.OnlyFault(); fault != nil {
+		clause := fault.Describe()
+		facts.NamesOnlyFault = strings.Contains(why, clause) ||
+			slices.ContainsFunc(steps, func(e TimelineEvent) bool { return e.Words == clause })
+	}
+	return facts
+}
+
+func parseStoredCauseForm(why string) CauseForm {
 	switch subject, _, namesLag := strings.Cut(why, " fell behind"); {
 	case namesLag && !strings.Contains(subject, " "):
 		return GroupFellBehind
@@ -136,4 +158,20 @@ func parseStoredBasis(words string) VerdictBasis {
 	}
 	bases := map[string]VerdictBasis{"held": ByRuns, "missed": ByRuns, "exceeded": ByExceedingRuns, "proven:": ByProof}
 	return bases[first]
+}
+
+// RestoreOperatorFacts derives the facts of the log entries that were stored only as words.
+func RestoreOperatorFacts(log []operator.Entry) {
+	for i := range log {
+		e := &log[i]
+		if e.Facts.Step != "" {
+			continue
+		}
+		e.Facts = operator.EntryFacts{Step: operator.OtherStep, IsHealthy: e.State == "all is well"}
+		if _, err := fmt.Sscanf(e.Step, "replace broker %d", &e.Facts.ReplacedBroker); err == nil {
+			e.Facts.Step = operator.Replacement
+		} else if e.Step == "nothing" {
+			e.Facts.Step = operator.Idle
+		}
+	}
 }

@@ -1,14 +1,14 @@
 package result_test
 
 import (
-	"slices"
+	"reflect"
 	"strings"
 	"testing"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/models/result/resulttest"
-	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/operator"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 func TestWarningsOfEarlierReleasesGetAKind(t *testing.T) {
@@ -33,49 +33,36 @@ func TestWarningsOfEarlierReleasesGetAKind(t *testing.T) {
 	}
 }
 
-// The JSON has no key for the repetition and the reason of a disturbance, so this test fails if its
-// warning is reworded and the reader does not recognize the new wording.
-func TestWarningsSurviveJSON(t *testing.T) {
+// Results of earlier releases have only sentences. Their wordings here must never be edited.
+func TestResultOfEarlierReleaseGetsFacts(t *testing.T) {
 	t.Parallel()
-	run := resulttest.NewRunBuilder().Build(0)
-	run.AddWarnings(diag.BrokersOverloaded.Warning("any wording"), result.DisturbedMeasurementWarning(1, "late: 3 s (twice)"))
-	b := result.NewBuilder(resulttest.NewExampleHeader())
-	for _, r := range []result.Replication{run, resulttest.NewRunBuilder().Build(1)} {
-		if err := b.Add(r); err != nil {
-			t.Fatal(err)
-		}
-	}
-	set := b.Build()
-	text := mustWriteJSON(t, set)
-	read, err := result.Read(strings.NewReader(text))
+	const stored = `{"version": "1", "origin": "simulated", "replications": 1,
+"about": {"duration": 60, "warmup": 0, "faults": [{"at": 5, "until": null, "words": "consumer crash: member 1 of up"}]},
+"metrics": {
+  "lag.time{group=down}": {"kind": "gauge", "ci95": [null, null], "samples": {"value": [1]}},
+  "lag.time{group=other}": {"kind": "gauge", "ci95": [null, null], "samples": {"value": [1]}},
+  "lag.time{group=up}": {"kind": "gauge", "ci95": [null, null], "samples": {"value": [1]}}},
+"objectives": [{"verdict": "fail", "ci95": [null, null], "words": "exceeded in 1 of 1 run; run 1 had 2"}],
+"operator": [{"at": 0, "state": "all is well", "step": "nothing"}, {"at": 9, "state": "1 broker gone", "step": "replace broker 2"}],
+"cause": {"run": 1, "why": "down fell behind when member 1 of up was killed at 5 s",
+  "others": [{"why": "writes stalled for up to 9 s (topic orders)"}]}}`
+	set, err := result.Read(strings.NewReader(stored))
 	if err != nil {
 		t.Fatal(err)
 	}
-	if !slices.Equal(read.Warnings, set.Warnings) || !read.HasOverloadedBrokers() {
-		t.Errorf("read %#v, want %#v", read.Warnings, set.Warnings)
+	fault := set.About.Faults[0]
+	got := []any{fault.Kind, fault.Target, set.Objectives[0].Basis, set.Operator[0].Facts, set.Operator[1].Facts, set.Cause.Facts, set.Cause.Others[0].Facts}
+	want := []any{
+		scenario.ConsumerCrash, "member 1 of up", result.ByExceedingRuns,
+		operator.EntryFacts{Step: operator.Idle, IsHealthy: true},
+		operator.EntryFacts{Step: operator.Replacement, ReplacedBroker: 2},
+		result.CauseFacts{Form: result.GroupFellBehind, Groups: []string{"down", "up"}, NamesOnlyFault: true},
+		result.CauseFacts{Form: result.NamesStall, Topic: "orders", WhyWithoutTopic: "writes stalled for up to 9 s"},
 	}
-	_, err = result.Read(strings.NewReader(strings.Replace(text, `"brokers_overloaded",`, "", 1)))
-	if err == nil || !strings.Contains(err.Error(), "warning_kinds") {
-		t.Errorf("a result with too few kinds gives the error %v", err)
+	if !reflect.DeepEqual(got, want) {
+		t.Errorf("got  %+v\nwant %+v", got, want)
 	}
-}
-
-// The JSON stores only the words of a fault. A report must describe it alike before and after storing.
-func TestStoredFaultsAreDescribedLikeThoseOfTheScenario(t *testing.T) {
-	t.Parallel()
-	for _, shipped := range scenarios.Embedded() {
-		spec, problems := scenarios.Parse(shipped.Name, shipped.Source, nil)
-		if len(problems) > 0 {
-			t.Fatal(problems)
-		}
-		for i := range spec.Faults {
-			want := result.NewFault(spec, &spec.Faults[i])
-			about := result.About{Faults: []result.Fault{{Words: want.Words}}}
-			about.RestoreFaultKinds()
-			got := &about.Faults[0]
-			if got.Kind != want.Kind || got.Describe() != want.Describe() || got.SetsUncleanElection != want.SetsUncleanElection {
-				t.Errorf("%s: restored %+v, want %+v", shipped.Name, got, want)
-			}
-		}
+	if text := mustWriteJSON(t, set); strings.Contains(text, "facts") || strings.Contains(text, "basis") {
+		t.Errorf("the result is written back with keys that it did not have:\n%s", text)
 	}
 }

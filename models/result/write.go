@@ -3,7 +3,7 @@ package result
 import (
 	"fmt"
 
-	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/operator"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -12,7 +12,7 @@ func (s *Set) toJSON() *resultJSON {
 	f := &resultJSON{
 		Version: &s.Version, Origin: s.Origin, SimulationModel: s.Plane, Scenario: s.Scenario, SpecSHA256: s.SpecSHA256, ScenarioInfo: s.About.toJSON(),
 		Seed: s.Seed, Replications: s.Replications, IsIncomplete: s.Partial, Metrics: make(map[string]metricJSON, len(s.Metrics)),
-		Objectives: []objectiveJSON{}, RunFingerprints: []string{}, Warnings: nonNilCopy(diag.Texts(s.Warnings)), WarningKinds: s.warningKinds(),
+		Objectives: []objectiveJSON{}, RunFingerprints: []string{},
 		RootCause: s.Cause.toJSON(), Guarantees: nonNilCopy(s.Guarantees), YearlyResult: s.Years.toJSON(), IncidentDescriptions: s.Incidents, Alerts: s.Alerts,
 		Approximations: s.Approximations, Replay: s.Replay, HardwareGuess: s.HardwareGuess, Omissions: s.Omissions,
 	}
@@ -43,7 +43,35 @@ func (s *Set) toJSON() *resultJSON {
 		f.ScalingDecisions = append(f.ScalingDecisions, s.Decisions[i].toJSON())
 	}
 	f.OperatorLog, f.Reassignment = encodeOperatorLog(s.Operator), s.Reassignment
+	f.encodeWarnings(s.Warnings)
+	if s.wasStoredWithoutKinds {
+		f.removeKindsAndFacts()
+	}
 	return f
+}
+
+// removeKindsAndFacts removes the keys that accompany sentences, so that a result that was stored
+// without them is written back unchanged.
+func (f *resultJSON) removeKindsAndFacts() {
+	f.WarningKinds, f.WarningFacts = nil, nil
+	for i := range f.Objectives {
+		f.Objectives[i].Basis = ""
+	}
+	for i := range f.OperatorLog {
+		f.OperatorLog[i].Facts = operator.EntryFacts{}
+	}
+	if about := f.ScenarioInfo; about != nil {
+		about.RandomFaultKinds = nil
+		for i := range about.Faults {
+			about.Faults[i].Facts = nil
+		}
+	}
+	if c := f.RootCause; c != nil {
+		c.Facts = nil
+		for i := range c.Others {
+			c.Others[i].Facts = nil
+		}
+	}
 }
 
 // nonNilCopy returns a copy of items that is never nil, so that an empty list is encoded in JSON as
@@ -67,7 +95,14 @@ func (a *About) toJSON() *scenarioInfoJSON {
 		if x.Until != NoEndTime {
 			until = Figure(x.Until.Seconds())
 		}
-		f.Faults = append(f.Faults, faultJSON{Figure(x.At.Seconds()), until, x.Words})
+		f.Faults = append(f.Faults, faultJSON{Figure(x.At.Seconds()), until, x.Words, x.Facts()})
+	}
+	for _, kind := range a.RandomKinds {
+		name := "" // A stored result may name a kind that this release does not have.
+		if kind != 0 {
+			name = kind.String()
+		}
+		f.RandomFaultKinds = append(f.RandomFaultKinds, name)
 	}
 	return f
 }
@@ -80,7 +115,7 @@ func (o *ObjectiveResult) toJSON() objectiveJSON {
 	return objectiveJSON{
 		Expression: o.Expression, Metric: o.Metric, Threshold: &limit, Verdict: o.Verdict.String(), ObservedValue: Figure(o.Observed),
 		CI95: o.CI95.toJSON(), Unit: o.Unit, Explanation: o.Words, RunsNeeded: o.Needs, Caveat: o.Caveat,
-		Withheld: withheld,
+		Withheld: withheld, Basis: verdictBasisNames()[o.Basis],
 	}
 }
 

@@ -27,6 +27,12 @@ type FaultCase struct {
 	Overrides []scenario.Override
 }
 
+// A SkippedCase is a standard fault that does not apply to a scenario.
+type SkippedCase struct{ Description, Reason string }
+
+// String returns the description, followed by the reason.
+func (s SkippedCase) String() string { return s.Description + ": " + s.Reason }
+
 // The start time of a standard fault and the longest duration of its scenario.
 const (
 	faultStart           = 15 * time.Second // time under load before the fault starts, so that clients and groups can settle
@@ -40,13 +46,13 @@ const (
 // Each copy replaces the scenario's faults with one standard fault, and lasts until the system has
 // recovered. A varying load is held at its peak. Only the objectives on loss, duplicates and
 // ordering are kept, because the others refer to the scenario's own faults.
-func FaultCasesFor(spec *scenario.Spec, read parse.ReadFile) (cases []FaultCase, skipped []string) {
+func FaultCasesFor(spec *scenario.Spec, read parse.ReadFile) (cases []FaultCase, skipped []SkippedCase) {
 	return casesFor(spec, read, standardFaults(spec))
 }
 
 // OrdinaryCasesFor is like FaultCasesFor for the events that an audit reports: the failure of one
 // broker, zone or consumer, a rolling restart, and a burst of traffic.
-func OrdinaryCasesFor(spec *scenario.Spec, read parse.ReadFile) (cases []FaultCase, skipped []string) {
+func OrdinaryCasesFor(spec *scenario.Spec, read parse.ReadFile) (cases []FaultCase, skipped []SkippedCase) {
 	faults := slices.DeleteFunc(standardFaults(spec), func(f standardFault) bool {
 		return slices.Contains([]string{"two-brokers-crash", "frozen-leader", "leader-cut-off"}, f.name)
 	})
@@ -62,16 +68,18 @@ func OrdinaryCasesFor(spec *scenario.Spec, read parse.ReadFile) (cases []FaultCa
 	return casesFor(spec, read, append(faults, burst))
 }
 
-func casesFor(spec *scenario.Spec, read parse.ReadFile, faults []standardFault) (cases []FaultCase, skipped []string) {
+func casesFor(
+	spec *scenario.Spec, read parse.ReadFile, faults []standardFault,
+) (cases []FaultCase, skipped []SkippedCase) {
 	if _, err := models.ChooseModel(spec, modelname.Auto); err != nil {
-		return nil, []string{"all standard faults: " + err.Error()}
+		return nil, []SkippedCase{{"all standard faults", err.Error()}}
 	}
 	objectives := "[" + strings.Join(faultIndependentObjectives(spec), ", ") + "]"
 	common := append(constantPeakOverrides(spec),
 		scenario.Override{Path: "warmup", Value: "5 s"}, scenario.Override{Path: "objectives", Value: objectives})
 	for _, f := range faults {
 		if f.skipReason != "" {
-			skipped = append(skipped, f.description+": "+f.skipReason)
+			skipped = append(skipped, SkippedCase{f.description, f.skipReason})
 			continue
 		}
 		duration := min(maxFaultCaseDuration, faultStart+f.duration)
@@ -82,7 +90,7 @@ func casesFor(spec *scenario.Spec, read parse.ReadFile, faults []standardFault) 
 		)}
 		var err error
 		if c.Spec, err = parseWithOverrides(spec, c.Overrides, read); err != nil {
-			skipped = append(skipped, f.description+": "+err.Error())
+			skipped = append(skipped, SkippedCase{f.description, err.Error()})
 			continue
 		}
 		cases = append(cases, c)

@@ -142,7 +142,7 @@ func TestInapplicableFaultsAreSkipped(t *testing.T) {
 				t.Fatalf("skipped %q, want %q", skipped, c.want)
 			}
 			for i, want := range c.want {
-				if !strings.Contains(skipped[i], want) {
+				if !strings.Contains(skipped[i].String(), want) {
 					t.Errorf("skipped %q, want %q in it", skipped[i], want)
 				}
 			}
@@ -173,7 +173,7 @@ func TestStandardFaultsApplyToEveryShippedScenario(t *testing.T) {
 			t.Errorf("%s has %d cases, and skips %q", e.Name, len(cases), skipped)
 		}
 		for _, s := range skipped {
-			if !slices.ContainsFunc(reasons, func(reason string) bool { return strings.Contains(s, reason) }) {
+			if !slices.ContainsFunc(reasons, func(reason string) bool { return strings.Contains(s.Reason, reason) }) {
 				t.Errorf("%s skips %s", e.Name, s)
 			}
 		}

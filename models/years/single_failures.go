@@ -1,6 +1,7 @@
 package years
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math"
@@ -9,7 +10,6 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/failures"
-	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -99,21 +99,26 @@ func (s *Study) resampleUncertainIncidentClasses(ctx context.Context) error {
 // with the given index occurs alone.
 func (l *clusterLayout) incidentClassOfFault(fault int) incidentClass {
 	f := &l.spec.Faults[fault]
-	return incidentClass{name: l.describeFault(f), expectedCountPerRun: l.frequencyPerRun(f), isHumanError: f.Process.Human, faultIndexes: []int{fault}}
+	return incidentClass{name: faultIdentifier(f), expectedCountPerRun: l.frequencyPerRun(f), isHumanError: f.Process.Human, faultIndexes: []int{fault}}
 }
 
-// describeFault returns the name under which a random fault appears in reports. The name also
-// selects a random stream in SampleRunResult, so rewording it changes the results.
-func (l *clusterLayout) describeFault(f *scenario.Fault) string {
-	if f.Process.Cause != "" {
+// faultIdentifier returns the name under which results store a random fault. The name also selects a
+// random stream in SampleRunResult, so it must never change. Reports show scenario.FailureCauseTitle.
+func faultIdentifier(f *scenario.Fault) string {
+	kind := strings.ReplaceAll(f.Kind.String(), "_", " ")
+	switch each := f.Process.Each; {
+	case f.Process.Cause != "":
 		return f.Process.Cause
+	case (each == "rack" || each == "cluster") && f.Kind != scenario.RackLoss: // Such a fault affects many brokers at once.
+		return kind + " in a " + each
+	case f.Kind == scenario.MachineLoss && f.Target.Kind == scenario.TargetController:
+		return "a controller's machine is lost"
 	}
-	plain := *f
-	plain.Duration = 0
-	if each := f.Process.Each; (each == "rack" || each == "cluster") && f.Kind != scenario.RackLoss { // Name the rack or cluster scope, because the fault affects many brokers at once.
-		return strings.ReplaceAll(f.Kind.String(), "_", " ") + " in a " + each
-	}
-	return strings.TrimSuffix(impact.DescribeFaults([]scenario.Fault{plain}), " for 0s")
+	return cmp.Or(map[scenario.FaultKind]string{
+		scenario.BrokerCrash: "a broker dies", scenario.BrokerStop: "a broker is stopped",
+		scenario.BrokerPause: "a broker is paused", scenario.MachineLoss: "a broker's machine is lost",
+		scenario.DiskLoss: "a broker loses its disks", scenario.ControllerCrash: "a controller dies",
+	}[f.Kind], kind)
 }
 
 // frequencyPerRun returns the expected number of occurrences of a random fault in one run.

@@ -3,7 +3,6 @@ package advice
 import (
 	"context"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
@@ -80,10 +79,12 @@ func (r *Rerunner) storeCauseAndFixes(ctx context.Context, spec *scenario.Spec, 
 			return err
 		}
 	}
-	if larger.HasCause() && !strings.Contains(explanation.RootCause, larger.RootCause) {
-		cause.Others = []result.OtherCause{{Metric: larger.Metric, Why: larger.RootCause, Form: larger.Form()}}
+	named := []*explain.Explanation{explanation}
+	if larger.HasCause() && !explanation.Includes(larger) {
+		cause.Others = []result.OtherCause{{Metric: larger.Metric, Why: larger.RootCause, Facts: larger.Facts}}
+		named = append(named, larger)
 	}
-	if err := r.addOtherCauses(ctx, spec, set); err != nil {
+	if err := r.addOtherCauses(ctx, spec, set, named); err != nil {
 		return err
 	}
 	if budget < 1 || explanation.Metric == explain.MetricProduceLatency { // The search does not compare quantiles.
@@ -97,12 +98,12 @@ func (r *Rerunner) storeCauseAndFixes(ctx context.Context, spec *scenario.Spec, 
 }
 
 // addOtherCauses adds the causes of a result's other problems to its root cause: those of lost
-// acknowledged records, the largest loss, the write stall, the duplicates and the lag.
-func (r *Rerunner) addOtherCauses(ctx context.Context, spec *scenario.Spec, set *result.Set) error {
-	cause, named := set.Cause, set.Cause.Why
-	for _, other := range cause.Others {
-		named += "\n" + other.Why
-	}
+// acknowledged records, the largest loss, the write stall, the duplicates and the lag. It leaves out
+// those that an explanation in named, or an earlier addition, includes.
+func (r *Rerunner) addOtherCauses(
+	ctx context.Context, spec *scenario.Spec, set *result.Set, named []*explain.Explanation,
+) error {
+	cause := set.Cause
 	metrics := slices.Concat([]string{explain.MetricStall}, explain.DuplicateMetrics(), []string{explain.MetricLag})
 	if !isLossMetric(cause.Metric) { // Otherwise the cause of the largest loss is already stored.
 		metrics = slices.Insert(metrics, 0, slices.Compact([]string{
@@ -119,11 +120,12 @@ func (r *Rerunner) addOtherCauses(ctx context.Context, spec *scenario.Spec, set 
 		if err != nil {
 			return err
 		}
-		if explanation.HasCause() && !strings.Contains(named, explanation.RootCause) {
+		includes := func(e *explain.Explanation) bool { return e.Includes(explanation) }
+		if explanation.HasCause() && !slices.ContainsFunc(named, includes) {
 			cause.Others = append(cause.Others, result.OtherCause{
-				Metric: metric, Why: explanation.DescribeRootCause(), Form: explanation.Form(),
+				Metric: metric, Why: explanation.DescribeRootCause(), Facts: explanation.Facts,
 			})
-			named += "\n" + explanation.RootCause
+			named = append(named, explanation)
 		}
 	}
 	return nil

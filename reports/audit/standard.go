@@ -84,9 +84,8 @@ func (r *Report) runStandardFailures(ctx context.Context, l *laboratory) error {
 		return err
 	}
 	cases, skipped := standard.OrdinaryCasesFor(spec, l.setup.ReadFile)
-	for _, reason := range skipped {
-		failure, why, _ := strings.Cut(reason, ": ")
-		r.Notes = append(r.Notes, fmt.Sprintf("%q was not simulated, because %s", failure, why))
+	for _, c := range skipped {
+		r.Notes = append(r.Notes, fmt.Sprintf("%q was not simulated, because %s", c.Description, c.Reason))
 	}
 	for _, c := range cases {
 		set, err := l.run(ctx, "simulating: "+c.Description, c.Spec)

@@ -3,7 +3,6 @@ package capacity
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/reports/audit"
@@ -19,7 +18,8 @@ type Bill struct {
 	request     plan.SizingRequest
 	today       *plan.Plan
 	savings     []plan.SavingStep
-	assumptions []string
+	assumptions []string // the first is pricedLoad, followed by any reason why no other size is suggested
+	pricedLoad  string   // sentences on what the cost covers
 }
 
 // NewBill prices the cluster of a scenario. diskSize is 0 if it is unknown. The result is nil if the
@@ -44,8 +44,9 @@ func NewBill(c *plan.Catalogue, spec *scenario.Spec, req *plan.SizingRequest, di
 			b.assumptions = append(b.assumptions, text)
 		}
 	}
-	assume(true, fmt.Sprintf("The cost is for %s, with an average of %s written and %s read. It leaves out clients and staff.",
-		c.Title, formatLoad(d.PeakIngress, d.MeanToPeakRatio), formatLoad(d.PeakIngress, d.MeanToPeakRatio*d.ConsumerGroupsPerByte)))
+	b.pricedLoad = fmt.Sprintf("The cost is for %s, with an average of %s written and %s read. It leaves out clients and staff.",
+		c.Title, formatLoad(d.PeakIngress, d.MeanToPeakRatio), formatLoad(d.PeakIngress, d.MeanToPeakRatio*d.ConsumerGroupsPerByte))
+	assume(true, b.pricedLoad)
 	if HasGuessedConsumers(spec) {
 		b.DropResizingAdvice("the consumers are only assumed")
 		assume(true, "Each further group that reads all topics adds "+format.Money(c.TransferCostPerGroup(*d), c.Currency)+". To price your own groups, run `kafkasim plan --cluster FILE --groups N`.")
@@ -61,9 +62,7 @@ func NewBill(c *plan.Catalogue, spec *scenario.Spec, req *plan.SizingRequest, di
 // DropResizingAdvice removes the savings that change the cluster. reason is a clause on what is unknown.
 func (b *Bill) DropResizingAdvice(reason string) {
 	b.savings = slices.DeleteFunc(b.savings, func(s plan.SavingStep) bool { return s.Kind != plan.FollowerFetching })
-	const note = " No other cluster size is suggested, because "
-	load, _, _ := strings.Cut(b.assumptions[0], note)
-	b.assumptions[0] = load + note + reason + "."
+	b.assumptions[0] = b.pricedLoad + " No other cluster size is suggested, because " + reason + "."
 }
 
 // HasGuessedConsumers reports whether the only group of a scenario is a placeholder from init or audit.

@@ -42,7 +42,7 @@ func addNotef(s *render.CapacitySection, format string, args ...any) {
 
 // describeBrokers describes a number of brokers, as in "9 m7g.xlarge brokers".
 func describeBrokers(n int, hardware string) string {
-	if profile, isModified := strings.CutSuffix(hardware, ", changed"); isModified {
+	if profile, isModified := strings.CutSuffix(hardware, scenario.CustomizedHardwareSuffix); isModified {
 		return format.Count(n, "broker") + " (based on " + profile + ")"
 	}
 	return format.Count(n, hardware+" broker")

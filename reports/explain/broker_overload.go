@@ -78,7 +78,7 @@ func (p *lagPeak) blameDelayByBrokerOverload() *Explanation {
 		return nil
 	case 2*p.metricDuration(metricname.ProduceLatency) >= p.peakLag && p.hasBacklogBeyondStalls():
 		why += ", so records queued in the producers before the group could read them"
-	case (p.group.Forward != nil || strings.Contains(why, "network out")) && p.peakLag > 2*p.metricDuration(MetricStall) && p.describeCausingFault() == "":
+	case (p.group.Forward != nil || strings.Contains(why, "network out")) && p.peakLag > 2*p.metricDuration(MetricStall) && p.findCausingFault() == nil:
 		why += ", which slowed down the group"
 	default:
 		return nil

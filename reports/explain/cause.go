@@ -24,7 +24,7 @@ func Cause(s *eventlog.Log, metric string) *result.Cause {
 // results.
 func (e *Explanation) Cause() *result.Cause {
 	c := &result.Cause{Metric: e.Metric, Run: e.Replication + 1, Title: e.Title, Why: e.DescribeRootCause(), Cures: ToResultFixes(e.Fixes)}
-	c.Form = e.Form()
+	c.Facts = e.Facts
 	if e.eventLog != nil {
 		c.Machines, c.Topics = summarizeMachines(e.eventLog), lostRecordTopics(e.eventLog, e.Metric)
 	}
@@ -57,12 +57,28 @@ func (e *Explanation) DescribeRootCause() string {
 	return e.RootCause + " (" + e.unnamedResource + ")"
 }
 
-// Form returns what the root cause states besides the cause itself.
-func (e *Explanation) Form() result.CauseForm { return result.ParseCauseForm(e.RootCause) }
+// Includes reports whether the root cause of e repeats that of another explanation in full, either
+// because both are the same or because e builds on the other.
+func (e *Explanation) Includes(other *Explanation) bool {
+	return strings.Contains(e.RootCause, other.RootCause)
+}
+
+// quoteLag notes that the root cause continues with that of another explanation, which may state a lag.
+func (e *Explanation) quoteLag(quoted *Explanation) {
+	if quoted.Facts.Form.IsAboutLag() {
+		e.Facts.Form, e.Facts.Groups = result.NamesLag, quoted.Facts.Groups
+	}
+}
+
+// namesOnlyFault reports whether the scenario has a single fault, and the root cause includes its description.
+func (rd *runDiagnoser) namesOnlyFault(e *Explanation) bool {
+	fault, _ := rd.results.About.OnlyFault()
+	return fault != nil && strings.Contains(e.RootCause, fault.Describe())
+}
 
 // findUnnamedResource returns the consumer group or topic that an explanation is about, as in
 // "group billing". It returns "" if the root cause already names one, or if there is only one. The
-// topics of a record loss are stored in result.Cause.Topics instead.
+// topics of a record loss are stored in result.Cause.Topics instead. It also notes a topic in e.Facts.
 func (rd *runDiagnoser) findUnnamedResource(e *Explanation) string {
 	words := strings.Fields(e.RootCause)
 	isNamed := func(name string) bool { // A topic may also appear in the name of a partition, such as orders-3.
@@ -76,6 +92,7 @@ func (rd *runDiagnoser) findUnnamedResource(e *Explanation) string {
 	case e.Metric == MetricStall || e.Metric == MetricDuplicatedProduced:
 		topic := rd.topicWithLargestMetric(e.Metric)
 		if topic != nil && len(rd.spec.Topics) > 1 && !slices.ContainsFunc(rd.spec.Topics, func(t scenario.Topic) bool { return isNamed(t.Name) }) {
+			e.Facts.Topic, e.Facts.WhyWithoutTopic = topic.Name, e.RootCause
 			return "topic " + topic.Name
 		}
 	case e.Group != "" && len(rd.spec.Groups) > 1 && !isNamed(e.Group):

@@ -35,6 +35,7 @@ func Diagnose(set *result.Set, spec *scenario.Spec, metric string, run int, repl
 	}
 	explanation.Metric, explanation.Replication = metric, run
 	explanation.unnamedResource = rd.findUnnamedResource(explanation)
+	explanation.Facts.NamesOnlyFault = rd.namesOnlyFault(explanation)
 	if explanation.eventLog == nil {
 		explanation.UsesClockTime = spec.Duration >= time.Hour
 	}
@@ -121,7 +122,7 @@ func (rd *runDiagnoser) diagnose(metric string) *Explanation {
 	}
 	if explanation != nil && explanation.FailureMode == "retention" { // Records lost to retention are a result of consumer lag, so report the cause of the lag.
 		if lag := rd.diagnose(MetricLag); lag != nil && lag.FailureMode != failureModeUnknown && (lag.Group == explanation.Group || explanation.Group == "") {
-			explanation.RootCause = lag.RootCause + ". Retention then deleted unread records"
+			explanation.RootCause, explanation.Facts = lag.RootCause+". Retention then deleted unread records", lag.Facts
 			explanation.Fixes = append(explanation.Fixes, lag.Fixes...)
 		}
 	}

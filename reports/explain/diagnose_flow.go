@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/models/zones"
+	"github.com/kafkasim/kafkasim/scenarios/operator"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -120,7 +121,7 @@ func (rd *runDiagnoser) blameLongestStall(metric string) *Explanation {
 	if explanation == nil || len(faults) > 1 && 2*explanation.stallOrLagDuration < stall {
 		if f := rd.lastFaultBeforeAckRateDrop(faults); f != nil && (explanation == nil || f != faults[0]) {
 			return &Explanation{
-				Title: rd.titleForMetric(metric), FailureMode: "fault",
+				Title: rd.titleForMetric(metric), FailureMode: "fault", Facts: result.CauseFacts{Form: result.NamesStall},
 				RootCause: fmt.Sprintf("writes stalled for up to %s after %s", format.RoundedDuration(stall), describeFaultWithTime(rd.spec, f)),
 			}
 		}
@@ -269,8 +270,8 @@ func (rd *runDiagnoser) describeReReplicationCause() string {
 // which may be nil, and the given time. It returns "" if there is none.
 func (rd *runDiagnoser) describeOperatorReplacement(after *scenario.Fault, until time.Duration) (text string) {
 	for _, e := range rd.results.Operator {
-		if broker, ok := e.ReplacedBroker(); ok && e.At <= until && (after == nil || e.At >= after.At) {
-			text = "the operator replaced " + broker + " at " + formatTimeInRun(rd.spec, e.At)
+		if e.Facts.Step == operator.Replacement && e.At <= until && (after == nil || e.At >= after.At) {
+			text = fmt.Sprintf("the operator replaced broker %d at %s", e.Facts.ReplacedBroker, formatTimeInRun(rd.spec, e.At))
 		}
 	}
 	return text

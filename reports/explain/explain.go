@@ -57,11 +57,12 @@ func ExplainableMetrics() []string {
 type Explanation struct {
 	Metric            string
 	Replication       int
-	Title             string         // one-sentence summary of the loss, duplicate or delay
-	FailureMode       string         // short identifier of the cause, such as "dead leader"
-	RootCause         string         // the cause in words, printed after "Why" in the run summary
-	Group             string         // name of the affected consumer group, or "" if there is none
-	Steps             []TimelineStep // the timeline of events, in chronological order
+	Title             string            // one-sentence summary of the loss, duplicate or delay
+	FailureMode       string            // short identifier of the cause, such as "dead leader"
+	RootCause         string            // the cause in words, printed after "Why" in the run summary
+	Facts             result.CauseFacts // what RootCause states besides the cause
+	Group             string            // name of the affected consumer group, or "" if there is none
+	Steps             []TimelineStep    // the timeline of events, in chronological order
 	Rules             []KafkaRule
 	Fixes             []Fix
 	UsesClockTime     bool // true if times are printed as hh:mm:ss, as in runs of an hour or more

@@ -120,7 +120,7 @@ func (p *lagPeak) findCause() *Explanation {
 		p.blameReadReplica,
 		p.blameBrokerOutage,
 		p.blameDelayByReReplication,
-		func() *Explanation { return p.newLagExplanation("fault", p.describeCausingFault()) },
+		p.blameCausingFault,
 		p.blameDelayByDegradation,
 		func() *Explanation {
 			return p.newLagExplanation("state", describeStateTransferLag(set, spec, g, p.runIndex, p.peakTime, p.peakLag.Seconds()))
@@ -154,6 +154,17 @@ func (p *lagPeak) newLagExplanation(failureMode, why string) *Explanation {
 		ex.addLagRule()
 	}
 	return &ex.explanation
+}
+
+// newFellBehindExplanation returns an explanation whose root cause states that the group fell behind.
+// circumstances continues the sentence.
+func (p *lagPeak) newFellBehindExplanation(failureMode, circumstances string) *Explanation {
+	e := p.newLagExplanation(failureMode, p.group.Name+" fell behind "+circumstances)
+	e.Facts = result.CauseFacts{Form: result.GroupFellBehind, Groups: []string{p.group.Name}}
+	if strings.Contains(p.group.Name, " ") { // Such a name would be hard to read after "consumer group".
+		e.Facts.Form = result.NamesLag
+	}
+	return e
 }
 
 // blameOverload attributes a consumer group's lag to insufficient processing capacity. It returns
@@ -195,7 +206,7 @@ func suggestCapacityFixes(fc *fixContext, failureMode string) []Fix {
 // blameBrokerOutage attributes a consumer group's lag to a full broker disk, or to an ISR below
 // min.insync.replicas in a topic that the group reads. It returns nil if neither applies.
 func (p *lagPeak) blameBrokerOutage() *Explanation {
-	if at, full := p.diskFullAt(); full && at <= p.peakTime && (p.describeCausingFault() == "" || at >= p.startTime-2*p.results.Grid.Step) && p.metricDuration(MetricStall) >= MinReportedDelay {
+	if at, full := p.diskFullAt(); full && at <= p.peakTime && (p.findCausingFault() == nil || at >= p.startTime-2*p.results.Grid.Step) && p.metricDuration(MetricStall) >= MinReportedDelay {
 		explanation := new(Explanation)
 		explanation.blameFullDisk(p.runDiagnoser.spec, p.group.Cluster, at)
 		return explanation
@@ -227,9 +238,25 @@ func (p *lagPeak) wasBelowMinISR() bool {
 	return false
 }
 
-// describeCausingFault describes the first fault that could have affected the group since shortly
-// before it fell behind. It returns "" if there is none.
-func (p *lagPeak) describeCausingFault() string {
+// blameCausingFault attributes the lag to the fault from findCausingFault. It returns nil if there is none.
+func (p *lagPeak) blameCausingFault() *Explanation {
+	spec, f := p.runDiagnoser.spec, p.findCausingFault()
+	if f == nil {
+		return nil
+	}
+	e := p.newFellBehindExplanation("fault", conjunctionFor(f)+" "+describeFaultWithTime(spec, f)+p.slowedCapacitySuffix(f))
+	for _, t := range slices.Concat([]scenario.Target{f.Target}, f.Between[0], f.Between[1]) {
+		isGroup := t.Kind == scenario.TargetGroupMember || t.Kind == scenario.TargetConsumerNode
+		if isGroup && !slices.Contains(e.Facts.Groups, spec.Groups[t.Group].Name) {
+			e.Facts.Groups = append(e.Facts.Groups, spec.Groups[t.Group].Name)
+		}
+	}
+	return e
+}
+
+// findCausingFault returns the first fault that could have affected the group since shortly before it
+// fell behind, or nil.
+func (p *lagPeak) findCausingFault() *scenario.Fault {
 	spec, g := p.runDiagnoser.spec, p.group
 	from := p.startTime - 2*p.results.Grid.Step
 	for i := range spec.Faults {
@@ -252,10 +279,10 @@ func (p *lagPeak) describeCausingFault() string {
 			affects = (p.targetsGroup(f, g) || p.targetsUpstreamGroup(f)) && (f.At >= from || isOngoing && (f.Kind == scenario.SlowDownstream || f.Kind == scenario.ConsumerHang || stopsWholeGroup(f)))
 		}
 		if affects {
-			return fmt.Sprintf("%s fell behind %s %s", g.Name, conjunctionFor(f), describeFaultWithTime(spec, f)) + p.slowedCapacitySuffix(f)
+			return f
 		}
 	}
-	return ""
+	return nil
 }
 
 func stopsWholeGroup(f *scenario.Fault) bool {
@@ -333,14 +360,16 @@ func (p *lagPeak) blameAutoscalerDecision() *Explanation {
 	since := formatTimeInRun(p.runDiagnoser.spec, p.startTime)
 	switch {
 	case waitedForNodes(set, g):
-		return p.newLagExplanation("nodes", fmt.Sprintf("%s fell behind at %s, and new members waited for nodes, which take %s to start", g.Name, since, format.Duration(g.Nodes.Start)))
+		return p.newFellBehindExplanation("nodes", fmt.Sprintf("at %s, and new members waited for nodes, which take %s to start",
+			since, format.Duration(g.Nodes.Start)))
 	case shrunk != nil && p.consumerCountBeforeLag >= g.ActiveMembers(g.MaxMembers(), p.partitionCount):
 		if slices.ContainsFunc(set.Decisions, func(d result.Decision) bool {
 			return d.Group == g.Name && d.To < d.From && d.At > p.startTime && d.At < p.peakTime
 		}) {
 			return p.newLagExplanation(failureModeScaledLate, fmt.Sprintf("whenever %s has caught up, its autoscaler scales it down and the lag builds up again", g.Name))
 		}
-		return p.newLagExplanation(failureModeScaledLate, fmt.Sprintf("%s fell behind when its autoscaler scaled it down to %s at %s", g.Name, g.FormatPodCount(shrunk.To), formatTimeInRun(p.runDiagnoser.spec, shrunk.At)))
+		return p.newFellBehindExplanation(failureModeScaledLate, fmt.Sprintf("when its autoscaler scaled it down to %s at %s",
+			g.FormatPodCount(shrunk.To), formatTimeInRun(p.runDiagnoser.spec, shrunk.At)))
 	case wasLimitedByTolerance(set, g.Name, p.peakTime):
 		tolerance := a.Parameters["tolerance"]
 		if a.Behavior != nil {
@@ -356,10 +385,13 @@ func (p *lagPeak) blameAutoscalerDecision() *Explanation {
 		case failureModeAutoscalerAtMax:
 			why += ". Later, " + limit
 		}
-		return p.newLagExplanation(failureModeScaledLate, why)
+		e := p.newLagExplanation(failureModeScaledLate, why)
+		e.Facts = result.CauseFacts{Form: result.NamesLag, Groups: []string{g.Name}}
+		return e
 	}
 	if d := p.lastGroupResize(); d != nil && !p.wasBuiltUpBefore(d.At) {
-		return p.newLagExplanation(failureModeScaledLate, fmt.Sprintf("%s fell behind when its autoscaler resized it from %s to %s at %s", g.Name, g.FormatPodCount(d.From), g.FormatPodCount(d.To), formatTimeInRun(p.runDiagnoser.spec, d.At)))
+		return p.newFellBehindExplanation(failureModeScaledLate, fmt.Sprintf("when its autoscaler resized it from %s to %s at %s",
+			g.FormatPodCount(d.From), g.FormatPodCount(d.To), formatTimeInRun(p.runDiagnoser.spec, d.At)))
 	}
 	return nil
 }
@@ -484,7 +516,7 @@ func (p *lagPeak) blameDelayByReReplication() *Explanation {
 }
 
 func (p *lagPeak) newReReplicationExplanation(cause string) *Explanation {
-	return p.newLagExplanation(failureModeReReplication, fmt.Sprintf("%s fell behind during the re-replication after %s", p.group.Name, cause))
+	return p.newFellBehindExplanation(failureModeReReplication, "during the re-replication after "+cause)
 }
 
 // wasBuiltUpBefore reports whether a lag that spans several points of its series had reached half of

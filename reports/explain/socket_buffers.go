@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
@@ -75,6 +76,7 @@ func (rd *runDiagnoser) blameSocketBuffers(metric string, e *Explanation) {
 		return
 	}
 	e.FailureMode, e.Fixes = failureModeSocketBuffers, suggestAutotunedBuffers(newFixContext(rd.spec, nil))
+	e.Facts = result.CauseFacts{}
 	e.RootCause = fmt.Sprintf("the socket buffers of %s are too small. A connection needs %s, but carries only %s per round trip of %s",
 		l.Owner(), format.ByteRateInMB(l.BytesPerSecond), formatBytes(int64(l.Window)), format.RoundedDuration(l.RTT))
 	if l.Utilization() < 1 {

@@ -95,6 +95,7 @@ func (rd *runDiagnoser) blameUnmirroredRecords(metric string, p *scenario.Produc
 		explanation.RootCause += ". Mirroring is asynchronous, so the latest records are missing even if the mirror keeps up"
 	} else if lag := rd.explainEarlierBacklog(mirror); lag != nil {
 		explanation.RootCause += ". It was behind: " + lag.RootCause
+		explanation.quoteLag(lag)
 		explanation.Fixes = append(suggestLargerFetchBuffers(newFixContext(spec, mirror)), lag.Fixes...)
 	}
 	return explanation

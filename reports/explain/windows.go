@@ -47,7 +47,7 @@ func (rd *runDiagnoser) explainWindows(metric string) *Explanation {
 	e := &Explanation{Title: titleForWindows(metric, value(metric)), Group: g.Name, FailureMode: "wrong windows"}
 	switch {
 	case duplicated >= max(late, lost):
-		e.RootCause = "records were counted twice, because the window state already contained them when they were processed again" + rd.describeUnderlyingCause(rd.largerDuplicateMetric(g))
+		e.RootCause = "records were counted twice, because the window state already contained them when they were processed again" + rd.describeUnderlyingCause(e, rd.largerDuplicateMetric(g))
 		if value(MetricDuplicatedConsumed) > 0 && canReplayClosedWindows(g) {
 			e.RootCause += fmt.Sprintf(". The group commits only every %s, so older records also reached closed windows and were emitted as results of their own", format.RoundedDuration(replayPeriod(g)))
 		}
@@ -56,7 +56,7 @@ func (rd *runDiagnoser) explainWindows(metric string) *Explanation {
 	case rd.metricValue(metricname.SessionsSplit) > lostRecords:
 		e.RootCause = "sessions changed region, and " + g.Name + " receives only the events of one region"
 	default:
-		e.RootCause = "records never reached the group" + rd.describeUnderlyingCause(lossMetric)
+		e.RootCause = "records never reached the group" + rd.describeUnderlyingCause(e, lossMetric)
 	}
 	e.Fixes = rd.suggestWindowFixes(g, lossMetric)
 	return e
@@ -132,10 +132,12 @@ func (rd *runDiagnoser) describeCauseOfDelay() string {
 	return ". Writes stalled for up to " + format.RoundedDuration(rd.metricDuration(MetricStall))
 }
 
-// describeUnderlyingCause returns a sentence with the root cause of another metric, or "".
-func (rd *runDiagnoser) describeUnderlyingCause(metric string) string {
+// describeUnderlyingCause returns a sentence with the root cause of another metric, or "". The caller
+// appends it to the root cause of outer.
+func (rd *runDiagnoser) describeUnderlyingCause(outer *Explanation, metric string) string {
 	if rd.metricValue(metric) > 0 {
 		if e := rd.diagnose(metric); e.HasCause() {
+			outer.quoteLag(e)
 			return ". " + format.Capitalize(e.RootCause)
 		}
 	}

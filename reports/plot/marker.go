@@ -5,7 +5,6 @@ import (
 	"image/color"
 	"math"
 	"slices"
-	"strings"
 
 	"gonum.org/v1/plot"
 	"gonum.org/v1/plot/vg"
@@ -36,7 +35,7 @@ func faultMarkers(faults []result.Fault) []marker {
 		m := instantMarker(f.At.Seconds(), f.Words, violet())
 		m.description, m.shade = f.Words, faultShade()
 		if len(faults) > 1 {
-			m.label, _, _ = strings.Cut(f.Words, ":")
+			m.label = f.ShortName()
 		}
 		if f.Until != result.NoEndTime {
 			m.endSeconds = f.Until.Seconds()

@@ -18,6 +18,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/reports/verify"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -72,8 +73,8 @@ func leaderCrashResult(t *testing.T, origin result.Origin, seed uint64, n int) *
 // crashScenario describes a scenario with one fault that heals and one that does not.
 func crashScenario() result.About {
 	return result.About{Duration: 35 * time.Second, Warmup: 5 * time.Second, Faults: []result.Fault{
-		{At: 15 * time.Second, Until: 30 * time.Second, Words: "broker crash: leader of events-0"},
-		{At: 16 * time.Second, Until: result.NoEndTime, Words: "consumer crash: member 1 of viewing-history"},
+		{At: 15 * time.Second, Until: 30 * time.Second, Words: "broker crash: leader of events-0", Kind: scenario.BrokerCrash},
+		{At: 16 * time.Second, Until: result.NoEndTime, Words: "consumer crash: member 1 of viewing-history", Kind: scenario.ConsumerCrash},
 	}}
 }
 

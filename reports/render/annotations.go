@@ -36,7 +36,7 @@ func WriteGitHubAnnotations(w io.Writer, r *gate.Report) error {
 // formatGitHubAnnotation returns the GitHub Actions workflow command for a finding, as either an
 // error or a warning. Both results are empty if the finding needs no attention.
 func formatGitHubAnnotation(c *gate.ScenarioReport, f *gate.Finding) (errorCommand, warningCommand string) {
-	text := strings.TrimPrefix(f.Message, "warning: ")
+	text := f.Message
 	if f.Detail != "" {
 		text += " (" + f.Detail + ")"
 	}

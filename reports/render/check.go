@@ -110,7 +110,7 @@ func checkOutcomes(r *gate.Report, showsAllFindings bool) (list outcomeList) {
 }
 
 func checkFindingNote(f gate.Finding) outcomeNote {
-	note := outcomeNote{text: f.Message, detail: f.Detail, isMinor: f.Severity < gate.SeverityInconclusive && f.Severity != gate.SeverityWarning}
+	note := outcomeNote{text: f.Text(), detail: f.Detail, isMinor: f.Severity < gate.SeverityInconclusive && f.Severity != gate.SeverityWarning}
 	if f.Severity == gate.SeverityPreexisting {
 		note.text = "known: " + note.text
 	}

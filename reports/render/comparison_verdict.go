@@ -197,8 +197,10 @@ func (d difference) values() (a, b string) {
 	return format.ApproximateQuantity(float64(d.EstimateA.Value), d.Unit), format.ApproximateQuantity(float64(d.EstimateB.Value), d.Unit)
 }
 
-// isInHours reports whether the title has the unit, as in "pod-hours".
-func (d difference) isInHours() bool { return strings.HasSuffix(d.title, "-hours") }
+// isInHours reports whether the values are shown in hours. The title then has the unit, as in "pod-hours".
+func (d difference) isInHours() bool {
+	return d.Metric == metricname.ConsumersTime || d.Metric == metricname.NodesTime
+}
 
 func differencesTable(differences []difference) *table {
 	t := &table{title: "typical run", headers: []columnHeader{{"A", 0}, {"B", 0}, {"change", 0}}}

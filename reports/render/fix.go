@@ -126,14 +126,14 @@ func describeRemainingLoss(set *result.Set, fix *result.Fix) string {
 }
 
 // formatLossPerRun formats a mean number of lost records without fractions of a record.
-func formatLossPerRun(set *result.Set, mean float64, singular, plural string) string {
+func formatLossPerRun(set *result.Set, mean float64, singular, plural nounPhrase) string {
 	switch count := format.ApproximateQuantity(mean, "records"); {
 	case count == "1":
-		return "1 " + insertPerRunSuffix(set, singular)
+		return "1 " + singular.perRun(set)
 	case mean < 1:
-		return "a few " + plural + " in some runs"
+		return "a few " + plural.String() + " in some runs"
 	default:
-		return count + " " + insertPerRunSuffix(set, plural)
+		return count + " " + plural.perRun(set)
 	}
 }
 

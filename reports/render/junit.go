@@ -78,7 +78,7 @@ func newJUnitTestCase(c *gate.ScenarioReport) junitTestCase {
 	var lines []string
 	for _, f := range c.Findings {
 		if first == "" {
-			first = f.Message
+			first = f.Text()
 		}
 		lines = append(lines, checkFindingNote(f).fullText())
 	}

@@ -14,52 +14,73 @@ import (
 type recordLossKind struct {
 	metricName                             string
 	title                                  string // label of a key figure or table row
-	singularDescription, pluralDescription string
+	singularDescription, pluralDescription nounPhrase
 	clauseFormat                           string // its arguments are the count, "record" or "records", and "is" or "are"
 	explanation                            string // how this kind of loss occurs in Kafka
+}
+
+// A nounPhrase is a noun with an optional relative clause.
+type nounPhrase struct{ noun, clause string }
+
+func (p nounPhrase) String() string { return p.noun + prefixIfAny(" ", p.clause) }
+
+// perRun returns a phrase such as "records per run that were lost". It omits "per run" if there is only
+// one run.
+func (p nounPhrase) perRun(set *result.Set) string {
+	return nounPhrase{p.noun + perRunSuffix(set), p.clause}.String()
 }
 
 // recordLossKinds returns all kinds of record loss, most severe first.
 func recordLossKinds() []recordLossKind {
 	return []recordLossKind{
 		{
-			metricname.RecordsLostAcked, "Acknowledged records lost", "acknowledged record", "acknowledged records",
+			metricname.RecordsLostAcked, "Acknowledged records lost",
+			nounPhrase{"acknowledged record", ""},
+			nounPhrase{"acknowledged records", ""},
 			"%[1]s acknowledged %[2]s %[3]s lost",
 			"The producer received an acknowledgement, but the next leader did not have the records. In general, this can happen with acks=1, " +
 				"after an unclean leader election, or when a machine loses power before it has flushed the records to disk.",
 		},
 		{
 			metricname.RecordsLostBuffer, "Records dropped by full buffers",
-			"record that a full producer buffer dropped", "records that a full producer buffer dropped",
+			nounPhrase{"record", "that a full producer buffer dropped"},
+			nounPhrase{"records", "that a full producer buffer dropped"},
 			"full producer buffers drop %[1]s %[2]s",
 			"Writes stalled or were too slow until the producer's buffer was full. The application dropped records that found no space within max.block.ms.",
 		},
 		{
-			metricname.RecordsLostExpired, "Records expired or rejected", "record that its producer gave up on",
-			"records that producers gave up on", "producers give up on %[1]s %[2]s",
+			metricname.RecordsLostExpired, "Records expired or rejected",
+			nounPhrase{"record", "that its producer gave up on"},
+			nounPhrase{"records", "that producers gave up on"},
+			"producers give up on %[1]s %[2]s",
 			"The producer reached delivery.timeout.ms or received a non-retriable error, and the records are not in the log.",
 		},
 		{
-			metricname.RecordsLostUnconfirmed, "Records lost with acks=0", "record that was sent with acks=0",
-			"records that were sent with acks=0", "%[1]s %[2]s sent with acks=0 %[3]s lost",
+			metricname.RecordsLostUnconfirmed, "Records lost with acks=0",
+			nounPhrase{"record", "that was sent with acks=0"},
+			nounPhrase{"records", "that were sent with acks=0"},
+			"%[1]s %[2]s sent with acks=0 %[3]s lost",
 			"The records did not reach the log. With acks=0, the producer cannot detect this.",
 		},
 		{
 			metricname.RecordsLostClientCrash, "Unsent records lost",
-			"record that was still unsent when its producer crashed",
-			"records that were still unsent when their producers crashed",
+			nounPhrase{"record", "that was still unsent when its producer crashed"},
+			nounPhrase{"records", "that were still unsent when their producers crashed"},
 			"some producer instances go down and lose %[1]s unsent %[2]s",
 			"The producer crashed with these records in memory, or was down when the application generated them.",
 		},
 		{
-			metricname.RecordsLostRetention, "Records deleted unread", "record that was deleted before it was read",
-			"records that were deleted before they were read",
+			metricname.RecordsLostRetention, "Records deleted unread",
+			nounPhrase{"record", "that was deleted before it was read"},
+			nounPhrase{"records", "that were deleted before they were read"},
 			"retention deletes %[1]s unread %[2]s",
 			"Retention deleted these records before a consumer group had read them.",
 		},
 		{
-			metricname.RecordsLostSkipped, "Records skipped by consumers", "record that a group never processed",
-			"records that a group never processed", "consumers skip %[1]s %[2]s",
+			metricname.RecordsLostSkipped, "Records skipped by consumers",
+			nounPhrase{"record", "that a group never processed"},
+			nounPhrase{"records", "that a group never processed"},
+			"consumers skip %[1]s %[2]s",
 			"A consumer committed its offsets before processing these records, and then crashed or lost the partition. The next consumer started after them.",
 		},
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/operator"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -94,19 +95,16 @@ func observedRunsSuffix(set *result.Set, m *result.Metric) string {
 	return ""
 }
 
-// healthyClusterState is the state that a result's operator log stores for a cluster without problems.
-const healthyClusterState = "all is well"
-
 // describeOperatorActions lists the brokers that the simulated cluster operator replaced. If the
 // operator was still working when the first run ended, it adds the operator's last action.
 func describeOperatorActions(set *result.Set) string {
 	var actions []string
 	for _, e := range set.Operator {
-		if broker, ok := e.ReplacedBroker(); ok && len(actions) < maxAutoscalersInSummary {
-			actions = append(actions, "replaced "+broker+" at "+set.About.Clock().Format(e.At))
+		if e.Facts.Step == operator.Replacement && len(actions) < maxAutoscalersInSummary {
+			actions = append(actions, fmt.Sprintf("replaced broker %d at %s", e.Facts.ReplacedBroker, set.About.Clock().Format(e.At)))
 		}
 	}
-	if n := len(set.Operator); n > 0 && set.Operator[n-1].State != healthyClusterState && set.Operator[n-1].Step != "nothing" {
+	if n := len(set.Operator); n > 0 && !set.Operator[n-1].Facts.IsHealthy && set.Operator[n-1].Facts.Step != operator.Idle {
 		last := set.Operator[n-1]
 		actions = append(actions, fmt.Sprintf("unfinished at %s (%s); its last step was to %s", set.About.Clock().Format(last.At), last.State, last.Step))
 	}
@@ -121,7 +119,7 @@ func operatorLogSection(set *result.Set) section {
 	var steps timeline
 	for i, e := range set.Operator {
 		state := e.State
-		if state == healthyClusterState {
+		if e.Facts.IsHealthy {
 			state = "the cluster is healthy"
 		}
 		steps = append(steps, timelineEvent{formatTimestamp(e.At, set.About.Clock()), state + " → " + e.Step})

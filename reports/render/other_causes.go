@@ -3,7 +3,6 @@ package render
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
@@ -20,14 +19,14 @@ func summarizeMainCauses(set *result.Set) []summaryLine {
 	if i := slices.IndexFunc(c.Others, func(other result.OtherCause) bool { return isLeadingLoss(set, other) }); i >= 0 {
 		return []summaryLine{
 			{label: "Problem", text: describeProblemAndCause(set, c.Others[i])},
-			{text: describeProblemAndCause(set, result.OtherCause{Metric: c.Metric, Why: why, Form: c.Form})},
+			{text: describeProblemAndCause(set, result.OtherCause{Metric: c.Metric, Why: why, Facts: c.Facts})},
 		}
 	}
 	if why += causeTopicsSuffix(set); len(set.Objectives) > 0 && len(objectivesWithVerdict(set, result.Fail)) == 0 {
 		if c.Metric == metricname.LagTime && hasObjectiveOnLag(set) {
 			return []summaryLine{{label: "Problem", text: "some lag remains, within the objective. Cause: " + c.Why}}
 		}
-		return []summaryLine{{label: "Problem", text: describeProblemAndCause(set, result.OtherCause{Metric: c.Metric, Why: why, Form: c.Form})}}
+		return []summaryLine{{label: "Problem", text: describeProblemAndCause(set, result.OtherCause{Metric: c.Metric, Why: why, Facts: c.Facts})}}
 	}
 	return []summaryLine{{label: "Why", text: why}}
 }
@@ -49,7 +48,7 @@ func summarizeOtherCauses(set *result.Set) (lines []summaryLine) {
 // happens if the diagnosed run is not the one with the highest lag.
 func isAboutLessLaggingGroup(set *result.Set, other result.OtherCause) bool {
 	group, found := result.LabelValue(reportedLagLabel(set), "group")
-	return found && other.Form.IsAboutLag() && !strings.Contains(other.Why, group+" ")
+	return found && other.Facts.Form.IsAboutLag() && !slices.Contains(other.Facts.Groups, group)
 }
 
 func hasObjectiveOnLag(set *result.Set) bool {
@@ -81,8 +80,8 @@ func describeProblemAndCause(set *result.Set, c result.OtherCause) string {
 			}
 		}
 	}
-	if metric == metricname.ProduceStall && len(set.StalledTopics()) > 1 { // The cause names one topic as an example.
-		cause = strings.Replace(cause, " (topic ", " (for example, on topic ", 1)
+	if metric == metricname.ProduceStall && c.Facts.Topic != "" && len(set.StalledTopics()) > 1 {
+		cause = c.Facts.WhyWithoutTopic + " (for example, on topic " + c.Facts.Topic + ")"
 	}
 	if set.Years != nil && problem != "" {
 		problem = "during some incidents, " + problem
@@ -93,10 +92,10 @@ func describeProblemAndCause(set *result.Set, c result.OtherCause) string {
 			false: "during some incidents, producers fail to send records",
 		}[metric == metricname.RecordsLostAcked]
 	}
-	if c.Form == result.GroupFellBehind {
+	if c.Facts.Form == result.GroupFellBehind {
 		return "consumer group " + cause
 	}
-	if problem == "" || c.Form != result.CauseOnly {
+	if problem == "" || c.Facts.Form != result.CauseOnly {
 		return cause
 	}
 	if set.Years != nil {

@@ -203,7 +203,7 @@ func describeLossesWithinRegions(c *compare.Comparison, betweenRegions *compare.
 	const tolerance = 0.01 // less than the rounding of the counts
 	noun := "records"
 	if k := slices.IndexFunc(lostByKind, func(lost [2]float64) bool { return math.Abs(lost[0]-a)+math.Abs(lost[1]-b) <= tolerance*(a+b) }); k >= 0 {
-		noun = kinds[k].pluralDescription
+		noun = kinds[k].pluralDescription.String()
 	}
 	return []string{"Within a region, " + noun + " are also lost: " + count(a) + " in A and " + count(b) + " in B."}
 }

@@ -80,9 +80,10 @@ func summarizeLosses(set *result.Set) []summaryLine {
 		if m.Mean == 1 {
 			phrase = l.singularDescription
 		}
-		text := format.RoundedQuantity(m.Mean, "records") + " " + insertPerRunSuffix(set, phrase) + " (" + format.Share(m.Mean/generated.Mean) + ")"
+		text := format.RoundedQuantity(m.Mean, "records") + " " + phrase.perRun(set) + " (" + format.Share(m.Mean/generated.Mean) + ")"
 		if worst := worstRunValue(m, false); m.Mean < 1 && worst >= 1 { // A fraction of a record would only confuse.
-			text = "up to " + format.RoundedQuantity(worst, "records") + " " + map[bool]string{true: l.singularDescription, false: l.pluralDescription}[worst == 1]
+			text = "up to " + format.RoundedQuantity(worst, "records") + " " +
+				map[bool]nounPhrase{true: l.singularDescription, false: l.pluralDescription}[worst == 1].String()
 		}
 		text += lossTopicsSuffix(set, l.metricName) + rootCauseStartTimeSuffix(set, l.metricName)
 		if n := countNonZeroRuns(m); n < set.Replications {
@@ -128,16 +129,6 @@ func perRunSuffix(set *result.Set) string {
 		return ""
 	}
 	return " per run"
-}
-
-// insertPerRunSuffix inserts " per run" into a phrase directly after its noun, as
-// in "records per run that were lost". It leaves the phrase unchanged if there is only one run.
-func insertPerRunSuffix(set *result.Set, phrase string) string {
-	noun, rest, hasClause := strings.Cut(phrase, " that ")
-	if !hasClause {
-		return phrase + perRunSuffix(set)
-	}
-	return noun + perRunSuffix(set) + " that " + rest
 }
 
 // runCountSuffix returns a phrase such as " in 20 runs", or "" if there is only one run.

@@ -55,11 +55,11 @@ func TestSummaryReportsLossLagAndCost(t *testing.T) {
 }
 
 func TestPerRunSuffixIsInsertedBeforeRelativeClause(t *testing.T) {
-	for phrase, want := range map[string]string{
-		"acknowledged records":                 "acknowledged records per run",
-		"records that a group never processed": "records per run that a group never processed",
+	for phrase, want := range map[nounPhrase]string{
+		{"acknowledged records", ""}:                "acknowledged records per run",
+		{"records", "that a group never processed"}: "records per run that a group never processed",
 	} {
-		if got := insertPerRunSuffix(&result.Set{Replications: 12}, phrase); got != want {
+		if got := phrase.perRun(&result.Set{Replications: 12}); got != want {
 			t.Errorf("%q, want %q", got, want)
 		}
 	}

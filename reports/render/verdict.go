@@ -239,9 +239,7 @@ func faultClause(set *result.Set, f *finding) string {
 	}
 	// A record that a fault loses may have been sent shortly before it. A cause with a Where comes
 	// from a separate simulation of the fault. The flow model gives no time, but names the fault.
-	past := fault.Describe()
-	namesFault := strings.Contains(c.Why, past) || slices.ContainsFunc(c.Steps, func(e result.TimelineEvent) bool { return e.Words == past })
-	if c.Where == "" && (c.At != 0 || !namesFault) && (c.At < fault.At-time.Second || c.At > end) {
+	if c.Where == "" && (c.At != 0 || !c.Facts.NamesOnlyFault) && (c.At < fault.At-time.Second || c.At > end) {
 		return ""
 	}
 	if present := fault.DescribeInPresent(); present != "" {

@@ -121,15 +121,20 @@ const maxListedMispredictions = 12
 // lists the measured runs that were disturbed, for example by a late load generator.
 func verificationFindings(s *verify.ScenarioResult) []block {
 	var mispredictions bulletList
-	for _, text := range s.Explanation {
-		mispredictions = append(mispredictions, bullet{text, verificationFindingStyle(text)})
+	facts := s.Facts()
+	for i, text := range s.Explanation {
+		b := bullet{text, styleNormal}
+		if slices.Contains(facts.FailedPredictions, i) {
+			b.style = styleError
+		}
+		mispredictions = append(mispredictions, b)
 	}
 	warnings := bullets(styleWarning, s.Notes...)
 	for _, d := range s.DisturbedRepetitions {
 		warnings = append(warnings, bullet{describeDisturbedMeasurement(d), styleWarning})
 	}
-	for _, w := range s.Warnings {
-		if !slices.Contains(s.DisturbanceWarnings, w) {
+	for i, w := range s.Warnings {
+		if !slices.Contains(facts.Disturbances, i) {
 			warnings = append(warnings, bullet{w, styleWarning})
 		}
 	}
@@ -141,15 +146,6 @@ func verificationFindings(s *verify.ScenarioResult) []block {
 		section{visibility: inShortOutputOnly, blocks: []block{slices.Concat(mispredictions[:maxListedMispredictions], bulletList{rest}, warnings)}},
 		section{visibility: inFullOutputAndPages, blocks: []block{slices.Concat(mispredictions, warnings)}},
 	}
-}
-
-// verificationFindingStyle returns the error style if a verification finding reports a metric that was
-// predicted far from its measured value, and otherwise the normal style.
-func verificationFindingStyle(finding string) style {
-	if strings.HasPrefix(finding, verify.FailedPredictionPrefix) {
-		return styleError
-	}
-	return styleNormal
 }
 
 func describeDisturbedMeasurement(d verify.DisturbedRepetition) string {

@@ -52,7 +52,7 @@ func verificationReport(v *verify.Verification) *document {
 		s, id := &v.Scenarios[i], fmt.Sprintf("scenario-%d", i+1)
 		outcomes = append(outcomes, outcome{label: string(s.Verdict), style: verificationVerdictStyle(s.Verdict), name: s.Name, evidence: describeAccuracy(&s.Summary), sectionID: id})
 		scenarios = append(scenarios, section{id: id, title: s.Name + ": " + string(s.Verdict), isCollapsed: len(v.Scenarios) > 1 && s.Verdict == verify.Pass, blocks: verifiedScenarioBlocks(s)})
-		hasModelCaveat = hasModelCaveat || s.HasModelCaveat
+		hasModelCaveat = hasModelCaveat || s.Facts().HasModelCaveat
 		for _, text := range s.InputAmbiguities {
 			caveats = append(caveats, s.Name+": "+text)
 		}
@@ -146,18 +146,18 @@ func verificationChart(v *verify.Verification) *plot.Figure {
 	return chart.Figure()
 }
 
-// describeAccuracyGoal states a goal as a sentence. Its stored name is part of the JSON format.
+// describeAccuracyGoal states a goal as a sentence.
 func describeAccuracyGoal(g verify.AccuracyGoal) string {
 	limit := format.Number(float64(g.Limit))
-	switch {
-	case strings.HasPrefix(g.Name, "p-value"):
+	switch g.Name {
+	case verify.CoverageGoal:
 		return "the share inside the intervals is consistent with 95 % (p-value above " + limit + ")"
-	case strings.HasPrefix(g.Name, "median relative error"):
+	case verify.ErrorGoal:
 		return "the median relative error is at most " + limit
-	case strings.HasPrefix(g.Name, "median width"):
+	case verify.WidthGoal:
 		return "a typical interval is at most " + limit + " times as wide as the measured spread"
 	}
-	return g.Name + " " + limit
+	return string(g.Name) + " " + limit
 }
 
 // accuracyGoalOutcomes lists each accuracy goal and whether it was met.

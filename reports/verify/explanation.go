@@ -79,19 +79,19 @@ func (r *MetricRow) FormatInterval() string {
 
 // explain describes the scenario's measured values that lie outside their prediction intervals.
 // Metrics that are off by more than the tolerance are listed before the rest, and both lists are
-// sorted by p-value.
-func (s *ScenarioResult) explain() []string {
-	out := []string{}
+// sorted by p-value. failed holds the indexes of the sentences about rows that fail.
+func (s *ScenarioResult) explain() (out []string, failed []int) {
+	out = []string{}
 	switch {
 	case s.Verdict != NoData:
 	case s.MeasuredRuns < minRepetitions:
 		return append(out, fmt.Sprintf("No data: %s; at least %d are needed to rule out a one-off disturbance.",
-			format.Count(s.MeasuredRuns, "repetition"), minRepetitions))
+			format.Count(s.MeasuredRuns, "repetition"), minRepetitions)), nil
 	case s.SimulatedRuns < minSimulatedRuns:
 		return append(out, fmt.Sprintf("No data: %s; at least %d are needed for a 95 %% interval.",
-			format.Count(s.SimulatedRuns, "run"), minSimulatedRuns))
+			format.Count(s.SimulatedRuns, "run"), minSimulatedRuns)), nil
 	default:
-		return append(out, "No data: no metric that can vary was both predicted and measured.")
+		return append(out, "No data: no metric that can vary was both predicted and measured."), nil
 	}
 	if s.Verdict == Fail && s.AdjustedPValue <= scenarioSignificanceLevel {
 		out = append(out, fmt.Sprintf("Only %d of %d values are inside their intervals; at least %d are required.",
@@ -107,21 +107,20 @@ func (s *ScenarioResult) explain() []string {
 		return cmp.Or(cmp.Compare(min(b.ValuesOutsideTolerance, 1), min(a.ValuesOutsideTolerance, 1)), cmp.Compare(a.PValue, b.PValue))
 	})
 	for _, r := range missed {
+		if r.Verdict == Fail {
+			failed = append(failed, len(out))
+		}
 		out = append(out, r.severityPrefix()+r.Explanation+".")
 	}
-	return out
+	return out, failed
 }
-
-// FailedPredictionPrefix starts the explanation for a metric whose measured values are so far from
-// the prediction that the verification fails.
-const FailedPredictionPrefix = "Far off: "
 
 // severityPrefix returns the first words of the explanation for a metric. They state how seriously
 // the measurement differs from the prediction.
 func (r *MetricRow) severityPrefix() string {
 	switch {
 	case r.Verdict == Fail:
-		return FailedPredictionPrefix
+		return "Far off: "
 	case r.ValuesOutsideTolerance > 0:
 		return "Missed: "
 	case r.ValuesInsideInterval < r.MeasuredValueCount:

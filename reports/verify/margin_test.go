@@ -48,12 +48,12 @@ func TestValueSlightlyOutsidePredictionIntervalPasses(t *testing.T) {
 			if r.ValuesInsideInterval != 0 || r.AdjustedPValue > metricSignificanceLevel {
 				t.Errorf("%d covered with P %v, want none with less than %v", r.ValuesInsideInterval, r.AdjustedPValue, metricSignificanceLevel)
 			}
-			prefix, summary := "Far off: ", "1 row is far off"
-			if c.want == Pass {
-				prefix, summary = "Missed by 1 % at most: ", "1 row is significantly off, but by at most 1 %, which is within the tolerance."
+			if failed := v.Scenarios[0].Facts().FailedPredictions; (len(failed) == 1) != (c.want == Fail) {
+				t.Errorf("sentences %v of %q are about failures", failed, v.Scenarios[0].Explanation)
 			}
-			if explanation := strings.Join(v.Scenarios[0].Explanation, "\n"); !strings.Contains(explanation, prefix+c.metric) {
-				t.Errorf("the scenario's words are %q", explanation)
+			summary := "1 row is far off"
+			if c.want == Pass {
+				summary = "1 row is significantly off, but by at most 1 %, which is within the tolerance."
 			}
 			if explanation := strings.Join(v.Explanation, "\n"); !strings.Contains(explanation, summary) {
 				t.Errorf("the words are %q", explanation)

@@ -28,9 +28,10 @@ type PlotData struct {
 
 // A Fault is a fault that the scenario schedules at a fixed time.
 type Fault struct {
-	StartSeconds result.Figure `json:"at"`    // time at which the fault is injected, in seconds
-	EndSeconds   result.Figure `json:"until"` // time at which the fault ends, in seconds; null if it never ends
-	Description  string        `json:"words"`
+	StartSeconds result.Figure      `json:"at"`    // time at which the fault is injected, in seconds
+	EndSeconds   result.Figure      `json:"until"` // time at which the fault ends, in seconds; null if it never ends
+	Description  string             `json:"words"`
+	Facts        *result.FaultFacts `json:"facts,omitempty"`
 }
 
 // A SeriesComparison holds the predicted and measured versions of one time series.
@@ -71,9 +72,9 @@ func (p *PlotData) About() result.About {
 		if f.EndSeconds.Known() {
 			out.Until = secondsToDuration(f.EndSeconds)
 		}
+		out.SetFacts(f.Facts)
 		a.Faults = append(a.Faults, out)
 	}
-	a.RestoreFaultKinds()
 	return a
 }
 
@@ -91,7 +92,10 @@ func newPlotData(in *ScenarioInput) *PlotData {
 	}
 	for i := range about.Faults {
 		f := &about.Faults[i]
-		out := Fault{StartSeconds: result.Figure(f.At.Seconds()), EndSeconds: result.UnknownFigure(), Description: f.Words}
+		out := Fault{
+			StartSeconds: result.Figure(f.At.Seconds()), EndSeconds: result.UnknownFigure(),
+			Description: f.Words, Facts: f.Facts(),
+		}
 		if f.Until != result.NoEndTime {
 			out.EndSeconds = result.Figure(f.Until.Seconds())
 		}

@@ -130,7 +130,7 @@ func (c *comparison) assignScenarioVerdicts() []ScenarioResult {
 		}
 	}
 	for i := range out {
-		out[i].Explanation = out[i].explain()
+		out[i].Explanation, out[i].StoredFacts.FailedPredictions = out[i].explain()
 	}
 	return out
 }
@@ -143,6 +143,7 @@ func (s *comparedScenario) buildResult() ScenarioResult {
 		ModelName: predicted[0].Plane, SimulatedRuns: s.input.totalReplications(), HardwareProfileCount: len(predicted), MeasuredRuns: measured.Replications,
 		Partial:              measured.Partial || slices.ContainsFunc(predicted, func(p *result.Set) bool { return p.Partial }),
 		DisturbedRepetitions: s.input.DisturbedRepetitions, UnobservedMetrics: s.unobservedMetrics, Notes: observationRateMismatchNotes(s.input), Rows: []MetricRow{}, PlotData: newPlotData(s.input),
+		StoredFacts: &ScenarioFacts{},
 	}
 	for _, r := range s.rows {
 		o.Rows = append(o.Rows, r.MetricRow)
@@ -156,7 +157,7 @@ func (s *comparedScenario) buildResult() ScenarioResult {
 				o.InputAmbiguities = append(o.InputAmbiguities, w)
 			}
 		}
-		o.HasModelCaveat = o.HasModelCaveat || set.HasModelCaveat()
+		o.StoredFacts.HasModelCaveat = o.StoredFacts.HasModelCaveat || set.HasModelCaveat()
 		o.addWarnings(set, len(predicted) > 1 && set != measured)
 	}
 	return o
@@ -201,9 +202,9 @@ func (c *comparison) evaluateCoverageGate(minCoverage float64, all Summary, resa
 // accuracy targets (docs/contract.md).
 func evaluateAccuracyGoals(s *Summary) []AccuracyGoal {
 	return []AccuracyGoal{
-		{"p-value of the coverage being 95 % at least", accuracyGoalSignificanceLevel, s.PValue, s.PValue > accuracyGoalSignificanceLevel},
-		{"median relative error of the medians at most", maxRelativeError, s.RelativeError, s.RelativeError <= maxRelativeError},
-		{"median width of the intervals over the measured spread at most", maxIntervalWidthToSpreadRatio, s.IntervalWidthToSpreadRatio, s.IntervalWidthToSpreadRatio <= maxIntervalWidthToSpreadRatio},
+		{CoverageGoal, accuracyGoalSignificanceLevel, s.PValue, s.PValue > accuracyGoalSignificanceLevel},
+		{ErrorGoal, maxRelativeError, s.RelativeError, s.RelativeError <= maxRelativeError},
+		{WidthGoal, maxIntervalWidthToSpreadRatio, s.IntervalWidthToSpreadRatio, s.IntervalWidthToSpreadRatio <= maxIntervalWidthToSpreadRatio},
 	}
 }
 
@@ -218,21 +219,9 @@ func (s *ScenarioResult) addWarnings(set *result.Set, isOneOfSeveral bool) {
 		if text = string(set.Origin) + ": " + text; slices.Contains(s.Warnings, text) {
 			continue
 		}
-		s.Warnings = append(s.Warnings, text)
 		if w.Kind == diag.MeasurementDisturbed {
-			s.DisturbanceWarnings = append(s.DisturbanceWarnings, text)
+			s.StoredFacts.Disturbances = append(s.StoredFacts.Disturbances, len(s.Warnings))
 		}
+		s.Warnings = append(s.Warnings, text)
 	}
-}
-
-// restoreWarningKinds sets the fields that the JSON does not store, from the stored sentences.
-func (s *ScenarioResult) restoreWarningKinds() {
-	for _, text := range s.Warnings {
-		if result.StoredWarningKind(text) == diag.MeasurementDisturbed {
-			s.DisturbanceWarnings = append(s.DisturbanceWarnings, text)
-		}
-	}
-	s.HasModelCaveat = slices.ContainsFunc(s.InputAmbiguities, func(text string) bool {
-		return result.StoredWarningKind(text) == diag.UnsimulatedOverload
-	})
 }

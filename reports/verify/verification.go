@@ -101,11 +101,21 @@ type CoverageCount struct {
 
 // An AccuracyGoal is an accuracy target (docs/contract.md) and whether this verification meets it.
 type AccuracyGoal struct {
-	Name     string        `json:"name"`
+	Name     GoalName      `json:"name"`
 	Limit    result.Figure `json:"limit"`
 	Observed result.Figure `json:"observed"`
 	Met      bool          `json:"met"`
 }
+
+// A GoalName identifies an AccuracyGoal. Verifications store it, so its values must never change.
+type GoalName string
+
+// The values of GoalName.
+const (
+	CoverageGoal GoalName = "p-value of the coverage being 95 % at least"
+	ErrorGoal    GoalName = "median relative error of the medians at most"
+	WidthGoal    GoalName = "median width of the intervals over the measured spread at most"
+)
 
 // A MetricSummary summarizes one metric over all scenarios and labels.
 type MetricSummary struct {
@@ -134,8 +144,22 @@ type ScenarioResult struct {
 	Warnings             []string              `json:"warnings,omitempty"` // warnings from the measurement and the prediction
 	PlotData             *PlotData             `json:"picture,omitempty"`  // data for the report's plots; nil in files written by older versions
 
-	DisturbanceWarnings []string `json:"-"` // the Warnings that DisturbedRepetitions also covers
-	HasModelCaveat      bool     `json:"-"` // whether one of InputAmbiguities is a limit of the model
+	StoredFacts *ScenarioFacts `json:"facts,omitempty"` // nil in files written by older versions; use Facts
+}
+
+// ScenarioFacts records what the sentences of a ScenarioResult state, so that reports need not search them.
+type ScenarioFacts struct {
+	FailedPredictions []int `json:"failed,omitempty"`       // indexes into Explanation of the rows that fail
+	Disturbances      []int `json:"disturbances,omitempty"` // indexes into Warnings of those that DisturbedRepetitions covers
+	HasModelCaveat    bool  `json:"model_caveat,omitempty"` // whether one of InputAmbiguities is a limit of the model
+}
+
+// Facts returns what the scenario's sentences state.
+func (s *ScenarioResult) Facts() ScenarioFacts {
+	if s.StoredFacts == nil {
+		return s.parseStoredFacts()
+	}
+	return *s.StoredFacts
 }
 
 // An UnobservedMetric is a metric that the prediction, the measurement or both did not observe.
@@ -239,9 +263,6 @@ func Read(r io.Reader) (*Verification, error) {
 	}
 	if v.Verdict == "" || v.TestParameters.Confidence == 0 {
 		return nil, errors.New("this is not a verification: verdict or method is missing")
-	}
-	for i := range v.Scenarios {
-		v.Scenarios[i].restoreWarningKinds()
 	}
 	return &v, nil
 }

@@ -177,8 +177,8 @@ func TestExplanationNamesFailedScenario(t *testing.T) {
 	if explanation := strings.Join(v.Explanation, " "); !strings.Contains(explanation, "Failed: scenario-0.") {
 		t.Errorf("the words do not name it: %s", explanation)
 	}
-	first := v.Scenarios[0].Explanation[0] + v.Scenarios[0].Explanation[1]
-	if !strings.Contains(first, "s predicted") || !strings.Contains(strings.Join(v.Scenarios[0].Explanation, " "), "Far off: leader.failover p50: ") {
+	namesRow := func(i int) bool { return strings.Contains(v.Scenarios[0].Explanation[i], "leader.failover p50") }
+	if !slices.ContainsFunc(v.Scenarios[0].Facts().FailedPredictions, namesRow) {
 		t.Errorf("the words do not say what is off: %q", v.Scenarios[0].Explanation)
 	}
 }

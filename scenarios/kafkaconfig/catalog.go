@@ -185,6 +185,7 @@ type SettingClassification struct {
 	Status                 SettingStatus
 	Reason                 string
 	MattersOnlyIfCompacted bool
+	IsAboutTLS             bool // whether the setting is a listener with TLS
 }
 
 // InvalidValueClassification returns the classification of a value that Kafka would reject. want describes the
@@ -198,7 +199,7 @@ func InvalidValueClassification(want string) SettingClassification {
 func (s SettingScope) ClassifyUnusedSetting(name, value string) SettingClassification {
 	value = strings.TrimSpace(value)
 	if s == BrokerScope && enablesTLS(name, value) {
-		return SettingClassification{Status: NotModelled, Reason: TLSListenerReason}
+		return SettingClassification{Status: NotModelled, Reason: tlsListenerReason, IsAboutTLS: true}
 	}
 	if c, listed := s.classifyDefinedSetting(name, value); listed {
 		return c

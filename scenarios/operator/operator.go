@@ -4,6 +4,7 @@
 package operator
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -86,11 +87,36 @@ type RollingRestart struct {
 type Entry struct {
 	At                time.Duration
 	Goal, State, Step string
+	Facts             EntryFacts
 }
 
-// ReplacedBroker returns the broker that the entry's step replaces, such as "broker 2", and whether
-// the step is a replacement.
-func (e Entry) ReplacedBroker() (string, bool) { return strings.CutPrefix(e.Step, "replace ") }
+// EntryFacts records what the words of an Entry state. Results and parts store it.
+type EntryFacts struct {
+	Step           StepKind `json:"step"`
+	ReplacedBroker int      `json:"broker,omitempty"`  // ID of the broker that a Replacement replaces
+	IsHealthy      bool     `json:"healthy,omitempty"` // whether the cluster had no problems
+}
+
+// A StepKind classifies the step of an Entry.
+type StepKind string
+
+// Values of StepKind.
+const (
+	Idle        StepKind = "idle"
+	Replacement StepKind = "replacement"
+	OtherStep   StepKind = "other"
+)
+
+func newEntry(now time.Duration, goal string, s *ClusterState, action Action, step string) Entry {
+	problems := s.describeProblems()
+	facts := EntryFacts{Step: OtherStep, IsHealthy: problems == ""}
+	if action.Kind == ReplaceBroker {
+		facts.Step, facts.ReplacedBroker = Replacement, action.TargetID
+	} else if step == idleMessage {
+		facts.Step = Idle
+	}
+	return Entry{now, goal, cmp.Or(problems, "all is well"), step, facts}
+}
 
 type restartPhase uint8
 
@@ -135,7 +161,7 @@ func (o *Operator) Reconcile(now time.Duration, s *ClusterState) Action {
 		goal = fmt.Sprintf("restart %d brokers", len(o.rollingRestarts[0].BrokerIDs))
 	}
 	if n := len(o.Log); n == 0 || o.Log[n-1].Goal != goal || o.Log[n-1].Step != step {
-		o.Log = append(o.Log, Entry{now, goal, s.describeProblems(), step})
+		o.Log = append(o.Log, newEntry(now, goal, s, action, step))
 	}
 	if action.Kind == FinishRollingRestart {
 		o.rollingRestarts, o.restartingBrokerIndex, o.strimziRoller = o.rollingRestarts[1:], 0, kafkaRoller{}
@@ -171,10 +197,13 @@ func (o *Operator) decideNextAction(now time.Duration, s *ClusterState) (Action,
 	case s.UnderReplicatedPartitions > 0:
 		return Action{}, waitForReplicasMessage
 	}
-	return Action{}, "nothing"
+	return Action{}, idleMessage
 }
 
-const waitForReplicasMessage = "wait for replicas to catch up"
+const (
+	idleMessage            = "nothing"
+	waitForReplicasMessage = "wait for replicas to catch up"
+)
 
 func waitForBrokerMessage(broker int) string { return fmt.Sprintf("wait for broker %d", broker) }
 
@@ -243,7 +272,7 @@ func (o *Operator) stopNextBroker(now time.Duration, s *ClusterState, unavailabl
 }
 
 // describeProblems lists the cluster's problems, such as offline partitions, for the operator's
-// log.
+// log. It returns "" if there are none.
 func (s *ClusterState) describeProblems() string {
 	unavailable := 0
 	for _, b := range s.BrokerStates {
@@ -262,9 +291,6 @@ func (s *ClusterState) describeProblems() string {
 		if x.n > 0 {
 			issues = append(issues, fmt.Sprintf("%d %s %s", x.n, x.noun, x.condition))
 		}
-	}
-	if len(issues) == 0 {
-		return "all is well"
 	}
 	return strings.Join(issues, ", ")
 }

@@ -36,6 +36,9 @@ type positionedMessage struct {
 	text string
 	kind diag.Kind // "" for importCaveat or importNote
 	key  string    // an ignored key that can be listed with others in one message
+
+	listedKeys []string // the keys that a message of kind manifestKeysIgnored lists
+	isAboutTLS bool     // whether the message is about a listener with TLS
 }
 
 // Kinds of warnings about imported files.

@@ -272,7 +272,10 @@ func (m *manifestImport) warnAboutEphemeralStorage(n *node) {
 func (m *manifestImport) warnAboutTLSListener(listeners *node) {
 	for _, listener := range listeners.ItemsOrNil() {
 		if tls := listener.Use("tls"); tls.HasText("true") {
-			m.warnings = append(m.warnings, positionedMessage{pos: tls.Position, text: strimziTLSListenerWarning})
+			m.warnings = append(m.warnings, positionedMessage{
+				pos: tls.Position, isAboutTLS: true,
+				text: "this listener uses TLS, but its CPU cost is simulated only for clients with security.protocol=SSL or SASL_SSL",
+			})
 			return
 		}
 	}
@@ -451,13 +454,14 @@ func (r *parser) reportUnmodelledKeys(m *manifestImport, from *node) {
 	}
 	pos := from.Position
 	pos.ImportedFrom = append(slices.Clone(from.Items), from)[0].Text
-	const prefix = "not modelled and ignored: "
 	for _, name := range unknown {
 		i := slices.IndexFunc(r.caveats, func(n positionedMessage) bool { return n.pos == pos && n.kind == manifestKeysIgnored })
 		if i < 0 {
-			r.caveats = append(r.caveats, positionedMessage{pos: pos, kind: manifestKeysIgnored, text: prefix + name})
-		} else if !strings.Contains(r.caveats[i].text+",", " "+name+",") {
-			r.caveats[i].text += ", " + name
+			i, r.caveats = len(r.caveats), append(r.caveats, positionedMessage{pos: pos, kind: manifestKeysIgnored})
+		}
+		if n := &r.caveats[i]; !slices.Contains(n.listedKeys, name) {
+			n.listedKeys = append(n.listedKeys, name)
+			n.text = "not modelled and ignored: " + strings.Join(n.listedKeys, ", ")
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -220,7 +221,7 @@ producers: [{name: load, topic: bench, rate: 50 MB/s, record_size: 10 KB}]
 		"cluster.config.log.segment.delete.delay.ms=0":   false,
 	} {
 		s := mustParseFiles(t, source, nil, set)
-		if got := slices.ContainsFunc(s.Warnings, func(p scenario.Problem) bool { return strings.Contains(p.Message, "is full after") }); got != want {
+		if got := slices.ContainsFunc(s.Warnings, func(p scenario.Problem) bool { return p.Kind == diag.DisksTooSmall }); got != want {
 			t.Errorf("%s: warnings %v", set, s.Warnings)
 		}
 		if same := s.SHA256 == mustParse(t, source).SHA256; same != want {

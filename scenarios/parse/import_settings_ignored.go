@@ -145,7 +145,7 @@ func (s *resolver) warnAboutSettings() {
 	}
 	for _, n := range s.caveats {
 		switch count := repeats[n.text]; {
-		case count == 0 || s.isSettledTLSWarning(n.text):
+		case count == 0 || n.isAboutTLS && s.setsAllSecurityProtocols():
 		case count > maxRepeats:
 			s.warnCaveat(cmp.Or(n.kind, importCaveat), n.pos, "%s (also in %d other places)", n.text, count-1)
 			delete(repeats, n.text)
@@ -165,7 +165,7 @@ func (s *resolver) warnAboutSettings() {
 		key := ignored.Reason
 		if ignored.Status == kafkaconfig.InvalidValue {
 			key += ignored.setting.Name
-		} else if ignored.Status != kafkaconfig.NotModelled || s.isSettledTLSWarning(key) {
+		} else if ignored.Status != kafkaconfig.NotModelled || ignored.IsAboutTLS && s.setsAllSecurityProtocols() {
 			continue
 		}
 		if groups[key] == nil {

@@ -72,7 +72,7 @@ func TestImportsSettingsFromPropertiesFiles(t *testing.T) {
 	}
 	var harmless []string
 	for _, w := range s.Warnings {
-		if strings.Contains(w.Message, "not affect the results") {
+		if w.Kind == "setting_harmless" {
 			harmless = append(harmless, w.Error())
 		}
 	}

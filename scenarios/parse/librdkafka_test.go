@@ -92,7 +92,7 @@ func TestScenarioWithJavaSettingsAndLibrdkafkaFileStillRuns(t *testing.T) {
 func TestWarnsAboutQueuingLibrdkafkaRequests(t *testing.T) {
 	for linger, want := range map[string]bool{"1": true, "5": false} {
 		s, _ := parseClients("client: librdkafka, keys: {count: 100}, config: {linger.ms: "+linger+"}", "", "", scenario.Override{Path: "producers.p.rate", Value: "9000/s"})
-		if got := strings.Contains(fmt.Sprint(s.AmbiguityWarnings()), "may queue"); got != want {
+		if got := hasWarningOfKind(s, "requests_may_queue"); got != want {
 			t.Errorf("linger.ms=%s: %v", linger, s.Warnings)
 		}
 	}

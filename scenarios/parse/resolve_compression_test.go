@@ -57,7 +57,7 @@ func TestCompressionRatioDeterminesStoredSize(t *testing.T) {
 		if row != c.row {
 			t.Errorf("%v: the settings row is %q, want %q", c.set, row, c.row)
 		}
-		warned := slices.ContainsFunc(spec.Warnings, func(w scenario.Problem) bool { return strings.Contains(w.Message, "compression_ratio has no effect") })
+		warned := slices.ContainsFunc(spec.Warnings, func(w scenario.Problem) bool { return w.Kind == "compression_ratio_unused" })
 		if warned != (c.warning != "") {
 			t.Errorf("%v: warnings %v, want %q", c.set, spec.Warnings, c.warning)
 		}

@@ -108,7 +108,7 @@ func TestImportsFailureTrace(t *testing.T) {
 			t.Errorf("%s: %+v", name, got)
 		}
 		if clock := strings.Contains(file, ":"); clock != slices.ContainsFunc(spec.Warnings, func(w scenario.Problem) bool {
-			return w.Doubt && strings.Contains(w.Message, "the run is assumed to start at 2026-03-31T00:00")
+			return w.Doubt && w.Kind == "trace_start_assumed" && strings.Contains(w.Message, "2026-03-31T00:00")
 		}) {
 			t.Errorf("%s: warnings %v", name, spec.Warnings)
 		}

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -65,7 +66,9 @@ func TestWarnsAboutDisksThatWillFill(t *testing.T) {
 	t.Parallel()
 	for hours, full := range map[string]bool{"24": true, "8": false} {
 		spec := mustParse(t, reassignScenario, "cluster.hardware={disk: 108 GB}", "cluster.config.log.retention.hours="+hours)
-		if warned := slices.ContainsFunc(spec.Warnings, func(p scenario.Problem) bool { return strings.Contains(p.Message, "is full after about 10 hours") }); warned != full {
+		if warned := slices.ContainsFunc(spec.Warnings, func(p scenario.Problem) bool {
+			return p.Kind == diag.DisksTooSmall && strings.Contains(p.Message, "10 hours")
+		}); warned != full {
 			t.Errorf("%s h: %v", hours, spec.Warnings)
 		}
 	}

@@ -2,13 +2,10 @@ package parse
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
-
-const strimziTLSListenerWarning = "this listener uses TLS, but its CPU cost is simulated only for clients with security.protocol=SSL or SASL_SSL"
 
 // withStrimziTLS returns the settings of a cluster. For a Strimzi cluster, it adds TLS between the
 // brokers, which Strimzi always configures (KafkaBrokerConfigurationBuilder.withListeners).
@@ -20,12 +17,9 @@ func withStrimziTLS(c *scenario.Cluster, settings []scenario.Setting) []scenario
 	return append(slices.Clip(settings), scenario.Setting{Name: name, Value: "SSL", DefaultSource: "Strimzi"})
 }
 
-// isSettledTLSWarning reports whether a warning only asks for security protocols that the scenario
-// already sets.
-func (s *resolver) isSettledTLSWarning(text string) bool {
-	if !strings.HasSuffix(text, strimziTLSListenerWarning) && text != kafkaconfig.TLSListenerReason {
-		return false
-	}
+// setsAllSecurityProtocols reports whether the scenario sets the security protocol of every cluster and
+// client. A warning about a listener with TLS is then unnecessary.
+func (s *resolver) setsAllSecurityProtocols() bool {
 	return !slices.ContainsFunc(s.spec.Clusters, func(c scenario.Cluster) bool {
 		return !kafkaconfig.HasSetting(c.Settings, "security.inter.broker.protocol")
 	}) &&

@@ -53,9 +53,10 @@ func TestWarnsIfOneInstanceCannotCoverItsZones(t *testing.T) {
 		zones, faults string
 		wantsWarning  bool
 	}{{"all", fault, true}, {"all", "", false}, {"[a]", fault, false}} {
-		warnings := strings.Join(mustParse(t, scenarioWithZones("{brokers: 6, racks: [a, b, c]}", c.zones)+c.faults).AmbiguityWarnings(), "\n")
-		if strings.Contains(warnings, "has one instance, which runs in zone a; add instances: 3") != c.wantsWarning {
-			t.Errorf("zones: %s with %q warns: %s", c.zones, c.faults, warnings)
+		spec := mustParse(t, scenarioWithZones("{brokers: 6, racks: [a, b, c]}", c.zones)+c.faults)
+		suggestsInstances := strings.Contains(strings.Join(spec.AmbiguityWarnings(), "\n"), "instances: 3")
+		if hasWarningOfKind(spec, "single_instance_in_zones") != c.wantsWarning || suggestsInstances != c.wantsWarning {
+			t.Errorf("zones: %s with %q warns: %v", c.zones, c.faults, spec.Warnings)
 		}
 	}
 }

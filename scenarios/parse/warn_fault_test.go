@@ -2,8 +2,12 @@ package parse
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
+
+	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 func TestWarnsAboutIneffectiveFaultsAndSlowFetchSettings(t *testing.T) {
@@ -55,8 +59,12 @@ faults: [{at: 1 s, kind: partition, between: [[zone 1], [%s]]}]
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}
-		if got := strings.Contains(fmt.Sprint(spec.Warnings), "still reach both sides"); got != c.want {
+		if got := hasWarningOfKind(spec, "fault_spares_clients"); got != c.want {
 			t.Errorf("%+v: warnings %v", c, spec.Warnings)
 		}
 	}
+}
+
+func hasWarningOfKind(spec *scenario.Spec, kind diag.Kind) bool {
+	return slices.ContainsFunc(spec.Warnings, func(p scenario.Problem) bool { return p.Kind == kind })
 }

@@ -19,7 +19,8 @@ func TestWarnsAboutTooFewBrokersForOffsetsTopic(t *testing.T) {
 		}
 		source := scenarioWithCluster(cluster) + group
 		warnings := mustParse(t, source).Warnings
-		if len(warnings) != 1 || warnings[0].Line != 3 || !strings.Contains(warnings[0].Message, "set offsets.topic.replication.factor: "+brokers+" in") {
+		if len(warnings) != 1 || warnings[0].Line != 3 || warnings[0].Kind != "offsets_topic_unavailable" ||
+			!strings.Contains(warnings[0].Message, "offsets.topic.replication.factor: "+brokers) {
 			t.Errorf("%s: warnings %+v", cluster, warnings)
 		}
 		if remaining := mustParse(t, source, "cluster.config.offsets.topic.replication.factor="+brokers).Warnings; len(remaining) > 0 {
@@ -40,7 +41,7 @@ func TestWarnsAboutExpiredOffsets(t *testing.T) {
 		"seed=1": true, "faults.0.duration=6 d": false, "faults.0.target=member 1 of g": false, "consumers.g.members=1": true,
 		"cluster.config.offsets.retention.minutes=20160": false, "cluster.config.offsets.retention.minutes=2147483647": false,
 	} {
-		if got := slices.ContainsFunc(mustParse(t, source, set).Warnings, func(w scenario.Problem) bool { return strings.Contains(w.Message, "offsets.retention.minutes") }); got != want {
+		if got := slices.ContainsFunc(mustParse(t, source, set).Warnings, func(w scenario.Problem) bool { return w.Kind == "offsets_expire" }); got != want {
 			t.Errorf("with %s: warned %v, want %v", set, got, want)
 		}
 	}

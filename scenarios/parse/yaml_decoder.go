@@ -279,8 +279,8 @@ func enumDecoder[T any](dst *yamlValue[T], choices ...enumChoice[T]) decoder {
 // closeMatchHint returns "did you mean X?" for the known name closest to text, or "" if none is
 // close.
 func closeMatchHint(text string, known []string) string {
-	if hint := didYouMean(text, known, ""); strings.HasPrefix(hint, "did you mean ") {
-		return hint
+	if closest := closestName(text, known); closest != "" {
+		return "did you mean " + closest + "?"
 	}
 	return ""
 }

@@ -77,7 +77,7 @@ func DecodeHardware(base *Hardware, settings []Setting) (*Hardware, []Problem) {
 		}
 	}
 	if len(overrides) > 0 {
-		h.Name = base.Name + ", changed"
+		h.Name = base.Name + CustomizedHardwareSuffix
 	}
 	problems := applyHardwareSettings(&h, overrides)
 	if base.Speed > 0 && !base.CPUShared {
@@ -205,3 +205,7 @@ func hardwareConflicts(h *Hardware, settings []Setting) []Problem {
 	}
 	return problems
 }
+
+// CustomizedHardwareSuffix ends the name of a profile of which a scenario changes some values. The name
+// is hashed, so the suffix must never change.
+const CustomizedHardwareSuffix = ", changed"

@@ -208,6 +208,7 @@ func (p *PartialResult) decodeRuns(add func(result.Replication) error) ([]result
 		if r.TypedWarnings == nil {
 			r.TypedWarnings = result.ParseStoredWarnings(r.Warnings, nil)
 		}
+		result.RestoreOperatorFacts(r.Operator)
 		if err := add(r); err != nil {
 			return nil, err
 		}

@@ -33,6 +33,17 @@ func NewRun(header result.Header, spec *scenario.Spec) Run {
 	return r
 }
 
+// warnings returns the warnings about the scenario, which have no fields besides their kind.
+func (r *Run) warnings() (warnings []diag.Warning) {
+	if len(r.WarningKinds) != len(r.Warnings) {
+		return result.ParseStoredWarnings(r.Warnings, nil)
+	}
+	for i, kind := range r.WarningKinds {
+		warnings = append(warnings, kind.Warning(r.Warnings[i]))
+	}
+	return warnings
+}
+
 // A RunRange is an inclusive range of run numbers, which start at 1.
 type RunRange struct{ First, Last int }
 
@@ -47,7 +58,7 @@ func (s RunRange) String() string { return fmt.Sprintf("%d..%d", s.First, s.Last
 func Merge(parts []*PartialResult, forEach result.ForEachFunc) (*result.Set, error) {
 	shared := &parts[0].SharedRunInfo
 	builder := result.NewBuilder(shared.Header)
-	builder.AddWarnings(result.ParseStoredWarnings(shared.Warnings, shared.WarningKinds))
+	builder.AddWarnings(shared.warnings())
 	var incidents []result.Incident
 	for _, p := range parts {
 		partIncidents, err := p.decodeRuns(builder.Add)

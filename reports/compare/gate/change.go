@@ -25,13 +25,14 @@ const (
 // A ScenarioChange describes the differences between a scenario and the baseline that can be found without
 // simulation.
 type ScenarioChange struct {
-	StoredScenario                                      // the closest matching scenario in the baseline
-	MatchedBaselineNames                       []string // names of the baseline scenarios from which this scenario's topics come
-	ComparisonScope                            ComparisonScope
-	WeakenedGuarantees, StrengthenedGuarantees []string // descriptions of the changed guarantees; loosened objectives count as weakened
-	UntestedFaults                             []string // descriptions of injected faults that the objectives are no longer tested against
-	Notes                                      []string // remarks on renamed, split, added or removed scenarios, topics and clients
-	renames                                    renameTable
+	StoredScenario                  // the closest matching scenario in the baseline
+	MatchedBaselineNames   []string // names of the baseline scenarios from which this scenario's topics come
+	ComparisonScope        ComparisonScope
+	WeakenedGuarantees     []Finding // includes loosened objectives
+	StrengthenedGuarantees []string  // descriptions of the guarantees that became stronger
+	UntestedFaults         []Finding // injected faults that the objectives are no longer tested against
+	Notes                  []string  // remarks on renamed, split, added or removed scenarios, topics and clients
+	renames                renameTable
 }
 
 // changeFromBaseline describes how a current scenario differs from the baseline scenarios that it was matched
@@ -44,7 +45,14 @@ func changeFromBaseline(to *scenarioNode) *ScenarioChange {
 	c := &ScenarioChange{StoredScenario: StoredScenario{first.baseline.baselineEntry, first.baseline.spec}, ComparisonScope: comparisonScopeOf(first), renames: first.renames}
 	for _, l := range to.links {
 		c.MatchedBaselineNames = append(c.MatchedBaselineNames, l.baseline.baselineEntry.Name)
-		c.WeakenedGuarantees, c.StrengthenedGuarantees = append(c.WeakenedGuarantees, describeGuaranteeChanges(l.guaranteeDiff.Weaker)...), append(c.StrengthenedGuarantees, describeGuaranteeChanges(l.guaranteeDiff.Stronger)...)
+		for _, change := range l.guaranteeDiff.Weaker {
+			f := newFailure(describeGuaranteeChange(change))
+			f.settingNames = change.SettingNames()
+			c.WeakenedGuarantees = append(c.WeakenedGuarantees, f)
+		}
+		for _, change := range l.guaranteeDiff.Stronger {
+			c.StrengthenedGuarantees = append(c.StrengthenedGuarantees, describeGuaranteeChange(change))
+		}
 		switch origin := fmt.Sprintf("scenario %s (%s)", l.baseline.baselineEntry.Name, l.baseline.filePath); {
 		case l != first || !to.hasWholeScenarioMatch:
 			var moved []string
@@ -158,12 +166,8 @@ func namesExcept(names, others []string) []string {
 // N more".
 const maxListedNames = 5
 
-func describeGuaranteeChanges(changes []guarantee.Change) []string {
-	var lines []string
-	for _, c := range changes {
-		lines = append(lines, format.CommaList(c.AffectedTopicsAndClients, maxListedNames, maxListedNames)+": "+c.Description)
-	}
-	return lines
+func describeGuaranteeChange(c guarantee.Change) string {
+	return format.CommaList(c.AffectedTopicsAndClients, maxListedNames, maxListedNames) + ": " + c.Description
 }
 
 // ReportDeleted returns a failing report for a deleted scenario, because its objectives were

@@ -37,12 +37,13 @@ type Input struct {
 	// WeakenedGuarantees, StrengthenedGuarantees, Notes and ComparisonScope describe how the
 	// scenario differs from its baseline version. They are copied from the ScenarioChange that
 	// MatchWithBaseline returned.
-	WeakenedGuarantees, StrengthenedGuarantees, Notes []string
-	ComparisonScope                                   ComparisonScope
-	SignificanceLevel                                 float64 // significance level for comparing this scenario's metrics with the baseline
-	FailOnVersionDrift                                bool    // whether to fail if an unchanged scenario gives different results with this kafkasim version
-	ReportOnly                                        bool    // whether failed objectives are merely reported when there is no baseline
-	ViolatedGuarantee                                 string  // description of a guarantee that the simulated runs violated; "" if none
+	WeakenedGuarantees            []Finding
+	StrengthenedGuarantees, Notes []string
+	ComparisonScope               ComparisonScope
+	SignificanceLevel             float64 // significance level for comparing this scenario's metrics with the baseline
+	FailOnVersionDrift            bool    // whether to fail if an unchanged scenario gives different results with this kafkasim version
+	ReportOnly                    bool    // whether failed objectives are merely reported when there is no baseline
+	ViolatedGuarantee             string  // description of a guarantee that the simulated runs violated; "" if none
 }
 
 // regressionTolerancePercent is the largest regression of a metric, in percent of its baseline
@@ -82,12 +83,10 @@ func EvaluateWithoutRuns(in *Input) ScenarioReport {
 	c := ScenarioReport{Name: in.Current.Spec.Name, Source: in.ScenarioPath}
 	for i := range in.Current.Spec.Warnings {
 		if w := &in.Current.Spec.Warnings[i]; w.Doubt && !in.ReportOnly { // Skip warnings in ReportOnly mode, where they have already been printed.
-			c.Findings = append(c.Findings, Finding{Severity: SeverityWarning, Message: "warning: " + w.Message, Line: w.Line})
+			c.Findings = append(c.Findings, Finding{Severity: SeverityWarning, Message: w.Message, Line: w.Line})
 		}
 	}
-	for _, message := range in.WeakenedGuarantees {
-		c.Findings = append(c.Findings, Finding{Severity: SeverityFailure, Message: message})
-	}
+	c.Findings = append(c.Findings, in.WeakenedGuarantees...)
 	for _, message := range in.Notes {
 		c.Findings = append(c.Findings, Finding{Severity: SeverityNotice, Message: message})
 	}

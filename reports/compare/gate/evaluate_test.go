@@ -59,7 +59,7 @@ func TestEvaluateClassifiesChanges(t *testing.T) {
 			Input{Current: ScenarioResult{spec, resultWithLosses(t, 9, objectiveResult(none, result.Fail))}, Baseline: before(9), IsUnchanged: true},
 			StateRegressed, "does not hold",
 		},
-		{"a lost guarantee", Input{Current: ScenarioResult{spec, resultWithLosses(t, 0)}, Baseline: before(0), WeakenedGuarantees: []string{"1 copy, and not 2"}}, StateRegressed, "1 copy, and not 2"},
+		{"a lost guarantee", Input{Current: ScenarioResult{spec, resultWithLosses(t, 0)}, Baseline: before(0), WeakenedGuarantees: []Finding{newFailure("1 copy, and not 2")}}, StateRegressed, "1 copy, and not 2"},
 		{"a worse figure", Input{Current: ScenarioResult{spec, resultWithLosses(t, 300)}, Baseline: before(100)}, StateRegressed, "records.lost.acked 102 → 302"},
 		{"a better figure", Input{Current: ScenarioResult{spec, resultWithLosses(t, 100)}, Baseline: before(300)}, StateOK, "better: records.lost.acked 302 → 102"},
 		{"a change without an effect", Input{Current: ScenarioResult{spec, resultWithLosses(t, 100)}, Baseline: before(100)}, StateOK, "the change has no effect on any figure"},
@@ -123,9 +123,9 @@ objectives:
 		finding    Finding
 		want       string
 	}{
-		{"a setting of a file", text, "log.dirs=/data\n\nmin.insync.replicas=1\n", Finding{Severity: SeverityFailure, Message: "1 copy (min.insync.replicas=1)"}, "kafka/server.properties:3"},
+		{"a setting of a file", text, "log.dirs=/data\n\nmin.insync.replicas=1\n", Finding{Severity: SeverityFailure, settingNames: []string{"min.insync.replicas"}}, "kafka/server.properties:3"},
 		{"one that is gone", text, "log.dirs=/data\n", Finding{Severity: SeverityFailure, Message: "1 copy"}, "kafka/server.properties:1"},
-		{"the setting that is spoken of", strings.Replace(text, "acks: all", "acks: 1", 1), "min.insync.replicas=1", Finding{Severity: SeverityFailure, Message: "1 copy (acks=1)"}, "kafka/payments.yaml:5"},
+		{"the setting that is spoken of", strings.Replace(text, "acks: all", "acks: 1", 1), "min.insync.replicas=1", Finding{Severity: SeverityFailure, settingNames: []string{"acks"}}, "kafka/payments.yaml:5"},
 		{"another key", strings.Replace(text, "10/s", "99/s", 1), safe, Finding{Severity: SeverityFailure, Message: "worse: lag.time", Line: 7}, "kafka/payments.yaml:5"},
 		{"a new objective", text + "  - max(lag.time) < 1 s\n", safe, Finding{Severity: SeverityFailure, Message: "max(lag.time) < 1 s does not hold", Line: 8}, ":8"},
 		{"what was known", text, "", Finding{Severity: SeverityPreexisting, Message: "records.lost.acked == 0 does not hold", Line: 7}, ":7"},

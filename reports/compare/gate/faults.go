@@ -75,12 +75,13 @@ func findUntestedFaults(from *scenarioNode) {
 			}
 			kept = true
 			if text := describeHiddenFault(l, kind, was, is); text != "" {
-				l.current.changeFromBaseline.UntestedFaults = append(l.current.changeFromBaseline.UntestedFaults, text)
+				l.current.changeFromBaseline.UntestedFaults = append(l.current.changeFromBaseline.UntestedFaults, newFailure(text))
 			}
 		}
 		if !kept {
 			c := from.links[0].current.changeFromBaseline
-			c.UntestedFaults = append(c.UntestedFaults, fmt.Sprintf("fault removed: the objectives are no longer tested against any %s fault", kind))
+			text := fmt.Sprintf("fault removed: the objectives are no longer tested against any %s fault", kind)
+			c.UntestedFaults = append(c.UntestedFaults, newFailure(text))
 		}
 	}
 }

@@ -66,7 +66,19 @@ type Finding struct {
 	Detail   string // evidence that supports Message; may be empty
 	File     string // file that the finding refers to; "" for the scenario file
 	Line     int    // line number in File; 0 if no line applies
+
+	settingNames []string // the Kafka settings that can cause the finding
 }
+
+// Text returns the finding's message for output that has no field for the severity.
+func (f *Finding) Text() string {
+	if f.Severity == SeverityWarning {
+		return "warning: " + f.Message
+	}
+	return f.Message
+}
+
+func newFailure(message string) Finding { return Finding{Severity: SeverityFailure, Message: message} }
 
 // A ScenarioReport holds the outcome of checking one scenario.
 type ScenarioReport struct {

@@ -335,7 +335,10 @@ func checkWithoutRuns(before, after []CurrentScenario) (failures, notes []string
 	changes, deleted := MatchWithBaseline(stored, after)
 	for _, c := range changes {
 		if c != nil {
-			failures, notes = slices.Concat(failures, c.WeakenedGuarantees, c.UntestedFaults), append(notes, c.Notes...)
+			for _, f := range slices.Concat(c.WeakenedGuarantees, c.UntestedFaults) {
+				failures = append(failures, f.Message)
+			}
+			notes = append(notes, c.Notes...)
 		}
 	}
 	for _, s := range deleted {

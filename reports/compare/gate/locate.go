@@ -18,7 +18,7 @@ type changedLine struct {
 }
 
 // SetFindingLocations sets the file and line of each failing or inconclusive finding to the edit
-// that probably caused it. This is the line of a changed setting that the finding mentions, or else
+// that probably caused it. This is the line of a changed setting that can cause the finding, or else
 // the first changed line. A finding that already points at a newly added line, such as a new
 // objective, keeps its position.
 func (c *ScenarioReport) SetFindingLocations(before, now *scenario.Spec) {
@@ -32,7 +32,7 @@ func (c *ScenarioReport) SetFindingLocations(before, now *scenario.Spec) {
 		if isOnNewLine := f.Line > 0 && !slices.Contains(old, lines[f.Line-1]); isOnNewLine || f.Severity < SeverityInconclusive || len(all) == 0 {
 			continue
 		}
-		matchIndex := slices.IndexFunc(all, func(c changedLine) bool { return c.settingName != "" && strings.Contains(f.Message, c.settingName) })
+		matchIndex := slices.IndexFunc(all, func(c changedLine) bool { return slices.Contains(f.settingNames, c.settingName) })
 		f.File, f.Line = all[max(matchIndex, 0)].file, all[max(matchIndex, 0)].lineNumber
 	}
 }

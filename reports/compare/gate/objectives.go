@@ -205,7 +205,7 @@ func findWeakenedObjectives(from *scenarioNode) {
 			text = "objective loosened: " + current[k][j].Expression + "; before: " + was.Expression
 		}
 		c := from.links[k].current.changeFromBaseline
-		c.WeakenedGuarantees = append(c.WeakenedGuarantees, text)
+		c.WeakenedGuarantees = append(c.WeakenedGuarantees, newFailure(text))
 	}
 }
 

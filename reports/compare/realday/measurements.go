@@ -99,7 +99,10 @@ func (m *Measurements) describeInterpretation(sets []quantityColumns) string {
 	for _, cols := range sets {
 		description = append(description, cols.name+" as "+cols.quantity.String())
 	}
-	return "In " + m.fileName() + " " + strings.Replace(joinNames(description), " as ", " is read as ", 1)
+	if description = slices.Compact(description); len(description) > 0 {
+		description[0] = sets[0].name + " is read as " + sets[0].quantity.String()
+	}
+	return "In " + m.fileName() + " " + joinNames(description)
 }
 
 // prependQuantityToHeadings prepends the standard heading of the given quantity to the heading of each column,

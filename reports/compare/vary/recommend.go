@@ -288,11 +288,13 @@ func (t *Table) describeAlternative(row int) string {
 	return text
 }
 
+func (t *Table) differInPrice(a, b int) bool { return t.isCheaper(a, b) || t.isCheaper(b, a) }
+
 // describeCostDifference returns a clause such as " and costs $2,100 less per month", or "" if a
 // row costs as much as another.
 func (t *Table) describeCostDifference(row, other int) (clause string) {
 	direction := func(difference float64) string { return map[bool]string{true: "more", false: "less"}[difference > 0] }
-	if d := math.Round(t.Runs[row].MonthlyPriceUSD) - math.Round(t.Runs[other].MonthlyPriceUSD); t.isCheaper(row, other) || t.isCheaper(other, row) {
+	if d := math.Round(t.Runs[row].MonthlyPriceUSD) - math.Round(t.Runs[other].MonthlyPriceUSD); t.differInPrice(row, other) {
 		clause = fmt.Sprintf(" and costs %s %s per month", formatColumnValue(math.Abs(d), "USD"), direction(d))
 	}
 	if own, reference := t.consumerSeconds(row), t.consumerSeconds(other); math.Abs(own-reference) > minRelativeCostDifference*min(own, reference) {

@@ -16,6 +16,8 @@ type Summary struct {
 	Headline string // the recommendation, or that there is none
 	Reason   string // sentences that justify the headline; may be empty
 	Lines    []SummaryLine
+
+	hasPrice bool // whether a line states a price or a difference in price
 }
 
 // A SummaryLine is a short paragraph about one subject, such as an alternative option.
@@ -32,10 +34,13 @@ func (t *Table) Summary() Summary {
 		}
 	}
 	if subject != nil {
-		s.Lines = slices.Concat(t.summarizeCluster(*subject), t.summarizeYear(*subject), t.summarizeWindowCosts(*subject))
+		cluster := t.summarizeCluster(*subject)
+		s.hasPrice = len(cluster) > 0
+		s.Lines = slices.Concat(cluster, t.summarizeYear(*subject), t.summarizeWindowCosts(*subject))
 	}
 	for _, row := range t.alternativeRows() {
 		s.Lines = append(s.Lines, SummaryLine{"Alternative", t.describeAlternative(row)})
+		s.hasPrice = s.hasPrice || t.differInPrice(row, *t.RecommendedRowIndex)
 	}
 	s.Lines = slices.Concat(s.Lines, t.summarizeFailures(), t.summarizeUndecidedObjectives(), t.summarizeUncountedLosses())
 	return s
@@ -100,12 +105,12 @@ func (r *Row) hasObjectiveVerdict(k int, expression string, verdicts ...result.V
 // it returns nothing if all options cost the same.
 func (t *Table) summarizeCluster(row int) []SummaryLine {
 	run := &t.Runs[row]
-	hasOnePrice := len(t.rowsWhere(func(i int) bool { return t.isCheaper(i, row) || t.isCheaper(row, i) })) == 0
+	hasOnePrice := len(t.rowsWhere(func(i int) bool { return t.differInPrice(i, row) })) == 0
 	if len(run.Spec.Clusters) != 1 || run.MonthlyPriceUSD == 0 || run.Set.Years == nil && hasOnePrice {
 		return nil
 	}
 	brokers := run.Spec.Clusters[0].Brokers
-	hardware, isCustomized := strings.CutSuffix(brokers[0].Hardware.Name, ", changed")
+	hardware, isCustomized := strings.CutSuffix(brokers[0].Hardware.Name, scenario.CustomizedHardwareSuffix)
 	if isCustomized {
 		hardware = "based on " + hardware
 	}

@@ -116,7 +116,7 @@ func NewTable(keys []string, runs []VariantRun, notes []string) *Table {
 		t.Rows = append(t.Rows, row)
 	}
 	t.RecommendedRowIndex = t.chooseRecommendedRow()
-	if strings.Contains(t.Summary().String(), "$") || slices.ContainsFunc(t.Columns, func(c Column) bool { return c.Name == PriceColumnName }) {
+	if t.Summary().hasPrice || slices.ContainsFunc(t.Columns, func(c Column) bool { return c.Name == PriceColumnName }) {
 		t.Notes = append(t.Notes, priceNote)
 	}
 	t.collectWarnings()
