@@ -18,7 +18,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/inventory"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/scenarios/timeseries"
+	"github.com/kafkasim/kafkasim/scenarios/textfile"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -85,7 +85,7 @@ func (s *session) writePatch(r *audit.Report, files []inventory.File, read audit
 	}
 	edited, err := audit.Patch(r, raw, func(files []inventory.File) (*audit.Setup, []string, error) {
 		for i := range files {
-			files[i].Text = timeseries.DecodeText([]byte(files[i].Text))
+			files[i].Text = textfile.Decode([]byte(files[i].Text))
 		}
 		return read(files)
 	})

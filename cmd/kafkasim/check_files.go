@@ -15,6 +15,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/textfile"
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
@@ -63,7 +64,7 @@ func (s *session) findScenarios(names []string, baseline string) (found []string
 // isScenario reports whether source has a top-level "scenario" key. If source cannot be parsed, it
 // looks for a line that starts with that key.
 func isScenario(source []byte) bool {
-	source = yamltree.NormalizeText(source)
+	source = textfile.Normalize(source)
 	switch {
 	case !bytes.Contains(source, []byte("scenario")) || isResultJSON(source):
 		return false

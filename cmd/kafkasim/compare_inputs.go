@@ -11,7 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/scenarios/yamltree"
+	"github.com/kafkasim/kafkasim/scenarios/textfile"
 )
 
 // A comparisonInput is one of the two inputs of a comparison: a saved result or a scenario to simulate.
@@ -82,7 +82,7 @@ func (s *session) readComparisonInput(name string) (comparisonInput, error) {
 	if len(s.alertRuleFiles) > 0 {
 		return comparisonInput{}, usageError(fmt.Errorf("--alerts cannot be applied to the saved result %s; pass its scenario, or create the result with `kafkasim run --alerts`", name))
 	}
-	if in.Set, err = result.Read(bytes.NewReader(yamltree.NormalizeText(data))); err != nil {
+	if in.Set, err = result.Read(bytes.NewReader(textfile.Normalize(data))); err != nil {
 		return comparisonInput{}, usageError(fmt.Errorf("%s: %w", name, err))
 	}
 	return comparisonInput{Input: in}, nil

@@ -15,6 +15,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/capacity"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/scenarios/rewrite"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -239,7 +240,7 @@ func (p *capacityPlanningState) bestPlanScenario(path string) string {
 	if p.workloadScenario == nil {
 		return text
 	}
-	return plan.RewriteFilePaths(text, p.Spec.Files, func(name string) string {
+	return rewrite.ReplaceFilePaths(text, p.Spec.Files, func(name string) string {
 		resolved := filepath.Join(filepath.Dir(p.workloadScenario.name), name)
 		if filepath.IsAbs(name) || pathRelativeToScenario(p.workloadScenario.name, resolved) == pathRelativeToScenario(path, resolved) {
 			return name

@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/capacity"
 	"github.com/kafkasim/kafkasim/scenarios/draft"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/scenarios/rewrite"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -153,7 +154,7 @@ func (w *planWorkload) writeOverridesIntoSource() error {
 		return nil
 	}
 	all := w.scenarioText.overrides
-	source, skipped := plan.ApplyOverrides(string(w.scenarioText.source), all)
+	source, skipped := rewrite.SetInPlace(string(w.scenarioText.source), all)
 	w.scenarioText.source, w.scenarioText.overrides = []byte(source), skipped
 	spec, problems := w.scenarioText.parse()
 	if len(problems) > 0 || spec.SHA256 != w.spec.SHA256 {

@@ -18,7 +18,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/draft"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/scenarios/yamltree"
+	"github.com/kafkasim/kafkasim/scenarios/textfile"
 )
 
 // A scenarioText is the unparsed source of a scenario, together with the overrides to apply to it.
@@ -77,7 +77,7 @@ func isResultJSON(source []byte) bool { return hasTopLevelKey(source, "metrics",
 
 // hasTopLevelKey reports whether source is a JSON object that has one of the keys at its top level.
 func hasTopLevelKey(source []byte, keys ...string) bool {
-	d := json.NewDecoder(bytes.NewReader(yamltree.NormalizeText(source)))
+	d := json.NewDecoder(bytes.NewReader(textfile.Normalize(source)))
 	if first, err := d.Token(); err != nil || first != json.Delim('{') {
 		return false
 	}

@@ -14,7 +14,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/reports/verify"
-	"github.com/kafkasim/kafkasim/scenarios/yamltree"
+	"github.com/kafkasim/kafkasim/scenarios/textfile"
 )
 
 // reportOptions holds the flags of `kafkasim report`.
@@ -140,7 +140,7 @@ func (s *session) readResult(name string) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("cannot read the result: %w", err)
 	}
-	return yamltree.NormalizeText(text), nil
+	return textfile.Normalize(text), nil
 }
 
 // parseSavedReport parses the JSON of a result or a verification and returns its renderers. A

@@ -14,7 +14,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/configfile"
 	"github.com/kafkasim/kafkasim/scenarios/inventory"
-	"github.com/kafkasim/kafkasim/scenarios/timeseries"
+	"github.com/kafkasim/kafkasim/scenarios/textfile"
 )
 
 // A scanner collects the configuration files below some paths. It reads nothing outside them.
@@ -116,7 +116,7 @@ func (sc *scanner) addFile(name string, isNamed bool) error {
 		}
 		return err
 	}
-	if f := (inventory.File{Path: name, Text: timeseries.DecodeText(source)}); isNamed || inventory.IsRelevant(f) {
+	if f := (inventory.File{Path: name, Text: textfile.Decode(source)}); isNamed || inventory.IsRelevant(f) {
 		sc.files = append(sc.files, f)
 	}
 	return nil

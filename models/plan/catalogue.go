@@ -12,6 +12,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/hardware"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/scenarios/textfile"
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -107,7 +108,7 @@ func ParseCatalogue(source []byte) (*Catalogue, error) {
 	if problems := yamltree.CheckSourceText(source); len(problems) > 0 {
 		return nil, fmt.Errorf("line %d, column %d: %s", problems[0].Line, problems[0].Column, problems[0].Message)
 	}
-	source = []byte(yamltree.NormalizeSpaces(string(yamltree.NormalizeText(source))))
+	source = []byte(yamltree.NormalizeSpaces(string(textfile.Normalize(source))))
 	return decodeCatalogue(source, quantityDecoder(quantity.ParseThroughput), quantityDecoder(quantity.ParseSize))
 }
 

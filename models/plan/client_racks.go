@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/rewrite"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
@@ -55,5 +56,5 @@ func withPlannedClientRacks(source string, spec *scenario.Spec, d *Demand) strin
 		}
 		group += copies
 	}
-	return setTopLevelSection(source, formatTopLevelSection("consumers", consumers))
+	return rewrite.SetSection(source, rewrite.FormatSection("consumers", consumers))
 }

@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/scenarios/rewrite"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/textfile"
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -23,7 +25,7 @@ func HasTraffic(spec *scenario.Spec) bool {
 // ZeroRateOverrides returns overrides that replace each "fill-in" producer rate with 0. `init
 // --from-cluster` writes these placeholders for the user to complete.
 func ZeroRateOverrides(source string) []scenario.Override {
-	root, problems := yamltree.Read([]byte(normalizeText(source)), false)
+	root, problems := yamltree.Read([]byte(textfile.NormalizeLines(source)), false)
 	if len(problems) > 0 || root.Get("producers") == nil {
 		return nil
 	}
@@ -40,7 +42,7 @@ func ZeroRateOverrides(source string) []scenario.Override {
 func GroupsOverride(spec *scenario.Spec, d Demand, n int) scenario.Override {
 	var topics, groups []string
 	for i := range spec.Topics {
-		topics = append(topics, quotedJSON(spec.Topics[i].Name))
+		topics = append(topics, rewrite.QuoteJSON(spec.Topics[i].Name))
 	}
 	d.ConsumerGroupsPerByte = float64(n)
 	for i := range n {

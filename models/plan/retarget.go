@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/scenarios/rewrite"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
@@ -32,7 +33,7 @@ func formatRacks(names []string) string {
 	quoted := make([]string, len(names))
 	for i, name := range names {
 		numbered = numbered && name == strconv.Itoa(i+1)
-		quoted[i] = formatScalar(&yamltree.Node{Text: name})
+		quoted[i] = rewrite.FormatScalar(&yamltree.Node{Text: name})
 	}
 	if numbered {
 		return strconv.Itoa(len(names))
@@ -49,14 +50,14 @@ func (p *Plan) adaptScenarioToPlannedCluster(text string, spec *scenario.Spec, d
 		return text
 	}
 	racks := plannedRackNames(&spec.Clusters[0], d.Zones)
-	var edits []scalarEdit
+	var edits []rewrite.ScalarEdit
 	var visit func(n *yamltree.Node)
 	visit = func(n *yamltree.Node) {
 		if n == nil {
 			return
 		}
 		if remapped := p.remapFaultTarget(n.Text, racks); n.Kind == yamltree.Scalar && remapped != n.Text {
-			edits = append(edits, scalarEdit{n, remapped})
+			edits = append(edits, rewrite.ScalarEdit{Node: n, Text: remapped})
 		}
 		for _, item := range n.Items {
 			visit(item)
@@ -66,7 +67,7 @@ func (p *Plan) adaptScenarioToPlannedCluster(text string, spec *scenario.Spec, d
 		}
 	}
 	visit(root.Get("faults"))
-	text = applyEdits(text, edits)
+	text = rewrite.ReplaceScalars(text, edits)
 	topics, placed := root.Get("topics"), false
 	if topics != nil {
 		for _, item := range topics.Items {
@@ -76,7 +77,7 @@ func (p *Plan) adaptScenarioToPlannedCluster(text string, spec *scenario.Spec, d
 	if !placed {
 		return text
 	}
-	return setTopLevelSection(text, formatTopLevelSection("topics", topics))
+	return rewrite.SetSection(text, rewrite.FormatSection("topics", topics))
 }
 
 // remapFaultTarget returns a fault's target if the planned cluster has it, or else an existing target of

@@ -10,6 +10,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka/tiered"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/rewrite"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/writer"
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
@@ -126,7 +127,7 @@ func withTieredTopics(source string, spec *scenario.Spec, d *Demand) string {
 			setConfigValue(item, "local.retention.ms", strconv.FormatInt(d.LocalRetention.Milliseconds(), 10))
 		}
 	}
-	return setTopLevelSection(source, formatTopLevelSection("topics", topics))
+	return rewrite.SetSection(source, rewrite.FormatSection("topics", topics))
 }
 
 // findTopicEntry returns the entry that defines a topic, by its name or else by a numbered pattern.
@@ -147,7 +148,7 @@ func findTopicEntry(items []*yamltree.Node, name string) (found *yamltree.Node) 
 }
 
 func newTopicEntry(t *scenario.Topic) *yamltree.Node {
-	item, _ := yamltree.Read(fmt.Appendf(nil, "{name: %s, partitions: %d, replication_factor: %d}", quotedJSON(t.Name), t.Partitions, t.ReplicationFactor), false)
+	item, _ := yamltree.Read(fmt.Appendf(nil, "{name: %s, partitions: %d, replication_factor: %d}", rewrite.QuoteJSON(t.Name), t.Partitions, t.ReplicationFactor), false)
 	for _, s := range slices.Concat(t.OtherSettings, t.Settings) {
 		setConfigValue(item, s.Name, s.Value)
 	}

@@ -15,8 +15,8 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/inventory"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/textfile"
 	"github.com/kafkasim/kafkasim/scenarios/writer"
-	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
 // Options supply what the files leave open.
@@ -202,5 +202,5 @@ func (b *builder) write() {
 
 // IsManifest reports whether source contains one or more Kubernetes manifests.
 func IsManifest(source []byte) bool {
-	return regexp.MustCompile(`(?m)^[\s{-]*["']?apiVersion["']?\s*:`).Match(yamltree.NormalizeText(source))
+	return regexp.MustCompile(`(?m)^[\s{-]*["']?apiVersion["']?\s*:`).Match(textfile.Normalize(source))
 }

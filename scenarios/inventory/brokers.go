@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/configfile"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
@@ -236,7 +237,7 @@ func sumOfSizes(sizes ...Property) Property {
 	var total Property
 	mebibytes := 0
 	for _, size := range sizes {
-		if n, ok := configfile.KubernetesMebibytes(size.Value); ok {
+		if n, ok := quantity.KubernetesMebibytes(size.Value); ok {
 			mebibytes += n
 			total = countAt(mebibytes, size.Location)
 			total.Value += " MiB"

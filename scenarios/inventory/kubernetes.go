@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/configfile"
+	"github.com/kafkasim/kafkasim/scenarios/keda"
 	"github.com/kafkasim/kafkasim/scenarios/strimzi"
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
@@ -202,12 +203,8 @@ func (r *reader) nearestResource(kind, name, file string) (nearest *yamltree.Nod
 }
 
 func (r *reader) importScaledObject(n *yamltree.Node) {
-	for _, trigger := range n.Get("spec", "triggers").Values() {
-		if group := trigger.Get("metadata", "consumerGroup").TrimmedText(); group != "" {
-			r.Autoscalers = append(r.Autoscalers,
-				Autoscaler{group, trigger.Get("metadata", "topic").TrimmedText(), configfile.LocationOf(n)})
-			return
-		}
+	if targets := keda.Targets(n.Get("spec", "triggers")); len(targets) > 0 {
+		r.Autoscalers = append(r.Autoscalers, Autoscaler{targets[0].Group, targets[0].Topic, configfile.LocationOf(n)})
 	}
 }
 
@@ -221,7 +218,7 @@ func (r *reader) importKafkaTopic(n *yamltree.Node) {
 		return p
 	}
 	r.addTopic(Topic{
-		Name:        cmp.Or(get("topicName", "name").Value, nameOf(n)),
+		Name:        cmp.Or(get("name").Value, strimzi.TopicName(n).TrimmedText(), nameOf(n)),
 		ClusterName: cmp.Or(strimzi.ClusterOf(n), spec.Get("kafkaClusterRef", "name").TrimmedText()),
 		Location:    configfile.LocationOf(n),
 		Partitions:  get("partitions", "partitionCount"), ReplicationFactor: get("replicas", "replicationFactor"),

@@ -209,7 +209,7 @@ func parseAutoscalerParam(k *autoscale.ConfigKey, text, metric string) (autoscal
 	case autoscale.NumberValue:
 		v, err = quantity.DecodeNumber(text)
 	case autoscale.KubernetesQuantityValue:
-		v, err = parseKubernetesQuantity(text)
+		v, err = quantity.DecodeKubernetes(text)
 	case autoscale.ToleranceValue:
 		v, err = parseTolerance(text)
 	case autoscale.IntValue, autoscale.PositiveIntValue:
@@ -260,7 +260,7 @@ func parseMetricTarget(text, metric string) (float64, error) {
 	case "cpu":
 		return quantity.DecodeRatio(text)
 	default:
-		return parseKubernetesQuantity(strings.TrimSuffix(text, " records"))
+		return quantity.DecodeKubernetes(strings.TrimSuffix(text, " records"))
 	}
 }
 

@@ -54,7 +54,7 @@ func toleranceDecoder(dst *yamlValue[float64]) decoder {
 }
 
 func parseTolerance(text string) (float64, error) {
-	if v, err := parseKubernetesQuantity(text); err == nil {
+	if v, err := quantity.DecodeKubernetes(text); err == nil {
 		return v, nil
 	}
 	return quantity.DecodeRatio(text)

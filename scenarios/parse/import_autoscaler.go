@@ -9,8 +9,9 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/keda"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
-	"github.com/kafkasim/kafkasim/scenarios/timeseries"
+	"github.com/kafkasim/kafkasim/scenarios/textfile"
 )
 
 // An autoscaler can be imported from an existing manifest with the from: key. The manifest is
@@ -172,10 +173,7 @@ func (r *parser) groupWithAutoscaler(autoscaler *node) string {
 
 // watchesGroup reports whether a manifest has a KEDA trigger for the consumer group.
 func watchesGroup(n *node, group string) bool {
-	return slices.ContainsFunc(n.Items, func(item *node) bool { return watchesGroup(item, group) }) ||
-		slices.ContainsFunc(n.Entries, func(e mapEntry) bool {
-			return e.Key == "consumerGroup" && e.Value.Text == group || watchesGroup(e.Value, group)
-		})
+	return slices.ContainsFunc(keda.Targets(n), func(t keda.Target) bool { return t.Group == group })
 }
 
 // findAutoscalerManifest returns the only autoscaler in a file, or the only one that watches the group.
@@ -187,7 +185,7 @@ func (r *parser) findAutoscalerManifest(name string, pos position, source []byte
 	if !ok {
 		return nil
 	}
-	if text := timeseries.DecodeText(source); isTerraform(text) {
+	if text := textfile.Decode(source); isTerraform(text) {
 		root, err := convertTerraform(name, text)
 		if err != nil {
 			r.errorf(pos, "from: %s: %v", name, err)
@@ -224,7 +222,7 @@ func (r *parser) findAutoscalerManifest(name string, pos position, source []byte
 // kinds are returned.
 func (r *parser) loadManifests(name string, pos position, source []byte, wanted func(document string, kinds []string) bool) (roots []*node, otherKinds []string, ok bool) {
 	find := regexp.MustCompile(`(?m)\bkind["']?\s*:\s*["']?(\w+)`)
-	for i, document := range splitDocuments(timeseries.DecodeText(source)) {
+	for i, document := range splitDocuments(textfile.Decode(source)) {
 		var kinds []string
 		for _, kind := range find.FindAllStringSubmatch(document.text, -1) {
 			kinds = append(kinds, kind[1])

@@ -12,7 +12,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/scenarios/timeseries"
+	"github.com/kafkasim/kafkasim/scenarios/textfile"
 )
 
 // ReadFiles returns a ReadFile function that looks names up in files, which are the imported files
@@ -150,7 +150,7 @@ func (r *parser) withFileRecording(read ReadFile) ReadFile {
 		}
 		source, err := read(name)
 		if err == nil && r.importedFileByName(name) == nil {
-			r.importedFiles = append(r.importedFiles, &importedFile{name: name, text: timeseries.DecodeText(source)})
+			r.importedFiles = append(r.importedFiles, &importedFile{name: name, text: textfile.Decode(source)})
 		}
 		return source, err
 	}

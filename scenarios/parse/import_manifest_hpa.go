@@ -1,7 +1,6 @@
 package parse
 
 import (
-	"errors"
 	"slices"
 	"strings"
 
@@ -134,7 +133,7 @@ func (r *parser) addCPUUtilizationTarget(m *manifestImport, percent string, pos 
 
 // addCPUCoresTarget adds a CPU metric whose target is an absolute number of cores.
 func (r *parser) addCPUCoresTarget(m *manifestImport, target *node) {
-	amount, err := parseKubernetesQuantity(target.Text)
+	amount, err := quantity.DecodeKubernetes(target.Text)
 	if err != nil {
 		r.errorf(target.Position, "the cpu target %s %v", quantity.Quote(target.Text), err)
 		return
@@ -142,41 +141,8 @@ func (r *parser) addCPUCoresTarget(m *manifestImport, target *node) {
 	requests := 1.0 // Default to a CPU request of 1 core, so that utilization equals cores used.
 	if !m.hasKey("requests") {
 		m.setScalarKey("requests", "1", target.Position)
-	} else if parsed, err := parseKubernetesQuantity(m.effectiveValue("requests").Text); err == nil && parsed > 0 {
+	} else if parsed, err := quantity.DecodeKubernetes(m.effectiveValue("requests").Text); err == nil && parsed > 0 {
 		requests = parsed
 	}
 	m.addMetric("cpu", format.Decimal(100*amount/requests)+" %", "", target.Position, target.Position)
-}
-
-// parseKubernetesQuantity parses a Kubernetes quantity such as 100k, 500m or 1Gi
-// (k8s.io/apimachinery/pkg/api/resource/quantity.go).
-func parseKubernetesQuantity(text string) (float64, error) {
-	factor := 1.0
-	for _, suffix := range []quantity.Unit{
-		{Name: "Ki", BaseUnitMultiplier: 1 << 10},
-		{Name: "Mi", BaseUnitMultiplier: 1 << 20},
-		{Name: "Gi", BaseUnitMultiplier: 1 << 30},
-		{Name: "Ti", BaseUnitMultiplier: 1 << 40},
-		{Name: "Pi", BaseUnitMultiplier: 1 << 50},
-		{Name: "Ei", BaseUnitMultiplier: 1 << 60},
-		{Name: "n", BaseUnitMultiplier: 1e-9},
-		{Name: "u", BaseUnitMultiplier: 1e-6},
-		{Name: "m", BaseUnitMultiplier: 1e-3},
-		{Name: "k", BaseUnitMultiplier: 1e3},
-		{Name: "M", BaseUnitMultiplier: 1e6},
-		{Name: "G", BaseUnitMultiplier: 1e9},
-		{Name: "T", BaseUnitMultiplier: 1e12},
-		{Name: "P", BaseUnitMultiplier: 1e15},
-		{Name: "E", BaseUnitMultiplier: 1e18},
-	} {
-		if number, has := strings.CutSuffix(text, suffix.Name); has {
-			text, factor = number, suffix.BaseUnitMultiplier
-			break
-		}
-	}
-	v, err := quantity.DecodeNumber(text)
-	if err != nil {
-		return 0, errors.New("is not a number; write a value such as 1000, 100k or 500m")
-	}
-	return v * factor, nil
 }

@@ -81,7 +81,7 @@ func (r *parser) identifyMetric(m *manifestImport, name *node) (s monitoringMetr
 
 // addMonitoringMetric translates a monitoring metric and its target, and adds them to m.
 func (r *parser) addMonitoringMetric(m *manifestImport, s monitoringMetric, name, target *node, aggregation partitionAggregation, valueType hpaTargetType) {
-	amount, err := parseKubernetesQuantity(target.Text)
+	amount, err := quantity.DecodeKubernetes(target.Text)
 	if err != nil {
 		r.errorf(target.Position, "the target of %s: %s %v", name.Text, quantity.Quote(target.Text), err)
 		return

@@ -3,7 +3,7 @@ package parse
 import (
 	"strconv"
 
-	"github.com/kafkasim/kafkasim/scenarios/configfile"
+	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/strimzi"
 )
 
@@ -39,7 +39,7 @@ func applyVolumeSize(cluster, kafka *node, pools []strimzi.NodePool) {
 // volumeMebibytes returns the total size of a storage definition, which may be nil.
 func volumeMebibytes(storage *node) (total int) {
 	for _, size := range strimzi.VolumeSizes(storage) {
-		mebibytes, _ := configfile.KubernetesMebibytes(size.Text) // An invalid size counts as 0.
+		mebibytes, _ := quantity.KubernetesMebibytes(size.Text) // An invalid size counts as 0.
 		total += mebibytes
 	}
 	return total

@@ -50,13 +50,11 @@ func (r *parser) importResourceList(root *node, noun, kind string, translate fun
 
 // translateKafkaTopic translates a Strimzi KafkaTopic resource.
 func (m *manifestImport) translateKafkaTopic(n *node) {
-	name := n.Use("metadata", "name")
-	if spec := n.Use("spec"); spec != nil {
-		m.handleKeys(spec, "spec.", map[string]keyHandler{
-			"topicName": func(n *node) { name = n }, "partitions": m.copyToKeyHandler("partitions"), "replicas": m.copyToKeyHandler("replication_factor"), "config": m.copyConfig,
-		})
-	}
-	if name != nil {
+	m.handleOptionalMap(n.Use("spec"), "spec.", map[string]keyHandler{
+		"topicName": nil, "config": m.copyConfig,
+		"partitions": m.copyToKeyHandler("partitions"), "replicas": m.copyToKeyHandler("replication_factor"),
+	})
+	if name := strimzi.TopicName(n); name != nil {
 		m.setKey("name", name)
 	}
 }

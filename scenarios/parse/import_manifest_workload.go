@@ -4,7 +4,8 @@ import (
 	"regexp"
 	"slices"
 
-	"github.com/kafkasim/kafkasim/scenarios/timeseries"
+	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/scenarios/textfile"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -15,7 +16,7 @@ func (r *parser) importWorkloadCPU(m *manifestImport, file string, pos position,
 		return
 	}
 	anchors, aliases := regexp.MustCompile(`([:-] +)&\w+`), regexp.MustCompile(`([:-] +)\*(\w+)`)
-	for i, document := range splitDocuments(timeseries.DecodeText(source)) {
+	for i, document := range splitDocuments(textfile.Decode(source)) {
 		inner := &parser{fileName: file}
 		text := aliases.ReplaceAllString(anchors.ReplaceAllString(document.text, "$1"), "$1$2")
 		root := loadYAML(inner, []byte(text), position{})
@@ -75,7 +76,7 @@ func containerCPU(n *node, section string) float64 {
 			return 0
 		}
 	}
-	v, err := parseKubernetesQuantity(n.Text)
+	v, err := quantity.DecodeKubernetes(n.Text)
 	if err != nil {
 		return 0
 	}

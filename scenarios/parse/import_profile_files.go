@@ -8,7 +8,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/scenarios/configfile"
-	"github.com/kafkasim/kafkasim/scenarios/timeseries"
+	"github.com/kafkasim/kafkasim/scenarios/textfile"
 )
 
 // readOptionalFile returns the text of a file that the scenario does not name, or "" if it cannot be
@@ -18,7 +18,7 @@ func (r *parser) readOptionalFile(name string) string {
 	if err != nil || len(source) > configfile.MaxBytes {
 		return ""
 	}
-	return timeseries.DecodeText(source)
+	return textfile.Decode(source)
 }
 
 // isStoredFile reports whether a text is the reduced form in which a result stores an application's file.

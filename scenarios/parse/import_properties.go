@@ -9,7 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/configfile"
 	"github.com/kafkasim/kafkasim/scenarios/inventory"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
-	"github.com/kafkasim/kafkasim/scenarios/timeseries"
+	"github.com/kafkasim/kafkasim/scenarios/textfile"
 )
 
 // A property is a named value of a configuration file. line is 0 for a framework's default.
@@ -114,7 +114,7 @@ func findAcksOfUnknownProfile(skipped []configfile.Property) (configfile.Propert
 
 // EachProperty calls visit for each entry of a .properties file, parsed as Kafka's tools parse it.
 func EachProperty(source []byte, visit func(name, value string, line int)) error {
-	all, err := configfile.ReadProperties(timeseries.DecodeText(source), configfile.Location{Line: 1})
+	all, err := configfile.ReadProperties(textfile.Decode(source), configfile.Location{Line: 1})
 	for _, p := range all {
 		visit(p.Name, p.Value, p.Line)
 	}

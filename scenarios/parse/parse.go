@@ -17,7 +17,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/scenarios/yamltree"
+	"github.com/kafkasim/kafkasim/scenarios/textfile"
 )
 
 // Options are the optional inputs of Scenario. The zero value is valid.
@@ -36,7 +36,7 @@ type Options struct {
 // nil and every problem of the file, in file order. Messages refer to the file by name. Features
 // that a model cannot simulate are listed in Spec.Unsupported.
 func Scenario(name string, source []byte, o Options) (*scenario.Spec, []scenario.Problem) {
-	source = yamltree.NormalizeText(source)
+	source = textfile.Normalize(source)
 	r := &parser{fileName: name}
 	spec, problems := r.parseScenario(source, o)
 	if len(problems) > 0 && r.hasDetectedClient {

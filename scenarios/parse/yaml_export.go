@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/textfile"
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
@@ -14,7 +15,7 @@ import (
 func Tree(source []byte, o Options) (*yamltree.Node, []scenario.Problem) {
 	r := &parser{overrides: o.Overrides, acceptedSettings: make(map[string]bool)}
 	r.readFile = r.withFileRecording(o.ReadFile)
-	root := loadYAML(r, yamltree.NormalizeText(source), position{})
+	root := loadYAML(r, textfile.Normalize(source), position{})
 	if root != nil {
 		r.applyOverrides(root)
 	}

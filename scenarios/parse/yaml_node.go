@@ -6,6 +6,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/textfile"
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
@@ -19,7 +20,7 @@ type (
 // loadYAML parses source into a tree of nodes. It may return nil if it reports problems. If pos
 // belongs to an override, all nodes get that position.
 func loadYAML(r *parser, source []byte, pos position) *node {
-	root, problems := yamltree.Read(source, diag.ContainsSecretSettingName(string(yamltree.NormalizeText(source))))
+	root, problems := yamltree.Read(source, diag.ContainsSecretSettingName(string(textfile.Normalize(source))))
 	r.reportSyntaxErrors(problems, pos)
 	if pos.OverridePath != "" {
 		root.UpdatePositions(func(p *position) { *p = pos })

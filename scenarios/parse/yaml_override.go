@@ -51,19 +51,36 @@ func (r *parser) applyOverrides(root *node) {
 // deferred instead. It is deferred if canChangeSingleCopy is false and it targets one copy of a
 // list entry that count: expands.
 func (r *parser) applyOverride(root *node, i int, canChangeSingleCopy bool) bool {
-	o := r.overrides[i]
-	pos := position{Line: -i - 1, OverridePath: o.Path}
-	replacement := r.parseOverrideValue(o, pos)
+	w := overrideWalker{parser: r, root: root, canChangeSingleCopy: canChangeSingleCopy}
+	w.apply(i)
+	return w.isDeferred
+}
+
+// ApplyToWrittenKey applies an override to the tree of a scenario file. It returns the value that was
+// replaced, if any, and the new one. The new value is nil if the override is invalid, or if it would have
+// to expand a *, a count:, an import or a shorthand. The tree may then be partly changed.
+func ApplyToWrittenKey(root *yamltree.Node, o scenario.Override) (old, value *yamltree.Node) {
+	w := overrideWalker{parser: &parser{overrides: []scenario.Override{o}}, root: root, expandsNothing: true}
+	if value = w.apply(0); w.isDeferred || len(w.parser.problems) > 0 {
+		return nil, nil
+	}
+	return w.replaced, value
+}
+
+// apply applies the parser's i-th override, and returns its value, or nil if it is malformed.
+func (w *overrideWalker) apply(i int) *node {
+	r, o := w.parser, w.parser.overrides[i]
+	w.pos = position{Line: -i - 1, OverridePath: o.Path}
+	replacement := r.parseOverrideValue(o, w.pos)
 	if replacement == nil {
-		return false
+		return nil
 	}
 	if o.Path == "" || strings.HasPrefix(o.Path, ".") || strings.HasSuffix(o.Path, ".") || strings.Contains(o.Path, "..") {
-		r.errorf(pos, "the path has an empty segment; write a path such as producers.playback.config.acks")
-		return false
+		r.errorf(w.pos, "the path has an empty segment; write a path such as producers.playback.config.acks")
+		return nil
 	}
-	w := overrideWalker{parser: r, root: root, pos: pos, canChangeSingleCopy: canChangeSingleCopy}
-	w.setAtPath(root, o.Path, replacement)
-	return w.isDeferred
+	w.setAtPath(w.root, o.Path, replacement)
+	return replacement
 }
 
 // parseOverrideValue converts the value of an override to a node.
@@ -95,6 +112,8 @@ type overrideWalker struct {
 	// canChangeSingleCopy permits changes to a single copy of a list entry that is repeated with
 	// count:. If it is false, such a change is skipped and isDeferred is set.
 	canChangeSingleCopy, isDeferred bool
+	expandsNothing                  bool  // rejects a path through a *, an imported entry or a shorthand
+	replaced                        *node // previous value at the path, or nil
 }
 
 // setAtPath stores v at path, relative to n.
@@ -108,7 +127,7 @@ func (w *overrideWalker) setAtPath(n *node, path string, v *node) {
 		n.Kind, n.Position = mapNode, w.pos
 		w.setInMap(n, path, v)
 	case scalarNode:
-		if strings.HasSuffix(w.visitedPath, ".processing") { // Expand the shorthand processing: 12 ms.
+		if strings.HasSuffix(w.visitedPath, ".processing") && !w.expandsNothing { // Expand the shorthand processing: 12 ms.
 			duration := *n
 			*n = node{Kind: mapNode, Position: n.Position, Entries: []mapEntry{{Key: "time", Position: n.Position, Value: &duration}}}
 			w.setInMap(n, path, v)
@@ -139,7 +158,7 @@ func (w *overrideWalker) setInMap(n *node, path string, v *node) {
 			w.setAtPath(e.Value, rest, v)
 			return
 		default:
-			e.Position, e.Value = w.pos, v
+			w.replaced, e.Position, e.Value = e.Value, w.pos, v
 			return
 		}
 	}
@@ -155,14 +174,15 @@ func (w *overrideWalker) setInMap(n *node, path string, v *node) {
 // name, which may contain dots, or by its index.
 func (w *overrideWalker) setInList(n *node, path string, v *node) {
 	f := matchListItem(n, path)
-	if rest, found := strings.CutPrefix(path, "*."); found && f.index < 0 && len(n.Items) > 0 {
+	if rest, found := strings.CutPrefix(path, "*."); found && f.index < 0 && len(n.Items) > 0 && !w.expandsNothing {
 		w.setInAllEntries(n, rest, v)
 		return
 	}
 	if f.index < 0 {
 		number, _, _ := strings.Cut(path, ".")
 		index, err := strconv.Atoi(number)
-		if err != nil && w.parser.importTopicsAndUsers(w.root) { // Import the manifests and retry, because they may define the missing entry.
+		// Import the manifests and retry, because they may define the missing entry.
+		if err != nil && !w.expandsNothing && w.parser.importTopicsAndUsers(w.root) {
 			w.setInList(n, path, v)
 			return
 		}
@@ -194,7 +214,7 @@ func (w *overrideWalker) setInList(n *node, path string, v *node) {
 	case f.copyNumber > 0:
 		*item = *v
 	default:
-		n.Items[f.index] = v
+		w.replaced, n.Items[f.index] = item, v
 	}
 }
 

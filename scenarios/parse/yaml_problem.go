@@ -10,7 +10,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/scenarios/yamltree"
+	"github.com/kafkasim/kafkasim/scenarios/textfile"
 )
 
 // maxProblems limits how many problems are listed for one file. Up to maxStoredProblems are
@@ -26,7 +26,7 @@ const (
 // caret under the first offending character.
 func RenderProblems(source []byte, problems []scenario.Problem) string {
 	var out strings.Builder
-	source = yamltree.NormalizeText(source)
+	source = textfile.Normalize(source)
 	lines := strings.Split(string(source), "\n")
 	redacted := redactedLines(string(source))
 	for _, p := range problems {

@@ -7,12 +7,13 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/kafkasim/kafkasim/scenarios/textfile"
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
 // format returns text changed to contain the tree want.
 func format(text string, want *yamltree.Node) (string, error) {
-	text = strings.ReplaceAll(string(yamltree.NormalizeText([]byte(text))), "\r\n", "\n")
+	text = textfile.NormalizeLines(text)
 	old := decode(text)
 	if old.Kind == yaml.MappingNode && old.Style != yaml.FlowStyle && len(old.Content) <= 2*len(want.Entries) {
 		if changed, err := replaceChangedKeys(text, old, want); err == nil && isEqual(decode(changed), want) {

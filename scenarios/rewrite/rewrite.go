@@ -1,5 +1,7 @@
-// Package rewrite changes the text of a scenario file. It keeps comments, and reformats only the
-// top-level keys whose values change.
+// Package rewrite changes the text of a scenario file, and leaves the top-level keys that do not change as
+// they are. It has two styles. Set, AddFault and Remove format a changed key as YAML and keep its comments,
+// for text that a user goes on editing. SetInPlace and the other functions of in_place.go replace single
+// scalars, or write a whole key with one line of JSON per list item, for the scenario of a planned cluster.
 package rewrite
 
 import (

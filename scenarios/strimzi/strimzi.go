@@ -10,6 +10,16 @@ func ClusterOf(resource *yamltree.Node) string {
 	return resource.Use("metadata", "labels", "strimzi.io/cluster").TrimmedText()
 }
 
+// TopicName returns the name in Kafka of a KafkaTopic resource, or nil. It is the name of the resource,
+// unless spec.topicName replaces it.
+func TopicName(resource *yamltree.Node) *yamltree.Node {
+	name := resource.Use("metadata", "name")
+	if own := resource.Get("spec", "topicName"); own != nil && own.Kind != yamltree.Empty {
+		return resource.Use("spec", "topicName")
+	}
+	return name
+}
+
 // A NodePool is a KafkaNodePool resource. Spec and Replicas are nil if the manifest lacks them.
 type NodePool struct {
 	Resource, Spec, Replicas *yamltree.Node

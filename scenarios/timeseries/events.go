@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/textfile"
 )
 
 // An Event is one row of a CSV file that lists events, such as broker failures. It holds the row's
@@ -19,7 +21,7 @@ type Event struct {
 // ReadEvents parses a CSV file as Read does, but allows rows in any order and repeated times. Each
 // line may use a different separator.
 func ReadEvents(source []byte) ([]Event, error) {
-	separator, text := detectSeparator(DecodeText(source))
+	separator, text := detectSeparator(textfile.Decode(source))
 	if separator == ' ' { // Fall back to commas, because event times and names may contain spaces.
 		separator = ','
 	}

@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/textfile"
 )
 
 // A Table holds columns of values over time.
@@ -37,7 +39,7 @@ type column struct {
 // Columns are separated by commas, semicolons, tabs, vertical bars or spaces. Lines that begin with
 // # are comments. The first data row may be preceded by a title and a line of headings.
 func Read(source []byte) (*Table, error) {
-	text := DecodeText(source)
+	text := textfile.Decode(source)
 	if trimmed := strings.TrimSpace(text); strings.HasPrefix(trimmed, "{") || strings.HasPrefix(trimmed, "[") {
 		return readQueryResponse(text)
 	}

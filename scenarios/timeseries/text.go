@@ -1,43 +1,9 @@
 package timeseries
 
 import (
-	"encoding/binary"
 	"regexp"
 	"strings"
-	"unicode/utf16"
-	"unicode/utf8"
 )
-
-// DecodeText converts the contents of a file to a string in which all line endings are \n. It
-// accepts UTF-8, and UTF-16 with a byte order mark, which spreadsheets save as "Unicode text".
-//
-// Any other encoding is read as Latin-1. That keeps numbers readable, because the no-break space
-// that separates thousands is the same byte in every Windows code page.
-func DecodeText(source []byte) string {
-	text := string(source)
-	switch {
-	case strings.HasPrefix(text, "\xff\xfe"):
-		text = fromUTF16(source[2:], binary.LittleEndian)
-	case strings.HasPrefix(text, "\xfe\xff"):
-		text = fromUTF16(source[2:], binary.BigEndian)
-	case !utf8.ValidString(text):
-		runes := make([]rune, len(source))
-		for i, b := range source {
-			runes[i] = rune(b)
-		}
-		text = string(runes)
-	}
-	text = strings.ReplaceAll(strings.TrimPrefix(text, "\uFEFF"), "\r\n", "\n")
-	return strings.ReplaceAll(text, "\r", "\n")
-}
-
-func fromUTF16(source []byte, order binary.ByteOrder) string {
-	units := make([]uint16, len(source)/2)
-	for i := range units {
-		units[i] = order.Uint16(source[2*i:])
-	}
-	return string(utf16.Decode(units))
-}
 
 // detectSeparator returns the column separator: the candidate that occurs outside quotes in the
 // most lines. Tabs, semicolons and vertical bars win ties, because files that use them may have

@@ -1,41 +1,6 @@
 package yamltree
 
-import (
-	"bytes"
-	"encoding/binary"
-	"strings"
-	"unicode/utf16"
-)
-
-// NormalizeText returns source as UTF-8 without a byte order mark. Files written on Windows may
-// begin with a byte order mark and may be UTF-16. If lines end with a bare carriage return, as in
-// old editors and some exports, the carriage returns become newlines. Everything else is unchanged.
-func NormalizeText(source []byte) []byte {
-	text := decodeByByteOrderMark(source)
-	if bytes.IndexByte(text, '\n') < 0 {
-		return bytes.ReplaceAll(text, []byte{'\r'}, []byte{'\n'})
-	}
-	return text
-}
-
-func decodeByByteOrderMark(source []byte) []byte {
-	var order binary.ByteOrder
-	switch {
-	case bytes.HasPrefix(source, []byte{0xef, 0xbb, 0xbf}):
-		return source[3:]
-	case bytes.HasPrefix(source, []byte{0xff, 0xfe}):
-		order = binary.LittleEndian
-	case bytes.HasPrefix(source, []byte{0xfe, 0xff}):
-		order = binary.BigEndian
-	default:
-		return source
-	}
-	units := make([]uint16, 0, len(source)/2)
-	for rest := source[2:]; len(rest) >= 2; rest = rest[2:] {
-		units = append(units, order.Uint16(rest))
-	}
-	return []byte(string(utf16.Decode(units)))
-}
+import "strings"
 
 // NormalizeSpaces replaces tabs, and the special spaces that word processors and web pages insert,
 // with ordinary spaces. YAML treats special spaces as letters, and the parser drops tabs inside

@@ -15,6 +15,8 @@ import (
 	"github.com/goccy/go-yaml/lexer"
 	"github.com/goccy/go-yaml/parser"
 	"github.com/goccy/go-yaml/token"
+
+	"github.com/kafkasim/kafkasim/scenarios/textfile"
 )
 
 // These limits keep the parsing time of the worst accepted file well under a second. The YAML
@@ -37,7 +39,7 @@ func Read(source []byte, hasSecrets bool) (*Node, []Problem) {
 		return nil, problems
 	}
 	l := &treeLoader{hasSecrets: hasSecrets}
-	root := l.load(NormalizeSpaces(strings.ReplaceAll(string(NormalizeText(source)), "\r\n", "\n")))
+	root := l.load(NormalizeSpaces(textfile.NormalizeLines(string(source))))
 	return root, l.problemList
 }
 
@@ -49,7 +51,7 @@ func CheckSourceText(source []byte) []Problem {
 		return found
 	}
 	indicators := 0
-	lines := strings.Split(string(NormalizeText(source)), "\n")
+	lines := strings.Split(string(textfile.Normalize(source)), "\n")
 	within := linesInsideBrackets(lines)
 	for i, line := range lines {
 		line = strings.TrimSuffix(line, "\r")

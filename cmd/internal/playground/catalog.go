@@ -6,7 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
-	"github.com/kafkasim/kafkasim/scenarios/yamltree"
+	"github.com/kafkasim/kafkasim/scenarios/textfile"
 )
 
 // A catalog lists the scenarios and lessons that the page can open.
@@ -31,7 +31,7 @@ type lesson struct {
 
 func newCatalog(config *Config) (c catalog) {
 	if config.Name != "" {
-		c.Served = &listing{filepath.Base(config.Name), "Your scenario", diag.RedactYAML(string(yamltree.NormalizeText(config.Source)))}
+		c.Served = &listing{filepath.Base(config.Name), "Your scenario", diag.RedactYAML(string(textfile.Normalize(config.Source)))}
 	}
 	embedded := scenarios.Embedded()
 	for _, question := range scenarios.Questions() {
