@@ -24,8 +24,11 @@ import (
 //
 //	cluster          the capacity of the scenario's cluster, and its bill if there is a catalogue
 //	add              whether that cluster can carry the scenario with the --set values
-//	plan [safety]    the cheapest cluster, without simulations
+//	plan [safety]    the cheapest cluster
+//	providers        the comparison of all catalogues so far
+//	ceiling          the outcome of a search: passed=FACTOR [failed=FACTOR] [observed=SECONDS] [stopped] [flow]
 //
+// With stalls=(…) [runs=N], plan and providers use made-up simulation results; see simulate.
 // The argument show=(TITLE, …) selects the sections to print, by the start of their titles.
 // survive=broker or survive=nothing replaces the zone outage that the cluster must tolerate.
 func TestScripts(t *testing.T) {
@@ -39,8 +42,9 @@ func TestScripts(t *testing.T) {
 }
 
 type script struct {
-	source    []byte
-	catalogue *plan.Catalogue
+	source     []byte
+	catalogue  *plan.Catalogue // the latest one
+	catalogues []*plan.Catalogue
 }
 
 func (s *script) run(t *testing.T, d *datadriven.TestData) string {
@@ -51,6 +55,7 @@ func (s *script) run(t *testing.T, d *datadriven.TestData) string {
 		return ""
 	case "catalogue":
 		s.catalogue = readCatalogue(t, d)
+		s.catalogues = append(s.catalogues, s.catalogue)
 		return ""
 	case "cluster":
 		c := s.cluster(t, d, d.Input)
@@ -63,7 +68,11 @@ func (s *script) run(t *testing.T, d *datadriven.TestData) string {
 		r, _ := s.cluster(t, d, "").ReportOnAddedLoad("more.yaml", after.Spec, after.PlanningRequest)
 		return formatReport(r, d)
 	case "plan":
-		return formatReport(s.planner(t, d).Report(), d)
+		return s.reportPlans(t, d, s.catalogue)
+	case "providers":
+		return s.reportPlans(t, d, s.catalogues...)
+	case "ceiling":
+		return s.reportCeiling(t, d)
 	}
 	d.Fatalf(t, "unknown command %s", d.Cmd)
 	return ""
@@ -122,11 +131,11 @@ func (s *script) cluster(t *testing.T, d *datadriven.TestData, set string) *Clus
 	return &Cluster{Spec: spec, PlanningRequest: request, BrokerCapacity: &broker, ScenarioSource: s.source}
 }
 
-func (s *script) planner(t *testing.T, d *datadriven.TestData) *Planner {
+func (s *script) planner(t *testing.T, d *datadriven.TestData, catalogue *plan.Catalogue) *Planner {
 	t.Helper()
 	c := s.cluster(t, d, d.Input)
 	p := &Planner{
-		InstanceCatalogue: s.catalogue, Request: c.PlanningRequest, Recommendation: s.catalogue.Recommend(c.PlanningRequest),
+		InstanceCatalogue: catalogue, Request: c.PlanningRequest, Recommendation: catalogue.Recommend(c.PlanningRequest),
 		Spec: c.Spec, ScenarioSource: s.source, ParseScenario: parseScenario, OutputPath: PlaceholderOutputPath,
 	}
 	if d.HasArg("safety") {

@@ -122,12 +122,10 @@ func (p *Planner) inheritedGuesses() []scenario.Guess {
 func (p *Planner) addMetricRows(addRow func(string, func(*proof.PlanVerification) string)) {
 	d := p.peakDemand()
 	addRow("acknowledged records lost", func(x *proof.PlanVerification) string {
-		return formatWorstValue(x,
-			metricname.RecordsLostAcked)
+		return formatWorstValue(x, metricname.RecordsLostAcked)
 	})
 	addRow("longest write stall", func(x *proof.PlanVerification) string {
-		return formatWorstValue(x,
-			metricname.ProduceStall)
+		return formatWorstValue(x, metricname.ProduceStall)
 	})
 	if p.Spec == nil && d.ToleratedFailure != plan.Healthy {
 		addRow("network out, "+d.ToleratedFailure.Label(), func(x *proof.PlanVerification) string { return format.WholePercent(x.SimulatedEgressUtilization(&d)) })
@@ -146,8 +144,7 @@ func (p *Planner) addMetricRows(addRow func(string, func(*proof.PlanVerification
 		length = p.Spec.Duration
 	} else {
 		addRow("consumer catch-up time", func(x *proof.PlanVerification) string {
-			return formatWorstValue(x,
-				metricname.LagDrain)
+			return formatWorstValue(x, metricname.LagDrain)
 		})
 		addRow("  planned", func(*proof.PlanVerification) string { return format.RoundedDuration(d.MaxCatchUpTime) })
 	}
