@@ -25,8 +25,10 @@ func newExampleResult(t *testing.T) *result.Set {
 		Description: "A leader dies.", Text: "scenario: leader-crash-acks-1\nduration: 40 s\n", Overrides: []string{"seed=7"},
 		Duration: 40 * time.Second, Warmup: 5 * time.Second,
 		Faults: []result.Fault{
-			{At: 15 * time.Second, Until: 30 * time.Second, Words: "broker crash: leader of events-0",
-				Kind: scenario.BrokerCrash, Target: "leader of events-0", TargetForm: result.RoleHolder},
+			{
+				At: 15 * time.Second, Until: 30 * time.Second, Words: "broker crash: leader of events-0",
+				Kind: scenario.BrokerCrash, Target: "leader of events-0", TargetForm: result.RoleHolder,
+			},
 			{At: 20 * time.Second, Until: result.NoEndTime, Words: "disk loss: broker 2", Kind: scenario.DiskLoss, Target: "broker 2"},
 		},
 	}

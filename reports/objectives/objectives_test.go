@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/resulttest"
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A verdictCase is an objective, the runs to evaluate it on, and the expected verdict.
@@ -30,7 +31,7 @@ func runVerdictCases(t *testing.T, cases []verdictCase) {
 	for _, c := range cases {
 		set := resulttest.NewResultSet(t, resulttest.NewExampleHeader(), c.runs...)
 		got := objectives.Evaluate(set, &scenario.Spec{Objectives: []scenario.Objective{c.objective}})[0]
-		hasWantedNeeds := result.RoundUpToTwoDigits(got.Needs) == result.RoundUpToTwoDigits(c.wantNeeds)
+		hasWantedNeeds := format.RoundUpToTwoDigits(got.Needs) == format.RoundUpToTwoDigits(c.wantNeeds)
 		if c.wantNeeds == someRuns {
 			hasWantedNeeds = got.Needs > len(c.runs)
 		}
