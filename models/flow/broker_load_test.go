@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/coldreads"
 	"github.com/kafkasim/kafkasim/models/flow/consumers"
 	"github.com/kafkasim/kafkasim/models/flow/faults"
 	"github.com/kafkasim/kafkasim/models/flow/flowtest"
@@ -135,7 +136,7 @@ faults: [{at: 10 min, kind: consumer_stop, target: members of g, duration: 10 mi
 		d := newTestSimulation(t, text, overrides...)
 		g := consumers.NewConsumerGroup(d.Spec, 0, d.Streams, d.NetworkDelayByCluster[0], 1)
 		g.Metrics.Initialize(d.Scenario, 0)
-		g.ColdReads = d.consumers.NewColdReadModel(0)
+		g.ColdReads = coldreads.New(1, d.Cluster.Broker(1).Hardware, d.load.MeanLoadOf)
 		g.FormGroup()
 		loadEnds, last := d.LoadAndRunEnd()
 		g.ScheduleFaults(d.Spec, 0)

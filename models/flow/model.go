@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/calls"
-	"github.com/kafkasim/kafkasim/models/flow/consumers"
 	"github.com/kafkasim/kafkasim/models/flow/degradation"
+	"github.com/kafkasim/kafkasim/models/flow/forwarding"
 	"github.com/kafkasim/kafkasim/models/flow/limitations"
 	"github.com/kafkasim/kafkasim/models/flow/load"
 	"github.com/kafkasim/kafkasim/models/flow/producers"
@@ -30,7 +30,7 @@ func NewWithKeyDistributionCache(spec *scenario.Spec, keyShares *workload.Partit
 	p := setup.New(spec, keyShares, func(p *setup.Scenario, producer int) *workload.Curve {
 		return calls.OfferedRateCurveOf(p, producer)
 	})
-	consumers.AddRecordsPublishedForGroups(p)
+	forwarding.AddPublishedRecords(p)
 	producers.AddQuotas(p)
 	p.BusyConnectionsByCluster = degradation.EstimateBusyConnections(p)
 	producers.FindProducersLimitedByRequests(p)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/calls"
 	"github.com/kafkasim/kafkasim/models/flow/consumers"
+	"github.com/kafkasim/kafkasim/models/flow/forwarding"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 )
 
@@ -83,11 +84,11 @@ func (r *Runner) simulateWithPublishedRecords(ctx context.Context, number, force
 		if err != nil || repeats == 0 {
 			return sm, err
 		}
-		rates := consumers.ProcessedRates(sm.Scenario, sm.Streams, sm.consumers.Groups())
+		rates := forwarding.ProcessedRates(sm.Scenario, sm.Streams, sm.consumers.ForwardBacklogs())
 		hasLagged := slices.ContainsFunc(sm.consumers.Groups(), func(g *consumers.Group) bool {
 			return len(g.ForwardBacklog.Samples) > 0
 		})
-		if !hasLagged && consumers.HaveEqualTotals(rates, p.PublishingGroups.ProcessedRateByGroup) {
+		if !hasLagged && forwarding.HaveEqualTotals(rates, p.PublishingGroups.ProcessedRateByGroup) {
 			return sm, nil
 		}
 		p = calls.WithPublishRates(p, rates, p.ServiceModel.BaselinePublishRate)

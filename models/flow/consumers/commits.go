@@ -3,9 +3,11 @@ package consumers
 import (
 	"cmp"
 	"slices"
+	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -155,4 +157,35 @@ func (g *Group) appendCommittedLagByPartition(lags []float64, at sim.Time) []flo
 		lags = append(lags, behind)
 	}
 	return lags
+}
+
+// minCommitInterval is the lower bound on the commit interval. Committing more often does not
+// reduce duplicates below the size of one poll.
+const minCommitInterval = 100 * time.Millisecond
+
+// commitInterval returns the time between two commits of a member, or between two checkpoints for a
+// stateful group.
+func (g *Group) commitInterval() time.Duration {
+	if g.Spec.State != nil {
+		return g.Spec.State.Checkpoint
+	}
+	if g.Spec.Delivery == scenario.ExactlyOnce {
+		return g.Spec.Writer.CommitEvery
+	}
+	// The member commits every poll, so auto.commit.interval.ms does not apply.
+	if g.Spec.Commit != scenario.CommitAfterProcessing {
+		return minCommitInterval
+	}
+	return max(g.Spec.Config.AutoCommitInterval, minCommitInterval)
+}
+
+// LastCommitTime returns the time of the member's latest periodic commit, assuming that the member
+// keeps up.
+func (m *Member) LastCommitTime(g *Group, at sim.Time) sim.Time {
+	interval := g.commitInterval()
+	elapsed := at.Sub(m.commitPhase) % interval
+	if elapsed < 0 {
+		elapsed += interval
+	}
+	return at.Add(-elapsed)
 }

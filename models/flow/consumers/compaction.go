@@ -6,7 +6,6 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/compaction"
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
-	"github.com/kafkasim/kafkasim/sim"
 )
 
 // A compactedReader removes superseded records from a group's backlog when the group reaches them.
@@ -192,16 +191,6 @@ func (r *compactedReader) finish() {
 	}
 }
 
-// retainedBytesSince returns the size of a topic's mean partition from one time to another, after compaction.
-func (g *Group) retainedBytesSince(topic int, from, now sim.Time) float64 {
-	if g.compacted != nil {
-		if l := g.compacted.stage.Cleaners.CleanedLog(g.Spec.Topics[topic], 0); l != nil {
-			return l.SizeSince(from.Seconds(), now.Seconds())
-		}
-	}
-	return g.meanPartitionBytes(topic, from, now)
-}
-
 // supersededRecords returns how many records of one of the group's topics were superseded.
 func (g *Group) supersededRecords(topic int) (n float64) {
 	for k := range g.Streams {
@@ -210,4 +199,12 @@ func (g *Group) supersededRecords(topic int) (n float64) {
 		}
 	}
 	return n
+}
+
+// firstLogOf returns the first partition of one of the group's topics, or nil unless it is cleaned.
+func (r *compactedReader) firstLogOf(topic int) *compaction.Log {
+	if r == nil {
+		return nil
+	}
+	return r.stage.Cleaners.CleanedLog(r.group.Spec.Topics[topic], 0)
 }

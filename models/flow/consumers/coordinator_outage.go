@@ -103,7 +103,7 @@ func (g *Group) recordsPerStalePoll(partitions float64) float64 {
 // countStaleRecords counts the duplicates that a member processes from a partition that it no longer owns.
 func (g *Group) countStaleRecords(x *GroupPartition, createdAt sim.Time, records float64) {
 	g.Metrics.duplicatesByTopic[x.TopicIndex] += records
-	g.Metrics.replayedRecords.add(createdAt, createdAt, records)
+	g.Metrics.replayedRecords.Add(createdAt, createdAt, records)
 }
 
 // partitionArrivals returns the number of records that arrive in a partition during a period.

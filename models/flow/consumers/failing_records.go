@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/baseline"
 	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/flow/retry"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
@@ -271,7 +272,7 @@ func (f *failingRecords) withRetryTopicDelays(latency *stats.Sketch, allRecords 
 	undelayed := weight
 	for _, d := range f.retryTopicDelays {
 		var delayed stats.Sketch
-		MergeWithOffset(&delayed, latency, float64(d.delay))
+		baseline.MergeWithOffset(&delayed, latency, float64(d.delay))
 		out.MergeScaled(&delayed, 1, weight*d.records/allRecords)
 		undelayed -= weight * d.records / allRecords
 	}

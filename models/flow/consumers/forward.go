@@ -2,71 +2,18 @@ package consumers
 
 import (
 	"slices"
-	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/forwarding"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/retry"
-	"github.com/kafkasim/kafkasim/models/flow/setup"
-	"github.com/kafkasim/kafkasim/models/workload"
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/sim"
-	"github.com/kafkasim/kafkasim/sim/unit"
 )
-
-// A ForwardBacklog tracks the records that a forwarding consumer group, such as MirrorMaker, has
-// yet to write to its destination topic. It covers the periods in which the group lags.
-type ForwardBacklog struct {
-	Samples     []BacklogSample
-	isLagging   bool
-	tracksCalls bool // the backlog is needed although the group forwards nothing, because its calls publish records
-}
-
-type BacklogSample struct {
-	At                  sim.Time
-	UnforwardedByStream []float64 // records not forwarded, by producer and topic; if the group has no lag, they never will be
-	IsLagging           bool
-}
-
-// backlogSampleInterval is the minimum time between samples of a ForwardBacklog. Members process
-// hundreds of records at a time, so their rate is smooth only over several polls.
-const backlogSampleInterval = 5 * time.Second
-
-// callBacklogSampleInterval replaces backlogSampleInterval for a group whose calls publish records.
-// A service that recovers releases their backlog within seconds.
-const callBacklogSampleInterval = 500 * time.Millisecond
-
-func (t *ForwardBacklog) sampleInterval() time.Duration {
-	if t.tracksCalls {
-		return callBacklogSampleInterval
-	}
-	return backlogSampleInterval
-}
-
-// recordStep samples the backlog, if necessary, after a step that began at from.
-func (t *ForwardBacklog) recordStep(g *Group, from sim.Time) {
-	if g.Spec.Forward == nil && !t.tracksCalls {
-		return
-	}
-	behind := len(g.LaggingMembers) > 0 || len(g.BlockedPartitions) > 0
-	switch n := len(t.Samples); {
-	case !behind && !t.isLagging:
-		return
-	case !t.isLagging:
-		last := make([]float64, len(g.Streams))
-		if n > 0 {
-			last = t.Samples[n-1].UnforwardedByStream
-		}
-		t.Samples = append(t.Samples, BacklogSample{At: from, UnforwardedByStream: last, IsLagging: true})
-	case behind && g.Now.Sub(t.Samples[n-1].At) < t.sampleInterval():
-		return
-	}
-	t.Samples = append(t.Samples, BacklogSample{At: g.Now, UnforwardedByStream: g.unprocessedByStream(), IsLagging: behind})
-	t.isLagging = behind
-}
 
 // unprocessedByStream returns how many records of each record stream the group has not processed.
 func (g *Group) unprocessedByStream() []float64 {
-	if g.ForwardBacklog.tracksCalls {
+	if g.ForwardBacklog.TracksCalls {
 		return g.uncalledByStream()
 	}
 	ends := g.UnprocessedCountsByStream
@@ -94,8 +41,8 @@ func (st *Stage) updateForwardedStreams(group int) {
 			continue
 		}
 		for k := range g.Streams {
-			if g.Streams[k].Stream == &st.Streams[s.SourceStreamIndex] {
-				s.SetAcceptedRate(g.ForwardBacklog.forwardingRateCurve(k, g.Streams[k]), s.Delay())
+			if in := &g.Streams[k]; in.Stream == &st.Streams[s.SourceStreamIndex] {
+				s.SetAcceptedRate(g.ForwardBacklog.OutputRate(k, in.UnabortedRecordsBetween, in.RateCurve().End()), s.Delay())
 				s.FractionOfProducerRate = retry.ForwardedFraction(g.Spec)
 				s.CopyActiveAndDropPeriods(&recordstream.Stream{})
 			}
@@ -103,36 +50,47 @@ func (st *Stage) updateForwardedStreams(group int) {
 	}
 }
 
-// forwardingRateCurve returns the rate at which the group forwards record stream k: its input minus
-// the growth of its backlog. The rate is constant between two samples.
-func (t *ForwardBacklog) forwardingRateCurve(k int, in ConsumedStream) *workload.Curve {
-	c := scenario.RateCurve{Shape: scenario.StepRate, Weekend: 1}
-	at, forwarded, backlog := sim.Time(0), 0.0, 0.0
-	advanceTo := func(next sim.Time) {
-		if next <= at {
-			return
-		}
-		out := max(forwarded, in.UnabortedRecordsBetween(0, next)-backlog)
-		c.Points = append(c.Points, scenario.RatePoint{
-			At: time.Duration(at), Rate: unit.Rate((out - forwarded) / next.Sub(at).Seconds()),
-		})
-		at, forwarded = next, out
+// sampleForwardBacklog ends a step that began at from, for a group that passes its records on.
+func (g *Group) sampleForwardBacklog(from sim.Time) {
+	if g.Spec.Forward != nil || g.ForwardBacklog.TracksCalls {
+		isLagging := len(g.LaggingMembers) > 0 || len(g.BlockedPartitions) > 0
+		g.ForwardBacklog.RecordStep(timespan.Span{From: from, To: g.Now}, isLagging, g.unprocessedByStream)
 	}
-	advanceWithoutLag := func(end sim.Time) {
-		for at < end {
-			advanceTo(min(at.Add(setup.BaselineSampleInterval), end))
-		}
+}
+
+// applyForwardingBackpressure makes a forwarding group stop consuming while it cannot write to its
+// destination.
+func (st *Stage) applyForwardingBackpressure(group int) {
+	g := &st.Spec.Groups[group]
+	if g.Writer == nil {
+		return
 	}
-	behind := false
-	for i := range t.Samples {
-		if !behind {
-			advanceWithoutLag(t.Samples[i].At)
-		}
-		backlog, behind = t.Samples[i].UnforwardedByStream[k], t.Samples[i].IsLagging
-		advanceTo(t.Samples[i].At)
+	fullBuffers := forwarding.FullBufferOutages(st.Run, st.Effects, group)
+	failedTasks := forwarding.OversizedRecordOutages(st.Run, group)
+	for _, outage := range slices.Concat(fullBuffers, failedTasks) {
+		st.Effects.AddReadOutage(group, outage)
 	}
-	if !behind {
-		advanceWithoutLag(in.RateCurve().End())
+	if len(failedTasks) > 0 {
+		st.Warn(diag.RecordRejected.Warning(st.Spec.RejectedRecordMessage(g)).About(g.Name))
 	}
-	return workload.NewCurve(c, time.Duration(at))
+}
+
+// ForwardBacklogs returns the backlog of each group, which is empty unless the group passes its records on.
+func (st *Stage) ForwardBacklogs() []forwarding.Backlog {
+	backlogs := make([]forwarding.Backlog, len(st.groups))
+	for i, g := range st.groups {
+		backlogs[i] = g.ForwardBacklog
+	}
+	return backlogs
+}
+
+// uncalledByStream returns for how many records of each record stream the group has made no calls.
+// Calls are spread over the duration of a poll.
+func (g *Group) uncalledByStream() []float64 {
+	records := make([]float64, len(g.Streams))
+	g.subtractBacklog(records, g.Now)
+	for k := range records {
+		records[k] = g.UnprocessedCountsByStream[k].gone() - records[k]
+	}
+	return records
 }

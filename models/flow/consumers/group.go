@@ -5,9 +5,14 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/coldreads"
+	"github.com/kafkasim/kafkasim/models/flow/forwarding"
 	"github.com/kafkasim/kafkasim/models/flow/rebalance"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/remotereads"
+	"github.com/kafkasim/kafkasim/models/flow/retention"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/statestore"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
@@ -21,6 +26,7 @@ import (
 // members keep up, it jumps from one event to the next. Otherwise it advances in steps that are
 // short compared with the age of the backlog.
 type Group struct {
+	index         int
 	rules         clientrules.Rules
 	producerSpecs []scenario.Producer
 	Spec          *scenario.Group
@@ -60,10 +66,9 @@ type Group struct {
 	Metrics                   GroupMetrics
 	UnprocessedCountsByStream []UnprocessedRecords // records that the group has not processed, for each producer and topic
 	// tracks which members hold each partition's state; nil if the group is stateless
-	stateTracker              *statefulGroupTracker
-	retentionByTopic          []retentionTracker
+	state                     *statestore.Tracker
+	retentionByTopic          []retention.Log
 	compacted                 *compactedReader
-	changelog                 *changelogReader
 	faults                    []scenario.Fault
 	pendingEvents             []memberEvent    // scheduled member events, such as crashes and starts, sorted by time
 	idleWhenPausedProbability float64          // chance that a member is waiting for records when it is paused
@@ -71,12 +76,13 @@ type Group struct {
 	autoscaler                *autoscalerState // nil if the group has no autoscaler
 	commitTracker             commitTracker
 	// records not yet written to the destination topic; used only if the group forwards records
-	ForwardBacklog        ForwardBacklog
+	ForwardBacklog        forwarding.Backlog
 	Merger                *PartitionMerger // nil unless the group merges partitions for a group with windows
 	connectivity          groupConnectivity
 	PeriodsWithoutFetches []timespan.Span // periods in which no broker of the group's cluster can serve its backlog
-	ColdReads             ColdReadModel
-	RemoteReads           RemoteReadModel
+	ColdReads             coldreads.Reader
+	RemoteReads           *remotereads.Reader
+	replicas              replicaSelector
 	nodes                 groupNodes
 	deployment            *zones.Deployment // zones of the group's pods; nil if no zone outage affects them
 	staleMetadata         *staleMetadata    // nil before the first zone outage
@@ -163,7 +169,7 @@ func NewConsumerGroup(
 	spec *scenario.Spec, group int, streams []recordstream.Stream, oneWayDelay time.Duration, seed uint64,
 ) *Group {
 	config := &spec.Groups[group]
-	g := &Group{Spec: config, minStepLength: spec.Duration / setup.MaxGroupSteps}
+	g := &Group{index: group, Spec: config, minStepLength: spec.Duration / setup.MaxGroupSteps, RemoteReads: new(remotereads.Reader)}
 	topics := make([]groups.PartitionCount, 0, len(config.Topics))
 	for k, t := range config.Topics {
 		g.Partitions = slices.Grow(g.Partitions, spec.Topics[t].Partitions)
@@ -193,8 +199,8 @@ func NewConsumerGroup(
 		g.Membership.MigrateFrom(at, spec.GroupAfterProtocolMigration(group), topics)
 	}
 	g.failedToForm = !spec.Clusters[config.Cluster].CanCreateOffsetsTopic()
-	g.stateTracker = g.newStatefulGroupTracker()
-	g.retentionByTopic = g.newRetentionTrackers(spec, seed)
+	g.state = statestore.New(config, g.Membership, groupTasks{g}, len(g.Partitions), g.meanRecordBytes)
+	g.retentionByTopic = newRetentionLogs(spec, g, seed)
 	g.random = rng.New(seed, "group/"+config.Name, "phases")
 	g.Metrics.random = rng.New(seed, "group/"+config.Name, "samples")
 	g.autoscaler = newAutoscalerState(config, len(g.Streams), len(g.Partitions), seed)
@@ -234,7 +240,7 @@ func (g *Group) FormGroup() {
 		if x.BlockedSince, x.unownedSince = 0, 0; x.OwnerIndex != noOwner {
 			x.BlockedSince, x.unownedSince = sim.Never, sim.Never
 			g.adjustMemberShares(int32(p), x.OwnerIndex, 1)
-			g.stateTracker.setStateHolder(g, int32(p), x.OwnerIndex)
+			g.state.SetHolder(int32(p), x.OwnerIndex)
 		} else {
 			g.BlockedPartitions = append(g.BlockedPartitions, int32(p))
 		}
@@ -284,7 +290,7 @@ func (g *Group) advanceTo(end sim.Time) {
 		g.Share.advance(end)
 		return
 	}
-	for g.Now < end && !g.RemoteReads.mustYield() {
+	for g.Now < end && !g.RemoteReads.MustYield() {
 		even := g.evenArrivalsUntil(end)
 		if at := g.lagFreeUntil(g.limitToNextFailure(even)); at > g.Now {
 			g.skipLagFreePeriod(at)
@@ -370,7 +376,7 @@ func (g *Group) stepLengthDuringOutage() time.Duration {
 	}
 	until := min(g.Now.Add(setup.BaselineSampleInterval), g.Membership.NextDeadline())
 	if g.Spec.Forward != nil {
-		until = min(until, g.Now.Add(backlogSampleInterval))
+		until = min(until, g.Now.Add(forwarding.SampleInterval))
 	}
 	if g.Now < g.Metrics.warmupEnd {
 		until = min(until, g.Metrics.warmupEnd)
@@ -383,7 +389,7 @@ func (g *Group) stepLengthDuringOutage() time.Duration {
 		until = min(until, x.recordsVisibleAt)
 	}
 	for i := range g.retentionByTopic {
-		until = min(until, g.retentionByTopic[i].nextRetentionCheck(g.Now))
+		until = min(until, g.retentionByTopic[i].NextCheck(g.Now))
 	}
 	if step := (until.Sub(g.Now) - 1).Truncate(setup.ShortestGroupStep); step > setup.ShortestGroupStep &&
 		g.canKeepUpUntil(g.Now.Add(step)) {
@@ -520,7 +526,7 @@ func (g *Group) hasOverloadedMember(seconds float64) bool {
 // runStep simulates one step, which ends at next.
 func (g *Group) runStep(next sim.Time, slice time.Duration) {
 	g.keepsUpUntil = 0
-	defer g.ForwardBacklog.recordStep(g, g.Now)
+	defer g.sampleForwardBacklog(g.Now)
 	for k := range g.Streams {
 		g.arrivalsByStream[k] = g.Streams[k].UnabortedRecordsBetween(g.Now, next)
 	}
@@ -534,11 +540,11 @@ func (g *Group) runStep(next sim.Time, slice time.Duration) {
 			}
 		}
 	}
-	g.RemoteReads.beginStep(g)
-	g.ColdReads.beginStep(g, next)
+	g.beginRemoteReads()
+	g.applyDiskReads(next)
 	g.quota.beginStep(g, next)
 	g.applyFetchLimits(next)
-	g.RemoteReads.limitMembers(g, next)
+	g.limitRemoteReaders(next)
 	g.Merger.beginStep(g, next)
 	got := g.advanceLaggingMembers(next, slice)
 	g.endRetryStep(next)

@@ -6,7 +6,6 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/faults"
-	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
@@ -60,10 +59,9 @@ func (st *Stage) scheduleAddedPartitions(g *Group) {
 		return
 	}
 	g.Membership.SetPartitionCounts(g.growth.createdCounts)
-	if t := g.stateTracker; t != nil { // The state is that of the initial partitions.
-		t.restoreTime = timespan.Scale(t.restoreTime, float64(len(g.Partitions))/float64(g.createdPartitionCount()))
-		if t.taskStores != nil {
-			t.taskStores.fullRestoreTime = t.restoreTime
+	if g.state != nil {
+		g.state.SetInitialTaskCount(g.createdPartitionCount())
+		if g.Spec.UsesWarmupReplicas() {
 			st.Warn(diag.StreamsPartitionsAdded.Warning(
 				"group " + g.Spec.Name + " is assumed to own the added partitions from the start, but a stateful Kafka Streams " +
 					"application stops when its input topic has more partitions than its changelog topics"))

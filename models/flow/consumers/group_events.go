@@ -276,7 +276,7 @@ func (g *Group) nextEventTime() sim.Time {
 	if len(g.pendingEvents) > 0 {
 		next = min(next, g.pendingEvents[0].at)
 	}
-	return min(next, g.autoscaler.nextEvaluation(), g.stateTracker.nextProbingRebalanceTime(g.Now))
+	return min(next, g.autoscaler.nextEvaluation(), g.state.NextProbingRebalance(g.Now))
 }
 
 // advanceAndApplyEvents advances the group to the given time and applies all events that are due.

@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/baseline"
+	"github.com/kafkasim/kafkasim/models/flow/eventtime"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/result/tally"
@@ -17,8 +19,8 @@ import (
 // GroupMetrics accumulates the measurements of one consumer group during a run.
 type GroupMetrics struct {
 	warmupEnd            sim.Time // end of the warm-up; latency and lag before this time are not measured
-	LagFreeLoadHistogram LoadHistogram
-	Baselines            []WeightedBaseline // fault-free latency and lag at each load level; set only if the group never lagged
+	LagFreeLoadHistogram baseline.LoadHistogram
+	Baselines            []baseline.Weighted // fault-free latency and lag at each load level; set only if the group never lagged
 	LagAndLatencyDistributions
 	backlogSizesByLagFreeFraction [5]stats.Sketch // backlog sizes, by the fraction of the load read without lag: 0, 1/4, ..., 1
 	lagPeak                       tally.LagPeakTracker
@@ -30,7 +32,7 @@ type GroupMetrics struct {
 
 	// These hold when the records that the group drops or processes again were written. They are nil
 	// unless the scenario has windows.
-	droppedRecords, replayedRecords *recordHistogram
+	droppedRecords, replayedRecords *eventtime.Histogram
 
 	random   rng.Stream
 	observer Observer // nil if the group is not observed
@@ -292,7 +294,7 @@ func (gm *GroupMetrics) Initialize(p *setup.Scenario, group int) {
 	topics := len(p.Spec.Groups[group].Topics)
 	gm.warmupEnd, gm.TimeSeriesInterval, gm.TracksLagByPartition, gm.identicalMemberCount = sim.Time(p.Spec.Warmup),
 		p.TimeGrid.Step, p.SeriesLayout.HasLagPerPartition(), 1
-	gm.droppedRecords, gm.replayedRecords = newRecordHistogram(p.Spec), newRecordHistogram(p.Spec)
+	gm.droppedRecords, gm.replayedRecords = eventtime.NewHistogram(p.Spec), eventtime.NewHistogram(p.Spec)
 	gm.rewoundByTopic = make([]float64, topics)
 	gm.DeliveryLatencyByTopic, gm.duplicatesByTopic = make([]stats.Sketch, topics), make([]float64, topics)
 }

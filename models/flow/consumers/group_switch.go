@@ -100,7 +100,7 @@ func (s *groupSwitch) finish() {
 	}
 	g.applyOwnershipChanges()
 	for topic := range g.retentionByTopic {
-		g.catchUpOnRetention(topic)
+		g.retentionByTopic[topic].CatchUp(g.Now)
 	}
 	for _, p := range g.BlockedPartitions {
 		if g.Partitions[p].OwnerIndex == noOwner {
@@ -115,7 +115,7 @@ func (s *groupSwitch) finish() {
 // moveOffset sets the offset at which the next owner of a partition starts.
 func (s *groupSwitch) moveOffset(p int32) {
 	g, x := s.group, &s.group.Partitions[p]
-	logStart := g.logEndOffset(int(p), max(0, g.retentionByTopic[x.TopicIndex].deletedBefore))
+	logStart := g.logEndOffset(int(p), max(0, g.retentionByTopic[x.TopicIndex].Start()))
 	switch translated := float64(s.translatedOffsets[p]); {
 	case s.fault.Switch.Offsets == scenario.LatestOffsets:
 		g.seekToEnd(p)
@@ -123,7 +123,7 @@ func (s *groupSwitch) moveOffset(p int32) {
 		g.rewind(p, logStart)
 		s.rewindBeforeRun(p)
 		// With full logs, offsets were translated before the run.
-	case translated >= logStart, logStart == 0 && g.retentionByTopic[x.TopicIndex].priorRate > 0:
+	case translated >= logStart, logStart == 0 && g.retentionByTopic[x.TopicIndex].PriorRate() > 0:
 		g.rewind(p, max(0, translated))
 	case !resetsToLatest(&g.Spec.Config): // Without a valid offset, the consumer follows auto.offset.reset.
 		g.rewind(p, logStart)
@@ -137,20 +137,20 @@ func (s *groupSwitch) moveOffset(p int32) {
 func (s *groupSwitch) rewindBeforeRun(p int32) {
 	sm, g, x := s.stage, s.group, &s.group.Partitions[p]
 	topic, tracker := g.Spec.Topics[x.TopicIndex], &g.retentionByTopic[x.TopicIndex]
-	if tracker.priorRate == 0 || tracker.deletedBefore > 0 || x.PartitionNumber >= sm.TopicAt(topic, -1).Partitions {
+	if tracker.PriorRate() == 0 || tracker.Start() > 0 || x.PartitionNumber >= sm.TopicAt(topic, -1).Partitions {
 		return
 	}
-	bytes := sm.SpecAt(g.Now).RetainedBytes(topic, tracker.priorRate, g.Now.Sub(0), setup.MeanRetentionExcess)
-	seconds := sm.LimitByEarlierRetention(bytes, topic, tracker.priorRate, g.Now,
-		setup.MeanRetentionExcess)/tracker.priorRate - g.Now.Sub(0).Seconds()
+	bytes := sm.SpecAt(g.Now).RetainedBytes(topic, tracker.PriorRate(), g.Now.Sub(0), setup.MeanRetentionExcess)
+	seconds := sm.LimitByEarlierRetention(bytes, topic, tracker.PriorRate(), g.Now,
+		setup.MeanRetentionExcess)/tracker.PriorRate() - g.Now.Sub(0).Seconds()
 	if l := sm.Cleaners.CleanedLog(topic, x.PartitionNumber); l != nil && l.Bytes.PriorRate > 0 {
 		seconds = (l.Size(g.Now.Seconds()) - l.SizeSince(0, g.Now.Seconds())) / l.Bytes.PriorRate
 	}
 	if seconds <= 0 {
 		return
 	}
-	tracker.deletedBefore = -sim.Time(timespan.Scale(time.Second, seconds))
-	old := backlog.Range{From: tracker.deletedBefore, Partition: p, Redelivered: true}
+	tracker.IncludePriorRecords(-sim.Time(timespan.Scale(time.Second, seconds)))
+	old := backlog.Range{From: tracker.Start(), Partition: p, Redelivered: true}
 	for k := range g.Streams {
 		if in := &g.Streams[k]; in.GroupTopicIndex == x.TopicIndex {
 			meanRate := in.UnabortedRecordsBetween(0, sim.Time(sm.Spec.Duration)) / sm.Spec.Duration.Seconds()

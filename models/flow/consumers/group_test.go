@@ -113,7 +113,7 @@ func TestLongBrokerOutageNeedsFewSimulationSteps(t *testing.T) {
 		step, slice := g.nextStepLength()
 		g.runStep(g.Now.Add(step), slice)
 	}
-	if checks := int(downtime / g.retentionByTopic[0].checkInterval); steps > 4*checks {
+	if checks := int(downtime / p.Spec.Clusters[0].Config.RetentionCheckInterval); steps > 4*checks {
 		t.Errorf("%d steps for %d looks", steps, checks)
 	}
 	if late := g.Now.Sub(resumeAt); late < 0 || late > setup.ShortestGroupStep {

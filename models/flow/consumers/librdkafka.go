@@ -21,7 +21,7 @@ import (
 // librdkafka's do (commitStoredOffsets in models/batch).
 func (g *Group) commitsInBackground() bool {
 	return g.rules.AutoCommit == clientrules.CommitStoredOffsets && g.Spec.Commit == scenario.CommitAfterProcessing &&
-		g.stateTracker == nil
+		g.state == nil
 }
 
 // storedRecordsAt returns how many records of a member's current poll a background commit covers.

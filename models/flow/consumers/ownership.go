@@ -94,7 +94,7 @@ func (g *Group) returnInFlightRecords(
 		done = min(1, v.At.Sub(m.pollStart).Seconds()/m.pollEnd.Sub(m.pollStart).Seconds())
 	}
 	committed := g.Spec.Commit == scenario.CommitBeforeProcessing || alive && v.CommitAt != sim.Never && !g.rules.RunsInBackground
-	committed = committed && (g.stateTracker == nil || alive && g.Spec.UsesWarmupReplicas())
+	committed = committed && (g.state == nil || alive && g.Spec.UsesWarmupReplicas())
 	stored := 1.0
 	if !committed {
 		stored = g.committedPollFraction(m, v)
@@ -157,9 +157,9 @@ func (g *Group) processedSinceCommit(m *Member, v *rebalance.OwnershipChange) (d
 	// Nothing is uncommitted, because Kafka Streams commits a task when it revokes it.
 	case v.CommitAt != sim.Never && g.Spec.UsesWarmupReplicas():
 		return 0, v.At
-	case g.stateTracker != nil && m.isLagging: // A stateful group resumes from its last checkpoint, whatever the rebalance commits.
+	case g.state != nil && m.isLagging: // A stateful group resumes from its last checkpoint, whatever the rebalance commits.
 		return m.uncommittedRecords, since
-	case g.stateTracker != nil:
+	case g.state != nil:
 	case v.CommitAt != sim.Never && m.isLagging:
 		if m.rebalanceCommitAt != v.CommitAt {
 			available := max(m.uncommittedRecords, g.arrivalsBetween(m, v.CommitAt, v.At))
@@ -179,17 +179,6 @@ func (g *Group) processedSinceCommit(m *Member, v *rebalance.OwnershipChange) (d
 		return m.uncommittedRecords, since
 	}
 	return g.arrivalsBetween(m, since, v.At), since
-}
-
-// LastCommitTime returns the time of the member's latest periodic commit, assuming that the member
-// keeps up.
-func (m *Member) LastCommitTime(g *Group, at sim.Time) sim.Time {
-	interval := g.commitInterval()
-	elapsed := at.Sub(m.commitPhase) % interval
-	if elapsed < 0 {
-		elapsed += interval
-	}
-	return at.Add(-elapsed)
 }
 
 // blockPartition applies a read outage to a partition. Each consumer discovers the new leader

@@ -268,7 +268,7 @@ func (g *Group) commit(m *Member, until sim.Time) (due sim.Time) {
 // They can be much older than the last commit, and count as lag again if the poll is redelivered.
 // Windows track the event times of replays themselves (laggingReplay).
 func (g *Group) rememberUncommittedPoll(m *Member) {
-	if m.pollEnd.Sub(m.pollStart) < minLongPoll || m.uncommittedRecords <= 0 || g.stateTracker != nil ||
+	if m.pollEnd.Sub(m.pollStart) < minLongPoll || m.uncommittedRecords <= 0 || g.state != nil ||
 		g.Metrics.replayedRecords != nil {
 		return
 	}

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/baseline"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -20,7 +21,7 @@ import (
 type RandomQueue struct {
 	sources         []arrivalSource // one per consumed stream; nil if the sample provides the lag
 	maxLevelRecords int
-	levels          []drawnLag // indexed like the buckets of a LoadHistogram
+	levels          []drawnLag // indexed like the buckets of a baseline.LoadHistogram
 
 	now                sim.Time
 	waitingByPartition [][]sim.Time // creation times of the records that are not fetched yet
@@ -193,7 +194,7 @@ func (g *Group) fetchFromRandomQueue(m *queueMember) (available int) {
 }
 
 // WithDrawnLag returns the baseline of a load level with the lag and latency of the group's RandomQueue, if it has any.
-func (q *RandomQueue) WithDrawnLag(b WeightedBaseline, level int) WeightedBaseline {
+func (q *RandomQueue) WithDrawnLag(b baseline.Weighted, level int) baseline.Weighted {
 	if level >= len(q.levels) || q.levels[level].lagTime.Count() == 0 {
 		return b
 	}
@@ -203,7 +204,7 @@ func (q *RandomQueue) WithDrawnLag(b WeightedBaseline, level int) WeightedBaseli
 	if latency := &q.levels[level].deliveryLatency; latency.Count() > 0 {
 		// The queue omits the time from the producer to the consumer, which the sample's fastest record includes.
 		drawn.DeliveryLatency = new(stats.Sketch)
-		MergeWithOffset(drawn.DeliveryLatency, latency, float64(max(0, b.Baseline.DeliveryLatency.Min()-latency.Min())))
+		baseline.MergeWithOffset(drawn.DeliveryLatency, latency, float64(max(0, b.Baseline.DeliveryLatency.Min()-latency.Min())))
 	}
 	drawn.MemberCount *= b.MemberCountRatio
 	b.Baseline, b.MemberCountRatio = &drawn, 1

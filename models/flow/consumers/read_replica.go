@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/flow/effects"
+	"github.com/kafkasim/kafkasim/models/flow/topology"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -33,7 +34,7 @@ func (st *Stage) applyReplicaStall(g *Group, s *effects.ReplicaStall) {
 	if x.OwnerIndex == noOwner || int(x.OwnerIndex)%s.MemberClassCount != s.MemberClass {
 		return
 	}
-	source, until := st.readReplicaIndex(g, int(x.OwnerIndex), s.Replicas), s.To
+	source, until := g.replicas.indexInRack(g.reportedRackOf(int(x.OwnerIndex)), s.Replicas), s.To
 	if source > 0 && s.LeavesISRAt < until {
 		until = min(until, st.Incidents.NextLeaseExpiry(g.Spec, int(x.OwnerIndex), max(s.From, s.LeavesISRAt)))
 	}
@@ -60,8 +61,22 @@ func (g *Group) reportedRackOf(member int) string {
 	return g.Spec.ReportedRack(cmp.Or(g.deployment.ZoneOf(pod), zones[pod%len(zones)]))
 }
 
-// readReplicaIndex returns the index of the first replica in a member's rack, or else 0 for the leader.
-func (st *Stage) readReplicaIndex(g *Group, member int, replicas []kafka.BrokerID) int {
-	rack := g.reportedRackOf(member)
-	return max(0, slices.IndexFunc(replicas, func(b kafka.BrokerID) bool { return st.Cluster.Broker(b).Rack == rack }))
+// A replicaSelector finds the replica from which a member fetches.
+type replicaSelector struct {
+	cluster              *topology.Topology
+	fetchesFromFollowers bool
+}
+
+// sourceOf returns the broker from which the owner of a partition fetches.
+func (s replicaSelector) sourceOf(g *Group, x *GroupPartition) kafka.BrokerID {
+	replicas := s.cluster.ReplicasOf(g.Spec.Topics[x.TopicIndex], x.PartitionNumber)
+	if !s.fetchesFromFollowers {
+		return replicas[0]
+	}
+	return replicas[s.indexInRack(g.reportedRackOf(int(x.OwnerIndex)), replicas)]
+}
+
+// indexInRack returns the index of the first replica in a rack, or else 0 for the leader.
+func (s replicaSelector) indexInRack(rack string, replicas []kafka.BrokerID) int {
+	return max(0, slices.IndexFunc(replicas, func(b kafka.BrokerID) bool { return s.cluster.Broker(b).Rack == rack }))
 }

@@ -22,7 +22,7 @@ func (g *Group) GroupResults(duplicatedWritesByTopic []float64) tally.Group {
 		LongestRebalancePause: v.longestRebalancePause, HasRebalancePause: v.hadRebalancePause, LagPeak: v.lagPeak,
 		LagRecords: &v.LagRecords, LagTime: &v.LagTime, CommittedOffsetLag: &v.CommittedLag,
 		MemberCountDistribution: &v.memberCountDistribution, TotalMemberRunTime: v.totalMemberUptime,
-		ThrottledTime: g.quota.throttledTime, LongestRestore: g.changelog.longestRestore(),
+		ThrottledTime: g.quota.throttledTime, LongestRestore: g.state.LongestRestore(),
 	}
 	// Records are processed again only after their transaction was aborted, or after a group_switch.
 	if g.Spec.Delivery == scenario.ExactlyOnce {

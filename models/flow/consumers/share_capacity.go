@@ -266,3 +266,19 @@ func (s *ShareGroup) applyRateLimit(next sim.Time) {
 		s.quota.throttledTime += next.Sub(s.Now)
 	}
 }
+
+// isRemote reports whether the oldest waiting record of a partition is only in the object store.
+func (s *ShareGroup) isRemote(p int32) bool {
+	x := &s.Partitions[p]
+	return s.RemoteReads.IsEnabled() &&
+		s.RemoteReads.IsRemote(x.TopicIndex, min(x.BlockedSince, backlog.OldestTimestamp(x.backlog, s.Now)))
+}
+
+// remoteFetchRate returns the records per second that a partition can get from the object store.
+func (s *ShareGroup) remoteFetchRate(p int32) float64 {
+	if !s.isRemote(p) {
+		return math.Inf(1)
+	}
+	partitions := math.Ceil(float64(len(s.sharers[s.Partitions[p].OwnerIndex].partitions)) / float64(s.brokerCount))
+	return s.RemoteReads.ShareFetchRate(partitions, s.fetchSize(p))
+}

@@ -176,12 +176,12 @@ func (s *ShareGroup) stepEnd() sim.Time {
 }
 
 func (s *ShareGroup) runShareStep(next sim.Time) {
-	defer s.ForwardBacklog.recordStep(s.Group, s.Now)
+	defer s.sampleForwardBacklog(s.Now)
 	for k := range s.Streams {
 		s.arrivalsByStream[k] = s.Streams[k].UnabortedRecordsBetween(s.Now, next)
 	}
 	s.keepsUpUntil = 0
-	s.RemoteReads.beginStep(s.Group)
+	s.beginRemoteReads()
 	s.allocateCapacity(next.Sub(s.Now).Seconds())
 	s.applyRateLimit(next)
 	for p := range int32(len(s.shared)) {
@@ -196,7 +196,7 @@ func (s *ShareGroup) runShareStep(next sim.Time) {
 	}
 	for _, p := range s.BlockedPartitions {
 		if s.isRemote(p) {
-			s.RemoteReads.recordReads(s.Group, next, s.shared[p].delivered, s.shared[p].arrivals)
+			s.RemoteReads.Record(next, s.shared[p].delivered, s.shared[p].arrivals)
 		}
 		s.countFailedAcknowledgements(p, next)
 		s.drainBacklog(p, next)

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/baseline"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/sim/stats"
@@ -34,7 +35,7 @@ func (r *latencyRun) flush() {
 
 // CountBaselineRecords adds the records that were processed out of order or twice while the group
 // kept up on average.
-func (s *ShareGroup) CountBaselineRecords(baselines []WeightedBaseline) {
+func (s *ShareGroup) CountBaselineRecords(baselines []baseline.Weighted) {
 	duplicates, held, duration := 0.0, 0.0, backlog.Epsilon
 	for _, b := range baselines {
 		s.outOfOrder += float64(b.RecordCount * b.Baseline.OutOfOrderFraction)

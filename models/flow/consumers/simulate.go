@@ -37,9 +37,9 @@ func (st *Stage) finishGroups(set ...int) {
 	}
 	RunGroups(groups...)
 	for _, i := range set {
-		st.groups[i].RemoteReads.demands = nil
+		st.groups[i].RemoteReads.Finish()
 		st.Load.AddExtra(st.groups[i].ColdReads.DiskReadLoads...)
-		st.groups[i].changelog.addLoadsToBrokers()
+		st.Load.AddExtra(st.groups[i].state.Loads()...)
 		st.updateForwardedStreams(i)
 		st.countUncommittableRecords(st.groups[i])
 	}
@@ -88,6 +88,7 @@ func (st *Stage) Observe(newObserver func(group int, g *Group) Observer) {
 // Reset discards the groups and their observers, and empties the node pools.
 func (st *Stage) Reset() {
 	st.groups, st.nodePools, st.newObserver = make([]*Group, len(st.Spec.Groups)), nodes.New(st.Spec, 0), nil
+	st.remoteReaders = st.newRemoteReaders()
 }
 
 // prepareGroup creates the initial state of group i and schedules all of its faults and outages.
@@ -103,9 +104,10 @@ func (st *Stage) prepareGroup(i int) (err error) {
 	if st.newObserver != nil {
 		g.Metrics.observer = st.newObserver(i, g)
 	}
-	g.ColdReads, g.nodes = st.NewColdReadModel(spec.Groups[i].Cluster), groupNodes{st.nodePools, i, st}
+	g.ColdReads, g.nodes = st.newColdReader(spec.Groups[i].Cluster), groupNodes{st.nodePools, i, st}
 	g.fetchLimits, g.PeriodsWithoutFetches = st.fetchLimitsOf(i), st.Faults.PeriodsWithoutFetches(i)
 	g.quota = consumerQuota{allowance: st.GroupQuotas[i], streams: st.Streams, linkLimits: st.linkLimitsOf(i, g)}
+	g.replicas = replicaSelector{&st.Cluster, spec.FetchesFromFollowers(g.Spec)}
 	st.applyGroupRateLimits(i, g)
 	st.attachCompactedLogs(g)
 	for k := range g.Streams {

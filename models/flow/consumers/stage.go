@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/incidents"
 	"github.com/kafkasim/kafkasim/models/flow/load"
 	"github.com/kafkasim/kafkasim/models/flow/producers"
+	"github.com/kafkasim/kafkasim/models/flow/remotereads"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/standby"
 	"github.com/kafkasim/kafkasim/models/flow/uploads"
@@ -35,9 +36,10 @@ type Input struct {
 // A Stage holds the state of this stage in one run.
 type Stage struct {
 	Input
-	groups      []*Group
-	nodePools   *nodes.NodePools                   // nodes on which group members run
-	newObserver func(group int, g *Group) Observer // nil if the groups are not observed
+	groups        []*Group
+	remoteReaders *remotereads.Pool
+	nodePools     *nodes.NodePools                   // nodes on which group members run
+	newObserver   func(group int, g *Group) Observer // nil if the groups are not observed
 }
 
 func (st *Stage) Groups() []*Group { return st.groups }

@@ -5,102 +5,71 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/models/flow/statestore"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/sim"
-	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// A statefulGroupTracker tracks which members of a stateful group hold the state of each partition.
-// All partitions have equally large state. A new owner restores the state before it consumes, and
-// continues from the last checkpoint. A member that regains a partition without having restarted
-// still has its state.
-type statefulGroupTracker struct {
-	restoreTime            time.Duration // time to restore the state of one partition
-	stateHolderByPartition []stateHolder // the member that last restored each partition's state
-	restoreEndByMember     []sim.Time    // time at which each member finishes its queued restores
-	// taskStores tracks the state stores of a Kafka Streams group, which does not use
-	// stateHolderByPartition or restoreEndByMember. It is nil in any other group.
-	taskStores *taskStores
+// groupTasks presents the partitions of a group as statestore.Tasks.
+type groupTasks struct{ group *Group }
+
+func (t groupTasks) Now() sim.Time { return t.group.Now }
+
+func (t groupTasks) DesiredMemberCount() int { return t.group.desiredMemberCount() }
+
+func (t groupTasks) Owner(task int) (member int, isOwned bool) {
+	owner := t.group.Partitions[task].OwnerIndex
+	return int(owner), owner != noOwner
 }
 
-// A stateHolder identifies the member that last restored a partition's state.
-type stateHolder struct {
-	member      int32
-	incarnation int64 // incarnation of the member's process
+func (t groupTasks) RecordsBetween(task int, period timespan.Span) (records float64) {
+	x := &t.group.Partitions[task]
+	for k := range t.group.Streams {
+		if s := &t.group.Streams[k]; s.GroupTopicIndex == x.TopicIndex {
+			records += s.CurrentFractionOfPartition(x.PartitionNumber) * s.UnabortedRecordsBetween(period.From, period.To)
+		}
+	}
+	return records
 }
 
-// newStatefulGroupTracker returns the state tracker of a group, or nil if the group is stateless.
-func (g *Group) newStatefulGroupTracker() *statefulGroupTracker {
-	state := g.Spec.State
-	if state == nil {
-		return nil
+func (t groupTasks) Delay(task int, until, previous sim.Time) {
+	if x := &t.group.Partitions[task]; x.consumableAt <= previous || x.consumableAt < until {
+		x.consumableAt = until
 	}
-	k := &statefulGroupTracker{
-		restoreTime:            state.Restore.TransferTime(state.Size / unit.Bytes(len(g.Partitions))),
-		stateHolderByPartition: make([]stateHolder, len(g.Partitions)), restoreEndByMember: make([]sim.Time, g.Spec.MaxMembers()),
-	}
-	if g.Spec.UsesWarmupReplicas() {
-		k.taskStores = g.newTaskStores(k.restoreTime)
-	}
-	return k
 }
 
-// setStateHolder records that a member holds the state of partition p.
-func (t *statefulGroupTracker) setStateHolder(g *Group, p, member int32) {
-	if t != nil {
-		t.stateHolderByPartition[p] = stateHolder{member, g.Membership.Members[member].Incarnation}
+// attachChangelog lets a group restore its state from a topic.
+func (st *Stage) attachChangelog(g *Group) {
+	if state := g.Spec.State; state != nil && state.Changelog != nil {
+		g.state.RestoreFrom(statestore.NewChangelog(st.Run, *state.Changelog, st.Disks.LogSizesIncludingPriorData, st.Load.MeanLoadOf))
 	}
 }
 
 // delayUntilRestored delays a partition that is assigned to a member at the given time until the
 // member has restored its state.
 func (g *Group) delayUntilRestored(p, member int32, at sim.Time) {
-	if g.Spec.UsesWarmupReplicas() {
-		g.stateTracker.taskStores.activateTask(int(p), int(member), at)
+	x := &g.Partitions[p]
+	switch {
+	case g.state == nil:
+	case g.Spec.UsesWarmupReplicas():
+		g.state.ActivateTask(p, member, at)
 		return
+	case slices.Contains(g.growth.unwrittenPartitions, p) || !g.state.HasHolder(p) && g.growth.createdCounts != nil:
+		g.state.SetHolder(p, member) // An added partition has no state yet.
+	default:
+		var keptState bool
+		if at, keptState = g.state.Restore(p, member, at); keptState { // That state includes the redelivered records.
+			x.backlog = slices.DeleteFunc(x.backlog, func(l backlog.Range) bool { return l.Redelivered })
+		}
 	}
-	g.Partitions[p].consumableAt = max(g.Partitions[p].consumableAt, g.stateTracker.restorePartition(g, p, member, at))
+	x.consumableAt = max(x.consumableAt, at)
 }
 
-// restorePartition queues the restore of a partition's state on a member, and returns when it
-// finishes. A member restores one partition at a time.
-func (t *statefulGroupTracker) restorePartition(g *Group, p, member int32, at sim.Time) sim.Time {
-	if t == nil {
-		return at
+// triggerProbingRebalance starts a probing rebalance of a Kafka Streams group if one is due.
+func (g *Group) triggerProbingRebalance() {
+	if g.state.TakeProbingRebalance(g.Now) {
+		g.keepsUpUntil = 0
+		g.Membership.ResumeClock(time.Duration(g.random.Float64() * float64(g.Spec.Config.HeartbeatInterval)))
+		g.Membership.EnforceRebalance()
 	}
-	if slices.Contains(g.growth.unwrittenPartitions, p) ||
-		t.stateHolderByPartition[p] == (stateHolder{}) && g.growth.createdCounts != nil {
-		t.setStateHolder(g, p, member) // An added partition has no state yet.
-		return at
-	}
-	if holder := (stateHolder{member, g.Membership.Members[member].Incarnation}); t.stateHolderByPartition[p] != holder {
-		g.changelog.updateRestoreTime(g)
-		t.stateHolderByPartition[p] = holder
-		g.changelog.addRestore(max(t.restoreEndByMember[member], at), t.restoreTime)
-		t.restoreEndByMember[member] = max(t.restoreEndByMember[member], at).Add(t.restoreTime)
-		return t.restoreEndByMember[member]
-	}
-	x := &g.Partitions[p] // The member still has the state, so drop the redelivered records that it already includes.
-	x.backlog = slices.DeleteFunc(x.backlog, func(l backlog.Range) bool { return l.Redelivered })
-	return at
-}
-
-// minCommitInterval is the lower bound on the commit interval. Committing more often does not
-// reduce duplicates below the size of one poll.
-const minCommitInterval = 100 * time.Millisecond
-
-// commitInterval returns the time between two commits of a member, or between two checkpoints for a
-// stateful group.
-func (g *Group) commitInterval() time.Duration {
-	if g.Spec.State != nil {
-		return g.Spec.State.Checkpoint
-	}
-	if g.Spec.Delivery == scenario.ExactlyOnce {
-		return g.Spec.Writer.CommitEvery
-	}
-	// The member commits every poll, so auto.commit.interval.ms does not apply.
-	if g.Spec.Commit != scenario.CommitAfterProcessing {
-		return minCommitInterval
-	}
-	return max(g.Spec.Config.AutoCommitInterval, minCommitInterval)
 }

@@ -3,8 +3,7 @@ package consumers
 import (
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/flow/backlog"
-	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/flow/eventtime"
 	"github.com/kafkasim/kafkasim/models/windows"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -27,19 +26,8 @@ func (g *Group) DropsAndReplays(replayKind windows.DisturbanceKind) []windows.Di
 	for _, n := range g.Metrics.duplicatesByTopic {
 		replayed += n
 	}
-	convert := func(kind windows.DisturbanceKind, h *recordHistogram, records float64) []windows.Disturbance {
-		switch {
-		case records <= backlog.Epsilon:
-			return nil
-		case h.total == 0: // Records whose processing fails are spread over the whole run.
-			return []windows.Disturbance{
-				DisturbRecords(kind, timespan.Span{From: 0, To: g.Now}, records/max(records, g.InputBetween(0, g.Now))),
-			}
-		}
-		return h.disturbances(kind, records/h.total, g.InputBetween)
-	}
-	return append(convert(windows.Loss, g.Metrics.droppedRecords, dropped),
-		convert(replayKind, g.Metrics.replayedRecords, replayed)...)
+	return append(g.Metrics.droppedRecords.Disturbances(windows.Loss, dropped, g.Now, g.InputBetween),
+		g.Metrics.replayedRecords.Disturbances(replayKind, replayed, g.Now, g.InputBetween)...)
 }
 
 // PendingAtEnd returns the records that are still in the group's backlog when the run ends.
@@ -54,6 +42,6 @@ func (g *Group) PendingAtEnd(duration time.Duration) []windows.Disturbance {
 	}
 	share := pending / max(pending, g.InputBetween(from, g.Now))
 	return []windows.Disturbance{
-		{Kind: windows.Delay, From: from, To: g.Now, SessionShare: share, RecordShare: 1, StreamTime: FixedStreamTime(sim.Never)},
+		{Kind: windows.Delay, From: from, To: g.Now, SessionShare: share, RecordShare: 1, StreamTime: eventtime.FixedStreamTime(sim.Never)},
 	}
 }

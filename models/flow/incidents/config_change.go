@@ -71,9 +71,3 @@ func (st *Stage) nextUncleanElectionChance(x *Incident, topic int, enabledAt sim
 	}
 	return next
 }
-
-// An EarlierConfig holds the settings that a topic had until a config change.
-type EarlierConfig struct {
-	Config *scenario.TopicConfig
-	Until  sim.Time
-}

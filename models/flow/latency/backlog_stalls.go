@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/flow/consumers"
+	"github.com/kafkasim/kafkasim/models/flow/baseline"
 	"github.com/kafkasim/kafkasim/models/flow/load"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/host"
@@ -112,7 +112,7 @@ func (st *Stage) withStalls(
 		affected := min(unaffected, weight*probability*recordsBetween(min(x.From, end), min(x.To, end)))
 		var delayed stats.Sketch
 		for i := range waits {
-			consumers.MergeWithOffset(&delayed, latency, (float64(i)+0.5)/waits*float64(x.length))
+			baseline.MergeWithOffset(&delayed, latency, (float64(i)+0.5)/waits*float64(x.length))
 		}
 		sum.MergeScaled(&delayed, 1, affected)
 		unaffected -= affected

@@ -3,6 +3,7 @@ package latency
 import (
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/flow/baseline"
 	"github.com/kafkasim/kafkasim/models/flow/consumers"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/sim"
@@ -32,7 +33,7 @@ func (st *Stage) AddBaselineMetrics() error {
 // addBaselineProduceLatency adds the latencies of a producer's records that were not delayed.
 func (st *Stage) addBaselineProduceLatency(producer int) error {
 	w, topic := &st.Producers.All()[producer], st.Spec.Producers[producer].Topic
-	var c consumers.LoadHistogram
+	var c baseline.LoadHistogram
 	total := 0.0
 	end, highest := w.RateCurve.End(), st.Producers.PeakPartitionRate(topic)
 	for at := sim.Time(st.Spec.Warmup); at < end; at = at.Add(setup.BaselineSampleInterval) {
@@ -109,10 +110,10 @@ func (st *Stage) addBaselineConsumerMetrics(group int, g *consumers.Group) error
 	return nil
 }
 
-func (st *Stage) SampleGroupBaselines(group int, g *consumers.Group) ([]consumers.WeightedBaseline, error) {
+func (st *Stage) SampleGroupBaselines(group int, g *consumers.Group) ([]baseline.Weighted, error) {
 	topic := g.Spec.Topics[0]
 	partitions, highest := float64(st.Spec.Topics[topic].Partitions), st.Producers.PeakPartitionRate(topic)
-	var baselines []consumers.WeightedBaseline
+	var baselines []baseline.Weighted
 	for i, l := range g.Metrics.LagFreeLoadHistogram.Buckets {
 		if l.Duration == 0 && l.RecordCount == 0 {
 			continue
@@ -123,7 +124,7 @@ func (st *Stage) SampleGroupBaselines(group int, g *consumers.Group) ([]consumer
 			return nil, err
 		}
 		times := float64(g.Spec.ActiveMembers(g.Spec.Members, len(g.Partitions))) / r.MemberCount
-		baselines = append(baselines, g.Queue.WithDrawnLag(consumers.WeightedBaseline{
+		baselines = append(baselines, g.Queue.WithDrawnLag(baseline.Weighted{
 			Baseline: r, MemberCountRatio: times, DurationNanos: float64(l.Duration), RecordCount: l.RecordCount,
 		}, i))
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/baseline"
 	"github.com/kafkasim/kafkasim/models/flow/catchup"
 	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/flow/consumers"
@@ -110,7 +111,7 @@ func (st *Stage) reportQueueBehindCatchUp(producer int) {
 // followers have it. It returns the share of each topic's records and the share of the time that
 // were contended.
 func (st *Stage) addContendedConsumerMetrics(
-	group int, g *consumers.Group, baselines []consumers.WeightedBaseline,
+	group int, g *consumers.Group, baselines []baseline.Weighted,
 ) (records []float64, time float64, err error) {
 	records = make([]float64, len(g.Spec.Topics))
 	if st.CatchUp.ContentionByTopic() == nil {
@@ -134,14 +135,14 @@ func (st *Stage) addContendedConsumerMetrics(
 				return nil, 0, err
 			}
 			share := min(1-records[k], x.AffectedRecords/total)
-			consumers.MergeWithQuantileDelay(&g.Metrics.DeliveryLatencyByTopic[k], delivery,
+			baseline.MergeWithQuantileDelay(&g.Metrics.DeliveryLatencyByTopic[k], delivery,
 				x.DeliveryLatencyByGroup[groupIndex], healthy.DeliveryLatencyByGroup[groupIndex],
 				share*float64(delivery.Count())/float64(len(records)))
 			records[k] += share
 			// A group's lag is that of its worst partition, so time in which several topics are
 			// affected counts only once.
 			if more := min(1, x.DurationNanos/float64(ends.Sub(0)-st.Spec.Warmup)) - time; more > 0 {
-				consumers.MergeWithQuantileDelay(&g.Metrics.LagTime, lag, x.LagTimeByGroup[groupIndex],
+				baseline.MergeWithQuantileDelay(&g.Metrics.LagTime, lag, x.LagTimeByGroup[groupIndex],
 					healthy.LagTimeByGroup[groupIndex], more*float64(lag.Count()))
 				time += more
 			}
@@ -151,7 +152,7 @@ func (st *Stage) addContendedConsumerMetrics(
 }
 
 // mergeBaselines returns a group's delivery latency and time lag during healthy operation.
-func mergeBaselines(baselines []consumers.WeightedBaseline) (delivery, lag *stats.Sketch) {
+func mergeBaselines(baselines []baseline.Weighted) (delivery, lag *stats.Sketch) {
 	delivery, lag = new(stats.Sketch), new(stats.Sketch)
 	for _, b := range baselines {
 		delivery.MergeScaled(b.Baseline.DeliveryLatency, 1, b.RecordCount)

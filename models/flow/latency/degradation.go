@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/baseline"
 	"github.com/kafkasim/kafkasim/models/flow/consumers"
 	"github.com/kafkasim/kafkasim/models/flow/producers"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
@@ -34,7 +35,7 @@ func (st *Stage) addDegradedProduceLatency(producer int) (records float64) {
 // degraded. It adds the share of each topic's records that this covers to records, and returns the
 // share of the time. Both shares are limited to what catch-up traffic has left.
 func (st *Stage) addDegradedConsumerMetrics(
-	group int, g *consumers.Group, baselines []consumers.WeightedBaseline, records []float64, contendedTime float64,
+	group int, g *consumers.Group, baselines []baseline.Weighted, records []float64, contendedTime float64,
 ) (time float64, err error) {
 	if len(st.Degradation.Periods()) == 0 {
 		return 0, nil
@@ -62,7 +63,7 @@ func (st *Stage) addDegradedConsumerMetrics(
 			share := min(1-records[at],
 				degraded.RecordFraction*st.TopicRecordsDuring(topic, span)/max(backlog.Epsilon,
 					st.TopicRecordsDuring(topic, whole)))
-			consumers.MergeWithQuantileDelay(&g.Metrics.DeliveryLatencyByTopic[at], delivery, &degraded.Latency,
+			baseline.MergeWithQuantileDelay(&g.Metrics.DeliveryLatencyByTopic[at], delivery, &degraded.Latency,
 				healthy.DeliveryLatencyByGroup[groupIndex], share*float64(delivery.Count())/float64(len(records)))
 			records[at], healthyLag = records[at]+share, healthy.LagTimeByGroup[groupIndex]
 			if degraded.Latency.Count() > 0 && (slowest == nil || degraded.Latency.Max() > slowest.Max()) {
@@ -71,7 +72,7 @@ func (st *Stage) addDegradedConsumerMetrics(
 		}
 		if share := min(1-contendedTime-time, float64(span.To-span.From)/float64(whole.To-whole.From)); slowest != nil {
 			// If some records queue up, the sampled lag is unusable. The age of the others stands in.
-			consumers.MergeWithQuantileDelay(&g.Metrics.LagTime, lag, cmp.Or(reads.LagTime, slowest), healthyLag,
+			baseline.MergeWithQuantileDelay(&g.Metrics.LagTime, lag, cmp.Or(reads.LagTime, slowest), healthyLag,
 				share*float64(lag.Count()))
 			g.Metrics.AddDegradedLagRecords(baselines, reads, share)
 			time += share

@@ -4,7 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/flow/consumers"
+	"github.com/kafkasim/kafkasim/models/flow/baseline"
+	"github.com/kafkasim/kafkasim/models/flow/forwarding"
 	"github.com/kafkasim/kafkasim/models/flow/producers"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -27,7 +28,7 @@ func addLinkDelays(latency *stats.Sketch, delays []producers.LinkDelay) stats.Sk
 			continue
 		}
 		var delayed stats.Sketch
-		consumers.MergeWithOffset(&delayed, latency, float64(d.Delay))
+		baseline.MergeWithOffset(&delayed, latency, float64(d.Delay))
 		sum.MergeScaled(&delayed, 1, float64(latency.Count())*d.Records/total)
 	}
 	return sum
@@ -105,7 +106,7 @@ func (st *Stage) forwardingBufferDelay(group int) *stats.Sketch {
 	if len(st.Effects.ForwardingStallsByGroup()[group]) == 0 {
 		return delay
 	}
-	w := st.Consumers.ForwardingProducer(group)
+	w := forwarding.Producer(st.Run, st.Effects, group)
 	loadEnd, last := st.LoadAndRunEnd()
 	for _, stalls := range w.OverlappingStalls() {
 		full := w.FullBuffers(stalls, loadEnd)

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/flow/consumers"
+	"github.com/kafkasim/kafkasim/models/flow/baseline"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/models/services/timelapse"
@@ -33,7 +33,7 @@ func (st *Stage) fillServiceResults(s *tally.Counts) {
 		for g, group := range st.Consumers.Groups() {
 			if k := slices.Index(st.Spec.Groups[g].Topics, st.Spec.Producers[*v.Publishes].Topic); k >= 0 {
 				var age stats.Sketch
-				consumers.MergeWithOffset(&age, &group.Metrics.DeliveryLatencyByTopic[k],
+				baseline.MergeWithOffset(&age, &group.Metrics.DeliveryLatencyByTopic[k],
 					float64(st.Calls.ServiceRun().MeanTimeToPublish[i]))
 				for caller := range s.RequestCountsByCaller {
 					s.RequestCountsByCaller[caller].TimeUntilWriteVisible.MergeScaled(&age, 1,

@@ -9,6 +9,8 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/consumers"
 	"github.com/kafkasim/kafkasim/models/flow/effects"
+	"github.com/kafkasim/kafkasim/models/flow/eventtime"
+	"github.com/kafkasim/kafkasim/models/flow/forwarding"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
@@ -107,7 +109,7 @@ func (st *Stage) windowSource(
 	source.Disturbances = append(source.Disturbances,
 		st.untimedDisturbances(origin.ProducerIndex, &counts.Producers[origin.ProducerIndex].RecordCounts)...)
 	for _, span := range timespan.Subtract([]timespan.Span{{From: 0, To: sim.Time(st.Spec.Duration)}}, timespan.Union(reached)) {
-		source.Disturbances = append(source.Disturbances, consumers.DisturbRecords(windows.Elsewhere, span, 1))
+		source.Disturbances = append(source.Disturbances, eventtime.DisturbRecords(windows.Elsewhere, span, 1))
 	}
 	return source
 }
@@ -141,13 +143,13 @@ func (st *Stage) brokerDisturbances(s *recordstream.Stream) (all []windows.Distu
 func (st *Stage) producerDisturbances(path streamPath) (all []windows.Disturbance) {
 	s := path[0]
 	for _, span := range s.DropPeriods {
-		all = append(all, consumers.DisturbRecords(windows.Loss, span, 1))
+		all = append(all, eventtime.DisturbRecords(windows.Loss, span, 1))
 	}
 	if e := st.Producers.All()[s.ProducerIndex].CrashEffects; e != nil {
 		for _, c := range e.Crashes {
 			if generated := e.GeneratedRate.Integral(c.To) - e.GeneratedRate.Integral(c.From); generated > 0 {
 				all = append(all,
-					consumers.DisturbRecords(windows.Loss, c.Span,
+					eventtime.DisturbRecords(windows.Loss, c.Span,
 						1-(e.SurvivingRate.Integral(c.To)-e.SurvivingRate.Integral(c.From))/generated))
 			}
 		}
@@ -182,10 +184,10 @@ func (st *Stage) stallDisturbances(path streamPath, x *effects.StreamStall, posi
 	}
 	delayed := lost
 	delayed.Kind, delayed.From, delayed.To, delayed.StreamTime = windows.Delay, lost.To, x.StallsNewRecordsUntil,
-		consumers.FixedStreamTime(sim.Never)
+		eventtime.FixedStreamTime(sim.Never)
 	if x.To <= last {
 		end := min(x.To, loadEnd) - 1
-		delayed.StreamTime = consumers.FixedStreamTime(end)
+		delayed.StreamTime = eventtime.FixedStreamTime(end)
 		if !st.hasOtherPunctualStream(path, max(x.From, end.Add(-setup.MetadataRefreshDelay))) {
 			delayed.RecordShare *= 1 - 1/float64(st.instancesWritingTo(path[0].TopicIndex, x.From))
 			if x.KeepsLeader {
@@ -212,7 +214,7 @@ func (st *Stage) interleavedStreamTime(
 	}
 	own, longest := batchSeconds(s), 0.0
 	if own == 0 {
-		return consumers.FixedStreamTime(end)
+		return eventtime.FixedStreamTime(end)
 	}
 	for _, i := range st.StreamIndexesByTopic[s.TopicIndex] {
 		longest = max(longest, batchSeconds(&st.Streams[i]))
@@ -271,7 +273,7 @@ func (st *Stage) forwardingDelays(path streamPath, s *recordstream.Stream) (all 
 		}
 		period := forwardingPeriod{samples: samples[:n], input: input, streamIndex: k}
 		period.prepare(func(at sim.Time) bool { return st.hasOtherPunctualStream(path, min(at, loadEnd-1)) })
-		d := consumers.DisturbRecords(windows.Delay, timespan.Span{From: samples[0].At, To: samples[n-1].At}, 1)
+		d := eventtime.DisturbRecords(windows.Delay, timespan.Span{From: samples[0].At, To: samples[n-1].At}, 1)
 		d.StreamTime = func(at sim.Time, _ *rng.Stream) sim.Time { return period.streamTime(at, loadEnd) }
 		all, samples = append(all, d), samples[n:]
 	}
@@ -281,7 +283,7 @@ func (st *Stage) forwardingDelays(path streamPath, s *recordstream.Stream) (all 
 // A forwardingPeriod is a period in which a forwarding group lags. The group forwards its input in
 // order, so its records are out of order only in relation to other streams.
 type forwardingPeriod struct {
-	samples     []consumers.BacklogSample
+	samples     []forwarding.Sample
 	input       *recordstream.Stream
 	streamIndex int       // index of input in the group's streams
 	forwarded   []float64 // for each sample, the input records that the group has forwarded
@@ -341,7 +343,7 @@ func (st *Stage) untimedDisturbances(producer int, c *tally.RecordCounts) []wind
 		return nil
 	}
 	return []windows.Disturbance{
-		consumers.DisturbRecords(windows.Loss, timespan.Span{From: 0, To: sim.Time(st.Spec.Duration)}, rest/float64(c.Generated)),
+		eventtime.DisturbRecords(windows.Loss, timespan.Span{From: 0, To: sim.Time(st.Spec.Duration)}, rest/float64(c.Generated)),
 	}
 }
 

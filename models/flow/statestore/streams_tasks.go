@@ -1,4 +1,4 @@
-package consumers
+package statestore
 
 import (
 	"cmp"
@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -18,8 +19,7 @@ import (
 // A changelog is assumed to receive one record of the input's size for each input record. A replica
 // that has caught up stays caught up for as long as it is assigned.
 type taskStores struct {
-	group                   *Group
-	fullRestoreTime         time.Duration  // time to restore one task from scratch
+	*restorer
 	restoreSecondsPerRecord float64        // seconds to restore one changelog record
 	storesByTask            [][]stateStore // replicas of each task's state store, sorted by pod
 	restoreEndByTask        []sim.Time     // time at which each task's owner finishes restoring it
@@ -49,33 +49,14 @@ const (
 // state.cleanup.delay.ms (StreamsConfig.java).
 const stateCleanupDelay = 10 * time.Minute
 
-// newTaskStores returns the state stores of a Kafka Streams group and installs the Streams task
-// assignor.
-func (g *Group) newTaskStores(fullRestoreTime time.Duration) *taskStores {
-	s := &taskStores{
-		group: g, fullRestoreTime: fullRestoreTime,
-		restoreSecondsPerRecord: max(g.meanRecordBytes, 1) / float64(g.Spec.State.Restore), nextProbingRebalanceAt: sim.Never,
-		storesByTask: make([][]stateStore, len(g.Partitions)), restoreEndByTask: make([]sim.Time, len(g.Partitions)),
-		incarnationByMember: make([]int64, g.Spec.MaxMembers()),
-	}
-	g.Membership.AssignStreamsTasks = s.assignTasks
-	return s
-}
-
 // remainingRestoreTime returns the time that a store still needs to catch up.
 func (s *taskStores) remainingRestoreTime(task int, r *stateStore, now sim.Time) time.Duration {
 	if r.role != unassignedStore {
 		return max(0, r.remainingRestoreTime-max(0, now.Sub(r.restoreStartOrCloseTime)))
 	}
-	x, missed := &s.group.Partitions[task], 0.0
-	for k := range s.group.Streams {
-		if in := &s.group.Streams[k]; in.GroupTopicIndex == x.TopicIndex {
-			missed += in.CurrentFractionOfPartition(x.PartitionNumber) * in.UnabortedRecordsBetween(r.restoreStartOrCloseTime, now)
-		}
-	}
-	return r.remainingRestoreTime +
-		time.Duration(min(missed*s.restoreSecondsPerRecord,
-			(s.fullRestoreTime-r.remainingRestoreTime).Seconds())*float64(time.Second))
+	missed := s.tasks.RecordsBetween(task, timespan.Span{From: r.restoreStartOrCloseTime, To: now})
+	seconds := min(missed*s.restoreSecondsPerRecord, (s.fullRestoreTime - r.remainingRestoreTime).Seconds())
+	return r.remainingRestoreTime + time.Duration(seconds*float64(time.Second))
 }
 
 // changelogLag converts a restore time to a number of changelog records.
@@ -86,18 +67,18 @@ func (s *taskStores) changelogLag(left time.Duration) int64 {
 // assignTasks computes the task assignment for a rebalance, and starts restoring the state stores
 // that it assigns.
 func (s *taskStores) assignTasks(now sim.Time, roster *groups.GroupMemberList) *groups.GroupAssignment {
-	s.group.changelog.updateRestoreTime(s.group)
+	s.updateRestoreTime(s.runningMemberLimit)
 	group := groups.StreamsGroup{
-		Config: s.group.Spec.Config.Streams, ReplicasByTask: make([][]groups.TaskReplica, len(s.storesByTask)),
+		Config: s.spec.Config.Streams, ReplicasByTask: make([][]groups.TaskReplica, len(s.storesByTask)),
 		LagWithoutLocalState: s.changelogLag(s.fullRestoreTime),
 	}
-	if s.group.Membership.IsForming { // The group is forming before the run, so start at time 0 without any state stores.
+	if s.membership.IsForming { // The group is forming before the run, so start at time 0 without any state stores.
 		now = 0
 		clear(s.storesByTask)
 	}
-	threads := make([][]groups.OwnerIndex, s.group.Spec.MaxPods())
+	threads := make([][]groups.OwnerIndex, s.spec.MaxPods())
 	for i, m := range roster.Members {
-		pod := s.group.Spec.PodOfConsumer(int(m.Key.Member))
+		pod := s.spec.PodOfConsumer(int(m.Key.Member))
 		threads[pod] = append(threads[pod], groups.OwnerIndex(i))
 	}
 	var pods []int // pod number of each Kafka Streams instance
@@ -127,7 +108,7 @@ func (s *taskStores) assignTasks(now sim.Time, roster *groups.GroupMemberList) *
 	if s.nextProbingRebalanceAt = sim.Never; probe && group.Config.ProbingInterval < sim.Never.Sub(now) {
 		s.nextProbingRebalanceAt = now.Add(group.Config.ProbingInterval)
 	}
-	return group.AssignToThreads(roster, tasks, s.group.Spec.Protocol == scenario.Cooperative)
+	return group.AssignToThreads(roster, tasks, s.spec.Protocol == scenario.Cooperative)
 }
 
 // applyPlacement gives the stores of a task their new roles.
@@ -157,7 +138,7 @@ func (s *taskStores) setRole(task, pod int, role storeRole, now sim.Time) {
 		s.storesByTask[task][at] = r
 		return
 	}
-	if !s.group.Membership.IsForming {
+	if !s.membership.IsForming {
 		r.remainingRestoreTime = s.fullRestoreTime
 	}
 	s.storesByTask[task] = slices.Insert(s.storesByTask[task], at, r)
@@ -167,13 +148,13 @@ func (s *taskStores) setRole(task, pod int, role storeRole, now sim.Time) {
 // and reports whether it did. A pod does not keep its disk.
 func (s *taskStores) wipeIfRestarted(pod int, now sim.Time) bool {
 	up, survived := false, false
-	for i := range s.group.Spec.ConsumersOfPod(pod) {
-		if m := &s.group.Membership.Members[i]; m.Up {
+	for i := range s.spec.ConsumersOfPod(pod) {
+		if m := &s.membership.Members[i]; m.Up {
 			up, survived = true, survived || m.Incarnation == s.incarnationByMember[i]
 			s.incarnationByMember[i] = m.Incarnation
 		}
 	}
-	if !up || survived || s.group.Membership.IsForming {
+	if !up || survived || s.membership.IsForming {
 		return false
 	}
 	for t := range s.storesByTask {
@@ -195,8 +176,8 @@ func (s *taskStores) scheduleRestores(now sim.Time) {
 	for t := range s.storesByTask {
 		for i := range s.storesByTask[t] {
 			if r := &s.storesByTask[t][i]; r.role != unassignedStore {
-				if r.remainingRestoreTime, r.restoreStartOrCloseTime = s.remainingRestoreTime(t, r, now),
-					now; r.remainingRestoreTime > 0 {
+				r.remainingRestoreTime, r.restoreStartOrCloseTime = s.remainingRestoreTime(t, r, now), now
+				if r.remainingRestoreTime > 0 {
 					jobs = append(jobs, job{t, r})
 				}
 			}
@@ -205,35 +186,25 @@ func (s *taskStores) scheduleRestores(now sim.Time) {
 	slices.SortStableFunc(jobs, func(a, b job) int {
 		return cmp.Or(cmp.Compare(a.role, b.role), cmp.Compare(a.remainingRestoreTime, b.remainingRestoreTime))
 	})
-	spec := s.group.Spec
+	spec := s.spec
 	busy := make([]time.Duration, spec.MaxMembers())
-	s.group.changelog.cancelRestores(now)
+	s.changelog.cancelRestores(now)
 	for _, j := range jobs {
 		consumers := busy[j.pod*spec.ConsumersPerPod():][:spec.ConsumersPerPod()]
 		next := &consumers[slices.Index(consumers, slices.Min(consumers))]
 		j.restoreStartOrCloseTime, *next = now.Add(*next), *next+j.remainingRestoreTime
-		s.group.changelog.addRestore(j.restoreStartOrCloseTime, j.remainingRestoreTime)
-		if owner := s.group.Partitions[j.task].OwnerIndex; owner != noOwner && spec.PodOfConsumer(int(owner)) == j.pod &&
+		s.changelog.addRestore(j.restoreStartOrCloseTime, j.remainingRestoreTime)
+		if owner, isOwned := s.tasks.Owner(j.task); isOwned && spec.PodOfConsumer(owner) == j.pod &&
 			s.restoreEndByTask[j.task] > now {
 			s.setRestoredTime(j.task, j.restoreStartOrCloseTime.Add(j.remainingRestoreTime))
 		}
 	}
 }
 
-// setRestoredTime sets the time at which a task's owner can start to process the task.
-func (s *taskStores) setRestoredTime(task int, at sim.Time) {
-	x := &s.group.Partitions[task]
-	// Replace the old restore time, unless a broker fault delays the partition for longer.
-	if x.consumableAt <= s.restoreEndByTask[task] {
-		x.consumableAt = at
-	}
-	x.consumableAt, s.restoreEndByTask[task] = max(x.consumableAt, at), at
-}
-
 // activateTask delays a task that a member has just received until the member's pod has restored
 // it.
 func (s *taskStores) activateTask(task, member int, at sim.Time) {
-	pod := s.group.Spec.PodOfConsumer(member)
+	pod := s.spec.PodOfConsumer(member)
 	// Check for a restart here too, because a static member that restarts gets its tasks back
 	// without a rebalance.
 	wiped := s.wipeIfRestarted(pod, at)
@@ -246,22 +217,8 @@ func (s *taskStores) activateTask(task, member int, at sim.Time) {
 	s.setRestoredTime(task, max(at, r.restoreStartOrCloseTime.Add(r.remainingRestoreTime)))
 }
 
-// nextProbingRebalanceTime returns the earliest time at which a probing rebalance can be due, including one that a
-// future rebalance schedules.
-func (t *statefulGroupTracker) nextProbingRebalanceTime(now sim.Time) sim.Time {
-	if t == nil || t.taskStores == nil {
-		return sim.Never
-	}
-	return min(t.taskStores.nextProbingRebalanceAt,
-		now.Add(min(t.taskStores.group.Spec.Config.Streams.ProbingInterval, 24*time.Hour)))
-}
-
-// triggerProbingRebalance starts a probing rebalance if one is due.
-func (g *Group) triggerProbingRebalance() {
-	if g.stateTracker.nextProbingRebalanceTime(g.Now) > g.Now {
-		return
-	}
-	g.stateTracker.taskStores.nextProbingRebalanceAt, g.keepsUpUntil = sim.Never, 0
-	g.Membership.ResumeClock(time.Duration(g.random.Float64() * float64(g.Spec.Config.HeartbeatInterval)))
-	g.Membership.EnforceRebalance()
+// setRestoredTime sets the time at which a task's owner can start to process the task.
+func (s *taskStores) setRestoredTime(task int, at sim.Time) {
+	s.tasks.Delay(task, at, s.restoreEndByTask[task])
+	s.restoreEndByTask[task] = at
 }

@@ -1,0 +1,101 @@
+package forwarding
+
+import (
+	"math"
+
+	"github.com/kafkasim/kafkasim/models/flow/effects"
+	"github.com/kafkasim/kafkasim/models/flow/producers"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/rng"
+)
+
+// FullBufferOutages returns the outages that stop a group while its producers' buffers are full of records
+// that the destination cluster does not accept. Nothing is lost: if a record expires, the member reads it again
+// from its last commit.
+func FullBufferOutages(run *setup.Run, log *effects.Log, group int) (outages []effects.ReadOutage) {
+	if len(log.ForwardingStallsByGroup()[group]) == 0 {
+		return nil
+	}
+	w := Producer(run, log, group)
+	loadEnds, _ := run.LoadAndRunEnd()
+	for _, stalls := range w.OverlappingStalls() {
+		for _, full := range w.FullBuffers(stalls, loadEnds) {
+			for p := range run.GroupPartitionCount(group) {
+				outages = append(outages, effects.ReadOutage{
+					From: full.From, Partition: int32(p), MemberResumeTimes: []effects.ConsumerResumeTime{{At: full.To}},
+				})
+			}
+		}
+	}
+	return outages
+}
+
+// Producer returns the producers of a forwarding group, with their write stalls.
+func Producer(run *setup.Run, log *effects.Log, group int) *producers.Producer {
+	spec := *run.Spec.Groups[group].Writer
+	spec.Config.DeliveryTimeout = scenario.Forever
+	w := producers.Producer{Client: setup.Client{Spec: &spec}}
+	for i := range run.Streams {
+		if s := &run.Streams[i]; s.ForwardingGroupIndex == group {
+			w.ForwardedSources = append(w.ForwardedSources, &run.Streams[s.SourceStreamIndex])
+			spec.RecordSize.Mean = max(spec.RecordSize.Mean, run.Spec.Producers[s.ProducerIndex].RecordSize.Mean)
+		}
+	}
+	for _, x := range log.ForwardingStallsByGroup()[group] {
+		if all := w.OfferedRecords(x.From, x.StallsNewRecordsUntil); all > 0 {
+			part := run.Streams[run.Streams[x.StreamIndex].SourceStreamIndex].RecordsBetween(x.From, x.StallsNewRecordsUntil) / all
+			w.AddStall(producers.WriteStall{
+				Span: x.Span, StallsNewRecordsUntil: x.StallsNewRecordsUntil, RecordFraction: part * x.RecordFraction,
+				Kind: x.Kind, Topics: producers.TopicMix{}, Batches: producers.StalledBatches{},
+			})
+		}
+	}
+	return &w
+}
+
+// OversizedRecordOutages returns the outages that stop each member at the first record that is too large to
+// forward. A MirrorMaker 2 task fails on such a record and keeps its partitions until it is restarted
+// (AbstractWorkerSourceTask.sendRecords, WorkerSourceTask.producerSendFailed).
+func OversizedRecordOutages(run *setup.Run, group int) (outages []effects.ReadOutage) {
+	g, first := &run.Spec.Groups[group], 0
+	random := rng.New(run.Seed, "group/"+g.Name, "records that are too large")
+	for _, t := range g.Topics {
+		for i := range run.Streams {
+			s := &run.Streams[i]
+			if s.ForwardingGroupIndex != group || run.Streams[s.SourceStreamIndex].TopicIndex != t {
+				continue
+			}
+			share := oversizedRecordFraction(run, g.Writer, s)
+			if share == 0 {
+				continue
+			}
+			for n := range run.Spec.Topics[t].Partitions {
+				// number of records before the first oversized record; 0 if all are oversized
+				recordsBeforeFailure := math.Floor(math.Log(1-random.Float64()) / math.Log1p(-share))
+				at := run.Streams[s.SourceStreamIndex].TimeAtRecordCount(n, recordsBeforeFailure)
+				if at < sim.Time(run.Spec.Duration) {
+					outages = append(outages, effects.ReadOutage{
+						From: at, Partition: int32(first + n), BlocksAllOwnerPartitions: true,
+						MemberResumeTimes: []effects.ConsumerResumeTime{{At: sim.Never}},
+					})
+				}
+			}
+		}
+		first += run.Spec.Topics[t].Partitions
+	}
+	return outages
+}
+
+// oversizedRecordFraction returns the share of a record stream's records that the producer or the
+// topic rejects as too large.
+func oversizedRecordFraction(run *setup.Run, w *scenario.Producer, s *recordstream.Stream) float64 {
+	_, fraction := producers.OversizedFractions(w, run.Spec.Producers[s.ProducerIndex].RecordSize, &run.Spec.Topics[s.TopicIndex])
+	// Leave out the records that never reach the source topic.
+	if upstream := run.Streams[s.SourceStreamIndex].OversizedFractionAt(sim.Time(run.Spec.Duration)); fraction > upstream {
+		return (fraction - upstream) / (1 - upstream)
+	}
+	return 0
+}
