@@ -25,16 +25,16 @@ func combinationWarnings(p *setup.Scenario) (warnings []diag.Warning) {
 		text    string
 	}{
 		{
-			p.HasGroup(classify.HasPollsLongerThanTransactionTimeout),
+			(classify.Query{Spec: p.Spec}).HasGroup(classify.HasPollsLongerThanTransactionTimeout),
 			"A full poll of an exactly-once group takes longer than transaction.timeout.ms, so the group may never work off a backlog. This is not simulated. Lower max.poll.records or raise the timeout.",
 		},
 		{
-			movesOffsets && p.HasGroup(func(g *scenario.Group) bool { return g.Config.ResetDuration > 0 }),
+			movesOffsets && (classify.Query{Spec: p.Spec}).HasGroup(func(g *scenario.Group) bool { return g.Config.ResetDuration > 0 }),
 			"auto.offset.reset=by_duration is simulated as earliest for added partitions and after a group switch, so too few records may count as skipped.",
 		},
 		{
 			changesMessageLimit &&
-				(len(p.Spec.Services) > 0 || p.HasGroup(func(g *scenario.Group) bool { return g.Forward != nil })),
+				(len(p.Spec.Services) > 0 || (classify.Query{Spec: p.Spec}).HasGroup(func(g *scenario.Group) bool { return g.Forward != nil })),
 			"The change of max.message.bytes is not simulated for service calls or for groups that forward records.",
 		},
 		{

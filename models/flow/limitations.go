@@ -36,7 +36,7 @@ func limitationFacts(p *setup.Scenario) *limitations.Facts {
 			slices.ContainsFunc(p.Spec.Faults, func(f scenario.Fault) bool {
 				return faults.CrashedProducerOf(p.Spec, &f) != setup.NoIndex
 			}),
-		HasCoarseRetries:                p.HasGroup(func(g *scenario.Group) bool { return hasCoarseRetries(p, g) }),
+		HasCoarseRetries:                classify.Query{Spec: p.Spec}.HasGroup(func(g *scenario.Group) bool { return hasCoarseRetries(p, g) }),
 		HasPooledForwarding:             p.PooledForwardingDepth() > 0,
 		ScalesServicesDown:              p.ServiceModel != nil && p.ServiceModel.IsScaledDown(),
 		FeedsServiceCallsThroughRollout: calls.FeedsServiceCallsThroughRollout(p),
@@ -96,7 +96,7 @@ func hasCoarseRetries(p *setup.Scenario, g *scenario.Group) bool {
 	blocked := retry.NewSchedule(f, f.Lasts, max(g.Processing.Time, consumers.NegligibleWait)).Duration
 	merged, step := consumers.RetryResolution(f.Share*p.PeakGroupInputRate(g)*p.Spec.Duration.Seconds(),
 		consumers.RetryQueueCount(g, partitions), blocked, p.Spec.Duration)
-	return merged > 1 || max(step, setup.ShortestGroupStep) > blocked/setup.TimeSlicesPerStep
+	return merged > 1 || max(step, setup.ShortestGroupStep) > blocked/consumers.TimeSlicesPerStep
 }
 
 // omissions returns what the flow model did not compute in this run.

@@ -7,7 +7,6 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/degradation"
 	"github.com/kafkasim/kafkasim/models/flow/forwarding"
 	"github.com/kafkasim/kafkasim/models/flow/limitations"
-	"github.com/kafkasim/kafkasim/models/flow/load"
 	"github.com/kafkasim/kafkasim/models/flow/producers"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -34,7 +33,6 @@ func NewWithKeyDistributionCache(spec *scenario.Spec, keyShares *workload.Partit
 	producers.AddQuotas(p)
 	p.BusyConnectionsByCluster = degradation.EstimateBusyConnections(p)
 	producers.FindProducersLimitedByRequests(p)
-	load.EstimateUploadDiskReads(p)
 	calls.ConfigureServiceModel(p)
 	p.ScenarioOmissions = limitations.Omissions(spec, false)
 	return &Model{*p}

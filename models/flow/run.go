@@ -35,7 +35,7 @@ func (r *Runner) Run(ctx context.Context, number int) (result.Replication, error
 		return result.Replication{}, err
 	}
 	d.latency.AddLinkLatency()
-	d.cleaners.DiscardOutdatedCompaction()
+	d.cleaners.DiscardIfOutdated()
 	intervals := d.load.SteadyIntervals(d.degradation.Spans())
 	series := d.results.TimeSeries(intervals)
 	counts := d.results.BuildCounts()

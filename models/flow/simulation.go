@@ -90,7 +90,7 @@ func (sm *simulation) connect() {
 	}
 	sm.windowing.Input = windowing.Input{Run: &sm.Run, Effects: &sm.effects, Producers: &sm.producers, Consumers: &sm.consumers}
 	sm.results.Input = results.Input{
-		Run: &sm.Run, Faults: &sm.faults, Cleaners: &sm.cleaners, Load: &sm.load, Uploads: &sm.uploads, Disks: &sm.disks,
+		Run: &sm.Run, Faults: &sm.faults, Cleaners: &sm.cleaners, Load: &sm.load, Disks: &sm.disks,
 		CatchUp: &sm.catchUp, Effects: &sm.effects, Incidents: &sm.incidents, Degradation: &sm.degradation,
 		Overload: &sm.overload, Producers: &sm.producers, Calls: &sm.calls, Consumers: &sm.consumers, Regions: &sm.regions,
 		Windowing: &sm.windowing,
@@ -137,8 +137,7 @@ func (sm *simulation) resolveFaults() {
 		sm.ClearWarnings()
 		sm.Warn(sm.faults.ResolveTargets(full)...)
 		sm.catchUp.Simulate()
-		sm.catchUp.CopyCatchUpOfFencedBrokers()
-		sm.cleaners.ApplyReassignmentsToCleaners()
+		sm.cleaners.ApplyReassignments()
 	}
 	sm.uploads.Simulate(sm.disks.LogSizes)
 	find(nil)
@@ -150,7 +149,7 @@ func (sm *simulation) resolveFaults() {
 			sm.uploads.Simulate(sm.disks.LogSizes)
 		}
 		if full := sm.disks.SimulateDiskUsage(); len(full) > 0 {
-			find(sm.faults.WithRestartsAfterOutage(full))
+			find(full)
 		}
 	}
 }
@@ -164,9 +163,7 @@ func newSimulation(ctx context.Context, p *setup.Scenario, sampler *impact.Sampl
 	sm.incidents.Start()
 	sm.producers.Start()
 	sm.consumers.Reset()
-	sm.faults.ResolveProducerCrashes()
-	sm.ApplyTopicFaults()
-	sm.faults.AddPartitioningHistories()
+	sm.faults.Start()
 	return sm
 }
 

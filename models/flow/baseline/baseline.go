@@ -25,7 +25,7 @@ type LoadBucket struct {
 // Add records a period at the given rate, and returns the index of its bucket.
 func (h *LoadHistogram) Add(rate float64, d time.Duration, records float64) (at int) {
 	if rate > 0 {
-		at = max(0, int(math.Round(setup.BucketsPerDoubling*(math.Log2(rate)+setup.LowestBucketExponent))))
+		at = max(0, int(math.Round(setup.BucketsPerDoubling*(math.Log2(rate)+lowestBucketExponent))))
 	}
 	for len(h.Buckets) <= at {
 		h.Buckets = append(h.Buckets, LoadBucket{})
@@ -37,7 +37,7 @@ func (h *LoadHistogram) Add(rate float64, d time.Duration, records float64) (at 
 
 // BucketRate returns the records per second at the center of bucket i.
 func (h *LoadHistogram) BucketRate(i int) float64 {
-	return math.Exp2(float64(i)/setup.BucketsPerDoubling - setup.LowestBucketExponent)
+	return math.Exp2(float64(i)/setup.BucketsPerDoubling - lowestBucketExponent)
 }
 
 // A Weighted baseline holds a consumer group's fault-free latency and lag at one record rate. Its
@@ -84,3 +84,6 @@ func MergeWithQuantileDelay(to, base, slow, fast *stats.Sketch, weight float64) 
 	}
 	to.MergeScaled(&delayed, 1, weight)
 }
+
+// lowestBucketExponent sets the lowest bucket of record rates to 2^-lowestBucketExponent records/s.
+const lowestBucketExponent = 10

@@ -44,10 +44,14 @@ func (st *Stage) Simulate(p *setup.Scenario) (*setup.Scenario, error) {
 		AckLatenciesByService: make([][]time.Duration, len(st.Spec.Services)),
 		ActivityByGroup:       p.ActivityByGroup,
 		RecordsForGroup: func(g int, from, to sim.Time) float64 {
-			return st.SumGroupStreams(g, func(s *recordstream.Stream) float64 { return s.RecordsBetween(from, to) })
+			return st.SumGroupStreams(st.Streams, g, func(s *recordstream.Stream) float64 {
+				return s.RecordsBetween(from, to)
+			})
 		},
 		PeakGroupRate: func(g int) float64 {
-			return p.SumGroupStreams(g, func(s *recordstream.Stream) float64 { return s.PeakRate(0, s.RateCurve().End()) })
+			return p.SumGroupStreams(p.Streams, g, func(s *recordstream.Stream) float64 {
+				return s.PeakRate(0, s.RateCurve().End())
+			})
 		},
 	}
 	services.CachedSteadyState = func(s *timelapse.LoadState) (*timelapse.SteadyState, error) {

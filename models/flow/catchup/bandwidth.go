@@ -80,7 +80,7 @@ func (cs *catchUpSimulator) measureLoad() {
 	l := &cs.regularLoad
 	ends, _ := cs.LoadAndRunEnd()
 	l.sampledAt, l.validUntil = cs.now, min(ends, cs.nextConnectivityChange(), cs.NextObjectStoreChange(cs.now),
-		cs.now.Add(max(min(CatchUpSampleInterval, cs.Spec.Duration/minLoadSamples), cs.Spec.Duration/setup.LoadSamplesPerRun)))
+		cs.now.Add(max(min(SampleInterval, cs.Spec.Duration/minLoadSamples), cs.Spec.Duration/setup.LoadSamplesPerRun)))
 	l.bytesPerSecondByPartition, l.activeFaultByBroker, l.ratesByStream = cs.PartitionWriteRates(cs.now),
 		cs.activeFaultsByBrokerAt(cs.now), l.ratesByStream[:0]
 	for i := range cs.Streams {

@@ -120,6 +120,7 @@ func (st *Stage) Simulate() {
 		h.storeOperatorFaults()
 	}
 	st.Cluster.SortReassignments()
+	st.Faults.CopyCatchUpToFencedBrokers()
 }
 
 // catchUpJobsOf returns the catch-up jobs of a cluster, sorted by due time.
@@ -202,14 +203,14 @@ func (cs *catchUpSimulator) run() {
 		next, youngest := cs.startDueJobs(cs.regularLoad.validUntil)
 		if cs.jobs = slices.DeleteFunc(cs.jobs, isFinished); slices.ContainsFunc(cs.jobs, hasStarted) {
 			minStep := max(cs.now.Sub(youngest)/steps, shortestStep)
-			soonest := cs.allocateBandwidth(min(max(minStep, CatchUpSampleInterval), next.Sub(cs.now)))
+			soonest := cs.allocateBandwidth(min(max(minStep, SampleInterval), next.Sub(cs.now)))
 			cs.runStep(cs.pollOperator(min(cs.now.Add(max(soonest, minStep)), next)).Sub(cs.now))
 			cs.jobs = slices.DeleteFunc(cs.jobs, isFinished)
 		}
 		// Record the average catch-up traffic when no job runs or the averaging period is over. The
 		// period grows with the age of the youngest job.
 		if !slices.ContainsFunc(cs.jobs, hasStarted) ||
-			cs.unreportedTrafficPeriod.To.Sub(cs.unreportedTrafficPeriod.From) > max(CatchUpSampleInterval,
+			cs.unreportedTrafficPeriod.To.Sub(cs.unreportedTrafficPeriod.From) > max(SampleInterval,
 				cs.now.Sub(youngest)/4) {
 			cs.recordCatchUpTraffic()
 		}
@@ -293,7 +294,8 @@ func (cs *catchUpSimulator) isBlockedByEarlierJob(job int) bool {
 // startJob starts a job. With moves_per_broker, its moves only enter the limiter's queue.
 func (cs *catchUpSimulator) startJob(j *catchUpJob) {
 	if j.brokerFault != nil {
-		j.moves, j.brokerFault.CatchUpTime = cs.partitionsToCatchUp(j), scenario.Forever
+		j.moves = cs.partitionsToCatchUp(j)
+		j.brokerFault.StartCatchUp()
 	}
 	j.isStarted, j.lastMoveStartedAt, j.pendingMoveCount = true, cs.now, len(j.moves)
 	if j.fault != nil && j.fault.Move.MovesPerBroker != nil {

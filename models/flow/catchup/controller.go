@@ -32,18 +32,19 @@ func (cs *catchUpSimulator) delayJobsUntilControllerIsActive() {
 // controller. If the wait exceeds initial.broker.registration.timeout.ms, they exit and stay down
 // (BrokerLifecycleManager.RegistrationTimeoutEvent).
 func (cs *catchUpSimulator) delayRegistration(b *faults.BrokerFault) {
-	if b.RegistrationWait = 0; cs.quorum == nil || b.KeepsRunning() && b.ReplacementFault == nil {
+	b.SetRegistrationWait(0)
+	if cs.quorum == nil || b.KeepsRunning() && b.ReplacementFault == nil {
 		return
 	}
 	_, runEnd := cs.LoadAndRunEnd()
 	ready := fetchResumeTime(&cs.Cluster, b)
 	at := cs.Faults.NextControllerContact(cs.quorum, b.Brokers[0], ready)
-	b.RegistrationWait = max(0, min(at, runEnd).Sub(ready))
+	b.SetRegistrationWait(max(0, min(at, runEnd).Sub(ready)))
 	timeout := cs.Spec.Clusters[cs.clusterIndex].Config.RegistrationTimeout
 	if b.RegistrationWait == 0 || min(at, runEnd).Sub(b.RestartAt()) <= timeout {
 		return
 	}
-	b.Downtime = scenario.Forever
+	b.FailRegistration()
 	cs.quorum = cs.Faults.SimulateQuorum(cs.clusterIndex, cs.Faults.BrokerFaults()) // In combined mode, controllers exit too.
 	for _, x := range b.Brokers {
 		cs.Warn(diag.BrokerNotRegistered.Warningf(

@@ -38,13 +38,3 @@ func (cs *catchUpSimulator) inSyncCountDuringPartition(b *faults.BrokerFault, p 
 		return cs.missedRecords(b, p, x)
 	}))
 }
-
-// CopyCatchUpOfFencedBrokers keeps the brokers that a network partition fenced out of sync until the
-// partition's catch-up has ended.
-func (st *Stage) CopyCatchUpOfFencedBrokers() {
-	for i := range st.Faults.BrokerFaults() {
-		if b := &st.Faults.BrokerFaults()[i]; b.Partition != nil {
-			b.CatchUpTime, b.PartitionCatchUps = b.Partition.CatchUp.CatchUpTime, b.Partition.CatchUp.PartitionCatchUps
-		}
-	}
-}

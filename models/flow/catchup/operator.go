@@ -129,8 +129,7 @@ func (cs *catchUpSimulator) requestRollingRestart(f *scenario.Fault) {
 
 // stopBroker adds the fault for one step of the rolling restart f.
 func (cs *catchUpSimulator) stopBroker(broker kafka.BrokerID, f *scenario.Fault) {
-	b := faults.RestartStep(&cs.Cluster, f, broker, cs.now)
-	b.IsOperatorStop = true
+	b := cs.Faults.RestartStep(f, broker, cs.now)
 	cs.addFault(&b, nil)
 }
 
@@ -200,9 +199,7 @@ func (cs *catchUpSimulator) addFault(b *faults.BrokerFault, tasks []int) {
 // without brokers is dropped, and the tasks that its catch-up would have finished are returned.
 func (cs *catchUpSimulator) removeBrokerFromFault(b *faults.BrokerFault, broker kafka.BrokerID) (tasks []int) {
 	cs.regularLoad.validUntil = cs.now
-	if b.Brokers = slices.DeleteFunc(slices.Clone(b.Brokers), func(x kafka.BrokerID) bool {
-		return x == broker
-	}); len(b.Brokers) > 0 {
+	if b.RemoveBroker(broker); len(b.Brokers) > 0 {
 		return nil
 	}
 	cs.faults = slices.DeleteFunc(cs.faults, func(x *faults.BrokerFault) bool { return x == b })
@@ -243,7 +240,7 @@ func (cs *catchUpSimulator) checkTargets(b *faults.BrokerFault) {
 			cs.removeBrokerFromFault(b, broker)
 		default:
 			outage := cs.faults[i]
-			b.At, b.Kind, b.Downtime = outage.At, outage.Kind, b.Downtime+b.At.Sub(outage.At)
+			b.ContinueOutage(outage)
 			tasks := cs.removeBrokerFromFault(outage, broker)
 			if k := slices.IndexFunc(cs.jobs, func(j catchUpJob) bool { return j.brokerFault == b }); k >= 0 {
 				cs.jobs[k].taskIndexes = append(cs.jobs[k].taskIndexes, tasks...)
@@ -264,7 +261,7 @@ func (cs *catchUpSimulator) storeOperatorFaults() {
 	}
 	for _, b := range cs.operator.replacements {
 		if cs.losesLastReplica(b) {
-			b.Kind = scenario.DiskLoss
+			b.MarkAsDiskLoss()
 		}
 	}
 	all := make([]faults.BrokerFault, len(cs.faults))

@@ -12,8 +12,8 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// CatchUpSampleInterval is the usual time between load samples while replicas catch up.
-const CatchUpSampleInterval = time.Minute
+// SampleInterval is the usual time between load samples while replicas catch up.
+const SampleInterval = time.Minute
 
 // fetchResumeTime returns the time at which the brokers of a fault start fetching again.
 func fetchResumeTime(c *topology.Topology, b *faults.BrokerFault) sim.Time {
@@ -146,17 +146,13 @@ func (cs *catchUpSimulator) awaitsReturningLeader(p int32) bool {
 // recordCatchUpTimes stores each partition's catch-up time in the job's broker fault. It is called when
 // the job finishes or the load ends.
 func (cs *catchUpSimulator) recordCatchUpTimes(j *catchUpJob) {
-	b := j.brokerFault
 	_, last := cs.LoadAndRunEnd()
-	b.CatchUpTime, b.PartitionCatchUps = 0, nil
+	var times []faults.PartitionCatchUp
 	for i := range j.moves {
 		t := &j.moves[i]
 		if takes := min(t.CompletedAt, last.Add(faults.MinRejoinTime)).Sub(j.dueAt); takes >= faults.MinCatchUpTime {
-			b.PartitionCatchUps = append(b.PartitionCatchUps, faults.PartitionCatchUp{Partition: t.Partition, Duration: takes})
-			b.CatchUpTime = max(b.CatchUpTime, takes)
+			times = append(times, faults.PartitionCatchUp{Partition: t.Partition, Duration: takes})
 		}
 	}
-	if j.pendingMoveCount > 0 {
-		b.CatchUpTime = scenario.Forever
-	}
+	j.brokerFault.SetCatchUpTimes(times, j.pendingMoveCount <= 0)
 }

@@ -18,7 +18,7 @@ func (cs *catchUpSimulator) restoreRemoteState(j *catchUpJob, p int32, c *laggin
 			j.brokerFault.LosesLogs(); isEmpty && tiered.SkipsUploadedSegments(&cs.Spec.Clusters[cs.clusterIndex]) {
 			topic, _ := cs.Cluster.TopicOf(p)
 			c.missingBytes = min(c.missingBytes,
-				max(1, cs.Disks.BytesNotUploaded(topic, int(p), cs.regularLoad.bytesPerSecondByPartition[p], cs.now)))
+				max(1, cs.Disks.Tiered().BytesNotUploaded(topic, int(p), cs.regularLoad.bytesPerSecondByPartition[p], cs.now)))
 		}
 	}
 	c.hasStartedFetching = true

@@ -39,9 +39,9 @@ func (st *Stage) CleanedLog(topic, number int) *compaction.Log {
 	return st.CleanedLogs()[st.Cluster.FirstPartition(topic)+number]
 }
 
-// DiscardOutdatedCompaction drops the cleaners' history if the load of a compacted topic has changed
+// DiscardIfOutdated drops the cleaners' history if the load of a compacted topic has changed
 // since it was simulated, as after a failover or behind a forwarding group that lags.
-func (st *Stage) DiscardOutdatedCompaction() {
+func (st *Stage) DiscardIfOutdated() {
 	const tolerance = 0.02
 	for i := 0; st.compacted != nil && i < len(st.Streams); i++ {
 		s, assumed := &st.Streams[i], st.compacted.recordsByStream[i].Total()
@@ -51,19 +51,11 @@ func (st *Stage) DiscardOutdatedCompaction() {
 	}
 }
 
-// ApplyReassignmentsToCleaners simulates the cleaners again once the times of the reassignments are known.
-func (st *Stage) ApplyReassignmentsToCleaners() {
+// ApplyReassignments simulates the cleaners again once the times of the reassignments are known.
+func (st *Stage) ApplyReassignments() {
 	if st.KeysByTopic != nil && len(st.Cluster.Reassignments()) > 0 {
 		st.compacted = st.newCleanerSetup().simulate()
 	}
-}
-
-// ClientShare returns the fraction of a broker's capacity that its log cleaner always leaves to clients.
-func ClientShare(p *setup.Scenario) float64 {
-	if p.KeysByTopic == nil {
-		return 1
-	}
-	return 1 - compaction.ContendedShare
 }
 
 // withCompactedSizes replaces the sizes of the cleaned partitions, and returns the slice.

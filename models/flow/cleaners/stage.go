@@ -17,4 +17,5 @@ type Stage struct {
 	compacted *CompactedLogs // nil until CleanedLogs needs it
 }
 
-func (st *Stage) Compacted() *CompactedLogs { return st.compacted }
+// Utilization returns the busy fraction of the busiest broker's cleaner threads. Some topic must be cleaned.
+func (st *Stage) Utilization() float64 { return st.compacted.Utilization }

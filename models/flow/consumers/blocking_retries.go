@@ -71,7 +71,7 @@ func RetryResolution(failures float64, queues int, blocked, run time.Duration) (
 	failures = min(failures, float64(queues)*run.Seconds()/blocked.Seconds())
 	busySeconds := min(run.Seconds(), failures*blocked.Seconds())
 	return max(1, math.Ceil(failures/maxSimulatedFailures)),
-		min(setup.LongestGroupStep, time.Duration(busySeconds*float64(queues)/maxRetryQueueSteps*float64(time.Second)))
+		min(longestGroupStep, time.Duration(busySeconds*float64(queues)/maxRetryQueueSteps*float64(time.Second)))
 }
 
 func (g *Group) prepareBlockingRetries() {

@@ -29,7 +29,7 @@ type rangePart struct {
 // attachCompactedLogs lets a group read compacted topics and restore its state from a changelog.
 func (st *Stage) attachCompactedLogs(g *Group) {
 	if slices.ContainsFunc(g.Spec.Topics, st.IsCleaned) {
-		st.Cleaners.DiscardOutdatedCompaction()
+		st.Cleaners.DiscardIfOutdated()
 		g.compacted = &compactedReader{stage: st, group: g}
 	}
 	st.attachChangelog(g)

@@ -119,7 +119,7 @@ func (g *Group) prepareDrawnArrivals(spec *scenario.Spec, loadEnd sim.Time, seed
 	}
 	d.sources, d.rangesByMember = sources, make([][]backlog.Range, len(g.Members))
 	d.settlingTime = max(minSettlingTime, settlingJobCount*min(job, time.Hour), longestWait)
-	d.shortestStep = min(max(job/stepsPerJob, longestWait/stepsPerJob/2, shortestDrawnStepTime), setup.LongestGroupStep)
+	d.shortestStep = min(max(job/stepsPerJob, longestWait/stepsPerJob/2, shortestDrawnStepTime), longestGroupStep)
 	d.remainingSteps = maxDrawnMemberSteps / max(1, len(g.Members))
 	d.isPermanent = hasQueues && loadEnd.Sub(0)/d.shortestStep <= time.Duration(d.remainingSteps/2)
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/baseline"
 	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/flow/retry"
-	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/models/services/timelapse"
@@ -255,9 +255,9 @@ func (g *Group) addFailureResults(topics []tally.TopicConsumption) {
 				share += g.Streams[k].UnabortedRecordsBetween(0, g.Now) / all
 			}
 		}
-		out.CanProcessingFail, out.RetriedRecords, out.DeadLetteredRecords = true, setup.RoundToInt(share*f.counts.retried),
-			setup.RoundToInt(share*f.counts.deadLettered)
-		out.OutOfOrderRecords += setup.RoundToInt(share * f.counts.outOfOrder)
+		out.CanProcessingFail, out.RetriedRecords, out.DeadLetteredRecords = true, rounding.ToInt(share*f.counts.retried),
+			rounding.ToInt(share*f.counts.deadLettered)
+		out.OutOfOrderRecords += rounding.ToInt(share * f.counts.outOfOrder)
 		out.DeliveryLatency = f.withRetryTopicDelays(out.DeliveryLatency, all)
 	}
 }

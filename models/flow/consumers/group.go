@@ -169,7 +169,7 @@ func NewConsumerGroup(
 	spec *scenario.Spec, group int, streams []recordstream.Stream, oneWayDelay time.Duration, seed uint64,
 ) *Group {
 	config := &spec.Groups[group]
-	g := &Group{index: group, Spec: config, minStepLength: spec.Duration / setup.MaxGroupSteps, RemoteReads: new(remotereads.Reader)}
+	g := &Group{index: group, Spec: config, minStepLength: spec.Duration / maxGroupSteps, RemoteReads: new(remotereads.Reader)}
 	topics := make([]groups.PartitionCount, 0, len(config.Topics))
 	for k, t := range config.Topics {
 		g.Partitions = slices.Grow(g.Partitions, spec.Topics[t].Partitions)
@@ -321,7 +321,7 @@ func (g *Group) skipLagFreePeriod(until sim.Time) {
 // arrive during a slice are treated as available at its start.
 func (g *Group) nextStepLength() (step, slice time.Duration) {
 	if g.failedToForm { // Use long steps, because the backlog is never consumed and does not drive autoscaling.
-		step = min(max(g.oldestRecordAge()/setup.LagAgeToStepRatio, setup.LongestGroupStep), setup.BaselineSampleInterval)
+		step = min(max(g.oldestRecordAge()/setup.LagAgeToStepRatio, longestGroupStep), setup.BaselineSampleInterval)
 		return step, step
 	}
 	if g.hasJustUnblockedPartition { // Use short steps, because the backlog of an unblocked partition may clear quickly.
@@ -331,7 +331,7 @@ func (g *Group) nextStepLength() (step, slice time.Duration) {
 		slice = g.timeSliceUpTo(g.longestRebalanceStep())
 		return slice, slice
 	}
-	slice, g.RebalanceProgressAt = g.timeSliceUpTo(setup.LongestGroupStep), sim.Never
+	slice, g.RebalanceProgressAt = g.timeSliceUpTo(longestGroupStep), sim.Never
 	if step = g.retryStepLength(slice); step > 0 {
 		return step, step
 	}
@@ -346,8 +346,8 @@ func (g *Group) nextStepLength() (step, slice time.Duration) {
 		slices.ContainsFunc(g.distinctLaggingMembers(), func(i int32) bool { return !g.Members[i].hasUniformBacklog() }) {
 		return slice, slice
 	}
-	step = max(slice, min(setup.TimeSlicesPerStep*slice, setup.MaxStepWithUniformBacklog), g.minStepLength)
-	return step, step / setup.TimeSlicesPerStep
+	step = max(slice, min(TimeSlicesPerStep*slice, maxStepWithUniformBacklog), g.minStepLength)
+	return step, step / TimeSlicesPerStep
 }
 
 // timeSliceUpTo returns the time slice that suits the age of the backlog, at most limit.
@@ -361,7 +361,7 @@ func (g *Group) longestRebalanceStep() time.Duration {
 	if g.RebalanceProgressAt == sim.Never || g.timeToAwaitedPoll() == scenario.Forever {
 		g.RebalanceProgressAt = g.Now
 	}
-	return min(max(g.Now.Sub(g.RebalanceProgressAt)/setup.LagAgeToStepRatio, 4*setup.ShortestGroupStep), setup.LongestGroupStep)
+	return min(max(g.Now.Sub(g.RebalanceProgressAt)/setup.LagAgeToStepRatio, 4*setup.ShortestGroupStep), longestGroupStep)
 }
 
 // stepLengthDuringOutage returns the longest step for a group whose only backlog is in partitions
@@ -448,13 +448,13 @@ func (g *Group) lagFreeUntil(end sim.Time) sim.Time {
 		return end
 	}
 	for span := end.Sub(g.Now); ; span /= 4 {
-		if span < setup.LongestGroupStep {
-			span = min(setup.LongestGroupStep, end.Sub(g.Now))
+		if span < longestGroupStep {
+			span = min(longestGroupStep, end.Sub(g.Now))
 		}
 		if g.canKeepUpUntil(g.Now.Add(span)) {
 			return g.Now.Add(span)
 		}
-		if span <= setup.LongestGroupStep {
+		if span <= longestGroupStep {
 			return g.Now
 		}
 	}

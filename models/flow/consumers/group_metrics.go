@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/baseline"
 	"github.com/kafkasim/kafkasim/models/flow/eventtime"
+	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/result/tally"
@@ -283,7 +284,7 @@ func (gm *GroupMetrics) addDeliveryLatency(g *Group, l *backlog.Range, m *Member
 	sum := 0.0
 	g.divideAmongTopics(l, m, records, func(topic int, part float64) {
 		if part < records { // Round the running total, so that parts of less than one record still add up.
-			sum, part = sum+part, float64(setup.RoundToInt(sum+part)-setup.RoundToInt(sum))
+			sum, part = sum+part, float64(rounding.ToInt(sum+part)-rounding.ToInt(sum))
 		}
 		backlog.AddUniformDistribution(&gm.DeliveryLatencyByTopic[topic], first, last, part)
 	})

@@ -5,7 +5,9 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/disks"
 	"github.com/kafkasim/kafkasim/models/flow/faults"
+	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka"
@@ -95,7 +97,7 @@ func (s *groupSwitch) finish() {
 		// Check less often as the wait grows, because a member that retries a record may never stop.
 		waited := g.Now.Sub(sim.Time(s.fault.At)) - s.fault.Duration
 		g.scheduleAction(
-			g.Now.Add(min(max(waited/setup.LagAgeToStepRatio, setup.ShortestGroupStep), setup.LongestGroupStep)), s.finish)
+			g.Now.Add(min(max(waited/setup.LagAgeToStepRatio, setup.ShortestGroupStep), longestGroupStep)), s.finish)
 		return
 	}
 	g.applyOwnershipChanges()
@@ -140,9 +142,9 @@ func (s *groupSwitch) rewindBeforeRun(p int32) {
 	if tracker.PriorRate() == 0 || tracker.Start() > 0 || x.PartitionNumber >= sm.TopicAt(topic, -1).Partitions {
 		return
 	}
-	bytes := sm.SpecAt(g.Now).RetainedBytes(topic, tracker.PriorRate(), g.Now.Sub(0), setup.MeanRetentionExcess)
-	seconds := sm.LimitByEarlierRetention(bytes, topic, tracker.PriorRate(), g.Now,
-		setup.MeanRetentionExcess)/tracker.PriorRate() - g.Now.Sub(0).Seconds()
+	bytes := sm.SpecAt(g.Now).RetainedBytes(topic, tracker.PriorRate(), g.Now.Sub(0), disks.MeanRetentionExcess)
+	seconds := sm.Disks.LimitByEarlierRetention(bytes, topic, tracker.PriorRate(), g.Now,
+		disks.MeanRetentionExcess)/tracker.PriorRate() - g.Now.Sub(0).Seconds()
 	if l := sm.Cleaners.CleanedLog(topic, x.PartitionNumber); l != nil && l.Bytes.PriorRate > 0 {
 		seconds = (l.Size(g.Now.Seconds()) - l.SizeSince(0, g.Now.Seconds())) / l.Bytes.PriorRate
 	}
@@ -208,7 +210,7 @@ func (g *Group) rewind(p int32, offset float64) {
 	}
 	g.Metrics.rewoundByTopic[x.TopicIndex] += position - offset
 	timeOf := func(offset float64) sim.Time {
-		return setup.FirstTimeAbove(0, g.Now, offset, func(at sim.Time) float64 { return g.logEndOffset(int(p), at) })
+		return rounding.FirstTimeAbove(0, g.Now, offset, func(at sim.Time) float64 { return g.logEndOffset(int(p), at) })
 	}
 	x.backlog = slices.Insert(x.backlog, 0, backlog.Range{
 		Count: position - offset, From: timeOf(offset), To: timeOf(max(offset, position-1)), Partition: p, Redelivered: true,

@@ -1,7 +1,7 @@
 package consumers
 
 import (
-	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/result/playback"
 )
 
@@ -31,6 +31,6 @@ func (g *Group) SampleMembers(members []playback.Member, stepStart, at playback.
 	}
 	for i := range members {
 		members[i].Partitions.Set(stepStart, counts[i])
-		members[i].Lag.Set(at, setup.RoundToInt(g.Members[i].unprocessedRecords()))
+		members[i].Lag.Set(at, rounding.ToInt(g.Members[i].unprocessedRecords()))
 	}
 }

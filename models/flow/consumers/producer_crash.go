@@ -3,6 +3,7 @@ package consumers
 import (
 	"github.com/kafkasim/kafkasim/models/flow/producers"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -30,7 +31,7 @@ func (st *Stage) omitCrashedRecordsFromOutages(group int, g *Group) {
 			}
 		}
 		if lost > 0 {
-			x.ProducerExpiryCutoff = setup.FirstTimeAbove(start, x.RecordsVisibleAt, lost, func(at sim.Time) (records float64) {
+			x.ProducerExpiryCutoff = rounding.FirstTimeAbove(start, x.RecordsVisibleAt, lost, func(at sim.Time) (records float64) {
 				for _, i := range streams {
 					records += st.Streams[i].RecordsBetween(start, at)
 				}

@@ -1,7 +1,7 @@
 package consumers
 
 import (
-	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -32,8 +32,8 @@ func (g *Group) GroupResults(duplicatedWritesByTopic []float64) tally.Group {
 	}
 	for k, t := range g.Spec.Topics {
 		out.ConsumptionByTopic = append(out.ConsumptionByTopic, tally.TopicConsumption{
-			DuplicatedRecords: setup.RoundToInt(v.duplicatesByTopic[k] + duplicatedWritesByTopic[t]),
-			SupersededRecords: setup.RoundToInt(g.supersededRecords(k)), DeliveryLatency: &v.DeliveryLatencyByTopic[k],
+			DuplicatedRecords: rounding.ToInt(v.duplicatesByTopic[k] + duplicatedWritesByTopic[t]),
+			SupersededRecords: rounding.ToInt(g.supersededRecords(k)), DeliveryLatency: &v.DeliveryLatencyByTopic[k],
 		})
 	}
 	if g.Share != nil {

@@ -78,7 +78,7 @@ func newShareGroup(spec *scenario.Spec, g *Group) *ShareGroup {
 		failingWrites:   make([][]timespan.Span, len(g.Partitions)),
 		firstRecordTime: func(int32) sim.Time { return g.Now },
 		brokerCount:     len(spec.Clusters[g.Spec.Cluster].Brokers), batchRecords: estimateBatchRecords(spec, g),
-		shortestStep: min(max(2*setup.ShortestGroupStep, spec.Duration/maxShareSteps), setup.LongestGroupStep),
+		shortestStep: min(max(2*setup.ShortestGroupStep, spec.Duration/maxShareSteps), longestGroupStep),
 	}
 }
 
@@ -158,7 +158,7 @@ func (s *ShareGroup) advance(end sim.Time) {
 func (s *ShareGroup) stepEnd() sim.Time {
 	end := s.Now.Add(s.shortestStep)
 	if s.Membership.IsQuiescentUntilPoll() {
-		end = max(end, s.Now.Add(min(s.oldestRecordAge()/shareLagAgeToStepRatio, setup.LongestGroupStep)))
+		end = max(end, s.Now.Add(min(s.oldestRecordAge()/shareLagAgeToStepRatio, longestGroupStep)))
 	}
 	stopAt := func(at sim.Time) {
 		if at > s.Now-sim.Time(setup.ShortestGroupStep) { // The step after a stall is short too, to observe the peak of the lag.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/baseline"
-	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
@@ -55,7 +55,7 @@ func (s *ShareGroup) addResults(out *tally.Group) {
 	out.LongestRebalancePause, out.HasRebalancePause = 0, false
 	all := max(s.recordsBetween(0, s.Now), backlog.Epsilon)
 	for k := range s.Streams {
-		out.ConsumptionByTopic[s.Streams[k].GroupTopicIndex].OutOfOrderRecords += setup.RoundToInt(
+		out.ConsumptionByTopic[s.Streams[k].GroupTopicIndex].OutOfOrderRecords += rounding.ToInt(
 			s.outOfOrder * s.Streams[k].UnabortedRecordsBetween(0, s.Now) / all)
 	}
 }

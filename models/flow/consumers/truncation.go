@@ -110,7 +110,9 @@ func (g *Group) unfetchedRecords(k int) float64 {
 func (st *Stage) LostWithUnfetchedTruncations() setup.ByProducerTopic[float64] {
 	lost := make(setup.ByProducerTopic[float64], len(st.Effects.Losses()))
 	for i := range lost {
-		lost[i] = setup.MapSlice(st.Effects.Losses()[i], func(l *effects.RecordLosses) float64 { return l.LostAcked })
+		for _, l := range st.Effects.Losses()[i] {
+			lost[i] = append(lost[i], l.LostAcked)
+		}
 	}
 	for _, t := range st.Effects.Truncations() {
 		*lost.Of(st.Scenario, t.Stream) += max(0, min(t.Truncated, float64(t.RecordFraction*t.Unfetched))-t.Lost)

@@ -9,7 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/incidents"
 	"github.com/kafkasim/kafkasim/models/flow/load"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
-	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/impact"
@@ -143,7 +143,7 @@ func (st *Stage) recordUnderReplication(p int32, from sim.Time, o *impact.Outcom
 	topic, _ := st.Cluster.TopicOf(p)
 	t := &st.Effects.TopicResults()[topic]
 	t.UnderReplicatedTime, t.UnderMinISRTime = t.UnderReplicatedTime+o.UnderReplicatedTime, t.UnderMinISRTime+o.UnderMinISRTime
-	t.ISRShrinks, t.ISRExpands = t.ISRShrinks+setup.RoundToInt(o.ISRShrinks), t.ISRExpands+setup.RoundToInt(o.ISRExpands)
+	t.ISRShrinks, t.ISRExpands = t.ISRShrinks+rounding.ToInt(o.ISRShrinks), t.ISRExpands+rounding.ToInt(o.ISRExpands)
 	if slices.ContainsFunc(st.StreamIndexesByTopic[topic], func(i int) bool {
 		return st.Streams[i].Config.Acks == scenario.AcksAll
 	}) {

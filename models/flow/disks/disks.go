@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/faults"
-	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/flow/topology"
@@ -14,49 +13,6 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
-
-// LogSizes returns the size of each partition's local log in bytes.
-func (st *Stage) LogSizes(at sim.Time, excess float64) []float64 {
-	all := st.BytesByPartition(func(s *recordstream.Stream) float64 {
-		kept := max(time.Millisecond,
-			min(at.Sub(0)+st.PriorLogAge(s.TopicIndex), st.Spec.Topics[s.TopicIndex].Config.RetentionTime))
-		return st.RecordsAppendedBetween(s, at.Add(-kept), at) / kept.Seconds()
-	})
-	for t := range st.Spec.Topics {
-		if st.IsCleaned(t) {
-			continue
-		}
-		for p := st.Cluster.FirstPartition(t); p < st.Cluster.FirstPartition(t)+st.Spec.Topics[t].Partitions; p++ {
-			all[p] = st.LimitByEarlierRetention(st.SpecAt(at).RetainedBytes(t, all[p], st.ClusterLifetime+at.Sub(0), excess),
-				t, all[p], at, excess)
-		}
-	}
-	return st.withLocalSizes(st.Cleaners.WithCompactedLogSizes(all, at), at, excess)
-}
-
-// replicaDiskSizes returns the maximum bytes that a replica of each partition occupies. Deleted
-// segments stay on disk for file.delete.delay.ms, so the disk holds the log as it was that long ago
-// plus everything written since.
-func (st *Stage) replicaDiskSizes(at sim.Time) []float64 {
-	all := make([]float64, st.Cluster.PartitionCount())
-	byDelay := make(map[time.Duration][]float64)
-	for t := range st.Spec.Topics {
-		delay := min(at.Sub(0)+st.PriorLogAge(t), st.Spec.Topics[t].Config.FileDeleteDelay)
-		if byDelay[delay] == nil {
-			then := at.Add(-delay)
-			bytes := st.LogSizes(then, setup.MaxRetentionExcess)
-			for p, written := range st.BytesByPartition(func(s *recordstream.Stream) float64 {
-				return st.RecordsAppendedBetween(s, then, at)
-			}) {
-				bytes[p] += written
-			}
-			byDelay[delay] = bytes
-		}
-		first := st.Cluster.FirstPartition(t)
-		copy(all[first:first+st.Spec.Topics[t].Partitions], byDelay[delay][first:])
-	}
-	return st.Cleaners.WithCompactedDiskSizes(all, at)
-}
 
 // MayFillDisks reports whether a run must track disk usage. The yearly model checks once that the logs
 // fit, so its incidents need tracking only if uploads stop.
@@ -172,21 +128,4 @@ func diskFullTime(step timespan.Span, before, after, size float64) sim.Time {
 // disk was full.
 func (st *Stage) PeakDiskUsage() (used float64, fullAt time.Duration) {
 	return st.diskUsage.MaxDiskUsedFraction, st.diskUsage.DiskFullAt
-}
-
-// LogSizesIncludingPriorData returns the size of each partition in bytes, including data written before
-// the run began.
-func (st *Stage) LogSizesIncludingPriorData(at sim.Time) []float64 {
-	if st.PriorUptime == 0 {
-		return st.LogSizes(at, setup.MeanRetentionExcess)
-	}
-	logs := st.BytesByPartition(func(s *recordstream.Stream) float64 {
-		return s.RecordsBetween(0, s.RateCurve().End()) / s.RateCurve().End().Sub(0).Seconds()
-	})
-	for p, rate := range logs {
-		if topic, _ := st.Cluster.TopicOf(int32(p)); !st.IsCleaned(topic) {
-			logs[p] = st.Spec.RetainedBytes(topic, rate, st.PriorUptime+at.Sub(0), setup.MeanRetentionExcess)
-		}
-	}
-	return st.withLocalSizes(st.Cleaners.WithCompactedLogSizes(logs, at), at, setup.MeanRetentionExcess)
 }

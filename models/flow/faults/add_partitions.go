@@ -12,8 +12,8 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// AddPartitioningHistories gives a history to each record stream whose topic gains partitions.
-func (st *Stage) AddPartitioningHistories() {
+// addPartitioningHistories gives a history to each record stream whose topic gains partitions.
+func (st *Stage) addPartitioningHistories() {
 	for i := range st.Streams {
 		s := &st.Streams[i]
 		additions := st.Cluster.Topics().ChangesOf(scenario.AddPartitions, s.TopicIndex)

@@ -360,14 +360,8 @@ func TargetBrokers(c *topology.Topology, t *scenario.Target, all []BrokerFault, 
 // diskFull. It replaces the result of an earlier call, and returns a warning for each fault without a target.
 func (st *Stage) ResolveTargets(diskFull []BrokerFault) (warnings []diag.Warning) {
 	targets := rng.New(st.Seed, "faults", "random targets")
-	st.brokerFaults, warnings = st.resolveBrokerFaults(diskFull, &targets)
+	st.brokerFaults, warnings = st.resolveBrokerFaults(st.withRestartsAfterOutage(diskFull), &targets)
 	return warnings
-}
-
-// ReplaceBrokerFaults replaces the broker faults with a list that an operator has changed, in time order.
-func (st *Stage) ReplaceBrokerFaults(all []BrokerFault) {
-	markQuorumLoss(&st.Cluster, st.Spec, all)
-	st.brokerFaults = all
 }
 
 // appendBrokerReplacement appends the fault for a broker that is replaced with an empty machine. If the

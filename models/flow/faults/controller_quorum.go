@@ -133,13 +133,17 @@ func (st *Stage) isVoterIsolated(clusterIndex, voter int, at sim.Time) bool {
 	return 2*reachable <= voters
 }
 
-// SimulateQuorums computes the quorum history of each cluster, once all faults are resolved.
+// SimulateQuorums computes the quorum history of each cluster, once all faults are resolved, and from it
+// the brokers that each network partition affects.
 func (st *Stage) SimulateQuorums() {
 	for c := range st.Spec.Clusters {
 		st.quorumByCluster = append(st.quorumByCluster, st.SimulateQuorum(c, st.brokerFaults))
 	}
 	if st.hasQuorumFault = classify.NeedsQuorumHistory(st.Spec) || st.losesRackWithoutLiveBrokers(); st.hasQuorumFault {
 		st.Warn(st.quorumLossWarnings()...)
+	}
+	for _, p := range st.networkPartitions {
+		p.AffectedBrokers, p.OtherBrokerSides = st.findAffectedBrokers(p)
 	}
 }
 

@@ -44,7 +44,8 @@ type NetworkPartition struct {
 	// OtherBrokerSides are the sides of the largest set of brokers that keep working normally. The
 	// reduced cluster's unaffected brokers represent them.
 	OtherBrokerSides SideSet
-	CatchUp          BrokerFault // catch-up of the replicas on both sides after the partition heals
+	AffectedBrokers  []kafka.BrokerID // the remaining brokers, whose partitions must be sampled
+	CatchUp          BrokerFault      // catch-up of the replicas on both sides after the partition heals
 	FencedBrokers    []kafka.BrokerID
 	FencedAt         sim.Time // when the sessions of cut-off brokers expire, even if none is fenced
 	Deposed          DeposedLeaders
@@ -278,10 +279,10 @@ func (st *Stage) findFencedBrokers(p *NetworkPartition, all []BrokerFault) (fenc
 	return fenced, at
 }
 
-// AffectedBrokers returns the brokers whose partitions must be sampled, and sets
-// p.OtherBrokerSides. It leaves out the largest set of brokers that are on the same sides and still
-// reach all clients and the active controller.
-func (st *Stage) AffectedBrokers(p *NetworkPartition) []kafka.BrokerID {
+// findAffectedBrokers returns the brokers whose partitions must be sampled, and the sides of the others. It
+// leaves out the largest set of brokers that are on the same sides and still reach all clients and the
+// active controller.
+func (st *Stage) findAffectedBrokers(p *NetworkPartition) (affected []kafka.BrokerID, others SideSet) {
 	brokers, clients := st.Cluster.BrokersOf(p.ClusterIndex), p.AnyClientSides()
 	isHealthy := func(s SideSet) bool {
 		return s != BothSides && !s.IsCutOffFrom(clients) &&
@@ -297,11 +298,11 @@ func (st *Stage) AffectedBrokers(p *NetworkPartition) []kafka.BrokerID {
 		}
 		ranks[s]++
 	}
-	p.OtherBrokerSides = SideSet(slices.Index(ranks[:], slices.Max(ranks[:])))
-	if !isHealthy(p.OtherBrokerSides) {
-		return brokers
+	others = SideSet(slices.Index(ranks[:], slices.Max(ranks[:])))
+	if !isHealthy(others) {
+		return brokers, others
 	}
-	return slices.DeleteFunc(brokers, func(b kafka.BrokerID) bool { return p.BrokerSides[b] == p.OtherBrokerSides })
+	return slices.DeleteFunc(brokers, func(b kafka.BrokerID) bool { return p.BrokerSides[b] == others }), others
 }
 
 // ReachableReplicas returns the replicas that can fetch from the leader at the given time, which is

@@ -23,10 +23,10 @@ type ProducerCrash struct {
 	IsWithZone      bool    // the instances are down with their zone, so the running ones take over their traffic
 }
 
-// ResolveProducerCrashes determines which running instances each producer_crash fault kills. The
+// resolveProducerCrashes determines which running instances each producer_crash fault kills. The
 // crash of a service instance also kills its producer, and the loss of a rack or a region kills the
 // instances that run in it.
-func (st *Stage) ResolveProducerCrashes() {
+func (st *Stage) resolveProducerCrashes() {
 	var faults []int
 	losesZone := zones.StopsAnyProducer(st.Spec)
 	for i := range st.Spec.Faults {

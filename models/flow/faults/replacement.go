@@ -7,10 +7,10 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// WithRestartsAfterOutage returns the crashes of brokers with full disks. Kafka does not recover from
+// withRestartsAfterOutage returns the crashes of brokers with full disks. Kafka does not recover from
 // them by itself, but every incident of the yearly model must end. That model assumes that the brokers
 // get more space and are restarted as soon as the object store is back.
-func (st *Stage) WithRestartsAfterOutage(diskFull []BrokerFault) (all []BrokerFault) {
+func (st *Stage) withRestartsAfterOutage(diskFull []BrokerFault) (all []BrokerFault) {
 	if st.ClusterLifetime == 0 {
 		return diskFull
 	}
@@ -36,12 +36,4 @@ func (st *Stage) assumeReplacement(b BrokerFault) BrokerFault {
 		b.plannedDowntime, b.Downtime = b.Downtime, c.Operator.ReplaceAfter
 	}
 	return b
-}
-
-func (st *Stage) RestorePlannedDowntimes() {
-	for i := range st.brokerFaults {
-		if b := &st.brokerFaults[i]; b.plannedDowntime > 0 {
-			b.Downtime, b.plannedDowntime = b.plannedDowntime, 0
-		}
-	}
 }

@@ -1,19 +1,15 @@
 package faults
 
 import (
-	"fmt"
-	"math"
 	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/flow/classify"
-	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/flow/topology"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
-	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 // appendRollingRestart appends one fault per broker. Each broker stops after the previous one has
@@ -25,7 +21,7 @@ func (st *Stage) appendRollingRestart(all []BrokerFault, f *scenario.Fault, brok
 	}
 	c, at, previous := &st.Cluster, sim.Time(f.At), kafka.NoBroker
 	for _, b := range brokers {
-		step := RestartStep(c, f, b, at)
+		step := st.RestartStep(f, b, at)
 		step.previousBroker, previous = previous, b
 		all = st.appendFaultWithLogRecovery(all, step)
 		at = at.Add(step.Downtime + c.Broker(b).Hardware.CleanLoad.Median + f.Pause)
@@ -63,31 +59,12 @@ func (st *Stage) contactAfterPartition(all []BrokerFault, broker kafka.BrokerID,
 	return st.NextControllerContact(st.SimulateQuorum(cluster, all), broker, at)
 }
 
-// HasRequestInPurgatory reports whether a produce request waits at the leader of a partition that
-// falls below min.insync.replicas during a period. That is certain if a follower fails. A follower that
-// shuts down cleanly fetches until it leaves the ISR, so a request waits only if it arrives within the
-// last replication round trip. Arrivals are taken to be a Poisson process.
-func (st *Stage) HasRequestInPurgatory(p int32, during timespan.Span) bool {
-	if slices.ContainsFunc(st.brokerFaults, func(b BrokerFault) bool {
-		return b.Kind != scenario.BrokerStop && b.At <= during.To && during.From < b.InSyncAt()
-	}) {
-		return true
-	}
-	topic, number := st.Cluster.TopicOf(p)
-	roundTrip := 2 * st.NetworkDelayByCluster[st.Spec.Topics[topic].Cluster]
-	arrivals := float64(st.MeanPartitionRate(topic, during.From)) * roundTrip.Seconds()
-	random := rng.New(st.Seed, fmt.Sprint("partition/", st.Spec.Topics[topic].Name, "-", number, "/", int64(during.From)),
-		"requests in purgatory")
-	return random.Float64() >= math.Exp(-arrivals)
-}
-
 // RestartStep returns the fault with which the rolling restart f stops one broker. The configured
 // downtime starts only after the process has exited.
-func RestartStep(c *topology.Topology, f *scenario.Fault, broker kafka.BrokerID, at sim.Time) BrokerFault {
+func (st *Stage) RestartStep(f *scenario.Fault, broker kafka.BrokerID, at sim.Time) BrokerFault {
 	return BrokerFault{
-		At: at, Kind: scenario.BrokerStop, Downtime: ShutdownTime(c, broker) + f.Duration, Brokers: []kafka.BrokerID{
-			broker,
-		}, ScenarioFault: f,
+		At: at, Kind: scenario.BrokerStop, Downtime: ShutdownTime(&st.Cluster, broker) + f.Duration,
+		Brokers: []kafka.BrokerID{broker}, ScenarioFault: f, IsOperatorStop: st.Spec.IsOperatorRestart(f),
 	}
 }
 

@@ -35,3 +35,11 @@ func (st *Stage) ControllerOutages() []quorum.Outage { return st.controllerOutag
 func (st *Stage) NetworkPartitions() []*NetworkPartition { return st.networkPartitions }
 
 func (st *Stage) HasQuorumFault() bool { return st.hasQuorumFault }
+
+// Start applies the faults that do not depend on the state of the brokers: it resolves the crashes of
+// producers, changes the topics, and records when the writers of each stream discover new partitions.
+func (st *Stage) Start() {
+	st.resolveProducerCrashes()
+	st.ApplyTopicFaults()
+	st.addPartitioningHistories()
+}

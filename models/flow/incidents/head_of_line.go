@@ -1,13 +1,18 @@
 package incidents
 
 import (
+	"fmt"
+	"math"
+	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/effects"
+	"github.com/kafkasim/kafkasim/models/flow/faults"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
 // A blockedLeader is a broker whose responses wait for a failed follower.
@@ -33,7 +38,7 @@ func (st *Stage) applyHeadOfLineBlocking(at sim.Time, classes []AffectedPartitio
 				wait.To = min(wait.To, wait.From+st.maxRequestTimeout(topic))
 			}
 			if classes[i].placement[0] != 0 ||
-				outcomes[i].UnderMinISRTime > 0 && !st.Faults.HasRequestInPurgatory(p, timespan.Span{
+				outcomes[i].UnderMinISRTime > 0 && !st.hasRequestInPurgatory(p, timespan.Span{
 					From: at, To: at.Add(wait.To),
 				}) {
 				continue
@@ -86,4 +91,22 @@ func (st *Stage) maxRequestTimeout(topic int) time.Duration {
 		longest = max(longest, st.Streams[i].Config.RequestTimeout)
 	}
 	return longest
+}
+
+// hasRequestInPurgatory reports whether a produce request waits at the leader of a partition that
+// falls below min.insync.replicas during a period. That is certain if a follower fails. A follower that
+// shuts down cleanly fetches until it leaves the ISR, so a request waits only if it arrives within the
+// last replication round trip. Arrivals are taken to be a Poisson process.
+func (st *Stage) hasRequestInPurgatory(p int32, during timespan.Span) bool {
+	if slices.ContainsFunc(st.Faults.BrokerFaults(), func(b faults.BrokerFault) bool {
+		return b.Kind != scenario.BrokerStop && b.At <= during.To && during.From < b.InSyncAt()
+	}) {
+		return true
+	}
+	topic, number := st.Cluster.TopicOf(p)
+	roundTrip := 2 * st.NetworkDelayByCluster[st.Spec.Topics[topic].Cluster]
+	arrivals := float64(st.MeanPartitionRate(topic, during.From)) * roundTrip.Seconds()
+	name := fmt.Sprint("partition/", st.Spec.Topics[topic].Name, "-", number, "/", int64(during.From))
+	random := rng.New(st.Seed, name, "requests in purgatory")
+	return random.Float64() >= math.Exp(-arrivals)
 }

@@ -100,7 +100,7 @@ func (st *Stage) faultsToSample() []faults.BrokerFault {
 	}
 	all := slices.DeleteFunc(slices.Clone(st.Faults.BrokerFaults()), func(b faults.BrokerFault) bool { return b.Partition != nil })
 	for _, p := range st.Faults.NetworkPartitions() {
-		if b := p.FaultOf(st.Faults.AffectedBrokers(p)); len(b.Brokers) > 0 {
+		if b := p.FaultOf(p.AffectedBrokers); len(b.Brokers) > 0 {
 			b.CatchUpTime = p.CatchUp.CatchUpTime
 			all = append(all, b)
 		}

@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/flow/effects"
 	"github.com/kafkasim/kafkasim/models/flow/faults"
+	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
@@ -142,7 +143,7 @@ func (st *Stage) timeUntilOthersWritable(classes []AffectedPartitionSet, outcome
 			soonest = min(soonest, outcomes[i].ProduceStall.To)
 		}
 	}
-	if affected < st.CreatedPartitionCount(classes[one].topicIndex) {
+	if affected < st.createdPartitionCount(classes[one].topicIndex) {
 		return 0
 	}
 	return soonest
@@ -177,10 +178,10 @@ func (st *Stage) applyIncidentOutcome(
 	if o.FailoverTime > 0 {
 		t.FailoverTimes.Add(int64(o.FailoverTime), uint64(len(class.partitions)))
 	}
-	t.CleanElections += setup.RoundToInt(o.CleanElections * n)
-	t.UncleanElections += setup.RoundToInt(o.UncleanElections * n)
-	t.ISRShrinks += setup.RoundToInt(o.ISRShrinks * n)
-	t.ISRExpands += setup.RoundToInt(o.ISRExpands * n)
+	t.CleanElections += rounding.ToInt(o.CleanElections * n)
+	t.UncleanElections += rounding.ToInt(o.UncleanElections * n)
+	t.ISRShrinks += rounding.ToInt(o.ISRShrinks * n)
+	t.ISRExpands += rounding.ToInt(o.ISRExpands * n)
 	st.Effects.RecordUnhealthyPartitions(tally.LeaderlessSeriesIndex, at, o.LeaderlessTime, len(class.partitions))
 	st.Effects.RecordUnhealthyPartitions(st.SeriesLayout.UnderMinISRSeriesIndex(), at.Add(o.ISRShrinkDelay),
 		o.UnderMinISRTime, len(class.partitions))
@@ -282,4 +283,13 @@ func (st *Stage) stallPartition(
 		}
 	}
 	return longest
+}
+
+// createdPartitionCount returns how many partitions a topic has at the time to which the cluster is
+// set.
+func (st *Stage) createdPartitionCount(topic int) int {
+	if h := st.Cluster.Topics(); h != nil {
+		return h.CurrentSpec().Topics[topic].Partitions
+	}
+	return st.Spec.Topics[topic].Partitions
 }

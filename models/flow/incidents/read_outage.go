@@ -2,6 +2,7 @@ package incidents
 
 import (
 	"math"
+	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/effects"
@@ -65,7 +66,7 @@ func (st *Stage) addReadOutagesOfGroup(r groupReading, at sim.Time, o *impact.Ou
 		if !ok || !st.StartAtFirstRecord(&x, topic, number, slack) {
 			continue
 		}
-		x.Partition, x.FirstMemberResumeIndex, x.IsForwarded = r.index, draw, st.HasOnlyForwardedRecords(topic)
+		x.Partition, x.FirstMemberResumeIndex, x.IsForwarded = r.index, draw, st.hasOnlyForwardedRecords(topic)
 		if x.RecordsVisibleAt > at.Add(stall.From) { // Otherwise the write stall belongs to a later fault.
 			x.ProducerExpiryCutoff = max(x.ProducerExpiryCutoff,
 				st.recordExpiryCutoff(topic, number, timespan.Span{From: at.Add(stall.From), To: at.Add(stall.To)}))
@@ -180,4 +181,11 @@ func readOutageFromStalls(
 		x.RecordsVisibleAt = min(x.RecordsVisibleAt, resume)
 	}
 	return x, true
+}
+
+// hasOnlyForwardedRecords reports whether all records of a topic are written by forwarding groups.
+func (st *Stage) hasOnlyForwardedRecords(topic int) bool {
+	return !slices.ContainsFunc(st.StreamIndexesByTopic[topic], func(i int) bool {
+		return st.Streams[i].ForwardingGroupIndex == setup.NoIndex
+	})
 }

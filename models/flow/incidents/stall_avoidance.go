@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/effects"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
@@ -110,7 +111,7 @@ func (st *Stage) avoidanceOf(x effects.StreamStall, stalls []effects.StreamStall
 		a.leaderlessMultiple = min(1, stalledFraction)
 	}
 	rate := s.FractionOfProducerRate * s.OfferedRecords(x.From, until) / seconds / float64(p.Instances)
-	if rate == 0 || stalledFraction == 0 || stalledFraction >= setup.AllRecordsFractionThreshold ||
+	if rate == 0 || stalledFraction == 0 || stalledFraction >= rounding.AllRecordsFractionThreshold ||
 		p.Partitioner == scenario.DefaultPartitioner && p.Client != scenario.FranzGo && !s.Config.AdaptivePartitioner {
 		return a
 	}
@@ -144,7 +145,7 @@ func (q *queueGrowth) phases(expiredUntil, firstExpiry sim.Time, capacity float6
 	from, ends := q.From, []sim.Time{min(expiredUntil, q.To), q.To}
 	// A queue is longest just before its first records expire. If it fills the buffer, the time matters.
 	if peakAt := min(q.To, firstExpiry); q.sentBy(peakAt) > capacity {
-		ends = append(ends, setup.FirstTimeAbove(from, peakAt, capacity, q.sentBy), peakAt)
+		ends = append(ends, rounding.FirstTimeAbove(from, peakAt, capacity, q.sentBy), peakAt)
 	}
 	slices.Sort(ends)
 	for _, to := range ends {

@@ -79,7 +79,7 @@ func (st *Stage) addContendedProduceLatency(producer int) (records float64, err 
 		}
 		latency := all[i].ProduceLatencyByProducer[st.ProducerIndexInTopic(producer)]
 		st.Producers.All()[producer].Latency.MergeScaled(latency, 1, n)
-		if records += n; n >= 1 && all[i].DurationNanos > float64(catchup.CatchUpSampleInterval) &&
+		if records += n; n >= 1 && all[i].DurationNanos > float64(catchup.SampleInterval) &&
 			latency.Max() > int64(impact.MaxMeasurableProduceLatency) {
 			st.reportQueueBehindCatchUp(producer)
 		}
@@ -124,7 +124,7 @@ func (st *Stage) addContendedConsumerMetrics(
 		if err != nil {
 			return nil, 0, err
 		}
-		total, groupIndex := backlog.Epsilon, st.GroupIndexInTopic(group, topic)
+		total, groupIndex := backlog.Epsilon, st.groupIndexInTopic(group, topic)
 		for _, i := range st.StreamIndexesByTopic[topic] {
 			total += st.Streams[i].RecordsBetween(sim.Time(st.Spec.Warmup), ends)
 		}

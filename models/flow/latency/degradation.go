@@ -59,10 +59,10 @@ func (st *Stage) addDegradedConsumerMetrics(
 			if err != nil {
 				return 0, err
 			}
-			groupIndex, degraded := st.GroupIndexInTopic(group, topic), &reads.DeliveryByTopic[t]
+			groupIndex, degraded := st.groupIndexInTopic(group, topic), &reads.DeliveryByTopic[t]
 			share := min(1-records[at],
-				degraded.RecordFraction*st.TopicRecordsDuring(topic, span)/max(backlog.Epsilon,
-					st.TopicRecordsDuring(topic, whole)))
+				degraded.RecordFraction*st.topicRecordsDuring(topic, span)/max(backlog.Epsilon,
+					st.topicRecordsDuring(topic, whole)))
 			baseline.MergeWithQuantileDelay(&g.Metrics.DeliveryLatencyByTopic[at], delivery, &degraded.Latency,
 				healthy.DeliveryLatencyByGroup[groupIndex], share*float64(delivery.Count())/float64(len(records)))
 			records[at], healthyLag = records[at]+share, healthy.LagTimeByGroup[groupIndex]
@@ -79,4 +79,22 @@ func (st *Stage) addDegradedConsumerMetrics(
 		}
 	}
 	return time, nil
+}
+
+// topicRecordsDuring returns the number of records that a topic receives during a period.
+func (st *Stage) topicRecordsDuring(topic int, x timespan.Span) (records float64) {
+	for _, i := range st.StreamIndexesByTopic[topic] {
+		records += st.Streams[i].RecordsBetween(x.From, x.To)
+	}
+	return records
+}
+
+// groupIndexInTopic returns a group's position among the groups that consume a topic.
+func (st *Stage) groupIndexInTopic(group, topic int) (n int) {
+	for i := range group {
+		if slices.Contains(st.Spec.Groups[i].Topics, topic) {
+			n++
+		}
+	}
+	return n
 }

@@ -5,7 +5,6 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/faults"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/models/kafka/tiered"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -51,23 +50,5 @@ func addUploadShare(p *setup.Scenario, x *BrokerStreamShare, topic int, fraction
 	if p.HasTieredStorage && p.Spec.IsEverTiered(topic) {
 		x.sentToFollowersAndConsumers += fraction
 		x.readFromDisk += float64(fraction * p.UploadDiskReadShares[topic])
-	}
-}
-
-// EstimateUploadDiskReads computes which part of each topic's uploads is read from disk, at the mean rates.
-func EstimateUploadDiskReads(p *setup.Scenario) {
-	if !p.HasTieredStorage {
-		return
-	}
-	rates, written := p.Spec.PartitionWriteRatesByTopic(0), make([]float64, len(p.Spec.Clusters))
-	for i, rate := range rates {
-		t := &p.Spec.Topics[i]
-		written[t.Cluster] += rate * float64(t.Partitions*t.ReplicationFactor) / float64(len(p.Spec.Clusters[t.Cluster].Brokers))
-	}
-	for i, rate := range rates {
-		t := &p.Spec.Topics[i]
-		cache := float64(p.Spec.Clusters[t.Cluster].Brokers[0].Hardware.PageCache)
-		fillSeconds := t.ClosedSegmentBytes(rate) / max(1, rate)
-		p.UploadDiskReadShares = append(p.UploadDiskReadShares, tiered.UploadDiskReadShare(cache, written[t.Cluster]*fillSeconds))
 	}
 }

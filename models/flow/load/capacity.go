@@ -1,8 +1,8 @@
 package load
 
 import (
+	"github.com/kafkasim/kafkasim/models/compaction"
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
-	"github.com/kafkasim/kafkasim/models/flow/cleaners"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/topology"
@@ -75,5 +75,13 @@ func PeakLoadInBrokers(p *setup.Scenario, streams []recordstream.Stream, cluster
 		busy = max(busy, load[host.CPU]/SpareCores(h, len(brokers)),
 			max(load[host.NetworkIn], load[host.NetworkOut])/float64(h.NetworkBase), load[host.DiskBusyTime]/float64(h.DiskWrite))
 	}
-	return busy / cleaners.ClientShare(p)
+	return busy / clientShare(p)
+}
+
+// clientShare returns the fraction of a broker's capacity that its log cleaner always leaves to clients.
+func clientShare(p *setup.Scenario) float64 {
+	if p.KeysByTopic == nil {
+		return 1
+	}
+	return 1 - compaction.ContendedShare
 }

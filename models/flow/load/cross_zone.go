@@ -5,9 +5,11 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/faults"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/tally"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -40,7 +42,7 @@ func (st *Stage) ReadersAt(at sim.Time) []TopicReaders {
 		if !st.Spec.Clusters[g.Cluster].CanCreateOffsetsTopic() {
 			continue
 		}
-		spread := st.SpreadAt(st.Racks.Groups[i], g.Cluster, g.Zones, at)
+		spread := st.spreadAt(st.Racks.Groups[i], g.Cluster, g.Zones, at)
 		for _, t := range g.Topics {
 			if st.Spec.FetchesFromFollowers(g) {
 				all[t].addFollowerReads(spread, slices.Index(st.Racks.Names[g.Cluster], g.Config.Rack))
@@ -117,5 +119,26 @@ func (st *Stage) writersAt(s *recordstream.Stream, at sim.Time) setup.RackSpread
 	case home != cluster:
 		return slices.Repeat(setup.RackSpread{1 / float64(racks)}, racks)
 	}
-	return st.SpreadAt(spread, cluster, zones, at)
+	return st.spreadAt(spread, cluster, zones, at)
+}
+
+// spreadAt returns a client's spread at the given time. If the client has zones, its surviving instances
+// take over the traffic of a lost one.
+func (st *Stage) spreadAt(s setup.RackSpread, cluster int, zones []string, at sim.Time) setup.RackSpread {
+	for i := 0; i < len(st.Spec.Faults) && len(zones) > 0 && s != nil; i++ {
+		f := &st.Spec.Faults[i]
+		if f.Kind != scenario.RackLoss || f.Target.Cluster != cluster || at < sim.Time(f.At) ||
+			at >= sim.Time(f.At).Add(f.Duration) {
+			continue
+		}
+		if lost := slices.Index(st.Racks.Names[cluster], f.Target.Rack); lost >= 0 && s[lost] < 1-rounding.SaturationTolerance {
+			remaining := 1 - s[lost]
+			s = slices.Clone(s)
+			s[lost] = 0
+			for rack := range s {
+				s[rack] /= remaining
+			}
+		}
+	}
+	return s
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/compaction"
 	"github.com/kafkasim/kafkasim/models/flow/load"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
-	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -102,7 +102,7 @@ func (rs *brokerResources) endPeriod(seconds float64) {
 		done := min(due, r.bucket.MaxAmountIn(seconds))
 		r.bucket.Advance(seconds, done)
 		if kind := host.Resource(i % load.ResourcesPerBroker); kind == host.DiskBusyTime ||
-			kind == host.NetworkOut && due-done > setup.SaturationTolerance*done {
+			kind == host.NetworkOut && due-done > rounding.SaturationTolerance*done {
 			r.backlog = due - done
 		} else {
 			r.backlog = 0
@@ -111,7 +111,7 @@ func (rs *brokerResources) endPeriod(seconds float64) {
 }
 
 func (r *brokerResource) isSaturated() bool {
-	return r.used >= r.capacity*(1-setup.SaturationTolerance)
+	return r.used >= r.capacity*(1-rounding.SaturationTolerance)
 }
 
 // reserveForCleaners withholds the mean disk and CPU load of each broker's log cleaner from clients, up to

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/load"
+	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
@@ -149,7 +150,7 @@ func (o *overloadSimulator) runPeriod(x timespan.Span) {
 	}
 	isContended := o.hasBacklog()
 	for i := range o.resources.all {
-		if r := &o.resources.all[i]; r.used > r.capacity*(1+setup.SaturationTolerance) {
+		if r := &o.resources.all[i]; r.used > r.capacity*(1+rounding.SaturationTolerance) {
 			r.overloadedAt, isContended = min(r.overloadedAt, x.From), true
 		}
 	}
@@ -286,7 +287,7 @@ func (o *overloadSimulator) limitReads(x timespan.Span) {
 	for i := range o.writers {
 		w, factor, isLimited := &o.writers[i], math.Inf(1), false
 		for _, l := range w.lanes {
-			if r := l.outboundLink; r.backlog > 0 || r.used > r.capacity*(1+setup.SaturationTolerance) {
+			if r := l.outboundLink; r.backlog > 0 || r.used > r.capacity*(1+rounding.SaturationTolerance) {
 				factor, isLimited = min(factor, r.capacity/r.used), true
 			}
 		}

@@ -6,7 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/load"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
-	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -173,9 +173,9 @@ func (l *leaderLane) settle() {
 
 // settleSatisfiedLanes settles the lanes whose demand, or whose writer's demand, is met.
 func (w *overloadWriter) settleSatisfiedLanes() {
-	isSatisfied := w.allocatedRate() >= w.demand*(1-setup.SaturationTolerance)
+	isSatisfied := w.allocatedRate() >= w.demand*(1-rounding.SaturationTolerance)
 	for _, l := range w.lanes {
-		if isSatisfied || l.rate >= l.demand*(1-setup.SaturationTolerance) {
+		if isSatisfied || l.rate >= l.demand*(1-rounding.SaturationTolerance) {
 			l.settle()
 		}
 	}

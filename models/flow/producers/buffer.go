@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/effects"
 	"github.com/kafkasim/kafkasim/models/flow/faults"
+	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -133,7 +134,7 @@ func (ps *Producer) periodsWithoutSpace(
 		if at >= end || held(end) <= capacity {
 			return end, false
 		}
-		return setup.FirstTimeAbove(at, end, capacity, held), true
+		return rounding.FirstTimeAbove(at, end, capacity, held), true
 	}
 	cycles := 0
 	if timeout > 0 {

@@ -10,6 +10,9 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/zones"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -26,7 +29,7 @@ func (st *Stage) LimitRemoteProducers() {
 		offset := 0.0
 		for _, l := range st.sharesByLeader(s) {
 			bytes, _ := st.Spec.ProducerConnectionThroughput(p, p.Location, cluster, l.partitions*len(p.TopicIndexes()))
-			for _, x := range st.PeriodsAtLocation(p) {
+			for _, x := range st.periodsAtLocation(p) {
 				st.Effects.AddWriteLimit(sendqueue.Limit{
 					Span: x, StreamIndex: i, RecordFraction: l.recordFraction, FractionOffset: offset,
 					MaxRecordsPerSecond: s.FractionOfProducerRate * float64(p.Instances) * bytes / float64(s.MeanRecordBytes),
@@ -40,10 +43,10 @@ func (st *Stage) LimitRemoteProducers() {
 // WriteDelaysOf divides the records of a stream by the round-trip time to their topic.
 func (st *Stage) WriteDelaysOf(s *recordstream.Stream) []LinkDelay {
 	total, remote := s.RecordsBetween(0, s.RateCurve().End()), 0.0
-	for _, x := range st.PeriodsAtLocation(&st.Spec.Producers[s.ProducerIndex]) {
+	for _, x := range st.periodsAtLocation(&st.Spec.Producers[s.ProducerIndex]) {
 		remote += s.RecordsBetween(min(x.From, s.RateCurve().End()), min(x.To, s.RateCurve().End()))
 	}
-	return []LinkDelay{{st.WriteRoundTripTime(s), remote}, {0, max(0, total-remote)}}
+	return []LinkDelay{{st.writeRoundTripTime(s), remote}, {0, max(0, total-remote)}}
 }
 
 // A leaderShare is the part of a record stream that one broker receives.
@@ -87,4 +90,33 @@ func AddFineUniformDistribution(s *stats.Sketch, from, to time.Duration, records
 		n := math.Round(records*(i+1)/parts) - math.Round(records*i/parts)
 		backlog.AddUniformDistribution(s, from+timespan.Scale(to-from, i/parts), from+timespan.Scale(to-from, (i+1)/parts), n)
 	}
+}
+
+// periodsAtLocation returns the parts of the run in which instances in another region have not taken
+// over a producer's traffic.
+func (st *Stage) periodsAtLocation(p *scenario.Producer) []timespan.Span {
+	var away []timespan.Span
+	for i := range st.Spec.Faults {
+		f := &st.Spec.Faults[i]
+		x := timespan.Span{From: sim.Time(zones.TakeoverTime(st.Spec, f, p)), To: sim.Time(f.At).Add(f.Duration)}
+		if x.From < x.To {
+			away = append(away, x)
+		}
+	}
+	_, last := st.LoadAndRunEnd()
+	return timespan.Subtract([]timespan.Span{{From: 0, To: last + 1}}, timespan.Union(away))
+}
+
+// writeRoundTripTime returns the round-trip time between a record stream's producer and its topic.
+// It is 0 for a forwarded stream, whose delay counts for the forwarding group.
+func (st *Stage) writeRoundTripTime(s *recordstream.Stream) time.Duration {
+	if s.ForwardingGroupIndex != setup.NoIndex {
+		return 0
+	}
+	return st.Spec.RoundTripTime(st.Spec.Producers[s.ProducerIndex].Location, st.Spec.Topics[s.TopicIndex].Cluster)
+}
+
+// linkSecondsPerAck returns the round-trip time between a producer and its primary cluster.
+func linkSecondsPerAck(spec *scenario.Spec, p *scenario.Producer) float64 {
+	return spec.RoundTripTime(p.Location, spec.Topics[p.Topic].Cluster).Seconds()
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/flow/topology"
@@ -79,7 +80,7 @@ func (st *Stage) countOversizedRecords() {
 		}
 		r, random := &w.recordCounts, rng.New(st.Seed, "producer/"+w.Spec.Name, "oversized records")
 		// Records that a stall or a backlog has lost or still holds are already counted.
-		open := float64(setup.RoundToInt(w.GeneratedRecords(0, w.RateCurve.End())) - r.LostToFullBuffer - r.LostExpired -
+		open := float64(rounding.ToInt(w.GeneratedRecords(0, w.RateCurve.End())) - r.LostToFullBuffer - r.LostExpired -
 			r.InFlightAtEnd)
 		fraction := w.RejectedRecords(w.RateCurve.End()) / max(backlog.Epsilon, st.recordsSentBy(i))
 		// Round at random, so that rare records count in some runs.

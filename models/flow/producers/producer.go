@@ -5,6 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/effects"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
@@ -123,8 +124,8 @@ func (ps *Producer) computeStalledRecordOutcomes(warmupEnd, loadEnd, last sim.Ti
 			}
 			ps.addStallLatency(&x, min(longest, x.To.Sub(x.StallsNewRecordsUntil)), longest, n, expired, unmeasured)
 		}
-		ps.recordCounts.LostExpired, ps.recordCounts.InFlightAtEnd = ps.recordCounts.LostExpired+setup.RoundToInt(lost),
-			ps.recordCounts.InFlightAtEnd+setup.RoundToInt(left)
+		ps.recordCounts.LostExpired, ps.recordCounts.InFlightAtEnd = ps.recordCounts.LostExpired+rounding.ToInt(lost),
+			ps.recordCounts.InFlightAtEnd+rounding.ToInt(left)
 	}
 }
 

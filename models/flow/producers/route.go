@@ -3,6 +3,7 @@ package producers
 import (
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
@@ -102,7 +103,7 @@ func (st *Stage) droppedRecords(client int) int64 {
 		if !moved {
 			n = w.OfferedRecords(h.From, h.To)
 		}
-		sum += setup.RoundToInt(n)
+		sum += rounding.ToInt(n)
 	}
 	return sum
 }

@@ -3,7 +3,7 @@ package producers
 import (
 	"slices"
 
-	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -38,7 +38,7 @@ func (st *Stage) recordReroutedStalls() {
 				waited = min(waited, y.To.Sub(y.From)+limit)
 			}
 			if p := &st.Spec.Producers[s.ProducerIndex]; p.Location != nil &&
-				len(timespan.Intersect([]timespan.Span{{From: y.To, To: y.To + 1}}, st.PeriodsAtLocation(p))) == 0 {
+				len(timespan.Intersect([]timespan.Span{{From: y.To, To: y.To + 1}}, st.periodsAtLocation(p))) == 0 {
 				// The instances went down with their region, so no record waits after the takeover.
 				waited = min(waited, y.To.Sub(y.From))
 			}
@@ -84,7 +84,7 @@ func (ps *Producer) PeriodsWithoutAcks(loadEnd sim.Time) []timespan.Span {
 				share += x.RecordFraction
 			}
 		}
-		if share >= setup.AllRecordsFractionThreshold {
+		if share >= rounding.AllRecordsFractionThreshold {
 			spans = append(spans, timespan.Span{From: boundaries[i-1], To: boundaries[i]})
 		}
 	}

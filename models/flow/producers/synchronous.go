@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/faults"
 	"github.com/kafkasim/kafkasim/models/flow/quota"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
@@ -86,7 +87,7 @@ func newSynchronousInput(p *setup.Scenario, index int) synchronousInput {
 	spec := &p.Spec.Producers[index]
 	return synchronousInput{
 		index: index, spec: spec, demand: workload.NewCurve(spec.Rate, p.Spec.Duration), warmupEnd: sim.Time(p.Spec.Warmup),
-		secondsPerRecord: impact.EstimateSynchronousLatency(p.Spec, spec).Seconds() + p.LinkSecondsPerAck(spec),
+		secondsPerRecord: impact.EstimateSynchronousLatency(p.Spec, spec).Seconds() + linkSecondsPerAck(p.Spec, spec),
 	}
 }
 
@@ -108,7 +109,7 @@ func (st *Stage) SimulateSynchronousProducers() (all []*SynchronousProducer, err
 			return nil, err
 		}
 		if in.latency.Count() > 0 {
-			in.secondsPerRecord = time.Duration(in.latency.Mean()).Seconds() + st.LinkSecondsPerAck(in.spec)
+			in.secondsPerRecord = time.Duration(in.latency.Mean()).Seconds() + linkSecondsPerAck(st.Spec, in.spec)
 		}
 		in.quota = quota.NewBudget(w.Quota, st.Scenario.Streams)
 		in.stalls, in.limits, in.crashes, in.degradedLatencies = st.takeStallsOf(i), st.takeLimitsOf(i),
@@ -172,7 +173,7 @@ func (st *Stage) degradedLatenciesOf(producer int) (all []degradedLatency) {
 			}
 		}
 		if rate > 0 {
-			all = append(all, degradedLatency{x.Span, share/rate + st.LinkSecondsPerAck(&st.Spec.Producers[producer])})
+			all = append(all, degradedLatency{x.Span, share/rate + linkSecondsPerAck(st.Spec, &st.Spec.Producers[producer])})
 		}
 	}
 	return all
@@ -337,7 +338,7 @@ func (sp *SynchronousProducer) endWait(w waitingInstances, at sim.Time) (expired
 	}
 	if w.since >= sp.warmupEnd { // Round the running total, so that fractions of an instance add up.
 		backlog.AddUniformDistribution(&o.Latency, at.Sub(w.since), at.Sub(w.since),
-			float64(setup.RoundToInt(o.DelayedRecords+w.count)-setup.RoundToInt(o.DelayedRecords)))
+			float64(rounding.ToInt(o.DelayedRecords+w.count)-rounding.ToInt(o.DelayedRecords)))
 		o.DelayedRecords += w.count
 	}
 	return 0

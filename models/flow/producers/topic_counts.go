@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/result/tally"
@@ -78,20 +79,20 @@ func (ps *Producer) ClientCountsByTopic() []tally.TopicRecords {
 		sum.AddScaled(*ps.outcomesOfTopic(k), 1)
 	}
 	divide := func(records int64, weightOf func(o *sendqueue.TopicOutcome) float64) []int64 {
-		return setup.DivideByWeight(records, setup.MapSlice(ps.outcomesByTopic, weightOf))
+		return rounding.DivideByWeight(records, ps.outcomesByTopic, weightOf)
 	}
 	// A full buffer and a dead instance affect all topics alike.
 	lostToCrashes := ps.recordsLostToCrashes()
 	offeredWhileDown := max(0, lostToCrashes-sum.Crashed) / topics
 
-	generated := divide(setup.RoundToInt(ps.GeneratedRecords(0, ps.RateCurve.End())), func(*sendqueue.TopicOutcome) float64 {
+	generated := divide(rounding.ToInt(ps.GeneratedRecords(0, ps.RateCurve.End())), func(*sendqueue.TopicOutcome) float64 {
 		return 1
 	})
 	dropped := divide(total.LostToFullBuffer, func(*sendqueue.TopicOutcome) float64 { return 1 })
 	expired := divide(total.LostExpired, func(o *sendqueue.TopicOutcome) float64 { return o.Expired })
 	pending := divide(total.InFlightAtEnd, func(o *sendqueue.TopicOutcome) float64 { return o.Pending })
 	phantom := divide(total.WrittenButReportedFailed, func(o *sendqueue.TopicOutcome) float64 { return o.Phantom })
-	crashed := divide(setup.RoundToInt(lostToCrashes), func(o *sendqueue.TopicOutcome) float64 {
+	crashed := divide(rounding.ToInt(lostToCrashes), func(o *sendqueue.TopicOutcome) float64 {
 		return offeredWhileDown + o.Crashed
 	})
 	for k := range counts {

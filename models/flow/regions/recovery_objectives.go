@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/standby"
 	"github.com/kafkasim/kafkasim/models/result/tally"
@@ -42,7 +43,7 @@ func (st *Stage) fillRecoveryPoint(o *standby.PrimaryOutage, r *tally.Recovery) 
 	if r.HasMirror, r.MissingAckedRecords = len(st.Standby.MirrorsToStandby(o)) > 0, o.MirrorLag; !r.HasMirror {
 		r.MissingAckedRecords = s.RecordsBetween(st.startOfUnmirroredHistory(o), o.From)
 	}
-	oldest := setup.FirstTimeAbove(0, o.From, s.RecordsBetween(0, o.From)-r.MissingAckedRecords, func(at sim.Time) float64 {
+	oldest := rounding.FirstTimeAbove(0, o.From, s.RecordsBetween(0, o.From)-r.MissingAckedRecords, func(at sim.Time) float64 {
 		return s.RecordsBetween(0, at)
 	})
 	r.MissingRecords = r.MissingAckedRecords +
@@ -132,7 +133,7 @@ func (st *Stage) CountUnreadLosses(counts *tally.Counts) {
 		}
 	}
 	round := func(topics []float64) []int64 {
-		return setup.RoundKeepingSum(topics, func(n *float64) float64 { return *n })
+		return rounding.KeepingSum(topics, func(n *float64) float64 { return *n })
 	}
 	for i, lostInIncidents := range st.Consumers.LostWithUnfetchedTruncations() {
 		destroyed, atRisk := round(destroyed[i]), round(atRisk[i])

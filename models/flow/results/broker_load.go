@@ -28,7 +28,7 @@ func (st *Stage) FillBrokerLoad(s *tally.Counts, intervals []load.SteadyInterval
 		}
 	}
 	step := max(
-		st.Spec.Duration/time.Duration(min(setup.LoadSamplesPerRun, max(24, setup.MaxBrokerLoadSamples/len(brokers)))), time.Second)
+		st.Spec.Duration/time.Duration(min(setup.LoadSamplesPerRun, max(24, maxBrokerLoadSamples/len(brokers)))), time.Second)
 	var over overload.Stats
 	for i := range intervals {
 		w := &intervals[i]
@@ -105,3 +105,6 @@ func (st *Stage) CrossZoneTraffic(intervals []load.SteadyInterval) tally.CrossZo
 	sum.Replication = max(0, sum.Replication)
 	return sum
 }
+
+// maxBrokerLoadSamples limits the number of load samples, summed over all brokers.
+const maxBrokerLoadSamples = 400_000

@@ -5,7 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/consumers"
 	"github.com/kafkasim/kafkasim/models/flow/effects"
-	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -17,7 +17,7 @@ import (
 func (st *Stage) BuildCounts() *tally.Counts {
 	s := &tally.Counts{
 		Spec: st.SpecAt(-1), HasThrottledTimes: true, LoadPhaseDuration: st.Spec.Duration,
-		BrokerFencingCount: setup.RoundToInt(st.Incidents.FencedBrokerCount()), Topics: st.Effects.TopicResults(),
+		BrokerFencingCount: rounding.ToInt(st.Incidents.FencedBrokerCount()), Topics: st.Effects.TopicResults(),
 	}
 	s.ClusterOperations.Reassignments = st.CatchUp.ClusterOperations().Reassignments
 	s.ClusterOperations.RollingRestarts = st.CatchUp.ClusterOperations().RollingRestarts
@@ -76,17 +76,17 @@ func (st *Stage) producerResults(i int, unprocessed []consumers.UnprocessedRecor
 	// A mean loss of less than one record must not become a run without losses every time.
 	random := rng.New(st.Seed, "producer/"+w.Spec.Name, "rounding of losses")
 	uniform := random.Float64()
-	lostAcked := setup.RoundSumsDown(uniform, losses, func(l *effects.RecordLosses) float64 { return l.LostAcked })
-	unconfirmed := setup.RoundKeepingSum(losses, func(l *effects.RecordLosses) float64 { return l.LostUnconfirmed })
-	truncated := setup.RoundSumsDown(uniform, losses, func(l *effects.RecordLosses) float64 { return l.Truncated })
-	phantom := setup.RoundKeepingSum(losses, func(l *effects.RecordLosses) float64 { return l.WrittenButReportedFailed })
-	duplicated := setup.RoundKeepingSum(losses, func(l *effects.RecordLosses) float64 { return l.Duplicated })
-	deleted := setup.RoundKeepingSum(unprocessed, func(u *consumers.UnprocessedRecords) float64 { return u.Deleted })
-	skipped := setup.RoundKeepingSum(unprocessed, func(u *consumers.UnprocessedRecords) float64 { return u.Skipped })
-	pending := setup.RoundKeepingSum(unprocessed, func(u *consumers.UnprocessedRecords) float64 { return u.Pending })
-	expiredButWritten := setup.RoundKeepingSum(losses, func(l *effects.RecordLosses) float64 { return l.ExpiredButWritten })
-	neverRead := setup.RoundKeepingSum(losses, func(l *effects.RecordLosses) float64 { return l.NeverRead })
-	for k, aborted := range st.FractionsLostToAborts(i) {
+	lostAcked := rounding.SumsDown(uniform, losses, func(l *effects.RecordLosses) float64 { return l.LostAcked })
+	unconfirmed := rounding.KeepingSum(losses, func(l *effects.RecordLosses) float64 { return l.LostUnconfirmed })
+	truncated := rounding.SumsDown(uniform, losses, func(l *effects.RecordLosses) float64 { return l.Truncated })
+	phantom := rounding.KeepingSum(losses, func(l *effects.RecordLosses) float64 { return l.WrittenButReportedFailed })
+	duplicated := rounding.KeepingSum(losses, func(l *effects.RecordLosses) float64 { return l.Duplicated })
+	deleted := rounding.KeepingSum(unprocessed, func(u *consumers.UnprocessedRecords) float64 { return u.Deleted })
+	skipped := rounding.KeepingSum(unprocessed, func(u *consumers.UnprocessedRecords) float64 { return u.Skipped })
+	pending := rounding.KeepingSum(unprocessed, func(u *consumers.UnprocessedRecords) float64 { return u.Pending })
+	expiredButWritten := rounding.KeepingSum(losses, func(l *effects.RecordLosses) float64 { return l.ExpiredButWritten })
+	neverRead := rounding.KeepingSum(losses, func(l *effects.RecordLosses) float64 { return l.NeverRead })
+	for k, aborted := range fractionsLostToAborts(st.Scenario, i) {
 		r := &out.ByTopic[k]
 		written := min(expiredButWritten[k], r.LostExpired)
 		pending[k] += min(neverRead[k], written)
@@ -118,7 +118,7 @@ func (st *Stage) assignOutcomes(r *tally.TopicRecords, abortedFraction float64, 
 	}
 	left -= r.LostAcked
 	r.LostUnconfirmed = take(later.LostUnconfirmed)
-	aborted := setup.RoundToInt(abortedFraction * float64(left))
+	aborted := rounding.ToInt(abortedFraction * float64(left))
 	r.LostExpired, left = r.LostExpired+aborted, left-aborted
 	r.LostToRetention, r.LostSkipped = take(later.LostToRetention), take(later.LostSkipped)
 	r.InFlightAtEnd += take(later.InFlightAtEnd)

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/load"
-	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
@@ -70,7 +70,7 @@ func (st *Stage) fillCommittedLagSeries(group int, series []result.Series) {
 		line, has := st.SeriesLayout.CommittedLagSeriesIndex(group, topic, partition)
 		for k := 0; has && k < len(series[line].Values); k++ {
 			if k < len(metrics.LagSeries) {
-				tally.AddToSeries(&series[line], k, setup.RoundToInt(max(0, metrics.CommittedLags[k*valuesPerPoint+i])))
+				tally.AddToSeries(&series[line], k, rounding.ToInt(max(0, metrics.CommittedLags[k*valuesPerPoint+i])))
 			} else {
 				series[line].Values[k] = math.NaN()
 			}

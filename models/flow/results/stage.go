@@ -15,7 +15,6 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/producers"
 	"github.com/kafkasim/kafkasim/models/flow/regions"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
-	"github.com/kafkasim/kafkasim/models/flow/uploads"
 	"github.com/kafkasim/kafkasim/models/flow/windowing"
 )
 
@@ -25,7 +24,6 @@ type Input struct {
 	Faults      *faults.Stage
 	Cleaners    *cleaners.Stage
 	Load        *load.Stage
-	Uploads     *uploads.Stage
 	Disks       *disks.Stage
 	CatchUp     *catchup.Stage
 	Effects     *effects.Log

@@ -20,7 +20,7 @@ func (st *Stage) FillCompaction(counts *tally.Counts) {
 			if l := st.Cleaners.CleanedLog(t, n); l != nil {
 				one.BacklogBytes, one.Passes = l.BacklogBytes, l.Work.Passes
 				one.ReadBytes, one.WrittenBytes = l.Work.ReadBytes, l.Work.WrittenBytes
-				counts.Cleaner.BusyFraction = st.Cleaners.Compacted().Utilization
+				counts.Cleaner.BusyFraction = st.Cleaners.Utilization()
 			}
 			for range st.Cluster.Replicas(int32(p)) {
 				sum.Add(&one)
@@ -35,15 +35,7 @@ func (st *Stage) tieredCounts() *tally.TieredStorage {
 	if !st.HasTieredStorage {
 		return nil
 	}
-	c := &tally.TieredStorage{UploadedBytes: -st.Uploads.History().UnsentBytes}
-	for _, s := range st.Uploads.History().Samples {
-		sum := 0.0
-		for _, bytes := range s.ByTopic {
-			sum += bytes
-		}
-		c.PeakUploadLagBytes = max(c.PeakUploadLagBytes, sum)
-	}
-	st.Disks.AddTieredSizes(c)
+	c := st.Disks.TieredCounts()
 	for _, g := range st.Consumers.Groups() {
 		c.ReadBytes, c.ReadBytesByGroup = c.ReadBytes+g.RemoteReads.Bytes, append(c.ReadBytesByGroup, g.RemoteReads.Bytes)
 	}

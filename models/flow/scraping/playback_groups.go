@@ -4,7 +4,7 @@ import (
 	"math"
 
 	"github.com/kafkasim/kafkasim/models/flow/consumers"
-	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/result/playback"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -48,7 +48,7 @@ func (s *SceneRecorder) sampleGroup(index int, g *consumers.Group, until sim.Tim
 		sampler.sampledLag = math.Round(lag)
 		g.SampleMembers(out.Members, from, at)
 	}
-	out.Lag.Set(at, setup.RoundToInt(lag))
+	out.Lag.Set(at, rounding.ToInt(lag))
 }
 
 func (gs *groupSampler) sampleLosses(g *consumers.Group, at playback.Millis) {
@@ -56,6 +56,6 @@ func (gs *groupSampler) sampleLosses(g *consumers.Group, at playback.Millis) {
 	for _, n := range g.UnprocessedCountsByStream {
 		skipped, deleted = skipped+n.Skipped, deleted+n.Deleted
 	}
-	gs.skipped.Set(at, setup.RoundToInt(skipped))
-	gs.deleted.Set(at, setup.RoundToInt(deleted))
+	gs.skipped.Set(at, rounding.ToInt(skipped))
+	gs.deleted.Set(at, rounding.ToInt(deleted))
 }

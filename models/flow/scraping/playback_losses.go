@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/flow/producers"
-	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
@@ -128,8 +128,8 @@ func (s *SceneRecorder) recordProducer(out *playback.Producer, ps *producers.Pro
 		losses[eventlog.LostToFullBuffer].Add(at, dropped+overflow)
 		losses[eventlog.LostExpired].Add(at, expired+overflow+ps.RejectedRecords(now)-ps.RejectedRecords(before))
 		buffered := min(capacity, stalled+backlog)
-		out.Buffered.Set(at, setup.RoundToInt(buffered))
-		out.BufferPercent.Set(at, setup.RoundToInt(100*buffered/max(1, capacity)))
+		out.Buffered.Set(at, rounding.ToInt(buffered))
+		out.BufferPercent.Set(at, rounding.ToInt(100*buffered/max(1, capacity)))
 		before = now
 	}
 	if ps.CrashEffects != nil {

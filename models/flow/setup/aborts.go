@@ -7,9 +7,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// abortedRecordFraction returns the share of a record stream's records whose transactions time out.
+// AbortedRecordFraction returns the share of a record stream's records whose transactions time out.
 // These records load the brokers like any others.
-func abortedRecordFraction(s *recordstream.Stream, spec *scenario.Spec) float64 {
+func AbortedRecordFraction(s *recordstream.Stream, spec *scenario.Spec) float64 {
 	producer := &spec.Producers[s.ProducerIndex]
 	if s.ForwardingGroupIndex != NoIndex {
 		producer = spec.Groups[s.ForwardingGroupIndex].Writer
@@ -23,19 +23,7 @@ func AbortedFractionSkippedBy(s *recordstream.Stream, spec *scenario.Spec, g *sc
 	if !g.Config.ReadCommitted {
 		return 0
 	}
-	return abortedRecordFraction(s, spec)
-}
-
-// FractionsLostToAborts returns the share of a producer's records for each of its topics that are
-// never delivered because a transaction times out, either the producer's own or that of a group that
-// forwards them.
-func (p *Scenario) FractionsLostToAborts(producer int) (shares []float64) {
-	for i := range p.Streams {
-		if s := &p.Streams[i]; s.ProducerIndex == producer && s.SourceStreamIndex == i {
-			shares = append(shares, 1-p.fractionSurvivingAborts(i))
-		}
-	}
-	return shares
+	return AbortedRecordFraction(s, spec)
 }
 
 // LosesAbortedRecords reports whether a topic's aborted records count as lost. As in the batch
@@ -49,23 +37,4 @@ func (p *Scenario) LosesAbortedRecords(topic int) bool {
 		}
 	}
 	return !read || committed
-}
-
-// fractionSurvivingAborts returns the fraction of a record stream that reaches consumers despite
-// aborted transactions. An exactly-once group loses none, because it processes them again.
-func (p *Scenario) fractionSurvivingAborts(stream int) float64 {
-	s := &p.Streams[stream]
-	share := 1 - abortedRecordFraction(s, p.Spec)
-	isRetried := s.ForwardingGroupIndex != NoIndex && p.Spec.Groups[s.ForwardingGroupIndex].Delivery == scenario.ExactlyOnce
-	if isRetried || !p.LosesAbortedRecords(s.TopicIndex) {
-		share = 1
-	}
-	downstream := 1.0
-	// Search only later record streams, because a forwarded stream comes after its source.
-	for i := stream + 1; i < len(p.Streams); i++ {
-		if next := &p.Streams[i]; next.ForwardingGroupIndex != NoIndex && next.SourceStreamIndex == stream {
-			downstream = min(downstream, p.fractionSurvivingAborts(i))
-		}
-	}
-	return share * downstream
 }

@@ -3,6 +3,7 @@ package setup
 import (
 	"math"
 	"slices"
+	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/quota"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
@@ -103,3 +104,8 @@ func (ps *Client) GeneratedRate() *workload.Curve {
 	}
 	return ps.Backlog.OfferedRate
 }
+
+// MetadataRefreshDelay approximates how long a client needs to learn that the controller has fenced
+// a partition's leader. It is short because a client refreshes its metadata as soon as a request
+// fails.
+const MetadataRefreshDelay = time.Second

@@ -2,14 +2,9 @@ package setup
 
 import (
 	"slices"
-	"time"
 
-	"github.com/kafkasim/kafkasim/models/flow/recordstream"
-	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/sim"
 )
 
 // RackLayout holds the racks of a scenario's brokers and clients. Racks are numbered within each cluster.
@@ -53,57 +48,6 @@ func newRackLayout(spec *scenario.Spec) RackLayout {
 		l.Groups = append(l.Groups, spread(g.Cluster, g.Location, g.Zones, g.MaxPods()))
 	}
 	return l
-}
-
-// SpreadAt returns a client's spread at the given time. If the client has zones, its surviving instances
-// take over the traffic of a lost one.
-func (run *Run) SpreadAt(s RackSpread, cluster int, zones []string, at sim.Time) RackSpread {
-	for i := 0; i < len(run.Spec.Faults) && len(zones) > 0 && s != nil; i++ {
-		f := &run.Spec.Faults[i]
-		if f.Kind != scenario.RackLoss || f.Target.Cluster != cluster || at < sim.Time(f.At) ||
-			at >= sim.Time(f.At).Add(f.Duration) {
-			continue
-		}
-		if lost := slices.Index(run.Racks.Names[cluster], f.Target.Rack); lost >= 0 && s[lost] < 1-SaturationTolerance {
-			remaining := 1 - s[lost]
-			s = slices.Clone(s)
-			s[lost] = 0
-			for rack := range s {
-				s[rack] /= remaining
-			}
-		}
-	}
-	return s
-}
-
-// PeriodsAtLocation returns the parts of the run in which instances in another region have not taken
-// over a producer's traffic.
-func (run *Run) PeriodsAtLocation(p *scenario.Producer) []timespan.Span {
-	var away []timespan.Span
-	for i := range run.Spec.Faults {
-		f := &run.Spec.Faults[i]
-		if x := (timespan.Span{
-			From: sim.Time(zones.TakeoverTime(run.Spec, f, p)), To: sim.Time(f.At).Add(f.Duration),
-		}); x.From < x.To {
-			away = append(away, x)
-		}
-	}
-	_, last := run.LoadAndRunEnd()
-	return timespan.Subtract([]timespan.Span{{From: 0, To: last + 1}}, timespan.Union(away))
-}
-
-// WriteRoundTripTime returns the round-trip time between a record stream's producer and its topic.
-// It is 0 for a forwarded stream, whose delay counts for the forwarding group.
-func (run *Run) WriteRoundTripTime(s *recordstream.Stream) time.Duration {
-	if s.ForwardingGroupIndex != NoIndex {
-		return 0
-	}
-	return run.Spec.RoundTripTime(run.Spec.Producers[s.ProducerIndex].Location, run.Spec.Topics[s.TopicIndex].Cluster)
-}
-
-// LinkSecondsPerAck returns the round-trip time between a producer and its primary cluster.
-func (p *Scenario) LinkSecondsPerAck(producer *scenario.Producer) float64 {
-	return p.Spec.RoundTripTime(producer.Location, p.Spec.Topics[producer.Topic].Cluster).Seconds()
 }
 
 // HostOf returns the index of the first broker on a broker's host, and the number of brokers there.

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/compaction"
-	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/flow/quota"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
@@ -58,33 +57,6 @@ type BusyConnections struct {
 // Utilization adds up the two transfers of a write, because a connection's next request waits for both.
 func (b BusyConnections) Utilization() float64 { return max(b.Produce+b.Replication, b.Fetch) }
 
-// keysOfCleanedTopics returns the keys of each topic that is cleaned, or nil if no topic is.
-func keysOfCleanedTopics(spec *scenario.Spec) (keys []*compaction.Keys) {
-	for t := range spec.Topics {
-		if spec.IsCleaned(t) {
-			if keys == nil {
-				keys = make([]*compaction.Keys, len(spec.Topics))
-			}
-			keys[t] = compaction.NewKeys(spec, t)
-		}
-	}
-	return keys
-}
-
-func (p *Scenario) IsCleaned(topic int) bool {
-	return p.KeysByTopic != nil && p.KeysByTopic[topic] != nil
-}
-
-// GroupIndexInTopic returns a group's position among the groups that consume a topic.
-func (run *Run) GroupIndexInTopic(group, topic int) (n int) {
-	for i := range group {
-		if slices.Contains(run.Spec.Groups[i].Topics, topic) {
-			n++
-		}
-	}
-	return n
-}
-
 // MeasuredPartOf returns the part of a period between the warm-up and the end of the load. It is
 // empty or reversed if there is none.
 func (run *Run) MeasuredPartOf(x timespan.Span) timespan.Span {
@@ -94,10 +66,6 @@ func (run *Run) MeasuredPartOf(x timespan.Span) timespan.Span {
 
 // NoIndex is the value of a producer or group index that refers to nothing.
 const NoIndex = recordstream.NoIndex
-
-func (p *Scenario) HasGroup(matches func(g *scenario.Group) bool) bool {
-	return classify.Query{Spec: p.Spec}.HasGroup(matches)
-}
 
 func (run *Run) GroupPartitionCount(group int) (n int) {
 	for _, t := range run.Spec.Groups[group].Topics {
@@ -172,6 +140,7 @@ func New(
 		p.StreamIndexesByTopic[t] = append(p.StreamIndexesByTopic[t], i)
 	}
 	p.KeysByTopic, p.HasTieredStorage = keysOfCleanedTopics(spec), spec.HasTieredStorage()
+	p.UploadDiskReadShares = uploadDiskReadShares(spec)
 	for i := range spec.Clusters {
 		h := spec.Clusters[i].Brokers[0].Hardware
 		p.NetworkDelayByCluster = append(p.NetworkDelayByCluster,
@@ -211,11 +180,6 @@ func (run *Run) GroupsConsuming(topic, partition int) iter.Seq2[int, int32] {
 	}
 }
 
-// CallsPublishingService reports whether a service publishes records when a group processes one.
-func CallsPublishingService(spec *scenario.Spec, g *scenario.Group) bool {
-	return slices.ContainsFunc(g.Processing.Calls, func(to int) bool { return len(spec.ReachablePublishingServices(to)) > 0 })
-}
-
 // PublishingGroups describes the consumer groups whose calls make services publish records.
 type PublishingGroups struct {
 	ProcessedRateByGroup []*workload.Curve // records/s that each group processes; nil for other groups
@@ -237,17 +201,7 @@ func (run *Run) ReadStallsForAllGroups(topic int, span impact.TimeInterval) []im
 	return reads
 }
 
-// NextObjectStoreChange returns the first start or end of an object store outage after at, or Never.
-func (run *Run) NextObjectStoreChange(at sim.Time) sim.Time {
-	next := sim.Never
-	for i := 0; run.HasTieredStorage && i < len(run.Spec.Faults); i++ {
-		switch f := &run.Spec.Faults[i]; {
-		case f.Kind != scenario.ObjectStoreOutage:
-		case sim.Time(f.At) > at:
-			next = min(next, sim.Time(f.At))
-		case f.Duration != scenario.Forever && sim.Time(f.At+f.Duration) > at:
-			next = min(next, sim.Time(f.At+f.Duration))
-		}
-	}
-	return next
+// CallsPublishingService reports whether a service publishes records when a group processes one.
+func CallsPublishingService(spec *scenario.Spec, g *scenario.Group) bool {
+	return slices.ContainsFunc(g.Processing.Calls, func(to int) bool { return len(spec.ReachablePublishingServices(to)) > 0 })
 }

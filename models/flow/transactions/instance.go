@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/incidents"
 	"github.com/kafkasim/kafkasim/models/flow/producers"
+	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/sim"
@@ -88,7 +89,7 @@ func (t *transactionalInstance) nextStalledTransaction(now sim.Time) (x delayedT
 			continue
 		}
 		if needed := t.random.Exp(); t.meanStalledChoices(timespan.Span{From: from, To: until}, s.RecordFraction) > needed {
-			x.stalledAt, trigger = setup.FirstTimeAbove(from, until, needed, func(at sim.Time) float64 {
+			x.stalledAt, trigger = rounding.FirstTimeAbove(from, until, needed, func(at sim.Time) float64 {
 				return t.meanStalledChoices(timespan.Span{From: from, To: at}, s.RecordFraction)
 			}), s
 		}
@@ -116,7 +117,7 @@ func (t *transactionalInstance) meanStalledChoices(period timespan.Span, fractio
 	}
 	spec := t.client.Spec
 	records := t.client.OfferedRecords(period.From, period.To) / float64(spec.Instances)
-	if spec.Keys.Count == 0 && fraction < setup.AllRecordsFractionThreshold {
+	if spec.Keys.Count == 0 && fraction < rounding.AllRecordsFractionThreshold {
 		records = min(records, 1+records/setup.RecordsPerFullBatch(spec))
 	}
 	return records * fraction

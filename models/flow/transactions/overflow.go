@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/producers"
+	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -36,7 +37,7 @@ func overflowPeriods(ps *producers.Producer, instances []instanceHistory, flushR
 		heldUntil := func(at sim.Time) float64 { return ps.OfferedRecords(x.records.From, at) }
 		if heldUntil(x.records.To) > admitted {
 			periods = append(periods, timespan.Span{
-				From: setup.FirstTimeAbove(x.records.From, x.records.To, admitted, heldUntil), To: x.records.To,
+				From: rounding.FirstTimeAbove(x.records.From, x.records.To, admitted, heldUntil), To: x.records.To,
 			})
 		}
 	}

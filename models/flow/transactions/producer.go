@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/incidents"
 	"github.com/kafkasim/kafkasim/models/flow/producers"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
@@ -142,7 +143,7 @@ func (st *Stage) holdBackReadsOfOpenTransactions(s *recordstream.Stream, instanc
 		var open []timespan.Span
 		for _, x := range delayed {
 			appended := x.records
-			if x.stalledFraction >= setup.AllRecordsFractionThreshold { // Nothing is appended once the coordinator is down.
+			if x.stalledFraction >= rounding.AllRecordsFractionThreshold { // Nothing is appended once the coordinator is down.
 				appended.To = x.stalledRecordsFrom
 			}
 			if x.decidedAt > x.records.To &&
@@ -241,7 +242,7 @@ func (h instanceHistory) readOutages(needsCommit bool, runEnd sim.Time) (outages
 	for _, x := range h {
 		outage.From = min(outage.From, x.records.From)
 		// The wait continues with the next transaction.
-		if isHidden := needsCommit || x.stalledFraction >= setup.AllRecordsFractionThreshold; isHidden && x.endedAt > x.records.To {
+		if isHidden := needsCommit || x.stalledFraction >= rounding.AllRecordsFractionThreshold; isHidden && x.endedAt > x.records.To {
 			if x.isAborted {
 				// Begin before the sampled outages and the open transactions of other instances, because
 				// the cutoff does not apply to records that have already arrived in a blocked partition.

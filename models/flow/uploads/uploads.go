@@ -22,24 +22,24 @@ import (
 // An History records how far the uploads of tiered topics are behind during a run, beyond their
 // usual delay. It is empty if they always keep up.
 type History struct {
-	Samples []UploadSample
+	samples []sample
 	loads   []load.Extra // difference between the actual uploads and the rate of new records
-	// UnsentBytes corrects the uploaded bytes for topics that become tiered during the run: the bytes
+	// unsentBytes corrects the uploaded bytes for topics that become tiered during the run: the bytes
 	// written until then, minus the size of their logs at that time.
-	UnsentBytes float64
+	unsentBytes float64
 	bottleneck  string // the reason why uploads are slower than writes, or ""
 }
 
-// An UploadSample holds the upload backlog in bytes at one time. Both slices are nil without a backlog.
-type UploadSample struct {
+// An sample holds the upload backlog in bytes at one time. Both slices are nil without a backlog.
+type sample struct {
 	at                   sim.Time
-	byPartition, ByTopic []float64
+	byPartition, byTopic []float64
 }
 
 // interpolate returns element i of one of the samples' slices at the given time.
-func (h *History) interpolate(at sim.Time, i int, of func(*UploadSample) []float64) float64 {
+func (h *History) interpolate(at sim.Time, i int, of func(*sample) []float64) float64 {
 	value := func(k int) float64 {
-		if all := of(&h.Samples[k]); all != nil {
+		if all := of(&h.samples[k]); all != nil {
 			return all[i]
 		}
 		return 0
@@ -47,29 +47,29 @@ func (h *History) interpolate(at sim.Time, i int, of func(*UploadSample) []float
 	switch k := h.indexAfter(at); k {
 	case 0:
 		return 0
-	case len(h.Samples):
+	case len(h.samples):
 		return value(k - 1)
 	default:
-		return value(k-1) + (value(k)-value(k-1))*float64(at-h.Samples[k-1].at)/float64(h.Samples[k].at-h.Samples[k-1].at)
+		return value(k-1) + (value(k)-value(k-1))*float64(at-h.samples[k-1].at)/float64(h.samples[k].at-h.samples[k-1].at)
 	}
 }
 
 func (h *History) indexAfter(at sim.Time) int {
-	return sort.Search(len(h.Samples), func(k int) bool { return h.Samples[k].at > at })
+	return sort.Search(len(h.samples), func(k int) bool { return h.samples[k].at > at })
 }
 
 func (h *History) PartitionBacklog(p int, at sim.Time) float64 {
-	return h.interpolate(at, p, func(s *UploadSample) []float64 { return s.byPartition })
+	return h.interpolate(at, p, func(s *sample) []float64 { return s.byPartition })
 }
 
 func (h *History) TopicBacklog(topic int, at sim.Time) float64 {
-	return h.interpolate(at, topic, func(s *UploadSample) []float64 { return s.ByTopic })
+	return h.interpolate(at, topic, func(s *sample) []float64 { return s.byTopic })
 }
 
 // NextSampleTime returns the time of the first sample after at, or Never.
 func (h *History) NextSampleTime(at sim.Time) sim.Time {
-	if k := h.indexAfter(at); k < len(h.Samples) {
-		return h.Samples[k].at
+	if k := h.indexAfter(at); k < len(h.samples) {
+		return h.samples[k].at
 	}
 	return sim.Never
 }
@@ -158,11 +158,11 @@ func (u *uploadSimulator) addLogsOfNewlyTieredTopics(at sim.Time) {
 			continue
 		}
 		u.isTiered[t] = true
-		logs, rates := u.logSizesAt(at-1, setup.MeanRetentionExcess), u.PartitionWriteRates(at)
+		logs, rates := u.logSizesAt(at-1), u.PartitionWriteRates(at)
 		written := u.BytesByPartition(func(s *recordstream.Stream) float64 { return s.RecordsBetween(0, at) })
 		for p := range u.PartitionsOfTopic(t) {
 			u.backlog[p] = max(0, logs[p]-u.TopicAt(t, at).ClosedSegmentBytes(rates[p])/2)
-			u.uploads.UnsentBytes += written[p] - logs[p]
+			u.uploads.unsentBytes += written[p] - logs[p]
 		}
 		u.recordSample(at)
 	}
@@ -208,7 +208,7 @@ func (u *uploadSimulator) collectDemands(at sim.Time, written []float64, seconds
 
 func (u *uploadSimulator) runStep(step timespan.Span) {
 	seconds := step.To.Sub(step.From).Seconds()
-	if len(u.uploads.Samples) == 0 {
+	if len(u.uploads.samples) == 0 {
 		u.recordSample(step.From)
 	}
 	u.collectDemands(step.From,
@@ -257,22 +257,22 @@ func (u *uploadSimulator) extraUploadTraffic(id kafka.BrokerID, at sim.Time) loa
 }
 
 func (u *uploadSimulator) recordSample(at sim.Time) {
-	s := UploadSample{at: at}
+	s := sample{at: at}
 	if slices.Max(u.backlog) > 0 {
-		s.byPartition, s.ByTopic = slices.Clone(u.backlog), make([]float64, len(u.Spec.Topics))
-		for t := range s.ByTopic {
+		s.byPartition, s.byTopic = slices.Clone(u.backlog), make([]float64, len(u.Spec.Topics))
+		for t := range s.byTopic {
 			for p := range u.PartitionsOfTopic(t) {
-				s.ByTopic[t] += u.backlog[p]
+				s.byTopic[t] += u.backlog[p]
 			}
 		}
 	}
-	u.uploads.Samples = append(u.uploads.Samples, s)
+	u.uploads.samples = append(u.uploads.samples, s)
 }
 
 // Finish repeats the simulation of uploads with the records that were actually written, and adds
 // its traffic and warnings to the run.
 func (st *Stage) Finish(logSizes LogSizeFunc) {
-	if len(st.uploads.Samples) == 0 {
+	if len(st.uploads.samples) == 0 {
 		return
 	}
 	st.Simulate(logSizes)
@@ -283,5 +283,21 @@ func (st *Stage) Finish(logSizes LogSizeFunc) {
 	}
 }
 
-// A LogSizeFunc returns the size of each partition's local log in bytes. excess is as for Spec.RetainedBytes.
-type LogSizeFunc func(at sim.Time, excess float64) []float64
+// A LogSizeFunc returns the mean size of each partition's local log in bytes.
+type LogSizeFunc func(at sim.Time) []float64
+
+// PeakBacklog returns the most bytes that waited for their upload at one time, in all topics together.
+func (h *History) PeakBacklog() (peak float64) {
+	for _, s := range h.samples {
+		sum := 0.0
+		for _, bytes := range s.byTopic {
+			sum += bytes
+		}
+		peak = max(peak, sum)
+	}
+	return peak
+}
+
+// UnsentBytes returns the bytes that were written to topics and deleted before the topics became tiered. It is
+// negative if their logs held more than the run had written.
+func (h *History) UnsentBytes() float64 { return h.unsentBytes }

@@ -6,67 +6,11 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/faults"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
-	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
-
-func LocalRetentionTime(c *scenario.TopicConfig) time.Duration {
-	age, _ := c.LocalRetention()
-	return age
-}
-
-func wholeLogAge(*scenario.TopicConfig) time.Duration { return scenario.Forever }
-
-// withLocalSizes replaces the sizes of tiered partitions in logs by the bytes on a broker's disk.
-func (st *Stage) withLocalSizes(logs []float64, at sim.Time, excess float64) []float64 {
-	if !st.HasTieredStorage {
-		return logs
-	}
-	recent, overall := st.MeanWriteRates(at, LocalRetentionTime), st.MeanWriteRates(at, wholeLogAge)
-	for t := range st.Spec.Topics {
-		if st.TopicAt(t, at).Config.IsTiered() {
-			for p := range st.PartitionsOfTopic(t) {
-				logs[p] = min(overall[p]*st.LogAge(t, at).Seconds(),
-					st.TieredLocalBytes(t, recent[p], st.Uploads.History().PartitionBacklog(p, at), at, excess))
-			}
-		}
-	}
-	return logs
-}
-
-// TieredLocalBytes is like Spec.TieredLocalBytes, but follows config changes. Raising the local retention
-// does not bring deleted segments back.
-func (st *Stage) TieredLocalBytes(topic int, rate, backlog float64, at sim.Time, excess float64) float64 {
-	bytes := st.SpecAt(at).TieredLocalBytes(topic, rate, backlog, excess)
-	for _, x := range st.Cluster.Topics().ChangesOf(scenario.ConfigChange, topic) {
-		if x.From <= at {
-			bytes = min(bytes,
-				st.SpecAt(x.From-1).TieredLocalBytes(topic, rate, backlog, excess)+float64(rate*at.Sub(x.From).Seconds()))
-		}
-	}
-	return bytes
-}
-
-// LocalBytesAtRate returns the mean size on disk of a partition that has received rate bytes per second.
-func (st *Stage) LocalBytesAtRate(topic, p int, rate float64, at sim.Time) float64 {
-	if st.TopicAt(topic, at).Config.IsTiered() {
-		return min(rate*st.LogAge(topic, at).Seconds(),
-			st.TieredLocalBytes(topic, rate, st.Uploads.History().PartitionBacklog(p, at), at, setup.MeanRetentionExcess))
-	}
-	return st.LimitByEarlierRetention(st.SpecAt(at).RetainedBytes(topic, rate, at.Sub(0), setup.MeanRetentionExcess), topic,
-		rate, at, setup.MeanRetentionExcess)
-}
-
-// BytesNotUploaded returns the size of a partition's active segment and of the closed segments that wait
-// for their upload.
-func (st *Stage) BytesNotUploaded(topic, p int, rate float64, at sim.Time) float64 {
-	spec := st.SpecAt(at)
-	return st.Uploads.History().PartitionBacklog(p, at) + float64(rate*spec.UploadDelaySeconds(topic, rate)) +
-		spec.Topics[topic].ClosedSegmentBytes(rate)/2
-}
 
 // A tieredSnapshot holds the state of all partitions at one time.
 type tieredSnapshot struct {
@@ -77,15 +21,17 @@ type tieredSnapshot struct {
 
 func (st *Stage) newTieredSnapshot(at sim.Time) *tieredSnapshot {
 	return &tieredSnapshot{
-		at: at, localBytes: st.LogSizesIncludingPriorData(at), recentRates: st.MeanWriteRates(at, LocalRetentionTime),
-		retainedRates: st.MeanWriteRates(at, func(c *scenario.TopicConfig) time.Duration { return c.RetentionTime }),
+		at: at, localBytes: st.LogSizesIncludingPriorData(at), recentRates: st.meanWriteRates(at, LocalRetentionTime),
+		retainedRates: st.meanWriteRates(at, func(c *scenario.TopicConfig) time.Duration { return c.RetentionTime }),
 		writtenBytes:  st.BytesByPartition(func(s *recordstream.Stream) float64 { return s.RecordsBetween(0, at) }),
 	}
 }
 
-// AddTieredSizes adds the state of each tiered partition at the end of the load to c. A broker that is down
-// keeps its logs as they were. A remote log changes only while it has a leader.
-func (st *Stage) AddTieredSizes(c *tally.TieredStorage) {
+// TieredCounts returns the uploads of the run, and the sizes of the tiered partitions at the end of the load.
+// A broker that is down keeps its logs as they were. A remote log changes only while it has a leader.
+func (st *Stage) TieredCounts() *tally.TieredStorage {
+	uploaded := st.Uploads.History()
+	c := &tally.TieredStorage{UploadedBytes: -uploaded.UnsentBytes(), PeakUploadLagBytes: uploaded.PeakBacklog()}
 	end, _ := st.LoadAndRunEnd()
 	snapshots := map[sim.Time]*tieredSnapshot{}
 	snapshotAt := func(at sim.Time) *tieredSnapshot {
@@ -116,6 +62,7 @@ func (st *Stage) AddTieredSizes(c *tally.TieredStorage) {
 		}
 	}
 	c.UploadedBytes = max(0, math.Round(c.UploadedBytes))
+	return c
 }
 
 // recordFullDisk stores the sizes of the logs on a full disk, which holds the given fraction of each.
@@ -135,7 +82,7 @@ func (st *Stage) recordFullDisk(b kafka.BrokerID, logs []float64, fraction float
 // pendingUploadBytes is like BytesNotUploaded, but uses the known segment boundaries of a log that
 // started empty.
 func (st *Stage) pendingUploadBytes(s *tieredSnapshot, t, p int) float64 {
-	pending := st.BytesNotUploaded(t, p, s.recentRates[p], s.at)
+	pending := st.Tiered().BytesNotUploaded(t, p, s.recentRates[p], s.at)
 	if st.PriorLogAge(t) > 0 {
 		return pending
 	}
@@ -151,11 +98,11 @@ func (st *Stage) addRemoteLog(c *tally.TieredStorage, s *tieredSnapshot, t, p in
 	}
 	segment, pending := max(1, topic.ClosedSegmentBytes(recent)), st.pendingUploadBytes(s, t, p)
 	if st.PriorLogAge(t) > 0 && st.TopicAt(t, -1).Config.IsTiered() {
-		c.UploadedBytes += st.BytesNotUploaded(t, p, recent, -1)
+		c.UploadedBytes += st.Tiered().BytesNotUploaded(t, p, recent, -1)
 	}
 	total := min(retained*st.LogAge(t, s.at).Seconds(),
 		min(retained*topic.Config.RetentionTime.Seconds(), float64(topic.Config.RetentionBytes))+segment/2)
-	c.RemoteBytes += max(0, math.Round(st.LimitByEarlierRetention(total, t, retained, s.at, setup.MeanRetentionExcess)-pending))
+	c.RemoteBytes += max(0, math.Round(st.LimitByEarlierRetention(total, t, retained, s.at, MeanRetentionExcess)-pending))
 	c.UploadedBytes += s.writtenBytes[p] - pending
 	if total >= segment {
 		c.PeakUploadLagBytes += float64(recent * st.SpecAt(s.at).UploadDelaySeconds(t, recent))

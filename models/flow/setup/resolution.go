@@ -1,0 +1,23 @@
+package setup
+
+import (
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+)
+
+// These constants set the resolution in time and load that several stages must agree on.
+const (
+	// LoadSamplesPerRun is the approximate number of times that broker load is sampled in a run.
+	LoadSamplesPerRun = 288
+	// BaselineSampleInterval is the time between load samples during healthy operation.
+	BaselineSampleInterval = 5 * time.Minute
+	// BucketsPerDoubling is the number of sampled load levels for each doubling of the record rate.
+	BucketsPerDoubling = 2
+	// ShortestGroupStep is the shortest simulation step of a consumer group. It is the batch model's
+	// sampling interval.
+	ShortestGroupStep = 50 * time.Millisecond
+	// LagAgeToStepRatio is the age of the oldest waiting record divided by the length of a simulation
+	// step. Steps this short keep the relative error of the lag below 1/LagAgeToStepRatio.
+	LagAgeToStepRatio = backlog.AgeResolution
+)
