@@ -248,9 +248,9 @@ func mutations() []mutation {
 		},
 		{
 			description: "the flow model counts under-replication from the broker failure instead of the ISR shrink",
-			file:        "models/flow/incidents/outcome.go",
-			old:         "{&o.UnderReplicatedTime, o.ISRShrinkDelay}",
-			new:         "{&o.UnderReplicatedTime, 0}",
+			file:        "models/flow/incidents/health.go",
+			old:         "min(o.UnderReplicatedTime, afterShrink)",
+			new:         "min(o.UnderReplicatedTime, afterFault)",
 			pkg:         flowTestPackage, testPattern: flowVsBatchTestPattern + "broker-stays-away$",
 		},
 		{
@@ -277,7 +277,7 @@ func mutations() []mutation {
 		{
 			description: "the flow model does not free producer buffer space when records expire",
 			file:        "models/flow/producers/buffer.go",
-			old:         "earliestStallStart(stalls), ps.Spec.Config.DeliveryTimeout",
+			old:         "earliestStallStart(stalls), buf.client.Spec.Config.DeliveryTimeout",
 			new:         "earliestStallStart(stalls), scenario.Forever",
 			pkg:         flowTestPackage, testPattern: flowVsBatchTestPattern + "two-racks-die$",
 		},

@@ -10,7 +10,6 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/consumers"
 	"github.com/kafkasim/kafkasim/models/flow/faults"
 	"github.com/kafkasim/kafkasim/models/flow/flowtest"
-	"github.com/kafkasim/kafkasim/models/flow/incidents"
 	"github.com/kafkasim/kafkasim/models/flow/load"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/tally"
@@ -102,7 +101,9 @@ func TestDiskOverloadsWhenBurstCreditRunsOut(t *testing.T) {
 	use := func(overrides ...string) (*tally.Counts, []string) {
 		d := newTestSimulation(t, sixBrokerScenario, append(overrides, "cluster.hardware.disk_write", "10 MB/s")...)
 		s := new(tally.Counts)
-		d.producers.ApplyWriteLimits()
+		if err := d.producers.Simulate(nil); err != nil {
+			t.Fatal(err)
+		}
 		d.results.FillBrokerLoad(s, d.load.SteadyIntervals(nil))
 		return s, diag.Texts(d.Warnings())
 	}
@@ -165,21 +166,5 @@ faults: [{at: 10 min, kind: consumer_stop, target: members of g, duration: 10 mi
 	if fromMemory, g := catchUpTime("cluster.hardware.page_cache",
 		"100 GB"); !flowtest.IsNear(fromMemory, 150*time.Second, 20*time.Second) || len(g.ColdReads.DiskReadLoads) > 0 {
 		t.Errorf("from memory it is level after %v, want 2m30s; disks: %v", fromMemory, g.ColdReads.DiskReadLoads)
-	}
-}
-
-// TestRackLossIncidentIncludesAllBrokersOfRack checks that the sampled incident fails every broker
-// of the rack. A partition has a replica on only one of them, but clients that look for the new
-// leader contact the others too.
-func TestRackLossIncidentIncludesAllBrokersOfRack(t *testing.T) {
-	t.Parallel()
-	d := newTestSimulation(t, sixBrokerScenario)
-	lost := faults.BrokerFault{
-		Kind: scenario.RackLoss, Downtime: time.Minute, Brokers: []kafka.BrokerID{1, 4}, ScenarioFault: new(scenario.Fault),
-	}
-	x := incidents.Incident{BrokerFaults: []faults.BrokerFault{lost}}
-	_, numbers := x.ClassifyPartitions(&d.Cluster)
-	if faults, brokers := x.BatchModelFaults(numbers, 0, 0); numbers[0] != 1 || brokers != 2 || len(faults) != 2 {
-		t.Errorf("a partition stands on %d of them, and %d die by %d faults; want 1, 2 and 2", numbers[0], brokers, len(faults))
 	}
 }

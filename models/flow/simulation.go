@@ -67,8 +67,7 @@ func (sm *simulation) connect() {
 		Run: &sm.Run, Faults: &sm.faults, Load: &sm.load, Effects: &sm.effects, Degradation: &sm.degradation,
 	}
 	sm.producers.Input = producers.Input{
-		Run: &sm.Run, Faults: &sm.faults, Effects: &sm.effects, Incidents: &sm.incidents, Degradation: &sm.degradation,
-		Overload: &sm.overload,
+		Run: &sm.Run, Faults: &sm.faults, Effects: &sm.effects, Degradation: &sm.degradation, Overload: &sm.overload,
 	}
 	sm.transactions.Input = transactions.Input{
 		Run: &sm.Run, Faults: &sm.faults, Effects: &sm.effects, Incidents: &sm.incidents, Producers: &sm.producers,
@@ -104,28 +103,20 @@ func (sm *simulation) connect() {
 // simulateBrokerFaults applies all broker faults and reassignments, and computes their effect on
 // producers.
 func (sm *simulation) simulateBrokerFaults() error {
-	sm.producers.RejectOversizedRecords()
-	if _, err := sm.producers.SimulateSynchronousProducers(); err != nil { // Faults are sampled at this rate, and then reduce it.
+	if err := sm.producers.PrepareRates(); err != nil {
 		return err
 	}
-	sm.producers.ApplyProducerCrashes()
 	sm.resolveFaults()
 	sm.faults.SimulateQuorums()
 	if err := sm.incidents.Simulate(); err != nil {
 		return err
 	}
-	sm.transactions.Simulate()
-	sm.standby.RouteToStandbys()
+	drops := sm.transactions.Simulate()
+	sm.standby.Simulate()
 	if err := sm.degradation.Simulate(); err != nil {
 		return err
 	}
-	sm.producers.LimitRemoteProducers()
-	sm.producers.LimitProducersByRequests()
-	if err := sm.producers.LimitProducers(); err != nil {
-		return err
-	}
-	sm.producers.ComputeStalledRecordOutcomes()
-	return nil
+	return sm.producers.Simulate(drops)
 }
 
 // resolveFaults determines which brokers each fault hits, and simulates their catch-up. It makes up

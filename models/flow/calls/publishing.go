@@ -12,6 +12,18 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
+// OfferedRateCurveOf returns a producer's record rate. For a producer that belongs to a service, this is
+// the rate that the healthy service publishes.
+func OfferedRateCurveOf(p *setup.Scenario, producer int) *workload.Curve {
+	if s := p.Spec.ServiceOwningProducer(producer); s >= 0 {
+		return p.ServiceModel.BaselinePublishRate(s)
+	}
+	if p.Spec.Producers[producer].Arrivals == scenario.SendAfterAck {
+		return producers.EstimateSynchronousRate(p, producer)
+	}
+	return workload.NewCurve(p.Spec.Producers[producer].Rate, p.Spec.Duration)
+}
+
 // SetPublishRates sets the rate of each service's producer. It is the sum of the records that requests
 // cause, which fromRequests returns, and those that groups cause.
 func SetPublishRates(p *setup.Scenario, fromRequests func(service int) *workload.Curve) {
@@ -28,7 +40,7 @@ func SetPublishRates(p *setup.Scenario, fromRequests func(service int) *workload
 		}
 		p.SetProducerRate(*producer, curve)
 		if quota := p.Clients[*producer].Quota; quota != nil {
-			producers.ThrottleProducer(p, *producer, quota)
+			producers.Throttle(p, *producer, quota)
 		}
 	}
 }
@@ -38,8 +50,8 @@ func WithPublishRates(
 	p *setup.Scenario, processedRateByGroup []*workload.Curve, fromRequests func(service int) *workload.Curve,
 ) *setup.Scenario {
 	clone := *p
-	clone.Clients, clone.Streams, clone.PublishingGroups.ProcessedRateByGroup = slices.Clone(p.Clients),
-		slices.Clone(p.Streams), processedRateByGroup
+	clone.Clients, clone.Streams = slices.Clone(p.Clients), slices.Clone(p.Streams)
+	clone.PublishingGroups.ProcessedRateByGroup = processedRateByGroup
 	SetPublishRates(&clone, fromRequests)
 	return &clone
 }
@@ -50,9 +62,9 @@ func addStepCurves(a, b *workload.Curve, weight float64) *workload.Curve {
 	slices.Sort(times)
 	var sum recordstream.CurveBuilder
 	for _, at := range slices.Compact(times)[1:] {
-		sum.Add(timespan.Span{
-			From: sum.End(), To: at,
-		}, a.Integral(at)-a.Integral(sum.End())+float64(weight*(b.Integral(at)-b.Integral(sum.End()))))
+		from := sum.End()
+		records := a.Integral(at) - a.Integral(from) + float64(weight*(b.Integral(at)-b.Integral(from)))
+		sum.Add(timespan.Span{From: from, To: at}, records)
 	}
 	return sum.Curve()
 }

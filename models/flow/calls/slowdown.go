@@ -56,8 +56,8 @@ func (st *Stage) addPublishSlowdowns(services *timelapse.DayInput, service int) 
 	add := func(x timespan.Span, latencies []time.Duration, rate float64) {
 		if len(latencies) > 0 || rate > 0 {
 			services.PublishSlowdowns = append(services.PublishSlowdowns, timelapse.PublishSlowdown{
-				ServiceIndex: service, From: x.From, To: x.To, AddedLatencies: latencies, Limit: publishLimitAt(st.Scenario,
-					service, rate),
+				ServiceIndex: service, From: x.From, To: x.To, AddedLatencies: latencies,
+				Limit: publishLimitAt(st.Scenario, service, rate),
 			})
 		}
 	}
@@ -70,7 +70,7 @@ func (st *Stage) addPublishSlowdowns(services *timelapse.DayInput, service int) 
 		return
 	}
 	for i := range st.Streams {
-		if s := &st.Streams[i]; producers.IsWrittenBy(s, *producer) {
+		if s := &st.Streams[i]; s.IsWrittenBy(*producer) {
 			for _, x := range backloggedRates(s) {
 				add(x.Span, nil, x.MaxRecordsPerSecond)
 			}
@@ -84,14 +84,13 @@ func (st *Stage) degradedWritesOf(x *degradation.Period, producer int) (latency 
 	const totalWeight = 1e6
 	latency = new(stats.Sketch)
 	for w, i := range x.StreamIndexesByWriter {
-		if !producers.IsWrittenBy(&st.Streams[i], producer) {
+		if !st.Streams[i].IsWrittenBy(producer) {
 			continue
 		}
 		latency.MergeScaled(&x.AtMeanLoad.Writers[w].Latency, 1, totalWeight*x.StreamSharesByWriter[w])
 		for _, l := range x.AtPeakLoad.Writers[w].Limits {
-			if rate := max(effects.MinGroupRate,
-				l.RecordsPerSecond/(l.RecordFraction*x.StreamSharesByWriter[w])); st.Spec.Producers[producer].Keys.Count >
-				0 && (maxRate == 0 || rate < maxRate) {
+			rate := max(effects.MinGroupRate, l.RecordsPerSecond/(l.RecordFraction*x.StreamSharesByWriter[w]))
+			if st.Spec.Producers[producer].Keys.Count > 0 && (maxRate == 0 || rate < maxRate) {
 				maxRate = rate
 			}
 		}

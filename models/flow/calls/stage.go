@@ -1,13 +1,20 @@
 package calls
 
 import (
+	"slices"
+	"time"
+
 	"github.com/kafkasim/kafkasim/models/flow/degradation"
 	"github.com/kafkasim/kafkasim/models/flow/faults"
 	"github.com/kafkasim/kafkasim/models/flow/producers"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/services/timelapse"
+	"github.com/kafkasim/kafkasim/models/workload"
+	"github.com/kafkasim/kafkasim/sim"
 )
 
-// Input holds the stages that this one uses.
+// Input holds the run and the earlier stages that a Stage uses.
 type Input struct {
 	*setup.Run
 	Faults      *faults.Stage
@@ -15,10 +22,61 @@ type Input struct {
 	Producers   *producers.Stage
 }
 
-// A Stage holds the state of this stage in one run.
+// A Stage simulates the services of one run.
 type Stage struct {
 	Input
 	serviceRun ServiceRun
 }
 
+// ServiceRun holds the input and the outcome of the simulation of the services around Kafka.
+type ServiceRun struct {
+	*timelapse.DayInput
+	*timelapse.DayOutcome
+}
+
+// Simulate simulates the services after the broker faults have been applied. If the
+// services publish at other rates than usual, it returns a copy of p with those rates, and otherwise nil.
+func (st *Stage) Simulate(p *setup.Scenario) (*setup.Scenario, error) {
+	services := &timelapse.DayInput{
+		Model: st.ServiceModel, Faults: st.Spec.Faults, Seed: st.Seed,
+		AckLatenciesByService: make([][]time.Duration, len(st.Spec.Services)),
+		ActivityByGroup:       p.ActivityByGroup,
+		RecordsForGroup: func(g int, from, to sim.Time) float64 {
+			return st.SumGroupStreams(st.Streams, g, func(s *recordstream.Stream) float64 {
+				return s.RecordsBetween(from, to)
+			})
+		},
+		PeakGroupRate: func(g int) float64 {
+			return p.SumGroupStreams(p.Streams, g, func(s *recordstream.Stream) float64 {
+				return s.PeakRate(0, s.RateCurve().End())
+			})
+		},
+	}
+	services.CachedSteadyState = func(s *timelapse.LoadState) (*timelapse.SteadyState, error) {
+		return st.Sampler.SteadyState(st.Ctx, st.ServiceModel, s, services.AckLatenciesByService)
+	}
+	for i := range st.Spec.Services {
+		if err := st.addServiceWaitsForKafka(services, i); err != nil {
+			return nil, err
+		}
+		st.addPublishSlowdowns(services, i)
+	}
+	out, err := services.Simulate(st.Ctx)
+	if err != nil {
+		return nil, err
+	}
+	st.serviceRun = ServiceRun{services, out}
+	belongsToService := func(w producers.Producer) bool { return st.Spec.ServiceOwningProducer(w.ProducerIndex) >= 0 }
+	if !out.PublishRatesMayDifferFromBaseline || !slices.ContainsFunc(st.Producers.All(), belongsToService) {
+		return nil, nil
+	}
+	return WithPublishRates(p, p.PublishingGroups.ProcessedRateByGroup, func(service int) *workload.Curve {
+		return services.PublishRate(out, service)
+	}), nil
+}
+
+// ServiceRun returns the simulation of the services. Its fields are nil before Simulate.
 func (st *Stage) ServiceRun() *ServiceRun { return &st.serviceRun }
+
+// KeepServiceRun takes over the outcome of the services from an earlier pass over the same run.
+func (st *Stage) KeepServiceRun(earlier *ServiceRun) { st.serviceRun = *earlier }

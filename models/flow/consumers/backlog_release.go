@@ -26,7 +26,7 @@ type flush struct {
 
 // scheduleReleases schedules the arrival of the records that waited in the write stalls of a group's topics.
 func (st *Stage) scheduleReleases(group int, g *Group) {
-	releases := st.Effects.PartitionReleasesByGroup()[group]
+	releases := st.Effects.PartitionReleasesOf(group)
 	for len(releases) > 0 { // Use one event for the partitions whose stalls end together.
 		n := 1
 		for n < len(releases) && releases[n].StallEnd == releases[0].StallEnd {

@@ -21,9 +21,7 @@ type groupConnectivity struct {
 // scheduleConnectivityChanges schedules an event wherever a member of a group loses or regains a
 // partition leader or its coordinator.
 func (st *Stage) scheduleConnectivityChanges(group int, g *Group) {
-	if st.Effects.MemberCutsByGroup() != nil {
-		g.connectivity.cuts = st.Effects.MemberCutsByGroup()[group]
-	}
+	g.connectivity.cuts = st.Effects.MemberCutsOf(group)
 	var times []sim.Time
 	st.scheduleReleases(group, g)
 	g.scheduleGains()

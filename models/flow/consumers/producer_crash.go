@@ -14,8 +14,8 @@ import (
 // reaching a group afterwards. It treats them as the oldest of the waiting records, like those that
 // expire.
 func (st *Stage) omitCrashedRecordsFromOutages(group int, g *Group) {
-	for k := 0; st.Faults.CrashesByProducer() != nil && k < len(st.Effects.ReadOutagesByGroup()[group]); k++ {
-		x := &st.Effects.ReadOutagesByGroup()[group][k]
+	for k := 0; st.Faults.CrashesByProducer() != nil && k < len(st.Effects.ReadOutagesOf(group)); k++ {
+		x := &st.Effects.ReadOutagesOf(group)[k]
 		start, p := max(x.From, x.ProducerExpiryCutoff), &g.Partitions[x.Partition]
 		streams, lost := st.StreamIndexesByTopic[g.Spec.Topics[p.TopicIndex]], 0.0
 		for _, i := range streams {

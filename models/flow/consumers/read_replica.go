@@ -15,7 +15,7 @@ type replicaWait struct{ until, otherwiseConsumableAt sim.Time }
 
 // scheduleReplicaStalls schedules one action for each time at which stalls of a group begin.
 func (st *Stage) scheduleReplicaStalls(group int, g *Group) {
-	stalls := st.Effects.ReplicaStallsByGroup()[group]
+	stalls := st.Effects.ReplicaStallsOf(group)
 	slices.SortStableFunc(stalls, func(a, b effects.ReplicaStall) int { return cmp.Compare(a.From, b.From) })
 	for first := range stalls {
 		if at := stalls[first].From; first == 0 || stalls[first-1].From < at {

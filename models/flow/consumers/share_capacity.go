@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/batching"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka/share"
@@ -47,7 +48,7 @@ func (st *Stage) addStalledBatches(g *Group) {
 			continue
 		}
 		p := g.partitionIndexOf(s.TopicIndex, stall.PartitionNumber)
-		perChoice, perRecord := st.Incidents.SecondsPerChoice(s, stall.From)
+		perChoice, perRecord := batching.SecondsPerChoice(st.Spec, s, stall.From)
 		if p < 0 || perChoice == 0 || stall.RecordFraction == 0 {
 			continue
 		}

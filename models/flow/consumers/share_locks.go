@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/batching"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/sim"
@@ -104,7 +105,7 @@ func (s *ShareGroup) drawFetchSuccess(member, p int32) bool {
 // drawArrivalRate returns the rate per second at which the next record of a stream reaches a partition. Without
 // keys, it depends on whether an instance is writing to the partition or has yet to choose it.
 func (st *Stage) drawArrivalRate(s *recordstream.Stream, partition int, at sim.Time, random *rng.Stream) float64 {
-	perChoice, perRecord := st.Incidents.SecondsPerChoice(s, at)
+	perChoice, perRecord := batching.SecondsPerChoice(st.Spec, s, at)
 	instances, share := float64(st.Spec.Producers[s.ProducerIndex].Instances), s.RecordFractionOfPartition(partition)
 	if perChoice <= perRecord {
 		return s.RateAt(at) * share

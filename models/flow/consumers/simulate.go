@@ -132,7 +132,7 @@ func (st *Stage) prepareGroup(i int) (err error) {
 	st.blockOnOpenTransactions(i)
 	st.blockOnSilentCoordinator(i, g)
 	st.prepareShareGroup(i, g)
-	slices.SortStableFunc(st.Effects.ReadOutagesByGroup()[i], func(a, b effects.ReadOutage) int { return int(a.From - b.From) })
+	slices.SortStableFunc(st.Effects.ReadOutagesOf(i), func(a, b effects.ReadOutage) int { return int(a.From - b.From) })
 	g.prepareDrawnArrivals(spec, loadEnd, st.Seed)
 	g.ScheduleFaults(spec, i)
 	st.scheduleBlockedCommits(g)
@@ -140,7 +140,7 @@ func (st *Stage) prepareGroup(i int) (err error) {
 	st.scheduleReplicaStalls(i, g)
 	st.scheduleStaleMetadata(g)
 	st.scheduleClusterOutages(g)
-	g.Timeline, st.groups[i] = GroupTimeline{st.Effects.ReadOutagesByGroup()[i], loadEnd, last}, g
+	g.Timeline, st.groups[i] = GroupTimeline{st.Effects.ReadOutagesOf(i), loadEnd, last}, g
 	st.blockGroupThatCannotRead(i)
 	g.prepareFailingRecords(st.Seed)
 	return nil

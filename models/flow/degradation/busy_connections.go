@@ -23,6 +23,7 @@ const (
 	MinPlacedUtilization = 0.6
 )
 
+// mayLimitThroughput reports whether a cluster's connections are busy enough to be checked in each run.
 func mayLimitThroughput(b setup.BusyConnections) bool {
 	return b.AreSlow || b.HasQueuedRequests || b.Utilization() > minEstimatedUtilization
 }
@@ -77,9 +78,8 @@ func hottestPartitionLoad(p *setup.Scenario, cluster int) (hottest float64) {
 func busyConnectionFault(span timespan.Span) degradingFault {
 	clients := degradedNodes{others: []scenario.Target{{Kind: scenario.TargetClients}}}
 	return degradingFault{
-		Span: span, scenarioFault: &scenario.Fault{Kind: scenario.NetworkDelay}, sides: [2]degradedNodes{
-			clients,
-		}, isBusyConnection: true,
+		Span: span, scenarioFault: &scenario.Fault{Kind: scenario.NetworkDelay},
+		sides: [2]degradedNodes{clients}, isBusyConnection: true,
 	}
 }
 

@@ -49,6 +49,7 @@ func (st *Stage) applyReplicationLag(periods []Period) {
 	}
 }
 
+// growReplicationLag adds one degraded period to the lag of each partition.
 func (st *Stage) growReplicationLag(x *Period, lags []replicationLag) {
 	written := st.BytesByPartition(func(s *recordstream.Stream) float64 { return s.RecordsBetween(x.From, x.To) })
 	load := st.loadSpanOf(x.Span)
@@ -96,10 +97,7 @@ func (st *Stage) slowestFollower(x *Period, replicas []int) kafka.BrokerID {
 // given time.
 func (st *Stage) releaseUncommittedRecords(p int32, l *replicationLag, at sim.Time) {
 	if l.commitDelay > 0 {
-		topic, _ := st.Cluster.TopicOf(p)
-		st.Incidents.AddReadOutages(p, at.Add(-l.commitDelay), &impact.Outcome{
-			ConsumerGroupOutcomes: st.ReadStallsForAllGroups(topic, impact.TimeInterval{To: l.commitDelay}),
-		}, 0, 0)
+		st.Incidents.DelayReads(p, timespan.Span{From: at.Add(-l.commitDelay), To: at})
 		l.commitDelay = 0
 	}
 }
@@ -132,8 +130,9 @@ func (st *Stage) catchUpAfter(x *Period, lags []replicationLag) {
 			o.ISRExpands = 1
 		}
 		st.recordUnderReplication(int32(p), l.underReplicated.From, &o)
-		t := &st.Effects.TopicResults()[topic]
-		t.HasRecoveringReplica = t.HasRecoveringReplica || x.To < loadEnd && inSyncAt > loadEnd
+		if x.To < loadEnd && inSyncAt > loadEnd {
+			st.Effects.MarkRecovering(topic)
+		}
 	}
 }
 
@@ -141,21 +140,22 @@ func (st *Stage) catchUpAfter(x *Period, lags []replicationLag) {
 // time series and the scrapes.
 func (st *Stage) recordUnderReplication(p int32, from sim.Time, o *impact.Outcome) {
 	topic, _ := st.Cluster.TopicOf(p)
-	t := &st.Effects.TopicResults()[topic]
-	t.UnderReplicatedTime, t.UnderMinISRTime = t.UnderReplicatedTime+o.UnderReplicatedTime, t.UnderMinISRTime+o.UnderMinISRTime
-	t.ISRShrinks, t.ISRExpands = t.ISRShrinks+rounding.ToInt(o.ISRShrinks), t.ISRExpands+rounding.ToInt(o.ISRExpands)
-	if slices.ContainsFunc(st.StreamIndexesByTopic[topic], func(i int) bool {
-		return st.Streams[i].Config.Acks == scenario.AcksAll
-	}) {
-		t.UnavailableTime += o.UnderMinISRTime
+	times := effects.UnhealthyTimes{UnderReplicated: o.UnderReplicatedTime, UnderMinISR: o.UnderMinISRTime}
+	needsMinISR := func(i int) bool { return st.Streams[i].Config.Acks == scenario.AcksAll }
+	if slices.ContainsFunc(st.StreamIndexesByTopic[topic], needsMinISR) {
+		times.Unavailable = o.UnderMinISRTime
 	}
+	st.Effects.AddUnhealthyTimes(topic, times)
+	st.Effects.CountReplicaChanges(topic, effects.ReplicaChanges{
+		ISRShrinks: rounding.ToInt(o.ISRShrinks), ISRExpands: rounding.ToInt(o.ISRExpands),
+	})
 	st.Effects.RecordUnhealthyPartitions(tally.UnderReplicatedSeriesIndex, from, o.UnderReplicatedTime, 1)
 	st.Effects.RecordUnhealthyPartitions(st.SeriesLayout.UnderMinISRSeriesIndex(), from, o.UnderMinISRTime, 1)
 	st.Effects.RecordImpact(p, from, o)
 }
 
 // followerCatchUpTimes returns how long each broker needs to fetch what it has missed, indexed by
-// broker ID. As in catchUpSimulator, it uses the spare capacity of its machine and its fetchers, and
+// broker ID. As in package catchup, it uses the spare capacity of its machine and its fetchers, and
 // its page cache absorbs the first bytes.
 func (st *Stage) followerCatchUpTimes(x *Period, lags []replicationLag) []time.Duration {
 	times, missing := make([]time.Duration, st.Cluster.BrokerCount()+1), make([]float64, st.Cluster.BrokerCount()+1)
@@ -172,13 +172,11 @@ func (st *Stage) followerCatchUpTimes(x *Period, lags []replicationLag) []time.D
 			written += bytes * st.Streams[i].RateAt(x.To)
 		}
 		credit, headroom := load.NewBurstCredit(broker.Hardware), host.DirtyHeadroomBytes(broker.Hardware, written)
-		spare := credit.SpareCapacity(&load.Traffic{
-			NetworkIn: written, NetworkOut: written, DiskWrite: written,
-		}, broker.Hardware, missing[b]/float64(broker.Hardware.DiskWrite))
+		traffic := load.Traffic{NetworkIn: written, NetworkOut: written, DiskWrite: written}
+		spare := credit.SpareCapacity(&traffic, broker.Hardware, missing[b]/float64(broker.Hardware.DiskWrite))
 		fetchers := c.Config.ReplicaFetchers * min(len(c.Brokers)-1, len(st.Cluster.PartitionsOn(b)))
-		rate := min(spare.NetworkIn,
-			float64(fetchers)*
-				float64(batch.MaxFetcherThroughput(&c.Brokers[(k+1)%len(c.Brokers)], broker, c.Windows().Replication()))-written)
+		perFetcher := batch.MaxFetcherThroughput(&c.Brokers[(k+1)%len(c.Brokers)], broker, c.Windows().Replication())
+		rate := min(spare.NetworkIn, float64(fetchers)*float64(perFetcher)-written)
 		if configured := float64(c.ReReplicationRate()); configured > 0 {
 			rate = min(rate, configured)
 		}

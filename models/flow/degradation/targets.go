@@ -60,9 +60,9 @@ func (st *Stage) resolveDegradations() [][]degradingFault {
 				all[c], isSkipped = append(all[c], x), false
 			}
 		}
-		if text := faults.DescribeSkippedFault(i, f, "its targets match no running node within one cluster"); isSkipped &&
-			!slices.Contains(st.Warnings(), text) {
-			st.Warn(text)
+		warning := faults.DescribeSkippedFault(i, f, "its targets match no running node within one cluster")
+		if isSkipped && !slices.Contains(st.Warnings(), warning) {
+			st.Warn(warning)
 		}
 	}
 	for c := range all {

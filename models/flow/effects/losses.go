@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/windows"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -20,7 +21,8 @@ type RecordLosses struct {
 
 // DistributeLosses divides the records that an incident loses in one partition among the
 // partition's producers. If only some producers have settings that allow acknowledged records to be
-// lost, those losses go to them alone.
+// lost, those losses go to them alone: safe is true for the streams of the others. No stream loses more
+// records than it has written to the partition by last.
 func (log *Log) DistributeLosses(p int32, safe []bool, at, last sim.Time, o RecordLosses) {
 	if o == (RecordLosses{}) {
 		return
@@ -41,7 +43,8 @@ func (log *Log) DistributeLosses(p int32, safe []bool, at, last sim.Time, o Reco
 		if s.TopicIndex != topic || sum == 0 {
 			continue
 		}
-		l, writes := log.LossesOf(s), s.RecordFractionOfPartition(number)*s.RateAt(at)
+		share := s.RecordFractionOfPartition(number)
+		writes := share * s.RateAt(at)
 		part, lossFraction := writes/sum, writes/sum
 		if unsafeRate > 0 {
 			if lossFraction = writes / unsafeRate; safe[i] {
@@ -49,22 +52,22 @@ func (log *Log) DistributeLosses(p int32, safe []bool, at, last sim.Time, o Reco
 			}
 		}
 		// Cap the loss at the records in the partition's log, which the batch model may exceed.
-		if available := s.RecordFractionOfPartition(number) * (s.RecordsBetween(0, last) +
-			s.RateAt(at)*log.PriorUptime.Seconds()); lossFraction*o.LostAcked > available {
+		available := share * (s.RecordsBetween(0, last) + s.RateAt(at)*log.PriorUptime.Seconds())
+		if lossFraction*o.LostAcked > available {
 			lossFraction = available / o.LostAcked
 			part = min(part, lossFraction)
 		}
-		l.LostAcked += lossFraction * o.LostAcked
-		l.Truncated += lossFraction * o.Truncated
-		l.WrittenButReportedFailed += part * o.WrittenButReportedFailed
-		l.ExpiredButWritten += float64(part * o.ExpiredButWritten)
-		l.NeverRead += float64(part * o.NeverRead)
-		log.CountDuplicatedWrites(s, float64(part*o.Duplicated))
-		log.noteTruncation(number, Truncation{
-			Stream: s, At: at, RecordFraction: s.RecordFractionOfPartition(number), Truncated: lossFraction *
-				o.Truncated, Lost: lossFraction * o.LostAcked,
-		})
-		log.notePartitionLoss(PartitionLoss{s, number, at, lossFraction * o.LostAcked, part * o.Duplicated})
+		own := RecordLosses{
+			LostAcked:                lossFraction * o.LostAcked,
+			Truncated:                lossFraction * o.Truncated,
+			WrittenButReportedFailed: part * o.WrittenButReportedFailed,
+			ExpiredButWritten:        float64(part * o.ExpiredButWritten),
+			NeverRead:                float64(part * o.NeverRead),
+			Duplicated:               float64(part * o.Duplicated),
+		}
+		log.AddLosses(s, own)
+		log.noteTruncation(number, Truncation{Stream: s, At: at, RecordFraction: share, Truncated: own.Truncated, Lost: own.LostAcked})
+		log.notePartitionLoss(PartitionLoss{s, number, at, own.LostAcked, own.Duplicated})
 	}
 }
 
@@ -84,24 +87,36 @@ func (log *Log) DistributeUnconfirmedLosses(p int32, at sim.Time, records float6
 	}
 	for k, i := range log.StreamIndexesByTopic[topic] {
 		if rates[k] > 0 {
-			log.LossesOf(&log.Streams[i]).LostUnconfirmed += records * rates[k] / total
-			log.notePartitionLoss(PartitionLoss{
-				Stream: &log.Streams[i], partitionNumber: number, at: at, Lost: records * rates[k] / total,
-			})
+			s, lost := &log.Streams[i], records*rates[k]/total
+			log.lossesOf(s).LostUnconfirmed += lost
+			log.notePartitionLoss(PartitionLoss{Stream: s, partitionNumber: number, at: at, Lost: lost})
 		}
 	}
 }
 
-// LossesOf returns the counts of the effects that incidents have on the records of a stream.
-func (log *Log) LossesOf(s *recordstream.Stream) *RecordLosses {
+// lossesOf returns the counts under which the records of a stream are counted.
+func (log *Log) lossesOf(s *recordstream.Stream) *RecordLosses {
 	return log.losses.Of(log.Scenario, s)
 }
 
-// CountDuplicatedWrites counts records of a stream that are in the log twice.
-func (log *Log) CountDuplicatedWrites(s *recordstream.Stream, records float64) {
-	log.LossesOf(s).Duplicated += records
-	log.duplicatedWritesByTopic[s.TopicIndex] += records
+// AddLosses adds to the counts of one stream. Unlike DistributeLosses, it records no time or partition.
+func (log *Log) AddLosses(s *recordstream.Stream, more RecordLosses) {
+	l := log.lossesOf(s)
+	l.LostAcked += more.LostAcked
+	l.Truncated += more.Truncated
+	l.WrittenButReportedFailed += more.WrittenButReportedFailed
+	l.LostUnconfirmed += more.LostUnconfirmed
+	l.ExpiredButWritten += more.ExpiredButWritten
+	l.NeverRead += more.NeverRead
+	l.Duplicated += more.Duplicated
+	log.duplicatedWritesByTopic[s.TopicIndex] += more.Duplicated
 }
+
+// Losses returns the records that were lost, truncated or duplicated, by producer and topic.
+func (log *Log) Losses() setup.ByProducerTopic[RecordLosses] { return log.losses }
+
+// DuplicatedWritesByTopic returns the number of records that the log of each topic holds twice.
+func (log *Log) DuplicatedWritesByTopic() []float64 { return log.duplicatedWritesByTopic }
 
 // A Truncation holds the acknowledged records of a record stream that one incident removes from the
 // end of the logs. The sampled incident has no backlog, so it counts most of them as already read.
@@ -109,7 +124,7 @@ type Truncation struct {
 	Stream          *recordstream.Stream
 	At              sim.Time
 	RecordFraction  float64         // share of the stream's records that go to the truncated partitions
-	Truncated, Lost float64         // lost is the part that the sampled incident counts as lost
+	Truncated, Lost float64         // Lost is the part that the sampled incident counts as lost
 	Unfetched       float64         // records of the stream that the slowest group had yet to fetch
 	ByPartition     map[int]float64 // truncated records by partition number
 }
@@ -129,6 +144,9 @@ func (log *Log) noteTruncation(partition int, t Truncation) {
 	t.ByPartition = map[int]float64{partition: t.Truncated}
 	log.truncations = append(log.truncations, t)
 }
+
+// Truncations returns the acknowledged records that incidents removed from the logs.
+func (log *Log) Truncations() []Truncation { return log.truncations }
 
 // A PartitionLoss holds the records of a record stream that one incident loses, or writes twice, in
 // one partition.
@@ -161,3 +179,7 @@ func (log *Log) notePartitionLoss(l PartitionLoss) {
 		log.partitionLosses = append(log.partitionLosses, l)
 	}
 }
+
+// PartitionLosses returns when and where incidents lost or duplicated records. It is empty unless the
+// scenario has windows.
+func (log *Log) PartitionLosses() []PartitionLoss { return log.partitionLosses }

@@ -7,15 +7,15 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// ElectionTime returns when the partition has a leader again.
-func (p *PartitionImpact) ElectionTime() sim.Time {
-	return p.At.Add(max(p.FailoverTime, p.LeaderlessTime))
-}
-
 // A PartitionImpact is the outcome of one incident for one partition.
 type PartitionImpact struct {
 	At sim.Time
 	impact.Outcome
+}
+
+// ElectionTime returns when the partition has a leader again.
+func (p *PartitionImpact) ElectionTime() sim.Time {
+	return p.At.Add(max(p.FailoverTime, p.LeaderlessTime))
 }
 
 // An UnhealthyPartitionPeriod is a period in which a number of partitions are leaderless,
@@ -38,6 +38,9 @@ func (log *Log) RecordUnhealthyPartitions(seriesIndex int, from sim.Time, durati
 	}
 }
 
+// UnhealthyPeriods returns the periods that RecordUnhealthyPartitions has added.
+func (log *Log) UnhealthyPeriods() []UnhealthyPartitionPeriod { return log.unhealthyPeriods }
+
 // KeepImpacts makes RecordImpact keep the outcomes, which only scrapes and replays need.
 func (log *Log) KeepImpacts() {
 	log.impactsByPartition = make([][]PartitionImpact, log.Cluster.PartitionCount())
@@ -49,3 +52,6 @@ func (log *Log) RecordImpact(p int32, at sim.Time, o *impact.Outcome) {
 		log.impactsByPartition[p] = append(log.impactsByPartition[p], PartitionImpact{at, *o})
 	}
 }
+
+// ImpactsByPartition returns the outcomes of the incidents that affected each partition, or nil if they are not kept.
+func (log *Log) ImpactsByPartition() [][]PartitionImpact { return log.impactsByPartition }

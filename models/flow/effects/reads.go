@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
@@ -44,6 +43,12 @@ type ConsumerResumeTime struct {
 	LagVisibleAt sim.Time // when waiting records start to count as lag; 0 means ReadOutage.RecordsVisibleAt
 }
 
+// MedianResumeTime returns the middle one of some resume times, or the earlier of the two in the middle.
+func MedianResumeTime(all []ConsumerResumeTime) ConsumerResumeTime {
+	byTime := func(a, b ConsumerResumeTime) int { return cmp.Compare(a.At, b.At) }
+	return slices.SortedStableFunc(slices.Values(all), byTime)[(len(all)-1)/2]
+}
+
 // A MemberCut describes the members of a group that network partitions separate from the same
 // brokers, for one topic.
 type MemberCut struct {
@@ -75,6 +80,7 @@ type ReplicaStall struct {
 	MemberClass, MemberClassCount int
 }
 
+// AddReplicaStall adds a stall of a group, unless it is empty or begins after the load has ended.
 func (log *Log) AddReplicaStall(group int, stall ReplicaStall) {
 	if log.replicaStallsByGroup == nil {
 		log.replicaStallsByGroup = map[int][]ReplicaStall{}
@@ -84,19 +90,25 @@ func (log *Log) AddReplicaStall(group int, stall ReplicaStall) {
 	}
 }
 
-func MedianResumeTime(all []ConsumerResumeTime) ConsumerResumeTime {
-	return slices.SortedStableFunc(slices.Values(all), func(a, b ConsumerResumeTime) int {
-		return cmp.Compare(a.At, b.At)
-	})[(len(all)-1)/2]
-}
-
-// AddReadLimit caps the rate at which each group can read a record stream.
-func (log *Log) AddReadLimit(l sendqueue.Limit) { log.readLimits = append(log.readLimits, l) }
+// ReplicaStallsOf returns the replica stalls of a group.
+func (log *Log) ReplicaStallsOf(group int) []ReplicaStall { return log.replicaStallsByGroup[group] }
 
 // AddReadOutage adds a period in which a group cannot read a partition.
 func (log *Log) AddReadOutage(group int, x ReadOutage) {
 	log.readOutagesByGroup[group] = append(log.readOutagesByGroup[group], x)
 }
+
+// HoldBackCommittedReads blocks a partition of a topic for its read_committed groups during a period.
+func (log *Log) HoldBackCommittedReads(topic, partition int, held timespan.Span) {
+	for g, index := range log.GroupsConsuming(topic, partition) {
+		if held.From < held.To && log.Spec.Groups[g].Config.ReadCommitted {
+			log.AddReadOutage(g, ReadOutage{From: held.From, Partition: index, MemberResumeTimes: []ConsumerResumeTime{{At: held.To}}})
+		}
+	}
+}
+
+// ReadOutagesOf returns the periods in which a group cannot read a partition.
+func (log *Log) ReadOutagesOf(group int) []ReadOutage { return log.readOutagesByGroup[group] }
 
 // AddMemberCut adds a period in which members of a group cannot reach some brokers.
 func (log *Log) AddMemberCut(group int, cut MemberCut) {
@@ -106,6 +118,14 @@ func (log *Log) AddMemberCut(group int, cut MemberCut) {
 	log.memberCutsByGroup[group] = append(log.memberCutsByGroup[group], cut)
 }
 
+// MemberCutsOf returns the cuts of a group's members.
+func (log *Log) MemberCutsOf(group int) []MemberCut {
+	if log.memberCutsByGroup == nil {
+		return nil
+	}
+	return log.memberCutsByGroup[group]
+}
+
 // AddOpenTransaction adds a transaction that a member of an exactly-once group left open.
 func (log *Log) AddOpenTransaction(t OpenTransaction) {
 	log.openTransactions = append(log.openTransactions, t)
@@ -113,3 +133,6 @@ func (log *Log) AddOpenTransaction(t OpenTransaction) {
 
 // ReplaceOpenTransactions replaces the open transactions with those that a trial of the groups found.
 func (log *Log) ReplaceOpenTransactions(all []OpenTransaction) { log.openTransactions = all }
+
+// OpenTransactions returns the transactions that members left open, in the order in which they were added.
+func (log *Log) OpenTransactions() []OpenTransaction { return log.openTransactions }

@@ -32,8 +32,7 @@ type PartitionRelease struct {
 // producers.
 type RecordRelease struct {
 	StreamStall
-	StallIndex int // index into simulation.WriteStalls while the incident is applied
-	Schedule   FlushSchedule
+	Schedule FlushSchedule
 }
 
 // ShiftForLeader adapts a schedule to a partition with the given leader. The sampled delays are those of the
@@ -63,3 +62,11 @@ func (log *Log) AddRecordRelease(r RecordRelease) { log.recordReleases = append(
 func (log *Log) RemoveRecordReleases(matches func(RecordRelease) bool) {
 	log.recordReleases = slices.DeleteFunc(log.recordReleases, matches)
 }
+
+// PartitionReleasesOf returns the releases of a group's partitions.
+func (log *Log) PartitionReleasesOf(group int) []PartitionRelease {
+	return log.partitionReleasesByGroup[group]
+}
+
+// RecordReleases returns the flushes of the producers that were cut off.
+func (log *Log) RecordReleases() []RecordRelease { return log.recordReleases }

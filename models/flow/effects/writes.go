@@ -2,25 +2,16 @@ package effects
 
 import (
 	"slices"
-	"time"
 
-	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
-
-// RaiseProduceStalls records a stall in each topic of a producer.
-func (log *Log) RaiseProduceStalls(p *scenario.Producer, stall time.Duration) {
-	for _, t := range p.TopicIndexes() {
-		log.RaiseLongestStall(t, stall)
-	}
-}
 
 // A StallKind determines what happens to the records of a stall.
 type StallKind uint8
 
+// The kinds of stalls.
 const (
 	WaitsInBuffer      StallKind = iota // the records fill the client's buffer and expire after delivery.timeout.ms
 	WaitsForCommit                      // the application holds the records back, without a limit
@@ -29,7 +20,7 @@ const (
 
 // PendingRequests describes the produce requests that get no response during a stall.
 type PendingRequests struct {
-	// brokers is the number of brokers that share the load when the stall begins. It is 0 if requests fail at once.
+	// Brokers is the number of brokers that share the load when the stall begins. It is 0 if requests fail at once.
 	Brokers int
 	// AreResent is true if the leader also leaves the retries unanswered, because it waits for a follower.
 	AreResent bool
@@ -48,9 +39,8 @@ type StreamStall struct {
 	Requests              PendingRequests
 }
 
-// RecordStall records a write stall for the producer or forwarding group that writes the record
-// stream.
-func (log *Log) RecordStall(x StreamStall) {
+// AddWriteStall adds a stall for the producer or forwarding group that writes its record stream.
+func (log *Log) AddWriteStall(x StreamStall) {
 	if group := log.Streams[x.StreamIndex].ForwardingGroupIndex; group != setup.NoIndex {
 		log.forwardingStallsByGroup[group] = append(log.forwardingStallsByGroup[group], x)
 		return
@@ -58,23 +48,27 @@ func (log *Log) RecordStall(x StreamStall) {
 	log.writeStalls = append(log.writeStalls, x)
 }
 
-// AddWriteStall adds a write stall of a producer.
-func (log *Log) AddWriteStall(x StreamStall) { log.writeStalls = append(log.writeStalls, x) }
-
 // RemoveWriteStalls removes the write stalls that a stage has replaced with other effects.
 func (log *Log) RemoveWriteStalls(matches func(StreamStall) bool) {
 	log.writeStalls = slices.DeleteFunc(log.writeStalls, matches)
 }
 
-// RaiseLongestStall raises the longest write stall of a topic to at least the given duration.
-func (log *Log) RaiseLongestStall(topic int, stall time.Duration) {
-	log.topicResults[topic].LongestProduceStall = max(log.topicResults[topic].LongestProduceStall, stall)
+// ReplaceWriteStall replaces the stall at an index of WriteStalls.
+func (log *Log) ReplaceWriteStall(index int, x StreamStall) { log.writeStalls[index] = x }
+
+// ScaleWriteStalls multiplies the fraction of a stream's records that stall, from an index of WriteStalls on.
+func (log *Log) ScaleWriteStalls(first, stream int, factor float64) {
+	for i := first; i < len(log.writeStalls); i++ {
+		if x := &log.writeStalls[i]; x.StreamIndex == stream {
+			x.RecordFraction *= factor
+		}
+	}
 }
 
-// AddWriteLimit caps the rate at which brokers accept a record stream.
-func (log *Log) AddWriteLimit(l sendqueue.Limit) { log.writeLimits = append(log.writeLimits, l) }
+// WriteStalls returns the stalls of producers, in the order in which they were added.
+func (log *Log) WriteStalls() []StreamStall { return log.writeStalls }
 
-// RemoveWriteLimits removes the write limits that a stage has replaced with other effects.
-func (log *Log) RemoveWriteLimits(matches func(sendqueue.Limit) bool) {
-	log.writeLimits = slices.DeleteFunc(log.writeLimits, matches)
+// ForwardingStallsOf returns the stalls of the records that a group forwards.
+func (log *Log) ForwardingStallsOf(group int) []StreamStall {
+	return log.forwardingStallsByGroup[group]
 }

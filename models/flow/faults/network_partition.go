@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/flow/topology"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -353,6 +354,25 @@ func (p *NetworkPartition) MeanCatchUpTime(partitions []int32) (mean time.Durati
 type DeposedLeaders struct {
 	LeaderBefore []kafka.BrokerID
 	IsDeposed    []bool
+}
+
+// RecordLeadersBefore stores the leaders at the start of the network partition, unless they are stored.
+func (p *NetworkPartition) RecordLeadersBefore(c *topology.Topology) {
+	if d := &p.Deposed; d.LeaderBefore == nil {
+		d.IsDeposed = make([]bool, c.PartitionCount())
+		for i := range int32(len(d.IsDeposed)) {
+			d.LeaderBefore = append(d.LeaderBefore, c.LeaderAt(i, p.From))
+		}
+	}
+}
+
+// RecordElections marks those of the given partitions as deposed whose previous leader is fenced.
+func (p *NetworkPartition) RecordElections(partitions []int32) {
+	for _, x := range partitions {
+		if slices.Contains(p.FencedBrokers, p.Deposed.LeaderBefore[x]) {
+			p.Deposed.IsDeposed[x] = true
+		}
+	}
 }
 
 // SidesOfStream returns the sides that the writer of a record stream is on, and the fraction of its

@@ -16,44 +16,18 @@ import (
 // that the destination cluster does not accept. Nothing is lost: if a record expires, the member reads it again
 // from its last commit.
 func FullBufferOutages(run *setup.Run, log *effects.Log, group int) (outages []effects.ReadOutage) {
-	if len(log.ForwardingStallsByGroup()[group]) == 0 {
+	if len(log.ForwardingStallsOf(group)) == 0 {
 		return nil
 	}
-	w := Producer(run, log, group)
 	loadEnds, _ := run.LoadAndRunEnd()
-	for _, stalls := range w.OverlappingStalls() {
-		for _, full := range w.FullBuffers(stalls, loadEnds) {
-			for p := range run.GroupPartitionCount(group) {
-				outages = append(outages, effects.ReadOutage{
-					From: full.From, Partition: int32(p), MemberResumeTimes: []effects.ConsumerResumeTime{{At: full.To}},
-				})
-			}
-		}
-	}
-	return outages
-}
-
-// Producer returns the producers of a forwarding group, with their write stalls.
-func Producer(run *setup.Run, log *effects.Log, group int) *producers.Producer {
-	spec := *run.Spec.Groups[group].Writer
-	spec.Config.DeliveryTimeout = scenario.Forever
-	w := producers.Producer{Client: setup.Client{Spec: &spec}}
-	for i := range run.Streams {
-		if s := &run.Streams[i]; s.ForwardingGroupIndex == group {
-			w.ForwardedSources = append(w.ForwardedSources, &run.Streams[s.SourceStreamIndex])
-			spec.RecordSize.Mean = max(spec.RecordSize.Mean, run.Spec.Producers[s.ProducerIndex].RecordSize.Mean)
-		}
-	}
-	for _, x := range log.ForwardingStallsByGroup()[group] {
-		if all := w.OfferedRecords(x.From, x.StallsNewRecordsUntil); all > 0 {
-			part := run.Streams[run.Streams[x.StreamIndex].SourceStreamIndex].RecordsBetween(x.From, x.StallsNewRecordsUntil) / all
-			w.AddStall(producers.WriteStall{
-				Span: x.Span, StallsNewRecordsUntil: x.StallsNewRecordsUntil, RecordFraction: part * x.RecordFraction,
-				Kind: x.Kind, Topics: producers.TopicMix{}, Batches: producers.StalledBatches{},
+	for _, full := range producers.NewForwardingBuffer(run, log, group).FullPeriods(loadEnds) {
+		for p := range run.GroupPartitionCount(group) {
+			outages = append(outages, effects.ReadOutage{
+				From: full.From, Partition: int32(p), MemberResumeTimes: []effects.ConsumerResumeTime{{At: full.To}},
 			})
 		}
 	}
-	return &w
+	return outages
 }
 
 // OversizedRecordOutages returns the outages that stop each member at the first record that is too large to

@@ -44,10 +44,9 @@ func (st *Stage) recordClusterOutage(x *Incident, outcomes []impact.Outcome) {
 // allRefuseConnections reports whether all the given brokers are down while their machines still
 // run, so that connection attempts fail immediately.
 func (x *Incident) allRefuseConnections(brokers []kafka.BrokerID, at sim.Time) bool {
+	refusing := []scenario.FaultKind{scenario.BrokerCrash, scenario.BrokerStop, scenario.DiskLoss}
 	return !slices.ContainsFunc(brokers, func(broker kafka.BrokerID) bool {
 		i := faults.ActiveFaultIndex(x.BrokerFaults, broker, at)
-		return i < 0 || !slices.Contains([]scenario.FaultKind{
-			scenario.BrokerCrash, scenario.BrokerStop, scenario.DiskLoss,
-		}, x.BrokerFaults[i].Kind)
+		return i < 0 || !slices.Contains(refusing, x.BrokerFaults[i].Kind)
 	})
 }

@@ -60,8 +60,8 @@ func (st *Stage) keepsUncleanElectionSetting(topic int, name string, from, to si
 func (st *Stage) nextUncleanElectionChance(x *Incident, topic int, enabledAt sim.Time) sim.Time {
 	clusterIndex := st.Spec.Topics[topic].Cluster
 	interval := max(st.Spec.Clusters[clusterIndex].Config.UncleanElectionInterval, 1)
-	next := faults.NextPeriodicTime(enabledAt, interval,
-		rng.New(st.Seed, fmt.Sprint("cluster/", clusterIndex+1), "unclean elections"))
+	random := rng.New(st.Seed, fmt.Sprint("cluster/", clusterIndex+1), "unclean elections")
+	next := faults.NextPeriodicTime(enabledAt, interval, random)
 	for i := range x.BrokerFaults {
 		for _, at := range []sim.Time{x.BrokerFaults[i].At, x.BrokerFaults[i].InSyncAt()} {
 			if at >= enabledAt {

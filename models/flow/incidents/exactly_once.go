@@ -17,7 +17,7 @@ import (
 //
 // The partitions of __transaction_state and __consumer_offsets are not simulated. Random partitions
 // of the group's largest topic stand in for them.
-func (st *Stage) stallExactlyOnceGroups(at sim.Time, classes []AffectedPartitionSet, outcomes []impact.Outcome) {
+func (st *Stage) stallExactlyOnceGroups(at sim.Time, classes []partitionClass, outcomes []impact.Outcome) {
 	topic := classes[0].topicIndex
 	var stalls []impact.TimeInterval // write stall of each partition of the topic
 	for group := range st.Spec.Groups {
@@ -32,9 +32,8 @@ func (st *Stage) stallExactlyOnceGroups(at sim.Time, classes []AffectedPartition
 			// The next commit starts after half an interval on average.
 			if from := during.From + g.Writer.CommitEvery/2; during.To > from {
 				st.Effects.AddReadOutage(group, effects.ReadOutage{
-					From: at.Add(from), Partition: int32(partition), MemberResumeTimes: []effects.ConsumerResumeTime{
-						{At: at.Add(during.To)},
-					}, BlocksAllOwnerPartitions: true,
+					From: at.Add(from), Partition: int32(partition), BlocksAllOwnerPartitions: true,
+					MemberResumeTimes: []effects.ConsumerResumeTime{{At: at.Add(during.To)}},
 				})
 			}
 		}
@@ -59,7 +58,7 @@ func (st *Stage) stallExactlyOnceGroups(at sim.Time, classes []AffectedPartition
 }
 
 // writeStallsByPartition returns the write stall of each partition of the classes' topic.
-func (st *Stage) writeStallsByPartition(classes []AffectedPartitionSet, outcomes []impact.Outcome) []impact.TimeInterval {
+func (st *Stage) writeStallsByPartition(classes []partitionClass, outcomes []impact.Outcome) []impact.TimeInterval {
 	stalls := make([]impact.TimeInterval, st.Spec.Topics[classes[0].topicIndex].Partitions)
 	for i := range classes {
 		for _, p := range classes[i].partitions {

@@ -25,7 +25,7 @@ type blockedLeader struct {
 // applyHeadOfLineBlocking stalls acks=all writes to healthy partitions that share a leader with a
 // stalled partition. A broker answers the requests of one connection in order, so one delayed
 // response delays everything that the client has sent to that leader.
-func (st *Stage) applyHeadOfLineBlocking(at sim.Time, classes []AffectedPartitionSet, outcomes []impact.Outcome) {
+func (st *Stage) applyHeadOfLineBlocking(at sim.Time, classes []partitionClass, outcomes []impact.Outcome) {
 	topic := classes[0].topicIndex
 	leaders := make([]blockedLeader, st.Cluster.BrokerCount()) // indexed by broker ID - 1
 	affected := map[int32]bool{}
@@ -37,10 +37,8 @@ func (st *Stage) applyHeadOfLineBlocking(at sim.Time, classes []AffectedPartitio
 			if outcomes[i].UnderMinISRTime > 0 {
 				wait.To = min(wait.To, wait.From+st.maxRequestTimeout(topic))
 			}
-			if classes[i].placement[0] != 0 ||
-				outcomes[i].UnderMinISRTime > 0 && !st.hasRequestInPurgatory(p, timespan.Span{
-					From: at, To: at.Add(wait.To),
-				}) {
+			waiting := timespan.Span{From: at, To: at.Add(wait.To)}
+			if classes[i].placement[0] != 0 || outcomes[i].UnderMinISRTime > 0 && !st.hasRequestInPurgatory(p, waiting) {
 				continue
 			}
 			_, number := st.Cluster.TopicOf(p)
@@ -69,15 +67,14 @@ func (st *Stage) stallUnaffectedPartitions(topic int, at sim.Time, leaders []blo
 					share += s.RecordFractionOfPartition(number)
 				}
 				wait.From += st.meanUnblockedTime(s, share, timespan.Span{From: at.Add(wait.From), To: at.Add(wait.To)})
-				st.Effects.RecordStall(effects.StreamStall{
+				st.Effects.AddWriteStall(effects.StreamStall{
 					Span:                  timespan.Span{From: at.Add(wait.From), To: at.Add(wait.To)},
 					StallsNewRecordsUntil: at.Add(wait.To), StreamIndex: i, RecordFraction: s.RecordFractionOfPartition(n),
 					Kind: effects.WaitsInBuffer, KeepsLeader: true, PartitionNumber: n,
 					Requests: st.pendingRequestsOf(p, at.Add(leader.stall.From), true, false),
 				})
-				st.AddReadOutages(p, at, &impact.Outcome{
-					ProduceStall: wait, Backlog: leader.backlog, ConsumerGroupOutcomes: st.ReadStallsForAllGroups(topic, wait),
-				}, 0, 0)
+				reads := st.ReadStallsForAllGroups(topic, wait)
+				st.addReadOutages(p, at, &impact.Outcome{ProduceStall: wait, Backlog: leader.backlog, ConsumerGroupOutcomes: reads}, 0, 0)
 			}
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/flow/effects"
 	"github.com/kafkasim/kafkasim/models/flow/faults"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/flow/topology"
@@ -15,7 +16,7 @@ import (
 
 // electInterimLeaders records the new leaders of the partitions in which an incident causes a clean
 // election.
-func (st *Stage) electInterimLeaders(x *Incident, classes []AffectedPartitionSet, outcomes []impact.Outcome) {
+func (st *Stage) electInterimLeaders(x *Incident, classes []partitionClass, outcomes []impact.Outcome) {
 	for i := range x.BrokerFaults {
 		b := &x.BrokerFaults[i]
 		states, restoredAt := st.Faults.BrokerStatesAt(b.At), make([]sim.Time, st.Cluster.BrokerCount()+1)
@@ -31,7 +32,7 @@ func (st *Stage) electInterimLeaders(x *Incident, classes []AffectedPartitionSet
 }
 
 // electLeader makes the first in-sync replica the leader of a partition if the fault hits its
-// current leader. restoreEndByTask caches the time at which each broker regains its preferred leadership.
+// current leader. restoredAt caches the time at which each broker regains its preferred leadership.
 func (st *Stage) electLeader(p int32, b *faults.BrokerFault, states []faults.BrokerState, restoredAt []sim.Time) {
 	replicas := st.Cluster.Replicas(p)
 	next := slices.IndexFunc(replicas, func(r kafka.BrokerID) bool { return states[r] == faults.BrokerInSync })
@@ -81,7 +82,7 @@ func (st *Stage) countPreferredElections() {
 	for i := range st.Cluster.InterimLeaders() {
 		if r := &st.Cluster.InterimLeaders()[i]; r.EndsWithPreferredElection && r.To < ends {
 			topic, _ := st.Cluster.TopicOf(r.Partition)
-			st.Effects.TopicResults()[topic].CleanElections++
+			st.Effects.CountReplicaChanges(topic, effects.ReplicaChanges{CleanElections: 1})
 		}
 	}
 }

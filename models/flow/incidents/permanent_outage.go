@@ -15,7 +15,7 @@ import (
 // when the record is delivered. They matter if the leader still acknowledges records that consumers
 // cannot see, and if a network partition or a group that is cut off would otherwise make unwritten
 // records count as lag.
-func (st *Stage) blockReadsUntilRunEnds(x *Incident, class *AffectedPartitionSet, writeStall impact.TimeInterval) {
+func (st *Stage) blockReadsUntilRunEnds(x *Incident, class *partitionClass, writeStall impact.TimeInterval) {
 	acksEarly := slices.ContainsFunc(st.StreamIndexesByTopic[class.topicIndex], func(i int) bool {
 		return st.Streams[i].Config.Acks != scenario.AcksAll
 	})
@@ -39,7 +39,7 @@ func (st *Stage) blockReadsUntilRunEnds(x *Incident, class *AffectedPartitionSet
 }
 
 // addPermanentReadOutage adds an outage to each partition of a class, for each group that consumes it.
-func (st *Stage) addPermanentReadOutage(class *AffectedPartitionSet, outage effects.ReadOutage) {
+func (st *Stage) addPermanentReadOutage(class *partitionClass, outage effects.ReadOutage) {
 	for _, p := range class.partitions {
 		for g, index := range st.GroupsConsuming(st.Cluster.TopicOf(p)) {
 			outage.Partition = index
@@ -51,7 +51,7 @@ func (st *Stage) addPermanentReadOutage(class *AffectedPartitionSet, outage effe
 // highWatermarkStopTime returns when the high watermark of a class of partitions stops for the rest of
 // the run, or Never. It stops when a replica is permanently lost and either fewer than min.insync.replicas
 // remain (Partition.maybeIncrementLeaderHW) or no controller removes the replica from the ISR.
-func (st *Stage) highWatermarkStopTime(x *Incident, class *AffectedPartitionSet) sim.Time {
+func (st *Stage) highWatermarkStopTime(x *Incident, class *partitionClass) sim.Time {
 	_, last := st.LoadAndRunEnd()
 	topic := st.TopicAt(class.topicIndex, last)
 	session := st.Spec.Clusters[topic.Cluster].Config.SessionTimeout

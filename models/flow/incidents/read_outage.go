@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/batching"
 	"github.com/kafkasim/kafkasim/models/flow/effects"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
@@ -14,8 +15,15 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// AddReadOutages records a read outage of a partition for each group that consumes it.
-func (st *Stage) AddReadOutages(p int32, at sim.Time, o *impact.Outcome, draw int, slack time.Duration) {
+// DelayReads hides the records that a partition receives during a period from all groups until its end.
+func (st *Stage) DelayReads(p int32, period timespan.Span) {
+	topic, _ := st.Cluster.TopicOf(p)
+	reads := st.ReadStallsForAllGroups(topic, impact.TimeInterval{To: period.To.Sub(period.From)})
+	st.addReadOutages(p, period.From, &impact.Outcome{ConsumerGroupOutcomes: reads}, 0, 0)
+}
+
+// addReadOutages records a read outage of a partition for each group that consumes it.
+func (st *Stage) addReadOutages(p int32, at sim.Time, o *impact.Outcome, draw int, slack time.Duration) {
 	st.Effects.RecordImpact(p, at, o)
 	topic, number := st.Cluster.TopicOf(p)
 	position := 0
@@ -68,8 +76,8 @@ func (st *Stage) addReadOutagesOfGroup(r groupReading, at sim.Time, o *impact.Ou
 		}
 		x.Partition, x.FirstMemberResumeIndex, x.IsForwarded = r.index, draw, st.hasOnlyForwardedRecords(topic)
 		if x.RecordsVisibleAt > at.Add(stall.From) { // Otherwise the write stall belongs to a later fault.
-			x.ProducerExpiryCutoff = max(x.ProducerExpiryCutoff,
-				st.recordExpiryCutoff(topic, number, timespan.Span{From: at.Add(stall.From), To: at.Add(stall.To)}))
+			writes := timespan.Span{From: at.Add(stall.From), To: at.Add(stall.To)}
+			x.ProducerExpiryCutoff = max(x.ProducerExpiryCutoff, st.recordExpiryCutoff(topic, number, writes))
 		}
 		if x.ProducerExpiryCutoff > x.From {
 			x.AppendedRecords = 0
@@ -91,7 +99,7 @@ func (st *Stage) addReadOutagesOfGroup(r groupReading, at sim.Time, o *impact.Ou
 // outage, or 0 if a group fetches and processes them between two lag measurements.
 func (st *Stage) drawObservedRecords(g *scenario.Group, x *effects.ReadOutage, records float64) float64 {
 	wait := max(0, effects.MedianResumeTime(x.MemberResumeTimes).At.Sub(x.RecordsVisibleAt))
-	// See awaitFullBatch.
+	// See awaitFullBatch in package consumers.
 	isHeldByBatchCall := clientrules.Of(g.Client).WaitsForFullBatch && records < float64(g.Config.MaxPollRecords)
 	if records == 0 || wait > time.Second || isHeldByBatchCall {
 		return records
@@ -117,8 +125,8 @@ func (st *Stage) recordExpiryCutoff(topic, partition int, stall timespan.Span) s
 		if s.ForwardingGroupIndex != setup.NoIndex || st.IsHeldDuringCommits(s) {
 			return stall.To.Add(-scenario.Forever)
 		}
-		cutoff = min(cutoff,
-			ExpiryCutoff(&st.Spec.Producers[s.ProducerIndex], stall, st.RecordGapInBatch(s, partition, stall.From)))
+		gap := batching.RecordGap(st.Spec, s, partition, stall.From)
+		cutoff = min(cutoff, batching.ExpiryCutoff(&st.Spec.Producers[s.ProducerIndex], stall, gap))
 	}
 	return cutoff
 }

@@ -27,8 +27,8 @@ func (st *Stage) NextLeaseExpiry(g *scenario.Group, member int, after sim.Time) 
 }
 
 // addIncidentReplicaStalls records the sampled delays of consumers that fetch from an incident's brokers.
-// replicaCounts is the result of ClassifyPartitions.
-func (st *Stage) addIncidentReplicaStalls(x *Incident, class *AffectedPartitionSet, replicaCounts []int, o *impact.Outcome) {
+// replicaCounts is the result of classifyPartitions.
+func (st *Stage) addIncidentReplicaStalls(x *Incident, class *partitionClass, replicaCounts []int, o *impact.Outcome) {
 	if !slices.ContainsFunc(o.ConsumerGroupOutcomes, func(g impact.GroupOutcome) bool { return g.DelaysByReplica != nil }) {
 		return
 	}

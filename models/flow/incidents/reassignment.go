@@ -1,6 +1,7 @@
 package incidents
 
 import (
+	"github.com/kafkasim/kafkasim/models/flow/effects"
 	"github.com/kafkasim/kafkasim/models/flow/faults"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -14,7 +15,7 @@ func (st *Stage) completeReassignments() error {
 	for pending := st.Cluster.Reassignments(); len(pending) > 0 && pending[0].CompletedAt != sim.Never; {
 		first := pending[0]
 		topic, _ := st.Cluster.TopicOf(first.Partition)
-		class := AffectedPartitionSet{
+		class := partitionClass{
 			topicIndex: topic, placement: impact.PlacementClass(append([]byte{1}, make([]byte, len(first.NewReplicas)-1)...)),
 		}
 		for ; len(pending) > 0 && pending[0].CompletedAt == first.CompletedAt; pending = pending[1:] {
@@ -22,8 +23,7 @@ func (st *Stage) completeReassignments() error {
 			if of, _ := st.Cluster.TopicOf(s.Partition); of != topic {
 				break
 			}
-			st.Effects.TopicResults()[topic].ISRShrinks++
-			st.Effects.TopicResults()[topic].ISRExpands += int64(len(s.AddedBrokers()))
+			st.Effects.CountReplicaChanges(topic, effects.ReplicaChanges{ISRShrinks: 1, ISRExpands: int64(len(s.AddedBrokers()))})
 			if s.OldReplicas[0] != s.NewReplicas[0] {
 				class.partitions = append(class.partitions, s.Partition)
 			}
@@ -38,17 +38,14 @@ func (st *Stage) completeReassignments() error {
 	return nil
 }
 
-func (st *Stage) changeLeaders(at sim.Time, class *AffectedPartitionSet) error {
+// changeLeaders applies the impact of a leader change to partitions whose reassignment completes.
+func (st *Stage) changeLeaders(at sim.Time, class *partitionClass) error {
 	st.Cluster.SetPlacementToTime(at - 1)
 	t := &st.Spec.Topics[class.topicIndex]
-	x := Incident{
-		BrokerFaults: []faults.BrokerFault{
-			{
-				At: at, Kind: scenario.BrokerStop, Downtime: faults.MinRejoinTime,
-				Brokers: st.Cluster.Replicas(class.partitions[0])[:1], ScenarioFault: &scenario.Fault{Topic: -1},
-			},
-		},
-	}
+	x := Incident{BrokerFaults: []faults.BrokerFault{{
+		At: at, Kind: scenario.BrokerStop, Downtime: faults.MinRejoinTime,
+		Brokers: st.Cluster.Replicas(class.partitions[0])[:1], ScenarioFault: &scenario.Fault{Topic: -1},
+	}}}
 	st.markSafeStreams(&x, class)
 	o, draw := impact.Outcome{CleanElections: 1}, st.pickIncidentSampleIndex()
 	if t.ReplicationFactor > t.EffectiveMinISR() {
@@ -56,7 +53,7 @@ func (st *Stage) changeLeaders(at sim.Time, class *AffectedPartitionSet) error {
 			TopicIndex: class.topicIndex, RatePerPartition: st.MeanPartitionRate(class.topicIndex, at),
 			PlacementClasses: []impact.PlacementClass{class.placement},
 		}
-		request.Faults, request.AffectedBrokerCount = x.BatchModelFaults([]int{1}, 0, 0)
+		request.Faults, request.AffectedBrokerCount = x.batchModelFaults([]int{1}, 0, 0)
 		outcomes, err := st.Sampler.Outcomes(st.Ctx, request, draw)
 		if err != nil {
 			return err

@@ -16,16 +16,22 @@ type rankedIncident struct {
 	stall       time.Duration
 }
 
+// FirstIncident returns the sample that explains the first incident of the run, or nil if none was sampled.
+func (st *Stage) FirstIncident() *SampledIncident { return st.firstIncident }
+
+// WorstIncidents returns the sample of the worst affected topic of each incident, ordered by lost records
+// and then by write stall. Unless the effects keep their impacts, it returns only the first incident.
 func (st *Stage) WorstIncidents() (worst []SampledIncident) {
-	slices.SortStableFunc(st.rankedIncidents, func(a, b rankedIncident) int {
+	ranked := slices.Clone(st.rankedIncidents)
+	slices.SortStableFunc(ranked, func(a, b rankedIncident) int {
 		return cmp.Or(cmp.Compare(b.lostRecords, a.lostRecords), cmp.Compare(b.stall, a.stall))
 	})
 	if st.firstIncident != nil { // It is missing so far if it affects only clients.
-		st.rankedIncidents = append(st.rankedIncidents, rankedIncident{SampledIncident: *st.firstIncident})
+		ranked = append(ranked, rankedIncident{SampledIncident: *st.firstIncident})
 	}
 	seen := map[time.Duration]bool{}
-	for i := range st.rankedIncidents {
-		if x := &st.rankedIncidents[i]; !seen[x.Incident.ClientAge] {
+	for i := range ranked {
+		if x := &ranked[i]; !seen[x.Incident.ClientAge] {
 			seen[x.Incident.ClientAge], worst = true, append(worst, x.SampledIncident)
 		}
 	}
@@ -71,11 +77,11 @@ func (st *Stage) FullDiskBrokers(x *impact.Incident) (brokers []int) {
 // incident's impact, and returns its index.
 func (st *Stage) pickIncidentSampleIndex() int {
 	n := st.random.IntN(st.Sampler.SampleCount())
-	if st.forcedSampleNumberOfFirstIncident > 0 {
-		n, st.forcedSampleNumberOfFirstIncident = (st.forcedSampleNumberOfFirstIncident-1)%st.Sampler.SampleCount(), 0
+	if st.forcedSample > 0 {
+		n, st.forcedSample = (st.forcedSample-1)%st.Sampler.SampleCount(), 0
 	}
 	return n
 }
 
 // ForceFirstSample selects the batch model's run (from 1) that the first incident uses. 0 picks one at random.
-func (st *Stage) ForceFirstSample(number int) { st.forcedSampleNumberOfFirstIncident = number }
+func (st *Stage) ForceFirstSample(number int) { st.forcedSample = number }

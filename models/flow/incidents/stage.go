@@ -10,7 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// Input holds the stages that this one uses.
+// Input holds the run and the earlier stages that a Stage uses.
 type Input struct {
 	*setup.Run
 	Faults  *faults.Stage
@@ -18,24 +18,23 @@ type Input struct {
 	Effects *effects.Log
 }
 
-// A Stage holds the state of this stage in one run.
+// A Stage samples the incidents of one run.
 type Stage struct {
 	Input
-	// random numbers for choosing among the batch model's runs of an incident
-	random rng.Stream
-	// random numbers for the times at which producers send their waiting records
-	flushRandom rng.Stream
-	// which batch model run (from 1) the first incident uses; 0 picks one at random
-	forcedSampleNumberOfFirstIncident int
-	// by producer, its longest wait for an ISR that no controller can shrink
-	longestStallsWithoutQuorum                                               map[int]time.Duration
-	transactionOutages                                                       TransactionOutages
-	fencedBrokerCount                                                        float64
-	firstIncident                                                            *SampledIncident
-	clusterOutages                                                           []ClusterOutage
-	failovers                                                                []failover
-	rankedIncidents                                                          []rankedIncident // empty unless impacts are kept
-	leaderlessCountedUntil, underMinISRCountedUntil, unavailableCountedUntil countedUntilByPartition
+	random       rng.Stream // chooses among the batch model's runs of an incident, and draws record counts
+	flushRandom  rng.Stream // draws the times at which producers send their waiting records
+	forcedSample int        // which batch model run (from 1) the first incident uses; 0 picks one at random
+
+	firstIncident   *SampledIncident
+	rankedIncidents []rankedIncident // empty unless impacts are kept
+
+	fencedBrokerCount          float64
+	clusterOutages             []ClusterOutage
+	failovers                  []failover
+	transactionOutages         TransactionOutages
+	longestStallsWithoutQuorum map[int]time.Duration
+
+	countedUntil struct{ leaderless, underMinISR, unavailable countedUntilByPartition }
 }
 
 // Start seeds the random streams of the incidents.
@@ -58,14 +57,17 @@ func (st *Stage) Simulate() error {
 	return nil
 }
 
+// FencedBrokerCount returns how often the controllers fenced a broker. It is scaled up from the samples, and
+// may therefore be a fraction.
+func (st *Stage) FencedBrokerCount() float64 { return st.fencedBrokerCount }
+
+// ClusterOutages returns the periods in which a cluster had no running broker.
+func (st *Stage) ClusterOutages() []ClusterOutage { return st.clusterOutages }
+
+// TransactionOutages returns the outages that keep the transactions of producers from ending.
+func (st *Stage) TransactionOutages() TransactionOutages { return st.transactionOutages }
+
+// LongestStallsWithoutQuorum returns, by producer, the longest wait for an ISR that no controller can shrink.
 func (st *Stage) LongestStallsWithoutQuorum() map[int]time.Duration {
 	return st.longestStallsWithoutQuorum
 }
-
-func (st *Stage) TransactionOutages() *TransactionOutages { return &st.transactionOutages }
-
-func (st *Stage) FencedBrokerCount() float64 { return st.fencedBrokerCount }
-
-func (st *Stage) FirstIncident() *SampledIncident { return st.firstIncident }
-
-func (st *Stage) ClusterOutages() []ClusterOutage { return st.clusterOutages }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/batching"
 	"github.com/kafkasim/kafkasim/models/flow/effects"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/rounding"
@@ -46,8 +47,8 @@ func (st *Stage) avoidStalledPartitions(first, sharedCount int) {
 	stalls := slices.Clone(st.Effects.WriteStalls()[first:])
 	for _, stream := range st.StreamIndexesByTopic[st.Streams[stalls[0].StreamIndex].TopicIndex] {
 		s := &st.Streams[stream]
-		if p := &st.Spec.Producers[s.ProducerIndex]; p.Keys.Count > 0 || p.Arrivals == scenario.SendAfterAck ||
-			st.IsHeldDuringCommits(s) {
+		p := &st.Spec.Producers[s.ProducerIndex]
+		if p.Keys.Count > 0 || p.Arrivals == scenario.SendAfterAck || st.IsHeldDuringCommits(s) {
 			continue
 		}
 		stalled, avoidances := map[int][]recordstream.RateMultiple{}, map[timespan.Span]stallAvoidance{}
@@ -82,14 +83,15 @@ func (st *Stage) splitAvoidedStall(index int, a *stallAvoidance) []recordstream.
 		early.From, early.StallsNewRecordsUntil, early.RecordFraction = phase.From, phase.To, x.RecordFraction*phase.Multiple
 		st.Effects.AddWriteStall(early)
 	}
-	st.Effects.WriteStalls()[index].From = last.From
-	st.Effects.WriteStalls()[index].RecordFraction *= last.Multiple
+	late := x
+	late.From, late.RecordFraction = last.From, x.RecordFraction*last.Multiple
+	st.Effects.ReplaceWriteStall(index, late)
 	if last.To < x.To { // The producer has learned that the partition has no leader.
 		multiples = append(multiples, recordstream.RateMultiple{
 			Span: timespan.Span{From: last.To, To: x.To}, Multiple: a.leaderlessMultiple,
 		})
-		if x.From, x.StallsNewRecordsUntil, x.RecordFraction = last.To, x.To,
-			x.RecordFraction*a.leaderlessMultiple; x.RecordFraction > 0 {
+		x.From, x.StallsNewRecordsUntil, x.RecordFraction = last.To, x.To, x.RecordFraction*a.leaderlessMultiple
+		if x.RecordFraction > 0 {
 			st.Effects.AddWriteStall(x)
 		}
 	}
@@ -126,7 +128,7 @@ func (st *Stage) avoidanceOf(x effects.StreamStall, stalls []effects.StreamStall
 		Span: timespan.Span{From: x.From, To: until}, evenRate: evenRate,
 		sentBy: func(at sim.Time) float64 { return sentBy(at.Sub(x.From).Seconds()) },
 	}
-	expiredUntil := ExpiryCutoff(p, x.Span, st.RecordGapInBatch(s, x.PartitionNumber, x.From))
+	expiredUntil := batching.ExpiryCutoff(p, x.Span, batching.RecordGap(st.Spec, s, x.PartitionNumber, x.From))
 	capacity := st.Clients[s.ProducerIndex].BufferCapacityRecords() / (stalledFraction * float64(s.PartitionCount()))
 	a.phases = growth.phases(expiredUntil, x.From.Add(s.Config.DeliveryTimeout), capacity)
 	return a
@@ -210,8 +212,9 @@ func newStalledQueues(p *scenario.Producer, s *recordstream.Stream, recordsPerSe
 	stalled := min(maxStalledCount, max(1, math.Round(stalledFraction*float64(s.PartitionCount()))))
 	total, records := stalled/stalledFraction, max(1, float64(kgoBytesPerStickyPartition)/float64(max(1, p.RecordSize.Mean)))
 	q := &stalledQueues{
-		p.Client == scenario.Java, int(stalled), total - stalled,
-		recordsPerSecond * total / float64(s.PartitionCount()), records, records, s.Config.DeliveryTimeout.Seconds(), nil,
+		isJava: p.Client == scenario.Java, stalledCount: int(stalled), healthyCount: total - stalled,
+		recordsPerSecond: recordsPerSecond * total / float64(s.PartitionCount()),
+		stalledRecords:   records, otherRecords: records, timeoutSeconds: s.Config.DeliveryTimeout.Seconds(),
 	}
 	if q.isJava { // After one batch, the client leaves a healthy partition as soon as its queue has drained.
 		batch := float64(s.Config.BatchSize) / float64(s.MeanRecordBytes)
@@ -306,19 +309,20 @@ type partitionRerouteTimes struct{ leaderlessAt, underMinISRAt sim.Time }
 // incident affects, during one of its stalls. othersWritable is the time from the incident's start
 // until the topic's other partitions accept writes.
 func (st *Stage) rerouteTimesFor(
-	at sim.Time, class *AffectedPartitionSet, o *impact.Outcome, stall impact.TimeInterval, othersWritable time.Duration,
+	at sim.Time, class *partitionClass, o *impact.Outcome, stall impact.TimeInterval, othersWritable time.Duration,
 ) partitionRerouteTimes {
 	ends, _ := st.LoadAndRunEnd()
 	times := partitionRerouteTimes{sim.Never, sim.Never}
 	if len(class.partitions) < st.TopicAt(class.topicIndex, at).Partitions {
 		clusterIndex := st.Spec.Topics[class.topicIndex].Cluster
-		session := st.Spec.Clusters[clusterIndex].Config.SessionTimeout
+		// Clients learn of a failure once the session has expired and they have refreshed their metadata.
+		delay := st.Spec.Clusters[clusterIndex].Config.SessionTimeout + setup.MetadataRefreshDelay
 		if o.LeaderlessTime > 0 {
-			times.leaderlessAt = at.Add(max(stall.From+session+setup.MetadataRefreshDelay,
-				min(stall.To, ends.Sub(at))-o.LeaderlessTime+session+setup.MetadataRefreshDelay, othersWritable))
+			leaderlessFrom := max(stall.From, min(stall.To, ends.Sub(at))-o.LeaderlessTime)
+			times.leaderlessAt = at.Add(max(leaderlessFrom+delay, othersWritable))
 		}
 		if o.UnderMinISRTime > 0 {
-			times.underMinISRAt = at.Add(max(stall.From+session+setup.MetadataRefreshDelay, othersWritable))
+			times.underMinISRAt = at.Add(max(stall.From+delay, othersWritable))
 		}
 		// The metadata does not change without an active controller.
 		for _, t := range []*sim.Time{&times.leaderlessAt, &times.underMinISRAt} {

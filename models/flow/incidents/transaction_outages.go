@@ -45,7 +45,7 @@ func (st *Stage) IsHeldDuringCommits(s *recordstream.Stream) bool {
 
 // recordMarkerOutages stores when an incident keeps the partitions of a topic from committing markers.
 // A partition that is only cut off from its producers still commits them.
-func (st *Stage) recordMarkerOutages(x *Incident, classes []AffectedPartitionSet, outcomes []impact.Outcome) {
+func (st *Stage) recordMarkerOutages(x *Incident, classes []partitionClass, outcomes []impact.Outcome) {
 	at, topic := x.BrokerFaults[0].At, classes[0].topicIndex
 	if !slices.ContainsFunc(st.StreamIndexesByTopic[topic], func(i int) bool { return st.IsHeldDuringCommits(&st.Streams[i]) }) {
 		return
@@ -78,15 +78,16 @@ func (st *Stage) sampleCoordinatorOutages(x *Incident, draw int) error {
 			continue
 		}
 		config := &st.Spec.Clusters[clusterIndex].Config
-		state := st.Cluster.WithPlacement(st.PlaceInternalTopic("__transaction_state", clusterIndex,
-			config.TransactionsPartitions, config.TransactionsReplicated))
-		classes, replicaCounts := x.ClassifyPartitions(&state)
+		partitions, replicationFactor := config.TransactionsPartitions, config.TransactionsReplicated
+		placed := st.PlaceInternalTopic("__transaction_state", clusterIndex, partitions, replicationFactor)
+		state := st.Cluster.WithPlacement(placed)
+		classes, replicaCounts := x.classifyPartitions(&state)
 		x.placeOnlyProducer(i)
 		request := impact.Incident{
 			TopicIndex: p.Topic, IsTransactionState: true, StartsWithFirstController: x.context != nil, ClientAge: at.Sub(0),
 			Rack: x.firstFailedRack(&state),
 		}
-		request.Faults, request.AffectedBrokerCount = x.BatchModelFaults(replicaCounts, 0, 0)
+		request.Faults, request.AffectedBrokerCount = x.batchModelFaults(replicaCounts, 0, 0)
 		if len(classes) == 0 || len(request.Faults) == 0 {
 			continue
 		}
@@ -99,9 +100,8 @@ func (st *Stage) sampleCoordinatorOutages(x *Incident, draw int) error {
 		}
 		for n := range SimulatedInstanceCount(p) {
 			partition := int32(batch.CoordinatorPartitionFor(p.Name+"/"+strconv.Itoa(n), config.TransactionsPartitions))
-			if k := slices.IndexFunc(classes, func(c AffectedPartitionSet) bool {
-				return slices.Contains(c.partitions, partition)
-			}); k >= 0 {
+			hasPartition := func(c partitionClass) bool { return slices.Contains(c.partitions, partition) }
+			if k := slices.IndexFunc(classes, hasPartition); k >= 0 {
 				for _, stall := range outcomes[k].ProduceStalls() {
 					st.transactionOutages.Coordinators = append(st.transactionOutages.Coordinators, CoordinatorOutage{
 						timespan.Span{From: at.Add(stall.From), To: at.Add(stall.To)}, i, n,

@@ -7,7 +7,6 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/baseline"
 	"github.com/kafkasim/kafkasim/models/flow/consumers"
-	"github.com/kafkasim/kafkasim/models/flow/producers"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/stats"
@@ -20,7 +19,7 @@ func (st *Stage) addDegradedProduceLatency(producer int) (records float64) {
 		x := &st.Degradation.Periods()[k]
 		span := st.MeasuredPartOf(x.Span)
 		for w, i := range x.StreamIndexesByWriter {
-			if s := &st.Streams[i]; producers.IsWrittenBy(s, producer) && span.From < span.To {
+			if s := &st.Streams[i]; s.IsWrittenBy(producer) && span.From < span.To {
 				writes := &x.AtMeanLoad.Writers[w]
 				n := s.RecordsBetween(span.From, span.To) * x.StreamSharesByWriter[w] * writes.RecordFraction
 				st.Producers.All()[producer].Latency.MergeScaled(&writes.Latency, 1, n)

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/baseline"
-	"github.com/kafkasim/kafkasim/models/flow/forwarding"
 	"github.com/kafkasim/kafkasim/models/flow/producers"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -103,13 +102,13 @@ func (st *Stage) CrossRegionDelay() *stats.Sketch {
 // destination accepts no writes. The group has read these records on time.
 func (st *Stage) forwardingBufferDelay(group int) *stats.Sketch {
 	delay := new(stats.Sketch)
-	if len(st.Effects.ForwardingStallsByGroup()[group]) == 0 {
+	if len(st.Effects.ForwardingStallsOf(group)) == 0 {
 		return delay
 	}
-	w := forwarding.Producer(st.Run, st.Effects, group)
+	w := producers.NewForwardingBuffer(st.Run, st.Effects, group)
 	loadEnd, last := st.LoadAndRunEnd()
 	for _, stalls := range w.OverlappingStalls() {
-		full := w.FullBuffers(stalls, loadEnd)
+		full := w.FullPeriodsOf(stalls, loadEnd)
 		for _, x := range stalls {
 			until := min(x.StallsNewRecordsUntil, loadEnd)
 			if len(full) > 0 {

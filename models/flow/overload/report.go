@@ -51,19 +51,18 @@ func (o *Stats) Warnings(newWarning func(brokers int, resource, onset string) di
 }
 
 // reportOverloads stores which resources the regular traffic overloaded, and warns about them.
-func (o *overloadSimulator) reportOverloads() {
+func (st *Stage) reportOverloads(rs *brokerResources) {
 	var stats Stats
-	sm := o.stage
-	sm.overloadedResourcesByBroker = make([][load.ResourcesPerBroker]bool, len(o.resources.indexes))
-	for b := range o.resources.indexes {
-		for kind, i := range o.resources.indexes[b] {
-			if r := &o.resources.all[i]; r.overloadedAt != sim.Never {
-				sm.overloadedResourcesByBroker[b][kind] = true
+	st.overloadedResourcesByBroker = make([][load.ResourcesPerBroker]bool, len(rs.indexes))
+	for b := range rs.indexes {
+		for kind, i := range rs.indexes[b] {
+			if r := &rs.all[i]; r.overloadedAt != sim.Never {
+				st.overloadedResourcesByBroker[b][kind] = true
 				stats.Add(kind, r.overloadedAt, r.bucket.Capacity > 0 && r.overloadedAt > 0)
 			}
 		}
 	}
-	sm.Warn(stats.Warnings(result.OverloadWarning)...)
+	st.Warn(stats.Warnings(result.OverloadWarning)...)
 }
 
 // Overloads returns the resources that the regular traffic of the run overloaded.
@@ -75,9 +74,7 @@ func (st *Stage) Overloads() (all []result.Overload) {
 		c := st.Cluster.ClusterOf(kafka.BrokerID(b + 1))
 		for r, name := range names {
 			if isOverloaded[r] {
-				all = append(all, result.Overload{
-					Cluster: c, Broker: b - st.Cluster.BrokerIDOffset(c), Resource: name,
-				})
+				all = append(all, result.Overload{Cluster: c, Broker: b - st.Cluster.BrokerIDOffset(c), Resource: name})
 			}
 		}
 	}

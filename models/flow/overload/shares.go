@@ -16,7 +16,7 @@ import (
 // of a connection in order, so the slowest replica of any of its partitions sets the pace of the
 // whole lane.
 type leaderLane struct {
-	writer          *overloadWriter
+	writer          *writer
 	start, width    float64 // position and size of the lane, as fractions of the record stream
 	uses            []resourceUse
 	outboundLink    *brokerResource
@@ -34,7 +34,7 @@ type resourceUse struct {
 
 // buildLeaderLanes divides every record stream by leader, for the broker states and leaders at the
 // given time. Partitions without a leader belong to no lane.
-func (o *overloadSimulator) buildLeaderLanes(at sim.Time) {
+func (o *simulator) buildLeaderLanes(at sim.Time) {
 	c, states, readers := &o.stage.Cluster, o.stage.Faults.BrokerStatesAt(at), o.stage.Load.ReadersAt(at)
 	for i := range o.resources.all {
 		o.resources.all[i].limitedLeaders = nil
@@ -60,8 +60,8 @@ func (o *overloadSimulator) buildLeaderLanes(at sim.Time) {
 		}
 		w.lanes, w.ledFraction = nil, 0
 		for leader := range trafficByLeader {
-			if shares := trafficByLeader[leader].StreamSharesByBroker; shares != nil && len(shares[leader]) > 0 &&
-				shares[leader][0].ReceivedAsLeader > 0 {
+			shares := trafficByLeader[leader].StreamSharesByBroker
+			if shares != nil && len(shares[leader]) > 0 && shares[leader][0].ReceivedAsLeader > 0 {
 				o.addLeaderLane(w, s, leader, shares)
 			}
 		}
@@ -70,8 +70,8 @@ func (o *overloadSimulator) buildLeaderLanes(at sim.Time) {
 
 // addLeaderLane adds the lane of one leader (a broker ID - 1), given the traffic that the leader's
 // partitions cause on each broker.
-func (o *overloadSimulator) addLeaderLane(
-	w *overloadWriter, s *recordstream.Stream, leader int, shares [][]load.BrokerStreamShare,
+func (o *simulator) addLeaderLane(
+	w *writer, s *recordstream.Stream, leader int, shares [][]load.BrokerStreamShare,
 ) {
 	rs, width := &o.resources, shares[leader][0].ReceivedAsLeader
 	l := &leaderLane{
@@ -102,7 +102,7 @@ func (o *overloadSimulator) addLeaderLane(
 // broker handles one request per connection at a time, so a saturated broker serves its connections
 // in rounds. The function raises the number of rounds per second, and settles each lane when its
 // demand is met or one of its resources is saturated.
-func (o *overloadSimulator) allocateCapacity() {
+func (o *simulator) allocateCapacity() {
 	for i := range o.resources.all {
 		o.resources.all[i].used, o.resources.all[i].growth, o.resources.all[i].roundDuration = 0, 0, 0
 	}
@@ -135,7 +135,7 @@ func (o *overloadSimulator) allocateCapacity() {
 
 // roundsUntilNextSettlement returns by how much the rounds per second can rise before another lane
 // is settled, or +Inf if all lanes are settled.
-func (o *overloadSimulator) roundsUntilNextSettlement() float64 {
+func (o *simulator) roundsUntilNextSettlement() float64 {
 	rounds := math.Inf(1)
 	for i := range o.writers {
 		w := &o.writers[i]
@@ -172,7 +172,7 @@ func (l *leaderLane) settle() {
 }
 
 // settleSatisfiedLanes settles the lanes whose demand, or whose writer's demand, is met.
-func (w *overloadWriter) settleSatisfiedLanes() {
+func (w *writer) settleSatisfiedLanes() {
 	isSatisfied := w.allocatedRate() >= w.demand*(1-rounding.SaturationTolerance)
 	for _, l := range w.lanes {
 		if isSatisfied || l.rate >= l.demand*(1-rounding.SaturationTolerance) {
@@ -200,7 +200,7 @@ func (r *brokerResource) settleLimitedLanes() {
 	}
 }
 
-func (w *overloadWriter) allocatedRate() (rate float64) {
+func (w *writer) allocatedRate() (rate float64) {
 	for _, l := range w.lanes {
 		rate += l.rate
 	}

@@ -5,10 +5,12 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/effects"
 	"github.com/kafkasim/kafkasim/models/flow/faults"
 	"github.com/kafkasim/kafkasim/models/flow/load"
+	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 )
 
-// Input holds the stages that this one uses.
+// Input holds the run and the earlier stages that a Stage uses.
 type Input struct {
 	*setup.Run
 	Faults      *faults.Stage
@@ -17,12 +19,54 @@ type Input struct {
 	Degradation *degradation.Stage
 }
 
-// A Stage holds the state of this stage in one run.
+// A Stage finds the overloaded brokers of one run.
 type Stage struct {
 	Input
-	overloadedResourcesByBroker [][load.ResourcesPerBroker]bool // resources that the regular traffic overloads; nil if it cannot
+	overloadedResourcesByBroker [][load.ResourcesPerBroker]bool
 }
 
+// Simulate advances the send queues of all producer clients under the brokers' capacity, and returns them.
+// If no broker can be overloaded, it returns nil without calling newQueues.
+func (st *Stage) Simulate(newQueues func() []*sendqueue.Queue) []*sendqueue.Queue {
+	intervals := st.findIntervals()
+	if intervals == nil {
+		return nil
+	}
+	o := st.newSimulator(newQueues())
+	o.run(intervals)
+	st.reportOverloads(&o.resources)
+	return o.backlogs
+}
+
+// findIntervals returns the intervals in which the leaders do not change, or nil if no
+// broker can be overloaded in this run.
+func (st *Stage) findIntervals() (intervals []timespan.Span) {
+	busy := 0.0
+	for c := range st.Spec.Clusters {
+		busy = max(busy, load.PeakLoadInBrokers(st.Scenario, st.Streams, c))
+	}
+	if busy <= 1 {
+		return nil
+	}
+	steady, resources, mayBeExceeded := st.Load.SteadyIntervals(st.Degradation.Spans()), st.newBrokerResources(), false
+	for i := 0; i < len(steady); {
+		w := steady[i]
+		// Join intervals that differ only in their extra loads.
+		for i++; i < len(steady) && &steady[i].LeaderCountsByBroker[0] == &w.LeaderCountsByBroker[0]; i++ {
+			w.To = steady[i].To
+		}
+		intervals = append(intervals, timespan.Span{From: w.From, To: w.To})
+		mayBeExceeded = mayBeExceeded || resources.mayBeExceeded(st.Streams, &w)
+	}
+	if !mayBeExceeded {
+		return nil
+	}
+	_, intervals[len(intervals)-1].To = st.LoadAndRunEnd()
+	return intervals
+}
+
+// OverloadedResourcesByBroker returns, by broker ID - 1, the resources that the regular traffic overloaded.
+// It is nil if the traffic was too low to be simulated.
 func (st *Stage) OverloadedResourcesByBroker() [][load.ResourcesPerBroker]bool {
 	return st.overloadedResourcesByBroker
 }

@@ -7,83 +7,188 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/effects"
 	"github.com/kafkasim/kafkasim/models/flow/faults"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A FullBuffer is a period from when stalled records fill a producer's buffers until one of their stalls
+// A Buffer stands for the buffers of all instances of one writer, in which records wait for stalled partitions.
+// It computes when they are full, and changes nothing outside itself.
+type Buffer struct {
+	client  *setup.Client
+	sources []*recordstream.Stream // the records that a forwarding group rewrites; nil for a producer
+	crashes []faults.ProducerCrash
+	stalls  WriteStalls
+}
+
+// NewBuffer returns the buffer of a producer that offers records at the given rate and never crashes.
+func NewBuffer(spec *scenario.Producer, rate *workload.Curve, stalls WriteStalls) *Buffer {
+	return &Buffer{client: &setup.Client{Spec: spec, RateCurve: rate}, stalls: stalls}
+}
+
+// NewForwardingBuffer returns the buffer of a forwarding group's producers. Its records never expire, because the
+// group would read and send them again.
+func NewForwardingBuffer(run *setup.Run, log *effects.Log, group int) *Buffer {
+	spec := *run.Spec.Groups[group].Writer
+	spec.Config.DeliveryTimeout = scenario.Forever
+	buf := &Buffer{client: &setup.Client{Spec: &spec}}
+	for i := range run.Streams {
+		if s := &run.Streams[i]; s.ForwardingGroupIndex == group {
+			buf.sources = append(buf.sources, &run.Streams[s.SourceStreamIndex])
+			spec.RecordSize.Mean = max(spec.RecordSize.Mean, run.Spec.Producers[s.ProducerIndex].RecordSize.Mean)
+		}
+	}
+	for _, x := range log.ForwardingStallsOf(group) {
+		if all := buf.OfferedRecords(x.From, x.StallsNewRecordsUntil); all > 0 {
+			source := &run.Streams[run.Streams[x.StreamIndex].SourceStreamIndex]
+			buf.stalls.Add(&x, source.RecordsBetween(x.From, x.StallsNewRecordsUntil)/all)
+		}
+	}
+	return buf
+}
+
+// Buffer returns the producer's buffer. It has no stalls before Stage.Simulate.
+func (ps *Producer) Buffer() *Buffer {
+	buf := &Buffer{client: &ps.Client, stalls: ps.WriteStalls}
+	if ps.CrashEffects != nil {
+		buf.crashes = ps.CrashEffects.Crashes
+	}
+	return buf
+}
+
+// Buffers returns the buffer of each client, with the write stalls that are known so far.
+func (st *Stage) Buffers() []*Buffer {
+	all := make([]*Buffer, len(st.producers))
+	for client, stalls := range st.stallsByClient() {
+		all[client] = st.producers[client].Buffer()
+		all[client].stalls = stalls
+	}
+	return all
+}
+
+// OfferedRecords returns how many records the writer offers between two times.
+func (buf *Buffer) OfferedRecords(from, to sim.Time) float64 {
+	if buf.sources == nil {
+		return buf.client.RateCurve.Integral(to) - buf.client.RateCurve.Integral(from)
+	}
+	sum := 0.0
+	for _, s := range buf.sources {
+		sum += s.RecordsBetween(from, to)
+	}
+	return sum
+}
+
+// Capacity returns how many records all instances can buffer at the given time. Instances that are down with
+// their zone do not count, because the others take over their traffic.
+func (buf *Buffer) Capacity(at sim.Time) float64 {
+	withZone := slices.DeleteFunc(slices.Clone(buf.crashes), func(c faults.ProducerCrash) bool { return !c.IsWithZone })
+	return faults.RunningInstances(buf.client.Spec, withZone, at) * buf.client.BufferCapacityRecords()
+}
+
+// Stalls returns the writer's stalls.
+func (buf *Buffer) Stalls() WriteStalls { return buf.stalls }
+
+// OverlappingStalls groups the stalls that overlap in time and therefore fill the buffer together.
+func (buf *Buffer) OverlappingStalls() (groups [][]WriteStall) {
+	left := slices.Clone(buf.stalls)
+	for len(left) > 0 {
+		at := left[0]
+		group, rest := []WriteStall{at}, left[:0]
+		for _, x := range left[1:] {
+			if x.From < at.To && at.From < x.To {
+				group = append(group, x)
+			} else {
+				rest = append(rest, x)
+			}
+		}
+		groups, left = append(groups, group), rest
+	}
+	return groups
+}
+
+// FullPeriods returns all periods in which the buffer is full.
+func (buf *Buffer) FullPeriods(loadEnd sim.Time) (all []FullPeriod) {
+	for _, stalls := range buf.OverlappingStalls() {
+		all = append(all, buf.FullPeriodsOf(stalls, loadEnd)...)
+	}
+	return all
+}
+
+// PeriodsWithoutAcks returns the periods in which none of the writer's records are acknowledged, either
+// because all partitions stall or because stalled records fill the buffer.
+func (buf *Buffer) PeriodsWithoutAcks(loadEnd sim.Time) []timespan.Span {
+	var spans []timespan.Span
+	for _, full := range buf.FullPeriods(loadEnd) {
+		if len(full.drops) > 0 {
+			spans = append(spans, full.Span)
+		}
+	}
+	boundaries := make([]sim.Time, 0, 2*len(buf.stalls))
+	for _, x := range buf.stalls {
+		boundaries = append(boundaries, x.From, x.To)
+	}
+	slices.Sort(boundaries)
+	boundaries = slices.Compact(boundaries)
+	for i := 1; i < len(boundaries); i++ {
+		share := 0.0
+		for _, x := range buf.stalls {
+			if x.From <= boundaries[i-1] && boundaries[i] <= x.To {
+				share += x.RecordFraction
+			}
+		}
+		if share >= rounding.AllRecordsFractionThreshold {
+			spans = append(spans, timespan.Span{From: boundaries[i-1], To: boundaries[i]})
+		}
+	}
+	return timespan.Union(spans)
+}
+
+// A FullPeriod is a period from when stalled records fill a producer's buffers until one of their stalls
 // ends. While there is no space, records for healthy partitions cannot be sent either.
-type FullBuffer struct {
+type FullPeriod struct {
 	timespan.Span
 	// drops are the periods in which the producer drops new records, in time order; there may be none. Between
 	// them, expired records make room for new ones.
 	drops []timespan.Span
 }
 
-// StalledBatches describes how a Java producer batches the records of a stall. All values are means over
-// the records, and are 0 for other clients.
-type StalledBatches struct {
-	recordGap float64 // seconds between the records of a batch; see RecordGapInBatch
-	// blockedConnections is the number of connections of an instance that would wait for a response if all of
-	// its records stalled in this way.
-	blockedConnections float64
-	resentConnections  float64 // those of blockedConnections whose retries get no response either
-}
-
-func (st *Stage) stalledBatchesOf(x *effects.StreamStall) StalledBatches {
-	s := &st.Streams[x.StreamIndex]
-	b := StalledBatches{recordGap: st.Incidents.RecordGapInBatch(s, x.PartitionNumber, x.From)}
-	if b.recordGap > 0 && s.Config.Acks != scenario.AcksNone {
-		b.blockedConnections = min(float64(x.Requests.Brokers), float64(s.PartitionCount())/s.FractionOfProducerRate)
-	}
-	if x.Requests.AreResent {
-		b.resentConnections = b.blockedConnections
-	}
-	return b
-}
-
-// moveTowards mixes in the batches of other records, which are the given fraction of all.
-func (b *StalledBatches) moveTowards(other StalledBatches, fraction float64) {
-	b.recordGap += float64(fraction * (other.recordGap - b.recordGap))
-	b.blockedConnections += float64(fraction * (other.blockedConnections - b.blockedConnections))
-	b.resentConnections += float64(fraction * (other.resentConnections - b.resentConnections))
-}
-
 // requestsOn returns how many requests of a stall all instances have in flight. connections is one of the
-// counts in StalledBatches.
-func (ps *Producer) requestsOn(x *WriteStall, connections float64) float64 {
-	return x.RecordFraction * connections * float64(ps.Spec.Config.MaxInFlight) * float64(ps.Spec.Instances)
+// counts in stalledBatches.
+func (buf *Buffer) requestsOn(x *WriteStall, connections float64) float64 {
+	return x.RecordFraction * connections * float64(buf.client.Spec.Config.MaxInFlight) * float64(buf.client.Spec.Instances)
 }
 
 // spaceOf returns the buffer space, in records, that some records of a stall occupy. The requests in flight on a
 // blocked connection were sent after linger.ms, but each of their batches reserves batch.size (BufferPool.java).
-func (ps *Producer) spaceOf(x *WriteStall, records float64) float64 {
-	if x.Batches.blockedConnections == 0 {
+func (buf *Buffer) spaceOf(x *WriteStall, records float64) float64 {
+	if x.batches.blockedConnections == 0 {
 		return records
 	}
-	full := setup.RecordsPerFullBatch(ps.Spec)
-	sent := min(full, 1+ps.Spec.Config.Linger.Seconds()/x.Batches.recordGap)
-	return records + float64(min(records/sent, ps.requestsOn(x, x.Batches.blockedConnections))*(full-sent))
+	full := setup.RecordsPerFullBatch(buf.client.Spec)
+	sent := min(full, 1+buf.client.Spec.Config.Linger.Seconds()/x.batches.recordGap)
+	return records + float64(min(records/sent, buf.requestsOn(x, x.batches.blockedConnections))*(full-sent))
 }
 
 // spaceAfterExpiry is like spaceOf for a stall whose first records have expired. Retries carry the oldest batches,
 // so those expire in flight. They keep their memory until the request ends (Sender.failBatch, KAFKA-19012).
-func (ps *Producer) spaceAfterExpiry(x *WriteStall, records float64) float64 {
-	return records + min(records, float64(ps.requestsOn(x, x.Batches.resentConnections)*setup.RecordsPerFullBatch(ps.Spec)))
+func (buf *Buffer) spaceAfterExpiry(x *WriteStall, records float64) float64 {
+	inFlight := float64(buf.requestsOn(x, x.batches.resentConnections) * setup.RecordsPerFullBatch(buf.client.Spec))
+	return records + min(records, inFlight)
 }
 
-// FullBuffers returns the periods in which overlapping stalls fill a producer's buffers, in time order.
+// FullPeriodsOf returns the periods in which overlapping stalls fill a producer's buffers, in time order.
 // Each stall that ends frees its space, so the remaining stalls may fill the buffers again.
-func (ps *Producer) FullBuffers(stalls []WriteStall, loadEnd sim.Time) (all []FullBuffer) {
+func (buf *Buffer) FullPeriodsOf(stalls []WriteStall, loadEnd sim.Time) (all []FullPeriod) {
 	left := slices.DeleteFunc(slices.Clone(stalls), func(x WriteStall) bool { return x.Kind != effects.WaitsInBuffer })
 	slices.SortStableFunc(left, func(a, b WriteStall) int { return cmp.Compare(a.To, b.To) })
-	capacity := ps.BufferCount(earliestStallStart(stalls)) * ps.BufferCapacityRecords()
+	capacity := buf.Capacity(earliestStallStart(stalls))
 	offered := 0.0
 	for _, x := range left {
-		offered += ps.spaceOf(&x, x.RecordFraction*ps.OfferedRecords(x.From, x.StallsNewRecordsUntil))
+		offered += buf.spaceOf(&x, x.RecordFraction*buf.OfferedRecords(x.From, x.StallsNewRecordsUntil))
 	}
 	if offered <= capacity {
 		return nil
@@ -97,11 +202,11 @@ func (ps *Producer) FullBuffers(stalls []WriteStall, loadEnd sim.Time) (all []Fu
 		for _, x := range left[i:] {
 			lastArrival = max(lastArrival, min(x.StallsNewRecordsUntil, end, loadEnd))
 		}
-		periods := ps.periodsWithoutSpace(left[i:], drops, lastArrival, capacity)
+		periods := buf.periodsWithoutSpace(left[i:], drops, lastArrival, capacity)
 		if len(periods) == 0 {
 			continue
 		}
-		b := FullBuffer{timespan.Span{From: periods[0].From, To: end}, ps.dropsDuring(periods, lastArrival, end)}
+		b := FullPeriod{timespan.Span{From: periods[0].From, To: end}, buf.dropsDuring(periods, lastArrival, end)}
 		if len(all) > 0 {
 			b.From = max(b.From, all[len(all)-1].To)
 		}
@@ -117,16 +222,16 @@ const maxBufferCycles = 64
 // periodsWithoutSpace returns the periods before lastArrival in which the records of some stalls fill the
 // buffers. It leaves out the records that were dropped earlier. Records expire at the pace at which they
 // arrived, so the buffers fill anew in each cycle of delivery.timeout.ms.
-func (ps *Producer) periodsWithoutSpace(
+func (buf *Buffer) periodsWithoutSpace(
 	stalls []WriteStall, dropped []timespan.Span, lastArrival sim.Time, capacity float64,
 ) []timespan.Span {
-	start, timeout := earliestStallStart(stalls), ps.Spec.Config.DeliveryTimeout
+	start, timeout := earliestStallStart(stalls), buf.client.Spec.Config.DeliveryTimeout
 	refused := slices.Clone(dropped)
 	// fillsAt returns when the records that have not expired at the given time filled the buffers.
 	fillsAt := func(end sim.Time) (at sim.Time, isFull bool) {
 		oldest := max(start, end.Add(-timeout))
 		held := func(at sim.Time) float64 {
-			return ps.occupiedSpace(stalls, refused, timespan.Span{From: oldest, To: at})
+			return buf.occupiedSpace(stalls, refused, timespan.Span{From: oldest, To: at})
 		}
 		if at = oldest; len(refused) > 0 {
 			at = max(at, refused[len(refused)-1].To)
@@ -158,8 +263,8 @@ func (ps *Producer) periodsWithoutSpace(
 
 // dropsDuring returns when the records were offered that are dropped in some periods without space. A record
 // waits up to max.block.ms for space, and holds up the records behind it. The stall ends at the given time.
-func (ps *Producer) dropsDuring(periods []timespan.Span, lastArrival, end sim.Time) (drops []timespan.Span) {
-	maxBlock, waited := ps.Spec.Config.MaxBlock, time.Duration(0)
+func (buf *Buffer) dropsDuring(periods []timespan.Span, lastArrival, end sim.Time) (drops []timespan.Span) {
+	maxBlock, waited := buf.client.Spec.Config.MaxBlock, time.Duration(0)
 	if maxBlock == scenario.Forever {
 		return nil
 	}
@@ -176,7 +281,7 @@ func (ps *Producer) dropsDuring(periods []timespan.Span, lastArrival, end sim.Ti
 }
 
 // dropPeriodsOf returns the periods in which full buffers drop records.
-func dropPeriodsOf(all []FullBuffer) (periods []timespan.Span) {
+func dropPeriodsOf(all []FullPeriod) (periods []timespan.Span) {
 	for i := range all {
 		periods = append(periods, all[i].drops...)
 	}
@@ -185,32 +290,20 @@ func dropPeriodsOf(all []FullBuffer) (periods []timespan.Span) {
 
 // occupiedSpace returns the buffer space, in records, of the stalled records that arrive in a period and are not
 // refused. It may exceed the capacity.
-func (ps *Producer) occupiedSpace(stalls []WriteStall, refused []timespan.Span, period timespan.Span) (space float64) {
+func (buf *Buffer) occupiedSpace(stalls []WriteStall, refused []timespan.Span, period timespan.Span) (space float64) {
 	admitted := timespan.Subtract([]timespan.Span{period}, refused)
 	for i := range stalls {
 		x, records := &stalls[i], 0.0
 		for _, a := range admitted {
 			if from, to := max(a.From, x.From), min(a.To, x.StallsNewRecordsUntil); from < to {
-				records += float64(x.RecordFraction * ps.OfferedRecords(from, to))
+				records += float64(x.RecordFraction * buf.OfferedRecords(from, to))
 			}
 		}
 		if x.From >= period.From {
-			space += ps.spaceOf(x, records)
+			space += buf.spaceOf(x, records)
 		} else {
-			space += ps.spaceAfterExpiry(x, records)
+			space += buf.spaceAfterExpiry(x, records)
 		}
 	}
 	return space
-}
-
-// BufferCount returns the number of instances that buffer a producer's records at the given time.
-// Instances that are down with their zone do not, because the others take over their traffic.
-func (ps *Producer) BufferCount(at sim.Time) float64 {
-	var crashes []faults.ProducerCrash
-	if ps.CrashEffects != nil {
-		crashes = slices.DeleteFunc(slices.Clone(ps.CrashEffects.Crashes), func(c faults.ProducerCrash) bool {
-			return !c.IsWithZone
-		})
-	}
-	return faults.RunningInstances(ps.Spec, crashes, at)
 }

@@ -51,6 +51,8 @@ func maxBatchBytes(p *scenario.Producer) unit.Bytes {
 	return bytes
 }
 
+// FindProducersLimitedByRequests lists the producers whose load exceeds the throughput of their connections in p,
+// and marks the clusters whose requests queue up. It must be called after BusyConnectionsByCluster is set.
 func FindProducersLimitedByRequests(p *setup.Scenario) {
 	for i := range p.Spec.Producers {
 		x := &p.Spec.Producers[i]
@@ -63,9 +65,9 @@ func FindProducersLimitedByRequests(p *setup.Scenario) {
 	}
 }
 
-// LimitProducersByRequests warns of each producer whose load exceeds maxProducerThroughput. It also applies
+// addRequestLimits warns of each producer whose load exceeds maxProducerThroughput. It also applies
 // that limit if the cluster needed a sample but could not get one.
-func (st *Stage) LimitProducersByRequests() {
+func (st *Stage) addRequestLimits() {
 	for _, p := range st.ProducersLimitedByRequests {
 		advice := "raise its instances or batch.size"
 		if classify.HasManyPartitions(st.Spec, p) {
@@ -87,6 +89,7 @@ func (st *Stage) LimitProducersByRequests() {
 	}
 }
 
+// applyMaxThroughput limits a producer's streams to maxProducerThroughput for the whole run.
 func (st *Stage) applyMaxThroughput(p *scenario.Producer) {
 	_, last := st.LoadAndRunEnd()
 	for i := range st.Streams {
@@ -124,8 +127,8 @@ func maxProducerThroughput(spec *scenario.Spec, p *scenario.Producer) float64 {
 		fetchers := min(float64(cluster.Config.ReplicaFetchers), max(1, float64(bytes/batchBytes)))
 		rtt := host.RTT(h, follower.Hardware, leader.Rack == follower.Rack).Median
 		fetch := (rtt + 2*h.CPUPerRequest + 4*h.Wakeup.Median).Seconds() + float64(perSession*h.CPUPerPartition.Seconds())
-		seconds += float64(bytes)/fetchers/
-			float64(batch.MaxFetcherThroughput(leader, follower, cluster.Windows().Replication())) + 2*fetch
+		perFetcher := batch.MaxFetcherThroughput(leader, follower, cluster.Windows().Replication())
+		seconds += float64(bytes)/fetchers/float64(perFetcher) + 2*fetch
 	}
 	return float64(p.Instances*leaders) * float64(bytes) / seconds
 }

@@ -2,11 +2,10 @@ package producers
 
 import (
 	"cmp"
-	"math"
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/flow/effects"
+	"github.com/kafkasim/kafkasim/models/flow/batching"
 	"github.com/kafkasim/kafkasim/models/flow/faults"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
@@ -33,10 +32,10 @@ type stalledLoss struct {
 	records float64
 }
 
-// ApplyProducerCrashes removes the records that crashes lose from the rates of the producers, so
+// applyCrashes removes the records that crashes lose from the rates of the producers, so
 // that brokers and consumers never see them. These are the records that are offered to an instance
 // while it is down, and those that it has not sent or committed when it crashes.
-func (st *Stage) ApplyProducerCrashes() {
+func (st *Stage) applyCrashes() {
 	_, last := st.LoadAndRunEnd()
 	for producer, crashes := range st.Faults.CrashesByProducer() {
 		if len(crashes) == 0 {
@@ -45,9 +44,8 @@ func (st *Stage) ApplyProducerCrashes() {
 		spec, generated := &st.Spec.Producers[producer], st.producers[producer].GeneratedRate()
 		surviving := generated
 		// The rate of a synchronous producer or of a crashed service already lacks the dead instances.
-		if offered := slices.DeleteFunc(slices.Clone(crashes), func(c faults.ProducerCrash) bool {
-			return c.StopsService
-		}); len(offered) > 0 && spec.Arrivals != scenario.SendAfterAck {
+		offered := slices.DeleteFunc(slices.Clone(crashes), func(c faults.ProducerCrash) bool { return c.StopsService })
+		if len(offered) > 0 && spec.Arrivals != scenario.SendAfterAck {
 			surviving = generated.WithBursts(downtimeFactors(offered, spec.Instances, generated.End()))
 		}
 		surviving = surviving.WithBursts(st.recordsInMemoryFactors(producer, crashes))
@@ -64,9 +62,9 @@ func (st *Stage) ApplyProducerCrashes() {
 			w.RateCurve, w.Backlog = surviving, nil
 			w.CrashEffects = &CrashEffects{Crashes: crashes, GeneratedRate: generated, SurvivingRate: surviving}
 			if w.Quota != nil && spec.Arrivals != scenario.SendAfterAck {
-				b := st.newClientBacklog(client)
+				b := st.newSendQueue(client)
 				b.AdvanceTo(last, nil)
-				st.applyBacklog(client, b)
+				st.applySendQueue(client, b)
 			}
 		}
 		st.updateForwardedRates()
@@ -86,9 +84,8 @@ func downtimeFactors(crashes []faults.ProducerCrash, instances int, end sim.Time
 		if c.IsWithZone {
 			rerouted = len(c.Instances)
 		}
-		changes = append(changes, change{min(c.From, end), len(c.Instances), rerouted}, change{
-			min(c.To, end), -len(c.Instances), -rerouted,
-		})
+		n := len(c.Instances)
+		changes = append(changes, change{min(c.From, end), n, rerouted}, change{min(c.To, end), -n, -rerouted})
 	}
 	slices.SortStableFunc(changes, func(a, b change) int { return cmp.Compare(a.at, b.at) })
 	down, rerouted := 0, 0
@@ -117,8 +114,8 @@ func (st *Stage) recordsInMemoryFactors(producer int, crashes []faults.ProducerC
 		c := &crashes[i]
 		age := st.meanUnsentTime(producer, c.From)
 		if spec.Config.Transactional && c.RunningFraction > 0 {
-			if open := st.abortOpenTransactions(producer, c, &random); slices.ContainsFunc(spec.TopicIndexes(),
-				st.LosesAbortedRecords) {
+			open := st.abortOpenTransactions(producer, c, &random)
+			if slices.ContainsFunc(spec.TopicIndexes(), st.LosesAbortedRecords) {
 				age = max(age, open)
 			}
 		}
@@ -145,8 +142,8 @@ func (st *Stage) meanUnsentTime(producer int, at sim.Time) time.Duration {
 	if w.Spec.Keys.Count > 0 {
 		bytesPerSecond /= float64(st.TopicAt(w.Spec.Topic, at).Partitions)
 	}
-	return time.Duration(
-		min(w.Spec.Config.Linger.Seconds(), float64(w.Spec.Config.BatchSize)/bytesPerSecond) / 2 * float64(time.Second))
+	seconds := min(w.Spec.Config.Linger.Seconds(), float64(w.Spec.Config.BatchSize)/bytesPerSecond)
+	return time.Duration(seconds / 2 * float64(time.Second))
 }
 
 // abortOpenTransactions draws the transaction that each crashed instance leaves open, and returns
@@ -171,40 +168,15 @@ func (st *Stage) abortOpenTransactions(producer int, c *faults.ProducerCrash, ra
 		for partition := range s.PartitionCount() {
 			held := timespan.Span{From: sim.Never}
 			for _, x := range open {
-				if random.Float64() < ChanceOfWriting(s, spec, partition,
-					s.RateAt(c.From-1)*c.From.Sub(x.From).Seconds()/float64(spec.Instances)) {
+				records := s.RateAt(c.From-1) * c.From.Sub(x.From).Seconds() / float64(spec.Instances)
+				if random.Float64() < batching.ChanceOfWriting(s, spec, partition, records) {
 					held = timespan.Span{From: min(held.From, x.From), To: max(held.To, x.To)}
 				}
 			}
-			st.HoldBackCommittedReads(s.TopicIndex, partition, held)
+			st.Effects.HoldBackCommittedReads(s.TopicIndex, partition, held)
 		}
 	}
 	return meanAge
-}
-
-// ChanceOfWriting returns the probability that at least one of the given mean number of consecutive
-// records of one instance goes to a partition. Without keys, the partition changes once per batch.
-func ChanceOfWriting(s *recordstream.Stream, spec *scenario.Producer, partition int, records float64) float64 {
-	choices := records
-	if spec.Keys.Count == 0 {
-		choices = min(records, 1+records*float64(s.MeanRecordBytes)/float64(max(1, s.Config.BatchSize)))
-	}
-	// It switches by time, and an open transaction is half done on average.
-	if spec.Keys.Count == 0 && spec.Client == scenario.Librdkafka {
-		choices = min(records, 1+spec.CommitEvery.Seconds()/2/spec.Config.Librdkafka.StickyLinger.Seconds())
-	}
-	return 1 - math.Exp(-choices*s.RecordFractionOfPartition(partition))
-}
-
-// HoldBackCommittedReads blocks a partition for its read_committed groups during a period.
-func (st *Stage) HoldBackCommittedReads(topic, partition int, held timespan.Span) {
-	for g, index := range st.GroupsConsuming(topic, partition) {
-		if held.From < held.To && st.Spec.Groups[g].Config.ReadCommitted {
-			st.Effects.AddReadOutage(g, effects.ReadOutage{
-				From: held.From, Partition: index, MemberResumeTimes: []effects.ConsumerResumeTime{{At: held.To}},
-			})
-		}
-	}
 }
 
 // splitStallsAtCrashes ends a producer's stalls for the records that crashed instances hold, and
@@ -224,17 +196,15 @@ func (ps *Producer) splitStallsAtCrashes() (ended []WriteStall) {
 				continue
 			}
 			part := x.RecordFraction * c.RunningFraction
-			lost := WriteStall{
-				timespan.Span{
-					From: x.From, To: c.From,
-				}, min(x.StallsNewRecordsUntil, c.From), part, x.Kind, x.Topics.clone(), x.Batches,
-			}
+			lost := x
+			lost.To, lost.StallsNewRecordsUntil = c.From, min(x.StallsNewRecordsUntil, c.From)
+			lost.RecordFraction, lost.topics = part, x.topics.clone()
 			ended, ps.WriteStalls[i].RecordFraction = append(ended, lost), x.RecordFraction-part
 			ps.WriteStalls = append(ps.WriteStalls, lost)
 			if resumesAt < x.StallsNewRecordsUntil {
-				ps.AddStall(WriteStall{
-					timespan.Span{From: resumesAt, To: x.To}, x.StallsNewRecordsUntil, part, x.Kind, x.Topics.clone(), x.Batches,
-				})
+				later := x
+				later.From, later.RecordFraction, later.topics = resumesAt, part, x.topics.clone()
+				ps.WriteStalls.add(later)
 			}
 		}
 		ps.WriteStalls = slices.DeleteFunc(ps.WriteStalls, func(x WriteStall) bool { return x.RecordFraction <= 0 })

@@ -16,10 +16,10 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// LimitRemoteProducers limits each record stream that its producer sends across a link to the
+// addLinkLimits limits each record stream that its producer sends across a link to the
 // throughput of its connections. Each instance has one connection to each leader, which its topics
 // share.
-func (st *Stage) LimitRemoteProducers() {
+func (st *Stage) addLinkLimits() {
 	for i := range st.Streams {
 		s := &st.Streams[i]
 		p, cluster := &st.Spec.Producers[s.ProducerIndex], st.Spec.Topics[s.TopicIndex].Cluster

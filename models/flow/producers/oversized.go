@@ -6,6 +6,7 @@ import (
 	"sort"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/effects"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
@@ -34,9 +35,9 @@ func OversizedFractions(p *scenario.Producer, size scenario.RecordSize, topic *s
 	return byClient, max(byClient, fractionWhere(func(size int) bool { return topic.IsRecordTooLarge(p, unit.Bytes(size)) }))
 }
 
-// RejectOversizedRecords removes the records that are too large from the record streams, so that
+// rejectOversizedRecords removes the records that are too large from the record streams, so that
 // logs and consumers never get them. A config_change can move the limit.
-func (st *Stage) RejectOversizedRecords() {
+func (st *Stage) rejectOversizedRecords() {
 	for i := range st.Streams {
 		s := &st.Streams[i]
 		if s.ForwardingGroupIndex != setup.NoIndex {
@@ -44,11 +45,10 @@ func (st *Stage) RejectOversizedRecords() {
 			continue
 		}
 		p, from := &st.Spec.Producers[s.ProducerIndex], sim.Time(0)
-		for _, next := range append(st.Cluster.Topics().ChangesOf(scenario.ConfigChange, s.TopicIndex), topology.TopicPeriod{
-			From: sim.Never,
-		}) {
-			if reported, total := OversizedFractions(p, p.RecordSize, st.TopicAt(s.TopicIndex, from)); total > 0 &&
-				from < next.From {
+		changes := st.Cluster.Topics().ChangesOf(scenario.ConfigChange, s.TopicIndex)
+		for _, next := range append(changes, topology.TopicPeriod{From: sim.Never}) {
+			reported, total := OversizedFractions(p, p.RecordSize, st.TopicAt(s.TopicIndex, from))
+			if total > 0 && from < next.From {
 				if p.Config.Acks != scenario.AcksNone {
 					reported = total
 				}
@@ -71,7 +71,7 @@ func (st *Stage) countOversizedRecords() {
 		w := &st.producers[s.ProducerIndex]
 		w.oversizedStreams = append(w.oversizedStreams, s)
 		w.outcomesOfTopic(st.ProducerTopicOf(s)).Expired += reported
-		st.Effects.LossesOf(s).LostUnconfirmed += total - reported
+		st.Effects.AddLosses(s, effects.RecordLosses{LostUnconfirmed: total - reported})
 	}
 	for i := range st.producers {
 		w := &st.producers[i]
@@ -80,8 +80,8 @@ func (st *Stage) countOversizedRecords() {
 		}
 		r, random := &w.recordCounts, rng.New(st.Seed, "producer/"+w.Spec.Name, "oversized records")
 		// Records that a stall or a backlog has lost or still holds are already counted.
-		open := float64(rounding.ToInt(w.GeneratedRecords(0, w.RateCurve.End())) - r.LostToFullBuffer - r.LostExpired -
-			r.InFlightAtEnd)
+		generated := rounding.ToInt(w.GeneratedRecords(0, w.RateCurve.End()))
+		open := float64(generated - r.LostToFullBuffer - r.LostExpired - r.InFlightAtEnd)
 		fraction := w.RejectedRecords(w.RateCurve.End()) / max(backlog.Epsilon, st.recordsSentBy(i))
 		// Round at random, so that rare records count in some runs.
 		r.LostExpired += int64(max(0, min(open, math.Floor(float64(fraction*open)+random.Float64()))))
@@ -91,7 +91,7 @@ func (st *Stage) countOversizedRecords() {
 // recordsSentBy returns how many records leave the buffers of a producer.
 func (st *Stage) recordsSentBy(index int) (n float64) {
 	for i := range st.Streams {
-		if s := &st.Streams[i]; IsWrittenBy(s, index) {
+		if s := &st.Streams[i]; s.IsWrittenBy(index) {
 			n += s.SentRecords(0, s.RateCurve().End())
 		}
 	}

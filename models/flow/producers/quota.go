@@ -20,7 +20,7 @@ func AddQuotas(p *setup.Scenario) {
 	for i := range p.Clients {
 		if a := registry.ProducerAllowance(i); a != nil {
 			p.QuotaWarnings = append(p.QuotaWarnings, registry.Warnings("producer "+p.Clients[i].Spec.Name, a)...)
-			ThrottleProducer(p, i, a)
+			Throttle(p, i, a)
 		}
 	}
 	p.GroupQuotas = make([]*quota.Allowance, len(p.Spec.Groups))
@@ -32,17 +32,17 @@ func AddQuotas(p *setup.Scenario) {
 	}
 }
 
-// ThrottleProducer limits a producer's rate to its quota, if the producer ever exceeds it. The
+// Throttle limits a producer's rate to its quota, if the producer ever exceeds it. The
 // result holds for all runs in which nothing else limits the producer's writes.
-func ThrottleProducer(p *setup.Scenario, producer int, a *quota.Allowance) {
+func Throttle(p *setup.Scenario, producer int, a *quota.Allowance) {
 	w := &p.Clients[producer]
 	if w.Quota = a; w.Spec.Arrivals == scenario.SendAfterAck { // It slows down instead of building a backlog.
 		return
 	}
-	if hasQuotaOnReroutedWrites(p, producer) { // Its rate in each cluster depends on the run (ApplyWriteLimits).
+	if hasQuotaOnReroutedWrites(p, producer) { // Its rate in each cluster depends on the run (runSendQueues).
 		return
 	}
-	b := newProducerBacklog(p, w, nil)
+	b := newEmptySendQueue(p, w, nil)
 	all := p.NewStream(producer, w.Spec.Topic, 1, w.RateCurve)
 	b.AddStream(setup.NoIndex, &all)
 	_, last := p.LoadAndRunEnd()

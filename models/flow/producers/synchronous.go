@@ -22,11 +22,11 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// A SynchronousProducer simulates a producer with arrivals: after_ack. Each instance has one record
+// A synchronousProducer simulates a producer with arrivals: after_ack. Each instance has one record
 // in flight, so it sends at most one record per acknowledgement latency (Little's law), and none
 // while it waits for a stalled partition. As in the batch model, records that the scenario's rate
 // asks for in the meantime are sent later. Instances are counted as fractions.
-type SynchronousProducer struct {
+type synchronousProducer struct {
 	synchronousInput
 	blockedInstances           float64
 	dueRecords, blockedRecords float64 // records that active and blocked instances have yet to generate
@@ -93,13 +93,13 @@ func newSynchronousInput(p *setup.Scenario, index int) synchronousInput {
 
 // EstimateSynchronousRate returns the rate of a synchronous producer before its latency is sampled.
 func EstimateSynchronousRate(p *setup.Scenario, index int) *workload.Curve {
-	return (&SynchronousProducer{synchronousInput: newSynchronousInput(p, index)}).simulate()
+	return (&synchronousProducer{synchronousInput: newSynchronousInput(p, index)}).simulate()
 }
 
-// SimulateSynchronousProducers sets the rates of the synchronous producers from their sampled
+// simulateSynchronousProducers sets the rates of the synchronous producers from their sampled
 // latency and from the faults known so far. It removes their write stalls and write limits from the
-// simulation, because these cause no backlog in the client.
-func (st *Stage) SimulateSynchronousProducers() (all []*SynchronousProducer, err error) {
+// effects, because these cause no backlog in the client.
+func (st *Stage) simulateSynchronousProducers() (all []*synchronousProducer, err error) {
 	for i := range st.Spec.Producers {
 		if st.Spec.Producers[i].Arrivals != scenario.SendAfterAck {
 			continue
@@ -112,8 +112,8 @@ func (st *Stage) SimulateSynchronousProducers() (all []*SynchronousProducer, err
 			in.secondsPerRecord = time.Duration(in.latency.Mean()).Seconds() + linkSecondsPerAck(st.Spec, in.spec)
 		}
 		in.quota = quota.NewBudget(w.Quota, st.Scenario.Streams)
-		in.stalls, in.limits, in.crashes, in.degradedLatencies = st.takeStallsOf(i), st.takeLimitsOf(i),
-			st.Faults.CrashesOf(i), st.degradedLatenciesOf(i)
+		in.stalls, in.limits = st.takeStallsOf(i), st.takeLimitsOf(i)
+		in.crashes, in.degradedLatencies = st.Faults.CrashesOf(i), st.degradedLatenciesOf(i)
 		if e := w.CrashEffects; e != nil {
 			in.unsentRecords = e.GeneratedRate.Integral(sim.Never) - e.SurvivingRate.Integral(sim.Never)
 		}
@@ -122,9 +122,9 @@ func (st *Stage) SimulateSynchronousProducers() (all []*SynchronousProducer, err
 	return all, nil
 }
 
-// runSynchronousProducer simulates a producer and stores its rate and outcome in the simulation.
-func (st *Stage) runSynchronousProducer(in *synchronousInput) *SynchronousProducer {
-	sp := &SynchronousProducer{synchronousInput: *in}
+// runSynchronousProducer simulates a producer and stores its rate and outcome.
+func (st *Stage) runSynchronousProducer(in *synchronousInput) *synchronousProducer {
+	sp := &synchronousProducer{synchronousInput: *in}
 	sp.stalls, sp.outcome.CrashedRecords = slices.Clone(in.stalls), in.unsentRecords
 	for i := range sp.stalls {
 		sp.stalls[i].waiting = nil
@@ -140,34 +140,13 @@ func (st *Stage) runSynchronousProducer(in *synchronousInput) *SynchronousProduc
 	return sp
 }
 
-// LimitProducers applies all write limits. Overloaded brokers would give a synchronous producer a
-// backlog, so it is simulated again and slowed down to the rate that they accept.
-func (st *Stage) LimitProducers() error {
-	synchronous, err := st.SimulateSynchronousProducers()
-	if err != nil {
-		return err
-	}
-	st.ApplyWriteLimits()
-	for _, sp := range synchronous {
-		for client := range st.producers {
-			if w := &st.producers[client]; w.ProducerIndex == sp.index && w.Backlog != nil && w.Backlog != &sp.outcome {
-				sp.acceptedRates = append(sp.acceptedRates, w.RateCurve)
-			}
-		}
-		if len(sp.acceptedRates) > 0 {
-			st.runSynchronousProducer(&sp.synchronousInput)
-		}
-	}
-	return nil
-}
-
 // degradedLatenciesOf returns a producer's latency in each degraded period. Instances with different
 // latencies count by their rates.
 func (st *Stage) degradedLatenciesOf(producer int) (all []degradedLatency) {
 	for k := range st.Degradation.Periods() {
 		x, share, rate := &st.Degradation.Periods()[k], 0.0, 0.0
 		for w, i := range x.StreamIndexesByWriter {
-			if latency := &x.AtPeakLoad.Writers[w].Latency; IsWrittenBy(&st.Streams[i], producer) && latency.Count() > 0 {
+			if latency := &x.AtPeakLoad.Writers[w].Latency; st.Streams[i].IsWrittenBy(producer) && latency.Count() > 0 {
 				share = share + x.StreamSharesByWriter[w]
 				rate = rate + x.StreamSharesByWriter[w]/time.Duration(latency.Mean()).Seconds()
 			}
@@ -179,41 +158,36 @@ func (st *Stage) degradedLatenciesOf(producer int) (all []degradedLatency) {
 	return all
 }
 
-// IsWrittenBy reports whether a producer writes the record stream itself.
-func IsWrittenBy(s *recordstream.Stream, producer int) bool {
-	return s.ProducerIndex == producer && s.ForwardingGroupIndex == setup.NoIndex
-}
-
-// takeStallsOf removes a producer's write stalls from the simulation and returns them.
+// takeStallsOf removes a producer's write stalls from the effects and returns them.
 func (st *Stage) takeStallsOf(producer int) (stalls []blockingStall) {
-	st.AssignStallsToProducers()
 	st.recordReroutedStalls()
-	for i := range st.producers {
-		for _, x := range st.producers[i].WriteStalls {
-			if st.producers[i].ProducerIndex == producer {
-				stalls = append(stalls, blockingStall{WriteStall: x})
-			}
+	for client, own := range st.stallsByClient() {
+		if st.producers[client].ProducerIndex != producer {
+			continue
+		}
+		for _, x := range own {
+			stalls = append(stalls, blockingStall{WriteStall: x})
 		}
 	}
-	st.Effects.RemoveWriteStalls(func(x effects.StreamStall) bool { return IsWrittenBy(&st.Streams[x.StreamIndex], producer) })
+	st.Effects.RemoveWriteStalls(func(x effects.StreamStall) bool { return st.Streams[x.StreamIndex].IsWrittenBy(producer) })
 	return stalls
 }
 
-// takeLimitsOf removes a producer's write limits from the simulation and returns them as limits on
+// takeLimitsOf removes a producer's write limits from the effects and returns them as limits on
 // its total rate. An instance waits for the slow partitions, so they set the pace for all.
 func (st *Stage) takeLimitsOf(producer int) (limits []sendqueue.Limit) {
 	for _, l := range st.Effects.WriteLimits() {
-		if s := &st.Streams[l.StreamIndex]; IsWrittenBy(s, producer) && l.RecordFraction > 0 {
+		if s := &st.Streams[l.StreamIndex]; s.IsWrittenBy(producer) && l.RecordFraction > 0 {
 			l.MaxRecordsPerSecond /= l.RecordFraction * s.FractionOfProducerRate
 			limits = append(limits, l)
 		}
 	}
-	st.Effects.RemoveWriteLimits(func(l sendqueue.Limit) bool { return IsWrittenBy(&st.Streams[l.StreamIndex], producer) })
+	st.Effects.RemoveWriteLimits(func(l sendqueue.Limit) bool { return st.Streams[l.StreamIndex].IsWrittenBy(producer) })
 	return limits
 }
 
 // simulate runs the producer until the load ends and returns the rate at which it generates records.
-func (sp *SynchronousProducer) simulate() *workload.Curve {
+func (sp *synchronousProducer) simulate() *workload.Curve {
 	end := sp.demand.End()
 	changes := append(sp.demand.Breakpoints(), sp.warmupEnd, end)
 	for i := range sp.stalls {
@@ -243,7 +217,7 @@ func (sp *SynchronousProducer) simulate() *workload.Curve {
 	return sp.outcome.OfferedRate
 }
 
-func (sp *SynchronousProducer) stepLength(now, changedAt sim.Time) time.Duration {
+func (sp *synchronousProducer) stepLength(now, changedAt sim.Time) time.Duration {
 	duration := sp.demand.End().Sub(0)
 	length := max(time.Second, duration/sendqueue.MinSteps)
 	isStalled := slices.ContainsFunc(sp.stalls, func(x blockingStall) bool { return x.Contains(now) })
@@ -258,7 +232,7 @@ func (sp *SynchronousProducer) stepLength(now, changedAt sim.Time) time.Duration
 
 // recordsPerPartitionChoice returns how many records in a row an instance sends to one partition.
 // Without keys, both clients keep a partition for a number of bytes (models/kafka/producer).
-func (sp *SynchronousProducer) recordsPerPartitionChoice() float64 {
+func (sp *synchronousProducer) recordsPerPartitionChoice() float64 {
 	if sp.spec.Keys.Count > 0 {
 		return 1
 	}
@@ -267,7 +241,7 @@ func (sp *SynchronousProducer) recordsPerPartitionChoice() float64 {
 
 // releaseInstances resumes the instances whose stall has ended or whose record expires. An instance
 // that keeps its partition blocks again with its next record.
-func (sp *SynchronousProducer) releaseInstances(step timespan.Span) {
+func (sp *synchronousProducer) releaseInstances(step timespan.Span) {
 	middle, stays := step.From+(step.To-step.From)/2, 1-1/sp.recordsPerPartitionChoice()
 	for i := range sp.stalls {
 		x, choosing := &sp.stalls[i], 0.0 // instances that are about to send a record to the stalled partitions
@@ -287,7 +261,7 @@ func (sp *SynchronousProducer) releaseInstances(step timespan.Span) {
 
 // applyCrashes stops and restarts the instances whose crash begins or ends now. They count as blocked
 // while they are down, and lose the records that wait for a stalled partition.
-func (sp *SynchronousProducer) applyCrashes(now sim.Time) {
+func (sp *synchronousProducer) applyCrashes(now sim.Time) {
 	for i := range sp.crashes {
 		if c := &sp.crashes[i]; c.To == now && c.From < now {
 			sp.unblock(float64(len(c.Instances)))
@@ -318,18 +292,18 @@ func (sp *SynchronousProducer) applyCrashes(now sim.Time) {
 }
 
 // unblock resumes instances, which then owe their share of the records that were not generated.
-func (sp *SynchronousProducer) unblock(instances float64) {
+func (sp *synchronousProducer) unblock(instances float64) {
 	due := sp.blockedRecords * instances / max(instances, sp.blockedInstances, backlog.Epsilon)
 	sp.dueRecords, sp.blockedRecords = sp.dueRecords+due, sp.blockedRecords-due
 	sp.blockedInstances = max(0, sp.blockedInstances-instances)
 }
 
-func (sp *SynchronousProducer) block(x *blockingStall, at sim.Time, instances float64) {
+func (sp *synchronousProducer) block(x *blockingStall, at sim.Time, instances float64) {
 	x.waiting, sp.blockedInstances = append(x.waiting, waitingInstances{at, instances}), sp.blockedInstances+instances
 }
 
 // endWait resumes instances at the given time, and returns the number of their records that expired.
-func (sp *SynchronousProducer) endWait(w waitingInstances, at sim.Time) (expired float64) {
+func (sp *synchronousProducer) endWait(w waitingInstances, at sim.Time) (expired float64) {
 	sp.unblock(w.count)
 	o := &sp.outcome
 	if at.Sub(w.since) > sp.spec.Config.DeliveryTimeout {
@@ -337,8 +311,8 @@ func (sp *SynchronousProducer) endWait(w waitingInstances, at sim.Time) (expired
 		return w.count
 	}
 	if w.since >= sp.warmupEnd { // Round the running total, so that fractions of an instance add up.
-		backlog.AddUniformDistribution(&o.Latency, at.Sub(w.since), at.Sub(w.since),
-			float64(rounding.ToInt(o.DelayedRecords+w.count)-rounding.ToInt(o.DelayedRecords)))
+		records := rounding.ToInt(o.DelayedRecords+w.count) - rounding.ToInt(o.DelayedRecords)
+		backlog.AddUniformDistribution(&o.Latency, at.Sub(w.since), at.Sub(w.since), float64(records))
 		o.DelayedRecords += w.count
 	}
 	return 0
@@ -346,7 +320,7 @@ func (sp *SynchronousProducer) endWait(w waitingInstances, at sim.Time) (expired
 
 // runStep generates the records of one step. Each choice of a partition blocks an instance with the
 // probability that the partition is stalled, so the number of active instances falls exponentially.
-func (sp *SynchronousProducer) runStep(step timespan.Span) {
+func (sp *synchronousProducer) runStep(step timespan.Span) {
 	seconds, instances := step.To.Sub(step.From).Seconds(), float64(sp.spec.Instances)
 	active, demand := max(backlog.Epsilon, instances-sp.blockedInstances), sp.demand.Integral(step.To)-sp.demand.Integral(step.From)
 	latency := sp.secondsPerRecord
@@ -376,7 +350,7 @@ func (sp *SynchronousProducer) runStep(step timespan.Span) {
 }
 
 // maxAcceptedRecords returns the most records that the brokers accept in a step.
-func (sp *SynchronousProducer) maxAcceptedRecords(step timespan.Span) float64 {
+func (sp *synchronousProducer) maxAcceptedRecords(step timespan.Span) float64 {
 	records := math.Inf(1)
 	for _, rate := range sp.acceptedRates {
 		records = min(records, rate.Integral(step.To)-rate.Integral(step.From))
@@ -391,7 +365,7 @@ func (sp *SynchronousProducer) maxAcceptedRecords(step timespan.Span) float64 {
 
 // blockInstances blocks the instances that choose a stalled partition in a step, in which they would
 // otherwise send the given records. It returns the mean fraction of the step that they are active.
-func (sp *SynchronousProducer) blockInstances(step timespan.Span, active, records float64) float64 {
+func (sp *synchronousProducer) blockInstances(step timespan.Span, active, records float64) float64 {
 	stalledFraction := func(x *blockingStall) float64 {
 		if x.From <= step.From && step.From < x.StallsNewRecordsUntil {
 			return x.RecordFraction
@@ -418,7 +392,7 @@ func (sp *SynchronousProducer) blockInstances(step timespan.Span, active, record
 
 // finish settles the records that still wait when the load ends, and adds the latency of the records
 // that were sent without a pause.
-func (sp *SynchronousProducer) finish(runEnd sim.Time) {
+func (sp *synchronousProducer) finish(runEnd sim.Time) {
 	o := &sp.outcome
 	for i := range sp.stalls {
 		x := &sp.stalls[i]

@@ -18,9 +18,9 @@ func (ps *Producer) outcomesOfTopic(position int) *sendqueue.TopicOutcome {
 	return &ps.outcomesByTopic[position]
 }
 
-// A TopicMix divides the records of a stall among the producer's topics. It lists only the stalled
+// A topicMix divides the records of a stall among the producer's topics. It lists only the stalled
 // topics, because a producer can have thousands. It is empty if the producer has only one.
-type TopicMix struct {
+type topicMix struct {
 	weights     []topicWeight // sorted by position
 	totalWeight float64
 }
@@ -30,43 +30,21 @@ type topicWeight struct {
 	weight   float64
 }
 
-func (m TopicMix) clone() TopicMix { return TopicMix{slices.Clone(m.weights), m.totalWeight} }
+func (m topicMix) clone() topicMix { return topicMix{slices.Clone(m.weights), m.totalWeight} }
 
 // attributeToTopics divides the outcomes of a stall's records among the stalled topics.
 func (ps *Producer) attributeToTopics(x *WriteStall, o sendqueue.TopicOutcome) {
-	for _, t := range x.Topics.weights {
-		ps.outcomesOfTopic(t.position).AddScaled(o, t.weight/x.Topics.totalWeight)
+	for _, t := range x.topics.weights {
+		ps.outcomesOfTopic(t.position).AddScaled(o, t.weight/x.topics.totalWeight)
 	}
 }
 
 // topicMixOf returns the topics of a stall of one record stream.
-func topicMixOf(p *setup.Scenario, s *recordstream.Stream) TopicMix {
+func topicMixOf(p *setup.Scenario, s *recordstream.Stream) topicMix {
 	if len(p.Spec.Producers[s.ProducerIndex].Topics) <= 1 {
-		return TopicMix{}
+		return topicMix{}
 	}
-	return TopicMix{[]topicWeight{{p.ProducerTopicOf(s), 1}}, 1}
-}
-
-// merge adds the records of another stall with the same times. It changes the weights in place, so
-// x must not share them with another stall.
-func (x *WriteStall) merge(other *WriteStall) {
-	if x.RecordFraction <= 0 { // A crash has ended all of its records.
-		*x = *other
-		return
-	}
-	x.Batches.moveTowards(other.Batches, other.RecordFraction/(x.RecordFraction+other.RecordFraction))
-	m := &x.Topics
-	added := m.totalWeight * other.RecordFraction / x.RecordFraction
-	for _, t := range other.Topics.weights {
-		k, found := slices.BinarySearchFunc(m.weights, t.position, func(w topicWeight, position int) int {
-			return w.position - position
-		})
-		if !found {
-			m.weights = slices.Insert(m.weights, k, topicWeight{position: t.position})
-		}
-		m.weights[k].weight += added * t.weight / other.Topics.totalWeight
-	}
-	m.totalWeight, x.RecordFraction = m.totalWeight+added, x.RecordFraction+other.RecordFraction
+	return topicMix{[]topicWeight{{p.ProducerTopicOf(s), 1}}, 1}
 }
 
 // ClientCountsByTopic divides the records that a producer generates, and those that its clients do not
@@ -85,10 +63,9 @@ func (ps *Producer) ClientCountsByTopic() []tally.TopicRecords {
 	lostToCrashes := ps.recordsLostToCrashes()
 	offeredWhileDown := max(0, lostToCrashes-sum.Crashed) / topics
 
-	generated := divide(rounding.ToInt(ps.GeneratedRecords(0, ps.RateCurve.End())), func(*sendqueue.TopicOutcome) float64 {
-		return 1
-	})
-	dropped := divide(total.LostToFullBuffer, func(*sendqueue.TopicOutcome) float64 { return 1 })
+	evenly := func(*sendqueue.TopicOutcome) float64 { return 1 }
+	generated := divide(rounding.ToInt(ps.GeneratedRecords(0, ps.RateCurve.End())), evenly)
+	dropped := divide(total.LostToFullBuffer, evenly)
 	expired := divide(total.LostExpired, func(o *sendqueue.TopicOutcome) float64 { return o.Expired })
 	pending := divide(total.InFlightAtEnd, func(o *sendqueue.TopicOutcome) float64 { return o.Pending })
 	phantom := divide(total.WrittenButReportedFailed, func(o *sendqueue.TopicOutcome) float64 { return o.Phantom })

@@ -11,34 +11,61 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// ApplyWriteLimits simulates the backlog of every producer client whose writes are limited, by
-// st.writeLimits or by the capacity of the brokers. It replaces the rates of the client's record
+// applyWriteLimits applies all write limits. Overloaded brokers would give a synchronous producer a
+// backlog, so it is simulated again and slowed down to the rate that they accept.
+func (st *Stage) applyWriteLimits() error {
+	synchronous, err := st.simulateSynchronousProducers()
+	if err != nil {
+		return err
+	}
+	st.runSendQueues()
+	for _, sp := range synchronous {
+		for client := range st.producers {
+			if w := &st.producers[client]; w.ProducerIndex == sp.index && w.Backlog != nil && w.Backlog != &sp.outcome {
+				sp.acceptedRates = append(sp.acceptedRates, w.RateCurve)
+			}
+		}
+		if len(sp.acceptedRates) > 0 {
+			st.runSynchronousProducer(&sp.synchronousInput)
+		}
+	}
+	return nil
+}
+
+// runSendQueues simulates the backlog of every producer client whose writes are limited, by
+// the effects or by the capacity of the brokers. It replaces the rates of the client's record
 // streams with the rates that the brokers accept.
-func (st *Stage) ApplyWriteLimits() {
+func (st *Stage) runSendQueues() {
 	throttled := st.reroutedClientsWithQuotas()
-	intervals := st.Overload.FindIntervals()
-	if len(st.Effects.WriteLimits())+len(throttled) == 0 && intervals == nil {
-		return
-	}
-	backlogs := make([]*sendqueue.Queue, len(st.producers))
-	for client := range backlogs {
-		backlogs[client] = st.newClientBacklog(client)
-	}
-	if intervals != nil {
-		st.Overload.Simulate(intervals, backlogs)
+	backlogs := st.Overload.Simulate(st.newSendQueues)
+	mayBeOverloaded := backlogs != nil
+	if !mayBeOverloaded {
+		if len(st.Effects.WriteLimits())+len(throttled) == 0 {
+			return
+		}
+		backlogs = st.newSendQueues()
 	}
 	_, last := st.LoadAndRunEnd()
 	for client, b := range backlogs {
-		if intervals != nil || b.HasFutureLimits() || slices.Contains(throttled, client) {
+		if mayBeOverloaded || b.HasFutureLimits() || slices.Contains(throttled, client) {
 			b.AdvanceTo(last, nil)
-			st.applyBacklog(client, b)
+			st.applySendQueue(client, b)
 		}
 	}
 	st.updateForwardedRates()
 }
 
-// newProducerBacklog returns the empty send queue of a producer client, without any record streams.
-func newProducerBacklog(p *setup.Scenario, w *setup.Client, crashes []faults.ProducerCrash) *sendqueue.Queue {
+// newSendQueues returns the send queue of each client.
+func (st *Stage) newSendQueues() []*sendqueue.Queue {
+	queues := make([]*sendqueue.Queue, len(st.producers))
+	for client := range queues {
+		queues[client] = st.newSendQueue(client)
+	}
+	return queues
+}
+
+// newEmptySendQueue returns the send queue of a producer client, without any record streams.
+func newEmptySendQueue(p *setup.Scenario, w *setup.Client, crashes []faults.ProducerCrash) *sendqueue.Queue {
 	config := sendqueue.Config{
 		Producer: w.Spec, OfferedRate: w.GeneratedRate(), Quota: quota.NewBudget(w.Quota, p.Streams),
 		RecordsPerBuffer: w.BufferCapacityRecords(), RecordsPerBatch: setup.RecordsPerFullBatch(w.Spec),
@@ -51,16 +78,16 @@ func newProducerBacklog(p *setup.Scenario, w *setup.Client, crashes []faults.Pro
 	return sendqueue.New(&config)
 }
 
-// newClientBacklog returns the empty backlog of a producer client, with the write limits of its
+// newSendQueue returns the send queue of a producer client, with the write limits of its
 // record streams. It starts from the application's rate, because a quota and the write limits fill
 // the same buffer.
-func (st *Stage) newClientBacklog(client int) *sendqueue.Queue {
+func (st *Stage) newSendQueue(client int) *sendqueue.Queue {
 	w := &st.producers[client]
 	var crashes []faults.ProducerCrash
 	if w.CrashEffects != nil {
 		crashes = w.CrashEffects.Crashes
 	}
-	b := newProducerBacklog(st.Scenario, &w.Client, crashes)
+	b := newEmptySendQueue(st.Scenario, &w.Client, crashes)
 	for i := range st.Streams {
 		if st.Streams[i].ProducerClientIndex == client {
 			b.AddStream(i, &st.Streams[i])
@@ -76,8 +103,8 @@ func (st *Stage) newClientBacklog(client int) *sendqueue.Queue {
 	return b
 }
 
-// applyBacklog stores the results of a client's backlog in the client and its record streams.
-func (st *Stage) applyBacklog(client int, b *sendqueue.Queue) {
+// applySendQueue stores the results of a client's backlog in the client and its record streams.
+func (st *Stage) applySendQueue(client int, b *sendqueue.Queue) {
 	if !b.HasQueued() && !b.HasDelayedRecords() {
 		return
 	}
@@ -87,9 +114,9 @@ func (st *Stage) applyBacklog(client int, b *sendqueue.Queue) {
 		x := &b.Streams()[k]
 		s := &st.Streams[x.Index()]
 		s.SetAcceptedRate(x.AcceptedRate(), x.Delay())
-		// LimitProducers discards the backlog of a synchronous producer.
-		if t := &st.Effects.TopicResults()[s.TopicIndex]; w.Spec.Arrivals != scenario.SendAfterAck {
-			t.LongestProduceStall = max(t.LongestProduceStall, x.LongestAckGap())
+		// applyWriteLimits discards the backlog of a synchronous producer.
+		if w.Spec.Arrivals != scenario.SendAfterAck {
+			st.Effects.RaiseLongestStall(s.TopicIndex, x.LongestAckGap())
 		}
 	}
 }

@@ -171,6 +171,19 @@ func (s *Stream) PeakRate(from, to sim.Time) float64 {
 	return s.FractionOfProducerRate * most
 }
 
+// RerouteTo sends the stream's records of the given periods to another stream instead.
+func (s *Stream) RerouteTo(other *Stream, periods []timespan.Span) {
+	moved := timespan.Intersect(s.ActivePeriods, periods)
+	other.ActivePeriods = timespan.Union(slices.Concat(other.ActivePeriods, moved))
+	s.ActivePeriods = timespan.Subtract(s.ActivePeriods, moved)
+}
+
+// SetDropPeriods sets the periods in which the stream's producer drops all new records.
+func (s *Stream) SetDropPeriods(periods []timespan.Span) { s.DropPeriods = periods }
+
+// CopyActivePeriods gives a forwarded record stream the same active periods as its source stream.
+func (s *Stream) CopyActivePeriods(original *Stream) { s.ActivePeriods = original.ActivePeriods }
+
 // CopyActiveAndDropPeriods gives a forwarded record stream the same active periods as its source
 // stream, and the same periods in which records are dropped.
 func (s *Stream) CopyActiveAndDropPeriods(original *Stream) {
@@ -204,4 +217,9 @@ func Indexes(streams []Stream, matches func(*Stream) bool) (found []int) {
 		}
 	}
 	return found
+}
+
+// IsWrittenBy reports whether a producer writes the stream itself, and not through a forwarding group.
+func (s *Stream) IsWrittenBy(producer int) bool {
+	return s.ProducerIndex == producer && s.ForwardingGroupIndex == NoIndex
 }

@@ -109,7 +109,7 @@ func (s *SceneRecorder) producerSampleTimes(ps *producers.Producer) []sim.Time {
 // recordProducer estimates a producer's buffer from its stalls and its backlog, and adds the times of
 // its losses.
 func (s *SceneRecorder) recordProducer(out *playback.Producer, ps *producers.Producer, losses *lossTimes) {
-	capacity, backlog, before := ps.BufferCount(0)*ps.BufferCapacityRecords(), 0.0, sim.Time(0)
+	capacity, backlog, before := ps.Buffer().Capacity(0), 0.0, sim.Time(0)
 	for _, now := range s.producerSampleTimes(ps) {
 		at := playback.MillisOf(now)
 		oldest := max(0, now-sim.Time(ps.Spec.Config.DeliveryTimeout)) // Older records have expired.

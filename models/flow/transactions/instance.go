@@ -14,10 +14,10 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// A transactionalInstance simulates the transactions of one producer instance during outages. A commit
+// An instance simulates the transactions of one producer instance during outages. A commit
 // waits for all records of its transaction and for the coordinator. The application holds newer records
 // back until then, and sends them in the next transaction (producer_transactions.go in models/batch).
-type transactionalInstance struct {
+type instance struct {
 	client             *producers.Producer
 	partitionStalls    []producers.WriteStall
 	markerOutages      []incidents.MarkerOutage // PartitionFraction is relative to all records of the client
@@ -47,7 +47,7 @@ type delayedTransaction struct {
 const stallTimingError = time.Second
 
 // simulate returns the delayed transactions of the run, in order.
-func (t *transactionalInstance) simulate() (list []delayedTransaction) {
+func (t *instance) simulate() (list []delayedTransaction) {
 	for now := sim.Time(0); ; {
 		x, trigger := t.nextStalledTransaction(now)
 		if trigger == nil {
@@ -69,7 +69,7 @@ func (t *transactionalInstance) simulate() (list []delayedTransaction) {
 
 // stalls returns everything that can keep a record from being acknowledged. No record is appended
 // without the coordinator, which has to add its partition to the transaction first.
-func (t *transactionalInstance) stalls() []producers.WriteStall {
+func (t *instance) stalls() []producers.WriteStall {
 	all := slices.Clone(t.partitionStalls)
 	for _, x := range t.coordinatorOutages {
 		all = append(all, producers.WriteStall{Span: x, StallsNewRecordsUntil: x.To, RecordFraction: 1})
@@ -79,7 +79,7 @@ func (t *transactionalInstance) stalls() []producers.WriteStall {
 
 // nextStalledTransaction draws the first transaction after now that sends a record into a stall, and
 // returns it with that stall. The stall is nil if there is no such transaction.
-func (t *transactionalInstance) nextStalledTransaction(now sim.Time) (x delayedTransaction, trigger *producers.WriteStall) {
+func (t *instance) nextStalledTransaction(now sim.Time) (x delayedTransaction, trigger *producers.WriteStall) {
 	x.stalledAt = min(t.client.RateCurve.End(), t.runEnd)
 	stalls := t.stalls()
 	for i := range stalls {
@@ -111,7 +111,7 @@ func (t *transactionalInstance) nextStalledTransaction(now sim.Time) (x delayedT
 
 // meanStalledChoices returns how often the instance is expected to choose one of a fraction of the
 // partitions for the records of a period. Without keys, it chooses once per batch.
-func (t *transactionalInstance) meanStalledChoices(period timespan.Span, fraction float64) float64 {
+func (t *instance) meanStalledChoices(period timespan.Span, fraction float64) float64 {
 	if period.To <= period.From {
 		return 0
 	}
@@ -125,7 +125,7 @@ func (t *transactionalInstance) meanStalledChoices(period timespan.Span, fractio
 
 // flush determines which stalls a transaction waits for, and until when. trigger, if not nil, is known
 // to be one of them.
-func (t *transactionalInstance) flush(x *delayedTransaction, trigger *producers.WriteStall) {
+func (t *instance) flush(x *delayedTransaction, trigger *producers.WriteStall) {
 	x.flushedAt = x.sentAt
 	for _, s := range t.stalls() {
 		isTrigger := trigger != nil && s.HasSameTimesAs(trigger) && s.RecordFraction == trigger.RecordFraction
@@ -148,26 +148,24 @@ func (t *transactionalInstance) flush(x *delayedTransaction, trigger *producers.
 // end determines when and how a flushed transaction ends. Pending markers keep the application from
 // ending a transaction or beginning the next one, just as a coordinator outage does (abortFailedTxn in
 // models/batch).
-func (t *transactionalInstance) end(x *delayedTransaction) {
+func (t *instance) end(x *delayedTransaction) {
 	x.decidedAt = t.coordinatorAvailableAt(max(x.flushedAt, x.records.To))
-	timesOutAt := t.coordinatorAvailableAt(
-		t.coordinatorAvailableAt(x.sentAt).Add(t.client.Spec.Config.TransactionTimeout)).Add(t.random.UniformDuration(0,
-		t.checkInterval))
+	deadline := t.coordinatorAvailableAt(x.sentAt).Add(t.client.Spec.Config.TransactionTimeout)
+	timesOutAt := t.coordinatorAvailableAt(deadline).Add(t.random.UniformDuration(0, t.checkInterval))
 	x.endedAt = x.decidedAt
 	if timesOutAt < min(x.flushedAt, t.runEnd) {
 		x.decidedAt, x.isAborted = timesOutAt, true
 	}
 	if x.isAborted {
-		t.coordinatorOutages = timespan.Union(append(t.coordinatorOutages, timespan.Span{
-			From: x.decidedAt + 1, To: t.markersWrittenAt(x),
-		}))
+		pendingMarkers := timespan.Span{From: x.decidedAt + 1, To: t.markersWrittenAt(x)}
+		t.coordinatorOutages = timespan.Union(append(t.coordinatorOutages, pendingMarkers))
 		x.endedAt = t.coordinatorAvailableAt(x.endedAt)
 	}
 	x.endedAt = min(x.endedAt, max(x.records.To, t.runEnd+1))
 }
 
 // coordinatorAvailableAt returns the first time from at on at which the coordinator accepts requests.
-func (t *transactionalInstance) coordinatorAvailableAt(at sim.Time) sim.Time {
+func (t *instance) coordinatorAvailableAt(at sim.Time) sim.Time {
 	if i := slices.IndexFunc(t.coordinatorOutages, func(x timespan.Span) bool { return x.Contains(at) }); i >= 0 {
 		return t.coordinatorOutages[i].To
 	}
@@ -176,18 +174,17 @@ func (t *transactionalInstance) coordinatorAvailableAt(at sim.Time) sim.Time {
 
 // markersWrittenAt draws when all partitions of an aborted transaction have their markers. A partition
 // without a leader belongs to the transaction only if it received a record before the outage.
-func (t *transactionalInstance) markersWrittenAt(x *delayedTransaction) sim.Time {
+func (t *instance) markersWrittenAt(x *delayedTransaction) sim.Time {
 	at, withLeader, choices := x.decidedAt, 0.0, 0.0
 	for _, m := range t.markerOutages {
 		switch {
 		case !m.Contains(x.decidedAt):
 		case m.HasLeader:
-			at, withLeader, choices = max(at, m.To), withLeader+m.PartitionFraction,
-				choices+t.meanStalledChoices(x.records, m.PartitionFraction)
+			at, withLeader = max(at, m.To), withLeader+m.PartitionFraction
+			choices += t.meanStalledChoices(x.records, m.PartitionFraction)
 		case x.sentAt < m.From:
-			at, choices = max(at, m.To), choices+t.meanStalledChoices(timespan.Span{
-				From: x.records.From, To: m.From,
-			}, m.PartitionFraction)
+			at = max(at, m.To)
+			choices += t.meanStalledChoices(timespan.Span{From: x.records.From, To: m.From}, m.PartitionFraction)
 		}
 	}
 	// One record is known to have stalled, and any of the others may have chosen such a partition too.
@@ -199,7 +196,7 @@ func (t *transactionalInstance) markersWrittenAt(x *delayedTransaction) sim.Time
 
 // stalledFractionAt returns the fraction of the records whose partitions stall at the given time. It is
 // never 0.
-func (t *transactionalInstance) stalledFractionAt(at sim.Time) float64 {
+func (t *instance) stalledFractionAt(at sim.Time) float64 {
 	fraction := backlog.Epsilon
 	for _, s := range t.partitionStalls {
 		if s.Contains(at) {

@@ -27,14 +27,14 @@ func (st *Stage) flushRate(w *producers.Producer) float64 {
 //
 // A drop period applies to all instances. Each instance therefore gets a period that is shortened to its
 // share of the records, and moved back in time until it overlaps no other.
-func overflowPeriods(ps *producers.Producer, instances []instanceHistory, flushRate float64, runEnd sim.Time) []timespan.Span {
+func overflowPeriods(w *producers.Producer, instances []instanceHistory, flushRate float64, runEnd sim.Time) []timespan.Span {
 	var periods []timespan.Span
 	for _, x := range slices.Concat(instances...) {
-		if wasHeld := x.records.To <= x.sentAt; !wasHeld || x.sentAt > runEnd || ps.Spec.Config.MaxBlock == scenario.Forever {
+		if wasHeld := x.records.To <= x.sentAt; !wasHeld || x.sentAt > runEnd || w.Spec.Config.MaxBlock == scenario.Forever {
 			continue
 		}
-		admitted := float64(ps.Spec.Instances) * admittedAfterCommit(ps, &x, flushRate)
-		heldUntil := func(at sim.Time) float64 { return ps.OfferedRecords(x.records.From, at) }
+		admitted := float64(w.Spec.Instances) * admittedAfterCommit(w, &x, flushRate)
+		heldUntil := func(at sim.Time) float64 { return w.OfferedRecords(x.records.From, at) }
 		if heldUntil(x.records.To) > admitted {
 			periods = append(periods, timespan.Span{
 				From: rounding.FirstTimeAbove(x.records.From, x.records.To, admitted, heldUntil), To: x.records.To,
@@ -53,8 +53,8 @@ func overflowPeriods(ps *producers.Producer, instances []instanceHistory, flushR
 
 // admittedAfterCommit returns how many held records enter the buffer of one instance within max.block.ms
 // (Producer.SendRecord in models/kafka/producer). Records for a stalled partition do not leave the buffer.
-func admittedAfterCommit(ps *producers.Producer, x *delayedTransaction, flushRate float64) float64 {
-	capacity, limit := ps.BufferCapacityRecords(), ps.Spec.Config.MaxBlock
+func admittedAfterCommit(w *producers.Producer, x *delayedTransaction, flushRate float64) float64 {
+	capacity, limit := w.BufferCapacityRecords(), w.Spec.Config.MaxBlock
 	admitted := capacity + float64(flushRate*limit.Seconds())
 	if x.stalledFraction > 0 && x.flushedAt.Sub(x.sentAt) > limit {
 		return min(admitted, capacity/x.stalledFraction)

@@ -6,12 +6,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/flow/classify"
-	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -28,41 +25,6 @@ type Period struct {
 	// saturation is nil unless the period's writes queue up and a long sample was affordable. The periods
 	// before and after an ISR shrink share it.
 	saturation *impact.SaturationEffects
-}
-
-// Simulate samples the throughput and the latency of each cluster while it is degraded,
-// and turns them into write limits, fetch limits and replication lag.
-func (st *Stage) Simulate() error {
-	if !slices.ContainsFunc(st.BusyConnectionsByCluster, mayLimitThroughput) &&
-		!slices.ContainsFunc(st.Spec.Faults, func(f scenario.Fault) bool { return classify.IsDegradation(&f) }) {
-		return nil
-	}
-	random := rng.New(st.Seed, "degradations", "draws")
-	for clusterIndex, faults := range st.resolveDegradations() {
-		busy, err := st.busyConnectionFaults(clusterIndex)
-		if err != nil {
-			return err
-		}
-		faults = slices.Concat(busy, faults)
-		disks, err := st.throttledDiskPeriods(clusterIndex, faults, random)
-		if err != nil {
-			return err
-		}
-		periods, err := st.sampleDegradedPeriods(clusterIndex, faults, disks, &random)
-		if err != nil {
-			return err
-		}
-		for i := range periods {
-			st.applyDegradedWrites(&periods[i])
-			if i == 0 || periods[i].saturation != periods[i-1].saturation {
-				st.applySaturation(&periods[i])
-			}
-		}
-		st.applyReplicationLag(periods)
-		st.warnOfBrokerFaultsDuring(periods)
-		st.degradedPeriods = append(st.degradedPeriods, periods...)
-	}
-	return nil
 }
 
 // sampleDegradedPeriods returns the degraded periods of one cluster in time order.
@@ -112,8 +74,8 @@ func (st *Stage) degradationBoundaries(faults []degradingFault, disks []throttle
 		f := &faults[i]
 		times = append(times, f.From, f.To)
 		for k := range st.Faults.BrokerFaults() {
-			if b := &st.Faults.BrokerFaults()[k]; b.At < f.To && f.From < b.RestartAt() &&
-				slices.ContainsFunc(b.Brokers, f.namesBroker) {
+			b := &st.Faults.BrokerFaults()[k]
+			if b.At < f.To && f.From < b.RestartAt() && slices.ContainsFunc(b.Brokers, f.namesBroker) {
 				times = append(times, max(f.From, b.At), min(f.To, b.RestartAt()))
 			}
 		}
@@ -209,8 +171,8 @@ func (st *Stage) requestsAtPeakAndMean(x *Period) (peak, mean impact.Degradation
 	peakSum, meanSum := 0.0, 0.0
 	for w, i := range x.StreamIndexesByWriter {
 		s := &st.Streams[i]
-		highest, peakRate, meanRate := s.PeakRate(0, s.RateCurve().End()), s.PeakRate(load.From, load.To),
-			s.RecordsBetween(load.From, load.To)/load.To.Sub(load.From).Seconds()
+		highest, peakRate := s.PeakRate(0, s.RateCurve().End()), s.PeakRate(load.From, load.To)
+		meanRate := s.RecordsBetween(load.From, load.To) / load.To.Sub(load.From).Seconds()
 		peak.Writers[w].Rate.Peak = unit.Rate(x.StreamSharesByWriter[w] * roundRateUp(peakRate, highest))
 		mean.Writers[w].Rate.Peak = unit.Rate(x.StreamSharesByWriter[w] * roundRateUp(meanRate, highest))
 		peakSum, meanSum = peakSum+peakRate, meanSum+meanRate
@@ -222,64 +184,8 @@ func (st *Stage) requestsAtPeakAndMean(x *Period) (peak, mean impact.Degradation
 // loads share their samples.
 func roundRateUp(rate, highest float64) float64 {
 	const maxHalvings = 10
-	return highest *
-		math.Exp2(-min(setup.BucketsPerDoubling*maxHalvings,
-			math.Floor(max(0, setup.BucketsPerDoubling*math.Log2(highest/rate))))/setup.BucketsPerDoubling)
-}
-
-// recoveryLimitDuration is how long after a degraded period the speed of a healthy connection limits
-// the producers' backlog. It is enough to write any backlog that has not expired.
-const recoveryLimitDuration = 10 * time.Minute
-
-// applyDegradedWrites adds the write limits and the longest write stalls of a period.
-func (st *Stage) applyDegradedWrites(x *Period) {
-	offsetByStream, slowsFetches := map[int]float64{}, slices.ContainsFunc(x.Request.Faults, affectsFetches)
-	for w, i := range x.StreamIndexesByWriter {
-		offset := offsetByStream[i]
-		for _, l := range x.AtPeakLoad.Writers[w].Limits {
-			fraction := l.RecordFraction * x.StreamSharesByWriter[w]
-			limit := sendqueue.Limit{
-				Span: x.Span, StreamIndex: i, RecordFraction: fraction, MaxRecordsPerSecond: l.RecordsPerSecond,
-				FractionOffset: offset, SlowsFetches: slowsFetches,
-			}
-			limit.HasSampledAckGap = l.RecordsPerSecond > 0 // Without any acknowledgement, the gap outlasts the sample.
-			if x.saturation != nil && x.saturation.IsComplete {
-				limit.HasSampledAckGap, limit.HasSampledStalls = true, true
-			}
-			st.Effects.AddWriteLimit(limit)
-			limit.Span, limit.MaxRecordsPerSecond, limit.SlowsFetches = timespan.Span{
-				From: x.To, To: x.To.Add(recoveryLimitDuration),
-			}, l.RecoveryRecordsPerSecond, false
-			// A lower rate is noise, or an overload that Simulate covers.
-			if limit.MaxRecordsPerSecond > fraction*st.Streams[i].PeakRate(limit.From, limit.To) {
-				st.Effects.AddWriteLimit(limit)
-			}
-			offset += fraction
-		}
-		offsetByStream[i] += x.StreamSharesByWriter[w]
-	}
-	if measured := st.MeasuredPartOf(x.Span); measured.From < measured.To && (x.saturation == nil || !x.saturation.IsComplete) {
-		for k, topic := range x.Request.Topics {
-			t := &st.Effects.TopicResults()[topic.TopicIndex]
-			t.LongestProduceStall = max(t.LongestProduceStall, x.AtPeakLoad.Topics[k].LongestWriteStall)
-		}
-	}
-}
-
-// affectsFetches reports whether a fault of an impact.Degradation slows down the fetches of consumers.
-// A slow disk does not, because they read from the page cache.
-func affectsFetches(f scenario.Fault) bool {
-	return f.Kind != scenario.SlowDisk && slices.ContainsFunc(f.Between[0], func(t scenario.Target) bool {
-		return t.Kind != scenario.TargetProducer
-	})
-}
-
-// Spans returns the periods in which some cluster is degraded.
-func (st *Stage) Spans() (spans []timespan.Span) {
-	for i := range st.degradedPeriods {
-		spans = append(spans, st.degradedPeriods[i].Span)
-	}
-	return spans
+	steps := math.Floor(max(0, setup.BucketsPerDoubling*math.Log2(highest/rate)))
+	return highest * math.Exp2(-min(setup.BucketsPerDoubling*maxHalvings, steps)/setup.BucketsPerDoubling)
 }
 
 // PartitionRateOf returns the mean offered rate per partition for a topic of the period's request.

@@ -2,7 +2,6 @@ package incidents
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 	"time"
 
@@ -40,7 +39,7 @@ func (x *Incident) hasNetworkPartition() bool {
 
 // partitionsPerLeader returns impact.Incident.PartitionsPerLeader for the affected partitions of a topic. It
 // is nil unless a network partition separates brokers without any of them being fenced.
-func (st *Stage) partitionsPerLeader(x *Incident, classes []AffectedPartitionSet) map[impact.PlacementClass]int {
+func (st *Stage) partitionsPerLeader(x *Incident, classes []partitionClass) map[impact.PlacementClass]int {
 	if x.context == nil || !slices.ContainsFunc(x.context.partitions, func(p *faults.NetworkPartition) bool {
 		return len(p.FencedBrokers) == 0 && faults.UnionOfSides(p.BrokerSides) == faults.BothSides
 	}) {
@@ -58,27 +57,6 @@ func (st *Stage) partitionsPerLeader(x *Incident, classes []AffectedPartitionSet
 	return most
 }
 
-// incidents returns the incidents of a run, in the order in which they begin.
-func (st *Stage) incidents() []Incident { return st.incidentsOf(st.faultsToSample()) }
-
-// incidentsOf returns the incidents that the given faults form.
-func (st *Stage) incidentsOf(resolved []faults.BrokerFault) []Incident {
-	isPartition := func(b faults.BrokerFault) bool { return b.Partition != nil }
-	list := groupIntoIncidents(resolved, &st.Cluster)
-	for i := range list {
-		if all := list[i].BrokerFaults; slices.ContainsFunc(all, isPartition) {
-			list[i].withoutPartitions = st.incidentsOf(slices.DeleteFunc(slices.Clone(all), isPartition))
-		}
-		if st.Faults.HasQuorumFault() {
-			st.addContext(&list[i])
-		}
-		if list[i].context != nil || len(list[i].BrokerFaults) > 1 {
-			list[i].splitIntoInterchangeableBrokers()
-		}
-	}
-	return list
-}
-
 // sparesWritesTo reports whether an incident has network partitions, but they only cut off clients that do not
 // write to a topic. Such partitions count as faults of all brokers that the clients cannot reach. A sample would
 // merge those brokers into one leader, whose blocked connections would stall the whole topic.
@@ -92,28 +70,6 @@ func (st *Stage) sparesWritesTo(x *Incident, topic int) bool {
 	})
 }
 
-// faultsToSample returns the broker faults in time order. A network partition is a fault of all
-// brokers that it affects, and not only of the fenced ones.
-func (st *Stage) faultsToSample() []faults.BrokerFault {
-	if !st.Faults.HasQuorumFault() {
-		return st.Faults.BrokerFaults()
-	}
-	all := slices.DeleteFunc(slices.Clone(st.Faults.BrokerFaults()), func(b faults.BrokerFault) bool { return b.Partition != nil })
-	for _, p := range st.Faults.NetworkPartitions() {
-		if b := p.FaultOf(p.AffectedBrokers); len(b.Brokers) > 0 {
-			b.CatchUpTime = p.CatchUp.CatchUpTime
-			all = append(all, b)
-		}
-	}
-	slices.SortStableFunc(all, compareFaultTimes)
-	for i := range all {
-		if b := &all[i]; b.InSyncAt() != sim.Never {
-			b.CanRejoinAt = st.Faults.QuorumOf(st.Cluster.ClusterOf(b.Brokers[0])).NextActiveTime(b.InSyncAt())
-		}
-	}
-	return all
-}
-
 // addContext adds the network partitions and controller outages that can affect an incident. It adds
 // none if a controller is active throughout and no broker is cut off.
 func (st *Stage) addContext(x *Incident) {
@@ -123,8 +79,8 @@ func (st *Stage) addContext(x *Incident) {
 	c := &incidentContext{runEnd: runEnd, voterCount: cluster.VoterCount()}
 	// An election takes one fetch timeout, and up to two election timeouts if the vote splits. Brokers
 	// then need up to a session to find the new controller.
-	c.window.From = max(0,
-		start.Add(-cluster.Config.QuorumFetchTimeout-2*cluster.Config.QuorumElectionTimeout-cluster.Config.SessionTimeout))
+	election := cluster.Config.QuorumFetchTimeout + 2*cluster.Config.QuorumElectionTimeout
+	c.window.From = max(0, start.Add(-election-cluster.Config.SessionTimeout))
 	for i := range x.BrokerFaults {
 		b := &x.BrokerFaults[i]
 		b.FailedControllerIDs = nil
@@ -134,9 +90,8 @@ func (st *Stage) addContext(x *Incident) {
 		}
 		c.window.To = max(c.window.To, history.NextActiveTime(last.Add(cluster.Config.SessionTimeout+faults.MinRejoinTime)))
 	}
-	if len(c.partitions) == 0 && !slices.ContainsFunc(history, func(q quorum.Period) bool {
-		return !q.IsActive && q.Overlaps(c.window)
-	}) {
+	lacksController := func(q quorum.Period) bool { return !q.IsActive && q.Overlaps(c.window) }
+	if len(c.partitions) == 0 && !slices.ContainsFunc(history, lacksController) {
 		return
 	}
 	for _, p := range st.Faults.NetworkPartitions() {
@@ -153,30 +108,6 @@ func (st *Stage) addContext(x *Incident) {
 	c.activeVoter = history.PeriodAt(c.window.From - 1).Voter
 	c.producerSides, c.memberSides = make([]faults.SideSet, len(c.partitions)), make([]faults.SideSet, len(c.partitions))
 	x.context = c
-}
-
-// splitIntoInterchangeableBrokers splits the incident's faults so that the brokers of each are hit by
-// the same faults and are on the same sides of all network partitions.
-func (x *Incident) splitIntoInterchangeableBrokers() {
-	keys := map[kafka.BrokerID]string{}
-	for i := range x.BrokerFaults {
-		f := &x.BrokerFaults[i]
-		for _, b := range f.Brokers {
-			if keys[b] += fmt.Sprint(" ", i); f.Partition != nil {
-				keys[b] += fmt.Sprint(":", f.Partition.BrokerSides[b])
-			}
-		}
-	}
-	var split []faults.BrokerFault
-	for i := range x.BrokerFaults {
-		for rest := slices.Clone(x.BrokerFaults[i].Brokers); len(rest) > 0; {
-			part, key := x.BrokerFaults[i], keys[rest[0]]
-			part.Brokers = slices.DeleteFunc(slices.Clone(rest), func(b kafka.BrokerID) bool { return keys[b] != key })
-			split, rest = append(split, part), slices.DeleteFunc(rest, func(b kafka.BrokerID) bool { return keys[b] == key })
-			x.BrokerFaults[i].FailedControllerIDs = nil // The first part stops the fault's controllers.
-		}
-	}
-	x.BrokerFaults = split
 }
 
 // withContextFaults returns the faults of an incident's brokers, plus its network partitions and
@@ -200,10 +131,8 @@ func (x *Incident) withContextFaults(faults []scenario.Fault, represented []kafk
 		switch o.Kind { //nolint:exhaustive // VoterFaultKind returns no other kinds
 		case scenario.BrokerPause: // The reduced cluster's controllers are dedicated and cannot be paused, so cut this one off.
 			f.Kind, f.Between[0] = scenario.NetworkPartition, []scenario.Target{voter}
-			f.Between[1] = slices.DeleteFunc(c.voterTargets(func(int) bool { return true }), func(t scenario.Target) bool {
-				return t == voter
-			})
-			f.Between[1] = append(f.Between[1], scenario.Target{Kind: scenario.TargetCluster})
+			others := c.voterTargets(func(v int) bool { return c.voterTarget(v) != voter })
+			f.Between[1] = append(others, scenario.Target{Kind: scenario.TargetCluster})
 		case scenario.BrokerStop:
 			f.Kind, f.Target = scenario.ControllerCrash, voter
 		default:

@@ -101,8 +101,8 @@ func (rs *brokerResources) endPeriod(seconds float64) {
 		due := r.backlog + float64((r.used+r.reserved)*seconds)
 		done := min(due, r.bucket.MaxAmountIn(seconds))
 		r.bucket.Advance(seconds, done)
-		if kind := host.Resource(i % load.ResourcesPerBroker); kind == host.DiskBusyTime ||
-			kind == host.NetworkOut && due-done > rounding.SaturationTolerance*done {
+		kind := host.Resource(i % load.ResourcesPerBroker)
+		if kind == host.DiskBusyTime || kind == host.NetworkOut && due-done > rounding.SaturationTolerance*done {
 			r.backlog = due - done
 		} else {
 			r.backlog = 0

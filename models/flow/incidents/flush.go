@@ -41,9 +41,10 @@ func (st *Stage) drawFlushSchedule(partition int32, at sim.Time, o *impact.Outco
 	leader, stall := st.Cluster.LeaderAt(partition, at), timespan.Span{From: at.Add(o.ProduceStall.From), To: f.StallEnd}
 	f.ShiftForLeader(leader)
 	f.LongestWait = stall.To.Sub(stall.From) + f.Delays[len(f.Delays)-1]
-	if i := slices.IndexFunc(st.Faults.NetworkPartitions(), func(p *faults.NetworkPartition) bool {
+	healsInStall := func(p *faults.NetworkPartition) bool {
 		return p.AnyClientSides() != 0 && stall.From < p.To && p.To <= end
-	}); i >= 0 {
+	}
+	if i := slices.IndexFunc(st.Faults.NetworkPartitions(), healsInStall); i >= 0 {
 		st.delayReconnects(&f, leader, stall, st.Faults.NetworkPartitions()[i].To, streams)
 	}
 	f.SecondsPerRecord = st.flushSecondsPerRecord(o, streams)

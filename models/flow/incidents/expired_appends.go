@@ -1,13 +1,9 @@
 package incidents
 
 import (
-	"math"
 	"slices"
-	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/effects"
-	"github.com/kafkasim/kafkasim/models/flow/faults"
-	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
@@ -16,48 +12,11 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// RecordGapInBatch returns the mean seconds between two records of a stream in one batch, if a partition
-// stalls at the given time. It returns 0 if records expire one by one. Without keys, an instance fills one
-// batch at a time.
-func (st *Stage) RecordGapInBatch(s *recordstream.Stream, partition int, at sim.Time) float64 {
-	p := &st.Spec.Producers[s.ProducerIndex]
-	if p.Client != scenario.Java || partition == setup.NoIndex {
-		return 0
-	}
-	_, gap := st.SecondsPerChoice(s, at)
-	if share := s.RecordFractionOfPartition(partition); p.Keys.Count > 0 && share > 0 {
-		return gap / share
-	}
-	return gap
-}
-
-// ExpiryCutoff returns the mean time before which the records of a stall expire. gap is the result of
-// RecordGapInBatch.
-//
-// A Java batch expires with its oldest record (ProducerBatch.hasReachedDeliveryTimeout). The batch that
-// is open one delivery timeout before the stall ends therefore takes newer records with it. The first
-// record of a stall is sent alone. Each later batch stays open until it is full or expires, so the
-// time for which the current batch stays open is a sawtooth. Random arrivals blur its phase by a variance
-// of gap² per record, which damps it towards its mean like a wrapped normal distribution.
-func ExpiryCutoff(p *scenario.Producer, stall timespan.Span, gap float64) sim.Time {
-	cutoff := stall.To.Add(-p.Config.DeliveryTimeout)
-	if cutoff <= stall.From || gap == 0 {
-		return cutoff
-	}
-	elapsed := cutoff.Sub(stall.From).Seconds()
-	open := min(gap*(setup.RecordsPerFullBatch(p)-1), p.Config.DeliveryTimeout.Seconds())
-	period := open + gap
-	sawtooth, mean := max(0, open-math.Mod(max(0, elapsed-2*gap), period)), open*open/(2*period)
-	damping := math.Exp(-2 * math.Pi * math.Pi * elapsed * gap / (period * period))
-	hasTwoRecords := 1 - float64(math.Exp(-elapsed/gap)*(1+elapsed/gap))
-	return cutoff.Add(timespan.Scale(time.Second, hasTwoRecords*(mean+float64(damping*(sawtooth-mean)))))
-}
-
 // countExpiredAppends counts the records that reach the log of stalled partitions, but expire before they are
 // acknowledged. Sampled producers have no delivery timeout, so a sample shows these records as appended when the
 // stall begins, or as duplicated by a late request. The former are counted once per leader, because each
 // connection has one request in the purgatory and each sampled partition has a leader of its own.
-func (st *Stage) countExpiredAppends(at sim.Time, class *AffectedPartitionSet, o *impact.Outcome) {
+func (st *Stage) countExpiredAppends(at sim.Time, class *partitionClass, o *impact.Outcome) {
 	stall := timespan.Span{From: at.Add(o.ProduceStall.From), To: at.Add(o.ProduceStall.To)}
 	_, last := st.LoadAndRunEnd()
 	isNeverRead := stall.To > last && len(o.ConsumerGroupOutcomes) > 0 // The high watermark stays below the records.
@@ -118,19 +77,6 @@ func (st *Stage) countAppendsWithoutQuorum(p int32, stall timespan.Span, isNever
 		}
 		requests := float64(spec.Instances) * cutoff.Sub(stall.From).Seconds() / s.Config.RequestTimeout.Seconds()
 		expired := s.RecordFractionOfPartition(number) * s.RecordsBetween(stall.From, cutoff)
-		l, more := st.Effects.LossesOf(s), expiredAppends(min(expired, requests*setup.RecordsPerFullBatch(spec)), isNeverRead)
-		l.ExpiredButWritten, l.NeverRead = l.ExpiredButWritten+more.ExpiredButWritten, l.NeverRead+more.NeverRead
+		st.Effects.AddLosses(s, expiredAppends(min(expired, requests*setup.RecordsPerFullBatch(spec)), isNeverRead))
 	}
-}
-
-// pendingRequestsOf returns the unanswered requests for a partition whose stall begins at the given time.
-func (st *Stage) pendingRequestsOf(p int32, at sim.Time, keepsLeader, isBelowMinISR bool) effects.PendingRequests {
-	if b := st.leaderFaultAt(p, at); !keepsLeader && (b == nil || !b.IsSilent()) {
-		return effects.PendingRequests{}
-	}
-	topic, _ := st.Cluster.TopicOf(p)
-	running := slices.DeleteFunc(st.Cluster.BrokersOf(st.Spec.Topics[topic].Cluster), func(b kafka.BrokerID) bool {
-		return faults.IsDown(st.Faults.BrokerFaults(), b, at.Add(-setup.MetadataRefreshDelay))
-	})
-	return effects.PendingRequests{Brokers: len(running), AreResent: keepsLeader && !isBelowMinISR}
 }

@@ -24,16 +24,15 @@ type PrimaryOutage struct {
 }
 
 // findPrimaryOutages returns the outages of the producers' primary clusters, before any failover.
-func (st *Stage) findPrimaryOutages() (outages []PrimaryOutage) {
+func (st *Stage) findPrimaryOutages(buffers []*producers.Buffer) (outages []PrimaryOutage) {
 	loadEnd, _ := st.LoadAndRunEnd()
 	for i := range st.Streams {
 		if s := &st.Streams[i]; s.SourceStreamIndex == i && s.IsRerouted {
-			for _, x := range st.Producers.All()[s.ProducerIndex].PeriodsWithoutAcks(loadEnd) {
+			for _, x := range buffers[s.ProducerIndex].PeriodsWithoutAcks(loadEnd) {
 				outages = append(outages, PrimaryOutage{
 					Span: x, PrimaryStream: i, StandbyStream: setup.NoIndex, SwitchedAt: x.To,
-					UnreadByGroup: make([]float64, len(st.Spec.Groups)), ReadableAtByGroup: slices.Repeat([]sim.Time{
-						sim.Never,
-					}, len(st.Spec.Groups)),
+					UnreadByGroup:     make([]float64, len(st.Spec.Groups)),
+					ReadableAtByGroup: slices.Repeat([]sim.Time{sim.Never}, len(st.Spec.Groups)),
 				})
 			}
 		}
@@ -51,9 +50,8 @@ func (st *Stage) findSwitchTimes(outages []PrimaryOutage) []PrimaryOutage {
 			if k == o.PrimaryStream || s.SourceStreamIndex != o.PrimaryStream || s.ForwardingGroupIndex != setup.NoIndex {
 				continue
 			}
-			if active := timespan.Intersect([]timespan.Span{
-				o.Span,
-			}, s.ActivePeriods); len(active) > 0 && active[0].From < o.SwitchedAt {
+			active := timespan.Intersect([]timespan.Span{o.Span}, s.ActivePeriods)
+			if len(active) > 0 && active[0].From < o.SwitchedAt {
 				o.StandbyStream, o.SwitchedAt = k, active[0].From
 			}
 		}
@@ -78,6 +76,7 @@ func (st *Stage) MirrorsToStandby(o *PrimaryOutage) []int {
 	})
 }
 
+// GroupsOfStream returns the groups that consume the topic of a record stream.
 func (st *Stage) GroupsOfStream(stream int) (groups []int) {
 	for g := range st.GroupsConsuming(st.Streams[stream].TopicIndex, 0) {
 		groups = append(groups, g)
@@ -98,17 +97,14 @@ func (st *Stage) RecoveringGroups(o *PrimaryOutage) (groups []int, from sim.Time
 
 // WritesResumeAt returns when new records are acknowledged again. The standby may be down as well.
 func (st *Stage) WritesResumeAt(o *PrimaryOutage) sim.Time {
-	var standby producers.Producer
-	standby.Spec, standby.RateCurve = &st.Spec.Producers[st.Streams[o.PrimaryStream].ProducerIndex],
-		st.Streams[o.PrimaryStream].RateCurve()
+	var stalls producers.WriteStalls
 	for _, x := range st.Effects.WriteStalls() {
 		if x.StreamIndex == o.StandbyStream {
-			standby.AddStall(producers.WriteStall{
-				Span: x.Span, StallsNewRecordsUntil: x.StallsNewRecordsUntil, RecordFraction: x.RecordFraction, Kind: x.Kind,
-				Topics: producers.TopicMix{}, Batches: producers.StalledBatches{},
-			})
+			stalls.Add(&x, 1)
 		}
 	}
+	s := &st.Streams[o.PrimaryStream]
+	standby := producers.NewBuffer(&st.Spec.Producers[s.ProducerIndex], s.RateCurve(), stalls)
 	loadEnd, _ := st.LoadAndRunEnd()
 	for _, x := range standby.PeriodsWithoutAcks(loadEnd) {
 		if x.Contains(o.SwitchedAt) {
@@ -116,20 +112,4 @@ func (st *Stage) WritesResumeAt(o *PrimaryOutage) sim.Time {
 		}
 	}
 	return o.SwitchedAt
-}
-
-// RouteToStandbys determines the failovers before any write limit is computed, so that degradations,
-// overloads and quotas see the traffic of the standby topics.
-func (st *Stage) RouteToStandbys() {
-	if st.Spec.HasStandby() {
-		st.Producers.AssignStallsToProducers()
-		outages := st.findPrimaryOutages()
-		st.Producers.FailOverToStandbys()
-		for i := range st.Streams { // A mirror has nothing to forward while the producer writes to the standby.
-			if s := &st.Streams[i]; s.ForwardingGroupIndex != setup.NoIndex {
-				s.ActivePeriods = st.Streams[s.SourceStreamIndex].ActivePeriods
-			}
-		}
-		st.primaryOutages = st.findSwitchTimes(outages)
-	}
 }

@@ -3,10 +3,8 @@ package degradation
 import (
 	"slices"
 
-	"github.com/kafkasim/kafkasim/models/flow/faults"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -50,25 +48,4 @@ func (s MachineSlowdown) ApplyToCPU(use float64, h *scenario.Hardware) float64 {
 	}
 	idle := h.CPUIdle / float64(max(1, h.Cores))
 	return min(1, idle+float64((use-idle)*s.CPU))
-}
-
-// warnOfBrokerFaultsDuring warns if a broker fails while its cluster is degraded. The impact of
-// such a failure is sampled from a cluster that is otherwise healthy.
-func (st *Stage) warnOfBrokerFaultsDuring(periods []Period) {
-	warning := diag.FaultDuringDegradation.Warning(
-		"a broker is down while its cluster is degraded, and the two are simulated separately; " +
-			"slow followers can make a failover lose more records and leave fewer replicas in sync")
-	for i := range periods {
-		x := &periods[i]
-		if x.Request.IsFaultFree() && !x.AtPeakLoad.HasLaggingFollower() {
-			continue
-		}
-		if !slices.Contains(st.Warnings(), warning) &&
-			slices.ContainsFunc(st.Faults.BrokerFaults(), func(b faults.BrokerFault) bool {
-				return b.At < x.To && x.From < b.RestartAt() && len(b.Brokers) > 0 &&
-					st.Cluster.ClusterOf(b.Brokers[0]) == x.Request.ClusterIndex
-			}) {
-			st.Warn(warning)
-		}
-	}
 }

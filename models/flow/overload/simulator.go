@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
-	"github.com/kafkasim/kafkasim/models/flow/load"
 	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
@@ -15,20 +14,20 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// An overloadSimulator turns the capacity of the brokers' CPUs, networks and disks into write
+// A simulator turns the capacity of the brokers' CPUs, networks and disks into write
 // limits. It advances together with the producers' backlogs, because a producer with a backlog asks
 // for more than its regular rate, and only accepted records use up burst credit.
-type overloadSimulator struct {
+type simulator struct {
 	stage        *Stage
 	resources    brokerResources
 	backlogs     []*sendqueue.Queue // by producer client
-	writers      []overloadWriter   // by record stream
+	writers      []writer           // by record stream
 	lanes        []*leaderLane
 	longestDelay time.Duration // longest time that a record waited in a producer in the previous period
 }
 
-// An overloadWriter is the writer of one record stream: a producer client or a forwarding group.
-type overloadWriter struct {
+// A writer is the writer of one record stream: a producer client or a forwarding group.
+type writer struct {
 	queue           *sendqueue.Stream // nil if a group forwards the records
 	lanes           []*leaderLane
 	ledFraction     float64 // fraction of the records whose partitions have a leader
@@ -46,44 +45,15 @@ type overloadWriter struct {
 // clusters with thousands of lanes get longer periods.
 const maxOverloadWork = 20_000_000
 
-// FindIntervals returns the intervals in which the leaders do not change, or nil if no
-// broker can be overloaded in this run.
-func (st *Stage) FindIntervals() (intervals []timespan.Span) {
-	busy := 0.0
-	for c := range st.Spec.Clusters {
-		busy = max(busy, load.PeakLoadInBrokers(st.Scenario, st.Streams, c))
+// newSimulator returns a simulator for the send queues of all producer clients.
+func (st *Stage) newSimulator(backlogs []*sendqueue.Queue) *simulator {
+	o := &simulator{
+		stage: st, resources: st.newBrokerResources(), backlogs: backlogs, writers: make([]writer, len(st.Streams)),
 	}
-	if busy <= 1 {
-		return nil
-	}
-	steady, resources, mayBeExceeded := st.Load.SteadyIntervals(st.Degradation.Spans()), st.newBrokerResources(), false
-	for i := 0; i < len(steady); {
-		w := steady[i]
-		// Join intervals that differ only in their extra loads.
-		for i++; i < len(steady) && &steady[i].LeaderCountsByBroker[0] == &w.LeaderCountsByBroker[0]; i++ {
-			w.To = steady[i].To
-		}
-		intervals = append(intervals, timespan.Span{From: w.From, To: w.To})
-		mayBeExceeded = mayBeExceeded || resources.mayBeExceeded(st.Streams, &w)
-	}
-	if !mayBeExceeded {
-		return nil
-	}
-	_, intervals[len(intervals)-1].To = st.LoadAndRunEnd()
-	return intervals
-}
-
-// Simulate advances the backlogs of all producer clients under the brokers' capacity.
-func (st *Stage) Simulate(intervals []timespan.Span, backlogs []*sendqueue.Queue) {
-	o := &overloadSimulator{
-		stage: st, resources: st.newBrokerResources(), backlogs: backlogs, writers: make([]overloadWriter, len(st.Streams)),
-	}
-	var rateChanges []sim.Time
 	for client, b := range backlogs {
-		rateChanges = append(rateChanges, b.RateChanges()...)
 		for k := range b.Streams() {
 			s := &b.Streams()[k]
-			o.writers[s.Index()] = overloadWriter{
+			o.writers[s.Index()] = writer{
 				queue: s, instances: float64(st.Clients[client].Spec.Instances), isAdaptive: s.IsAdaptive(),
 			}
 		}
@@ -92,6 +62,16 @@ func (st *Stage) Simulate(intervals []timespan.Span, backlogs []*sendqueue.Queue
 		if g := st.Streams[i].ForwardingGroupIndex; o.writers[i].queue == nil && g != setup.NoIndex {
 			o.writers[i].instances = float64(max(1, st.Spec.Groups[g].Members))
 		}
+	}
+	return o
+}
+
+// run advances the send queues through the given intervals, until the load has ended and no backlog is left.
+func (o *simulator) run(intervals []timespan.Span) {
+	st := o.stage
+	var rateChanges []sim.Time
+	for _, b := range o.backlogs {
+		rateChanges = append(rateChanges, b.RateChanges()...)
 	}
 	slices.Sort(rateChanges)
 	st.Cluster.RewindLeaders()
@@ -110,7 +90,6 @@ func (st *Stage) Simulate(intervals []timespan.Span, backlogs []*sendqueue.Queue
 			at = next
 		}
 	}
-	o.reportOverloads()
 }
 
 // periodSubdivisions is the largest number of parts into which changes of the offered rates divide a
@@ -118,16 +97,16 @@ func (st *Stage) Simulate(intervals []timespan.Span, backlogs []*sendqueue.Queue
 const periodSubdivisions = 16
 
 // periodLength returns for how long one division of the brokers' capacity applies.
-func (o *overloadSimulator) periodLength() time.Duration {
+func (o *simulator) periodLength() time.Duration {
 	uses := 1
 	for _, l := range o.lanes {
 		uses += len(l.uses)
 	}
-	return max(time.Second,
-		o.stage.Spec.Duration/time.Duration(min(sendqueue.MinSteps, max(setup.LoadSamplesPerRun, maxOverloadWork/uses))))
+	periods := min(sendqueue.MinSteps, max(setup.LoadSamplesPerRun, maxOverloadWork/uses))
+	return max(time.Second, o.stage.Spec.Duration/time.Duration(periods))
 }
 
-func (o *overloadSimulator) hasBacklog() bool {
+func (o *simulator) hasBacklog() bool {
 	for i := range o.writers {
 		if o.writers[i].heldRecords > 0 {
 			return true
@@ -142,7 +121,7 @@ func (o *overloadSimulator) hasBacklog() bool {
 }
 
 // runPeriod divides the capacity for one period and advances the backlogs through it.
-func (o *overloadSimulator) runPeriod(x timespan.Span) {
+func (o *simulator) runPeriod(x timespan.Span) {
 	seconds := x.To.Sub(x.From).Seconds()
 	o.resources.beginPeriod(seconds)
 	for i := range o.writers {
@@ -175,13 +154,12 @@ func (o *overloadSimulator) runPeriod(x timespan.Span) {
 
 // setDemand computes how many records per second the writer of stream i offers and wants to write
 // in a period, and adds the offered load to the resources.
-func (o *overloadSimulator) setDemand(i int, x timespan.Span) {
+func (o *simulator) setDemand(i int, x timespan.Span) {
 	w, s, seconds := &o.writers[i], &o.stage.Streams[i], x.To.Sub(x.From).Seconds()
 	unassigned, allowed := w.heldRecords, math.Inf(1) // unassigned counts the held records that are not queued in a lane
 	if w.queue == nil {
-		source := &o.stage.Streams[s.SourceStreamIndex]
-		w.surplus = o.writers[s.SourceStreamIndex].surplus * s.FractionOfProducerRate / max(source.FractionOfProducerRate,
-			backlog.Epsilon)
+		sourceFraction := max(o.stage.Streams[s.SourceStreamIndex].FractionOfProducerRate, backlog.Epsilon)
+		w.surplus = o.writers[s.SourceStreamIndex].surplus * s.FractionOfProducerRate / sourceFraction
 		w.offered = max(0, s.RecordsBetween(x.From, x.To)/seconds+w.surplus)
 	} else {
 		b := o.backlogs[s.ProducerClientIndex]
@@ -210,7 +188,7 @@ func (l *leaderLane) maxRate() float64 {
 // appendWriteLimits appends the limits of stream i for a period. A producer that gets all that it
 // wants from a saturated broker has no rate limit, but its requests wait for one round of the
 // others.
-func (o *overloadSimulator) appendWriteLimits(limits []sendqueue.Limit, i int, x timespan.Span) []sendqueue.Limit {
+func (o *simulator) appendWriteLimits(limits []sendqueue.Limit, i int, x timespan.Span) []sendqueue.Limit {
 	w := &o.writers[i]
 	for _, l := range w.lanes {
 		limit := sendqueue.Limit{
@@ -239,7 +217,7 @@ func (l *leaderLane) roundDuration() (longest time.Duration) {
 }
 
 // limitForwarding limits the group that forwards stream i to the pace of its slowest lane.
-func (o *overloadSimulator) limitForwarding(i int, x timespan.Span) {
+func (o *simulator) limitForwarding(i int, x timespan.Span) {
 	w := &o.writers[i]
 	if !w.isLimited && w.heldRecords == 0 {
 		return
@@ -250,8 +228,8 @@ func (o *overloadSimulator) limitForwarding(i int, x timespan.Span) {
 	}
 	o.stage.Effects.AddWriteLimit(sendqueue.Limit{Span: x, StreamIndex: i, RecordFraction: 1, MaxRecordsPerSecond: rate})
 	accepted := min(rate, w.offered+w.heldRecords/seconds)
-	w.heldRecords, w.surplus, w.hasFullBuffer = max(0, w.heldRecords+float64((w.offered-rate)*seconds)),
-		w.surplus+accepted-w.offered, rate < w.offered+w.heldRecords/seconds
+	w.surplus, w.hasFullBuffer = w.surplus+accepted-w.offered, rate < w.offered+w.heldRecords/seconds
+	w.heldRecords = max(0, w.heldRecords+float64((w.offered-rate)*seconds))
 	for _, l := range w.lanes {
 		l.rate = accepted * l.width
 	}
@@ -259,7 +237,7 @@ func (o *overloadSimulator) limitForwarding(i int, x timespan.Span) {
 
 // chargeAcceptedRecords sets the load of the resources to what the brokers accepted in a period,
 // and updates the writers from their backlogs.
-func (o *overloadSimulator) chargeAcceptedRecords(seconds float64) {
+func (o *simulator) chargeAcceptedRecords(seconds float64) {
 	for i := range o.resources.all {
 		o.resources.all[i].used = 0
 	}
@@ -283,7 +261,7 @@ func (o *overloadSimulator) chargeAcceptedRecords(seconds float64) {
 // limitReads limits the consumers of the streams whose leaders accept more than they can send, which
 // happens only if some producers do not wait for replication. All readers of a link slow down by the
 // same factor, and a group is limited by its slowest leader.
-func (o *overloadSimulator) limitReads(x timespan.Span) {
+func (o *simulator) limitReads(x timespan.Span) {
 	for i := range o.writers {
 		w, factor, isLimited := &o.writers[i], math.Inf(1), false
 		for _, l := range w.lanes {

@@ -68,8 +68,8 @@ func (st *Stage) CoordinatorAt(g *scenario.Group, at sim.Time) kafka.BrokerID {
 // OffsetsReplicasOf returns the replicas of a group's partition of __consumer_offsets.
 func (st *Stage) OffsetsReplicasOf(g *scenario.Group) []kafka.BrokerID {
 	c := &st.Spec.Clusters[g.Cluster].Config
-	return st.PlaceInternalTopic("__consumer_offsets", g.Cluster, c.OffsetsPartitions,
-		c.OffsetsReplicationFactor)[batch.CoordinatorPartitionFor(g.Name, c.OffsetsPartitions)]
+	placed := st.PlaceInternalTopic("__consumer_offsets", g.Cluster, c.OffsetsPartitions, c.OffsetsReplicationFactor)
+	return placed[batch.CoordinatorPartitionFor(g.Name, c.OffsetsPartitions)]
 }
 
 // CoordinatorPeriods returns the consecutive leaders of a group's partition of __consumer_offsets. As in

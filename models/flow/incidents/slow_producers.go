@@ -6,13 +6,13 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/batching"
 	"github.com/kafkasim/kafkasim/models/flow/effects"
 	"github.com/kafkasim/kafkasim/models/flow/faults"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
-	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -21,35 +21,25 @@ import (
 // Incidents are sampled with records that reach every partition several times per second. A slow
 // producer, or one that stays with a partition for seconds, meets a stall later.
 
-// SecondsPerChoice returns how long one instance of a stream's producer writes to a partition before it
-// chooses the next, and the time between two of its records.
-func (st *Stage) SecondsPerChoice(s *recordstream.Stream, at sim.Time) (perChoice, perRecord float64) {
-	p := &st.Spec.Producers[s.ProducerIndex]
-	rate := s.RateAt(at) / float64(p.Instances)
-	if rate <= 0 || s.ForwardingGroupIndex != setup.NoIndex || p.Arrivals == scenario.SendAfterAck {
-		return 0, 0
-	}
-	if p.Keys.Count > 0 {
-		return 1 / rate, 1 / rate
-	}
-	return producer.StickyRunAtRate(p.Client, s.Config, s.MeanRecordBytes, rate) / rate, 1 / rate
-}
-
 // drawTimeToFirstRecord returns how long a partition receives no record of a stream after the given time.
 // It returns 0 if that is typically less than a second. Choices are taken to be a Poisson process.
 func (st *Stage) drawTimeToFirstRecord(s *recordstream.Stream, partition int, at sim.Time) time.Duration {
-	perChoice, perRecord := st.SecondsPerChoice(s, at)
+	perChoice, perRecord := batching.SecondsPerChoice(st.Spec, s, at)
 	instances, share := float64(st.Spec.Producers[s.ProducerIndex].Instances), s.RecordFractionOfPartition(partition)
 	mean := perChoice / (instances * share)
 	if !(mean > 1) || share == 0 {
 		return 0
 	}
-	random := rng.New(st.Seed, fmt.Sprint("stream/", s.ProducerIndex, "/", s.TopicIndex, "-", partition, "/", int64(at)),
-		"first record")
+	random := st.newStallRandom(s, partition, at, "first record")
 	if perChoice > perRecord && !random.Bernoulli(math.Pow(1-share, instances)) { // An instance has already chosen the partition.
 		mean = min(mean, perRecord)
 	}
 	return timespan.Scale(time.Second, min(mean*random.Exp(), maxTimeToFirstRecord.Seconds()))
+}
+
+// newStallRandom returns the random numbers for the records that a stream sends to a partition from the given time on.
+func (st *Stage) newStallRandom(s *recordstream.Stream, partition int, at sim.Time, purpose string) rng.Stream {
+	return rng.New(st.Seed, fmt.Sprint("stream/", s.ProducerIndex, "/", s.TopicIndex, "-", partition, "/", int64(at)), purpose)
 }
 
 // A stallRecovery describes when the instances of a producer get past a sampled stall.
@@ -90,20 +80,19 @@ func (st *Stage) drawLongestWait(
 		return 0
 	}
 	p, timeout := &st.Spec.Producers[s.ProducerIndex], s.Config.DeliveryTimeout
-	perChoice, perRecord := st.SecondsPerChoice(s, stall.From)
+	perChoice, perRecord := batching.SecondsPerChoice(st.Spec, s, stall.From)
 	// A batch that cannot be sent and never fills takes all records of its instance until it expires.
 	var batchExpiries []sim.Time
 	if !r.keepsLeader && p.Instances <= maxInstancesWithGaps &&
-		st.RecordGapInBatch(s, partition, stall.From)*(setup.RecordsPerFullBatch(p)-1) > timeout.Seconds() {
+		batching.RecordGap(st.Spec, s, partition, stall.From)*(setup.RecordsPerFullBatch(p)-1) > timeout.Seconds() {
 		batchExpiries = make([]sim.Time, p.Instances)
 	}
 	if perRecord > timeout.Seconds() { // The records of one choice do not keep the wait going.
 		perChoice = perRecord
 	}
-	mean := timespan.Scale(time.Second,
-		min(perChoice/(float64(p.Instances)*s.RecordFractionOfPartition(partition)), maxTimeToFirstRecord.Seconds()))
-	random := rng.New(st.Seed,
-		fmt.Sprint("stream/", s.ProducerIndex, "/", s.TopicIndex, "-", partition, "/", int64(stall.From)), "later records")
+	gap := perChoice / (float64(p.Instances) * s.RecordFractionOfPartition(partition))
+	mean := timespan.Scale(time.Second, min(gap, maxTimeToFirstRecord.Seconds()))
+	random := st.newStallRandom(s, partition, stall.From, "later records")
 	end, expiry := sim.Never, sim.Never
 	for at := start; at < end; at = at.Add(random.ExpDuration(mean)) {
 		if at > expiry {
@@ -132,7 +121,7 @@ func (st *Stage) drawLongestWait(
 // timeoutSlack returns how much later a stall can begin without becoming shorter. A producer that waits for
 // a replaced leader starts its timeout with its first request, as long as that broker does not respond.
 func (st *Stage) timeoutSlack(
-	at sim.Time, class *AffectedPartitionSet, o *impact.Outcome, stall impact.TimeInterval,
+	at sim.Time, class *partitionClass, o *impact.Outcome, stall impact.TimeInterval,
 ) (slack time.Duration) {
 	if class.placement[0] == 0 || o.CleanElections == 0 || stall.To-stall.From-2*setup.MetadataRefreshDelay <= o.UnavailableTime {
 		return 0
@@ -211,11 +200,11 @@ const maxTimeToFirstRecord = 365 * 24 * time.Hour
 // blocked. It blocks once the instance has chosen one of the stalled partitions of that leader, which
 // receive the given share of the records. After k choices, the probability that it has not is (1 − share)^k.
 func (st *Stage) meanUnblockedTime(s *recordstream.Stream, share float64, period timespan.Span) time.Duration {
-	perChoice, _ := st.SecondsPerChoice(s, period.From)
+	perChoice, _ := batching.SecondsPerChoice(st.Spec, s, period.From)
 	if share <= 0 || share >= 1 || perChoice == 0 {
 		return 0
 	}
 	mean := perChoice / -math.Log1p(-share)
-	return timespan.Scale(time.Second,
-		-mean*math.Expm1(-period.To.Sub(period.From).Seconds()/mean)).Truncate(setup.ShortestGroupStep)
+	seconds := -mean * math.Expm1(-period.To.Sub(period.From).Seconds()/mean)
+	return timespan.Scale(time.Second, seconds).Truncate(setup.ShortestGroupStep)
 }

@@ -13,17 +13,6 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A topicSample is the sampled impact of an incident on one topic.
-type topicSample struct {
-	request         impact.Incident
-	replicaCounts   []int
-	classes         []AffectedPartitionSet
-	outcomes        []impact.Outcome // one for each class
-	draw            int
-	firstWriteStall int // index into simulation.WriteStalls of the first stall that the sample caused
-	releases        []effects.RecordRelease
-}
-
 // placeClientsOfTopic puts the producers of the reduced scenario on the sides that all producers of a
 // topic share. applyClientPartitions covers the clients that are on further sides.
 func (st *Stage) placeClientsOfTopic(x *Incident, topic int) {
@@ -34,7 +23,7 @@ func (st *Stage) placeClientsOfTopic(x *Incident, topic int) {
 	clear(c.memberSides)
 	clear(c.producerSides)
 	for i, p := range c.partitions {
-		st.recordLeadersBefore(p)
+		p.RecordLeadersBefore(&st.Cluster)
 		for k, s := range st.StreamIndexesByTopic[topic] {
 			sides, share := p.SidesOfStream(&st.Streams[s])
 			if k > 0 {
@@ -56,7 +45,7 @@ func (st *Stage) applyClientPartitions(x *Incident, t *topicSample) error {
 		return nil
 	}
 	for _, p := range x.context.partitions {
-		recordDeposedLeaders(p, t)
+		recordElections(p, t)
 	}
 	shared := slices.Clone(x.context.producerSides)
 	for _, i := range st.StreamIndexesByTopic[t.request.TopicIndex] {
@@ -67,8 +56,7 @@ func (st *Stage) applyClientPartitions(x *Incident, t *topicSample) error {
 	copy(x.context.producerSides, shared)
 	st.avoidStalledPartitions(t.firstWriteStall, sharedStallCount)
 	for _, r := range t.releases {
-		r.StreamStall = st.Effects.WriteStalls()[r.StallIndex]
-		st.Effects.AddRecordRelease(r)
+		st.Effects.AddRecordRelease(effects.RecordRelease{StreamStall: st.Effects.WriteStalls()[r.stallIndex], Schedule: r.schedule})
 	}
 	for g, n := 0, 0; g < len(st.Spec.Groups); g++ {
 		if !slices.Contains(st.Spec.Groups[g].Topics, t.request.TopicIndex) {
@@ -82,13 +70,22 @@ func (st *Stage) applyClientPartitions(x *Incident, t *topicSample) error {
 	return nil
 }
 
+// recordElections passes the partitions of a sampled topic that got a new leader to a network partition.
+func recordElections(p *faults.NetworkPartition, t *topicSample) {
+	for i := range t.outcomes {
+		if o := &t.outcomes[i]; o.CleanElections+o.UncleanElections > 0 {
+			p.RecordElections(t.classes[i].partitions)
+		}
+	}
+}
+
 // resample returns the outcomes of an incident with the clients on the sides that its context holds
 // now, or nil if no fault affects them.
 func (st *Stage) resample(x *Incident, t *topicSample) ([]impact.Outcome, error) {
 	request := t.request
 	first := int32(st.Cluster.FirstPartition(request.TopicIndex))
-	if request.Faults, _ = x.BatchModelFaults(t.replicaCounts, first,
-		first+int32(st.Spec.Topics[request.TopicIndex].Partitions)); len(request.Faults) == 0 {
+	end := first + int32(st.Spec.Topics[request.TopicIndex].Partitions)
+	if request.Faults, _ = x.batchModelFaults(t.replicaCounts, first, end); len(request.Faults) == 0 {
 		return nil, nil
 	}
 	if st.firstIncident == nil {
@@ -112,14 +109,10 @@ func (st *Stage) cutOffStream(x *Incident, t *topicSample, stream int, shared []
 		return nil
 	}
 	outcomes, err := st.resample(x, t)
-	if err != nil {
+	if err != nil || outcomes == nil {
 		return err
 	}
-	for i := t.firstWriteStall; i < len(st.Effects.WriteStalls()) && outcomes != nil; i++ {
-		if stall := &st.Effects.WriteStalls()[i]; stall.StreamIndex == stream {
-			stall.RecordFraction *= 1 - cutShare
-		}
-	}
+	st.Effects.ScaleWriteStalls(t.firstWriteStall, stream, 1-cutShare)
 	st.applyCutOffOutcomes(x, t, stream, cutShare, outcomes)
 	return nil
 }
@@ -127,8 +120,7 @@ func (st *Stage) cutOffStream(x *Incident, t *topicSample, stream int, shared []
 // applyCutOffOutcomes records the write stalls and losses of the share of a record stream that is cut
 // off.
 func (st *Stage) applyCutOffOutcomes(x *Incident, t *topicSample, stream int, cutShare float64, outcomes []impact.Outcome) {
-	s, c := &st.Streams[stream], x.context
-	at, losses := x.BrokerFaults[0].At, st.Effects.LossesOf(s)
+	s, c, at := &st.Streams[stream], x.context, x.BrokerFaults[0].At
 	for i := range outcomes {
 		o, fraction := &outcomes[i], 0.0
 		limitStallsToRun(o, c.runEnd.Sub(at))
@@ -144,19 +136,19 @@ func (st *Stage) applyCutOffOutcomes(x *Incident, t *topicSample, stream int, cu
 				if s.ForwardingGroupIndex == setup.NoIndex && gap.To < c.runEnd &&
 					(t.outcomes == nil || t.outcomes[i].ProduceStall.To < stall.To/2) {
 					schedule := st.drawFlushSchedule(p, at, o.OutcomeOfStall(stall), []int{stream})
-					t.releases = append(t.releases, effects.RecordRelease{
-						StallIndex: len(st.Effects.WriteStalls()), Schedule: schedule,
-					})
+					t.releases = append(t.releases, pendingRelease{len(st.Effects.WriteStalls()), schedule})
 				}
-				st.Effects.RecordStall(effects.StreamStall{
+				st.Effects.AddWriteStall(effects.StreamStall{
 					Span: gap, StallsNewRecordsUntil: gap.To, StreamIndex: stream, RecordFraction: share, PartitionNumber: number,
 				})
 			}
 		}
 		if rate := float64(t.request.RatePerPartition); rate > 0 && t.outcomes != nil && s.Config.Acks == scenario.AcksLeader {
 			partitions := fraction * s.RateAt(at) / rate // the stream's records, in units of one partition's traffic
-			losses.LostAcked += float64(partitions * max(0, o.LostAckedRecords-t.outcomes[i].LostAckedRecords))
-			losses.Truncated += float64(partitions * max(0, o.TruncatedRecords-t.outcomes[i].TruncatedRecords))
+			st.Effects.AddLosses(s, effects.RecordLosses{
+				LostAcked: float64(partitions * max(0, o.LostAckedRecords-t.outcomes[i].LostAckedRecords)),
+				Truncated: float64(partitions * max(0, o.TruncatedRecords-t.outcomes[i].TruncatedRecords)),
+			})
 		}
 	}
 }

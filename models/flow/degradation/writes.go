@@ -1,0 +1,90 @@
+package degradation
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/effects"
+	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// recoveryLimitDuration is how long after a degraded period the speed of a healthy connection limits
+// the producers' backlog. It is enough to write any backlog that has not expired.
+const recoveryLimitDuration = 10 * time.Minute
+
+// applyDegradedWrites adds the write limits and the longest write stalls of a period.
+func (st *Stage) applyDegradedWrites(x *Period) {
+	offsetByStream, slowsFetches := map[int]float64{}, slices.ContainsFunc(x.Request.Faults, affectsFetches)
+	for w, i := range x.StreamIndexesByWriter {
+		offset := offsetByStream[i]
+		for _, l := range x.AtPeakLoad.Writers[w].Limits {
+			fraction := l.RecordFraction * x.StreamSharesByWriter[w]
+			limit := sendqueue.Limit{
+				Span: x.Span, StreamIndex: i, RecordFraction: fraction, MaxRecordsPerSecond: l.RecordsPerSecond,
+				FractionOffset: offset, SlowsFetches: slowsFetches,
+			}
+			limit.HasSampledAckGap = l.RecordsPerSecond > 0 // Without any acknowledgement, the gap outlasts the sample.
+			if x.saturation != nil && x.saturation.IsComplete {
+				limit.HasSampledAckGap, limit.HasSampledStalls = true, true
+			}
+			st.Effects.AddWriteLimit(limit)
+			limit.Span = timespan.Span{From: x.To, To: x.To.Add(recoveryLimitDuration)}
+			limit.MaxRecordsPerSecond, limit.SlowsFetches = l.RecoveryRecordsPerSecond, false
+			// A lower rate is noise, or an overload that package overload covers.
+			if limit.MaxRecordsPerSecond > fraction*st.Streams[i].PeakRate(limit.From, limit.To) {
+				st.Effects.AddWriteLimit(limit)
+			}
+			offset += fraction
+		}
+		offsetByStream[i] += x.StreamSharesByWriter[w]
+	}
+	if measured := st.MeasuredPartOf(x.Span); measured.From < measured.To && (x.saturation == nil || !x.saturation.IsComplete) {
+		for k, topic := range x.Request.Topics {
+			st.Effects.RaiseLongestStall(topic.TopicIndex, x.AtPeakLoad.Topics[k].LongestWriteStall)
+		}
+	}
+}
+
+// affectsFetches reports whether a fault of an impact.Degradation slows down the fetches of consumers.
+// A slow disk does not, because they read from the page cache.
+func affectsFetches(f scenario.Fault) bool {
+	return f.Kind != scenario.SlowDisk && slices.ContainsFunc(f.Between[0], func(t scenario.Target) bool {
+		return t.Kind != scenario.TargetProducer
+	})
+}
+
+// minSaturatedStall is the gap between acknowledgements from which a period gets a long sample. With
+// shorter gaps, the short sample has seen many of them, and requests do not time out.
+const minSaturatedStall = time.Second
+
+// sampleSaturation samples the stalls and duplicates of a period in which writes queue up. Both
+// come from timeouts and ISR changes, which take longer than the sample of the throughput.
+func (st *Stage) sampleSaturation(x *Period, draw int) (err error) {
+	peak, _, isMeanMuchLower := st.requestsAtPeakAndMean(x)
+	measured := st.MeasuredPartOf(x.Span)
+	if isMeanMuchLower || measured.To <= measured.From ||
+		!slices.ContainsFunc(x.AtPeakLoad.Writers, func(w impact.DegradedWrites) bool { return len(w.Limits) > 0 }) ||
+		!slices.ContainsFunc(x.AtPeakLoad.Topics, func(t impact.DegradedReplication) bool {
+			return t.LongestWriteStall >= minSaturatedStall
+		}) {
+		return nil
+	}
+	x.saturation, err = st.Sampler.SaturationEffects(st.Ctx, &peak, draw)
+	return err
+}
+
+// applySaturation counts the stalls and duplicates of a period's long sample, if it has one.
+func (st *Stage) applySaturation(x *Period) {
+	if x.saturation == nil {
+		return
+	}
+	for k, topic := range x.Request.Topics {
+		st.Effects.RaiseLongestStall(topic.TopicIndex, x.saturation.LongestWriteStallByTopic[k])
+	}
+	for w, i := range x.StreamIndexesByWriter {
+		st.Effects.AddLosses(&st.Streams[i], effects.RecordLosses{Duplicated: x.saturation.DuplicatesByWriter[w]})
+	}
+}

@@ -1,0 +1,15 @@
+// Package effects holds the Log through which the stages of the flow model pass their effects on clients to later
+// stages: write stalls, rate limits, read outages, lost records and the health of partitions.
+//
+// A Log reads the scenario, the record streams and the topology, to find the producers and groups that an effect
+// concerns. It owns all lists and counts that it returns, and they change only through its methods. It changes
+// nothing outside itself and draws no random numbers.
+//
+//   - writes.go: stalls of writes. Packages incidents and transactions add them, and package producers applies them.
+//   - limits.go: limits on write and read rates, from packages degradation, overload and producers.
+//   - reads.go: periods in which a group cannot read, which package consumers applies.
+//   - releases.go: how the records of a write stall reach the log after it ends.
+//   - losses.go: lost, truncated and duplicated records, and their division among producers.
+//   - topics.go: the elections, ISR changes, unhealthy times and longest write stall of each topic.
+//   - partitions.go: when partitions were unhealthy, for time series and scrapes.
+package effects

@@ -1,0 +1,163 @@
+package incidents
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/faults"
+	"github.com/kafkasim/kafkasim/models/flow/topology"
+	"github.com/kafkasim/kafkasim/models/guarantee"
+	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/kafka"
+)
+
+// A partitionClass holds the partitions of a topic that an incident affects in the same way,
+// because their replicas are placed alike on the failed brokers.
+type partitionClass struct {
+	topicIndex int
+	placement  impact.PlacementClass
+	partitions []int32
+	// for each producer and topic, whether the incident cannot lose its acknowledged records
+	ackedRecordsSafeByStream []bool
+	timesInSyncBeforeSlowest []time.Duration // how much sooner each partition is in sync than the topic's slowest; may be nil
+}
+
+// classifyPartitions groups the partitions that an incident affects by how their replicas are
+// placed on the failed brokers. The brokers of one fault are interchangeable, so only the number of
+// replicas on them matters. replicaCounts has one entry per fault: the largest number of replicas
+// that any partition has on the fault's brokers.
+func (x *Incident) classifyPartitions(c *topology.Topology) (classes []partitionClass, replicaCounts []int) {
+	replicaCounts = make([]int, len(x.BrokerFaults))
+	affected := x.affectedPartitions(c)
+	faultNumbers := make([][]int, len(affected)) // for each partition and replica, the number (from 1) of the fault that hits it
+	for i, p := range affected {
+		faultNumbers[i] = x.faultNumberByReplica(c.ReplicasLeaderFirst(p, x.BrokerFaults[0].At))
+		for b := range x.BrokerFaults {
+			replicaCounts[b] = max(replicaCounts[b], countOccurrences(faultNumbers[i], b+1))
+		}
+	}
+	first := make([]int, len(replicaCounts)) // offset of each fault's brokers among the incident's brokers
+	for b := 1; b < len(replicaCounts); b++ {
+		first[b] = first[b-1] + replicaCounts[b-1]
+	}
+	for i, p := range affected {
+		topic, _ := c.TopicOf(p)
+		class := x.placementClassOf(faultNumbers[i], first)
+		at := slices.IndexFunc(classes, func(k partitionClass) bool { return k.topicIndex == topic && k.placement == class })
+		if at < 0 {
+			at = len(classes)
+			classes = append(classes, partitionClass{topicIndex: topic, placement: class})
+		}
+		classes[at].partitions = append(classes[at].partitions, p)
+	}
+	return classes, replicaCounts
+}
+
+// affectedPartitions returns the partitions that have a replica on a failed broker, in ascending
+// order.
+func (x *Incident) affectedPartitions(c *topology.Topology) []int32 {
+	var affected []int32
+	for i := range x.BrokerFaults {
+		for _, b := range x.BrokerFaults[i].Brokers {
+			affected = append(affected, c.PartitionsOn(b)...)
+		}
+	}
+	slices.Sort(affected)
+	return slices.Compact(affected)
+}
+
+// faultNumberByReplica returns, for each replica, the number (from 1) of the first fault that hits its
+// broker, or 0 if none does.
+func (x *Incident) faultNumberByReplica(replicas []kafka.BrokerID) []int {
+	faultNumbers := make([]int, len(replicas))
+	for i, r := range replicas {
+		faultNumbers[i] = 1 + slices.IndexFunc(x.BrokerFaults, func(b faults.BrokerFault) bool {
+			return slices.Contains(b.Brokers, r)
+		})
+	}
+	return faultNumbers
+}
+
+func countOccurrences(faultNumbers []int, of int) int {
+	n := 0
+	for _, m := range faultNumbers {
+		if m == of {
+			n++
+		}
+	}
+	return n
+}
+
+// placementClassOf encodes which replicas of a partition fail. Each failed replica gets the number
+// of its broker within the incident, and each other replica gets 0. If the brokers fail at
+// different times, the order of the followers is kept, because it determines whether the new leader
+// fails too, or is cut off.
+func (x *Incident) placementClassOf(faultNumbers, first []int) impact.PlacementClass {
+	class := make([]byte, len(faultNumbers))
+	used := make([]int, len(first))
+	for i, m := range faultNumbers {
+		if m > 0 {
+			used[m-1]++
+			class[i] = byte(first[m-1] + used[m-1])
+		}
+	}
+	if x.isStaggered() && class[0] != 0 && (slices.Contains(class, 0) || x.hasNetworkPartition()) {
+		return impact.PlacementClass(class)
+	}
+	// Sort the followers so that the failed brokers come first, in ascending order.
+	slices.SortFunc(class[1:], func(a, b byte) int {
+		return int(a-1) - int(b-1)
+	})
+	return impact.PlacementClass(class)
+}
+
+// affectedPlacementClasses returns the replica placement patterns of a topic's affected partitions,
+// and the fraction of the topic's partitions whose leader fails.
+func (st *Stage) affectedPlacementClasses(classes []partitionClass) (affected []impact.PlacementClass, ledFraction float64) {
+	for i := range classes {
+		c := &classes[i]
+		if affected = append(affected, c.placement); c.placement[0] != 0 {
+			ledFraction += float64(len(c.partitions)) / float64(st.Spec.Topics[c.topicIndex].Partitions)
+		}
+	}
+	return affected, ledFraction
+}
+
+// markSafeStreams marks the record streams whose acknowledged records an incident cannot lose in a
+// set of equally affected partitions.
+func (st *Stage) markSafeStreams(x *Incident, class *partitionClass) {
+	topic := &st.Spec.Topics[class.topicIndex]
+	class.ackedRecordsSafeByStream = make([]bool, len(st.Streams))
+	replicaFaults := x.replicaFaultsOf(&st.Cluster, class.partitions[0])
+	for _, i := range st.StreamIndexesByTopic[class.topicIndex] {
+		class.ackedRecordsSafeByStream[i] = !slices.ContainsFunc(replicaFaults, func(h guarantee.ReplicaFault) bool {
+			return !h.PreservesAcked(st.Streams[i].Config.Acks, topic, &st.Spec.Clusters[topic.Cluster])
+		})
+	}
+}
+
+// replicaFaultsOf returns the faults of the incident that affect a partition, in the form that
+// package guarantee uses.
+func (x *Incident) replicaFaultsOf(c *topology.Topology, partition int32) []guarantee.ReplicaFault {
+	var all []guarantee.ReplicaFault
+	for i := range x.BrokerFaults {
+		b := &x.BrokerFaults[i]
+		stops := func(r kafka.BrokerID) bool { return slices.Contains(b.Brokers, r) }
+		left := slices.DeleteFunc(slices.Clone(c.Replicas(partition)), stops)
+		if b.Partition != nil { // A network partition stops no replica, but any of them may be deposed or fall behind.
+			all = append(all, guarantee.ReplicaFault{
+				Kind: b.Kind, StartAt: b.At.Sub(0), RestartAt: b.RestartAt().Sub(0),
+				InSyncAt: b.InSyncAt().Add(faults.MinRejoinTime).Sub(0), MayAffectLeader: true, IsCompound: true,
+			})
+			continue
+		}
+		all = append(all, guarantee.ReplicaFault{
+			Kind: b.Kind, StartAt: b.At.Sub(0), RestartAt: b.RestartAt().Sub(0),
+			InSyncAt: b.InSyncAt().Add(faults.MinRejoinTime).Sub(0), StoppedReplicaCount: len(c.Replicas(partition)) - len(left),
+			MayAffectLeader: i > 0 || stops(c.LeaderAt(partition, b.At)), DestroysData: b.Kind.Traits().DestroysData,
+		})
+	}
+	return guarantee.MergeOverlappingFaults(slices.DeleteFunc(all, func(h guarantee.ReplicaFault) bool {
+		return h.StoppedReplicaCount == 0 && !h.IsCompound
+	}))
+}

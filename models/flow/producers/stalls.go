@@ -1,0 +1,165 @@
+package producers
+
+import (
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/flow/batching"
+	"github.com/kafkasim/kafkasim/models/flow/effects"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// A WriteStall is a period in which a share of a producer's records is not acknowledged.
+type WriteStall struct {
+	timespan.Span
+	StallsNewRecordsUntil sim.Time // time until which newly produced records join the stall
+	RecordFraction        float64  // fraction of the producer's records that stall
+	Kind                  effects.StallKind
+	topics                topicMix
+	batches               stalledBatches
+}
+
+// newWriteStall returns the stall of a record stream that carries the given share of its writer's records.
+func newWriteStall(x *effects.StreamStall, share float64) WriteStall {
+	return WriteStall{
+		Span: x.Span, StallsNewRecordsUntil: x.StallsNewRecordsUntil, RecordFraction: share * x.RecordFraction, Kind: x.Kind,
+	}
+}
+
+// HasSameTimesAs reports whether two stalls delay their records in the same way.
+func (x WriteStall) HasSameTimesAs(other *WriteStall) bool {
+	return x.Span == other.Span && x.StallsNewRecordsUntil == other.StallsNewRecordsUntil && x.Kind == other.Kind
+}
+
+// clampTo returns the part of the stall before end.
+func (x WriteStall) clampTo(end sim.Time) WriteStall {
+	x.From, x.To, x.StallsNewRecordsUntil = min(x.From, end), min(x.To, end), min(x.StallsNewRecordsUntil, end)
+	return x
+}
+
+// merge adds the records of another stall with the same times. It changes the weights in place, so
+// x must not share them with another stall.
+func (x *WriteStall) merge(other *WriteStall) {
+	if x.RecordFraction <= 0 { // A crash has ended all of its records.
+		*x = *other
+		return
+	}
+	x.batches.moveTowards(other.batches, other.RecordFraction/(x.RecordFraction+other.RecordFraction))
+	m := &x.topics
+	added := m.totalWeight * other.RecordFraction / x.RecordFraction
+	for _, t := range other.topics.weights {
+		k, found := slices.BinarySearchFunc(m.weights, t.position, func(w topicWeight, position int) int {
+			return w.position - position
+		})
+		if !found {
+			m.weights = slices.Insert(m.weights, k, topicWeight{position: t.position})
+		}
+		m.weights[k].weight += added * t.weight / other.topics.totalWeight
+	}
+	m.totalWeight, x.RecordFraction = m.totalWeight+added, x.RecordFraction+other.RecordFraction
+}
+
+// WriteStalls holds the stalls of one writer. Stalls of different partitions with identical times are merged.
+type WriteStalls []WriteStall
+
+// Add adds the stall of a record stream that carries the given share of the writer's records.
+func (all *WriteStalls) Add(x *effects.StreamStall, share float64) { all.add(newWriteStall(x, share)) }
+
+func (all *WriteStalls) add(x WriteStall) {
+	if x.To <= x.From || x.RecordFraction <= 0 {
+		return
+	}
+	for i := range *all {
+		if other := &(*all)[i]; other.HasSameTimesAs(&x) {
+			other.merge(&x)
+			return
+		}
+	}
+	*all = append(*all, x)
+}
+
+// stallsByClient gives each write stall that is known so far to the client whose records are stalled.
+func (st *Stage) stallsByClient() []WriteStalls {
+	all := make([]WriteStalls, len(st.producers))
+	for i := range st.Effects.WriteStalls() {
+		x := &st.Effects.WriteStalls()[i]
+		s := &st.Streams[x.StreamIndex]
+		stall, own := newWriteStall(x, s.FractionOfProducerRate), &all[s.ProducerClientIndex]
+		stall.batches = st.stalledBatchesOf(x)
+		if !s.IsRerouted {
+			stall.topics = topicMixOf(st.Scenario, s)
+			own.add(stall)
+			continue
+		}
+		// Stall only the records sent while the producer was routed to this topic.
+		for _, y := range timespan.Intersect([]timespan.Span{{From: x.From, To: x.StallsNewRecordsUntil}}, s.ActivePeriods) {
+			stall.From, stall.StallsNewRecordsUntil, stall.topics = y.From, y.To, topicMixOf(st.Scenario, s)
+			own.add(stall)
+		}
+	}
+	return all
+}
+
+// recordReroutedStalls records the longest write stall for record streams that are sometimes
+// rerouted to another cluster. After the producer switches, its last stalled record expires after
+// delivery.timeout.ms.
+func (st *Stage) recordReroutedStalls() {
+	for _, x := range st.Effects.WriteStalls() {
+		s := &st.Streams[x.StreamIndex]
+		if !s.IsRerouted {
+			continue
+		}
+		for _, y := range timespan.Intersect([]timespan.Span{{From: x.From, To: x.StallsNewRecordsUntil}}, s.ActivePeriods) {
+			y.From = st.MeasuredPartOf(y).From
+			waited := x.To.Sub(y.From)
+			if limit := st.Spec.Producers[s.ProducerIndex].Config.DeliveryTimeout; limit != scenario.Forever {
+				waited = min(waited, y.To.Sub(y.From)+limit)
+			}
+			if p := &st.Spec.Producers[s.ProducerIndex]; p.Location != nil &&
+				len(timespan.Intersect([]timespan.Span{{From: y.To, To: y.To + 1}}, st.periodsAtLocation(p))) == 0 {
+				// The instances went down with their region, so no record waits after the takeover.
+				waited = min(waited, y.To.Sub(y.From))
+			}
+			st.Effects.RaiseLongestStall(s.TopicIndex, waited)
+		}
+	}
+}
+
+// earliestStallStart returns the start of the earliest stall.
+func earliestStallStart(stalls []WriteStall) sim.Time {
+	first := stalls[0].From
+	for _, x := range stalls {
+		first = min(first, x.From)
+	}
+	return first
+}
+
+// stalledBatches describes how a Java producer batches the records of a stall. All values are means over
+// the records, and are 0 for other clients.
+type stalledBatches struct {
+	recordGap float64 // seconds between the records of a batch; see batching.RecordGap
+	// blockedConnections is the number of connections of an instance that would wait for a response if all of
+	// its records stalled in this way.
+	blockedConnections float64
+	resentConnections  float64 // those of blockedConnections whose retries get no response either
+}
+
+func (st *Stage) stalledBatchesOf(x *effects.StreamStall) stalledBatches {
+	s := &st.Streams[x.StreamIndex]
+	b := stalledBatches{recordGap: batching.RecordGap(st.Spec, s, x.PartitionNumber, x.From)}
+	if b.recordGap > 0 && s.Config.Acks != scenario.AcksNone {
+		b.blockedConnections = min(float64(x.Requests.Brokers), float64(s.PartitionCount())/s.FractionOfProducerRate)
+	}
+	if x.Requests.AreResent {
+		b.resentConnections = b.blockedConnections
+	}
+	return b
+}
+
+// moveTowards mixes in the batches of other records, which are the given fraction of all.
+func (b *stalledBatches) moveTowards(other stalledBatches, fraction float64) {
+	b.recordGap += float64(fraction * (other.recordGap - b.recordGap))
+	b.blockedConnections += float64(fraction * (other.blockedConnections - b.blockedConnections))
+	b.resentConnections += float64(fraction * (other.resentConnections - b.resentConnections))
+}
