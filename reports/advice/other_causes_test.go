@@ -1,9 +1,12 @@
 package advice_test
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
 // A lost zone takes the unsent records of a producer instance, the leader of a partition, and a
@@ -27,7 +30,10 @@ faults: [{at: 12 s, kind: zone_loss, target: zone b}]
 				t.Errorf("the root cause explains %s, want the loss", set.Cause.Metric)
 			}
 			checkSummaryContains(t, renderSummary(t, set),
-				"Also writes stall. Cause: the leader's host failed", "some records are processed twice. Cause: ", "last committed offset", " behind")
+				"Also writes stall. Cause: the leader's host failed", "some records are processed twice. Cause: ", "last committed offset")
+			if !slices.ContainsFunc(set.Cause.Others, func(c result.OtherCause) bool { return c.Metric == metricname.LagTime }) {
+				t.Errorf("none of the other causes explains the lag: %+v", set.Cause.Others)
+			}
 		})
 	}
 }
