@@ -13,7 +13,6 @@
 //   - simulation.go gives each stage its input, and runs those up to the producers.
 //   - passes.go adds services and consumer groups, and repeats a run whose groups feed back into its load.
 //   - run.go, summary.go, recording.go and sampled_incident.go return the results that callers ask for.
-//   - limitations.go collects what package limitations needs to know about a scenario and a run.
 //
 // TestFlowModelAccuracy in package models compares the flow model with the batch model.
 package flow

@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/calls"
 	"github.com/kafkasim/kafkasim/models/flow/consumers"
 	"github.com/kafkasim/kafkasim/models/flow/forwarding"
+	"github.com/kafkasim/kafkasim/models/flow/limitations"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 )
 
@@ -36,10 +37,10 @@ func (r *Runner) simulatePass(ctx context.Context, p *setup.Scenario, number, tu
 	if err := d.consumers.Simulate(); err != nil {
 		return nil, err
 	}
-	if err := d.regions.ComputeMirrorLags(); err != nil {
+	if err := d.regions.MeasureMirrorLags(); err != nil {
 		return nil, err
 	}
-	d.Warn(slices.Concat(d.QuotaWarnings, d.faults.CrashWarnings(), combinationWarnings(d.Scenario))...)
+	d.Warn(slices.Concat(d.QuotaWarnings, d.faults.CrashWarnings(), limitations.CombinationWarnings(d.Spec))...)
 	d.uploads.Finish(d.disks.LogSizes)
 	d.consumers.FinishRemoteReads()
 	return d, d.consumers.ApplyCacheEviction()
@@ -49,10 +50,8 @@ func (r *Runner) simulatePass(ctx context.Context, p *setup.Scenario, number, tu
 func (r *Runner) startPass(ctx context.Context, p *setup.Scenario, number, forcedSample int) *simulation {
 	d := newSimulation(ctx, p, r.sampler, number)
 	d.incidents.ForceFirstSample(forcedSample)
-	if r.scraper != nil {
-		d.effects.KeepImpacts()
-		r.scraper.Start(&d.scraping)
-		d.consumers.Observe(r.scraper.NewGroupObserver(&d.scraping))
+	if r.observe != nil {
+		r.observe(d)
 	}
 	return d
 }

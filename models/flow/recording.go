@@ -13,19 +13,31 @@ type Recording = scraping.Recording
 
 // RecordScene is like Run, but also returns the run's state over time.
 func (r *Runner) RecordScene(ctx context.Context, number int) (result.Replication, *Recording, error) {
-	runner, s := *r, &scraping.SceneRecorder{}
-	runner.scraper = &scraping.Scraper{SceneRecorder: s}
-	out, err := runner.Run(ctx, number)
+	var recorder *scraping.SceneRecorder // of the latest pass
+	observed := *r
+	observed.observe = func(pass *simulation) {
+		recorder = scraping.NewSceneRecorder(pass.scraping)
+		pass.consumers.Observe(recorder.ObserveGroup)
+	}
+	out, err := observed.Run(ctx, number)
 	if err != nil {
 		return out, nil, err
 	}
-	return out, s.Finish(&out), nil
+	return out, recorder.Finish(&out), nil
 }
 
 // RunWithScrapes is like Run but also returns the metrics that Prometheus would have scraped.
 func (r *Runner) RunWithScrapes(ctx context.Context, number int) (result.Replication, *scrape.Run, error) {
-	runner := *r
-	runner.scraper = &scraping.Scraper{}
-	out, err := runner.Run(ctx, number)
-	return out, &runner.scraper.ScrapedMetrics, err
+	var scraper *scraping.Scraper // of the latest pass
+	var latest *simulation
+	observed := *r
+	observed.observe = func(pass *simulation) {
+		scraper, latest = scraping.NewScraper(pass.scraping), pass
+		pass.consumers.Observe(scraper.ObserveGroup)
+	}
+	out, err := observed.Run(ctx, number)
+	if err != nil {
+		return out, nil, err
+	}
+	return out, scraper.Finish(latest.results.SteadyIntervals()), nil
 }

@@ -2,12 +2,9 @@ package flow
 
 import (
 	"context"
-	"slices"
 
-	"github.com/kafkasim/kafkasim/models/flow/scraping"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
 // A Runner runs a Model repeatedly with different seeds. All runners of a scenario share one
@@ -15,7 +12,7 @@ import (
 type Runner struct {
 	model   *Model
 	sampler *impact.Sampler
-	scraper *scraping.Scraper // records Prometheus metrics during a run; nil if they are not scraped
+	observe func(*simulation) // called before each pass; nil unless the run is recorded
 }
 
 // NewRunner returns a runner for the model's scenario.
@@ -27,34 +24,18 @@ func (m *Model) NewRunner(sampler *impact.Sampler) *Runner {
 // of the scenario with its own seed. Run returns an error if ctx is canceled or if the batch model
 // cannot simulate a fault.
 func (r *Runner) Run(ctx context.Context, number int) (result.Replication, error) {
-	d, err := r.simulate(ctx, number, 0)
+	sm, err := r.simulate(ctx, number, 0)
 	if err != nil {
 		return result.Replication{}, err
 	}
-	if err := d.latency.AddBaselineMetrics(); err != nil {
+	return sm.finish(number)
+}
+
+// finish runs the stages that follow the last pass, and returns the complete result.
+func (sm *simulation) finish(number int) (result.Replication, error) {
+	if err := sm.latency.Estimate(); err != nil {
 		return result.Replication{}, err
 	}
-	d.latency.AddLinkLatency()
-	d.cleaners.DiscardIfOutdated()
-	intervals := d.load.SteadyIntervals(d.degradation.Spans())
-	series := d.results.TimeSeries(intervals)
-	counts := d.results.BuildCounts()
-	counts.Regions.Delay, counts.Regions.Recoveries = d.latency.CrossRegionDelay(), d.regions.Recoveries()
-	d.results.FillCompaction(counts)
-	d.results.FillBrokerLoad(counts, intervals)
-	counts.CrossZone = d.results.CrossZoneTraffic(intervals)
-	r.scraper.Finish(&d.scraping, intervals)
-	out := result.Replication{
-		Index: number, Observations: counts.MetricObservations(), Series: series, Decisions: d.consumers.ScalingDecisions(),
-		Operator: d.catchUp.OperatorLog(),
-	}
-	out.Reassignment, out.Overloads, out.Omissions = d.catchUp.ClusterOperations().LongestReassignment(),
-		d.overload.Overloads(), d.omissions()
-	out.Omissions = append(out.Omissions, result.ForwardingOmissions(d.Spec, out.Observations)...)
-	out.AddWarnings(slices.Concat(d.Warnings(), counts.UnfinishedActivityWarnings())...)
-	out.AddWarnings(result.KEDAStuckWarnings(out.Decisions, d.Spec.Duration+d.Spec.Drain)...)
-	if err := result.CheckRecordConservation(out); err != nil {
-		return out, bug.Errorf("%v", err)
-	}
-	return out, nil
+	sm.cleaners.DiscardIfOutdated()
+	return sm.results.Replication(number)
 }

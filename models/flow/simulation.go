@@ -49,7 +49,7 @@ type simulation struct {
 	regions      regions.Stage
 	windowing    windowing.Stage
 	results      results.Stage
-	scraping     scraping.Stage
+	scraping     scraping.Input
 }
 
 // connect gives each stage its input.
@@ -87,14 +87,16 @@ func (sm *simulation) connect() {
 		Run: &sm.Run, Faults: &sm.faults, Producers: &sm.producers, Standby: &sm.standby, Consumers: &sm.consumers,
 		Latency: &sm.latency,
 	}
-	sm.windowing.Input = windowing.Input{Run: &sm.Run, Effects: &sm.effects, Producers: &sm.producers, Consumers: &sm.consumers}
+	sm.windowing.Input = windowing.Input{
+		Run: &sm.Run, Effects: &sm.effects, Producers: &sm.producers, Consumers: &sm.consumers, Latency: &sm.latency,
+	}
 	sm.results.Input = results.Input{
 		Run: &sm.Run, Faults: &sm.faults, Cleaners: &sm.cleaners, Load: &sm.load, Disks: &sm.disks,
 		CatchUp: &sm.catchUp, Effects: &sm.effects, Incidents: &sm.incidents, Degradation: &sm.degradation,
-		Overload: &sm.overload, Producers: &sm.producers, Calls: &sm.calls, Consumers: &sm.consumers, Regions: &sm.regions,
-		Windowing: &sm.windowing,
+		Overload: &sm.overload, Producers: &sm.producers, Calls: &sm.calls, Consumers: &sm.consumers, Latency: &sm.latency,
+		Regions: &sm.regions, Windowing: &sm.windowing,
 	}
-	sm.scraping.Input = scraping.Input{
+	sm.scraping = scraping.Input{
 		Run: &sm.Run, Faults: &sm.faults, Cleaners: &sm.cleaners, Disks: &sm.disks, Effects: &sm.effects,
 		Incidents: &sm.incidents, Degradation: &sm.degradation, Producers: &sm.producers,
 	}

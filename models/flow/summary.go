@@ -34,12 +34,8 @@ func (r *Runner) Summarize(ctx context.Context, number int) (Summary, error) {
 	if err != nil {
 		return Summary{}, err
 	}
-	counts := d.results.BuildCounts()
-	if len(d.Spec.Faults) == 0 { // The yearly model reports the traffic of a healthy cluster.
-		counts.CrossZone = d.results.CrossZoneTraffic(d.load.SteadyIntervals(d.degradation.Spans()))
-		d.results.FillCompaction(counts)
-	}
-	return Summary{Counts: counts, Outages: d.outages(), Overloads: d.overload.Overloads()}, nil
+	d.latency.Collect()
+	return Summary{Counts: d.results.SummaryCounts(), Outages: d.outages(), Overloads: d.overload.Overloads()}, nil
 }
 
 // SimulateRecordCounts runs one replication and returns only its record counts and stall times, as
@@ -49,7 +45,8 @@ func (r *Runner) SimulateRecordCounts(ctx context.Context, number int) (*tally.C
 	if err != nil {
 		return nil, err
 	}
-	return d.results.BuildCounts(), nil
+	d.latency.Collect()
+	return d.results.RecordCounts(), nil
 }
 
 // Outages returns the broker outages of a run. It samples no incident and simulates no client, so

@@ -21,7 +21,6 @@ import (
 type GroupMetrics struct {
 	warmupEnd            sim.Time // end of the warm-up; latency and lag before this time are not measured
 	LagFreeLoadHistogram baseline.LoadHistogram
-	Baselines            []baseline.Weighted // fault-free latency and lag at each load level; set only if the group never lagged
 	LagAndLatencyDistributions
 	backlogSizesByLagFreeFraction [5]stats.Sketch // backlog sizes, by the fraction of the load read without lag: 0, 1/4, ..., 1
 	lagPeak                       tally.LagPeakTracker
@@ -89,7 +88,7 @@ func (gm *GroupMetrics) appendTimeSeriesPoints(g *Group, until sim.Time, lag flo
 	}
 	gm.PreviousStepLag = LagPoint{LagRecords: lag, OldestRecordAge: age}
 	if gm.observer != nil {
-		gm.observer.ObserveUntil(g, until, age)
+		gm.observer.ObserveUntil(until, age)
 	}
 }
 

@@ -29,7 +29,7 @@ func simulateGroupWithSeed(spec *scenario.Spec, seed uint64) *Group {
 	g.Timeline = GroupTimeline{nil, loadEnd, last}
 	g.prepareFailingRecords(seed)
 	RunGroups(g)
-	g.Metrics.AddInFlightLag(nil)
+	Outcome{group: g}.AddBacklogSizes(&g.Metrics.LagAndLatencyDistributions, nil)
 	return g
 }
 

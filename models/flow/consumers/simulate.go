@@ -2,7 +2,6 @@ package consumers
 
 import (
 	"slices"
-	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/effects"
 	"github.com/kafkasim/kafkasim/models/nodes"
@@ -74,17 +73,6 @@ func canFillFetch(spec *scenario.Spec, g *scenario.Group) bool {
 	return float64((partitions+fetches-1)/fetches)*float64(g.Config.PartitionFetchMax) >= float64(g.Config.FetchMinBytes)
 }
 
-// A Observer samples the state of a group while it is simulated, and must not change it.
-type Observer interface {
-	// ObserveUntil takes the samples that are due by until. age is that of the oldest waiting record.
-	ObserveUntil(g *Group, until sim.Time, age time.Duration)
-}
-
-// Observe sets the function that creates the observer of each group.
-func (st *Stage) Observe(newObserver func(group int, g *Group) Observer) {
-	st.newObserver = newObserver
-}
-
 // Reset discards the groups and their observers, and empties the node pools.
 func (st *Stage) Reset() {
 	st.groups, st.nodePools, st.newObserver = make([]*Group, len(st.Spec.Groups)), nodes.New(st.Spec, 0), nil
@@ -102,7 +90,7 @@ func (st *Stage) prepareGroup(i int) (err error) {
 	g.Metrics.Initialize(st.Scenario, i)
 	g.Merger = newPartitionMerger(st.Scenario, g)
 	if st.newObserver != nil {
-		g.Metrics.observer = st.newObserver(i, g)
+		g.Metrics.observer = st.newObserver(i, newView(g))
 	}
 	g.ColdReads, g.nodes = st.newColdReader(spec.Groups[i].Cluster), groupNodes{st.nodePools, i, st}
 	g.fetchLimits, g.PeriodsWithoutFetches = st.fetchLimitsOf(i), st.Faults.PeriodsWithoutFetches(i)

@@ -38,8 +38,8 @@ type Stage struct {
 	Input
 	groups        []*Group
 	remoteReaders *remotereads.Pool
-	nodePools     *nodes.NodePools                   // nodes on which group members run
-	newObserver   func(group int, g *Group) Observer // nil if the groups are not observed
+	nodePools     *nodes.NodePools                  // nodes on which group members run
+	newObserver   func(group int, v *View) Observer // nil if the groups are not observed
 }
 
 func (st *Stage) Groups() []*Group { return st.groups }

@@ -26,8 +26,8 @@ type backlogStall struct {
 func (st *Stage) backlogStalls(cluster int) (stalls []backlogStall) {
 	var reads []load.Extra
 	var boundaries []sim.Time
-	for _, g := range st.Consumers.Groups() {
-		for _, l := range g.ColdReads.DiskReadLoads {
+	for _, g := range st.Consumers.Outcomes() {
+		for _, l := range g.DiskReads() {
 			if warm := sim.Time(st.Spec.Warmup); g.Spec.Cluster == cluster {
 				reads, boundaries = append(reads, l), append(boundaries, max(warm, l.From), max(warm, l.To))
 			}
@@ -35,12 +35,12 @@ func (st *Stage) backlogStalls(cluster int) (stalls []backlogStall) {
 	}
 	slices.Sort(boundaries)
 	boundaries = slices.Compact(boundaries)
+	hardware := st.Spec.Clusters[cluster].Brokers[0].Hardware
 	for i := 1; i < len(boundaries); i++ {
 		x := backlogStall{Span: timespan.Span{From: boundaries[i-1], To: boundaries[i]}}
 		for k := range reads {
 			if reads[k].From < x.To && x.From < reads[k].To {
-				x.length = max(x.length,
-					host.BacklogStall(st.Spec.Clusters[cluster].Brokers[0].Hardware, reads[k].UniformTraffic.DiskRead))
+				x.length = max(x.length, host.BacklogStall(hardware, reads[k].UniformTraffic.DiskRead))
 			}
 		}
 		if x.length > 0 {
@@ -61,8 +61,8 @@ func (st *Stage) addBacklogStalls() {
 }
 
 func (st *Stage) stallProducers(cluster int, stalls []backlogStall) {
-	for i := range st.Producers.All() {
-		w, p := &st.Producers.All()[i], &st.Spec.Producers[i]
+	for i := range st.produceLatencies {
+		outcome, p := st.Producers.Outcome(i), &st.Spec.Producers[i]
 		topic, brokers := &st.Spec.Topics[p.Topic], 1
 		if topic.Cluster != cluster || p.Config.Acks == scenario.AcksNone {
 			continue
@@ -70,9 +70,9 @@ func (st *Stage) stallProducers(cluster int, stalls []backlogStall) {
 		if p.Config.Acks == scenario.AcksAll {
 			brokers = topic.ReplicationFactor
 		}
-		w.Latency = st.withStalls(&w.Latency, stalls, brokers, w.OfferedRecords)
+		st.produceLatencies[i] = st.withStalls(&st.produceLatencies[i], stalls, brokers, outcome.OfferedRecords)
 		for _, x := range stalls {
-			if x.From < w.RateCurve.End() {
+			if x.From < outcome.OffersUntil() {
 				st.Effects.RaiseProduceStalls(p, x.length)
 			}
 		}
@@ -80,21 +80,22 @@ func (st *Stage) stallProducers(cluster int, stalls []backlogStall) {
 }
 
 func (st *Stage) stallConsumers(cluster int, stalls []backlogStall) {
-	for _, g := range st.Consumers.Groups() {
-		if g.Spec.Cluster != cluster || len(g.ColdReads.DiskReadLoads) > 0 { // The readers' own lag dwarfs the stalls.
+	for i := range st.groups {
+		g := &st.groups[i]
+		if g.outcome.Spec.Cluster != cluster || len(g.outcome.DiskReads()) > 0 { // The readers' own lag dwarfs the stalls.
 			continue
 		}
-		latencies := slices.Clone(g.Metrics.DeliveryLatencyByTopic) // Several groups may share the slice.
-		for k, t := range g.Spec.Topics {
-			latencies[k] = st.withStalls(&latencies[k], stalls, st.Spec.Topics[t].ReplicationFactor,
-				func(from, to sim.Time) (records float64) {
-					for _, i := range st.StreamIndexesByTopic[t] {
-						records += st.Streams[i].RecordsBetween(from, to)
-					}
-					return records
-				})
+		latencies := make([]stats.Sketch, len(g.DeliveryLatencyByTopic)) // Several groups may share the old list.
+		for k, t := range g.outcome.Spec.Topics {
+			recordsBetween := func(from, to sim.Time) (records float64) {
+				for _, i := range st.StreamIndexesByTopic[t] {
+					records += st.Streams[i].RecordsBetween(from, to)
+				}
+				return records
+			}
+			latencies[k] = st.withStalls(&g.DeliveryLatencyByTopic[k], stalls, st.Spec.Topics[t].ReplicationFactor, recordsBetween)
 		}
-		g.Metrics.DeliveryLatencyByTopic = latencies
+		g.DeliveryLatencyByTopic = latencies
 	}
 }
 

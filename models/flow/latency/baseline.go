@@ -2,131 +2,154 @@ package latency
 
 import (
 	"slices"
+	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/baseline"
 	"github.com/kafkasim/kafkasim/models/flow/consumers"
+	"github.com/kafkasim/kafkasim/models/flow/producers"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/stats"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// AddBaselineMetrics adds the latency and lag of producers and consumers during healthy operation, which
-// the flow model does not simulate itself.
-func (st *Stage) AddBaselineMetrics() error {
-	for i := range st.Producers.All() {
-		if err := st.addBaselineProduceLatency(i); err != nil {
-			return err
-		}
-	}
-	for i, g := range st.Consumers.Groups() {
-		if err := st.addBaselineConsumerMetrics(i, g); err != nil {
-			return err
-		}
-	}
-	for _, g := range st.Consumers.Groups() {
-		g.AddProducerDelay()
-	}
-	st.addBacklogStalls()
-	return nil
-}
-
-// addBaselineProduceLatency adds the latencies of a producer's records that were not delayed.
-func (st *Stage) addBaselineProduceLatency(producer int) error {
-	w, topic := &st.Producers.All()[producer], st.Spec.Producers[producer].Topic
-	var c baseline.LoadHistogram
-	total := 0.0
-	end, highest := w.RateCurve.End(), st.Producers.PeakPartitionRate(topic)
-	for at := sim.Time(st.Spec.Warmup); at < end; at = at.Add(setup.BaselineSampleInterval) {
-		next := min(at.Add(setup.BaselineSampleInterval), end)
-		records := w.OfferedRecords(at, next)
-		c.Add(float64(min(highest, st.MeanPartitionRate(topic, at)))*float64(st.Spec.Topics[topic].Partitions), next.Sub(at),
-			records)
-		total += records
-	}
-	contended, err := st.addContendedProduceLatency(producer)
+// addSampledProduceLatency adds the latencies of a producer's records that were not delayed. The baseline
+// covers those that met neither catch-up traffic nor a degraded cluster.
+func (st *Stage) addSampledProduceLatency(producer int) error {
+	p := st.Producers.Outcome(producer)
+	topic, partitions := p.Spec.Topic, float64(st.Spec.Topics[p.Spec.Topic].Partitions)
+	loads, total := st.produceLoads(p)
+	slowed, err := st.addContendedProduceLatency(producer)
 	if err != nil {
 		return err
 	}
-	contended += st.addDegradedProduceLatency(producer)
-	for i := range c.Buckets {
-		if c.Buckets[i].RecordCount == 0 {
+	slowed += st.addDegradedProduceLatency(producer)
+	_, delayed := p.Delays()
+	for i, bucket := range loads.Buckets {
+		if bucket.RecordCount == 0 {
 			continue
 		}
-		q, err := st.Sampler.Baseline(st.Ctx, topic, unit.Rate(c.BucketRate(i)/float64(st.Spec.Topics[topic].Partitions)), 0)
+		sample, err := st.Sampler.Baseline(st.Ctx, topic, unit.Rate(loads.BucketRate(i)/partitions), 0)
 		if err != nil {
 			return err
 		}
-		latency := q.ProduceLatencyByProducer[st.ProducerIndexInTopic(producer)]
-		w.Latency.MergeScaled(latency, 1, c.Buckets[i].RecordCount*max(0, 1-(w.DelayedRecords+contended)/total))
+		latency := sample.ProduceLatencyByProducer[st.ProducerIndexInTopic(producer)]
+		st.produceLatencies[producer].MergeScaled(latency, 1, bucket.RecordCount*max(0, 1-(delayed+slowed)/total))
 		// Forwarded writes have no baseline of their own, and are assumed to wait as long as those of their source.
-		for _, t := range st.Spec.TopicsReachedFrom(w.Spec.TopicIndexes()...) {
-			st.Effects.RaiseLongestStall(t, q.LongestProduceStall)
+		for _, t := range st.Spec.TopicsReachedFrom(p.Spec.TopicIndexes()...) {
+			st.Effects.RaiseLongestStall(t, sample.LongestProduceStall)
 		}
 	}
 	return nil
 }
 
-// addBaselineConsumerMetrics adds a group's lag and latencies for the periods in which it kept up.
-func (st *Stage) addBaselineConsumerMetrics(group int, g *consumers.Group) error {
-	baselines, err := st.SampleGroupBaselines(group, g)
-	if err != nil {
+// produceLoads divides a producer's records after the warm-up by the rate of its topic, and returns their total.
+func (st *Stage) produceLoads(p producers.Outcome) (loads baseline.LoadHistogram, total float64) {
+	topic, end := p.Spec.Topic, p.OffersUntil()
+	highest := st.Producers.PeakPartitionRate(topic)
+	for at := sim.Time(st.Spec.Warmup); at < end; at = at.Add(setup.BaselineSampleInterval) {
+		next := min(at.Add(setup.BaselineSampleInterval), end)
+		rate := float64(min(highest, st.MeanPartitionRate(topic, at))) * float64(st.Spec.Topics[topic].Partitions)
+		records := p.OfferedRecords(at, next)
+		loads.Add(rate, next.Sub(at), records)
+		total += records
+	}
+	return loads, total
+}
+
+// slowedShares holds the parts of a group's lag-free periods that contention and degradations cover. The
+// baselines cover the rest.
+type slowedShares struct {
+	recordsByTopic              []float64
+	contendedTime, degradedTime float64
+}
+
+// addSampledGroupMetrics adds a group's lag and latencies for the periods in which it kept up.
+func (st *Stage) addSampledGroupMetrics(g *Group) (err error) {
+	if g.baselines, err = st.sampleBaselines(g.outcome); err != nil {
 		return err
 	}
-	contended, contendedTime, err := st.addContendedConsumerMetrics(group, g, baselines)
-	if err != nil {
+	slowed := slowedShares{recordsByTopic: make([]float64, len(g.DeliveryLatencyByTopic))}
+	if err := st.addContendedGroupMetrics(g, &slowed); err != nil {
 		return err
 	}
-	degradedTime, err := st.addDegradedConsumerMetrics(group, g, baselines, contended, contendedTime)
-	if err != nil {
+	if err := st.addDegradedGroupMetrics(g, &slowed); err != nil {
 		return err
 	}
-	if g.Share != nil {
-		g.Share.CountBaselineRecords(baselines)
-	}
-	v := &g.Metrics
-	neverLagged := v.LagTime.Count() == 0 && len(st.Degradation.Periods()) == 0 // true if the group was healthy for the whole run
-	if at := slices.IndexFunc(st.lagFreeGroups, func(o *consumers.Group) bool {
-		return slices.Equal(o.Metrics.Baselines, baselines) && len(o.Spec.Topics) == len(g.Spec.Topics)
-	}); neverLagged && at >= 0 {
-		// Share an equivalent group's lag and latency distributions, which no longer change.
-		v.LagAndLatencyDistributions = st.lagFreeGroups[at].Metrics.LagAndLatencyDistributions
+	st.Consumers.CountBaselineRecords(g.outcome.Index, g.baselines)
+	if g.LagTime.Count() > 0 || len(st.Degradation.Periods()) > 0 {
+		g.outcome.AddBacklogSizes(&g.LagAndLatencyDistributions, g.baselines)
+		g.addBaselines(&slowed)
 		return nil
 	}
-	if !neverLagged {
-		v.AddInFlightLag(baselines)
+	// The group was healthy for the whole run, so it can share the distributions of an equivalent group.
+	if i := slices.IndexFunc(st.lagFreeGroups, g.hasSameBaselinesAs); i >= 0 {
+		g.LagAndLatencyDistributions = st.lagFreeGroups[i].LagAndLatencyDistributions
+		return nil
 	}
-	for _, b := range baselines {
-		v.LagRecords.MergeScaled(b.Baseline.LagRecords, b.MemberCountRatio, b.DurationNanos*(1-degradedTime))
-		v.LagTime.MergeScaled(b.Baseline.LagTime, 1, b.DurationNanos*(1-contendedTime-degradedTime))
-		v.CommittedLag.MergeScaled(b.Baseline.CommittedLag, b.MemberCountRatio, b.DurationNanos)
-		for k := range v.DeliveryLatencyByTopic {
-			v.DeliveryLatencyByTopic[k].MergeScaled(b.Baseline.DeliveryLatency, 1,
-				b.RecordCount*(1-contended[k])/float64(len(v.DeliveryLatencyByTopic)))
-		}
-	}
-	if neverLagged {
-		v.Baselines, st.lagFreeGroups = baselines, append(st.lagFreeGroups, g)
-	}
+	g.addBaselines(&slowed)
+	st.lagFreeGroups = append(st.lagFreeGroups, g)
 	return nil
 }
 
-func (st *Stage) SampleGroupBaselines(group int, g *consumers.Group) ([]baseline.Weighted, error) {
-	topic := g.Spec.Topics[0]
+func (g *Group) hasSameBaselinesAs(other *Group) bool {
+	return slices.Equal(g.baselines, other.baselines) && len(g.DeliveryLatencyByTopic) == len(other.DeliveryLatencyByTopic)
+}
+
+// addBaselines adds the lag and latency of healthy operation.
+func (g *Group) addBaselines(slowed *slowedShares) {
+	topics := float64(len(g.DeliveryLatencyByTopic))
+	for _, b := range g.baselines {
+		g.LagRecords.MergeScaled(b.Baseline.LagRecords, b.MemberCountRatio, b.DurationNanos*(1-slowed.degradedTime))
+		g.LagTime.MergeScaled(b.Baseline.LagTime, 1, b.DurationNanos*(1-slowed.contendedTime-slowed.degradedTime))
+		g.CommittedLag.MergeScaled(b.Baseline.CommittedLag, b.MemberCountRatio, b.DurationNanos)
+		for k, share := range slowed.recordsByTopic {
+			g.DeliveryLatencyByTopic[k].MergeScaled(b.Baseline.DeliveryLatency, 1, b.RecordCount*(1-share)/topics)
+		}
+	}
+}
+
+// sampleBaselines returns a group's fault-free latency and lag at each rate at which it kept up.
+func (st *Stage) sampleBaselines(g consumers.Outcome) (baselines []baseline.Weighted, err error) {
+	topic, loads := g.Spec.Topics[0], g.LagFreeLoad()
 	partitions, highest := float64(st.Spec.Topics[topic].Partitions), st.Producers.PeakPartitionRate(topic)
-	var baselines []baseline.Weighted
-	for i, l := range g.Metrics.LagFreeLoadHistogram.Buckets {
-		if l.Duration == 0 && l.RecordCount == 0 {
+	members := float64(g.Spec.ActiveMembers(g.Spec.Members, g.PartitionCount()))
+	for i, bucket := range loads.Buckets {
+		if bucket.Duration == 0 && bucket.RecordCount == 0 {
 			continue
 		}
-		r, err := st.Sampler.GroupBaseline(st.Ctx, topic, group,
-			unit.Rate(g.Metrics.LagFreeLoadHistogram.BucketRate(i)/partitions), highest, 0)
+		sample, err := st.Sampler.GroupBaseline(st.Ctx, topic, g.Index, unit.Rate(loads.BucketRate(i)/partitions), highest, 0)
 		if err != nil {
 			return nil, err
 		}
-		times := float64(g.Spec.ActiveMembers(g.Spec.Members, len(g.Partitions))) / r.MemberCount
-		baselines = append(baselines, g.Queue.WithDrawnLag(baseline.Weighted{
-			Baseline: r, MemberCountRatio: times, DurationNanos: float64(l.Duration), RecordCount: l.RecordCount,
-		}, i))
+		b := baseline.Weighted{
+			Baseline: sample, MemberCountRatio: members / sample.MemberCount,
+			DurationNanos: float64(bucket.Duration), RecordCount: bucket.RecordCount,
+		}
+		baselines = append(baselines, g.WithDrawnLag(b, i))
 	}
 	return baselines, nil
+}
+
+// mergeBaselines returns a group's delivery latency and time lag during healthy operation.
+func (g *Group) mergeBaselines() (delivery, lag *stats.Sketch) {
+	delivery, lag = new(stats.Sketch), new(stats.Sketch)
+	for _, b := range g.baselines {
+		delivery.MergeScaled(b.Baseline.DeliveryLatency, 1, b.RecordCount)
+		lag.MergeScaled(b.Baseline.LagTime, 1, b.DurationNanos)
+	}
+	return delivery, lag
+}
+
+// MeanHealthyLatency returns a group's mean delivery latency while it keeps up, including its links. It needs
+// neither Collect nor Estimate.
+func (st *Stage) MeanHealthyLatency(group int) (time.Duration, error) {
+	baselines, err := st.sampleBaselines(st.Consumers.Outcome(group))
+	var sum, records float64
+	for _, b := range baselines {
+		if b.Baseline.DeliveryLatency.Count() > 0 {
+			sum, records = sum+float64(b.RecordCount*b.Baseline.DeliveryLatency.Mean()), records+b.RecordCount
+		}
+	}
+	return time.Duration(sum/max(1, records)) + st.GroupLinkDelay(&st.Spec.Groups[group]), err
 }

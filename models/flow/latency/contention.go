@@ -8,12 +8,10 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/baseline"
 	"github.com/kafkasim/kafkasim/models/flow/catchup"
 	"github.com/kafkasim/kafkasim/models/flow/classify"
-	"github.com/kafkasim/kafkasim/models/flow/consumers"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
-	"github.com/kafkasim/kafkasim/sim/stats"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -39,9 +37,9 @@ func (st *Stage) sampleContentionLatencies(topic int) (all []contentionLatencies
 	}
 	least := 1.0
 	if !st.Spec.HasReplicaMoves() {
-		ends, _ := st.LoadAndRunEnd()
+		loadEnd, _ := st.LoadAndRunEnd()
 		for _, i := range st.StreamIndexesByTopic[topic] {
-			least += minContendedFraction * st.Streams[i].RecordsBetween(0, ends)
+			least += minContendedFraction * st.Streams[i].RecordsBetween(0, loadEnd)
 		}
 	}
 	for kind := range catchup.ContentionKindCount {
@@ -49,18 +47,19 @@ func (st *Stage) sampleContentionLatencies(topic int) (all []contentionLatencies
 		if c.AffectedRecords < least {
 			continue
 		}
-		q, err := st.Sampler.LatencyDuringReassignment(st.Ctx, topic, st.MeanPartitionRate(topic, c.Start),
-			impact.ReassignmentTraffic{
-				Rate:            unit.ByteRate(c.WeightedByteRate / c.AffectedRecords),
-				PeerBrokerCount: int(math.Round(c.WeightedPeerCount / c.AffectedRecords)),
-				FetchersPerPeer: int(math.Round(c.WeightedFetcherCount / c.WeightedPeerCount)),
-				PartitionCount:  int(math.Round(c.WeightedReplicaCount / c.AffectedRecords)), SharesReplicaFetcher: kind ==
-					catchup.SharedFetcherContention, Throttled: c.ThrottledRecords > c.AffectedRecords/2,
-			})
+		traffic := impact.ReassignmentTraffic{
+			Rate:                 unit.ByteRate(c.WeightedByteRate / c.AffectedRecords),
+			PeerBrokerCount:      int(math.Round(c.WeightedPeerCount / c.AffectedRecords)),
+			FetchersPerPeer:      int(math.Round(c.WeightedFetcherCount / c.WeightedPeerCount)),
+			PartitionCount:       int(math.Round(c.WeightedReplicaCount / c.AffectedRecords)),
+			SharesReplicaFetcher: kind == catchup.SharedFetcherContention,
+			Throttled:            c.ThrottledRecords > c.AffectedRecords/2,
+		}
+		sample, err := st.Sampler.LatencyDuringReassignment(st.Ctx, topic, st.MeanPartitionRate(topic, c.Start), traffic)
 		if err != nil {
 			return nil, err
 		}
-		all = append(all, contentionLatencies{c, q})
+		all = append(all, contentionLatencies{c, sample})
 	}
 	return all, nil
 }
@@ -78,7 +77,7 @@ func (st *Stage) addContendedProduceLatency(producer int) (records float64, err 
 			}
 		}
 		latency := all[i].ProduceLatencyByProducer[st.ProducerIndexInTopic(producer)]
-		st.Producers.All()[producer].Latency.MergeScaled(latency, 1, n)
+		st.produceLatencies[producer].MergeScaled(latency, 1, n)
 		if records += n; n >= 1 && all[i].DurationNanos > float64(catchup.SampleInterval) &&
 			latency.Max() > int64(impact.MaxMeasurableProduceLatency) {
 			st.reportQueueBehindCatchUp(producer)
@@ -101,62 +100,46 @@ func (st *Stage) reportQueueBehindCatchUp(producer int) {
 	} else if st.Spec.Clusters[st.Spec.Topics[p.Topic].Cluster].HasAutomaticBrokerReplacement() {
 		advice = "add or lower throttle: under the cluster's operator, or simulate a few minutes with --plane batch"
 	}
-	st.Warn(diag.CatchUpContention.Warning(
-		"producer " + p.Name + " queues up behind replicas that catch up, so its latency is a lower bound " +
-			"and records may expire; " + advice))
+	problem := " queues up behind replicas that catch up, so its latency is a lower bound and records may expire; "
+	st.Warn(diag.CatchUpContention.Warning("producer " + p.Name + problem + advice))
 }
 
-// addContendedConsumerMetrics adds the delivery latency and lag of a group while its topics competed with
-// catch-up traffic. Consumers are affected because a record is visible only when all in-sync
-// followers have it. It returns the share of each topic's records and the share of the time that
-// were contended.
-func (st *Stage) addContendedConsumerMetrics(
-	group int, g *consumers.Group, baselines []baseline.Weighted,
-) (records []float64, time float64, err error) {
-	records = make([]float64, len(g.Spec.Topics))
+// addContendedGroupMetrics adds the delivery latency and lag of a group while its topics competed with
+// catch-up traffic, and adds the records and the time that this covers to slowed. Consumers are affected
+// because a record is visible only when all in-sync followers have it.
+func (st *Stage) addContendedGroupMetrics(g *Group, slowed *slowedShares) error {
 	if st.CatchUp.ContentionByTopic() == nil {
-		return records, 0, nil
+		return nil
 	}
-	delivery, lag := mergeBaselines(baselines)
-	ends, _ := st.LoadAndRunEnd()
-	for k, topic := range g.Spec.Topics {
+	delivery, lag := g.mergeBaselines()
+	loadEnd, _ := st.LoadAndRunEnd()
+	for k, topic := range g.outcome.Spec.Topics {
 		all, err := st.sampleContentionLatencies(topic)
 		if err != nil {
-			return nil, 0, err
+			return err
 		}
-		total, groupIndex := backlog.Epsilon, st.groupIndexInTopic(group, topic)
+		total, n := backlog.Epsilon, st.groupIndexInTopic(g.outcome.Index, topic)
 		for _, i := range st.StreamIndexesByTopic[topic] {
-			total += st.Streams[i].RecordsBetween(sim.Time(st.Spec.Warmup), ends)
+			total += st.Streams[i].RecordsBetween(sim.Time(st.Spec.Warmup), loadEnd)
 		}
 		for i := range all {
 			x := &all[i]
 			healthy, err := st.Sampler.Baseline(st.Ctx, topic, st.MeanPartitionRate(topic, x.Start), 0)
 			if err != nil {
-				return nil, 0, err
+				return err
 			}
-			share := min(1-records[k], x.AffectedRecords/total)
-			baseline.MergeWithQuantileDelay(&g.Metrics.DeliveryLatencyByTopic[k], delivery,
-				x.DeliveryLatencyByGroup[groupIndex], healthy.DeliveryLatencyByGroup[groupIndex],
-				share*float64(delivery.Count())/float64(len(records)))
-			records[k] += share
+			share := min(1-slowed.recordsByTopic[k], x.AffectedRecords/total)
+			records := share * float64(delivery.Count()) / float64(len(slowed.recordsByTopic))
+			slow, fast := x.DeliveryLatencyByGroup[n], healthy.DeliveryLatencyByGroup[n]
+			baseline.MergeWithQuantileDelay(&g.DeliveryLatencyByTopic[k], delivery, slow, fast, records)
+			slowed.recordsByTopic[k] += share
 			// A group's lag is that of its worst partition, so time in which several topics are
 			// affected counts only once.
-			if more := min(1, x.DurationNanos/float64(ends.Sub(0)-st.Spec.Warmup)) - time; more > 0 {
-				baseline.MergeWithQuantileDelay(&g.Metrics.LagTime, lag, x.LagTimeByGroup[groupIndex],
-					healthy.LagTimeByGroup[groupIndex], more*float64(lag.Count()))
-				time += more
+			if more := min(1, x.DurationNanos/float64(loadEnd.Sub(0)-st.Spec.Warmup)) - slowed.contendedTime; more > 0 {
+				baseline.MergeWithQuantileDelay(&g.LagTime, lag, x.LagTimeByGroup[n], healthy.LagTimeByGroup[n], more*float64(lag.Count()))
+				slowed.contendedTime += more
 			}
 		}
 	}
-	return records, time, nil
-}
-
-// mergeBaselines returns a group's delivery latency and time lag during healthy operation.
-func mergeBaselines(baselines []baseline.Weighted) (delivery, lag *stats.Sketch) {
-	delivery, lag = new(stats.Sketch), new(stats.Sketch)
-	for _, b := range baselines {
-		delivery.MergeScaled(b.Baseline.DeliveryLatency, 1, b.RecordCount)
-		lag.MergeScaled(b.Baseline.LagTime, 1, b.DurationNanos)
-	}
-	return delivery, lag
+	return nil
 }

@@ -6,8 +6,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/baseline"
-	"github.com/kafkasim/kafkasim/models/flow/consumers"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
@@ -22,7 +22,7 @@ func (st *Stage) addDegradedProduceLatency(producer int) (records float64) {
 			if s := &st.Streams[i]; s.IsWrittenBy(producer) && span.From < span.To {
 				writes := &x.AtMeanLoad.Writers[w]
 				n := s.RecordsBetween(span.From, span.To) * x.StreamSharesByWriter[w] * writes.RecordFraction
-				st.Producers.All()[producer].Latency.MergeScaled(&writes.Latency, 1, n)
+				st.produceLatencies[producer].MergeScaled(&writes.Latency, 1, n)
 				records += n
 			}
 		}
@@ -30,54 +30,66 @@ func (st *Stage) addDegradedProduceLatency(producer int) (records float64) {
 	return records
 }
 
-// addDegradedConsumerMetrics adds the delivery latency and the lag of a group while its cluster was
-// degraded. It adds the share of each topic's records that this covers to records, and returns the
-// share of the time. Both shares are limited to what catch-up traffic has left.
-func (st *Stage) addDegradedConsumerMetrics(
-	group int, g *consumers.Group, baselines []baseline.Weighted, records []float64, contendedTime float64,
-) (time float64, err error) {
+// addDegradedGroupMetrics adds the delivery latency and the lag of a group while its cluster was degraded,
+// and adds the records and the time that this covers to slowed. Both are limited to what catch-up traffic
+// has left.
+func (st *Stage) addDegradedGroupMetrics(g *Group, slowed *slowedShares) error {
 	if len(st.Degradation.Periods()) == 0 {
-		return 0, nil
+		return nil
 	}
-	delivery, lag := mergeBaselines(baselines)
+	delivery, lag := g.mergeBaselines()
 	whole := st.MeasuredPartOf(timespan.Span{From: 0, To: sim.Never})
-	for k := range st.Degradation.Periods() {
-		x := &st.Degradation.Periods()[k]
-		span, reads := st.MeasuredPartOf(x.Span), x.AtMeanLoad.Groups[group]
+	for i := range st.Degradation.Periods() {
+		x := &st.Degradation.Periods()[i]
+		span, reads := st.MeasuredPartOf(x.Span), x.AtMeanLoad.Groups[g.outcome.Index]
 		if reads == nil || span.To <= span.From {
 			continue
 		}
 		var healthyLag, slowest *stats.Sketch
 		for t := range x.Request.Topics {
 			topic := x.Request.Topics[t].TopicIndex
-			at := slices.Index(g.Spec.Topics, topic)
-			if at < 0 {
+			k := slices.Index(g.outcome.Spec.Topics, topic)
+			if k < 0 {
 				continue
 			}
 			healthy, err := st.Sampler.Baseline(st.Ctx, topic, x.PartitionRateOf(t), 0)
 			if err != nil {
-				return 0, err
+				return err
 			}
-			groupIndex, degraded := st.groupIndexInTopic(group, topic), &reads.DeliveryByTopic[t]
-			share := min(1-records[at],
-				degraded.RecordFraction*st.topicRecordsDuring(topic, span)/max(backlog.Epsilon,
-					st.topicRecordsDuring(topic, whole)))
-			baseline.MergeWithQuantileDelay(&g.Metrics.DeliveryLatencyByTopic[at], delivery, &degraded.Latency,
-				healthy.DeliveryLatencyByGroup[groupIndex], share*float64(delivery.Count())/float64(len(records)))
-			records[at], healthyLag = records[at]+share, healthy.LagTimeByGroup[groupIndex]
+			n, degraded := st.groupIndexInTopic(g.outcome.Index, topic), &reads.DeliveryByTopic[t]
+			total := max(backlog.Epsilon, st.topicRecordsDuring(topic, whole))
+			share := min(1-slowed.recordsByTopic[k], degraded.RecordFraction*st.topicRecordsDuring(topic, span)/total)
+			records := share * float64(delivery.Count()) / float64(len(slowed.recordsByTopic))
+			slow, fast := &degraded.Latency, healthy.DeliveryLatencyByGroup[n]
+			baseline.MergeWithQuantileDelay(&g.DeliveryLatencyByTopic[k], delivery, slow, fast, records)
+			slowed.recordsByTopic[k], healthyLag = slowed.recordsByTopic[k]+share, healthy.LagTimeByGroup[n]
 			if degraded.Latency.Count() > 0 && (slowest == nil || degraded.Latency.Max() > slowest.Max()) {
 				slowest = &degraded.Latency
 			}
 		}
-		if share := min(1-contendedTime-time, float64(span.To-span.From)/float64(whole.To-whole.From)); slowest != nil {
-			// If some records queue up, the sampled lag is unusable. The age of the others stands in.
-			baseline.MergeWithQuantileDelay(&g.Metrics.LagTime, lag, cmp.Or(reads.LagTime, slowest), healthyLag,
-				share*float64(lag.Count()))
-			g.Metrics.AddDegradedLagRecords(baselines, reads, share)
-			time += share
+		if slowest != nil {
+			share := min(1-slowed.contendedTime-slowed.degradedTime, float64(span.To-span.From)/float64(whole.To-whole.From))
+			// If some records queue up, the sampled lag is unusable. The age of the others replaces it.
+			baseline.MergeWithQuantileDelay(&g.LagTime, lag, cmp.Or(reads.LagTime, slowest), healthyLag, share*float64(lag.Count()))
+			g.addDegradedLagRecords(reads, share)
+			slowed.degradedTime += share
 		}
 	}
-	return time, nil
+	return nil
+}
+
+// addDegradedLagRecords adds the lag in records for a share of the lag-free time. It is the healthy
+// lag plus the records that are in flight to consumers.
+func (g *Group) addDegradedLagRecords(reads *impact.DegradedReads, share float64) {
+	var healthy, inFlight, none stats.Sketch
+	for _, b := range g.baselines {
+		healthy.MergeScaled(b.Baseline.LagRecords, b.MemberCountRatio, b.DurationNanos)
+	}
+	if reads.LagRecords != nil {
+		inFlight.MergeScaled(reads.LagRecords, reads.LagRecordsScale, float64(reads.LagRecords.Count()))
+	}
+	none.Add(0, 1)
+	baseline.MergeWithQuantileDelay(&g.LagRecords, &healthy, &inFlight, &none, share*float64(healthy.Count()))
 }
 
 // topicRecordsDuring returns the number of records that a topic receives during a period.

@@ -11,9 +11,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// addLinkDelays returns a latency distribution in which each delay applies to its share of the
+// withLinkDelays returns a latency distribution in which each delay applies to its share of the
 // records.
-func addLinkDelays(latency *stats.Sketch, delays []producers.LinkDelay) stats.Sketch {
+func withLinkDelays(latency *stats.Sketch, delays []producers.LinkDelay) stats.Sketch {
 	total := 0.0
 	for _, d := range delays {
 		total += d.Records
@@ -43,53 +43,53 @@ func (st *Stage) GroupLinkDelay(g *scenario.Group) time.Duration {
 	return delay
 }
 
-// AddLinkLatency adds the time on links to the produce and delivery latencies.
-func (st *Stage) AddLinkLatency() {
+// addLinkLatency adds the time on links to the produce and delivery latencies.
+func (st *Stage) addLinkLatency() {
 	if len(st.Spec.Links) == 0 {
 		return
 	}
-	byProducer := make([][]producers.LinkDelay, len(st.Producers.All()))
+	byProducer := make([][]producers.LinkDelay, len(st.produceLatencies))
 	for i := range st.Streams {
 		if s := &st.Streams[i]; s.ForwardingGroupIndex == setup.NoIndex && s.Config.Acks != scenario.AcksNone {
 			byProducer[s.ProducerIndex] = append(byProducer[s.ProducerIndex], st.Producers.WriteDelaysOf(s)...)
 		}
 	}
-	for i := range st.Producers.All() {
-		st.Producers.All()[i].Latency = addLinkDelays(&st.Producers.All()[i].Latency, byProducer[i])
+	for i, delays := range byProducer {
+		st.produceLatencies[i] = withLinkDelays(&st.produceLatencies[i], delays)
 	}
-	for _, g := range st.Consumers.Groups() {
-		byTopic := make([][]producers.LinkDelay, len(g.Spec.Topics))
-		for k := range g.Streams {
-			s := &g.Streams[k]
-			for _, d := range st.Producers.WriteDelaysOf(s.Stream) {
-				byTopic[s.GroupTopicIndex] = append(byTopic[s.GroupTopicIndex], producers.LinkDelay{
-					Delay: d.Delay/2 + st.GroupLinkDelay(g.Spec), Records: d.Records,
-				})
+	for i := range st.groups {
+		g := &st.groups[i]
+		byTopic := make([][]producers.LinkDelay, len(g.DeliveryLatencyByTopic))
+		for _, s := range g.outcome.Streams() {
+			for _, x := range st.Producers.WriteDelaysOf(s.Stream) {
+				x.Delay = x.Delay/2 + st.GroupLinkDelay(g.outcome.Spec) // A record is readable before its acknowledgement returns.
+				byTopic[s.TopicPosition] = append(byTopic[s.TopicPosition], x)
 			}
 		}
-		latencies := slices.Clone(g.Metrics.DeliveryLatencyByTopic) // Several groups may share the slice.
-		for t := range latencies {
-			latencies[t] = addLinkDelays(&latencies[t], byTopic[t])
+		latencies := make([]stats.Sketch, len(byTopic)) // Several groups may share the old list.
+		for k, delays := range byTopic {
+			latencies[k] = withLinkDelays(&g.DeliveryLatencyByTopic[k], delays)
 		}
-		g.Metrics.DeliveryLatencyByTopic = latencies
+		g.DeliveryLatencyByTopic = latencies
 	}
 }
 
 // CrossRegionDelay returns the distribution of the time until records have crossed a link.
 func (st *Stage) CrossRegionDelay() *stats.Sketch {
 	delay := new(stats.Sketch)
-	for i := range st.Producers.All() {
+	for i := range st.produceLatencies {
 		if st.Spec.PublishesRemotely(&st.Spec.Producers[i]) {
-			delay.Merge(&st.Producers.All()[i].Latency)
+			delay.Merge(&st.produceLatencies[i])
 		}
 	}
-	for i, g := range st.Consumers.Groups() {
-		if !st.Spec.CrossesLink(g.Spec) {
+	for i := range st.groups {
+		g := &st.groups[i]
+		if !st.Spec.CrossesLink(g.outcome.Spec) {
 			continue
 		}
 		var read stats.Sketch
-		for t := range g.Metrics.DeliveryLatencyByTopic {
-			read.Merge(&g.Metrics.DeliveryLatencyByTopic[t])
+		for t := range g.DeliveryLatencyByTopic {
+			read.Merge(&g.DeliveryLatencyByTopic[t])
 		}
 		buffered := st.forwardingBufferDelay(i)
 		delay.MergeScaled(&read, 1, float64(read.Count())-float64(buffered.Count()))
@@ -101,24 +101,8 @@ func (st *Stage) CrossRegionDelay() *stats.Sketch {
 // forwardingBufferDelay returns how long records wait in a forwarding group's producers while their
 // destination accepts no writes. The group has read these records on time.
 func (st *Stage) forwardingBufferDelay(group int) *stats.Sketch {
-	delay := new(stats.Sketch)
 	if len(st.Effects.ForwardingStallsOf(group)) == 0 {
-		return delay
+		return new(stats.Sketch)
 	}
-	w := producers.NewForwardingBuffer(st.Run, st.Effects, group)
-	loadEnd, last := st.LoadAndRunEnd()
-	for _, stalls := range w.OverlappingStalls() {
-		full := w.FullPeriodsOf(stalls, loadEnd)
-		for _, x := range stalls {
-			until := min(x.StallsNewRecordsUntil, loadEnd)
-			if len(full) > 0 {
-				until = min(until, full[0].From)
-			}
-			if end := min(x.To, last); until > x.From {
-				producers.AddFineUniformDistribution(delay, end.Sub(until), end.Sub(x.From),
-					x.RecordFraction*w.OfferedRecords(x.From, until))
-			}
-		}
-	}
-	return delay
+	return producers.NewForwardingBuffer(st.Run, st.Effects, group).Delay(st.LoadAndRunEnd())
 }

@@ -2,8 +2,9 @@
 // can say so. An approximation is a metric that is only estimated roughly. An omission is an effect that
 // is not computed at all, so an objective on its metric cannot pass.
 //
-// The package reads the scenario and the Facts that the model derives from it. It has no state, and does
-// not affect any simulated figure.
+// The package reads the scenario, the RunFacts of a run, and the Facts that facts.go derives from the prepared
+// setup.Scenario with functions of the stages. It has no state, and does not affect any simulated figure.
+// combinations.go warns about features whose interaction is not simulated.
 package limitations
 
 import (
@@ -12,30 +13,6 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
-
-// Facts are the properties of a scenario that only the flow model's own preparation can determine.
-type Facts struct {
-	MayOverloadBrokers bool // the mean load can exceed the brokers' capacity, with all zones or without one
-	HasBusyConnections bool // the connections of some cluster are near their limit
-	HasCleanedTopic    bool // log cleaners are simulated for some topic
-
-	HasThrottledProducer              bool // a producer exceeds its quota
-	HasSynchronousProducerNearQuota   bool
-	HasOversizedRecordsThatFailOthers bool // they also fail the rest of their batch or transaction
-	LosesProducers                    bool // a fault takes producer instances down
-
-	PeakInputRateByGroup []float64 // upper bound on the records/s that each consumer group receives
-	HasGroupNearQuota    bool
-	ReadsCleanedTopic    bool // a group reads a topic whose log cleaners are simulated
-	HasCoarseRetries     bool // a group has too many blocking retries to simulate each one
-	HasPooledForwarding  bool // a group that shares a node pool forwards records to another group
-
-	HasThrottledService             bool // a service that publishes exceeds its quota
-	ScalesServicesDown              bool // services get too many calls to simulate each one
-	FeedsServiceCallsThroughRollout bool // a rollout that can be rolled back publishes while groups call services
-	CallsPublishingService          bool // a group calls a service that publishes
-	HasPublishingLoop               bool // a group reads the records that its own calls publish
-}
 
 // Approximations lists the metrics that can differ from the batch model's in a scenario by more than the
 // tolerances in docs/accuracy.md. TestFlowModelAgreesWithBatchModel (package models) fails for any

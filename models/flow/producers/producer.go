@@ -98,7 +98,3 @@ func (ps *Producer) UnacknowledgedRecords(now sim.Time) float64 {
 	}
 	return sum
 }
-
-// MinRetainedLagWeight is the smallest fraction of a group's own lag distribution that remains after
-// producer delays are added. It preserves the group's highest lag.
-const MinRetainedLagWeight = 1e-3

@@ -10,9 +10,9 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// CountMovedSessions counts the expected number of sessions whose events are published to more than
+// countMovedSessions counts the expected number of sessions whose events are published to more than
 // one topic, because the user changes region or the producer fails over.
-func (st *Stage) CountMovedSessions(r *tally.Regions) {
+func (st *Stage) countMovedSessions(r *tally.Regions) {
 	add := func(sessions float64, from, to int) {
 		if r.MovedSessions += sessions; !st.Spec.TopicsMeet(from, to) {
 			r.SplitSessions += sessions
@@ -20,7 +20,7 @@ func (st *Stage) CountMovedSessions(r *tally.Regions) {
 	}
 	for i := range st.Streams {
 		s := &st.Streams[i]
-		p := &st.Producers.All()[s.ProducerIndex]
+		p := st.Producers.Outcome(s.ProducerIndex)
 		sessions := p.Spec.Sessions
 		if sessions == nil || s.SourceStreamIndex != i {
 			continue
@@ -33,7 +33,7 @@ func (st *Stage) CountMovedSessions(r *tally.Regions) {
 		previous := sim.Never
 		for _, x := range st.topicSwitches(i) {
 			// By Little's law, the open sessions are those that start within one mean length.
-			open := s.FractionOfProducerRate * float64(p.GeneratedRate().Rate(x.at)) / eventsPerSession * sessions.Length.Seconds()
+			open := s.FractionOfProducerRate * float64(p.GeneratedRateAt(x.at)) / eventsPerSession * sessions.Length.Seconds()
 			if previous != sim.Never { // Sessions that were open at the previous switch have been counted.
 				open *= 1 - survivalProbability(sessions, x.at-previous)
 			}

@@ -1,3 +1,14 @@
+// Package regions computes the results of scenarios with several clusters: the RPO and the RTO of each
+// failover, the records that a cluster loses before a mirror or a group has read them, and the sessions that
+// move between topics.
+//
+// It reads the outages of primary clusters, the destroyed clusters, the record streams, the outcomes of
+// producers and groups, and the groups' healthy latency, for which package latency runs the batch model. It
+// owns the lag of the mirrors at each outage. It changes only the tally.Counts that it is given.
+//
+//   - recovery_objectives.go: mirror lag, RPO and RTO.
+//   - unread_losses.go: acknowledged records that are lost unread.
+//   - session_moves.go: sessions that change region or fail over.
 package regions
 
 import (
@@ -7,6 +18,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/producers"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/standby"
+	"github.com/kafkasim/kafkasim/models/result/tally"
 )
 
 // Input holds the stages that this one uses.
@@ -19,7 +31,21 @@ type Input struct {
 	Latency   *latency.Stage
 }
 
-// A Stage holds the state of this stage in one run.
+// A Stage holds the outages of primary clusters in one run. Call MeasureMirrorLags before the other methods.
 type Stage struct {
 	Input
+	outages []outage
+}
+
+// An outage is an outage of a primary cluster, with the state of its mirrors.
+type outage struct {
+	*standby.PrimaryOutage
+	mirrorLag float64 // acknowledged records that the slowest mirror had yet to copy when the outage began
+}
+
+// AddToCounts counts the sessions that move, and turns the records that are lost unread into acknowledged
+// losses. counts must already hold the outcomes of all producers' records.
+func (st *Stage) AddToCounts(counts *tally.Counts) {
+	st.countMovedSessions(&counts.Regions)
+	st.countUnreadLosses(counts)
 }

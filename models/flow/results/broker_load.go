@@ -15,21 +15,21 @@ import (
 )
 
 // FillBrokerLoad fills in the traffic and utilization of all brokers, and adds overload warnings.
-func (st *Stage) FillBrokerLoad(s *tally.Counts, intervals []load.SteadyInterval) {
+func (st *Stage) FillBrokerLoad(counts *tally.Counts, intervals []load.SteadyInterval) {
 	brokers := st.Cluster.Brokers()
-	s.Brokers = make([]tally.Broker, len(brokers))
+	counts.Brokers = make([]tally.Broker, len(brokers))
 	machines := make([]machineUsage, len(brokers))
 	for b := range brokers {
-		s.Brokers[b] = st.newBrokerCounts()
+		counts.Brokers[b] = st.newBrokerCounts()
 		machines[b] = machineUsage{hardware: brokers[b].Hardware, burstCredit: load.NewBurstCredit(brokers[b].Hardware)}
 		machines[b].firstBrokerOnHost, machines[b].brokersOnHost = st.HostOf(b)
 		if st.Overload.OverloadedResourcesByBroker() != nil {
 			machines[b].wasOverloadedByResource = st.Overload.OverloadedResourcesByBroker()[b]
 		}
 	}
-	step := max(
-		st.Spec.Duration/time.Duration(min(setup.LoadSamplesPerRun, max(24, maxBrokerLoadSamples/len(brokers)))), time.Second)
-	var over overload.Stats
+	sampleCount := min(setup.LoadSamplesPerRun, max(24, maxBrokerLoadSamples/len(brokers)))
+	step := max(st.Spec.Duration/time.Duration(sampleCount), time.Second)
+	var overloads overload.Stats
 	for i := range intervals {
 		w := &intervals[i]
 		samples := st.Load.SampleLoad(max(w.From, sim.Time(st.Spec.Warmup)), w.To, step)
@@ -43,22 +43,21 @@ func (st *Stage) FillBrokerLoad(s *tally.Counts, intervals []load.SteadyInterval
 				x := &samples[k]
 				var t load.Traffic
 				t.SetTotal(w, b, x.BytesPerSecond)
-				addToCounts(&t, &s.Brokers[b], uint64(x.Seconds+1))
+				addToCounts(&t, &counts.Brokers[b], uint64(x.Seconds+1))
 				var total *hostLoad
 				if loads := hostLoads[machines[b].firstBrokerOnHost]; loads != nil {
 					total = &loads[k]
 				}
-				// Simulate covers the regular traffic.
-				if use := machines[b].addTraffic(&t, total, x.RequestCores[clusterIndex],
-					x.Seconds); w.ExtraTrafficByBroker != nil && !w.UsesSpareCapacity {
-					recordOverloads(&over, x.At, &machines[b], &use)
+				use := machines[b].addTraffic(&t, total, x.RequestCores[clusterIndex], x.Seconds)
+				if w.ExtraTrafficByBroker != nil && !w.UsesSpareCapacity { // Package overload covers the regular traffic.
+					recordOverloads(&overloads, x.At, &machines[b], &use)
 				}
 			}
 		}
 	}
-	st.Warn(over.Warnings(result.UnsimulatedOverloadWarning)...)
-	st.hasUnsimulatedOverload = over != overload.Stats{}
-	fillUtilization(s, machines)
+	st.Warn(overloads.Warnings(result.UnsimulatedOverloadWarning)...)
+	st.hasUnsimulatedOverload = overloads != overload.Stats{}
+	fillUtilization(counts, machines)
 }
 
 // newBrokerCounts returns a broker's empty traffic distributions. Incoming traffic and disk writes share
@@ -79,12 +78,12 @@ func addToCounts(t *load.Traffic, b *tally.Broker, weight uint64) {
 	}
 }
 
-// CrossZoneTraffic adds up the bytes between racks. Replicas that catch up are assumed to fetch from
+// crossZoneTraffic adds up the bytes between racks. Replicas that catch up are assumed to fetch from
 // another rack.
-func (st *Stage) CrossZoneTraffic(intervals []load.SteadyInterval) tally.CrossZoneTraffic {
+func (st *Stage) crossZoneTraffic() tally.CrossZoneTraffic {
 	sum := tally.CrossZoneTraffic{Seconds: (st.Spec.Duration - st.Spec.Warmup).Seconds()}
-	for i := range intervals {
-		w := &intervals[i]
+	for i := range st.intervals {
+		w := &st.intervals[i]
 		span := st.MeasuredPartOf(timespan.Span{From: w.From, To: w.To})
 		if span.To <= span.From {
 			continue
@@ -97,8 +96,8 @@ func (st *Stage) CrossZoneTraffic(intervals []load.SteadyInterval) tally.CrossZo
 		}
 		for b, extra := range w.ExtraTrafficByBroker {
 			if extra.NetworkIn != 0 && len(st.Racks.Names[st.Cluster.ClusterOf(kafka.BrokerID(b+1))]) > 1 {
-				sum.Replication += float64(
-					(extra.NetworkIn - st.Consumers.RemoteReadRate(kafka.BrokerID(b+1), w.From)) * span.To.Sub(span.From).Seconds())
+				fromBrokers := extra.NetworkIn - st.Consumers.RemoteReadRate(kafka.BrokerID(b+1), w.From)
+				sum.Replication += float64(fromBrokers * span.To.Sub(span.From).Seconds())
 			}
 		}
 	}

@@ -13,8 +13,8 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// TimeSeries returns all time series of the run, on the scenario's shared time grid.
-func (st *Stage) TimeSeries(intervals []load.SteadyInterval) []result.Series {
+// timeSeries returns all time series of the run, on the scenario's shared time grid.
+func (st *Stage) timeSeries() []result.Series {
 	layout := &st.SeriesLayout
 	names := slices.Clip(layout.Names) // Clip the shared slice, because a member count series is appended for each group.
 	for g := range st.Spec.Groups {
@@ -24,30 +24,29 @@ func (st *Stage) TimeSeries(intervals []load.SteadyInterval) []result.Series {
 	for i, name := range names {
 		series[i] = result.Series{Name: name, Values: make([]float64, count)}
 	}
-	loadEnd, _ := st.LoadAndRunEnd()
 	for k := range count {
-		now := sim.Time(st.TimeGrid.Start).Add(time.Duration(k) * st.TimeGrid.Step)
-		before := max(now.Add(-st.TimeGrid.Step), 0)
+		before, now := st.stepBefore(k)
 		generated, offered := 0.0, 0.0
-		for i := range st.Producers.All() {
-			generated = generated + st.Producers.All()[i].GeneratedRecords(before, now)
-			offered = offered + st.Producers.All()[i].OfferedRecords(before, now)
+		for i := range st.Spec.Producers {
+			p := st.Producers.Outcome(i)
+			generated, offered = generated+p.GeneratedRecords(before, now), offered+p.OfferedRecords(before, now)
 		}
 		seconds := st.TimeGrid.Step.Seconds()
 		series[tally.GeneratedRateSeriesIndex].Values[k] = generated / seconds
-		series[tally.AckedRateSeriesIndex].Values[k] = max(0,
-			offered-st.unacknowledgedRecords(now)+st.unacknowledgedRecords(before)) / seconds
+		acked := offered - st.unacknowledgedRecords(now) + st.unacknowledgedRecords(before)
+		series[tally.AckedRateSeriesIndex].Values[k] = max(0, acked) / seconds
 		for _, x := range st.Effects.UnhealthyPeriods() {
 			if x.From <= now && now < x.To {
 				series[x.SeriesIndex].Values[k] += float64(x.PartitionCount)
 			}
 		}
 	}
-	for g, group := range st.Consumers.Groups() {
+	for g := range st.Spec.Groups {
+		points := st.Latency.OfGroup(g).LagSeries
 		for k := range count {
 			lag, age, members := math.NaN(), math.NaN(), math.NaN()
-			if k < len(group.Metrics.LagSeries) {
-				x := &group.Metrics.LagSeries[k]
+			if k < len(points) {
+				x := &points[k]
 				lag, age, members = x.LagRecords, x.OldestRecordAge.Seconds(), float64(x.MemberCount)
 			}
 			series[len(layout.Names)+g].Values[k] = members
@@ -57,34 +56,30 @@ func (st *Stage) TimeSeries(intervals []load.SteadyInterval) []result.Series {
 		st.fillCommittedLagSeries(g, series)
 	}
 	st.fillDeliveredSeries(series[layout.DeliveredSeriesIndex()].Values)
-	st.fillBrokerSeries(intervals, series, loadEnd)
+	st.fillBrokerSeries(series)
 	st.fillServiceSeries(series)
 	return series
 }
 
+// stepBefore returns the step of the time grid that ends at point k. It does not begin before the run.
+func (st *Stage) stepBefore(k int) (from, to sim.Time) {
+	to = sim.Time(st.TimeGrid.Start).Add(time.Duration(k) * st.TimeGrid.Step)
+	return max(to.Add(-st.TimeGrid.Step), 0), to
+}
+
 // fillCommittedLagSeries fills in the series for the lag of a group's committed offsets.
 func (st *Stage) fillCommittedLagSeries(group int, series []result.Series) {
-	metrics := &st.Consumers.Groups()[group].Metrics
-	valuesPerPoint := len(metrics.CommittedLags) / max(1, len(metrics.LagSeries))
-	add := func(topic, partition, i int) {
-		line, has := st.SeriesLayout.CommittedLagSeriesIndex(group, topic, partition)
+	g := st.Consumers.Outcome(group)
+	points := len(g.LagSeries())
+	for lag := range g.CommittedLags() {
+		line, has := st.SeriesLayout.CommittedLagSeriesIndex(group, lag.Topic, lag.Partition)
 		for k := 0; has && k < len(series[line].Values); k++ {
-			if k < len(metrics.LagSeries) {
-				tally.AddToSeries(&series[line], k, rounding.ToInt(max(0, metrics.CommittedLags[k*valuesPerPoint+i])))
+			if k < points {
+				tally.AddToSeries(&series[line], k, rounding.ToInt(max(0, lag.At(k))))
 			} else {
 				series[line].Values[k] = math.NaN()
 			}
 		}
-	}
-	g := st.Consumers.Groups()[group]
-	if !g.Metrics.TracksLagByPartition {
-		for i, topic := range g.Spec.Topics {
-			add(topic, 0, i)
-		}
-		return
-	}
-	for i := range g.Partitions {
-		add(g.Spec.Topics[g.Partitions[i].TopicIndex], g.Partitions[i].PartitionNumber, i)
 	}
 }
 
@@ -93,8 +88,8 @@ func (st *Stage) fillCommittedLagSeries(group int, series []result.Series) {
 func (st *Stage) seriesPointCount() int {
 	loadEnd, _ := st.LoadAndRunEnd()
 	count := int(loadEnd.Sub(0)/st.TimeGrid.Step) + 1
-	for _, g := range st.Consumers.Groups() {
-		count = max(count, len(g.Metrics.LagSeries))
+	for _, g := range st.Consumers.Outcomes() {
+		count = max(count, len(g.LagSeries()))
 	}
 	return min(count, st.TimeGrid.Count)
 }
@@ -103,8 +98,8 @@ func (st *Stage) seriesPointCount() int {
 // they are still pending or lost.
 func (st *Stage) unacknowledgedRecords(now sim.Time) float64 {
 	sum := 0.0
-	for i := range st.Producers.All() {
-		sum += st.Producers.All()[i].UnacknowledgedRecords(now)
+	for i := range st.Spec.Producers {
+		sum += st.Producers.Outcome(i).UnacknowledgedRecords(now)
 	}
 	return sum
 }
@@ -115,18 +110,16 @@ func (st *Stage) addExtraLoadToSeries(series []result.Series) {
 	for i := range st.Load.Extra() {
 		s := &st.Load.Extra()[i]
 		for k := range series[0].Values {
-			now := sim.Time(st.TimeGrid.Start).Add(time.Duration(k) * st.TimeGrid.Step)
+			_, now := st.stepBefore(k)
 			share := min(now, s.To).Sub(max(now.Add(-st.TimeGrid.Step), s.From)).Seconds() / st.TimeGrid.Step.Seconds()
 			if share <= 0 {
 				continue
 			}
 			for n, b := range s.Brokers {
-				series[st.SeriesLayout.BrokerSeriesIndex(int(b)-1, tally.SeriesNetworkIn)].Values[k] += share *
-					s.TrafficOf(n).NetworkIn
-				series[st.SeriesLayout.BrokerSeriesIndex(int(b)-1, tally.SeriesNetworkOut)].Values[k] += share *
-					s.TrafficOf(n).NetworkOut
-				series[st.SeriesLayout.BrokerSeriesIndex(int(b)-1, tally.SeriesDiskWrite)].Values[k] += share *
-					s.TrafficOf(n).DiskWrite
+				t := s.TrafficOf(n)
+				series[st.SeriesLayout.BrokerSeriesIndex(int(b)-1, tally.SeriesNetworkIn)].Values[k] += share * t.NetworkIn
+				series[st.SeriesLayout.BrokerSeriesIndex(int(b)-1, tally.SeriesNetworkOut)].Values[k] += share * t.NetworkOut
+				series[st.SeriesLayout.BrokerSeriesIndex(int(b)-1, tally.SeriesDiskWrite)].Values[k] += share * t.DiskWrite
 			}
 		}
 	}
@@ -134,15 +127,16 @@ func (st *Stage) addExtraLoadToSeries(series []result.Series) {
 
 // fillBrokerSeries fills in the load of each broker, if the brokers are few enough to have
 // individual series.
-func (st *Stage) fillBrokerSeries(intervals []load.SteadyInterval, series []result.Series, loadEnd sim.Time) {
+func (st *Stage) fillBrokerSeries(series []result.Series) {
 	layout := &st.SeriesLayout
 	if layout.BrokerCount() == 0 {
 		return
 	}
+	loadEnd, _ := st.LoadAndRunEnd()
 	bytes := make([]float64, len(st.Streams))
-	for _, w := range intervals {
+	for _, w := range st.intervals {
 		for k := range series[0].Values {
-			now := sim.Time(st.TimeGrid.Start).Add(time.Duration(k) * st.TimeGrid.Step)
+			_, now := st.stepBefore(k)
 			if now < w.From || now >= w.To && w.To < loadEnd {
 				continue
 			}
@@ -167,14 +161,13 @@ func (st *Stage) fillBrokerSeries(intervals []load.SteadyInterval, series []resu
 func (st *Stage) fillDeliveredSeries(values []float64) {
 	// cumulative records processed by the slowest group, by topic and time series point
 	slowest := make([][]float64, len(st.Spec.Topics))
-	for _, g := range st.Consumers.Groups() {
-		points, topics := g.Metrics.DeliveryProgress.CountsByPointAndTopic, len(g.Spec.Topics)
+	for _, g := range st.Consumers.Outcomes() {
 		for i, t := range g.Spec.Topics {
 			if slowest[t] == nil {
 				slowest[t] = slices.Repeat([]float64{math.Inf(1)}, len(values))
 			}
 			for k := range values {
-				slowest[t][k] = min(slowest[t][k], points[min(k, len(points)/topics-1)*topics+i])
+				slowest[t][k] = min(slowest[t][k], g.ProcessedRecords(i, k))
 			}
 		}
 	}

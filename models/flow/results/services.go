@@ -2,7 +2,6 @@ package results
 
 import (
 	"slices"
-	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/baseline"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -13,31 +12,31 @@ import (
 )
 
 // fillServiceResults fills in the results of the services and their callers.
-func (st *Stage) fillServiceResults(s *tally.Counts) {
+func (st *Stage) fillServiceResults(counts *tally.Counts) {
 	if st.ServiceModel == nil {
 		return
 	}
 	loadEnd, _ := st.LoadAndRunEnd()
-	s.RequestCountsByCaller = slices.Clone(st.Calls.ServiceRun().RequestCounts)
+	run := st.Calls.ServiceRun()
+	counts.RequestCountsByCaller = slices.Clone(run.RequestCounts)
 	for i := range st.Spec.Services {
 		v := &st.Spec.Services[i]
 		busy := st.sumOverServiceIntervals(0, loadEnd, func(x *timelapse.IntervalResult) float64 {
 			return x.BusyThreadSecondsByService[i]
 		})
-		s.Services = append(s.Services, tally.Service{
+		counts.Services = append(counts.Services, tally.Service{
 			AvailableThreadSeconds: float64(v.Instances*v.Threads) * st.Spec.Duration.Seconds(), BusyThreadSeconds: busy,
 		})
 		if v.Publishes == nil {
 			continue
 		}
-		for g, group := range st.Consumers.Groups() {
+		for g := range st.Spec.Groups {
 			if k := slices.Index(st.Spec.Groups[g].Topics, st.Spec.Producers[*v.Publishes].Topic); k >= 0 {
 				var age stats.Sketch
-				baseline.MergeWithOffset(&age, &group.Metrics.DeliveryLatencyByTopic[k],
-					float64(st.Calls.ServiceRun().MeanTimeToPublish[i]))
-				for caller := range s.RequestCountsByCaller {
-					s.RequestCountsByCaller[caller].TimeUntilWriteVisible.MergeScaled(&age, 1,
-						st.Calls.ServiceRun().CallsBetween(caller, i, 0, loadEnd))
+				baseline.MergeWithOffset(&age, &st.Latency.OfGroup(g).DeliveryLatencyByTopic[k], float64(run.MeanTimeToPublish[i]))
+				for caller := range counts.RequestCountsByCaller {
+					calls := run.CallsBetween(caller, i, 0, loadEnd)
+					counts.RequestCountsByCaller[caller].TimeUntilWriteVisible.MergeScaled(&age, 1, calls)
 				}
 			}
 		}
@@ -62,25 +61,24 @@ func (st *Stage) fillServiceSeries(series []result.Series) {
 	if st.ServiceModel == nil {
 		return
 	}
-	seconds := st.TimeGrid.Step.Seconds()
-	for k := range series[0].Values {
-		now := sim.Time(st.TimeGrid.Start).Add(time.Duration(k) * st.TimeGrid.Step)
-		before := max(now.Add(-st.TimeGrid.Step), 0)
-		for caller := range st.Spec.Requests {
-			series[st.SeriesLayout.RequestRateSeriesIndex()].Values[k] += st.ServiceModel.RequestsBetween(caller, before,
-				now) / seconds
+	layout, seconds := &st.SeriesLayout, st.TimeGrid.Step.Seconds()
+	requests, answers := series[layout.RequestRateSeriesIndex()].Values, series[layout.RequestRateSeriesIndex()+1].Values
+	for k := range requests {
+		before, now := st.stepBefore(k)
+		perSecond := func(value func(*timelapse.IntervalResult) float64) float64 {
+			return st.sumOverServiceIntervals(before, now, value) / seconds
 		}
-		series[st.SeriesLayout.RequestRateSeriesIndex()+1].Values[k] = st.sumOverServiceIntervals(before, now,
-			func(x *timelapse.IntervalResult) float64 { return x.AnsweredRequests }) / seconds
-		if i, found := st.SeriesLayout.WrongResultsSeriesIndex(); found {
-			series[i].Values[k] = st.sumOverServiceIntervals(before, now, func(x *timelapse.IntervalResult) float64 {
-				return x.WrongResults
-			}) / seconds
+		for caller := range st.Spec.Requests {
+			requests[k] += st.ServiceModel.RequestsBetween(caller, before, now) / seconds
+		}
+		answers[k] = perSecond(func(x *timelapse.IntervalResult) float64 { return x.AnsweredRequests })
+		if i, found := layout.WrongResultsSeriesIndex(); found {
+			series[i].Values[k] = perSecond(func(x *timelapse.IntervalResult) float64 { return x.WrongResults })
 		}
 		for i := range st.Spec.Services {
+			busy := perSecond(func(x *timelapse.IntervalResult) float64 { return x.BusyThreadSecondsByService[i] })
 			threads := float64(st.Spec.Services[i].Instances * st.Spec.Services[i].Threads)
-			series[st.SeriesLayout.ServiceBusySeriesIndex(i)].Values[k] = st.sumOverServiceIntervals(before, now,
-				func(x *timelapse.IntervalResult) float64 { return x.BusyThreadSecondsByService[i] }) / seconds / threads
+			series[layout.ServiceBusySeriesIndex(i)].Values[k] = busy / threads
 		}
 	}
 }

@@ -1,6 +1,22 @@
+// Package results assembles the result of a run: the counts, in the same tally.Counts that the batch model
+// fills, the time series, the warnings and the omissions.
+//
+// It reads the outputs of all stages in its Input. It owns the intervals of steady broker load, and notes
+// whether traffic that package overload does not simulate overloaded a broker. Outside itself, it warns about
+// that overload, moves the topology's time cursor to compute loads and log sizes, and closes the metrics of
+// the groups (consumers.Outcome.Counts).
+//
+//   - counts.go: the outcome of every record, and the worst-case loss.
+//   - series.go: the time series of clients and brokers.
+//   - broker_load.go: the traffic of brokers and between racks.
+//   - utilization.go: the utilization of machines, including shared hosts.
+//   - storage.go: compaction and tiered storage.
+//   - services.go: the counts and time series of services.
 package results
 
 import (
+	"slices"
+
 	"github.com/kafkasim/kafkasim/models/flow/calls"
 	"github.com/kafkasim/kafkasim/models/flow/catchup"
 	"github.com/kafkasim/kafkasim/models/flow/cleaners"
@@ -10,12 +26,17 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/effects"
 	"github.com/kafkasim/kafkasim/models/flow/faults"
 	"github.com/kafkasim/kafkasim/models/flow/incidents"
+	"github.com/kafkasim/kafkasim/models/flow/latency"
+	"github.com/kafkasim/kafkasim/models/flow/limitations"
 	"github.com/kafkasim/kafkasim/models/flow/load"
 	"github.com/kafkasim/kafkasim/models/flow/overload"
 	"github.com/kafkasim/kafkasim/models/flow/producers"
 	"github.com/kafkasim/kafkasim/models/flow/regions"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/windowing"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/tally"
+	"github.com/kafkasim/kafkasim/sim/bug"
 )
 
 // Input holds the stages that this one uses.
@@ -33,14 +54,64 @@ type Input struct {
 	Producers   *producers.Stage
 	Calls       *calls.Stage
 	Consumers   *consumers.Stage
+	Latency     *latency.Stage
 	Regions     *regions.Stage
 	Windowing   *windowing.Stage
 }
 
-// A Stage holds the state of this stage in one run.
+// A Stage assembles the result of one run. Call one of Replication, SummaryCounts and RecordCounts.
 type Stage struct {
 	Input
+	intervals              []load.SteadyInterval
 	hasUnsimulatedOverload bool // catch-up traffic or reads from disk overloaded a broker
 }
 
-func (st *Stage) HasUnsimulatedOverload() bool { return st.hasUnsimulatedOverload }
+// Replication returns the complete result of the run with the given number. It requires Latency.Estimate. If
+// the counts do not account for every record, it returns the result together with an error.
+func (st *Stage) Replication(number int) (result.Replication, error) {
+	st.intervals = st.Load.SteadyIntervals(st.Degradation.Spans())
+	series := st.timeSeries()
+	counts := st.RecordCounts()
+	counts.Regions.Delay, counts.Regions.Recoveries = st.Latency.CrossRegionDelay(), st.Regions.Recoveries()
+	st.fillCompaction(counts)
+	st.FillBrokerLoad(counts, st.intervals)
+	counts.CrossZone = st.crossZoneTraffic()
+	out := result.Replication{
+		Index: number, Observations: counts.MetricObservations(), Series: series,
+		Decisions: st.Consumers.ScalingDecisions(), Operator: st.CatchUp.OperatorLog(),
+		Reassignment: st.CatchUp.ClusterOperations().LongestReassignment(), Overloads: st.Overload.Overloads(),
+	}
+	out.Omissions = append(st.omissions(), result.ForwardingOmissions(st.Spec, out.Observations)...)
+	out.AddWarnings(slices.Concat(st.Warnings(), counts.UnfinishedActivityWarnings())...)
+	out.AddWarnings(result.KEDAStuckWarnings(out.Decisions, st.Spec.Duration+st.Spec.Drain)...)
+	if err := result.CheckRecordConservation(out); err != nil {
+		return out, bug.Errorf("%v", err)
+	}
+	return out, nil
+}
+
+// SteadyIntervals returns the intervals from which Replication computed the load of the brokers.
+func (st *Stage) SteadyIntervals() []load.SteadyInterval { return st.intervals }
+
+// SummaryCounts is like RecordCounts. For a run without faults it adds the traffic between racks and the work
+// of the log cleaners, which the yearly model reports for a healthy cluster.
+func (st *Stage) SummaryCounts() *tally.Counts {
+	counts := st.RecordCounts()
+	if len(st.Spec.Faults) == 0 {
+		st.intervals = st.Load.SteadyIntervals(st.Degradation.Spans())
+		counts.CrossZone = st.crossZoneTraffic()
+		st.fillCompaction(counts)
+	}
+	return counts
+}
+
+// omissions returns what the flow model did not compute in this run.
+func (st *Stage) omissions() []result.Omission {
+	facts := limitations.RunFacts{
+		IsOverloaded:               len(st.Overload.Overloads()) > 0,
+		HasUnsimulatedOverload:     st.hasUnsimulatedOverload,
+		ProducersBehindCatchUp:     st.Latency.ProducersBehindCatchUp(),
+		LongestStallsWithoutQuorum: st.Incidents.LongestStallsWithoutQuorum(),
+	}
+	return append(slices.Clone(st.ScenarioOmissions), limitations.RunOmissions(st.Spec, facts)...)
+}

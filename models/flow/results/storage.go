@@ -5,8 +5,8 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// FillCompaction adds the sizes of the compacted topics and the cleaners' work to the counts.
-func (st *Stage) FillCompaction(counts *tally.Counts) {
+// fillCompaction adds the sizes of the compacted topics and the cleaners' work to the counts.
+func (st *Stage) fillCompaction(counts *tally.Counts) {
 	if !st.Spec.HasCompactedTopic() {
 		return
 	}
@@ -36,8 +36,8 @@ func (st *Stage) tieredCounts() *tally.TieredStorage {
 		return nil
 	}
 	c := st.Disks.TieredCounts()
-	for _, g := range st.Consumers.Groups() {
-		c.ReadBytes, c.ReadBytesByGroup = c.ReadBytes+g.RemoteReads.Bytes, append(c.ReadBytesByGroup, g.RemoteReads.Bytes)
+	for _, g := range st.Consumers.Outcomes() {
+		c.ReadBytes, c.ReadBytesByGroup = c.ReadBytes+g.RemoteReadBytes(), append(c.ReadBytesByGroup, g.RemoteReadBytes())
 	}
 	return c
 }

@@ -53,34 +53,34 @@ func (m *machineUsage) addTraffic(own *load.Traffic, total *hostLoad, requestCor
 
 // fillUtilization records the busiest resource of each broker and the busiest broker for each
 // resource.
-func fillUtilization(s *tally.Counts, machines []machineUsage) {
+func fillUtilization(counts *tally.Counts, machines []machineUsage) {
 	if machines[0].elapsedSeconds == 0 { // Report no utilization if the whole load fell within the warm-up.
 		return
 	}
-	s.UtilizationByResource = make([]tally.ResourceUtilization, len(machines[0].busySecondsByResource))
+	counts.UtilizationByResource = make([]tally.ResourceUtilization, len(machines[0].busySecondsByResource))
 	raise := func(x *tally.Utilization, v float64) {
 		*x = tally.Utilization{BusyFraction: max(x.BusyFraction, min(v, 1)), Known: true}
 	}
 	for b := range machines {
-		m := &machines[b]
+		m, broker := &machines[b], &counts.Brokers[b]
 		for r := range m.busySecondsByResource {
-			resource := &s.UtilizationByResource[r]
+			resource := &counts.UtilizationByResource[r]
 			resource.Name = host.Resource(r).String()
-			for _, x := range []*tally.Utilization{&resource.MeanUtilization, &s.Brokers[b].MeanUtilization, &s.MeanUtilization} {
+			for _, x := range []*tally.Utilization{&resource.MeanUtilization, &broker.MeanUtilization, &counts.MeanUtilization} {
 				raise(x, m.busySecondsByResource[r]/m.elapsedSeconds)
 			}
-			for _, x := range []*tally.Utilization{&resource.PeakUtilization, &s.Brokers[b].PeakUtilization, &s.PeakUtilization} {
+			for _, x := range []*tally.Utilization{&resource.PeakUtilization, &broker.PeakUtilization, &counts.PeakUtilization} {
 				raise(x, m.peakUtilization[r])
 			}
 		}
 	}
 	// Report one "network" resource with the utilization of the busier direction, as the batch
 	// model does.
-	in, out := &s.UtilizationByResource[host.NetworkIn], &s.UtilizationByResource[host.NetworkOut]
+	in, out := &counts.UtilizationByResource[host.NetworkIn], &counts.UtilizationByResource[host.NetworkOut]
 	network := tally.ResourceUtilization{Name: "network", MeanUtilization: in.MeanUtilization, PeakUtilization: in.PeakUtilization}
 	raise(&network.MeanUtilization, out.MeanUtilization.BusyFraction)
 	raise(&network.PeakUtilization, out.PeakUtilization.BusyFraction)
-	s.UtilizationByResource = append(s.UtilizationByResource, network)
+	counts.UtilizationByResource = append(counts.UtilizationByResource, network)
 }
 
 // recordOverloads counts the resources of a machine that are overloaded for the first time.
@@ -91,4 +91,34 @@ func recordOverloads(o *overload.Stats, at sim.Time, m *machineUsage, use *[4]fl
 			o.Add(r, at, m.burstCredit.CanBurst(host.Resource(r)))
 		}
 	}
+}
+
+// A hostLoad is the total load of the brokers on a shared host at one time.
+type hostLoad struct {
+	traffic      load.Traffic
+	cpu          float64 // CPU utilization, including slow_cpu faults
+	diskSlowdown float64 // the largest slow_disk factor of any broker; 0 if there is none
+}
+
+// sumHostLoads returns the load of each shared host at each sample, indexed by the host's first
+// broker. The entries of other brokers are nil.
+func sumHostLoads(iv *load.SteadyInterval, machines []machineUsage, samples []load.Sample) [][]hostLoad {
+	loads := make([][]hostLoad, len(machines))
+	for b := range machines {
+		m := &machines[b]
+		if m.brokersOnHost == 1 {
+			continue
+		}
+		if b == m.firstBrokerOnHost {
+			loads[b] = make([]hostLoad, len(samples))
+		}
+		for k := range samples {
+			t, l := load.Traffic{}, &loads[m.firstBrokerOnHost][k]
+			t.SetTotal(iv, b, samples[k].BytesPerSecond)
+			l.traffic.Add(&t)
+			l.cpu += m.slowdown.ApplyToCPU(t.CPUUtilization(m.hardware), m.hardware)
+			l.diskSlowdown = max(l.diskSlowdown, m.slowdown.Disk)
+		}
+	}
+	return loads
 }

@@ -26,25 +26,23 @@ type Recording struct {
 	Incidents []incidents.SampledIncident // the worst affected topic of each incident, the worst incident first
 }
 
-// A SceneRecorder builds a Recording from the data that a scraper collects. It never affects the
-// results. A nil recorder does nothing.
+// A SceneRecorder builds the Recording of one pass over a run.
 type SceneRecorder struct {
-	*Stage
+	Input
 	scene    *playback.Scene
-	scraper  *Scraper
+	scraper  *Scraper // provides the nodes and the high watermarks, at the scene's regular sample times
 	samplers []groupSampler
 }
 
-// start resets the recorder for a pass over the run, and makes the scraper use the scene's sample times.
-func (s *SceneRecorder) start(d *Stage, scraper *Scraper) {
-	if s == nil {
-		return
+// NewSceneRecorder returns a recorder for a pass that has not been simulated yet. Pass its ObserveGroup method
+// to consumers.Stage.Observe, and call Finish at the end.
+func NewSceneRecorder(in Input) *SceneRecorder {
+	step := max(time.Millisecond, in.Spec.Duration/regularSceneSamples)
+	clock := scrape.Clock{FirstScrapeAt: -step, ScrapeInterval: step, ScrapeCount: regularSceneSamples + 2}
+	return &SceneRecorder{
+		Input: in, scene: playback.NewScene(in.Spec), scraper: newScraper(in, clock),
+		samplers: make([]groupSampler, len(in.Spec.Groups)),
 	}
-	*s = SceneRecorder{
-		Stage: d, scraper: scraper, scene: playback.NewScene(d.Spec), samplers: make([]groupSampler, len(d.Spec.Groups)),
-	}
-	step := max(time.Millisecond, d.Spec.Duration/regularSceneSamples)
-	scraper.ScrapedMetrics.Clock = scrape.Clock{FirstScrapeAt: -step, ScrapeInterval: step, ScrapeCount: regularSceneSamples + 2}
 }
 
 // sortedTimes returns time 0 and those of the given times that are within the scene, in order.
@@ -79,7 +77,7 @@ func (s *SceneRecorder) trackOf(periods []statePeriod) (t playback.Track) {
 // recordNode records the state of a broker or controller. The active controller is left out, because
 // the flow model determines it only in some scenarios.
 func (s *SceneRecorder) recordNode(n int) {
-	node, cluster := &s.scene.Nodes[n], s.scraper.ScrapedMetrics.Nodes[n].ClusterIndex
+	node, cluster := &s.scene.Nodes[n], s.scraper.metrics.Nodes[n].ClusterIndex
 	var outages, starts, fenced []statePeriod
 	for _, x := range s.Faults.ControllerOutages() {
 		if node.IsControllerOnly && x.ClusterIndex == cluster && faults.FirstControllerID+x.Voter == node.ID {
@@ -104,8 +102,8 @@ func (s *SceneRecorder) recordNode(n int) {
 		default:
 			starts = append(starts, statePeriod{timespan.Span{From: b.RestartAt(), To: fencing.To}, playback.Starting})
 		}
-		if outages = append(outages, outage); b.Partition == nil ||
-			slices.Contains(b.Partition.FencedBrokers, kafka.BrokerID(n+1)) {
+		outages = append(outages, outage)
+		if b.Partition == nil || slices.Contains(b.Partition.FencedBrokers, kafka.BrokerID(n+1)) {
 			fenced = append(fenced, statePeriod{fencing, 1})
 		}
 	}
@@ -141,7 +139,7 @@ func (s *SceneRecorder) slowPeriods(cluster, brokerID int) (periods []statePerio
 	return periods
 }
 
-// Finish completes the recording of a run.
+// Finish completes the recording. It takes the totals of the losses from the result of the run.
 func (s *SceneRecorder) Finish(out *result.Replication) *Recording {
 	s.scene.End = max(1, playback.MillisOf(s.Spec.Duration))
 	for _, g := range s.scene.Groups {
@@ -149,10 +147,13 @@ func (s *SceneRecorder) Finish(out *result.Replication) *Recording {
 			s.scene.End = max(s.scene.End, g.Lag[n-1].At)
 		}
 	}
+	s.scraper.addBrokers()
+	s.scraper.addControllers()
+	histories := s.scraper.addPartitions() // This also restores the initial placement, which recordNode reads.
 	for n := range s.scene.Nodes {
 		s.recordNode(n)
 	}
-	s.recordPartitions()
+	s.recordPartitions(histories)
 	s.recordProducersAndLosses(out.Observations)
 	return &Recording{s.scene, s.Spec, s.Incidents.WorstIncidents()}
 }

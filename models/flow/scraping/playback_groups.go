@@ -2,6 +2,7 @@ package scraping
 
 import (
 	"math"
+	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/consumers"
 	"github.com/kafkasim/kafkasim/models/flow/rounding"
@@ -9,53 +10,49 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A groupSampler holds what a SceneRecorder remembers about a group between two steps.
+// A groupSampler records the tracks of a group while the group is simulated.
 type groupSampler struct {
+	group            *consumers.View
+	output           *playback.Group
+	interval         time.Duration // between regular samples of the members
 	nextSampleAt     sim.Time
 	blockedCount     int
 	sampledLag       float64
 	skipped, deleted playback.Track // cumulative numbers of records
 }
 
-// sampleGroup records a group after a step that ends at until. It samples the members' lag at regular
+// ObserveGroup returns the observer that records the tracks of a group.
+func (s *SceneRecorder) ObserveGroup(group int, v *consumers.View) consumers.Observer {
+	gs := &s.samplers[group]
+	gs.group, gs.output, gs.interval = v, &s.scene.Groups[group], s.scraper.metrics.ScrapeInterval
+	return gs
+}
+
+// ObserveUntil records the group after a step that ends at until. It samples the members' lag at regular
 // times, and whenever the group has changed noticeably.
-func (s *SceneRecorder) sampleGroup(index int, g *consumers.Group, until sim.Time) {
+func (gs *groupSampler) ObserveUntil(until sim.Time, _ time.Duration) {
 	const noticeableLagChange = 0.1 // relative to the previous sample
-	if s == nil {
-		return
-	}
-	out, sampler, from := &s.scene.Groups[index], &s.samplers[index], playback.MillisOf(g.Now)
-	lag, at := g.Metrics.PreviousStepLag.LagRecords, playback.MillisOf(until)
-	if lag == 0 && len(g.LaggingMembers)+len(g.BlockedPartitions) == 0 { // The step has no lag, and may last for hours.
+	out, step := gs.output, gs.group.Step()
+	from, at := playback.MillisOf(step.Start), playback.MillisOf(until)
+	if step.Lag == 0 && step.LaggingMembers+step.BlockedPartitions == 0 { // The step has no lag, and may last for hours.
 		at = from
 	}
-	before := sampler.sampledLag
-	isDue := until >= sampler.nextSampleAt || len(g.BlockedPartitions) != sampler.blockedCount ||
-		math.Abs(math.Round(lag)-before) > noticeableLagChange*before
+	isDue := until >= gs.nextSampleAt || step.BlockedPartitions != gs.blockedCount ||
+		math.Abs(math.Round(step.Lag)-gs.sampledLag) > noticeableLagChange*gs.sampledLag
 	for i := range out.Members {
 		state := &out.Members[i].State
-		if now := g.MemberState(int32(i), state.Last()); now != state.Last() {
+		if now := gs.group.MemberState(int32(i), state.Last()); now != state.Last() {
 			state.Set(from, now)
 			isDue = true
 		}
 	}
-	isRebalancing := g.RebalanceProgressAt != sim.Never
-	isDue = isDue || isRebalancing != (out.Rebalancing.Last() == 1)
-	out.Rebalancing.SetFlag(from, isRebalancing)
-	sampler.sampleLosses(g, at)
+	isDue = isDue || step.IsRebalancing != (out.Rebalancing.Last() == 1)
+	out.Rebalancing.SetFlag(from, step.IsRebalancing)
+	gs.skipped.Set(at, rounding.ToInt(step.Skipped))
+	gs.deleted.Set(at, rounding.ToInt(step.Deleted))
 	if isDue {
-		sampler.nextSampleAt, sampler.blockedCount = until.Add(s.scraper.ScrapedMetrics.ScrapeInterval), len(g.BlockedPartitions)
-		sampler.sampledLag = math.Round(lag)
-		g.SampleMembers(out.Members, from, at)
+		gs.nextSampleAt, gs.blockedCount, gs.sampledLag = until.Add(gs.interval), step.BlockedPartitions, math.Round(step.Lag)
+		gs.group.SampleMembers(out.Members, from, at)
 	}
-	out.Lag.Set(at, rounding.ToInt(lag))
-}
-
-func (gs *groupSampler) sampleLosses(g *consumers.Group, at playback.Millis) {
-	skipped, deleted := 0.0, 0.0
-	for _, n := range g.UnprocessedCountsByStream {
-		skipped, deleted = skipped+n.Skipped, deleted+n.Deleted
-	}
-	gs.skipped.Set(at, rounding.ToInt(skipped))
-	gs.deleted.Set(at, rounding.ToInt(deleted))
+	out.Lag.Set(at, rounding.ToInt(step.Lag))
 }

@@ -5,7 +5,6 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/producers"
 	"github.com/kafkasim/kafkasim/models/flow/rounding"
-	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/models/result/playback"
@@ -19,7 +18,7 @@ type lossTimes [eventlog.LostSkipped + 1]playback.Increments
 func (s *SceneRecorder) recordProducersAndLosses(observations []result.Observation) {
 	var times lossTimes
 	for i := range s.scene.Producers {
-		s.recordProducer(&s.scene.Producers[i], &s.Producers.All()[i], &times)
+		s.recordProducer(&s.scene.Producers[i], s.Producers.Outcome(i), &times)
 	}
 	for i := range s.samplers {
 		times[eventlog.LostSkipped].AddTrack(s.samplers[i].skipped)
@@ -81,74 +80,31 @@ func (s *SceneRecorder) defaultLossTimes(outcome eventlog.RecordOutcome) (list p
 }
 
 func (s *SceneRecorder) regularTimes() (times []sim.Time) {
-	for k := 1; k < s.scraper.ScrapedMetrics.ScrapeCount; k++ {
+	for k := 1; k < s.scraper.metrics.ScrapeCount; k++ {
 		times = append(times, s.scraper.scrapeTime(k))
 	}
 	return times
 }
 
-// producerSampleTimes returns the regular sample times and the turning points of a producer's buffer.
-func (s *SceneRecorder) producerSampleTimes(ps *producers.Producer) []sim.Time {
-	times := s.regularTimes()
-	for _, x := range ps.WriteStalls {
-		expiry := x.From.Add(ps.Spec.Config.DeliveryTimeout)
-		times = append(times, x.From.Add(playback.MinStall), min(x.To, expiry.Add(playback.MinStall)),
-			x.To.Add(-playback.Millis(1).Duration()), x.To)
+// recordProducer records a producer's buffers and crashes, and adds the times of its losses.
+func (s *SceneRecorder) recordProducer(out *playback.Producer, p producers.Outcome, losses *lossTimes) {
+	times := s.sortedTimes(append(s.regularTimes(), p.BufferTurningPoints(playback.MinStall)...))
+	for _, x := range p.SampleBuffers(times) {
+		at := playback.MillisOf(x.At)
+		losses[eventlog.LostToFullBuffer].Add(at, x.Dropped)
+		losses[eventlog.LostExpired].Add(at, x.Expired)
+		out.Buffered.Set(at, rounding.ToInt(x.Buffered))
+		out.BufferPercent.Set(at, rounding.ToInt(100*x.Buffered/max(1, x.Capacity)))
 	}
-	for _, x := range ps.DropPeriods {
-		times = append(times, x.From.Add(playback.MinStall), x.To)
+	if !p.HasCrashes() {
+		return
 	}
-	if ps.CrashEffects != nil {
-		for _, x := range ps.CrashEffects.Crashes {
-			times = append(times, x.From, x.To)
-		}
-	}
-	return s.sortedTimes(times)
-}
-
-// recordProducer estimates a producer's buffer from its stalls and its backlog, and adds the times of
-// its losses.
-func (s *SceneRecorder) recordProducer(out *playback.Producer, ps *producers.Producer, losses *lossTimes) {
-	capacity, backlog, before := ps.Buffer().Capacity(0), 0.0, sim.Time(0)
-	for _, now := range s.producerSampleTimes(ps) {
-		at := playback.MillisOf(now)
-		oldest := max(0, now-sim.Time(ps.Spec.Config.DeliveryTimeout)) // Older records have expired.
-		growth := ps.UnacceptedRecords(now) - ps.UnacceptedRecords(before)
-		overflow := max(0, backlog+growth-min(capacity, ps.GeneratedRecords(oldest, now)))
-		if backlog = max(0, backlog+growth-overflow); growth > -1 && growth < 1 { // The brokers accept exactly what is offered.
-			backlog, overflow = 0, 0
-		}
-		stalled, expired := ps.StalledRecords(before, now)
-		dropped := 0.0
-		for _, x := range timespan.Intersect([]timespan.Span{
-			{From: before, To: now},
-		}, timespan.Union(slices.Clone(ps.DropPeriods))) {
-			dropped += ps.OfferedRecords(x.From, x.To)
-		}
-		losses[eventlog.LostToFullBuffer].Add(at, dropped+overflow)
-		losses[eventlog.LostExpired].Add(at, expired+overflow+ps.RejectedRecords(now)-ps.RejectedRecords(before))
-		buffered := min(capacity, stalled+backlog)
-		out.Buffered.Set(at, rounding.ToInt(buffered))
-		out.BufferPercent.Set(at, rounding.ToInt(100*buffered/max(1, capacity)))
-		before = now
-	}
-	if ps.CrashEffects != nil {
-		s.recordProducerCrashes(out, ps, &losses[eventlog.LostToClientCrash])
-	}
-}
-
-func (s *SceneRecorder) recordProducerCrashes(out *playback.Producer, ps *producers.Producer, losses *playback.Increments) {
-	e, counted := ps.CrashEffects, 0.0
-	for _, now := range s.producerSampleTimes(ps) {
-		down := 0
-		for _, x := range e.Crashes {
-			if x.From <= now && now < x.To {
-				down += len(x.Instances)
-			}
-		}
+	counted := 0.0
+	for _, now := range times {
+		down, lost := p.CrashesAt(now)
 		out.Down.Set(playback.MillisOf(now), int64(min(down, out.Instances)))
-		if lost := e.GeneratedRate.Integral(now) - e.SurvivingRate.Integral(now) + e.StalledRecordsLostBy(now); lost > counted {
-			losses.Add(playback.MillisOf(now), lost-counted)
+		if lost > counted {
+			losses[eventlog.LostToClientCrash].Add(playback.MillisOf(now), lost-counted)
 			counted = lost
 		}
 	}

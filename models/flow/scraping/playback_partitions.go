@@ -13,10 +13,10 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-func (s *SceneRecorder) recordPartitions() {
-	scraped := &s.scraper.ScrapedMetrics
-	for id, interimLeaders := range s.interimLeadersByPartition() {
-		series, h := &scraped.Partitions[id], s.scraper.historyOf(s.Stage, int32(id), interimLeaders)
+func (s *SceneRecorder) recordPartitions(histories []partitionHistory) {
+	scraped := &s.scraper.metrics
+	for id, h := range histories {
+		series := &scraped.Partitions[id]
 		var ids []int
 		for _, b := range h.allHostingBrokers() {
 			ids = append(ids, s.Cluster.Broker(b).ID)
@@ -34,9 +34,8 @@ func (s *SceneRecorder) recordPartitions() {
 			o := &h.incidentOutcomes[i]
 			unclean.Add(playback.MillisOf(o.ElectionTime()), math.Round(o.UncleanElections))
 			for _, x := range o.ProduceStalls() {
-				stalls = append(stalls, statePeriod{
-					timespan.Span{From: o.At.Add(x.From).Add(playback.MinStall), To: o.At.Add(x.To)}, 1,
-				})
+				shown := timespan.Span{From: o.At.Add(x.From).Add(playback.MinStall), To: o.At.Add(x.To)}
+				stalls = append(stalls, statePeriod{shown, 1})
 			}
 		}
 		p.Stalled, p.UncleanElections = s.trackOf(stalls), unclean.Accumulate()

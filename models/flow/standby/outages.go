@@ -20,7 +20,6 @@ type PrimaryOutage struct {
 	// began, and ReadableAtByGroup the time from which a group could read new records.
 	UnreadByGroup     []float64
 	ReadableAtByGroup []sim.Time
-	MirrorLag         float64 // acknowledged records that the slowest mirror had yet to copy when the outage began
 }
 
 // findPrimaryOutages returns the outages of the producers' primary clusters, before any failover.

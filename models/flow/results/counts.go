@@ -7,42 +7,44 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/effects"
 	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/lossbound"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// BuildCounts returns all counts of the run except the broker load. Every record is counted under
-// exactly one outcome.
-func (st *Stage) BuildCounts() *tally.Counts {
-	s := &tally.Counts{
+// RecordCounts returns the counts of the run without the load of the brokers. Every record is counted under
+// exactly one outcome. It requires Latency.Collect or Latency.Estimate.
+func (st *Stage) RecordCounts() *tally.Counts {
+	counts := &tally.Counts{
 		Spec: st.SpecAt(-1), HasThrottledTimes: true, LoadPhaseDuration: st.Spec.Duration,
-		BrokerFencingCount: rounding.ToInt(st.Incidents.FencedBrokerCount()), Topics: st.Effects.TopicResults(),
+		BrokerFencingCount: rounding.ToInt(st.Incidents.FencedBrokerCount()), Topics: slices.Clone(st.Effects.TopicResults()),
 	}
-	s.ClusterOperations.Reassignments = st.CatchUp.ClusterOperations().Reassignments
-	s.ClusterOperations.RollingRestarts = st.CatchUp.ClusterOperations().RollingRestarts
-	s.ClusterOperations.MaxDiskUsedFraction, s.ClusterOperations.DiskFullAt = st.Disks.PeakDiskUsage()
-	st.markRecoveringTopics()
+	operations := &counts.ClusterOperations
+	operations.Reassignments = st.CatchUp.ClusterOperations().Reassignments
+	operations.RollingRestarts = st.CatchUp.ClusterOperations().RollingRestarts
+	operations.MaxDiskUsedFraction, operations.DiskFullAt = st.Disks.PeakDiskUsage()
+	st.markRecoveringTopics(counts.Topics)
 	unprocessed := st.Consumers.UnprocessedByProducer()
-	for i := range st.Producers.All() {
-		s.Producers = append(s.Producers, st.producerResults(i, unprocessed[i]))
+	for i := range st.Spec.Producers {
+		counts.Producers = append(counts.Producers, st.producerResults(i, unprocessed[i]))
 	}
-	for _, g := range st.Consumers.Groups() {
-		s.Groups = append(s.Groups, g.GroupResults(st.Effects.DuplicatedWritesByTopic()))
+	for i, g := range st.Consumers.Outcomes() {
+		final := &st.Latency.OfGroup(i).LagAndLatencyDistributions
+		counts.Groups = append(counts.Groups, g.Counts(final, st.Effects.DuplicatedWritesByTopic()))
 	}
-	st.Windowing.FillWindowResults(s)
-	s.Tiered = st.tieredCounts()
-	st.fillServiceResults(s)
-	st.Regions.CountMovedSessions(&s.Regions)
+	st.Windowing.AddToCounts(counts)
+	counts.Tiered = st.tieredCounts()
+	st.fillServiceResults(counts)
 	_, last := st.LoadAndRunEnd()
-	st.Consumers.NodePools().FillNodeMetrics(last, s)
-	st.Regions.CountUnreadLosses(s)
-	st.fillLossBound(s)
-	return s
+	st.Consumers.NodePools().FillNodeMetrics(last, counts)
+	st.Regions.AddToCounts(counts)
+	st.fillLossBound(counts)
+	return counts
 }
 
 // markRecoveringTopics marks the topics with a replica that is still on its way back into the ISR when the load ends.
-func (st *Stage) markRecoveringTopics() {
+func (st *Stage) markRecoveringTopics(topics []tally.Topic) {
 	end, _ := st.LoadAndRunEnd()
 	for i := range st.Faults.BrokerFaults() {
 		b := &st.Faults.BrokerFaults()[i]
@@ -58,9 +60,8 @@ func (st *Stage) markRecoveringTopics() {
 			hosted := slices.ContainsFunc(st.Cluster.Placement()[first:last], func(replicas []kafka.BrokerID) bool {
 				return slices.ContainsFunc(replicas, returns)
 			})
-			if hosted && st.Effects.TopicResults()[t].UnderReplicatedTime > 0 &&
-				b.OutOfSyncTimeOfPartitions(first, last) > end.Sub(b.At) {
-				st.Effects.TopicResults()[t].HasRecoveringReplica = true
+			if hosted && topics[t].UnderReplicatedTime > 0 && b.OutOfSyncTimeOfPartitions(first, last) > end.Sub(b.At) {
+				topics[t].HasRecoveringReplica = true
 			}
 		}
 	}
@@ -68,13 +69,10 @@ func (st *Stage) markRecoveringTopics() {
 
 // producerResults assigns each of a producer's records to one final outcome.
 func (st *Stage) producerResults(i int, unprocessed []consumers.UnprocessedRecords) tally.Producer {
-	w, losses := &st.Producers.All()[i], st.Effects.Losses()[i]
-	out := tally.Producer{ByTopic: w.ClientCountsByTopic(), Latency: &w.Latency}
-	if w.Backlog != nil {
-		out.ThrottledTime = w.Backlog.ThrottledTime
-	}
+	out, losses := st.Producers.Outcome(i).Counts(), st.Effects.Losses()[i]
+	out.Latency = st.Latency.OfProducer(i)
 	// A mean loss of less than one record must not become a run without losses every time.
-	random := rng.New(st.Seed, "producer/"+w.Spec.Name, "rounding of losses")
+	random := rng.New(st.Seed, "producer/"+st.Spec.Producers[i].Name, "rounding of losses")
 	uniform := random.Float64()
 	lostAcked := rounding.SumsDown(uniform, losses, func(l *effects.RecordLosses) float64 { return l.LostAcked })
 	unconfirmed := rounding.KeepingSum(losses, func(l *effects.RecordLosses) float64 { return l.LostUnconfirmed })
@@ -126,4 +124,23 @@ func (st *Stage) assignOutcomes(r *tally.TopicRecords, abortedFraction float64, 
 	// A backlog counts its phantom records without regard to incidents, which may expire the same ones.
 	r.WrittenButReportedFailed = min(expiredInFlight+later.WrittenButReportedFailed, r.Generated-r.LostToFullBuffer-r.LostExpired)
 	r.Delivered, r.Acked = left, r.Acked-min(expiredInFlight, max(0, r.Acked-r.LostAcked))
+}
+
+// fillLossBound adds the worst-case loss of acknowledged records to counts.
+func (st *Stage) fillLossBound(counts *tally.Counts) {
+	run := lossbound.Run{Seed: st.Seed, PriorUptime: st.PriorUptime, KeyShares: st.PartitionShareCache}
+	for i := range st.Faults.BrokerFaults() {
+		b := &st.Faults.BrokerFaults()[i]
+		if b.ScenarioFault.Kind == scenario.RollingRestart || b.IsOperatorStop { // Package lossbound times these steps itself.
+			continue
+		}
+		for _, id := range b.Brokers {
+			cluster := st.Cluster.ClusterOf(id)
+			run.Outages = append(run.Outages, lossbound.Outage{
+				Cluster: cluster, Broker: id - kafka.BrokerID(st.Cluster.BrokerIDOffset(cluster)),
+				StartAt: b.At.Sub(0), RestartAt: b.RestartAt().Sub(0), InSyncAt: b.InSyncAt().Sub(0),
+			})
+		}
+	}
+	run.Fill(counts)
 }

@@ -1,4 +1,4 @@
-package flow
+package limitations
 
 import (
 	"strings"
@@ -32,7 +32,7 @@ faults: [{at: 1 h, kind: add_partitions, topic: t, partitions: 6}]
 		if len(problems) > 0 {
 			t.Fatal(problems)
 		}
-		got := strings.Join(diag.Texts(combinationWarnings(&New(spec).precomputed)), "\n")
+		got := strings.Join(diag.Texts(CombinationWarnings(spec)), "\n")
 		if (got == "") != (c.want == "") || !strings.Contains(got, c.want) {
 			t.Errorf("%s=%s: got the warnings %q, want %q", c.path, c.value, got, c.want)
 		}

@@ -6,7 +6,8 @@ import (
 )
 
 // MemberState returns the playback state of a member whose previous state is given.
-func (g *Group) MemberState(i int32, previous int64) int64 {
+func (v *View) MemberState(i int32, previous int64) int64 {
+	g := v.group
 	switch m := &g.Membership.Members[i]; {
 	case !m.Up && (previous == playback.Absent || m.Leaving || g.Now <= 0):
 		return playback.Absent
@@ -22,7 +23,9 @@ func (g *Group) MemberState(i int32, previous int64) int64 {
 	return playback.Running
 }
 
-func (g *Group) SampleMembers(members []playback.Member, stepStart, at playback.Millis) {
+// SampleMembers records the partition count of each member at stepStart, and its lag at the given time.
+func (v *View) SampleMembers(members []playback.Member, stepStart, at playback.Millis) {
+	g := v.group
 	counts := make([]int64, len(members))
 	for p := range g.Partitions {
 		if owner := g.Partitions[p].OwnerIndex; owner != noOwner {

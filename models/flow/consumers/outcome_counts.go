@@ -7,10 +7,11 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// GroupResults returns the consumer group's rebalance, lag and delivery results for the run. Its
-// duplicates include the records that were written twice, because it reads both copies.
-func (g *Group) GroupResults(duplicatedWritesByTopic []float64) tally.Group {
-	v := &g.Metrics
+// Counts returns the group's rebalance, lag and delivery results, with the given distributions. Its
+// duplicates include the records that were written twice, because it reads both copies. The first call
+// closes the group's metrics: it ends open rebalance pauses, and discards duplicates in aborted transactions.
+func (o Outcome) Counts(final *LagAndLatencyDistributions, duplicatedWritesByTopic []float64) tally.Group {
+	g, v := o.group, &o.group.Metrics
 	for p := range g.Partitions { // End any rebalance pause that is still open, so that it counts until the end of the run.
 		if x := &g.Partitions[p]; x.OwnerIndex == noOwner && x.unownedSince > 0 && x.unownedSince != sim.Never &&
 			g.arrivedWhileBlocked(int32(p), g.Now) >= 1 {
@@ -20,7 +21,7 @@ func (g *Group) GroupResults(duplicatedWritesByTopic []float64) tally.Group {
 	out := tally.Group{
 		Rebalances:            int64(g.Membership.RebalanceCount() - v.initialRebalanceCount),
 		LongestRebalancePause: v.longestRebalancePause, HasRebalancePause: v.hadRebalancePause, LagPeak: v.lagPeak,
-		LagRecords: &v.LagRecords, LagTime: &v.LagTime, CommittedOffsetLag: &v.CommittedLag,
+		LagRecords: &final.LagRecords, LagTime: &final.LagTime, CommittedOffsetLag: &final.CommittedLag,
 		MemberCountDistribution: &v.memberCountDistribution, TotalMemberRunTime: v.totalMemberUptime,
 		ThrottledTime: g.quota.throttledTime, LongestRestore: g.state.LongestRestore(),
 	}
@@ -33,7 +34,7 @@ func (g *Group) GroupResults(duplicatedWritesByTopic []float64) tally.Group {
 	for k, t := range g.Spec.Topics {
 		out.ConsumptionByTopic = append(out.ConsumptionByTopic, tally.TopicConsumption{
 			DuplicatedRecords: rounding.ToInt(v.duplicatesByTopic[k] + duplicatedWritesByTopic[t]),
-			SupersededRecords: rounding.ToInt(g.supersededRecords(k)), DeliveryLatency: &v.DeliveryLatencyByTopic[k],
+			SupersededRecords: rounding.ToInt(g.supersededRecords(k)), DeliveryLatency: &final.DeliveryLatencyByTopic[k],
 		})
 	}
 	if g.Share != nil {

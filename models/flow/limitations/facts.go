@@ -1,4 +1,4 @@
-package flow
+package limitations
 
 import (
 	"slices"
@@ -8,24 +8,41 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/consumers"
 	"github.com/kafkasim/kafkasim/models/flow/degradation"
 	"github.com/kafkasim/kafkasim/models/flow/faults"
-	"github.com/kafkasim/kafkasim/models/flow/limitations"
 	"github.com/kafkasim/kafkasim/models/flow/load"
 	"github.com/kafkasim/kafkasim/models/flow/producers"
 	"github.com/kafkasim/kafkasim/models/flow/retry"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// Approximations lists the metrics that the flow model only estimates roughly in this scenario.
-func (m *Model) Approximations() []result.Approximation {
-	return limitations.Approximations(m.precomputed.Spec, limitationFacts(&m.precomputed))
+// Facts are the properties of a scenario that only the flow model's own preparation can determine.
+type Facts struct {
+	MayOverloadBrokers bool // the mean load can exceed the brokers' capacity, with all zones or without one
+	HasBusyConnections bool // the connections of some cluster are near their limit
+	HasCleanedTopic    bool // log cleaners are simulated for some topic
+
+	HasThrottledProducer              bool // a producer exceeds its quota
+	HasSynchronousProducerNearQuota   bool
+	HasOversizedRecordsThatFailOthers bool // they also fail the rest of their batch or transaction
+	LosesProducers                    bool // a fault takes producer instances down
+
+	PeakInputRateByGroup []float64 // upper bound on the records/s that each consumer group receives
+	HasGroupNearQuota    bool
+	ReadsCleanedTopic    bool // a group reads a topic whose log cleaners are simulated
+	HasCoarseRetries     bool // a group has too many blocking retries to simulate each one
+	HasPooledForwarding  bool // a group that shares a node pool forwards records to another group
+
+	HasThrottledService             bool // a service that publishes exceeds its quota
+	ScalesServicesDown              bool // services get too many calls to simulate each one
+	FeedsServiceCallsThroughRollout bool // a rollout that can be rolled back publishes while groups call services
+	CallsPublishingService          bool // a group calls a service that publishes
+	HasPublishingLoop               bool // a group reads the records that its own calls publish
 }
 
-// limitationFacts returns the results of the model's preparation that determine its approximations.
-func limitationFacts(p *setup.Scenario) *limitations.Facts {
-	f := &limitations.Facts{
+// FactsOf returns the results of the model's preparation that determine its approximations.
+func FactsOf(p *setup.Scenario) *Facts {
+	f := &Facts{
 		MayOverloadBrokers: mayOverloadBrokers(p),
 		HasBusyConnections: slices.ContainsFunc(p.BusyConnectionsByCluster, func(b setup.BusyConnections) bool {
 			return b.AreSlow || b.HasQueuedRequests || b.Utilization() > degradation.MinPlacedUtilization
@@ -97,13 +114,4 @@ func hasCoarseRetries(p *setup.Scenario, g *scenario.Group) bool {
 	merged, step := consumers.RetryResolution(f.Share*p.PeakGroupInputRate(g)*p.Spec.Duration.Seconds(),
 		consumers.RetryQueueCount(g, partitions), blocked, p.Spec.Duration)
 	return merged > 1 || max(step, setup.ShortestGroupStep) > blocked/consumers.TimeSlicesPerStep
-}
-
-// omissions returns what the flow model did not compute in this run.
-func (sm *simulation) omissions() []result.Omission {
-	return append(slices.Clone(sm.ScenarioOmissions), limitations.RunOmissions(sm.Spec, limitations.RunFacts{
-		IsOverloaded: len(sm.overload.Overloads()) > 0, HasUnsimulatedOverload: sm.results.HasUnsimulatedOverload(),
-		ProducersBehindCatchUp:     sm.latency.ProducersBehindCatchUp(),
-		LongestStallsWithoutQuorum: sm.incidents.LongestStallsWithoutQuorum(),
-	})...)
 }

@@ -1,0 +1,49 @@
+package consumers
+
+import (
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/eventtime"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/windows"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// DropsAndReplays returns the records that the group never processes, and those that it processes
+// twice, as disturbances of the kind replayKind. The numbers equal those of the group's record counts.
+func (o Outcome) DropsAndReplays(replayKind windows.DisturbanceKind) []windows.Disturbance {
+	g := o.group
+	dropped, replayed := 0.0, 0.0
+	for _, e := range g.UnprocessedCountsByStream {
+		dropped += e.Skipped + e.Deleted
+	}
+	for _, n := range g.Metrics.duplicatesByTopic {
+		replayed += n
+	}
+	return append(g.Metrics.droppedRecords.Disturbances(windows.Loss, dropped, g.Now, o.InputBetween),
+		g.Metrics.replayedRecords.Disturbances(replayKind, replayed, g.Now, o.InputBetween)...)
+}
+
+// PendingAtEnd returns the records that are still in the group's backlog when the run ends.
+func (o Outcome) PendingAtEnd(duration time.Duration) []windows.Disturbance {
+	g := o.group
+	pending := 0.0
+	for _, e := range g.UnprocessedCountsByStream {
+		pending += e.Pending
+	}
+	from := max(0, g.Now.Add(-g.Metrics.PreviousStepLag.OldestRecordAge))
+	if pending < 1 || from >= sim.Time(duration) {
+		return nil
+	}
+	share := pending / max(pending, o.InputBetween(from, g.Now))
+	return []windows.Disturbance{{
+		Kind: windows.Delay, From: from, To: g.Now, SessionShare: share, RecordShare: 1,
+		StreamTime: eventtime.FixedStreamTime(sim.Never),
+	}}
+}
+
+// OvertakenRecords returns the records of a stream that the group forwards behind newer ones, because it
+// merges partitions.
+func (o Outcome) OvertakenRecords(input *recordstream.Stream, loadEnd sim.Time) []windows.Disturbance {
+	return o.group.Merger.Delays(o.group, input, loadEnd)
+}

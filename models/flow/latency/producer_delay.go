@@ -1,0 +1,63 @@
+package latency
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/stats"
+)
+
+// minRetainedLagWeight is the smallest fraction of a group's own lag distribution that remains after
+// producer delays are added. It preserves the group's highest lag.
+const minRetainedLagWeight = 1e-3
+
+// addProducerDelay adds the time that records waited in producers to a group's delivery latency
+// and lag. As in the batch model, a record's age counts from when the application sent it.
+func (st *Stage) addProducerDelay(g *Group) {
+	for k, s := range g.outcome.Streams() {
+		delay := s.Delay()
+		if delay == nil {
+			continue
+		}
+		measured := g.outcome.StreamInputBetween(k, sim.Time(st.Spec.Warmup), s.RateCurve().End())
+		late, all := delay.DelayedRecords/delay.AcceptedRecords*measured, &g.DeliveryLatencyByTopic[s.TopicPosition]
+		var latency stats.Sketch
+		latency.MergeScaled(all, 1, max(0, float64(all.Count())-late))
+		latency.MergeScaled(&delay.Latency, 1, late)
+		g.setDeliveryLatency(s.TopicPosition, latency)
+		g.addDelayToLagTime(delay, late*g.outcome.SecondsPerRecord())
+		g.raiseLagSeries(delay.Samples, sim.Time(st.TimeGrid.Step))
+	}
+}
+
+// addDelayToLagTime adds the delays of records to the time lag, for as long as those records are in
+// the log but not yet processed. Where fetches are fast, that is only the time to process them.
+func (g *Group) addDelayToLagTime(delay *recordstream.Delay, processingSeconds float64) {
+	var ages stats.Sketch
+	var fast, slow time.Duration
+	for _, x := range delay.Samples {
+		if length := x.To.Sub(x.From); x.HasSlowFetches {
+			slow += length
+			ages.Add(int64(x.Longest), uint64(length))
+		} else {
+			fast += length
+		}
+	}
+	processing, own := min(fast.Seconds(), processingSeconds)*float64(time.Second), float64(g.LagTime.Count())
+	ages.MergeScaled(&g.LagTime, 1, max(own-processing-float64(slow), own*minRetainedLagWeight))
+	ages.MergeScaled(&delay.Latency, 1, processing)
+	g.LagTime = ages
+}
+
+// raiseLagSeries raises the age of the oldest record at each time series point to the delay of the
+// records that arrived since the previous point.
+func (g *Group) raiseLagSeries(samples []recordstream.DelaySample, interval sim.Time) {
+	g.LagSeries = slices.Clone(g.LagSeries) // The original belongs to the group's outcome.
+	for _, x := range samples {
+		for k := int(x.From/interval) + 1; k < len(g.LagSeries) && sim.Time(k-1)*interval < x.To; k++ {
+			g.LagSeries[k].OldestRecordAge = max(g.LagSeries[k].OldestRecordAge, x.Longest)
+		}
+	}
+}

@@ -1,0 +1,173 @@
+package producers
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/result/tally"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/stats"
+	"github.com/kafkasim/kafkasim/sim/unit"
+)
+
+// An Outcome describes a producer that has been simulated, with its clients for all clusters. The stages that
+// compute results see a producer only through its Outcome.
+type Outcome struct {
+	Spec     *scenario.Producer
+	producer *Producer
+}
+
+// Outcome returns the outcome of the producer with the given index in Spec.Producers.
+func (st *Stage) Outcome(producer int) Outcome {
+	return Outcome{Spec: st.producers[producer].Spec, producer: &st.producers[producer]}
+}
+
+// GeneratedRecords returns how many records the application generates between two times, including those
+// that the brokers do not accept.
+func (o Outcome) GeneratedRecords(from, to sim.Time) float64 {
+	return o.producer.GeneratedRecords(from, to)
+}
+
+// GeneratedRateAt returns the rate of the application's records, without those that crashes lose.
+func (o Outcome) GeneratedRateAt(at sim.Time) unit.Rate { return o.producer.GeneratedRate().Rate(at) }
+
+// OfferedRecords returns how many records the producer offers to the brokers between two times.
+func (o Outcome) OfferedRecords(from, to sim.Time) float64 {
+	return o.producer.OfferedRecords(from, to)
+}
+
+// OffersUntil returns when the producer offers its last record. With a backlog, that is after the load ends.
+func (o Outcome) OffersUntil() sim.Time { return o.producer.RateCurve.End() }
+
+// UnacknowledgedRecords returns how many of the records offered so far are pending or lost.
+func (o Outcome) UnacknowledgedRecords(now sim.Time) float64 {
+	return o.producer.UnacknowledgedRecords(now)
+}
+
+// Delays returns the latencies of the records that stalls and backlogs delayed, and the number of those
+// records, which includes the ones that expired. The caller must not change the distribution.
+func (o Outcome) Delays() (latency *stats.Sketch, records float64) {
+	return &o.producer.Latency, o.producer.DelayedRecords
+}
+
+// Counts returns the producer's throttled time, and for each topic the records that it generated and those
+// that its clients did not get acknowledged.
+func (o Outcome) Counts() tally.Producer {
+	counts := tally.Producer{ByTopic: o.producer.ClientCountsByTopic()}
+	if b := o.producer.Backlog; b != nil {
+		counts.ThrottledTime = b.ThrottledTime
+	}
+	return counts
+}
+
+// A CrashLoss is a period in which instances are down, and a fraction of the generated records is lost.
+type CrashLoss struct {
+	timespan.Span
+	RecordFraction float64
+}
+
+// CrashLosses returns the crashes during which the application generated records.
+func (o Outcome) CrashLosses() (all []CrashLoss) {
+	e := o.producer.CrashEffects
+	if e == nil {
+		return nil
+	}
+	for _, c := range e.Crashes {
+		if generated := e.GeneratedRate.Integral(c.To) - e.GeneratedRate.Integral(c.From); generated > 0 {
+			surviving := e.SurvivingRate.Integral(c.To) - e.SurvivingRate.Integral(c.From)
+			all = append(all, CrashLoss{c.Span, 1 - surviving/generated})
+		}
+	}
+	return all
+}
+
+// HasCrashes reports whether any instance crashes.
+func (o Outcome) HasCrashes() bool { return o.producer.CrashEffects != nil }
+
+// CrashesAt returns how many instances are down at a time, and how many records crashes have lost by then.
+// It requires HasCrashes.
+func (o Outcome) CrashesAt(now sim.Time) (instancesDown int, lostRecords float64) {
+	e := o.producer.CrashEffects
+	for _, x := range e.Crashes {
+		if x.From <= now && now < x.To {
+			instancesDown += len(x.Instances)
+		}
+	}
+	return instancesDown, e.GeneratedRate.Integral(now) - e.SurvivingRate.Integral(now) + e.StalledRecordsLostBy(now)
+}
+
+// BufferTurningPoints returns the times, in no particular order, at which the buffers begin or stop to fill.
+// A stall, an expiry or a drop counts only after it has lasted for noticeable.
+func (o Outcome) BufferTurningPoints(noticeable time.Duration) (times []sim.Time) {
+	p := o.producer
+	for _, x := range p.WriteStalls {
+		expiry := x.From.Add(p.Spec.Config.DeliveryTimeout)
+		times = append(times, x.From.Add(noticeable), min(x.To, expiry.Add(noticeable)), x.To.Add(-time.Millisecond), x.To)
+	}
+	for _, x := range p.DropPeriods {
+		times = append(times, x.From.Add(noticeable), x.To)
+	}
+	if p.CrashEffects != nil {
+		for _, x := range p.CrashEffects.Crashes {
+			times = append(times, x.From, x.To)
+		}
+	}
+	return times
+}
+
+// A BufferSample is the estimated state of the buffers of all of a producer's instances, in records.
+type BufferSample struct {
+	At                 sim.Time
+	Buffered, Capacity float64
+	// Dropped and Expired show when records were lost, namely since the previous sample. The overflow of a
+	// backlog counts as both, so only Counts has the true totals.
+	Dropped, Expired float64
+}
+
+// SampleBuffers estimates the buffers from the producer's stalls and backlog, at times in ascending order.
+func (o Outcome) SampleBuffers(times []sim.Time) []BufferSample {
+	p, samples := o.producer, make([]BufferSample, len(times))
+	capacity, drops := p.Buffer().Capacity(0), timespan.Union(slices.Clone(p.DropPeriods))
+	queued, before := 0.0, sim.Time(0)
+	for i, now := range times {
+		oldest := max(0, now-sim.Time(p.Spec.Config.DeliveryTimeout)) // Older records have expired.
+		growth := p.UnacceptedRecords(now) - p.UnacceptedRecords(before)
+		overflow := max(0, queued+growth-min(capacity, p.GeneratedRecords(oldest, now)))
+		if queued = max(0, queued+growth-overflow); growth > -1 && growth < 1 { // The brokers accept exactly what is offered.
+			queued, overflow = 0, 0
+		}
+		stalled, expired := p.StalledRecords(before, now)
+		dropped := 0.0
+		for _, x := range timespan.Intersect([]timespan.Span{{From: before, To: now}}, drops) {
+			dropped += p.OfferedRecords(x.From, x.To)
+		}
+		samples[i] = BufferSample{
+			At: now, Buffered: min(capacity, stalled+queued), Capacity: capacity, Dropped: dropped + overflow,
+			Expired: expired + overflow + p.RejectedRecords(now) - p.RejectedRecords(before),
+		}
+		before = now
+	}
+	return samples
+}
+
+// Delay returns how long the records of stalls wait in the buffer. It leaves out the
+// records that arrive while the buffer is full. last is the latest possible end of the run.
+func (b *Buffer) Delay(loadEnd, last sim.Time) *stats.Sketch {
+	delay := new(stats.Sketch)
+	for _, stalls := range b.OverlappingStalls() {
+		full := b.FullPeriodsOf(stalls, loadEnd)
+		for _, x := range stalls {
+			until := min(x.StallsNewRecordsUntil, loadEnd)
+			if len(full) > 0 {
+				until = min(until, full[0].From)
+			}
+			if end := min(x.To, last); until > x.From {
+				records := x.RecordFraction * b.OfferedRecords(x.From, until)
+				AddFineUniformDistribution(delay, end.Sub(until), end.Sub(x.From), records)
+			}
+		}
+	}
+	return delay
+}

@@ -1,0 +1,98 @@
+package regions
+
+import (
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/rounding"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/result/tally"
+)
+
+// countUnreadLosses counts records as lost if a cluster loses them before a mirror has copied them, or
+// before a group has read them. The sampled incident misses this loss, because it has neither a link
+// nor a backlog. A cluster that is destroyed loses all of the backlog, and one that returns only the
+// truncated part.
+func (st *Stage) countUnreadLosses(counts *tally.Counts) {
+	loadEnd, _ := st.LoadAndRunEnd()
+	p, destroyed, atRisk := st.Scenario, setup.NewByProducerTopic[float64](st.Spec), setup.NewByProducerTopic[float64](st.Spec)
+	destroyedByStream := st.destroyedBacklogs(true)
+	for _, o := range st.outages {
+		if o.From >= loadEnd || !slices.ContainsFunc(st.Standby.MirrorsToStandby(o.PrimaryOutage), func(g int) bool {
+			return st.Spec.CrossesLink(&st.Spec.Groups[g]) || o.UnreadByGroup[g] >= 1
+		}) {
+			continue
+		}
+		s := &st.Streams[o.PrimaryStream]
+		if *atRisk.Of(p, s) += o.mirrorLag; st.Faults.IsClusterDestroyed(st.Spec.Topics[s.TopicIndex].Cluster, o.SwitchedAt) {
+			destroyedByStream[s] = o.mirrorLag
+		}
+	}
+	for _, o := range st.outages {
+		if s := &st.Streams[o.PrimaryStream]; o.From < loadEnd && st.destroysOnlyCopy(o) {
+			destroyedByStream[s] = s.RecordsBetween(st.startOfUnmirroredHistory(o), o.From)
+		}
+	}
+	unreadByStream := st.destroyedBacklogs(false)
+	for i := range st.Streams {
+		s := &st.Streams[i]
+		switch lost, isCounted := destroyedByStream[s]; {
+		case isCounted: // The records that a mirror has copied survive, even if another group has not read them.
+			*destroyed.Of(p, s) += lost
+		case s.IsRerouted:
+			*destroyed.Of(p, s) += unreadByStream[s]
+		default: // As in the batch model, unread records that are still on a disk remain in flight.
+			*atRisk.Of(p, s) += unreadByStream[s]
+		}
+	}
+	round := func(topics []float64) []int64 {
+		return rounding.KeepingSum(topics, func(n *float64) float64 { return *n })
+	}
+	for i, lostInIncidents := range st.Consumers.LostWithUnfetchedTruncations() {
+		destroyed, atRisk := round(destroyed[i]), round(atRisk[i])
+		for k, lost := range round(lostInIncidents) {
+			t := &counts.Producers[i].ByTopic[k]
+			raiseAckedLoss(t, min(max(destroyed[k], lost, min(atRisk[k], t.Truncated)), t.Acked))
+		}
+		counts.Producers[i].SumTopics()
+	}
+}
+
+// raiseAckedLoss counts pending and then delivered records as lost, until the given number are.
+func raiseAckedLoss(t *tally.TopicRecords, lost int64) {
+	if lost <= t.LostAcked {
+		return
+	}
+	pending := min(lost-t.LostAcked, t.InFlightAtEnd)
+	delivered := min(lost-t.LostAcked-pending, t.Delivered)
+	t.LostAcked, t.InFlightAtEnd, t.Delivered = t.LostAcked+pending+delivered, t.InFlightAtEnd-pending, t.Delivered-delivered
+	t.Truncated = max(t.Truncated, t.LostAcked)
+}
+
+// destroysOnlyCopy reports whether a producer fails over from a destroyed cluster in which no mirror
+// or other group has read its records.
+func (st *Stage) destroysOnlyCopy(o outage) bool {
+	cluster := st.Spec.Topics[st.Streams[o.PrimaryStream].TopicIndex].Cluster
+	return o.StandbyStream != setup.NoIndex && len(st.Standby.GroupsOfStream(o.PrimaryStream)) == 0 &&
+		st.Faults.IsClusterDestroyed(cluster, o.SwitchedAt)
+}
+
+// destroyedBacklogs returns the records of each record stream that the slowest group never reads
+// because their cluster is destroyed: its backlog, and those that were waiting for a fetch across a
+// link. It considers either the mirrors or all other groups. Unlike mirrorLag, it also covers
+// producers without a standby.
+func (st *Stage) destroyedBacklogs(ofMirrors bool) map[*recordstream.Stream]float64 {
+	lost := map[*recordstream.Stream]float64{}
+	_, last := st.LoadAndRunEnd()
+	for _, g := range st.Consumers.Outcomes() {
+		at, hasOutage := g.LastFetchOutageStart()
+		if !hasOutage || st.Spec.IsMirror(g.Spec) != ofMirrors || !st.Faults.IsClusterDestroyed(g.Spec.Cluster, last) {
+			continue
+		}
+		for _, s := range g.Streams() {
+			awaitingFetch := s.RecordsBetween(max(0, at.Add(-st.Latency.GroupLinkDelay(g.Spec))), at)
+			lost[s.Stream] = max(lost[s.Stream], s.Pending+awaitingFetch)
+		}
+	}
+	return lost
+}
