@@ -24,18 +24,17 @@ import (
 )
 
 //nolint:gochecknoglobals // flags must be registered before the tests run
-var accuracyRunsFlag = flag.Int("day.runs", 0, "runs of each plane in TestFlowModelAccuracy; 0: 8 or 20, and 60 in make long")
+var accuracyRunsFlag = flag.Int("day.runs", 0, "runs of each plane in TestFlowModelAccuracy; 0: 20, and 60 in make long")
 
-// accuracyTestRunCount returns how many runs of each model TestFlowModelAccuracy compares. Scenarios that
-// must detect a deliberate bug, here or in internal/mutation, need 20. For the others, 8 are enough
-// to show gross errors.
-func accuracyTestRunCount(name string) int {
+// detectsDeliberateBug reports whether a scenario of TestFlowModelAccuracy must detect a deliberate
+// bug, here or in internal/mutation. Without -day.runs, make test runs only these scenarios.
+func detectsDeliberateBug(name string) bool {
 	switch name {
 	case "all-brokers-die", "broker-stays-away", "brokers-die-franz-go", "java-member-frozen", "leader-dies", "member-frozen",
 		"member-pauses", "only-leader-frozen", "two-racks-die":
-		return cmp.Or(*accuracyRunsFlag, effort.ByTestMode(0, 20, 60))
+		return true
 	}
-	return cmp.Or(*accuracyRunsFlag, effort.ByTestMode(0, 8, 60))
+	return false
 }
 
 // A metricTolerance names a metric on which the flow model must agree with the batch model, within
@@ -71,7 +70,10 @@ func TestFlowModelAccuracy(t *testing.T) {
 	for _, file := range accuracyScenarioFiles(t) {
 		name := strings.TrimSuffix(filepath.Base(file), ".yaml")
 		t.Run(name, func(t *testing.T) {
-			batchResult, flowResult := runBatchAndFlow(t, file, accuracyTestRunCount(name), nil)
+			if *accuracyRunsFlag == 0 && !detectsDeliberateBug(name) {
+				effort.SkipUnlessLong(t, "the scenarios that detect deliberate bugs")
+			}
+			batchResult, flowResult := runBatchAndFlow(t, file, cmp.Or(*accuracyRunsFlag, effort.ByTestMode(0, 20, 60)), nil)
 			if name == "leader-dies" {
 				checkDetectsWrongSessionTimeout(t, file, batchResult)
 			}

@@ -70,7 +70,7 @@ func simulate(t *testing.T, spec *scenario.Spec, workers int) *result.Set {
 
 // TestShippedScenarios checks that every embedded scenario meets the expectations in its file
 // without unexpected warnings, that its objectives get a conclusive verdict, and that no
-// replication exceeds the scenario's closed-form bounds. In make test, one scenario in eight has
+// replication exceeds the scenario's closed-form bounds. In make test, one scenario in 16 has
 // enough replications for conclusive verdicts; in make long, all do.
 func TestShippedScenarios(t *testing.T) {
 	var cache impact.Cache // Share one cache, so that similar scenarios reuse each other's simulated incidents.
@@ -98,7 +98,7 @@ func TestShippedScenarios(t *testing.T) {
 			if cheaper := fasterSubstituteForSlowScenario(e.Name); cheaper != "" {
 				effort.SkipUnlessLong(t, cheaper)
 			}
-			conclusive := effort.ByTestMode(false, i%8 == 0, true)
+			conclusive := effort.ByTestMode(false, i%16 == 0, true)
 			set := runAndCheckExpectations(t, e, spec, &cache, conclusive)
 			wantWarnings := expectedWarnings(e.Name)
 			for _, w := range set.Warnings {
@@ -154,14 +154,19 @@ const flowScenarioForShortMode = "consumers-away"
 func fasterSubstituteForSlowScenario(name string) string {
 	switch name {
 	case "viewing-history-year", "viewing-history-year-acks-all", "keystone-year", "standby-over-a-year", "zones-lost-over-years",
-		"disks-copied-slowly", "crashes-at-random", "netflix-incident", "netflix-incident-cured", "commit-before-processing":
+		"disks-copied-slowly", "crashes-at-random", "netflix-incident", "netflix-incident-cured", "commit-before-processing",
+		"machines-fail-in-pairs":
 		return "none, and .ci/run holds it against its baseline"
 	case "healthy-2000", "healthy-10000", "leader-kill-acks-1-2000", "leader-kill-acks-1-10000":
 		return "the same with fewer records a second"
 	case "upgrade-51-brokers":
 		return "restart-when-in-sync"
-	case "keystone-day":
+	case "keystone-day", "critical-data-with-a-standby":
 		return "netflix-day"
+	case "netflix-day-on-nodes", "flink-removes-too-soon", "storm-of-rebalances":
+		return "netflix-day-autoscaled"
+	case "one-hot-partition", "more-members-less-work", "emptied-at-once":
+		return "stuck-below-the-partitions"
 	case "region-evacuated-autoscaled":
 		return "region-evacuated"
 	case "standby-falls-behind":

@@ -33,14 +33,18 @@ const generatedScenarioFile = "generated.yaml"
 // TestGeneratedPairs generates scenarios that together cover every pair of features and faults. It
 // passes them to run, compare and check with each model, and to plan --cluster. The flow model and
 // the automatic choice must accept every valid scenario.
-// `make test` runs only the first scenarios, and `make long` runs all of them. To repeat one scenario:
+// `make test` runs only the first scenarios of the batch model and of plan, and `make long` runs all
+// of them. To repeat one scenario:
 //
 //	KAFKASIM_LONG=1 go test ./cmd/kafkasim -run 'TestGeneratedPairs/flow/^17$' -v
 func TestGeneratedPairs(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
-	for name, rowLimit := range map[string]int{"batch": 6, "flow": 4, "years": 1, planTarget: 6} {
+	for name, rowLimit := range map[string]int{"batch": 3, "flow": 0, "years": 0, planTarget: 3} {
 		t.Run(name, func(t *testing.T) {
+			if rowLimit == 0 { // The first scenario alone takes half a minute.
+				effort.SkipUnlessLong(t, "TestGeneratedScenarios")
+			}
 			t.Parallel()
 			tester, row := newScenarioTester(t, name), 0
 			for s := range tester.featureCatalog.PairwiseScenarios(tester.generatorTarget) {
@@ -65,7 +69,7 @@ func TestGeneratedPairs(t *testing.T) {
 func TestGeneratedScenarios(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
-	for model, count := range map[string]int{"batch": effort.ByTestMode(0, 20, 1500), "flow": effort.ByTestMode(0, 6, 200)} {
+	for model, count := range map[string]int{"batch": effort.ByTestMode(0, 8, 1500), "flow": effort.ByTestMode(0, 2, 200)} {
 		tester := newScenarioTester(t, model)
 		for seed := range count {
 			t.Run(fmt.Sprintf("%s/%d", model, seed), func(t *testing.T) {

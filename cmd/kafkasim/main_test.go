@@ -25,6 +25,7 @@ func TestScripts(t *testing.T) {
 		Cmds:                map[string]func(*testscript.TestScript, bool, []string){"exits": assertExitCode},
 		Setup: func(env *testscript.Env) error {
 			env.Setenv("COLUMNS", "100")
+			env.Setenv("GOGC", os.Getenv("GOGC")) // The Makefile raises it to save CPU time.
 			return nil
 		},
 	})

@@ -105,7 +105,7 @@ func TestPairwiseScenariosCoverEveryFeaturePair(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	c := newCatalog(t)
-	if every := effort.ByTestMode(6, 6, 1); every > 1 { // Use only a subset of the features to save time, except in long test mode.
+	if every := effort.ByTestMode(12, 12, 1); every > 1 { // Use only a subset of the features to save time, except in long test mode.
 		var kept []scenarioFeature
 		for i := 0; i < len(c.features); i += every {
 			kept = append(kept, c.features[i])

@@ -35,15 +35,20 @@ const (
 // that the comparison cannot pass by ignoring it.
 //
 // `make long` compares three scenarios per template with 30 runs each. `make test` compares one,
-// and uses 30 runs only if the first four differ by more than 20 %.
+// and uses 30 runs only if the first four differ by more than 20 %. It skips the slow templates.
 func TestModelsAgree(t *testing.T) {
 	effort.SkipIfShort(t)
 	files, err := filepath.Glob("testdata/*" + templateSuffix)
 	if err != nil || len(files) == 0 {
 		t.Fatalf("found %d templates: %v", len(files), err)
 	}
+	slow := []string{"add_partitions", "after_ack_rate", "broker_crash", "controller_quorum"}
 	for _, file := range files {
-		t.Run(strings.TrimSuffix(filepath.Base(file), templateSuffix), func(t *testing.T) {
+		name := strings.TrimSuffix(filepath.Base(file), templateSuffix)
+		t.Run(name, func(t *testing.T) {
+			if slices.Contains(slow, name) {
+				effort.SkipUnlessLong(t, "the other templates")
+			}
 			for seed := range effort.ByTestMode(0, 1, 3) {
 				t.Run(fmt.Sprint(seed), func(t *testing.T) { compareModels(t, file, seed) })
 			}

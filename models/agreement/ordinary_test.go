@@ -82,7 +82,7 @@ func ordinaryScenarios(t *testing.T) (all []namedScenario) {
 	}
 	count := *seedCount
 	if count == 0 {
-		count = effort.ByTestMode(0, 8, 200)
+		count = effort.ByTestMode(0, 2, 200)
 	}
 	for seed := *firstSeed; seed < *firstSeed+count; seed++ {
 		all = append(all, namedScenario{fmt.Sprint(seed), ordinary.Generate(seed)})

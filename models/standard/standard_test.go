@@ -151,12 +151,15 @@ func TestInapplicableFaultsAreSkipped(t *testing.T) {
 }
 
 // TestStandardFaultsApplyToEveryShippedScenario checks that the standard overrides are valid for every shipped
-// scenario, and that each skipped fault names what the setup lacks.
+// scenario, and that each skipped fault names what the setup lacks. make test checks every fourth scenario.
 func TestStandardFaultsApplyToEveryShippedScenario(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
 	reasons := []string{"are not spread over racks", "no consumer group starts with a consumer", "needs the flow model", "a standard fault may last", "has only 1 broker"}
-	for _, e := range scenarios.Embedded() {
+	for i, e := range scenarios.Embedded() {
+		if i%effort.ByTestMode(4, 4, 1) != 0 {
+			continue
+		}
 		spec, problems := scenarios.Parse(e.Name, e.Source, nil)
 		if len(problems) > 0 {
 			t.Fatal(e.Name, problems)

@@ -38,7 +38,7 @@ func TestFixesForShippedScenariosHelpWithOtherSeeds(t *testing.T) {
 // Each scenario gets about one fix.
 func TestFixesForRandomScenariosHelpWithOtherSeeds(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(effort.ByTestMode(1, 6, 250)) {
+	for seed := range uint64(effort.ByTestMode(1, 3, 250)) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			t.Parallel()
 			text := randomFaultScenario(seed)

@@ -20,7 +20,8 @@ import (
 
 // TestEveryFixReducesItsMetric applies each fix that is suggested for the scenarios in testdata and
 // testdata/cures on its own, reruns the scenario with the same seeds, and checks that the explained
-// metric decreases. It also checks that these scenarios cover every call of addFix.
+// metric decreases. make test runs every third case. make long runs all of them, and also checks that
+// they cover every call of addFix.
 func TestEveryFixReducesItsMetric(t *testing.T) {
 	var all []fixTestCase
 	for _, file := range globFiles(t, "testdata/*.txt", "testdata/cures/*.yaml") {
@@ -30,8 +31,8 @@ func TestEveryFixReducesItsMetric(t *testing.T) {
 	ran := 0
 	for i, x := range all {
 		t.Run(x.name, func(t *testing.T) {
-			if i%effort.ByTestMode(10, 1, 1) != 0 {
-				t.Skip("one in ten shows how it goes")
+			if i%effort.ByTestMode(10, 3, 1) != 0 {
+				t.Skip("make long runs every case")
 			}
 			ran++
 			explanation, runs := findExplanationWithFailureMode(t, &x)

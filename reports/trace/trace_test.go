@@ -88,7 +88,7 @@ func writeAndDecodeTrace(t *testing.T, s *eventlog.Log) []decodedEvent {
 // duration events, and every asynchronous span ends.
 func TestTraceIsWellFormed(t *testing.T) {
 	effort.SkipIfShort(t)
-	for _, name := range []string{"unclean-election-elr-on", "publish-buffer-full", "member-leaves-cooperative", "combined-leader-kill", "leader-pause-15s"}[:effort.ByTestMode(0, 3, 5)] {
+	for _, name := range []string{"unclean-election-elr-on", "publish-buffer-full", "member-leaves-cooperative", "combined-leader-kill", "leader-pause-15s"}[:effort.ByTestMode(0, 2, 5)] {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			events := writeAndDecodeTrace(t, recordScenarioEvents(t, name))

@@ -433,7 +433,7 @@ func TestDecodingNeverPanics(t *testing.T) {
 	options := []string{"metadata_min_age", "produce_request_timeout", "record_delivery_timeout", "retry_backoff", "max_buffered_records", "max_buffered_bytes", "x"}
 	optionValues := []string{"0", "1 s", "1 h", "20 ms", "1 MiB", "7", ""}
 	pick := func(from []string) string { return from[random.IntN(len(from))] }
-	for range effort.ByTestMode(400, 4000, 100_000) {
+	for range effort.ByTestMode(400, 1000, 100_000) {
 		scope := SettingScope(1 + random.IntN(4))
 		rules := scope.NamesAndRules().Rules()
 		var settings, extra []Setting

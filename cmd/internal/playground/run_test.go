@@ -118,7 +118,10 @@ func BenchmarkTour(b *testing.B) {
 func TestControlsShowTheEffectiveValues(t *testing.T) {
 	effort.SkipIfShort(t)
 	s := New(testConfig())
-	for _, listing := range newCatalog(&s.config).Scenarios {
+	for i, listing := range newCatalog(&s.config).Scenarios {
+		if i%effort.ByTestMode(4, 4, 1) != 0 {
+			continue
+		}
 		before, view := s.prepare(t.Context(), &request{Text: listing.Text})
 		var all edit
 		for _, p := range view.Panels {

@@ -351,7 +351,7 @@ func checkWithoutRuns(before, after []CurrentScenario) (failures, notes []string
 
 func TestCosmeticEditsPassAndDoNotMaskRegressions(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(effort.ByTestMode(1, 2, 20)) {
+	for seed := range uint64(effort.ByTestMode(1, 1, 20)) {
 		cache := map[string]*scenario.Spec{}
 		before := newProject(seed).parseScenarioFiles(t, cache)
 		for _, cosmetic := range harmlessScenarioEdits() {
