@@ -297,7 +297,7 @@ func mutations() []mutation {
 		},
 		{
 			description: "the flow model lets franz-go consumers keep their partitions when all brokers are down",
-			file:        "models/flow/consumers/cluster_outage.go",
+			file:        "models/flow/consumers/coordinator_outage.go",
 			old:         "!= scenario.FranzGo",
 			new:         "== scenario.FranzGo",
 			pkg:         flowTestPackage, testPattern: flowVsBatchTestPattern + "brokers-die-franz-go$",

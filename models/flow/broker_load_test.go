@@ -6,8 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/flow/coldreads"
-	"github.com/kafkasim/kafkasim/models/flow/consumers"
 	"github.com/kafkasim/kafkasim/models/flow/faults"
 	"github.com/kafkasim/kafkasim/models/flow/flowtest"
 	"github.com/kafkasim/kafkasim/models/flow/load"
@@ -116,55 +114,5 @@ func TestDiskOverloadsWhenBurstCreditRunsOut(t *testing.T) {
 	if len(warnings) > 0 || s.PeakUtilization.BusyFraction > 0.7 {
 		t.Errorf("as long as there is credit the day warns %q, and %.0f %% of the disk are in use; want two thirds",
 			warnings, 100*s.PeakUtilization.BusyFraction)
-	}
-}
-
-// TestLaggingGroupIsLimitedByDiskReads stops a consumer group for ten minutes. Its members could
-// process five times the load, but must read the backlog from disk. Each 30 MB/s disk needs 20 MB/s
-// for writes but gives half of its capacity to reads. Three brokers therefore deliver 45,000
-// records/s while 20,000 arrive.
-func TestLaggingGroupIsLimitedByDiskReads(t *testing.T) {
-	t.Parallel()
-	const text = `scenario: away
-duration: 1 h
-cluster: {brokers: 3, hardware: {profile: i3en.2xlarge, disk_write: 30 MB/s, disk_read: 30 MB/s, page_cache: 100 MB}}
-topics: [{name: t, partitions: 12, replication_factor: 3}]
-producers: [{name: p, topic: t, instances: 6, rate: 20k/s, record_size: 1 KB}]
-consumers: [{group: g, topics: [t], members: 12, processing: {time: 0.12 ms}, client: java, protocol: cooperative}]
-faults: [{at: 10 min, kind: consumer_stop, target: members of g, duration: 10 min}]
-`
-	catchUpTime := func(overrides ...string) (time.Duration, *consumers.Group) {
-		d := newTestSimulation(t, text, overrides...)
-		g := consumers.NewConsumerGroup(d.Spec, 0, d.Streams, d.NetworkDelayByCluster[0], 1)
-		g.Metrics.Initialize(d.Scenario, 0)
-		g.ColdReads = coldreads.New(1, d.Cluster.Broker(1).Hardware, d.load.MeanLoadOf)
-		g.FormGroup()
-		loadEnds, last := d.LoadAndRunEnd()
-		g.ScheduleFaults(d.Spec, 0)
-		g.Timeline = consumers.GroupTimeline{ReadOutages: nil, LoadEnd: loadEnds, RunEnd: last}
-		consumers.RunGroups(g)
-		for i, x := range slices.Backward(g.Metrics.LagSeries) {
-			if x.LagRecords > 20_000 {
-				return time.Duration(i)*g.Metrics.TimeSeriesInterval - 20*time.Minute, g
-			}
-		}
-		return 0, g
-	}
-	// The lag starts at 600 s. The group reads 45,000 records/s while 20,000 arrive, so the lag
-	// shrinks by 1.25 s per second. The last 5 s of the backlog come from the page cache.
-	fromDisk, g := catchUpTime()
-	if want := 480 * time.Second; !flowtest.IsNear(fromDisk, want, 30*time.Second) {
-		t.Errorf("it is level after %v, want %v", fromDisk, want)
-	}
-	if most := time.Duration(g.Metrics.LagTime.Max()); !flowtest.IsNear(most, 10*time.Minute, 15*time.Second) {
-		t.Errorf("it is up to %v behind, want the ten minutes", most)
-	}
-	if n := len(g.ColdReads.DiskReadLoads); n != 1 ||
-		!flowtest.IsNear(time.Duration(g.ColdReads.DiskReadLoads[0].UniformTraffic.DiskRead), 15e6, 1e6) {
-		t.Errorf("disks have %d surges, want one of 15 MB/s: %v", n, g.ColdReads.DiskReadLoads)
-	}
-	if fromMemory, g := catchUpTime("cluster.hardware.page_cache",
-		"100 GB"); !flowtest.IsNear(fromMemory, 150*time.Second, 20*time.Second) || len(g.ColdReads.DiskReadLoads) > 0 {
-		t.Errorf("from memory it is level after %v, want 2m30s; disks: %v", fromMemory, g.ColdReads.DiskReadLoads)
 	}
 }

@@ -44,14 +44,14 @@ const gainStep = 0.05
 
 // scheduleGains schedules the periods in which a group's readable partitions receive the records that
 // avoid stalled ones.
-func (g *Group) scheduleGains() {
+func (a *unevenArrivals) scheduleGains(g *Group) {
 	for k := 0; k < len(g.Streams) && g.Share == nil; k++ {
 		for _, x := range g.Streams[k].Steerings() {
 			current := 1.0
 			change := func(at sim.Time, gain float64) {
 				if gain = 1 + float64(gainStep*math.Round((gain-1)/gainStep)); gain != current {
 					current = gain
-					g.scheduleAction(at, func() { g.setGain(k, gain) })
+					g.scheduleAction(at, func() { a.setGain(g, k, gain) })
 				}
 			}
 			for i, gain := range x.Gains {
@@ -63,35 +63,33 @@ func (g *Group) scheduleGains() {
 	}
 }
 
-func (g *Group) setGain(stream int, gain float64) {
-	a := &g.connectivity.arrivals
+func (a *unevenArrivals) setGain(g *Group, stream int, gain float64) {
 	if a.gainByStream == nil {
 		a.gainByStream = slices.Repeat([]float64{1}, len(g.Streams))
 	}
 	a.gainByStream[stream] = gain
 	for p := range g.Partitions {
 		if g.Partitions[p].TopicIndex == g.Streams[stream].GroupTopicIndex {
-			g.updateArrivalShare(int32(p))
+			a.updateArrivalShare(g, int32(p))
 		}
 	}
 }
 
 // withhold changes the share of a partition's new records that wait in their producers.
-func (g *Group) withhold(p int32, change float64) {
-	a := &g.connectivity.arrivals
+func (a *unevenArrivals) withhold(g *Group, p int32, change float64) {
 	if a.withheldShares == nil {
 		a.withheldShares = make([]float64, len(g.Partitions))
 	}
 	if a.withheldShares[p] += change; a.withheldShares[p] < backlog.Epsilon {
 		a.withheldShares[p] = 0
 	}
-	g.updateArrivalShare(p)
+	a.updateArrivalShare(g, p)
 }
 
 // updateArrivalShare applies the current gains and withheld share to a partition. It leaves out the topics
 // that gain partitions, whose shares follow their Partitioning.
-func (g *Group) updateArrivalShare(p int32) {
-	a, x := &g.connectivity.arrivals, &g.Partitions[p]
+func (a *unevenArrivals) updateArrivalShare(g *Group, p int32) {
+	x := &g.Partitions[p]
 	if x.BlockedSince == sim.Never {
 		g.adjustMemberShares(p, x.OwnerIndex, -1)
 		defer g.adjustMemberShares(p, x.OwnerIndex, 1)
@@ -113,5 +111,5 @@ func (g *Group) updateArrivalShare(p int32) {
 		}
 		s.currentFractions[x.PartitionNumber] = share
 	}
-	g.identicalMemberSetsStale = true
+	g.identical.isStale = true
 }

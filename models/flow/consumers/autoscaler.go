@@ -40,8 +40,8 @@ func newAutoscalerState(config *scenario.Group, streams, partitions int, seed ui
 		secondsSinceCommitByMember: make([]float64, config.MaxMembers()),
 	}
 	if autoscale.NeedsOffsets(config.Autoscaler) {
-		s.offsetsByPartition, s.needsPerPartitionOffsets = make([]autoscale.PartitionOffsets, partitions),
-			autoscale.NeedsPerPartitionOffsets(config.Autoscaler)
+		s.offsetsByPartition = make([]autoscale.PartitionOffsets, partitions)
+		s.needsPerPartitionOffsets = autoscale.NeedsPerPartitionOffsets(config.Autoscaler)
 	}
 	return s
 }
@@ -54,23 +54,20 @@ func (s *autoscalerState) nextEvaluation() sim.Time {
 	return sim.Time(s.scaler.NextEvaluationAt())
 }
 
-// evaluateAutoscaler runs the autoscaler once and starts or stops pods according to its decision.
-func (g *Group) evaluateAutoscaler() {
-	s := g.autoscaler
-	g.updateAutoscalerView()
+// evaluate runs the autoscaler once and starts or stops pods according to its decision.
+func (s *autoscalerState) evaluate(g *Group) {
+	s.observeGroup(g)
 	d := s.scaler.Evaluate(&s.observedState)
 	s.decisionHistory.AddIfChanged(time.Duration(g.Now), s.desiredPodCount, d)
 	for s.desiredPodCount < d.Members && s.desiredPodCount < g.Spec.MaxPods() {
-		g.deployment.PlacePod(s.desiredPodCount, g.Now.Sub(0))
-		g.schedulePod(s.desiredPodCount)
+		g.pods.add(g, s.desiredPodCount)
 		s.desiredPodCount++
 	}
 	for s.desiredPodCount > d.Members && s.desiredPodCount > 0 {
 		// Kubernetes removes pods that are not ready first, and then the youngest
 		// (ActivePodsWithRanks in pkg/controller/controller_utils.go).
 		s.desiredPodCount--
-		g.cancelPodStart(s.desiredPodCount)
-		g.releasePod(s.desiredPodCount)
+		g.pods.remove(g, s.desiredPodCount)
 		for i := range g.Spec.ConsumersOfPod(s.desiredPodCount) {
 			if g.Membership.Members[i].Up {
 				g.applyEvent(&memberEvent{at: g.Now, member: int32(i), kind: memberLeaves})
@@ -79,9 +76,8 @@ func (g *Group) evaluateAutoscaler() {
 	}
 }
 
-// updateAutoscalerView fills in the metrics that the autoscaler observes.
-func (g *Group) updateAutoscalerView() {
-	s := g.autoscaler
+// observeGroup fills in the metrics that the autoscaler observes.
+func (s *autoscalerState) observeGroup(g *Group) {
 	v := &s.observedState
 	arrived := 0.0
 	for k := range g.Streams {
@@ -91,8 +87,8 @@ func (g *Group) updateAutoscalerView() {
 	}
 	backlog, _ := g.totalLag(g.Now)
 	seconds := g.Now.Sub(s.lastObservedAt).Seconds()
-	v.RequestedMembers, v.ReadyMembers, v.OldestRecordAge = s.desiredPodCount,
-		g.Spec.PodCountForConsumers(g.Metrics.runningMemberCount), g.oldestRecordAge()
+	v.RequestedMembers, v.ReadyMembers = s.desiredPodCount, g.Spec.PodCountForConsumers(g.Metrics.runningMemberCount)
+	v.OldestRecordAge = g.oldestRecordAge()
 	v.ProcessedRecordsPerSecond, v.Utilization, v.CPUUtilization = 0, 0, 0
 	if seconds > 0 && v.ReadyMembers > 0 {
 		v.ProcessedRecordsPerSecond = max(0, arrived+s.previousBacklogRecords-backlog) / seconds
@@ -104,9 +100,9 @@ func (g *Group) updateAutoscalerView() {
 	switch {
 	case s.offsetsByPartition == nil:
 	case s.needsPerPartitionOffsets || len(g.LaggingMembers) > 0 || len(g.BlockedPartitions) > 0:
-		g.observeOffsets()
+		s.observeOffsets(g)
 	default:
-		g.observeTotalOffsets()
+		s.observeTotalOffsets(g)
 	}
 }
 
@@ -132,8 +128,7 @@ func (g *Group) meanSlowdownFactor() float64 {
 // observeOffsets computes the end offset and the committed offset of each partition. The lag is the
 // partition's share of its owner's backlog plus the records processed since the owner's last
 // commit.
-func (g *Group) observeOffsets() {
-	s := g.autoscaler
+func (s *autoscalerState) observeOffsets(g *Group) {
 	for i := range g.Members {
 		s.secondsSinceCommitByMember[i] = g.Now.Sub(g.Members[i].LastCommitTime(g, g.Now)).Seconds()
 	}
@@ -144,16 +139,15 @@ func (g *Group) observeOffsets() {
 		for to < len(g.Partitions) && g.Partitions[to].TopicIndex == topic {
 			to++
 		}
-		g.observeTopicOffsets(topic, from, to)
+		s.observeTopicOffsets(g, topic, from, to)
 		from = to
 	}
-	s.observedState.Partitions = g.withoutUncreatedPartitions(s.offsetsByPartition)
+	s.observedState.Partitions = g.growth.withoutUncreatedPartitions(g, s.offsetsByPartition)
 }
 
 // observeTopicOffsets computes the end offsets and committed offsets of one topic. The topic's
-// partitions are g.partitions[from:to].
-func (g *Group) observeTopicOffsets(topic, from, to int) {
-	s := g.autoscaler
+// partitions are g.Partitions[from:to].
+func (s *autoscalerState) observeTopicOffsets(g *Group, topic, from, to int) {
 	end, rate, uneven := 0.0, 0.0, false // Sum the end offset and records/s per partition over the producers without keys.
 	for k := range g.Streams {
 		x := &g.Streams[k]
@@ -192,4 +186,18 @@ func (st *Stage) ScalingDecisions() []result.Decision {
 		}
 	}
 	return result.CollectScalingDecisions(st.Spec, records)
+}
+
+// observeTotalOffsets gives the autoscaler the offsets of a group that keeps up, summed over all
+// partitions. It is a faster form of observeOffsets.
+func (s *autoscalerState) observeTotalOffsets(g *Group) {
+	end, behind := 0.0, 0.0
+	for k := range g.Streams {
+		behind += g.commitTracker.uncommittedRecords(g, k, g.Now)
+		end += s.arrivedRecordsByStream[k]
+	}
+	s.totalOffsets[0] = autoscale.PartitionOffsets{
+		LogEnd: int64(end), Committed: int64(max(0, end-behind)), MergedPartitionCount: g.growth.createdPartitionCount(g) - 1,
+	}
+	s.observedState.Partitions = s.totalOffsets[:]
 }

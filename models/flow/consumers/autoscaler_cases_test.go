@@ -19,7 +19,8 @@ warmup: 0 s
 cluster: {brokers: 3, controllers: 1, hardware: i3en.2xlarge}
 topics: [{name: t, partitions: 100, replication_factor: 3}]
 producers: [{name: p, topic: t, instances: 10, record_size: 100 B, rate: 1M/s, config: {acks: 1}}]
-consumers: [{group: g, topics: [t], processing: {time: 0.1 ms}, client: java, autoscaler: {kind: keda, lag_threshold: 1000, min: 1, max: 100}}]
+consumers: [{group: g, topics: [t], processing: {time: 0.1 ms}, client: java,
+  autoscaler: {kind: keda, lag_threshold: 1000, min: 1, max: 100}}]
 `
 
 // groupSizeHistory returns the successive sizes of a group, separated by spaces.
@@ -127,7 +128,8 @@ func TestAutoscalerSeesUncommittedRecordsAsLag(t *testing.T) {
 func TestScaleToZeroIgnoresHPAPolicies(t *testing.T) {
 	t.Parallel()
 	g := parseAndSimulateGroup(t, autoscaledScenario, "consumers.g.members", "12", "consumers.g.autoscaler",
-		"{kind: keda, lag_threshold: 1000, min: 0, max: 12, scale_down_pods: 1, scale_down_percent: 0 %, scale_down_period: 20 min, scale_down_stabilization_window: 40 min}",
+		"{kind: keda, lag_threshold: 1000, min: 0, max: 12, scale_down_pods: 1, scale_down_percent: 0 %, "+
+			"scale_down_period: 20 min, scale_down_stabilization_window: 40 min}",
 		"producers.p.rate", "{shape: steps, steps: [{at: 0 s, rate: 10k/s}, {at: 600 s, rate: 0/s}]}")
 	if got := groupSizeHistory(g); got != "12 0" {
 		t.Errorf("members: %s, want all and then none", got)
@@ -142,7 +144,8 @@ func TestScaleToZeroIgnoresHPAPolicies(t *testing.T) {
 // so that most members of a large group with three topics receive no partition.
 func TestRangeAssignorLeavesMembersIdle(t *testing.T) {
 	t.Parallel()
-	const three = "[{name: a, partitions: 10, replication_factor: 3}, {name: b, partitions: 10, replication_factor: 3}, {name: c, partitions: 10, replication_factor: 3}]"
+	const three = "[{name: a, partitions: 10, replication_factor: 3}, {name: b, partitions: 10, replication_factor: 3}, " +
+		"{name: c, partitions: 10, replication_factor: 3}]"
 	for _, c := range []struct {
 		assignor string
 		want     int

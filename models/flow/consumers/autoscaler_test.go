@@ -61,7 +61,8 @@ func simulateWithAutoscaler(t *testing.T, autoscaler string, overrides ...string
 func TestTargetTrackingScalesWithLoad(t *testing.T) {
 	t.Parallel()
 	g := simulateWithAutoscaler(t,
-		"{kind: target_tracking, metric: records_per_second, target: 1500/s, min: 2, max: 48, scale_in_cooldown: 60 s, scale_out_cooldown: 60 s, low_points: 3}")
+		"{kind: target_tracking, metric: records_per_second, target: 1500/s, min: 2, max: 48, "+
+			"scale_in_cooldown: 60 s, scale_out_cooldown: 60 s, low_points: 3}")
 	if g.Metrics.LagTime.Max() > int64(time.Minute) {
 		t.Errorf("readers were %v behind", time.Duration(g.Metrics.LagTime.Max()))
 	}
@@ -98,7 +99,8 @@ func TestRollingRestartAffectsOnlyCurrentMembers(t *testing.T) {
 	t.Parallel()
 	const schedule = "{kind: schedule, steps: [{at: 0 s, members: 12}, {at: 20 min, members: 24}, {at: 30 min, members: 12}]}"
 	g := simulateWithAutoscaler(t, schedule, "consumers.g.members", "12", "faults",
-		"[{at: 21 min, kind: rolling_restart, target: members of g, duration: 10 s, pause: 5 s}, {at: 29 min, kind: consumer_stop, target: member 20 of g, duration: 5 min}]")
+		"[{at: 21 min, kind: rolling_restart, target: members of g, duration: 10 s, pause: 5 s}, "+
+			"{at: 29 min, kind: consumer_stop, target: member 20 of g, duration: 5 min}]")
 	// Expect 4, because each of the two starts and two exits increments the incarnation.
 	if got := g.Membership.Members[23].Incarnation; got != 4 {
 		t.Errorf("member 24 started and ended %d times in all, want two of each: the autoscaler's and the deploy's", got)

@@ -25,8 +25,8 @@ type flush struct {
 }
 
 // scheduleReleases schedules the arrival of the records that waited in the write stalls of a group's topics.
-func (st *Stage) scheduleReleases(group int, g *Group) {
-	releases := st.Effects.PartitionReleasesOf(group)
+func (st *Stage) scheduleReleases(g *Group) {
+	releases := st.Effects.PartitionReleasesOf(g.index)
 	for len(releases) > 0 { // Use one event for the partitions whose stalls end together.
 		n := 1
 		for n < len(releases) && releases[n].StallEnd == releases[0].StallEnd {
@@ -35,9 +35,9 @@ func (st *Stage) scheduleReleases(group int, g *Group) {
 		together := releases[:n]
 		g.scheduleAction(together[0].StallEnd.Add(-incidents.StallEndTolerance), func() {
 			for i := range together {
-				st.releasePartition(g, &together[i])
+				g.uneven.releasePartition(g, &together[i])
 			}
-			g.scheduleFlushes()
+			g.uneven.scheduleFlushes(g)
 		})
 		releases = releases[n:]
 	}
@@ -47,16 +47,15 @@ func (st *Stage) scheduleReleases(group int, g *Group) {
 		from := r.To.Add(-min(s.Config.DeliveryTimeout, r.To.Sub(r.From)))
 		if count := r.RecordFraction * s.RecordsBetween(from, r.To); p >= 0 && count >= 1 {
 			g.scheduleAction(r.To, func() {
-				g.addFlushes(backlog.Range{
-					Count: count, From: from, To: r.To, Partition: p,
-				}, &r.Schedule, s.Config.DeliveryTimeout, false)
-				g.scheduleFlushes()
+				records := backlog.Range{Count: count, From: from, To: r.To, Partition: p}
+				g.uneven.addFlushes(g, records, &r.Schedule, s.Config.DeliveryTimeout, false)
+				g.uneven.scheduleFlushes(g)
 			})
 		}
 	}
 }
 
-// partitionIndexOf returns the index of a topic's partition in g.partitions, or -1.
+// partitionIndexOf returns the index of a topic's partition in g.Partitions, or -1.
 func (g *Group) partitionIndexOf(topic, number int) int32 {
 	position := slices.Index(g.Spec.Topics, topic)
 	return int32(slices.IndexFunc(g.Partitions, func(x GroupPartition) bool {
@@ -66,7 +65,7 @@ func (g *Group) partitionIndexOf(topic, number int) int32 {
 
 // releasePartition turns the records that wait for a blocked partition into flushes, just before its
 // write stall ends.
-func (st *Stage) releasePartition(g *Group, r *effects.PartitionRelease) {
+func (a *unevenArrivals) releasePartition(g *Group, r *effects.PartitionRelease) {
 	x := &g.Partitions[r.Partition]
 	if x.BlockedSince == sim.Never {
 		return
@@ -82,19 +81,22 @@ func (st *Stage) releasePartition(g *Group, r *effects.PartitionRelease) {
 		return
 	}
 	timeout := time.Duration(0)
-	for _, i := range st.StreamIndexesByTopic[g.Spec.Topics[x.TopicIndex]] {
-		timeout = max(timeout, st.Streams[i].Config.DeliveryTimeout)
+	for k := range g.Streams {
+		if s := &g.Streams[k]; s.GroupTopicIndex == x.TopicIndex {
+			timeout = max(timeout, s.Config.DeliveryTimeout)
+		}
 	}
-	g.addFlushes(backlog.Range{
-		Count: count, From: x.BlockedSince, To: g.Now, Partition: r.Partition,
-	}, &r.FlushSchedule, timeout, true)
+	records := backlog.Range{Count: count, From: x.BlockedSince, To: g.Now, Partition: r.Partition}
+	g.uneven.addFlushes(g, records, &r.FlushSchedule, timeout, true)
 	x.BlockedSince = g.Now
 }
 
 // addFlushes divides a backlog among the parts of a schedule. If withholds is set, the late parts also
 // hold back their new records.
-func (g *Group) addFlushes(backlog backlog.Range, f *effects.FlushSchedule, deliveryTimeout time.Duration, withholds bool) {
-	duration := timespan.Scale(time.Second, backlog.Count*f.SecondsPerRecord)
+func (a *unevenArrivals) addFlushes(
+	g *Group, held backlog.Range, f *effects.FlushSchedule, deliveryTimeout time.Duration, withholds bool,
+) {
+	duration := timespan.Scale(time.Second, held.Count*f.SecondsPerRecord)
 	maxAge := min(deliveryTimeout, cmp.Or(f.LongestWait, deliveryTimeout))
 	for rest := f.Delays; len(rest) > 0; {
 		n := 1 // Merge the parts that begin in the same step.
@@ -102,34 +104,34 @@ func (g *Group) addFlushes(backlog backlog.Range, f *effects.FlushSchedule, deli
 			n++
 		}
 		start, share := f.StallEnd.Add(rest[0]), float64(n)/float64(len(f.Delays))
-		x := flush{records: backlog, span: timespan.Span{From: start, To: start.Add(duration)}, delays: rest[:n]}
+		x := flush{records: held, span: timespan.Span{From: start, To: start.Add(duration)}, delays: rest[:n]}
 		x.records.Count *= share
-		x.records.From = min(backlog.To, max(backlog.From, start.Add(-maxAge)))
+		x.records.From = min(held.To, max(held.From, start.Add(-maxAge)))
 		if withholds && len(rest) < len(f.Delays) {
 			x.withheldShare, x.withheldSince = share, g.Now
-			g.withhold(backlog.Partition, share)
+			a.withhold(g, held.Partition, share)
 		}
-		g.connectivity.arrivals.flushes, rest = append(g.connectivity.arrivals.flushes, x), rest[n:]
+		a.flushes, rest = append(a.flushes, x), rest[n:]
 	}
 }
 
 // awaitsFlushes reports whether producers still hold records of a write stall for the group's partitions.
-func (g *Group) awaitsFlushes() bool { return len(g.connectivity.arrivals.flushes) > 0 }
+func (a *unevenArrivals) awaitsFlushes() bool { return len(a.flushes) > 0 }
 
 // scheduleFlushes schedules the next delivery of flushed records, unless one is scheduled by then.
-func (g *Group) scheduleFlushes() {
+func (a *unevenArrivals) scheduleFlushes(g *Group) {
 	next := sim.Never
-	for i := range g.connectivity.arrivals.flushes {
-		next = min(next, max(g.connectivity.arrivals.flushes[i].span.From, g.Now))
+	for i := range a.flushes {
+		next = min(next, max(a.flushes[i].span.From, g.Now))
 	}
 	if next == sim.Never {
 		return
 	}
 	// Deliver at the end of a step, so that all partitions share their events.
 	next += sim.Time(setup.ShortestGroupStep) - next%sim.Time(setup.ShortestGroupStep)
-	if a := &g.connectivity.arrivals; a.nextDeliveryAt <= g.Now || next < a.nextDeliveryAt {
+	if a.nextDeliveryAt <= g.Now || next < a.nextDeliveryAt {
 		a.nextDeliveryAt = next
-		g.scheduleAction(next, g.deliverFlushes)
+		g.scheduleAction(next, func() { a.deliverFlushes(g) })
 	}
 }
 
@@ -144,8 +146,8 @@ func latestFlushStart(flushes []flush, before sim.Time) (latest sim.Time) {
 }
 
 // deliverFlushes passes the records that have reached the log by now to their consumers.
-func (g *Group) deliverFlushes() {
-	a, hasDelivered, flushTime := &g.connectivity.arrivals, false, time.Duration(0)
+func (a *unevenArrivals) deliverFlushes(g *Group) {
+	hasDelivered, flushTime := false, time.Duration(0)
 	var starts []sim.Time      // when each instance begins to send to each partition
 	var spread []backlog.Range // records that arrive one batch at a time, or well before the step's last flush
 	latest := latestFlushStart(a.flushes, g.Now)
@@ -154,7 +156,7 @@ func (g *Group) deliverFlushes() {
 		if f.span.From >= g.Now {
 			continue
 		}
-		g.addWithheldRecords(f)
+		a.addWithheldRecords(g, f)
 		remainingTime := f.span.To.Sub(f.span.From)
 		for _, d := range f.delays {
 			starts = append(starts, f.span.From.Add(d-f.delays[0]))
@@ -189,7 +191,7 @@ func (g *Group) deliverFlushes() {
 	for _, records := range spread { // They count as lag only if consumers have not processed them by the end of the step.
 		g.deliver(records)
 	}
-	g.scheduleFlushes()
+	a.scheduleFlushes(g)
 }
 
 // canProcessWithin reports whether the owner of a readable partition can fetch and process its records in the
@@ -202,7 +204,7 @@ func (g *Group) canProcessWithin(records *backlog.Range, d time.Duration) bool {
 
 // addWithheldRecords adds to a flush that begins now the records that its instances have held back since the
 // end of the stall. A blocked partition counts them itself.
-func (g *Group) addWithheldRecords(f *flush) {
+func (a *unevenArrivals) addWithheldRecords(g *Group, f *flush) {
 	if f.withheldShare == 0 {
 		return
 	}
@@ -210,14 +212,13 @@ func (g *Group) addWithheldRecords(f *flush) {
 		from := min(max(f.withheldSince, x.consumableAt), g.Now)
 		for k := range g.Streams {
 			if s := &g.Streams[k]; s.GroupTopicIndex == x.TopicIndex && s.Partitioning() == nil {
-				f.records.Count += float64(
-					f.withheldShare * s.Stream.RecordFractionOfPartition(x.PartitionNumber) * s.UnabortedRecordsBetween(from,
-						g.Now))
+				share := f.withheldShare * s.Stream.RecordFractionOfPartition(x.PartitionNumber)
+				f.records.Count += float64(share * s.UnabortedRecordsBetween(from, g.Now))
 			}
 		}
 		f.records.To = g.Now
 	}
-	g.withhold(f.records.Partition, -f.withheldShare)
+	a.withhold(g, f.records.Partition, -f.withheldShare)
 	f.withheldShare = 0
 }
 
@@ -235,6 +236,6 @@ func (g *Group) deliver(records backlog.Range) bool {
 	m := &g.Members[x.OwnerIndex]
 	m.brokerBacklog.Add(records)
 	g.awaitFullBatch(m)
-	m.isDrainingWriteStall, g.identicalMemberSetsStale = true, true
+	m.isDrainingWriteStall, g.identical.isStale = true, true
 	return true
 }

@@ -74,24 +74,24 @@ func RetryResolution(failures float64, queues int, blocked, run time.Duration) (
 		min(longestGroupStep, time.Duration(busySeconds*float64(queues)/maxRetryQueueSteps*float64(time.Second)))
 }
 
-func (g *Group) prepareBlockingRetries() {
-	f, b := &g.failing, &g.failing.blocking
+func (b *blockingRetries) prepare(g *Group) {
+	f := &g.failing
 	b.queues = make([]retryQueue, RetryQueueCount(g.Spec, len(g.Partitions)))
 	failures, run := f.policy.Share*g.recordsBetween(0, g.Timeline.LoadEnd), g.Timeline.RunEnd.Sub(0)
 	b.failuresPerEvent, b.minStepLength = RetryResolution(failures, len(b.queues), f.schedule.Duration, run)
 	b.seeksBack = b.failuresPerEvent == 1 && canSimulateSeeks(g.Spec, failures, len(g.Partitions), run)
 	b.failedRecords = map[int32]failedRecord{}
 	for i := range b.queues {
-		b.queues[i] = retryQueue{recordsUntilFailure: f.drawFailureGap() - 1, sleep: retrySleep{missedPollAt: sim.Never}}
+		b.queues[i] = retryQueue{recordsUntilFailure: b.drawFailureGap(f) - 1, sleep: retrySleep{missedPollAt: sim.Never}}
 	}
 	b.budgets, b.peakRateByStream = make([]memberBudget, len(g.Members)), make([]float64, len(g.Streams))
 }
 
 // drawFailureGap returns the number of records from one simulated failure to the next. For merged
 // failures it is the sum of their gaps, which is nearly normal from maxSummedGaps on.
-func (f *failingRecords) drawFailureGap() (records float64) {
+func (b *blockingRetries) drawFailureGap(f *failingRecords) (records float64) {
 	const maxSummedGaps = 16
-	n, p := f.blocking.failuresPerEvent, f.policy.Share
+	n, p := b.failuresPerEvent, f.policy.Share
 	if n > maxSummedGaps {
 		return max(n, (n+float64(f.random.Norm()*math.Sqrt(n*(1-p))))/p)
 	}
@@ -102,17 +102,17 @@ func (f *failingRecords) drawFailureGap() (records float64) {
 }
 
 // beginRetries blocks a queue from the given time, and counts the outcome if the run includes it.
-func (g *Group) beginRetries(q *retryQueue, at sim.Time, s *retry.Schedule) {
+func (b *blockingRetries) beginRetries(g *Group, q *retryQueue, at sim.Time, s *retry.Schedule) {
 	f := &g.failing
 	q.retryEnd = g.Timeline.RunEnd.Add(time.Second)
-	if seconds := s.Duration.Seconds() * f.blocking.failuresPerEvent; seconds <= g.Timeline.RunEnd.Sub(at).Seconds() {
-		q.retryEnd = at.Add(timespan.Scale(s.Duration, f.blocking.failuresPerEvent))
-		f.counts.addOutcome(s.Outcome, f.blocking.failuresPerEvent)
+	if seconds := s.Duration.Seconds() * b.failuresPerEvent; seconds <= g.Timeline.RunEnd.Sub(at).Seconds() {
+		q.retryEnd = at.Add(timespan.Scale(s.Duration, b.failuresPerEvent))
+		f.counts.addOutcome(s.Outcome, b.failuresPerEvent)
 	}
 }
 
 // recordsOfQueue returns the part of the given records per stream that goes to retry queue i.
-func (g *Group) recordsOfQueue(i int, recordsByStream []float64) (sum float64) {
+func (b *blockingRetries) recordsOfQueue(g *Group, i int, recordsByStream []float64) (sum float64) {
 	for k, n := range recordsByStream {
 		if g.failing.policy.BackoffBlocksConsumer() {
 			sum += float64(g.Members[i].recordFractionByStream[k] * n)
@@ -125,8 +125,7 @@ func (g *Group) recordsOfQueue(i int, recordsByStream []float64) (sum float64) {
 
 // limitToNextFailure returns a time, at most end, before which no record blocks a group that keeps
 // up.
-func (g *Group) limitToNextFailure(end sim.Time) sim.Time {
-	b := &g.failing.blocking
+func (b *blockingRetries) limitToNextFailure(g *Group, end sim.Time) sim.Time {
 	if b.queues == nil || len(g.LaggingMembers) > 0 || len(g.BlockedPartitions) > 0 {
 		return end
 	}
@@ -136,9 +135,9 @@ func (g *Group) limitToNextFailure(end sim.Time) sim.Time {
 	}
 	seconds := end.Sub(g.Now).Seconds()
 	for i := range b.queues {
-		if rate := g.recordsOfQueue(i, b.peakRateByStream); rate*seconds > b.queues[i].recordsUntilFailure {
-			if seconds = b.queues[i].recordsUntilFailure / max(rate,
-				backlog.Epsilon); seconds < max(setup.ShortestGroupStep, b.minStepLength).Seconds() {
+		if rate := b.recordsOfQueue(g, i, b.peakRateByStream); rate*seconds > b.queues[i].recordsUntilFailure {
+			seconds = b.queues[i].recordsUntilFailure / max(rate, backlog.Epsilon)
+			if seconds < max(setup.ShortestGroupStep, b.minStepLength).Seconds() {
 				return g.Now
 			}
 			end = g.Now.Add(time.Duration(seconds * float64(time.Second)))
@@ -148,8 +147,7 @@ func (g *Group) limitToNextFailure(end sim.Time) sim.Time {
 }
 
 // skipSuccessfulRecords counts the records of a lag-free period towards the next failures.
-func (g *Group) skipSuccessfulRecords(until sim.Time) {
-	b := &g.failing.blocking
+func (b *blockingRetries) skipSuccessfulRecords(g *Group, until sim.Time) {
 	if b.queues == nil {
 		return
 	}
@@ -157,48 +155,42 @@ func (g *Group) skipSuccessfulRecords(until sim.Time) {
 		g.arrivalsByStream[k] = g.Streams[k].UnabortedRecordsBetween(g.Now, until)
 	}
 	for i := range b.queues {
-		b.queues[i].recordsUntilFailure = max(0, b.queues[i].recordsUntilFailure-g.recordsOfQueue(i, g.arrivalsByStream))
+		b.queues[i].recordsUntilFailure = max(0, b.queues[i].recordsUntilFailure-b.recordsOfQueue(g, i, g.arrivalsByStream))
 	}
 	b.oldestRecordAge = 0
 }
 
-// beginRetryStep finds the queues that reach a failing record in the step that ends at next.
-func (g *Group) beginRetryStep(next sim.Time) {
+// beginStep finds the queues that reach a failing record in the step that ends at next.
+func (b *blockingRetries) beginStep(g *Group, next sim.Time) {
 	switch {
-	case g.failing.blocking.queues == nil:
+	case b.queues == nil:
 	case g.failing.policy.BackoffBlocksConsumer():
-		g.markMembersThatWillSleep()
+		b.markMembersThatWillSleep(g)
 	default:
-		g.holdPartitionsThatWillFail(next.Sub(g.Now).Seconds())
+		b.holdPartitionsThatWillFail(g, next.Sub(g.Now).Seconds())
 	}
 }
 
-// endRetryStep completes a step after the lagging members have been advanced.
-func (g *Group) endRetryStep(next sim.Time) {
+// endStep completes a step after the lagging members have been advanced.
+func (b *blockingRetries) endStep(g *Group, next sim.Time) {
 	switch {
-	case g.failing.blocking.queues == nil:
+	case b.queues == nil:
 	case g.failing.policy.BackoffBlocksConsumer():
-		g.measureSleepingMembers(next)
+		b.measureSleepingMembers(g, next)
 	default:
-		g.advanceHeldPartitions(next)
+		b.advanceHeldPartitions(g, next)
 	}
-}
-
-func (g *Group) isConsuming(member int32) bool {
-	c := &g.Membership.Members[member]
-	return c.Up && !c.Paused && !g.isHung(member)
 }
 
 // holdPartitionsThatWillFail moves the partitions that reach a failing record in this step, with
 // their backlog, from their owners to the held partitions.
-func (g *Group) holdPartitionsThatWillFail(seconds float64) {
-	b := &g.failing.blocking
+func (b *blockingRetries) holdPartitionsThatWillFail(g *Group, seconds float64) {
 	for p := range g.Partitions {
 		x, q := &g.Partitions[p], &b.queues[p]
 		if x.BlockedSince != sim.Never || !g.isConsuming(x.OwnerIndex) {
 			continue
 		}
-		m, records, share := &g.Members[x.OwnerIndex], g.recordsOfQueue(p, g.arrivalsByStream), 0.0
+		m, records, share := &g.Members[x.OwnerIndex], b.recordsOfQueue(g, p, g.arrivalsByStream), 0.0
 		if m.isLagging {
 			share = g.partitionFractionOfMember(int32(p), m)
 			records = min(records+float64(share*m.queuedRecords()), share*seconds*g.maxThroughput(m))
@@ -217,10 +209,10 @@ func (g *Group) holdPartitionsThatWillFail(seconds float64) {
 	}
 }
 
-// staysBlockedForRetries is called when a blocked partition is readable, and reports whether it is
+// keepsBlocked is called when a blocked partition is readable, and reports whether it is
 // held. A partition whose backlog contains a failing record becomes held.
-func (g *Group) staysBlockedForRetries(p int32) bool {
-	b, x := &g.failing.blocking, &g.Partitions[p]
+func (b *blockingRetries) keepsBlocked(g *Group, p int32) bool {
+	x := &g.Partitions[p]
 	if b.queues == nil || g.failing.policy.BackoffBlocksConsumer() {
 		return false
 	}
@@ -234,23 +226,22 @@ func (g *Group) staysBlockedForRetries(p int32) bool {
 }
 
 // canProcessHeldPartition reports whether p is held and its owner can read it.
-func (g *Group) canProcessHeldPartition(p int32) bool {
-	return g.failing.blocking.queues[p].isHeld && g.isReadableAt(p, g.Now) && g.isConsuming(g.Partitions[p].OwnerIndex)
+func (b *blockingRetries) canProcessHeldPartition(g *Group, p int32) bool {
+	return b.queues[p].isHeld && g.isReadableAt(p, g.Now) && g.isConsuming(g.Partitions[p].OwnerIndex)
 }
 
 // advanceHeldPartitions processes the held partitions until next, and gives those that have caught
 // up back to their owners.
-func (g *Group) advanceHeldPartitions(next sim.Time) {
-	b := &g.failing.blocking
+func (b *blockingRetries) advanceHeldPartitions(g *Group, next sim.Time) {
 	if b.oldestRecordAge = 0; b.heldCount == 0 {
 		return
 	}
-	g.computeMemberBudgets(next.Sub(g.Now).Seconds())
+	b.computeMemberBudgets(g, next.Sub(g.Now).Seconds())
 	undelayed, n := 0.0, len(g.BlockedPartitions)
 	first := g.failing.random.IntN(n) // Vary the order, because the first partitions may use up the budget.
 	for i := range n {
-		if p := g.BlockedPartitions[(first+i)%n]; g.canProcessHeldPartition(p) {
-			undelayed += g.processHeldPartition(p, next)
+		if p := g.BlockedPartitions[(first+i)%n]; b.canProcessHeldPartition(g, p) {
+			undelayed += b.processHeldPartition(g, p, next)
 			b.oldestRecordAge = max(b.oldestRecordAge, next.Sub(backlog.OldestTimestamp(g.Partitions[p].backlog, next)))
 		}
 	}
@@ -264,7 +255,7 @@ func (g *Group) advanceHeldPartitions(next sim.Time) {
 	}
 	g.BlockedPartitions = slices.DeleteFunc(g.BlockedPartitions, func(p int32) bool {
 		x := &g.Partitions[p]
-		if len(x.backlog) > 0 || x.BlockedSince != next || !g.canProcessHeldPartition(p) {
+		if len(x.backlog) > 0 || x.BlockedSince != next || !b.canProcessHeldPartition(g, p) {
 			return false
 		}
 		x.BlockedSince, b.queues[p].isHeld, b.heldCount = sim.Never, false, b.heldCount-1
@@ -275,12 +266,11 @@ func (g *Group) advanceHeldPartitions(next sim.Time) {
 
 // computeMemberBudgets determines how much of a step each member has for its held partitions: the
 // time that its other partitions leave, and at least their fair share.
-func (g *Group) computeMemberBudgets(seconds float64) {
-	b := &g.failing.blocking
+func (b *blockingRetries) computeMemberBudgets(g *Group, seconds float64) {
 	clear(b.budgets)
 	for _, p := range g.BlockedPartitions {
 		if owner := g.Partitions[p].OwnerIndex; b.queues[p].isHeld && owner != noOwner {
-			b.budgets[owner].heldRecords += g.recordsOfQueue(int(p), g.arrivalsByStream) + backlog.Epsilon
+			b.budgets[owner].heldRecords += b.recordsOfQueue(g, int(p), g.arrivalsByStream) + backlog.Epsilon
 		}
 	}
 	for i := range b.budgets {
@@ -299,14 +289,14 @@ func (g *Group) computeMemberBudgets(seconds float64) {
 
 // processHeldPartition processes a held partition's records in order until next. It returns the
 // number of records that did not wait.
-func (g *Group) processHeldPartition(p int32, next sim.Time) (undelayed float64) {
+func (b *blockingRetries) processHeldPartition(g *Group, p int32, next sim.Time) (undelayed float64) {
 	f, x := &g.failing, &g.Partitions[p]
-	q, budget, throughput := &f.blocking.queues[p], &f.blocking.budgets[x.OwnerIndex], g.maxThroughput(&g.Members[x.OwnerIndex])
+	q, budget, throughput := &b.queues[p], &b.budgets[x.OwnerIndex], g.maxThroughput(&g.Members[x.OwnerIndex])
 	g.Metrics.endRebalancePause(x, g.Now)
 	if x.BlockedSince < next {
 		x.backlog = backlog.Extend(x.backlog, backlog.Range{
-			Count: g.arrivedWhileBlocked(p, next), From: min(next,
-				max(x.BlockedSince, x.earliestAppendTime)), To: next, Partition: p,
+			Count: g.arrivedWhileBlocked(p, next), Partition: p,
+			From: min(next, max(x.BlockedSince, x.earliestAppendTime)), To: next,
 		})
 		x.BlockedSince, x.baselineInFlightRecords = next, 0
 	}
@@ -320,16 +310,16 @@ func (g *Group) processHeldPartition(p int32, next sim.Time) (undelayed float64)
 		case l.Count <= backlog.Epsilon:
 			done++
 		case q.recordsUntilFailure <= backlog.Epsilon && !l.Redelivered:
-			g.beginRetries(q, max(at, l.From), &f.schedule)
-			at, q.failingRecordTime, q.recordsUntilFailure = q.retryEnd, l.From, f.drawFailureGap()
-			f.counts.retried += f.blocking.failuresPerEvent
+			b.beginRetries(g, q, max(at, l.From), &f.schedule)
+			at, q.failingRecordTime, q.recordsUntilFailure = q.retryEnd, l.From, b.drawFailureGap(f)
+			f.counts.retried += b.failuresPerEvent
 		default:
 			limit := min(next.Sub(at).Seconds()*budget.speed, budget.seconds*throughput)
 			if limit <= backlog.Epsilon {
 				at = next
 				continue
 			}
-			end, records, hadToWait := g.processHeldRange(l, q, at, limit, budget.speed)
+			end, records, hadToWait := b.processHeldRange(g, l, q, at, limit, budget.speed)
 			at = end
 			if budget.seconds -= records / throughput; !hadToWait {
 				undelayed += records
@@ -345,8 +335,8 @@ const NegligibleWait = time.Millisecond
 
 // processHeldRange processes up to limit records from the front of l at the given records per
 // second. It stops at a failing record, and when it has caught up with the arrivals.
-func (g *Group) processHeldRange(
-	l *backlog.Range, q *retryQueue, at sim.Time, limit, speed float64,
+func (b *blockingRetries) processHeldRange(
+	g *Group, l *backlog.Range, q *retryQueue, at sim.Time, limit, speed float64,
 ) (end sim.Time, records float64, hadToWait bool) {
 	records, wait := min(l.Count, limit), at.Sub(l.From)
 	if gain := l.To.Sub(l.From).Seconds()/l.Count - 1/speed; wait > NegligibleWait && gain > 0 {

@@ -35,7 +35,7 @@ func (st *Stage) ApplyCacheEviction() error {
 		}
 		rerun := st.groups[i]
 		rerun.ColdReads.ShareDisks(others)
-		RunGroups(rerun)
+		runGroups(rerun)
 		for _, s := range rerun.ColdReads.DiskReadLoads {
 			if !g.ColdReads.WasReadingDuring(s.Span) {
 				st.Load.AddExtra(s)
@@ -89,20 +89,4 @@ func (m *Member) nextFetchTimestamp(now sim.Time) sim.Time {
 		return ranges[0].From
 	}
 	return now
-}
-
-// meanRecordSize returns the mean size in bytes of the records that the group receives during the
-// run. The result is exact if all records have the same size.
-func (g *Group) meanRecordSize() float64 {
-	size, records, more := 1.0, 0.0, 0.0
-	for k := range g.Streams {
-		s := &g.Streams[k]
-		if k == 0 {
-			size = max(size, float64(s.MeanRecordBytes))
-		}
-		n := s.UnabortedRecordsBetween(0, s.RateCurve().End())
-		records += n
-		more += n * (float64(s.MeanRecordBytes) - size)
-	}
-	return max(1, size+more/max(records, 1))
 }

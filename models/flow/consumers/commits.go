@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
-	"github.com/kafkasim/kafkasim/scenarios/autoscale"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -43,8 +42,8 @@ func (c *commitTracker) rebuild(g *Group) {
 	}
 	for k := range c.sumsByStream {
 		s := &c.sumsByStream[k]
-		s.recordFractionSuffixSums = slices.Grow(s.recordFractionSuffixSums[:0],
-			len(c.membersByCommitPhase)+1)[:len(c.membersByCommitPhase)+1]
+		n := len(c.membersByCommitPhase) + 1
+		s.recordFractionSuffixSums = slices.Grow(s.recordFractionSuffixSums[:0], n)[:n]
 		s.weightedPhaseSeconds = 0
 		s.recordFractionSuffixSums[len(c.membersByCommitPhase)] = 0
 		for at := len(c.membersByCommitPhase) - 1; at >= 0; at-- {
@@ -75,20 +74,6 @@ func (c *commitTracker) uncommittedRecords(g *Group, stream int, at sim.Time) fl
 	// yet to commit in the current interval last committed one interval earlier.
 	return (s.recordFractionSuffixSums[0]*since.Sub(0).Seconds() - s.weightedPhaseSeconds +
 		s.recordFractionSuffixSums[c.nextCommitterPosition]*interval.Seconds()) * g.Streams[stream].UnabortedRateAt(at)
-}
-
-// observeTotalOffsets gives the autoscaler the offsets of a group that keeps up, summed over all
-// partitions. It is a faster form of observeOffsets.
-func (g *Group) observeTotalOffsets() {
-	end, behind := 0.0, 0.0
-	for k := range g.Streams {
-		behind += g.commitTracker.uncommittedRecords(g, k, g.Now)
-		end += g.autoscaler.arrivedRecordsByStream[k]
-	}
-	g.autoscaler.totalOffsets[0] = autoscale.PartitionOffsets{
-		LogEnd: int64(end), Committed: int64(max(0, end-behind)), MergedPartitionCount: g.createdPartitionCount() - 1,
-	}
-	g.autoscaler.observedState.Partitions = g.autoscaler.totalOffsets[:]
 }
 
 // PartitionBacklog returns the number of uncommitted records of a partition that is blocked or
@@ -123,9 +108,8 @@ func (g *Group) appendCommittedLag(lags []float64, at sim.Time, waiting float64)
 	for _, i := range g.LaggingMembers {
 		m := &g.Members[i]
 		for topic := range lag {
-			lag[topic] += m.unprocessedRecords() * g.topicFraction(&backlog.Range{
-				From: g.Now, To: at, Partition: backlog.AllPartitions,
-			}, m, topic)
+			recent := backlog.Range{From: g.Now, To: at, Partition: backlog.AllPartitions}
+			lag[topic] += m.unprocessedRecords() * g.topicFraction(&recent, m, topic)
 		}
 	}
 	for _, p := range g.BlockedPartitions {

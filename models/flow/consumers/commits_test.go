@@ -23,10 +23,10 @@ func TestTotalCommittedLagMatchesPerPartitionSum(t *testing.T) {
 				}
 				return sum
 			}
-			g.observeTotalOffsets()
+			g.autoscaler.observeTotalOffsets(g)
 			all := g.autoscaler.observedState.Partitions
 			total := lag(all)
-			g.observeOffsets()
+			g.autoscaler.observeOffsets(g)
 			// The offsets of the 12 partitions are rounded separately, so the totals may differ by
 			// 12.
 			if perPartition := lag(g.autoscaler.observedState.Partitions); total < perPartition-12 ||

@@ -6,15 +6,18 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/compaction"
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/cleaners"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
 )
 
 // A compactedReader removes superseded records from a group's backlog when the group reaches them.
 // Until then they count as lag, because compaction preserves offsets. It is nil for a group that
 // reads no cleaned topic.
 type compactedReader struct {
-	stage *Stage
-	group *Group
-	parts []rangePart // scratch space
+	scenario *setup.Scenario
+	cleaners *cleaners.Stage
+	group    *Group
+	parts    []rangePart // scratch space
 }
 
 // A rangePart is the part of a backlog range that belongs to one topic and has been compacted.
@@ -26,13 +29,12 @@ type rangePart struct {
 	keyDensity float64 // keys per record of the range's partitions, relative to the whole topic
 }
 
-// attachCompactedLogs lets a group read compacted topics and restore its state from a changelog.
+// attachCompactedLogs lets a group read compacted topics.
 func (st *Stage) attachCompactedLogs(g *Group) {
 	if slices.ContainsFunc(g.Spec.Topics, st.IsCleaned) {
 		st.Cleaners.DiscardIfOutdated()
-		g.compacted = &compactedReader{stage: st, group: g}
+		g.compacted = &compactedReader{scenario: st.Scenario, cleaners: st.Cleaners, group: g}
 	}
-	st.attachChangelog(g)
 }
 
 // compactedParts returns the parts of a range whose first records have been compacted. For a range
@@ -44,7 +46,7 @@ func (r *compactedReader) compactedParts(l *backlog.Range, m *Member) []rangePar
 		return nil
 	}
 	for k, topic := range g.Spec.Topics {
-		if !r.stage.IsCleaned(topic) || l.Partition != backlog.AllPartitions && g.Partitions[l.Partition].TopicIndex != k {
+		if !r.scenario.IsCleaned(topic) || l.Partition != backlog.AllPartitions && g.Partitions[l.Partition].TopicIndex != k {
 			continue
 		}
 		if part := r.partOfTopic(l, m, k); part.keyDensity > 0 {
@@ -68,7 +70,7 @@ func (r *compactedReader) partOfTopic(l *backlog.Range, m *Member, topic int) (p
 			l.Partition == backlog.AllPartitions && (x.OwnerIndex == noOwner || &g.Members[x.OwnerIndex] != m) {
 			continue
 		}
-		log := r.stage.Cleaners.CleanedLog(g.Spec.Topics[topic], x.PartitionNumber)
+		log := r.cleaners.CleanedLog(g.Spec.Topics[topic], x.PartitionNumber)
 		if log == nil || log.Bytes.Total() == 0 {
 			continue
 		}
@@ -88,8 +90,8 @@ func (r *compactedReader) partOfTopic(l *backlog.Range, m *Member, topic int) (p
 func (p *rangePart) superseded(l *backlog.Range, offsets float64) float64 {
 	from, seconds := l.From.Seconds(), l.To.Sub(l.From).Seconds()
 	to := min(p.checkpoint, from+seconds*offsets/l.Count)
-	return float64(l.Count * (to - from) / seconds * p.fraction * max(0,
-		1-float64(p.keyDensity*p.log.Survival(from, to, p.checkpoint))))
+	removed := max(0, 1-float64(p.keyDensity*p.log.Survival(from, to, p.checkpoint)))
+	return float64(l.Count * (to - from) / seconds * p.fraction * removed)
 }
 
 // offsetsHolding returns how many offsets at the start of a range hold the given number of surviving
@@ -120,7 +122,7 @@ func offsetsHolding(l *backlog.Range, parts []rangePart, records, limit float64)
 	return high
 }
 
-// read is like Range.split, but first holds up to count records that compaction has left. The
+// read is like Range.Split, but first holds up to count records that compaction has left. The
 // records between them are counted as superseded.
 func (r *compactedReader) read(l backlog.Range, m *Member, count float64) (first, rest backlog.Range) {
 	parts := r.compactedParts(&l, m)
@@ -180,9 +182,9 @@ func (r *compactedReader) finish() {
 			r.removeSuperseded(&x.backlog[k], nil, anyTopic)
 		}
 		if x.recordsVisibleAt <= g.Now {
-			r.removeSuperseded(&backlog.Range{
-				Count: g.arrivedWhileBlocked(p, g.Now), From: x.BlockedSince, To: min(g.Now, g.Timeline.LoadEnd), Partition: p,
-			}, nil, anyTopic)
+			end := min(g.Now, g.Timeline.LoadEnd)
+			arrived := backlog.Range{Count: g.arrivedWhileBlocked(p, g.Now), From: x.BlockedSince, To: end, Partition: p}
+			r.removeSuperseded(&arrived, nil, anyTopic)
 		}
 	}
 	for k := range before {
@@ -206,5 +208,5 @@ func (r *compactedReader) firstLogOf(topic int) *compaction.Log {
 	if r == nil {
 		return nil
 	}
-	return r.stage.Cleaners.CleanedLog(r.group.Spec.Topics[topic], 0)
+	return r.cleaners.CleanedLog(r.group.Spec.Topics[topic], 0)
 }

@@ -3,6 +3,7 @@ package consumers
 import (
 	"math"
 	"slices"
+	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/rebalance"
@@ -15,14 +16,14 @@ import (
 // but commits nothing. Its client decides when it gives them up (groups.Member.OnSessionTimeout).
 
 // updateCoordinatorConnection suspends or resumes the heartbeats and commits of a member.
-func (g *Group) updateCoordinatorConnection(member int32) {
-	previous, wasCutOff := g.connectivity.coordinatorOutageAt(member, g.Now-1)
-	outage, isCutOff := g.connectivity.coordinatorOutageAt(member, g.Now)
+func (c *groupConnectivity) updateCoordinatorConnection(g *Group, member int32) {
+	previous, wasCutOff := c.coordinatorOutageAt(member, g.Now-1)
+	outage, isCutOff := c.coordinatorOutageAt(member, g.Now)
 	switch {
 	case isCutOff && !wasCutOff:
 		g.awaitCommit(member, outage)
 	case wasCutOff && !isCutOff:
-		g.processReassignedPartitions(member, previous)
+		c.processReassignedPartitions(g, member, previous)
 	}
 	g.Membership.SetDisconnected(member, isCutOff, g.Now.Sub(g.Members[member].LastCommitTime(g, g.Now)))
 }
@@ -33,17 +34,17 @@ func (g *Group) awaitCommit(member int32, outage timespan.Span) {
 	if g.Spec.Commit == scenario.CommitAfterEachPoll && g.Share == nil && g.Membership.Members[member].Up {
 		g.markLagging(member)
 		g.Members[member].commitReturnsAt = min(outage.From.Add(g.Spec.Config.RequestTimeout), outage.To)
-		g.identicalMemberSetsStale = true
+		g.identical.isStale = true
 	}
 }
 
 // redeliverAfterCoordinatorOutage adds to the backlog of a lost partition the records that its owner processed
 // but could not commit. processedUntil is when the owner stopped consuming the partition. A member that
 // reconnects learns of its removal with its next heartbeat.
-func (g *Group) redeliverAfterCoordinatorOutage(v *rebalance.OwnershipChange, processedUntil sim.Time) {
-	outage, ok := g.connectivity.coordinatorOutageAt(v.Member, g.Now)
+func (c *groupConnectivity) redeliverAfterCoordinatorOutage(g *Group, v *rebalance.OwnershipChange, processedUntil sim.Time) {
+	outage, ok := c.coordinatorOutageAt(v.Member, g.Now)
 	if !ok {
-		outage, ok = g.connectivity.coordinatorOutageAt(v.Member, g.Now.Add(-g.Spec.Config.HeartbeatInterval))
+		outage, ok = c.coordinatorOutageAt(v.Member, g.Now.Add(-g.Spec.Config.HeartbeatInterval))
 	}
 	if !ok || v.CommitAt != sim.Never {
 		return
@@ -51,7 +52,7 @@ func (g *Group) redeliverAfterCoordinatorOutage(v *rebalance.OwnershipChange, pr
 	x, m := &g.Partitions[v.Partition], &g.Members[v.Member]
 	m.lostPartitionsAt = v.At
 	uncommitted := timespan.Span{From: max(0, m.LastCommitTime(g, outage.From)), To: processedUntil}
-	if !g.connectivity.canFetchDuring(v.Member, v.Partition, timespan.Span{From: outage.From, To: min(outage.To, v.At)}) {
+	if !c.canFetchDuring(v.Member, v.Partition, timespan.Span{From: outage.From, To: min(outage.To, v.At)}) {
 		uncommitted.To = min(uncommitted.To, outage.From)
 	}
 	arrived := g.partitionArrivals(x, uncommitted)
@@ -72,20 +73,20 @@ func (g *Group) redeliverAfterCoordinatorOutage(v *rebalance.OwnershipChange, pr
 // have taken over its partitions. The first broker that it reaches serves its fetches at once. The member
 // finds the coordinator retry.backoff.ms later, and handles its removal after the poll that is then in
 // progress (AbstractCoordinator.ensureCoordinatorReady).
-func (g *Group) processReassignedPartitions(member int32, outage timespan.Span) {
-	m, c := &g.Members[member], &g.Membership.Members[member]
-	if !g.rules.FetchesOnlyInPoll || g.Share != nil || !c.Up || c.Paused || g.isHung(member) {
+func (c *groupConnectivity) processReassignedPartitions(g *Group, member int32, outage timespan.Span) {
+	m, client := &g.Members[member], &g.Membership.Members[member]
+	if !g.rules.FetchesOnlyInPoll || g.Share != nil || !client.Up || client.Paused || g.isHung(member) {
 		return
 	}
 	lost := slices.DeleteFunc(slices.Clone(g.Membership.OwnedPartitions(member)), func(p int32) bool {
 		return g.Partitions[p].OwnerIndex == member
 	})
-	onFirstBroker := max(1, float64(len(lost))/float64(g.connectivity.brokerCount))
+	onFirstBroker := max(1, float64(len(lost))/float64(c.brokerCount))
 	poll := g.recordsPerStalePoll(onFirstBroker)
 	limit := poll * max(1, math.Ceil(g.Spec.Config.RetryBackoff.Seconds()/(poll*g.secondsPerRecord(m))))
 	for _, p := range lost {
 		x := &g.Partitions[p]
-		if g.connectivity.canFetchDuring(member, p, outage) { // The member has consumed it along with the new owner.
+		if c.canFetchDuring(member, p, outage) { // The member has consumed it along with the new owner.
 			reassigned := timespan.Span{From: max(outage.From, m.lostPartitionsAt), To: g.Now}
 			g.countStaleRecords(x, reassigned.From, g.partitionArrivals(x, reassigned))
 			continue
@@ -106,12 +107,21 @@ func (g *Group) countStaleRecords(x *GroupPartition, createdAt sim.Time, records
 	g.Metrics.replayedRecords.Add(createdAt, createdAt, records)
 }
 
-// partitionArrivals returns the number of records that arrive in a partition during a period.
-func (g *Group) partitionArrivals(x *GroupPartition, period timespan.Span) (records float64) {
-	for k := 0; k < len(g.Streams) && period.From < period.To; k++ {
-		if s := &g.Streams[k]; s.GroupTopicIndex == x.TopicIndex {
-			records += s.CurrentFractionOfPartition(x.PartitionNumber) * s.UnabortedRecordsBetween(period.From, period.To)
+// handleClusterOutage applies a cluster outage to a group. A franz-go member drops its partitions
+// when no broker is listening, because kgo retries a request only if another broker is available.
+// It then tries to rejoin, with a backoff that grows to retry.backoff.max.ms.
+func (g *Group) handleClusterOutage(until sim.Time) {
+	if g.Spec.Client != scenario.FranzGo {
+		return
+	}
+	g.Membership.DisconnectUntil(until.Add(time.Duration(g.random.Float64() * float64(g.Spec.Config.RetryBackoffMax))))
+	g.applyOwnershipChanges()
+}
+
+func (st *Stage) scheduleClusterOutages(g *Group) {
+	for _, x := range st.Incidents.ClusterOutages() {
+		if x.ClusterIndex == g.Spec.Cluster {
+			g.scheduleEvent(memberEvent{at: x.From, kind: clusterGoesDown, outageEnd: x.To})
 		}
 	}
-	return records
 }

@@ -6,24 +6,32 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/flow/faults"
+	"github.com/kafkasim/kafkasim/models/flow/topology"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// scheduleMetadataRefresh schedules a group's first periodic metadata refresh after the given time.
-func (st *Stage) scheduleMetadataRefresh(p *faults.NetworkPartition, group int, g *Group, after sim.Time) {
+// A metadataRefresher moves the members of a group away from the leaders that a network partition has deposed.
+// They keep fetching from such a leader until a periodic metadata refresh finds the new one.
+type metadataRefresher struct {
+	partition   *faults.NetworkPartition
+	cluster     *topology.Topology
+	lastRefresh sim.Time // before the network partition
+}
+
+// schedule schedules the group's first periodic metadata refresh after the given time.
+func (r *metadataRefresher) schedule(g *Group, after sim.Time) {
 	interval := max(g.Spec.Config.MetadataMaxAge, time.Second)
 	if interval == scenario.Forever {
 		return
 	}
-	age := after.Sub(st.lastMetadataRefreshBefore(p, g))
-	if at := after.Add(interval - age%interval); at < p.To {
-		g.scheduleEvent(memberEvent{at: at, action: func() {
-			if !st.refreshMetadata(p, group, g) {
-				st.scheduleMetadataRefresh(p, group, g, at)
+	if at := after.Add(interval - after.Sub(r.lastRefresh)%interval); at < r.partition.To {
+		g.scheduleAction(at, func() {
+			if !r.refresh(g) {
+				r.schedule(g, at)
 			}
-		}})
+		})
 	}
 }
 
@@ -46,14 +54,15 @@ func (st *Stage) lastMetadataRefreshBefore(p *faults.NetworkPartition, g *Group)
 	return last
 }
 
-// refreshMetadata lets each member that fetches from a deposed leader request metadata, and resumes
+// refresh lets each member that fetches from a deposed leader request metadata, and resumes
 // the partitions of those that find the new leader. It reports whether all members have found it.
-func (st *Stage) refreshMetadata(p *faults.NetworkPartition, group int, g *Group) (isDone bool) {
+func (r *metadataRefresher) refresh(g *Group) (isDone bool) {
+	p := r.partition
 	leaders, stalled := make([][]kafka.BrokerID, len(g.Members)), make([][]*GroupPartition, len(g.Members))
 	isDone = true
 	for i := range g.Partitions {
 		x := &g.Partitions[i]
-		global := st.Cluster.FirstPartition(g.Spec.Topics[x.TopicIndex]) + x.PartitionNumber
+		global := r.cluster.FirstPartition(g.Spec.Topics[x.TopicIndex]) + x.PartitionNumber
 		isStalled := p.Deposed.IsDeposed[global] && x.consumableAt > g.Now
 		if x.OwnerIndex == noOwner {
 			isDone = isDone && !isStalled
@@ -67,7 +76,7 @@ func (st *Stage) refreshMetadata(p *faults.NetworkPartition, group int, g *Group
 		if len(stalled[m]) == 0 {
 			continue
 		}
-		if slices.Contains(p.FencedBrokers, st.pickMetadataBroker(p, p.SidesOfMember(group, m), g, leaders[m])) {
+		if slices.Contains(p.FencedBrokers, r.pickBroker(g, p.SidesOfMember(g.index, m), leaders[m])) {
 			isDone = false
 			continue
 		}
@@ -78,13 +87,12 @@ func (st *Stage) refreshMetadata(p *faults.NetworkPartition, group int, g *Group
 	return isDone
 }
 
-// pickMetadataBroker returns the broker from which a consumer on the given sides receives metadata,
+// pickBroker returns the broker from which a consumer on the given sides receives metadata,
 // or NoBroker. A Java consumer prefers its open connections, which are those to the leaders of its
 // partitions. franz-go takes the next of all brokers in a random order.
-func (st *Stage) pickMetadataBroker(
-	p *faults.NetworkPartition, sides faults.SideSet, g *Group, leaders []kafka.BrokerID,
-) kafka.BrokerID {
-	brokers := slices.DeleteFunc(st.Cluster.BrokersOf(p.ClusterIndex), func(b kafka.BrokerID) bool {
+func (r *metadataRefresher) pickBroker(g *Group, sides faults.SideSet, leaders []kafka.BrokerID) kafka.BrokerID {
+	p := r.partition
+	brokers := slices.DeleteFunc(r.cluster.BrokersOf(p.ClusterIndex), func(b kafka.BrokerID) bool {
 		return sides.IsCutOffFrom(p.BrokerSides[b])
 	})
 	if len(brokers) == 0 {

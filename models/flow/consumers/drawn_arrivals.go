@@ -81,15 +81,15 @@ const (
 	stepsPerJob = 10
 )
 
-// prepareDrawnArrivals decides whether and when the group's arrivals are drawn. Blocking retries draw
+// prepare decides whether and when the group's arrivals are drawn. Blocking retries draw
 // their own records, and a share group draws them only for its RandomQueue.
-func (g *Group) prepareDrawnArrivals(spec *scenario.Spec, loadEnd sim.Time, seed uint64) {
-	g.drawn.hasEvictions = classify.IsEvictedBySlowdown(spec, g.Spec)
+func (d *drawnArrivals) prepare(g *Group, spec *scenario.Spec, seed uint64) {
+	d.hasEvictions = classify.IsEvictedBySlowdown(spec, g.Spec)
 	if classify.BlocksOnFailingRecords(g.Spec) || g.failedToForm || g.Merger != nil || g.compacted != nil ||
 		len(g.Spec.Processing.Calls) > 0 || len(g.Streams) == 0 {
 		return
 	}
-	d, job, rate := &g.drawn, g.Spec.Processing.Time, 0.0
+	job, rate, loadEnd := g.Spec.Processing.Time, 0.0, g.Timeline.LoadEnd
 	for k := range g.Streams {
 		rate += g.Streams[k].peakRate(0, loadEnd) / g.activeMemberCount()
 	}
@@ -100,13 +100,13 @@ func (g *Group) prepareDrawnArrivals(spec *scenario.Spec, loadEnd sim.Time, seed
 	d.random = rng.New(seed, "group/"+g.Spec.Name, "drawn arrivals")
 	sources, longestWait := make([]arrivalSource, len(g.Streams)), time.Duration(0)
 	for k := range sources {
-		sources[k] = g.newArrivalSource(&g.Streams[k])
+		sources[k] = d.newSource(g, &g.Streams[k])
 		longestWait = max(longestWait, sources[k].waitAfterRun)
 	}
 	peakWait := max(longestWait, g.estimatePeakWait(sources, loadEnd))
 	hasQueues := hasLongJobs || peakWait >= minNoticeableWait
 	if hasQueues {
-		g.prepareRandomQueue(sources, peakWait)
+		g.Queue.prepare(g, sources, peakWait)
 	}
 	if g.Share != nil {
 		return
@@ -152,12 +152,12 @@ func (g *Group) estimatePeakWait(sources []arrivalSource, loadEnd sim.Time) time
 	return timespan.Scale(time.Second, min(meanWait*math.Log(max(1, runs)), time.Hour.Seconds()))
 }
 
-func (g *Group) newArrivalSource(s *ConsumedStream) arrivalSource {
+func (d *drawnArrivals) newSource(g *Group, s *ConsumedStream) arrivalSource {
 	p := &g.producerSpecs[s.ProducerIndex]
 	first := slices.IndexFunc(g.Partitions, func(x GroupPartition) bool { return x.TopicIndex == s.GroupTopicIndex })
 	source := arrivalSource{
 		firstPartition: int32(first), isEvenlySpaced: p.Arrivals == scenario.EvenlySpacedArrivals,
-		recordsUntilNext: g.drawn.random.Float64(), runLength: 1, instances: make([]stickyRun, 1),
+		recordsUntilNext: d.random.Float64(), runLength: 1, instances: make([]stickyRun, 1),
 	}
 	instances := max(1, p.Instances)
 	if p.Keys.Count > 0 || s.ForwardingGroupIndex != setup.NoIndex {
@@ -186,9 +186,8 @@ func (g *Group) newArrivalSource(s *ConsumedStream) arrivalSource {
 	return source
 }
 
-// evenArrivalsUntil returns the time, at most end, from which arrivals must be drawn.
-func (g *Group) evenArrivalsUntil(end sim.Time) sim.Time {
-	d := &g.drawn
+// evenUntil returns the time, at most end, from which arrivals must be drawn.
+func (d *drawnArrivals) evenUntil(g *Group, end sim.Time) sim.Time {
 	switch {
 	case d.sources == nil || d.remainingSteps <= 0 || g.Now >= g.Timeline.LoadEnd:
 		return end
@@ -205,8 +204,8 @@ func (g *Group) evenArrivalsUntil(end sim.Time) sim.Time {
 
 // drawsHealthyLag reports whether the drawn arrivals of this step account for the lag of members that keep up. The
 // lag of short jobs falls between the ends of the steps.
-func (g *Group) drawsHealthyLag() bool {
-	return g.drawn.isActive && (g.drawn.isPermanent || g.Spec.Processing.Time >= setup.ShortestGroupStep)
+func (d *drawnArrivals) drawsHealthyLag(g *Group) bool {
+	return d.isActive && (d.isPermanent || g.Spec.Processing.Time >= setup.ShortestGroupStep)
 }
 
 // isDisturbed reports whether the group rebalances, or has a member that is slow or unresponsive.
@@ -215,10 +214,10 @@ func (g *Group) isDisturbed() bool {
 		slices.ContainsFunc(g.LaggingMembers, func(i int32) bool { return g.isHung(i) || g.Membership.Members[i].Paused })
 }
 
-// drawnStepLength returns the length of a step outside a rebalance while arrivals are drawn. Polls are
+// stepLength returns the length of a step outside a rebalance while arrivals are drawn. Polls are
 // timed exactly within such a step, so it can be long unless a partition or a session is due.
-func (g *Group) drawnStepLength(slice time.Duration) time.Duration {
-	until := min(g.Now.Add(max(slice, g.drawn.shortestStep)), g.Membership.NextDeadline())
+func (d *drawnArrivals) stepLength(g *Group, slice time.Duration) time.Duration {
+	until := min(g.Now.Add(max(slice, d.shortestStep)), g.Membership.NextDeadline())
 	for _, p := range g.BlockedPartitions {
 		if x := &g.Partitions[p]; x.OwnerIndex != noOwner && max(x.consumableAt, x.recordsVisibleAt) > g.Now {
 			until = min(until, max(x.consumableAt, x.recordsVisibleAt))
@@ -227,16 +226,15 @@ func (g *Group) drawnStepLength(slice time.Duration) time.Duration {
 	return max(until.Sub(g.Now), setup.ShortestGroupStep)
 }
 
-// drawArrivals draws the arrivals of the step that ends at next, if they are drawn at this time.
-func (g *Group) drawArrivals(next sim.Time) {
-	d := &g.drawn
+// beginStep draws the arrivals of the step that ends at next, if they are drawn at this time.
+func (d *drawnArrivals) beginStep(g *Group, next sim.Time) {
 	if d.sources == nil {
 		return
 	}
 	if g.isDisturbed() {
 		d.activeUntil = next.Add(d.settlingTime)
 	}
-	if d.isActive = g.evenArrivalsUntil(next) < next; !d.isActive {
+	if d.isActive = d.evenUntil(g, next) < next; !d.isActive {
 		return
 	}
 	d.remainingSteps--
@@ -248,29 +246,30 @@ func (g *Group) drawArrivals(next sim.Time) {
 	for k := range d.sources {
 		switch step := (timespan.Span{From: g.Now, To: next}); {
 		case d.isPerRecord:
-			g.drawRecords(&d.sources[k], k, step, g.arrivalsByStream[k], g.deliverDrawn)
+			d.drawRecords(g, &d.sources[k], k, step, g.arrivalsByStream[k], func(l backlog.Range) { d.deliver(g, l) })
 		case d.sources[k].hasLongRuns:
-			g.drawRuns(k, step)
+			d.drawRuns(g, k, step)
 		default:
-			g.spreadEvenly(k, step)
+			d.spreadEvenly(g, k, step)
 		}
 	}
 	for _, ranges := range d.rangesByMember {
 		slices.SortStableFunc(ranges, func(a, b backlog.Range) int { return int(a.From - b.From) })
 	}
 	for _, p := range g.BlockedPartitions {
-		if x := &g.Partitions[p]; g.collectsDrawnArrivals(x) {
+		if x := &g.Partitions[p]; d.fillsBacklogOf(g, x) {
 			x.BlockedSince = next
 		}
 	}
 }
 
 // drawRecords draws the single records of stream k, given their expected number in the step.
-func (g *Group) drawRecords(s *arrivalSource, k int, step timespan.Span, expected float64, deliver func(backlog.Range)) {
-	d := &g.drawn
+func (d *drawnArrivals) drawRecords(
+	g *Group, s *arrivalSource, k int, step timespan.Span, expected float64, deliver func(backlog.Range),
+) {
 	for s.recordsUntilNext < expected {
 		at := step.From.Add(timespan.Scale(step.To.Sub(step.From), s.recordsUntilNext/expected))
-		run := g.currentRun(s, k, d.random.IntN(len(s.instances)))
+		run := d.currentRun(g, s, k, d.random.IntN(len(s.instances)))
 		if run.remainingRecords--; run.remainingRecords > 0 && run.remainingRecords < 1 { // Keep the mean length of a run.
 			run.remainingRecords = math.Floor(run.remainingRecords + d.random.Float64())
 		}
@@ -285,32 +284,32 @@ func (g *Group) drawRecords(s *arrivalSource, k int, step timespan.Span, expecte
 }
 
 // drawRuns divides the records of stream k among the partitions that its instances write to.
-func (g *Group) drawRuns(k int, step timespan.Span) {
-	instances := len(g.drawn.sources[k].instances)
+func (d *drawnArrivals) drawRuns(g *Group, k int, step timespan.Span) {
+	instances := len(d.sources[k].instances)
 	for i := range instances {
 		rest := backlog.Range{Count: g.arrivalsByStream[k] / float64(instances), From: step.From, To: step.To}
 		for rest.Count > backlog.Epsilon {
-			run := g.currentRun(&g.drawn.sources[k], k, i)
+			run := d.currentRun(g, &d.sources[k], k, i)
 			var first backlog.Range
 			first, rest = rest.Split(min(rest.Count, run.remainingRecords))
 			first.Partition, run.remainingRecords = run.partition, run.remainingRecords-first.Count
-			g.deliverDrawn(first)
+			d.deliver(g, first)
 		}
 	}
 }
 
 // spreadEvenly delivers the records of stream k as an even flow, beside the runs of other streams.
-func (g *Group) spreadEvenly(k int, step timespan.Span) {
+func (d *drawnArrivals) spreadEvenly(g *Group, k int, step timespan.Span) {
 	s, records := &g.Streams[k], g.arrivalsByStream[k]
 	for _, i := range g.LaggingMembers {
 		l := backlog.Range{
 			Count: records * g.Members[i].recordFractionByStream[k], From: step.From, To: step.To, Partition: backlog.AllPartitions,
 		}
-		g.drawn.rangesByMember[i] = append(g.drawn.rangesByMember[i], l)
+		d.rangesByMember[i] = append(d.rangesByMember[i], l)
 	}
 	for _, p := range g.BlockedPartitions {
 		if x := &g.Partitions[p]; x.TopicIndex == s.GroupTopicIndex {
-			g.deliverDrawn(backlog.Range{
+			d.deliver(g, backlog.Range{
 				Count: records * s.CurrentFractionOfPartition(x.PartitionNumber), From: step.From, To: step.To, Partition: p,
 			})
 		}
@@ -318,13 +317,13 @@ func (g *Group) spreadEvenly(k int, step timespan.Span) {
 }
 
 // currentRun returns the run of a producer instance, and starts a new one if the last has ended.
-func (g *Group) currentRun(s *arrivalSource, k, instance int) *stickyRun {
+func (d *drawnArrivals) currentRun(g *Group, s *arrivalSource, k, instance int) *stickyRun {
 	stream, run := &g.Streams[k], &s.instances[instance]
 	if run.remainingRecords > backlog.Epsilon {
 		return run
 	}
-	draw, number := g.drawn.random.Float64(), 0
-	for ; number < g.createdPartitionCountOf(stream)-1; number++ {
+	draw, number := d.random.Float64(), 0
+	for ; number < g.growth.createdPartitionCountOf(stream)-1; number++ {
 		if draw -= stream.CurrentFractionOfPartition(number); draw < 0 {
 			break
 		}
@@ -333,41 +332,41 @@ func (g *Group) currentRun(s *arrivalSource, k, instance int) *stickyRun {
 	return run
 }
 
-// deliverDrawn passes drawn records to the owner or the backlog of their partition. It drops them if
+// deliver passes drawn records to the owner or the backlog of their partition. It drops them if
 // an even flow of records arrives there instead.
-func (g *Group) deliverDrawn(l backlog.Range) {
+func (d *drawnArrivals) deliver(g *Group, l backlog.Range) {
 	switch x := &g.Partitions[l.Partition]; {
 	case x.BlockedSince == sim.Never:
-		g.drawn.rangesByMember[x.OwnerIndex] = append(g.drawn.rangesByMember[x.OwnerIndex], l)
-	case g.collectsDrawnArrivals(x):
+		d.rangesByMember[x.OwnerIndex] = append(d.rangesByMember[x.OwnerIndex], l)
+	case d.fillsBacklogOf(g, x):
 		x.backlog = backlog.Extend(x.backlog, l)
 	}
 }
 
-// collectsDrawnArrivals reports whether the backlog of a blocked partition receives the drawn records of
+// fillsBacklogOf reports whether the backlog of a blocked partition receives the drawn records of
 // this step. A partition that a broker outage blocks does not.
-func (g *Group) collectsDrawnArrivals(x *GroupPartition) bool {
+func (d *drawnArrivals) fillsBacklogOf(g *Group, x *GroupPartition) bool {
 	return x.BlockedSince == g.Now && max(x.recordsVisibleAt, x.earliestAppendTime) <= g.Now && len(x.backlog) < maxDrawnRanges
 }
 
-// receivesDrawnArrivals reports whether a member gets the drawn records of this step.
-func (g *Group) receivesDrawnArrivals(m *Member) bool {
-	return g.drawn.isActive &&
+// isReceivedBy reports whether a member gets the drawn records of this step.
+func (d *drawnArrivals) isReceivedBy(m *Member) bool {
+	return d.isActive &&
 		len(m.brokerBacklog.Ranges())+len(m.fetchBuffer.Ranges()) < maxDrawnRanges
 }
 
-// roundToDrawnRecords rounds an expected number of records to a whole number with the same mean, if
+// round rounds an expected number of records to a whole number with the same mean, if
 // single records are drawn.
-func (g *Group) roundToDrawnRecords(records float64) float64 {
-	if d := &g.drawn; d.isActive && d.isPerRecord && records > 0 {
+func (d *drawnArrivals) round(records float64) float64 {
+	if d.isActive && d.isPerRecord && records > 0 {
 		return math.Floor(records + d.random.Float64())
 	}
 	return records
 }
 
-// advanceMemberWithDrawnArrivals is advanceMember for a member whose arrivals are drawn.
-func (g *Group) advanceMemberWithDrawnArrivals(i int32, next sim.Time) {
-	m, c, arrivals := &g.Members[i], &g.Membership.Members[i], g.drawn.rangesByMember[i]
+// advanceMember is Group.advanceMember for a member whose arrivals are drawn.
+func (d *drawnArrivals) advanceMember(g *Group, i int32, next sim.Time) {
+	m, c, arrivals := &g.Members[i], &g.Membership.Members[i], d.rangesByMember[i]
 	receive := func(until sim.Time) {
 		n := sort.Search(len(arrivals), func(k int) bool { return arrivals[k].From > until })
 		for _, l := range arrivals[:n] {
@@ -397,8 +396,8 @@ func (g *Group) advanceMemberWithDrawnArrivals(i int32, next sim.Time) {
 
 // drawPollTime returns how long a member's threads need for whole records with random processing
 // times. As in the batch model, a record takes the speed that the member has when it begins.
-func (g *Group) drawPollTime(m *Member, at sim.Time, records float64) time.Duration {
-	d, c := &g.drawn, &g.processingCost
+func (d *drawnArrivals) drawPollTime(g *Group, m *Member, at sim.Time, records float64) time.Duration {
+	c := &g.processingCost
 	d.threadTimes = append(d.threadTimes[:0], make([]time.Duration, int(min(c.threadCount, math.Ceil(records))))...)
 	worker, events := Member{slowdownFactor: m.slowdownFactor}, g.pendingEvents
 	for ; records > backlog.Epsilon; records-- {
@@ -411,13 +410,4 @@ func (g *Group) drawPollTime(m *Member, at sim.Time, records float64) time.Durat
 		*free += timespan.Scale(time.Second, min(work*c.attemptsPerRecord*min(1, records), scenario.Year.Seconds()/10))
 	}
 	return slices.Max(d.threadTimes)
-}
-
-// pollTime returns how long a member needs for the records of a poll that it begins at the given time.
-func (g *Group) pollTime(m *Member, at sim.Time, records float64) time.Duration {
-	isLimitedByFetches := m.diskSecondsPerRecord > 0 || m.throttleSecondsPerRecord > 0
-	if g.drawn.isPerRecord && records > backlog.Epsilon && records <= maxDrawnPollRecords && !isLimitedByFetches {
-		return g.drawPollTime(m, at, records)
-	}
-	return g.processingTime(m, at, records)
 }

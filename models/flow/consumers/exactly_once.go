@@ -24,34 +24,47 @@ func transactionCommitLatency(group *scenario.Group, pollSeconds float64, oneWay
 	return timespan.Scale(2*roundTripsPerTransactionCommit*oneWayDelay, 1/pollsPerCommit)
 }
 
-// leaveTransactionOpen records the open transaction of an exactly-once member that stops now.
-// The transaction ends when the member resumes or restarts
-// (TransactionCoordinator.handleInitProducerId), or at the coordinator's first check after
-// transaction.timeout.ms (TransactionCoordinator.abortTimedOutTransactions).
-func (g *Group) leaveTransactionOpen(member int32, resumesAt sim.Time) {
-	sm, m, w := g.nodes.stage, &g.Members[member], g.Spec.Writer
-	if g.Spec.Delivery != scenario.ExactlyOnce || !g.isConsuming(member) ||
-		resumesAt <= m.transactionStalledUntil && g.Now < m.transactionStalledUntil {
-		return
+// openTransactions finds the transactions that the members of an exactly-once group leave open when they stop.
+// They block the read_committed consumers of the group's output. It is nil for any other group.
+type openTransactions struct {
+	report           func(effects.OpenTransaction)
+	checkInterval    time.Duration // of the transaction coordinator
+	outputPartitions int
+	hasKeys          bool
+	stalledUntil     []sim.Time // by member: when it resumes from its latest stall
+}
+
+func (st *Stage) newOpenTransactions(g *Group) *openTransactions {
+	if g.Spec.Delivery != scenario.ExactlyOnce {
+		return nil
 	}
-	began := max(0, m.LastCommitTime(g, g.Now))
-	check := g.random.UniformDuration(0, sm.Spec.Clusters[g.Spec.Cluster].Config.TransactionCheckInterval)
-	t := effects.OpenTransaction{
-		Span: timespan.Span{
-			From: began, To: min(resumesAt, began.Add(w.Config.TransactionTimeout+check)),
-		}, TopicIndex: *g.Spec.Forward,
-	}
-	m.transactionStalledUntil = resumesAt
-	if t.PartitionNumbers = g.drawTransactionPartitions(member, g.Now.Sub(began)); len(t.PartitionNumbers) > 0 {
-		sm.Effects.AddOpenTransaction(t)
+	return &openTransactions{
+		report: st.Effects.AddOpenTransaction, checkInterval: st.Spec.Clusters[g.Spec.Cluster].Config.TransactionCheckInterval,
+		outputPartitions: st.Spec.Topics[*g.Spec.Forward].Partitions, hasKeys: st.Incidents.ForwardsKeys(g.index),
+		stalledUntil: make([]sim.Time, len(g.Members)),
 	}
 }
 
-// drawTransactionPartitions returns the output partitions to which a member has written in a
+// leaveOpen reports the open transaction of a member that stops now. The transaction ends when the member
+// resumes or restarts (TransactionCoordinator.handleInitProducerId), or at the coordinator's first check after
+// transaction.timeout.ms (TransactionCoordinator.abortTimedOutTransactions).
+func (o *openTransactions) leaveOpen(g *Group, member int32, resumesAt sim.Time) {
+	if o == nil || !g.isConsuming(member) || resumesAt <= o.stalledUntil[member] && g.Now < o.stalledUntil[member] {
+		return
+	}
+	began := max(0, g.Members[member].LastCommitTime(g, g.Now))
+	abortAt := began.Add(g.Spec.Writer.Config.TransactionTimeout + g.random.UniformDuration(0, o.checkInterval))
+	t := effects.OpenTransaction{Span: timespan.Span{From: began, To: min(resumesAt, abortAt)}, TopicIndex: *g.Spec.Forward}
+	o.stalledUntil[member] = resumesAt
+	if t.PartitionNumbers = o.drawPartitions(g, member, g.Now.Sub(began)); len(t.PartitionNumbers) > 0 {
+		o.report(t)
+	}
+}
+
+// drawPartitions returns the output partitions to which a member has written in a
 // transaction of the given age. A member without recent records has no open transaction.
-func (g *Group) drawTransactionPartitions(member int32, age time.Duration) (numbers []int) {
-	sm, total := g.nodes.stage, 0.0
-	outputs, hasKeys := sm.Spec.Topics[*g.Spec.Forward].Partitions, sm.Incidents.ForwardsKeys(g.nodes.groupIndex)
+func (o *openTransactions) drawPartitions(g *Group, member int32, age time.Duration) (numbers []int) {
+	total, outputs := 0.0, o.outputPartitions
 	for p := range g.Partitions {
 		x := &g.Partitions[p]
 		if x.OwnerIndex != member {
@@ -67,11 +80,11 @@ func (g *Group) drawTransactionPartitions(member int32, age time.Duration) (numb
 		if g.Members[member].unprocessedRecords() < 1 && g.random.Exp() >= records {
 			continue
 		}
-		if total += max(1, records); hasKeys {
+		if total += max(1, records); o.hasKeys {
 			numbers = append(numbers, x.PartitionNumber%outputs)
 		}
 	}
-	if !hasKeys { // The sticky partitioner switches to a random partition after each batch.size bytes.
+	if !o.hasKeys { // The sticky partitioner switches to a random partition after each batch.size bytes.
 		batches := math.Ceil(total * g.meanRecordBytes / float64(max(1, g.Spec.Writer.Config.BatchSize)))
 		for range min(int(batches), maxDrawsPerPartition*outputs) {
 			numbers = append(numbers, g.random.IntN(outputs))
@@ -81,17 +94,17 @@ func (g *Group) drawTransactionPartitions(member int32, age time.Duration) (numb
 	return slices.Compact(numbers)
 }
 
-// leaveTransactionOpenUntilEvent is like leaveTransactionOpen for a member that resumes with its
+// leaveOpenUntilEvent is like leaveOpen  for a member that resumes with its
 // next event of the given kind.
-func (g *Group) leaveTransactionOpenUntilEvent(member int32, kind memberEventKind) {
-	if g.Spec.Delivery != scenario.ExactlyOnce {
+func (o *openTransactions) leaveOpenUntilEvent(g *Group, member int32, kind memberEventKind) {
+	if o == nil {
 		return
 	}
 	resumesAt := sim.Never
 	if i := slices.IndexFunc(g.pendingEvents, func(e memberEvent) bool { return e.kind == kind && e.member == member }); i >= 0 {
 		resumesAt = g.pendingEvents[i].at
 	}
-	g.leaveTransactionOpen(member, resumesAt)
+	o.leaveOpen(g, member, resumesAt)
 }
 
 // maxDrawsPerPartition is a number of random draws per partition that hits nearly every partition.

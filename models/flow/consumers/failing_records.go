@@ -27,7 +27,6 @@ type failingRecords struct {
 	schedule    retry.Schedule
 	attemptTime time.Duration
 	random      rng.Stream
-	blocking    blockingRetries
 
 	counts           failureCounts
 	retryTopicDelays []retryTopicDelay
@@ -57,9 +56,9 @@ type retryTopicDelay struct {
 	delay   time.Duration
 }
 
-// prepareFailingRecords sets up the group's processing failures, if it has any.
-func (g *Group) prepareFailingRecords(seed uint64) {
-	policy, f := g.Spec.Processing.Failing, &g.failing
+// prepare sets up the group's processing failures, if it has any.
+func (f *failingRecords) prepare(g *Group, seed uint64) {
+	policy := g.Spec.Processing.Failing
 	if policy == nil {
 		return
 	}
@@ -75,14 +74,14 @@ func (g *Group) prepareFailingRecords(seed uint64) {
 		g.processingCost.attemptsPerRecord += float64(policy.Share * f.schedule.Retries)
 	}
 	if classify.BlocksOnFailingRecords(g.Spec) {
-		g.prepareBlockingRetries()
+		g.retries.prepare(g)
 	}
 }
 
 // secondsForFailedCalls returns the time per record that a member spends on retries of failed
 // service calls. The calling thread sleeps during a blocking backoff, and under Spring the whole
 // consumer does (onServiceCallFailed in models/batch).
-func (g *Group) secondsForFailedCalls(x *timelapse.ProcessingTime) float64 {
+func (f *failingRecords) secondsForFailedCalls(g *Group, x *timelapse.ProcessingTime) float64 {
 	if x.FailedFraction == 0 {
 		return 0
 	}
@@ -105,8 +104,8 @@ const callFailureSamples = 64
 
 // countFailedCalls counts the records whose service calls have failed since the last count. It must
 // be called before the services' current behavior is replaced by the next one.
-func (g *Group) countFailedCalls() {
-	f, periods := &g.failing, g.processingCost.serviceLatencies
+func (f *failingRecords) countFailedCalls(g *Group) {
+	periods := g.services.latencies
 	if f.policy == nil || len(periods) == 0 {
 		return
 	}
@@ -118,7 +117,7 @@ func (g *Group) countFailedCalls() {
 		return
 	}
 	capacity := float64(g.Spec.ActiveMembers(g.Metrics.runningMemberCount, len(g.Partitions))) * length.Seconds() *
-		g.maxThroughput(&Member{slowdownFactor: 1})
+		g.usualThroughput()
 	records := min(available, capacity) / callFailureSamples
 	for i := range callFailureSamples {
 		at := from.Add(timespan.Scale(length, (float64(i)+0.5)/callFailureSamples))
@@ -130,61 +129,51 @@ func (g *Group) countFailedCalls() {
 		f.counts.addOutcome(f.policy.Then, records*r.Abandoned)
 		f.counts.addOutcome(f.policy.Last, records*r.Abandoned)
 		if f.policy.Then == scenario.RetryTopic && r.Retried > 0 {
-			g.countCallsInRetryTopic(records, r, length)
+			f.countCallsInRetryTopic(g, records, r, length)
 		}
 	}
 }
 
 // countCallsInRetryTopic counts the delays and the reordering among records whose failed service
 // calls are retried through the retry topic. length is how long the services behave as they do now.
-func (g *Group) countCallsInRetryTopic(records float64, r retry.Calls, length time.Duration) {
-	f := &g.failing
+func (f *failingRecords) countCallsInRetryTopic(g *Group, records float64, r retry.Calls, length time.Duration) {
 	longest := max(length, timespan.Scale(slices.Max(f.policy.Pauses), float64(len(f.policy.Pauses))))
 	delay := time.Duration(min(r.BackoffSeconds/r.Retried, longest.Seconds()) * float64(time.Second))
 	delivered := records * (r.Retried - r.Abandoned)
 	// Abandoned records stay in order, because the records behind them also fail every attempt.
-	g.countReorderedRecords(delivered, delay)
+	f.countReorderedRecords(g, delivered, delay)
 	if f.policy.Last != scenario.SkipRecord {
 		delivered = records * r.Retried
 	}
 	f.retryTopicDelays = append(f.retryTopicDelays, retryTopicDelay{delivered, delay})
 }
 
-// recordsBetween returns the number of records that arrive for the group between two times.
-func (g *Group) recordsBetween(from, to sim.Time) (sum float64) {
-	for k := range g.Streams {
-		sum += g.Streams[k].UnabortedRecordsBetween(from, to)
-	}
-	return sum
-}
-
 // countReorderedRecords counts how many of the records that wait for delay in the retry topic are
 // processed out of order. That happens if the record's producer instance writes another record to
 // its partition in the meantime.
-func (g *Group) countReorderedRecords(records float64, delay time.Duration) {
+func (f *failingRecords) countReorderedRecords(g *Group, records float64, delay time.Duration) {
 	instances := 0
 	for k := range g.Streams {
-		instances += g.nodes.stage.Spec.Producers[g.Streams[k].ProducerIndex].Instances
+		instances += g.producerSpecs[g.Streams[k].ProducerIndex].Instances
 	}
 	end := g.Timeline.LoadEnd
 	rate := g.recordsBetween(0, end) / end.Sub(0).Seconds() / float64(max(1, instances)*len(g.Partitions))
-	g.failing.counts.outOfOrder -= float64(records * math.Expm1(-rate*delay.Seconds())) // Poisson arrivals
+	f.counts.outOfOrder -= float64(records * math.Expm1(-rate*delay.Seconds())) // Poisson arrivals
 }
 
-// countFailedRecords completes the failure counts at the end of the run, and moves the records that
+// finish completes the failure counts at the end of the run, and moves the records that
 // were skipped or still wait in the retry topic to the group's unprocessed records.
-func (g *Group) countFailedRecords() {
-	f := &g.failing
+func (f *failingRecords) finish(g *Group) {
 	if f.policy == nil {
 		return
 	}
-	g.countFailedCalls()
+	f.countFailedCalls(g)
 	processed, total := g.processedByStream()
 	if total <= 0 {
 		return
 	}
 	if f.policy.Then != scenario.BlockAndRetry || g.Share != nil {
-		g.countNonBlockingFailures(total)
+		f.countNonBlockingFailures(g, total)
 	}
 	for k, n := range processed {
 		g.UnprocessedCountsByStream[k].Skipped += min(n, f.counts.skipped*n/total)
@@ -192,27 +181,16 @@ func (g *Group) countFailedRecords() {
 	}
 }
 
-// processedByStream returns how many records of each stream the group has attempted to process, and
-// their sum.
-func (g *Group) processedByStream() (counts []float64, total float64) {
-	for k, e := range g.UnprocessedCountsByStream {
-		n := max(0, g.Streams[k].UnabortedRecordsBetween(0, g.Now)-e.Pending-e.Skipped-e.Deleted-e.superseded)
-		counts, total = append(counts, n), total+n
-	}
-	return counts, total
-}
-
 // countNonBlockingFailures draws how many of the processed records failed, and counts their
 // outcomes.
-func (g *Group) countNonBlockingFailures(processed float64) {
-	f := &g.failing
+func (f *failingRecords) countNonBlockingFailures(g *Group, processed float64) {
 	failed := drawBinomial(&f.random, processed, f.policy.Share)
 	if !retry.GivesUp(f.policy.Then) { // The record goes to a retry topic, or a share consumer releases it.
 		f.counts.retried += failed
 		finishedBefore := g.Timeline.RunEnd.Add(-min(f.schedule.Duration, g.Timeline.RunEnd.Sub(0)))
 		f.counts.awaitingRetry = failed * min(1, g.recordsBetween(min(finishedBefore, g.Now), g.Now)/processed)
 		if failed -= f.counts.awaitingRetry; failed > 0 && f.schedule.Outcome != scenario.SkipRecord {
-			g.countReorderedRecords(failed, f.schedule.Duration)
+			f.countReorderedRecords(g, failed, f.schedule.Duration)
 			f.retryTopicDelays = append(f.retryTopicDelays, retryTopicDelay{failed, f.schedule.Duration})
 		}
 	}
@@ -240,10 +218,9 @@ func drawGeometric(random *rng.Stream, p float64) float64 {
 	return 1 + math.Floor(random.Exp()/-math.Log1p(-p))
 }
 
-// addFailureResults adds the counts of failed records to the group's results, divided among its
+// addResults adds the counts of failed records to the group's results, divided among its
 // topics by their processed records, and adds the delays of the retry topic to the latencies.
-func (g *Group) addFailureResults(topics []tally.TopicConsumption) {
-	f := &g.failing
+func (f *failingRecords) addResults(g *Group, topics []tally.TopicConsumption) {
 	if f.policy == nil {
 		return
 	}
@@ -255,8 +232,8 @@ func (g *Group) addFailureResults(topics []tally.TopicConsumption) {
 				share += g.Streams[k].UnabortedRecordsBetween(0, g.Now) / all
 			}
 		}
-		out.CanProcessingFail, out.RetriedRecords, out.DeadLetteredRecords = true, rounding.ToInt(share*f.counts.retried),
-			rounding.ToInt(share*f.counts.deadLettered)
+		out.CanProcessingFail, out.RetriedRecords = true, rounding.ToInt(share*f.counts.retried)
+		out.DeadLetteredRecords = rounding.ToInt(share * f.counts.deadLettered)
 		out.OutOfOrderRecords += rounding.ToInt(share * f.counts.outOfOrder)
 		out.DeliveryLatency = f.withRetryTopicDelays(out.DeliveryLatency, all)
 	}

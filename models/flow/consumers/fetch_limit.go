@@ -1,6 +1,7 @@
 package consumers
 
 import (
+	"math"
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/flow/effects"
@@ -18,6 +19,12 @@ type fetchLimit struct {
 	reads           *impact.DegradedReads
 	replicasByTopic [][][]int         // by the group's topic index and partition, leader first; nil for a topic without records
 	brokers         []scenario.Broker // those of the cluster if the limit was sampled with follower fetching, or nil
+}
+
+// A fetchLimiter slows down the members of a group during its fetch limits.
+type fetchLimiter struct {
+	limits         []fetchLimit // current and future limits, in time order
+	limitedMembers []int32      // members that are slowed down in the current step, in ascending order
 }
 
 // fetchLimitsOf returns the fetch limits of a group in time order.
@@ -57,8 +64,8 @@ type limitedFetches struct {
 	arrivals, maxRecordsPerSecond float64 // arrivals has the unit of Group.arrivalsByStream
 }
 
-// limitedFetchesByMember applies a limit to the current owners of the partitions.
-func (g *Group) limitedFetchesByMember(l *fetchLimit) []limitedFetches {
+// byMember applies the limit to the current owners of the partitions.
+func (l *fetchLimit) byMember(g *Group) []limitedFetches {
 	all := make([]limitedFetches, len(g.Members))
 	for p := range g.Partitions {
 		x := &g.Partitions[p]
@@ -80,54 +87,73 @@ func (g *Group) limitedFetchesByMember(l *fetchLimit) []limitedFetches {
 	return all
 }
 
-// exceedsFetchLimitBefore reports whether records may arrive faster than a member can fetch them
+// isExceededBefore reports whether records may arrive faster than a member can fetch them
 // before end. g.arrivalsByStream must hold the peak rates up to that time.
-func (g *Group) exceedsFetchLimitBefore(end sim.Time) bool {
-	return slices.ContainsFunc(g.fetchLimits, func(l fetchLimit) bool {
+func (fl *fetchLimiter) isExceededBefore(g *Group, end sim.Time) bool {
+	return slices.ContainsFunc(fl.limits, func(l fetchLimit) bool {
 		return l.From < end && g.Now < l.To &&
-			slices.ContainsFunc(g.limitedFetchesByMember(&l), func(f limitedFetches) bool {
+			slices.ContainsFunc(l.byMember(g), func(f limitedFetches) bool {
 				return f.arrivals > f.maxRecordsPerSecond
 			})
 	})
 }
 
-// applyFetchLimits sets the fetch time per record of each member for the next step. A member still
+// beginStep sets the fetch time per record of each member for the next step. A member still
 // receives all records of its other partitions, so its backlog grows only by what the limited ones
 // cannot deliver.
-func (g *Group) applyFetchLimits(next sim.Time) {
-	for len(g.fetchLimits) > 0 && g.fetchLimits[0].To <= g.Now {
-		g.fetchLimits = g.fetchLimits[1:]
+func (fl *fetchLimiter) beginStep(g *Group, next sim.Time) {
+	for len(fl.limits) > 0 && fl.limits[0].To <= g.Now {
+		fl.limits = fl.limits[1:]
 	}
-	if len(g.fetchLimits) == 0 || g.Now < g.fetchLimits[0].From {
+	if len(fl.limits) == 0 || g.Now < fl.limits[0].From {
 		return
 	}
 	seconds := next.Sub(g.Now).Seconds()
-	for i, f := range g.limitedFetchesByMember(&g.fetchLimits[0]) {
+	for i, f := range fl.limits[0].byMember(g) {
 		m := &g.Members[i]
 		if f.arrivals > f.maxRecordsPerSecond*seconds {
 			g.markLagging(int32(i))
 		}
 		if f.isLimited && m.isLagging {
-			m.throttleSecondsPerRecord = max(m.throttleSecondsPerRecord,
-				1/max(effects.MinGroupRate, f.maxRecordsPerSecond+(g.recordsArrivingFor(m)-f.arrivals)/seconds))
-			g.fetchLimitedMembers = append(g.fetchLimitedMembers, int32(i))
+			fl.limitMember(g, int32(i), f.maxRecordsPerSecond+(g.recordsArrivingFor(m)-f.arrivals)/seconds)
 		}
 	}
 }
 
-// limitPollToFetchRate returns how many of the given records a member's next poll can contain. Under
+// limitPoll returns how many of the given records a member's next poll can contain. Under
 // a fetch limit, a poll returns only what has arrived, which is taken to be one second's worth.
-func (g *Group) limitPollToFetchRate(member int32, records float64) float64 {
-	if _, isLimited := slices.BinarySearch(g.fetchLimitedMembers, member); isLimited {
+func (fl *fetchLimiter) limitPoll(g *Group, member int32, records float64) float64 {
+	if _, isLimited := slices.BinarySearch(fl.limitedMembers, member); isLimited {
 		return min(records, max(1, 1/g.Members[member].throttleSecondsPerRecord))
 	}
 	return records
 }
 
-// clearFetchLimits undoes applyFetchLimits at the end of a step.
-func (g *Group) clearFetchLimits() {
-	for _, i := range g.fetchLimitedMembers {
+// endStep lifts the limits of the step.
+func (fl *fetchLimiter) endStep(g *Group) {
+	for _, i := range fl.limitedMembers {
 		g.Members[i].throttleSecondsPerRecord = 0
 	}
-	g.fetchLimitedMembers = g.fetchLimitedMembers[:0]
+	fl.limitedMembers = fl.limitedMembers[:0]
+}
+
+// limitMember slows a member down to the given records per second until the step ends.
+func (fl *fetchLimiter) limitMember(g *Group, member int32, rate float64) {
+	m := &g.Members[member]
+	m.throttleSecondsPerRecord = max(m.throttleSecondsPerRecord, 1/max(effects.MinGroupRate, rate))
+	if k, isListed := slices.BinarySearch(fl.limitedMembers, member); !isListed {
+		fl.limitedMembers = slices.Insert(fl.limitedMembers, k, member)
+	}
+}
+
+// rateFromLeader returns the records per second that a slow broker or network delivers for a share partition.
+func (fl *fetchLimiter) rateFromLeader(x *GroupPartition, now sim.Time) float64 {
+	for k := range fl.limits {
+		if l := &fl.limits[k]; l.Contains(now) && x.PartitionNumber < len(l.replicasByTopic[x.TopicIndex]) {
+			if rate, ok := l.reads.FetchLimit(int(x.OwnerIndex)+1, l.replicasByTopic[x.TopicIndex][x.PartitionNumber][0]); ok {
+				return rate
+			}
+		}
+	}
+	return math.Inf(1)
 }

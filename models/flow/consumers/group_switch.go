@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/cleaners"
 	"github.com/kafkasim/kafkasim/models/flow/disks"
 	"github.com/kafkasim/kafkasim/models/flow/faults"
 	"github.com/kafkasim/kafkasim/models/flow/rounding"
@@ -20,7 +21,9 @@ import (
 // they find in a mirror of their topics. As in the batch model, the mirror has every record, so the
 // group's own topics stand for it.
 type groupSwitch struct {
-	stage             *Stage
+	run               *setup.Run
+	cleaners          *cleaners.Stage
+	disks             *disks.Stage
 	group             *Group
 	fault             *scenario.Fault
 	stoppedMembers    []int32
@@ -33,13 +36,16 @@ type groupSwitch struct {
 const denseCheckpointCount = 64
 
 // scheduleGroupSwitches schedules the group_switch faults of a group.
-func (st *Stage) scheduleGroupSwitches(group int, g *Group) {
+func (st *Stage) scheduleGroupSwitches(g *Group) {
 	for i := range st.Spec.Faults {
 		f := &st.Spec.Faults[i]
-		if f.Kind != scenario.GroupSwitchToMirror || f.Target.Group != group {
+		if f.Kind != scenario.GroupSwitchToMirror || f.Target.Group != g.index {
 			continue
 		}
-		s := &groupSwitch{stage: st, group: g, fault: f, translatedOffsets: slices.Repeat([]kafka.Offset{-1}, len(g.Partitions))}
+		s := &groupSwitch{
+			run: st.Run, cleaners: st.Cleaners, disks: st.Disks, group: g, fault: f,
+			translatedOffsets: slices.Repeat([]kafka.Offset{-1}, len(g.Partitions)),
+		}
 		g.scheduleAction(sim.Time(f.At), func() {
 			if !s.stopMembers() {
 				st.Warn(faults.SkippedFaultWarning(i, f))
@@ -96,8 +102,8 @@ func (s *groupSwitch) finish() {
 	}) {
 		// Check less often as the wait grows, because a member that retries a record may never stop.
 		waited := g.Now.Sub(sim.Time(s.fault.At)) - s.fault.Duration
-		g.scheduleAction(
-			g.Now.Add(min(max(waited/setup.LagAgeToStepRatio, setup.ShortestGroupStep), longestGroupStep)), s.finish)
+		delay := min(max(waited/setup.LagAgeToStepRatio, setup.ShortestGroupStep), longestGroupStep)
+		g.scheduleAction(g.Now.Add(delay), s.finish)
 		return
 	}
 	g.applyOwnershipChanges()
@@ -137,25 +143,25 @@ func (s *groupSwitch) moveOffset(p int32) {
 // rewindBeforeRun adds the records that a full log still holds from before the run to the front of
 // a partition's backlog.
 func (s *groupSwitch) rewindBeforeRun(p int32) {
-	sm, g, x := s.stage, s.group, &s.group.Partitions[p]
-	topic, tracker := g.Spec.Topics[x.TopicIndex], &g.retentionByTopic[x.TopicIndex]
-	if tracker.PriorRate() == 0 || tracker.Start() > 0 || x.PartitionNumber >= sm.TopicAt(topic, -1).Partitions {
+	run, g, x := s.run, s.group, &s.group.Partitions[p]
+	topic, log := g.Spec.Topics[x.TopicIndex], &g.retentionByTopic[x.TopicIndex]
+	if log.PriorRate() == 0 || log.Start() > 0 || x.PartitionNumber >= run.TopicAt(topic, -1).Partitions {
 		return
 	}
-	bytes := sm.SpecAt(g.Now).RetainedBytes(topic, tracker.PriorRate(), g.Now.Sub(0), disks.MeanRetentionExcess)
-	seconds := sm.Disks.LimitByEarlierRetention(bytes, topic, tracker.PriorRate(), g.Now,
-		disks.MeanRetentionExcess)/tracker.PriorRate() - g.Now.Sub(0).Seconds()
-	if l := sm.Cleaners.CleanedLog(topic, x.PartitionNumber); l != nil && l.Bytes.PriorRate > 0 {
+	bytes := run.SpecAt(g.Now).RetainedBytes(topic, log.PriorRate(), g.Now.Sub(0), disks.MeanRetentionExcess)
+	bytes = s.disks.LimitByEarlierRetention(bytes, topic, log.PriorRate(), g.Now, disks.MeanRetentionExcess)
+	seconds := bytes/log.PriorRate() - g.Now.Sub(0).Seconds()
+	if l := s.cleaners.CleanedLog(topic, x.PartitionNumber); l != nil && l.Bytes.PriorRate > 0 {
 		seconds = (l.Size(g.Now.Seconds()) - l.SizeSince(0, g.Now.Seconds())) / l.Bytes.PriorRate
 	}
 	if seconds <= 0 {
 		return
 	}
-	tracker.IncludePriorRecords(-sim.Time(timespan.Scale(time.Second, seconds)))
-	old := backlog.Range{From: tracker.Start(), Partition: p, Redelivered: true}
+	log.IncludePriorRecords(-sim.Time(timespan.Scale(time.Second, seconds)))
+	old := backlog.Range{From: log.Start(), Partition: p, Redelivered: true}
 	for k := range g.Streams {
 		if in := &g.Streams[k]; in.GroupTopicIndex == x.TopicIndex {
-			meanRate := in.UnabortedRecordsBetween(0, sim.Time(sm.Spec.Duration)) / sm.Spec.Duration.Seconds()
+			meanRate := in.UnabortedRecordsBetween(0, sim.Time(run.Spec.Duration)) / run.Spec.Duration.Seconds()
 			old.Count += float64(in.CurrentFractionOfPartition(x.PartitionNumber) * meanRate * seconds)
 		}
 	}

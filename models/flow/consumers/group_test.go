@@ -19,17 +19,20 @@ func simulateGroup(spec *scenario.Spec) *Group { return simulateGroupWithSeed(sp
 
 // simulateGroupWithSeed is like simulateGroup but uses the given seed.
 func simulateGroupWithSeed(spec *scenario.Spec, seed uint64) *Group {
-	p := flowtest.NewScenario(spec)
-	g := NewConsumerGroup(spec, 0, p.Streams, p.NetworkDelayByCluster[0], seed)
-	g.Metrics.Initialize(p, 0)
-	g.FormGroup()
-	loadEnd, last := p.LoadAndRunEnd()
-	g.prepareDrawnArrivals(spec, loadEnd, seed)
-	g.ScheduleFaults(spec, 0)
-	g.Timeline = GroupTimeline{nil, loadEnd, last}
-	g.prepareFailingRecords(seed)
-	RunGroups(g)
+	g := formGroup(spec, seed)
+	g.drawn.prepare(g, spec, seed)
+	g.scheduleMemberFaults(spec)
+	g.failing.prepare(g, seed)
+	runGroups(g)
 	Outcome{group: g}.AddBacklogSizes(&g.Metrics.LagAndLatencyDistributions, nil)
+	return g
+}
+
+// formGroup returns the first group of a scenario at time 0, without the features that depend on other stages.
+func formGroup(spec *scenario.Spec, seed uint64) *Group {
+	p := flowtest.NewScenario(spec)
+	g := newGroup(&setup.Run{Scenario: p, Streams: p.Streams, Seed: seed}, 0)
+	g.form()
 	return g
 }
 
@@ -96,10 +99,8 @@ func TestMemberStoppedWhilePausedLeavesOnResume(t *testing.T) {
 // while brokers are down for hours, and resumes promptly when they return.
 func TestLongBrokerOutageNeedsFewSimulationSteps(t *testing.T) {
 	t.Parallel()
-	p := flowtest.NewScenario(flowtest.ParseSpec(t, flowtest.OneHourScenario, "duration", "6 h"))
-	g := NewConsumerGroup(p.Spec, 0, p.Streams, p.NetworkDelayByCluster[0], 1)
-	g.Metrics.Initialize(p, 0)
-	g.FormGroup()
+	spec := flowtest.ParseSpec(t, flowtest.OneHourScenario, "duration", "6 h")
+	g := formGroup(spec, 1)
 	const downtime = 4*time.Hour + 123*time.Millisecond
 	g.advanceTo(sim.Time(10 * time.Minute))
 	resumeAt := g.Now.Add(downtime)
@@ -113,7 +114,7 @@ func TestLongBrokerOutageNeedsFewSimulationSteps(t *testing.T) {
 		step, slice := g.nextStepLength()
 		g.runStep(g.Now.Add(step), slice)
 	}
-	if checks := int(downtime / p.Spec.Clusters[0].Config.RetentionCheckInterval); steps > 4*checks {
+	if checks := int(downtime / spec.Clusters[0].Config.RetentionCheckInterval); steps > 4*checks {
 		t.Errorf("%d steps for %d looks", steps, checks)
 	}
 	if late := g.Now.Sub(resumeAt); late < 0 || late > setup.ShortestGroupStep {
@@ -136,22 +137,12 @@ topics: [{name: t, partitions: 1, replication_factor: 3}]
 producers: [{name: small, topic: t, rate: 100k/s, record_size: 100 B}, {name: large, topic: t, rate: 100/s, record_size: 20 KiB}]
 consumers: [{group: g, topics: [t], members: 1, processing: {time: 0 s}, client: franz-go, commit: after_each_poll}]
 `)
-	p := flowtest.NewScenario(spec)
-	g := NewConsumerGroup(spec, 0, p.Streams, p.NetworkDelayByCluster[0], 1)
-	g.Metrics.Initialize(p, 0)
-	g.FormGroup()
-	loadEnd, last := p.LoadAndRunEnd()
+	g := formGroup(spec, 1)
 	resumeAt := sim.Time(time.Minute + 10*time.Second)
-	g.Timeline = GroupTimeline{
-		[]effects.ReadOutage{
-			{
-				From: sim.Time(time.Minute), RecordsVisibleAt: resumeAt, MemberResumeTimes: []effects.ConsumerResumeTime{
-					{At: resumeAt},
-				},
-			},
-		}, loadEnd, last,
+	g.Timeline.ReadOutages = []effects.ReadOutage{
+		{From: sim.Time(time.Minute), RecordsVisibleAt: resumeAt, MemberResumeTimes: []effects.ConsumerResumeTime{{At: resumeAt}}},
 	}
-	RunGroups(g)
+	runGroups(g)
 	if longest := time.Duration(g.Metrics.LagTime.Max()); !flowtest.IsNear(longest, 10*time.Second, time.Second) ||
 		len(g.LaggingMembers) > 0 {
 		t.Errorf("the oldest record waits for %v, want 10 s, and %d members are behind at the end", longest, len(g.LaggingMembers))

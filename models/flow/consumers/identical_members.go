@@ -18,32 +18,40 @@ type identicalMembers struct {
 	recordsProcessedPerMember float64 // records that each member processed in the current step
 }
 
+// identicalMemberSets divides the lagging members of the current step into sets of identical ones.
+type identicalMemberSets struct {
+	sets            []identicalMembers
+	setIndexes      []int32 // for each entry of LaggingMembers, its index into sets
+	representatives []int32 // the one simulated member of each set
+	isStale         bool    // a lagging member has changed since the sets were computed
+}
+
 // advanceLaggingMembers simulates all lagging members until next, and returns the number of records
 // that arrived for them.
 func (g *Group) advanceLaggingMembers(next sim.Time, slice time.Duration) (arrived float64) {
-	if g.identicalMemberSetsStale = next.Sub(g.Now) <= slice || g.Merger != nil || g.drawn.isActive; g.identicalMemberSetsStale {
+	if g.identical.isStale = next.Sub(g.Now) <= slice || g.Merger != nil || g.drawn.isActive; g.identical.isStale {
 		for _, i := range g.LaggingMembers {
 			arrived += g.advanceMember(i, next, slice)
 		}
 		return arrived
 	}
-	g.identicalMemberSets = g.identicalMemberSets[:0]
-	g.identicalSetIndexes = g.identicalSetIndexes[:0]
-	g.representativeMembers = g.representativeMembers[:0]
+	g.identical.sets = g.identical.sets[:0]
+	g.identical.setIndexes = g.identical.setIndexes[:0]
+	g.identical.representatives = g.identical.representatives[:0]
 	for _, i := range g.LaggingMembers {
-		at := slices.IndexFunc(g.identicalMemberSets, func(t identicalMembers) bool {
+		at := slices.IndexFunc(g.identical.sets, func(t identicalMembers) bool {
 			return g.areIdentical(t.representativeIndex, i)
 		})
 		if at < 0 {
-			at = len(g.identicalMemberSets)
-			g.identicalMemberSets = append(g.identicalMemberSets, identicalMembers{representativeIndex: i})
-			g.representativeMembers = append(g.representativeMembers, i)
+			at = len(g.identical.sets)
+			g.identical.sets = append(g.identical.sets, identicalMembers{representativeIndex: i})
+			g.identical.representatives = append(g.identical.representatives, i)
 		}
-		g.identicalMemberSets[at].memberCount++
-		g.identicalSetIndexes = append(g.identicalSetIndexes, int32(at))
+		g.identical.sets[at].memberCount++
+		g.identical.setIndexes = append(g.identical.setIndexes, int32(at))
 	}
-	for k := range g.identicalMemberSets {
-		t := &g.identicalMemberSets[k]
+	for k := range g.identical.sets {
+		t := &g.identical.sets[k]
 		m := &g.Members[t.representativeIndex]
 		before := m.unprocessedRecords()
 		g.Metrics.identicalMemberCount = t.memberCount
@@ -52,7 +60,7 @@ func (g *Group) advanceLaggingMembers(next sim.Time, slice time.Duration) (arriv
 	}
 	g.Metrics.identicalMemberCount = 1
 	for k, i := range g.LaggingMembers {
-		if t := &g.identicalMemberSets[g.identicalSetIndexes[k]]; t.representativeIndex != i {
+		if t := &g.identical.sets[g.identical.setIndexes[k]]; t.representativeIndex != i {
 			g.copyProgress(i, t)
 		}
 	}
@@ -62,10 +70,10 @@ func (g *Group) advanceLaggingMembers(next sim.Time, slice time.Duration) (arriv
 // distinctLaggingMembers returns the indexes of the lagging members. Of several members with an
 // identical backlog, it may return only one.
 func (g *Group) distinctLaggingMembers() []int32 {
-	if g.identicalMemberSetsStale {
+	if g.identical.isStale {
 		return g.LaggingMembers
 	}
-	return g.representativeMembers
+	return g.identical.representatives
 }
 
 // areIdentical reports whether two members will behave identically, allowing for rounding errors.

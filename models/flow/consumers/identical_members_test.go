@@ -14,7 +14,7 @@ func TestBacklogMatchesClosedFormSolution(t *testing.T) {
 	t.Parallel()
 	const burst = "{shape: steps, steps: [{at: 0 s, rate: 1200/s}, {at: 10 min, rate: 6000/s}, {at: 20 min, rate: 1200/s}]}"
 	g := parseAndSimulateGroup(t, flowtest.OneHourScenario, "producers.p.rate", burst)
-	throughput := 4 * g.maxThroughput(&Member{slowdownFactor: 1})
+	throughput := 4 * g.usualThroughput()
 	burstSeconds := 10 * time.Minute.Seconds()
 	peakLag := (6000 - throughput) * burstSeconds
 	drain, _ := g.Metrics.lagPeak.DrainTime()

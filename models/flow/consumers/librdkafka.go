@@ -62,9 +62,8 @@ func (g *Group) skipCallInProgress(m *Member, v *rebalance.OwnershipChange) {
 		m.uncommittedRecords = max(0, uncommitted)
 	}
 	if uncommitted < 0 {
-		g.dropRecords(&backlog.Range{
-			Count: math.Ceil(-uncommitted), From: v.At, To: v.At, Partition: v.Partition,
-		}, m, anyTopic, countAsSkipped)
+		lost := backlog.Range{Count: math.Ceil(-uncommitted), From: v.At, To: v.At, Partition: v.Partition}
+		g.dropRecords(&lost, m, anyTopic, countAsSkipped)
 	}
 }
 
@@ -137,8 +136,8 @@ func (g *Group) burstRecords(m *Member, at sim.Time) float64 {
 		instanceRate := rate / float64(max(1, p.Instances))
 		burst := 1 + instanceRate*s.Config.Linger.Seconds()/float64(s.PartitionCount())
 		if p.Keys.Count == 0 {
-			burst = producer.StickyRunAtRate(p.Client, &p.Config, s.MeanRecordBytes,
-				instanceRate) * (1 - 1/(instanceRate*g.secondsPerRecord(m)))
+			run := producer.StickyRunAtRate(p.Client, &p.Config, s.MeanRecordBytes, instanceRate)
+			burst = run * (1 - 1/(instanceRate*g.secondsPerRecord(m)))
 		}
 		sum, total = sum+float64(rate*max(1, burst)), total+rate
 	}
@@ -163,7 +162,7 @@ func (g *Group) starvedSecondsPerRecord(m *Member) float64 {
 // heartbeat, and rejoin with new member ids. Their resent commits keep the old ids in the group for
 // another session timeout (resumeBackgroundCommits in models/batch). A static member replaces its
 // old id at once.
-func (st *Stage) blockOnSilentCoordinator(group int, g *Group) {
+func (st *Stage) blockOnSilentCoordinator(g *Group) {
 	if !g.commitsInBackground() || g.Spec.Protocol == scenario.ConsumerProtocol || g.Spec.Config.StaticMembership {
 		return
 	}
@@ -176,7 +175,7 @@ func (st *Stage) blockOnSilentCoordinator(group int, g *Group) {
 		from := b.At.Add(session - heartbeat/2)
 		resumes := []effects.ConsumerResumeTime{{At: from.Add(heartbeat + session)}}
 		for p := range g.Partitions {
-			st.Effects.AddReadOutage(group, effects.ReadOutage{From: from, Partition: int32(p), MemberResumeTimes: resumes})
+			st.Effects.AddReadOutage(g.index, effects.ReadOutage{From: from, Partition: int32(p), MemberResumeTimes: resumes})
 		}
 		g.scheduleAction(from, func() { g.delayUnownedPartitions(resumes[0].At) })
 	}

@@ -40,6 +40,6 @@ func (o Outcome) Counts(final *LagAndLatencyDistributions, duplicatedWritesByTop
 	if g.Share != nil {
 		g.Share.addResults(&out)
 	}
-	g.addFailureResults(out.ConsumptionByTopic)
+	g.failing.addResults(g, out.ConsumptionByTopic)
 	return out
 }

@@ -52,9 +52,9 @@ func (g *Group) revokePartition(v *rebalance.OwnershipChange) {
 	x, m := &g.Partitions[v.Partition], &g.Members[v.Member]
 	processedUntil := min(x.BlockedSince, v.At)
 	if x.BlockedSince == sim.Never { // The partition was being consumed, so move its records from the member to its backlog.
-		g.identicalMemberSetsStale = true
+		g.identical.isStale = true
 		share := g.partitionFractionOfMember(v.Partition, m)
-		g.passOnFailingRecord(v.Partition, v.Member)
+		g.retries.passOnFailingRecord(g, v.Partition, v.Member)
 		g.skipCallInProgress(m, v)
 		done, since := g.processedSinceCommit(m, v)
 		m.uncommittedPolls.KeepLast(done)
@@ -76,7 +76,7 @@ func (g *Group) revokePartition(v *rebalance.OwnershipChange) {
 		x.BlockedSince = g.Now
 		g.BlockedPartitions = append(g.BlockedPartitions, v.Partition)
 	}
-	g.redeliverAfterCoordinatorOutage(v, processedUntil)
+	g.connectivity.redeliverAfterCoordinatorOutage(g, v, processedUntil)
 	x.OwnerIndex, x.unownedSince = noOwner, min(x.unownedSince, v.At)
 }
 
@@ -163,8 +163,8 @@ func (g *Group) processedSinceCommit(m *Member, v *rebalance.OwnershipChange) (d
 	case v.CommitAt != sim.Never && m.isLagging:
 		if m.rebalanceCommitAt != v.CommitAt {
 			available := max(m.uncommittedRecords, g.arrivalsBetween(m, v.CommitAt, v.At))
-			m.rebalanceCommitAt, m.uncommittedRecords = v.CommitAt,
-				min(available, v.At.Sub(v.CommitAt).Seconds()/g.secondsPerRecord(m))
+			m.rebalanceCommitAt = v.CommitAt
+			m.uncommittedRecords = min(available, v.At.Sub(v.CommitAt).Seconds()/g.secondsPerRecord(m))
 		}
 		return m.uncommittedRecords, v.CommitAt
 	case v.CommitAt != sim.Never:
@@ -199,7 +199,7 @@ func (g *Group) blockPartition(t *effects.ReadOutage) {
 	}
 	if x.OwnerIndex != noOwner && len(t.MemberResumeTimes) > 0 {
 		resume := t.MemberResumeTimes[(int(x.OwnerIndex)+t.FirstMemberResumeIndex)%len(t.MemberResumeTimes)]
-		if g.Share != nil && len(g.Share.shared[t.Partition].members) > 1 { // One late member does not stall a shared partition.
+		if g.Share != nil && g.Share.hasSeveralMembers(t.Partition) { // One late member does not stall a shared partition.
 			resume = effects.MedianResumeTime(t.MemberResumeTimes)
 		}
 		if x.consumableAt = max(x.consumableAt, resume.At); resume.LagVisibleAt > 0 {
@@ -251,7 +251,7 @@ func (g *Group) nextAdmissionTime(x *GroupPartition, from sim.Time) sim.Time {
 // blockAllPartitionsOfOwner extends a read outage to the other partitions of the same member.
 func (g *Group) blockAllPartitionsOfOwner(t *effects.ReadOutage) {
 	x := &g.Partitions[t.Partition]
-	g.leaveTransactionOpen(x.OwnerIndex, t.MemberResumeTimes[0].At)
+	g.transactions.leaveOpen(g, x.OwnerIndex, t.MemberResumeTimes[0].At)
 	for p := range g.Partitions {
 		if g.Partitions[p].OwnerIndex == x.OwnerIndex {
 			g.blockPartition(&effects.ReadOutage{Partition: int32(p), MemberResumeTimes: t.MemberResumeTimes})
@@ -288,17 +288,17 @@ func (g *Group) unblockPartitions() {
 	}()
 	g.BlockedPartitions = slices.DeleteFunc(g.BlockedPartitions, func(p int32) bool {
 		x := &g.Partitions[p]
-		if !g.isReadableAt(p, g.Now) || g.staysBlockedForRetries(p) {
+		if !g.isReadableAt(p, g.Now) || g.retries.keepsBlocked(g, p) {
 			return false
 		}
 		g.applyOffsetReset(p)
 		g.markLagging(x.OwnerIndex)
-		g.identicalMemberSetsStale = true
+		g.identical.isStale = true
 		m := &g.Members[x.OwnerIndex]
 		for _, l := range x.backlog {
 			m.brokerBacklog.Add(l)
 		}
-		arrived := g.roundToDrawnRecords(g.arrivedWhileBlocked(p, g.Now))
+		arrived := g.drawn.round(g.arrivedWhileBlocked(p, g.Now))
 		if g.fetchesAtOnce(m) || len(x.backlog) == 0 && arrived <= backlog.Epsilon {
 			g.Metrics.endRebalancePause(x, g.Now)
 		}
@@ -336,9 +336,8 @@ func (g *Group) applyOffsetReset(p int32) {
 	for k := range x.backlog {
 		g.dropRecords(&x.backlog[k], nil, x.TopicIndex, countAsSkipped)
 	}
-	g.dropRecords(&backlog.Range{
-		Count: g.arrivedWhileBlocked(p, g.Now), From: x.BlockedSince, To: g.Now, Partition: p,
-	}, nil, x.TopicIndex, countAsSkipped)
+	arrived := backlog.Range{Count: g.arrivedWhileBlocked(p, g.Now), From: x.BlockedSince, To: g.Now, Partition: p}
+	g.dropRecords(&arrived, nil, x.TopicIndex, countAsSkipped)
 	x.resetsToLatest, x.backlog, x.BlockedSince = false, x.backlog[:0], g.Now
 }
 
@@ -399,4 +398,32 @@ func (g *Group) totalLag(now sim.Time) (all, visible float64) {
 		visible += n
 	}
 	return all, visible
+}
+
+// moveArrivalsToBacklog adds the records that have arrived in a blocked partition to its backlog.
+func (g *Group) moveArrivalsToBacklog(p int32) {
+	x := &g.Partitions[p]
+	if n := g.arrivedWhileBlocked(p, g.Now); n > backlog.Epsilon {
+		x.backlog = append(x.backlog, backlog.Range{
+			Count: n, From: max(x.BlockedSince, x.earliestAppendTime), To: g.Now, Partition: p,
+		})
+	}
+	x.BlockedSince = max(x.BlockedSince, g.Now)
+}
+
+// keepArrivals stores the records that have reached a blocked partition when its writes stall. If the
+// stall outlasts the run, those above the high watermark never count as lag. The records of a short block
+// were consumed or have stalled too, because a sampled fetch stall begins at the last response, up to
+// fetch.max.wait.ms before the fault.
+func (g *Group) keepArrivals(t *effects.ReadOutage, wasHidden bool) {
+	x := &g.Partitions[t.Partition]
+	isShort := g.Now.Sub(x.BlockedSince) <= max(2*g.Spec.Config.FetchMaxWait, time.Second)
+	switch n := g.arrivedWhileBlocked(t.Partition, g.Now); {
+	case n <= backlog.Epsilon:
+	case t.ProducerExpiryCutoff > g.Timeline.RunEnd && (wasHidden || isShort):
+		x.neverVisibleRecords += n
+	case isShort:
+	case n >= 1: // A fraction of a record would count with its full age in lag.time.
+		x.backlog = append(x.backlog, backlog.Range{Count: n, From: x.BlockedSince, To: g.Now, Partition: t.Partition})
+	}
 }

@@ -19,14 +19,12 @@ type pauseState struct {
 // pauseMember records that a member stops consuming its partitions now.
 func (g *Group) pauseMember(member int32) {
 	m := &g.Members[member]
-	g.leaveTransactionOpenUntilEvent(member, memberResumes)
+	g.transactions.leaveOpenUntilEvent(g, member, memberResumes)
 	g.markLagging(member)
 	g.Membership.PauseMember(member, g.Now.Sub(m.LastCommitTime(g, g.Now)))
-	m.pause = pauseState{
-		since: g.Now, wasWaitingForFetch: g.idleWhenPausedProbability > 0 && m.pollRecordCount == 0 &&
-			g.random.Float64() < g.idleWhenPausedProbability,
-	}
-	g.identicalMemberSetsStale = true
+	isIdle := g.idleWhenPausedProbability > 0 && m.pollRecordCount == 0 && g.random.Float64() < g.idleWhenPausedProbability
+	m.pause = pauseState{since: g.Now, wasWaitingForFetch: isIdle}
+	g.identical.isStale = true
 	for p := range g.Partitions {
 		if x := &g.Partitions[p]; x.OwnerIndex == member {
 			x.unownedSince = min(x.unownedSince, g.Now)
@@ -40,7 +38,7 @@ func (g *Group) pauseMember(member int32) {
 func (g *Group) resumeMember(member int32) {
 	m := &g.Members[member]
 	pausedFor := g.Now.Sub(m.pause.since)
-	m.pollStart, m.pollEnd, g.identicalMemberSetsStale = m.pollStart.Add(pausedFor), m.pollEnd.Add(pausedFor), true
+	m.pollStart, m.pollEnd, g.identical.isStale = m.pollStart.Add(pausedFor), m.pollEnd.Add(pausedFor), true
 	if m.busy.To != 0 {
 		m.busy.To = m.busy.To.Add(pausedFor)
 	}
@@ -61,10 +59,8 @@ func (g *Group) resumeMember(member int32) {
 		}
 	}
 	if len(waiting) > 0 {
-		waiting = append(waiting,
-			slices.DeleteFunc(m.brokerBacklog.Ranges(), func(l backlog.Range) bool {
-				return l.Partition == backlog.AllPartitions
-			})...)
+		isSpread := func(l backlog.Range) bool { return l.Partition == backlog.AllPartitions }
+		waiting = append(waiting, slices.DeleteFunc(m.brokerBacklog.Ranges(), isSpread)...)
 		m.brokerBacklog.SetRanges(waiting)
 	}
 	work := g.processStaleFetch(member)
@@ -84,10 +80,10 @@ func (g *Group) hangMember(member int32, until sim.Time) {
 	if !c.Up || c.Paused || c.Leaving || until <= m.hangsUntil {
 		return
 	}
-	g.leaveTransactionOpenUntilEvent(member, memberHangEnds)
+	g.transactions.leaveOpenUntilEvent(g, member, memberHangEnds)
 	g.markLagging(member)
 	from := max(g.Now, m.hangsUntil)
-	m.hangsUntil, g.identicalMemberSetsStale = until, true
+	m.hangsUntil, g.identical.isStale = until, true
 	recordEnd := from.Add(timespan.Scale(time.Second, g.secondsPerRecord(m)*g.processingCost.threadCount))
 	switch {
 	case g.Share != nil:
@@ -104,7 +100,7 @@ func (g *Group) endHang(member int32) {
 	if g.Share != nil && !g.isHung(member) {
 		g.Membership.Poll(member)
 	}
-	g.identicalMemberSetsStale = true
+	g.identical.isStale = true
 }
 
 func (g *Group) isHung(member int32) bool { return g.Now < g.Members[member].hangsUntil }

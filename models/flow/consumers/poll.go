@@ -16,8 +16,8 @@ import (
 // they arrive.
 func (g *Group) advanceMember(i int32, next sim.Time, slice time.Duration) (arrived float64) {
 	m, c := &g.Members[i], &g.Membership.Members[i]
-	if g.receivesDrawnArrivals(m) {
-		g.advanceMemberWithDrawnArrivals(i, next)
+	if g.drawn.isReceivedBy(m) {
+		g.drawn.advanceMember(g, i, next)
 		return g.recordsArrivingFor(m)
 	}
 	rate, arrivedUntil := g.recordsArrivingFor(m)/float64(next.Sub(g.Now)), g.Now
@@ -56,7 +56,7 @@ func (g *Group) tryPoll(i int32, at, next sim.Time) bool {
 	m := &g.Members[i]
 	if m.queuedRecords() >= g.maxPollRecords() {
 		m.batchCallEndsAt = min(m.batchCallEndsAt, at)
-	} else if g.awaitsFlushes() && m.batchCallEndsAt > g.Now+(next-g.Now)/2 {
+	} else if g.uneven.awaitsFlushes() && m.batchCallEndsAt > g.Now+(next-g.Now)/2 {
 		// Flushes are delivered when a step ends. A call that is open for most of the step receives them.
 		return false
 	}
@@ -67,9 +67,9 @@ func (g *Group) tryPoll(i int32, at, next sim.Time) bool {
 // endPoll ends a member's poll, and reports whether the next one may start in the same step. It may not
 // if the client has a part of a rebalance to do first.
 func (g *Group) endPoll(i int32) bool {
-	g.seekToFailedRecord(i)
+	g.retries.seekToFailedRecord(g, i)
 	g.finishPoll(i)
-	if m := &g.Members[i]; g.usesBatchCalls() && g.awaitsFlushes() {
+	if m := &g.Members[i]; g.usesBatchCalls() && g.uneven.awaitsFlushes() {
 		m.batchCallEndsAt = m.pollEnd.Add(scenario.BatchCallTimeout)
 	}
 	return g.Members[i].busy.To == 0 || !g.Membership.AwaitsPoll(i)
@@ -120,7 +120,8 @@ func (m *Member) unprocessedRecords() float64 {
 // It also refills the buffer, because both the Java and the franz-go client fetch again as soon as
 // the application has taken a broker's records.
 func (g *Group) startPoll(member int32, at sim.Time, polls float64) bool {
-	m, limit := &g.Members[member], g.limitPollToNextFailure(member, g.limitPollToFetchRate(member, polls*g.maxPollRecords()))
+	m, limit := &g.Members[member], g.fetchLimits.limitPoll(g, member, polls*g.maxPollRecords())
+	limit = g.retries.limitPollToNextFailure(g, member, limit)
 	polls = math.Ceil(limit / g.maxPollRecords())
 	wasEmpty := m.fetchBuffer.Count() <= backlog.Epsilon
 	if wasEmpty && m.brokerBacklog.Count() <= backlog.Epsilon {
@@ -150,7 +151,7 @@ func (g *Group) startPoll(member int32, at sim.Time, polls float64) bool {
 	if (polls > 1 || g.rules.Prefetches && !startsWithFirstResponse) && m.fetchBuffer.Count() < limit {
 		g.refillBuffer(m, at, limit-m.fetchBuffer.Count())
 	}
-	m.currentPollRecords = m.fetchBuffer.Take(g.limitPollToFailedRecord(m, limit), m.currentPollRecords[:0])
+	m.currentPollRecords = m.fetchBuffer.Take(g.retries.limitPollToFailedRecord(m, limit), m.currentPollRecords[:0])
 	for k := range m.currentPollRecords {
 		m.pollRecordCount += m.currentPollRecords[k].Count
 	}
@@ -163,7 +164,7 @@ func (g *Group) startPoll(member int32, at sim.Time, polls float64) bool {
 	if polls == 1 {
 		g.noteTimeBetweenPolls(m)
 	}
-	if g.addRetriesToPoll(member) {
+	if g.retries.extendPoll(g, member) {
 		g.Metrics.recordPoll(g, m, at)
 		g.Merger.forwardPoll(g, member)
 	}
@@ -213,7 +214,7 @@ func (g *Group) refillBuffer(m *Member, at sim.Time, records float64) {
 	}
 	partitions := 0.0
 	for k := range g.Streams {
-		partitions += m.recordFractionByStream[k] * float64(g.createdPartitionCountOf(&g.Streams[k]))
+		partitions += m.recordFractionByStream[k] * float64(g.growth.createdPartitionCountOf(&g.Streams[k]))
 	}
 	partitions = max(1, partitions)
 	var read func(backlog.Range, float64) (first, rest backlog.Range)
@@ -243,8 +244,8 @@ func (g *Group) finishPoll(member int32) {
 	if canCommit && commitBy >= m.nextCommitAt {
 		due := g.commit(m, commitBy)
 		if g.commitsInBackground() {
-			m.uncommittedRecords = max(0,
-				m.pollRecordCount-m.revokedRecordCount) * (1 - g.storedRecordsAt(m, due)/max(m.pollRecordCount, backlog.Epsilon))
+			stored := g.storedRecordsAt(m, due) / max(m.pollRecordCount, backlog.Epsilon)
+			m.uncommittedRecords = max(0, m.pollRecordCount-m.revokedRecordCount) * (1 - stored)
 		} else if m.pollRecordCount > g.maxPollRecords() {
 			// Several polls were simulated as one, so count the records processed after the commit.
 			m.uncommittedRecords = m.pollEnd.Sub(due).Seconds() / g.secondsPerRecord(m)

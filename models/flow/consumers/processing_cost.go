@@ -3,9 +3,9 @@ package consumers
 import (
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/host"
-	"github.com/kafkasim/kafkasim/models/services/timelapse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -24,9 +24,6 @@ type processingCost struct {
 	fetchSecondsPerByte            float64 // time that a broker takes to send records over one connection
 
 	serviceWaitSecondsPerRecord float64 // current wait for downstream services per record
-	// current and future latencies of downstream services; nil if the group calls none
-	serviceLatencies            []timelapse.ProcessingTime
-	maxConcurrentServiceCallers float64 // number of members that can call downstream services at the same time
 }
 
 func newProcessingCost(group *scenario.Group, cluster *scenario.Cluster, oneWayDelay time.Duration) processingCost {
@@ -72,37 +69,14 @@ func (g *Group) maxThroughput(m *Member) float64 {
 	return 1 / (g.secondsPerRecord(m) + g.processingCost.commitSecondsPerRecord)
 }
 
+// usualThroughput returns the maxThroughput of a member that no fault or limit slows down.
+func (g *Group) usualThroughput() float64 { return g.maxThroughput(&Member{slowdownFactor: 1}) }
+
 // maxPollRecords returns the maximum number of records in one poll.
 func (g *Group) maxPollRecords() float64 { return g.processingCost.maxPollRecords }
 
 // commitLatency returns how long a member waits to commit a poll.
 func (g *Group) commitLatency() time.Duration { return g.processingCost.commitLatency }
-
-// serviceWaitSeconds returns how long a member waits for downstream services per record, beyond its
-// own processing time. The running members share the capacity of the services.
-func (g *Group) serviceWaitSeconds(x *timelapse.ProcessingTime) float64 {
-	return g.secondsForFailedCalls(x) +
-		max(0,
-			max(x.SecondsPerRecordAlone,
-				x.SecondsPerRecordAllBacklogged*min(1,
-					float64(g.Metrics.runningMemberCount)/g.processingCost.maxConcurrentServiceCallers))-
-				g.processingCost.workSecondsPerRecord/g.processingCost.threadCount)
-}
-
-// updateServiceWait recomputes the service wait after the service latency or the number of running
-// members has changed.
-func (g *Group) updateServiceWait() {
-	if len(g.processingCost.serviceLatencies) == 0 {
-		return
-	}
-	for len(g.processingCost.serviceLatencies) > 1 && g.processingCost.serviceLatencies[1].From <= g.Now {
-		g.countFailedCalls()
-		g.processingCost.serviceLatencies = g.processingCost.serviceLatencies[1:]
-	}
-	if waits := g.serviceWaitSeconds(&g.processingCost.serviceLatencies[0]); waits != g.processingCost.serviceWaitSecondsPerRecord {
-		g.processingCost.serviceWaitSecondsPerRecord, g.keepsUpUntil = waits, 0
-	}
-}
 
 // processingTime returns how long a member needs for the given number of records, starting at the
 // given time. A slow_downstream fault that starts or ends in the meantime changes the speed of the
@@ -141,14 +115,23 @@ func (g *Group) applySpeedChange(f *memberEvent, m, worker *Member) bool {
 // does account for changes in service latency.
 func (g *Group) processingTimeAtCurrentSpeed(m *Member, at sim.Time, records float64) time.Duration {
 	perRecord, from := g.secondsPerRecord(m), at
-	for i := 1; i < len(g.processingCost.serviceLatencies); i++ {
-		next := &g.processingCost.serviceLatencies[i]
+	for i := 1; i < len(g.services.latencies); i++ {
+		next := &g.services.latencies[i]
 		done := max(0, next.From.Sub(from).Seconds()) / perRecord
 		if done >= records {
 			break
 		}
 		records, from = records-done, max(from, next.From)
-		perRecord = g.secondsPerRecordWithServiceWait(m, g.serviceWaitSeconds(next))
+		perRecord = g.secondsPerRecordWithServiceWait(m, g.services.waitSeconds(g, next))
 	}
 	return from.Sub(at) + time.Duration(records*perRecord*float64(time.Second))
+}
+
+// pollTime returns how long a member needs for the records of a poll that it begins at the given time.
+func (g *Group) pollTime(m *Member, at sim.Time, records float64) time.Duration {
+	isLimitedByFetches := m.diskSecondsPerRecord > 0 || m.throttleSecondsPerRecord > 0
+	if g.drawn.isPerRecord && records > backlog.Epsilon && records <= maxDrawnPollRecords && !isLimitedByFetches {
+		return g.drawn.drawPollTime(g, m, at, records)
+	}
+	return g.processingTime(m, at, records)
 }

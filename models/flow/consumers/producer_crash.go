@@ -1,6 +1,7 @@
 package consumers
 
 import (
+	"github.com/kafkasim/kafkasim/models/flow/effects"
 	"github.com/kafkasim/kafkasim/models/flow/producers"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/rounding"
@@ -13,9 +14,11 @@ import (
 // omitCrashedRecordsFromOutages keeps the records that producers lose during a write stall from
 // reaching a group afterwards. It treats them as the oldest of the waiting records, like those that
 // expire.
-func (st *Stage) omitCrashedRecordsFromOutages(group int, g *Group) {
-	for k := 0; st.Faults.CrashesByProducer() != nil && k < len(st.Effects.ReadOutagesOf(group)); k++ {
-		x := &st.Effects.ReadOutagesOf(group)[k]
+func (st *Stage) omitCrashedRecordsFromOutages(g *Group) {
+	if st.Faults.CrashesByProducer() == nil {
+		return
+	}
+	st.Effects.AmendReadOutages(g.index, func(x effects.ReadOutage) effects.ReadOutage {
 		start, p := max(x.From, x.ProducerExpiryCutoff), &g.Partitions[x.Partition]
 		streams, lost := st.StreamIndexesByTopic[g.Spec.Topics[p.TopicIndex]], 0.0
 		for _, i := range streams {
@@ -26,8 +29,8 @@ func (st *Stage) omitCrashedRecordsFromOutages(group int, g *Group) {
 			}
 			records := st.recordsCrashedDuring(s, timespan.Span{From: start, To: x.RecordsVisibleAt})
 			if lost += records; x.WaitsForFollower {
-				x.AppendedRecords += min(float64(producers.AppendedRequestsPerConnection*
-					st.Spec.Producers[s.ProducerIndex].Instances), records*s.RecordFractionOfPartition(p.PartitionNumber))
+				inFlight := producers.AppendedRequestsPerConnection * st.Spec.Producers[s.ProducerIndex].Instances
+				x.AppendedRecords += min(float64(inFlight), records*s.RecordFractionOfPartition(p.PartitionNumber))
 			}
 		}
 		if lost > 0 {
@@ -38,7 +41,8 @@ func (st *Stage) omitCrashedRecordsFromOutages(group int, g *Group) {
 				return records
 			})
 		}
-	}
+		return x
+	})
 }
 
 // recordsCrashedDuring returns how many records of a stream are lost in crashes if all of them wait

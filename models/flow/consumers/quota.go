@@ -29,13 +29,16 @@ type consumerQuota struct {
 // maxRate returns the records per second that the group may consume throughout a period, or +Inf,
 // and whether a quota is the tightest limit.
 func (q *consumerQuota) maxRate(from, to sim.Time) (rate float64, isQuota bool) {
-	if rate = min(q.readLimits.MinRate(from, to), q.forwardingLimits.MinRate(from, to),
-		q.linkLimits.MinRate(from, to)); q.allowance == nil {
+	rate = min(q.readLimits.MinRate(from, to), q.forwardingLimits.MinRate(from, to), q.linkLimits.MinRate(from, to))
+	if q.allowance == nil {
 		return rate, false
 	}
 	allowed := q.allowance.MinAllowedRate(q.streams, from, to)
 	return min(rate, allowed), allowed <= rate
 }
+
+// addThrottledTime counts a step in which the quota slowed the group down.
+func (q *consumerQuota) addThrottledTime(d time.Duration) { q.throttledTime += d }
 
 // isExceededBefore reports whether the arrival rate may exceed the quota before end.
 // g.arrivalsByStream must hold the peak rates up to that time.
@@ -75,17 +78,17 @@ func (q *consumerQuota) beginStep(g *Group, next sim.Time) {
 	if q.lastLaggingStepEnd < g.Now || g.Now == 0 {
 		q.burstCreditRecords = window.Seconds() * maxRate
 		for k := range g.Streams {
-			q.burstCreditRecords = max(0,
-				q.burstCreditRecords-
-					g.readableFractionByStream[k]*g.Streams[k].UnabortedRecordsBetween(max(0, g.Now.Add(-window)), g.Now))
+			recent := g.Streams[k].UnabortedRecordsBetween(max(0, g.Now.Add(-window)), g.Now)
+			q.burstCreditRecords = max(0, q.burstCreditRecords-g.readableFractionByStream[k]*recent)
 		}
 	}
 	weights := 0.0
 	q.stepBudgetRecords, q.backlogAtStepStart = maxRate*seconds-g.totalArrivingRecords(), 0
 	for _, i := range g.LaggingMembers {
 		m := &g.Members[i]
-		q.stepBudgetRecords, q.backlogAtStepStart, weights = q.stepBudgetRecords+g.recordsArrivingFor(m),
-			q.backlogAtStepStart+m.queuedRecords(), weights+m.totalStreamShare()
+		q.stepBudgetRecords += g.recordsArrivingFor(m)
+		q.backlogAtStepStart += m.queuedRecords()
+		weights += m.totalStreamShare()
 	}
 	// A member fetches a whole poll at once, which may overdraw the quota, but processes it over
 	// many steps. The overdraft is therefore repaid gradually.
@@ -101,9 +104,9 @@ func (q *consumerQuota) beginStep(g *Group, next sim.Time) {
 			m.throttleSecondsPerRecord = float64(g.Spec.MaxMembers()) / maxRate
 		}
 	}
-	if q.burstCreditRecords = min(q.burstCreditRecords, max(window.Seconds()*maxRate, g.linkCreditRecords())); throttled &&
-		isQuota {
-		q.throttledTime += next.Sub(g.Now)
+	q.burstCreditRecords = min(q.burstCreditRecords, max(window.Seconds()*maxRate, q.linkCreditRecords(g)))
+	if throttled && isQuota {
+		q.addThrottledTime(next.Sub(g.Now))
 	}
 }
 
@@ -127,4 +130,13 @@ func (m *Member) totalStreamShare() float64 {
 		sum += w
 	}
 	return sum
+}
+
+// linkCreditRecords returns how much unused throughput a group keeps from one step to the next: one
+// poll per lagging member if it uses a link. Otherwise steps without a new poll would leave the link idle.
+func (q *consumerQuota) linkCreditRecords(g *Group) float64 {
+	if q.linkLimits == nil || g.isCutOffFromSource() {
+		return 0
+	}
+	return g.maxPollRecords() * float64(len(g.LaggingMembers))
 }

@@ -27,7 +27,7 @@ type RandomQueue struct {
 	waitingByPartition [][]sim.Time // creation times of the records that are not fetched yet
 	members            []queueMember
 	recordCount        int             // records that wait or are being processed
-	arrivals           []backlog.Range // scratch buffer of drawRandomQueue
+	arrivals           []backlog.Range // scratch buffer of draw
 }
 
 // A drawnLag holds the lag at one load level, weighted by time, and the latency of each record.
@@ -55,9 +55,9 @@ const (
 	minQueueCoverage = 10
 )
 
-// prepareRandomQueue gives a group a RandomQueue, unless it is autoscaled, its members also wait for
+// prepare gives a group a RandomQueue, unless it is autoscaled, its members also wait for
 // fetches or transactions, or it has too many records.
-func (g *Group) prepareRandomQueue(sources []arrivalSource, peakWait time.Duration) {
+func (q *RandomQueue) prepare(g *Group, sources []arrivalSource, peakWait time.Duration) {
 	c, records := &g.Spec.Config, maxQueueWork/(len(g.Members)+len(g.Partitions))
 	hasTransactions := g.Spec.Delivery == scenario.ExactlyOnce ||
 		c.ReadCommitted && slices.ContainsFunc(g.Streams, func(s ConsumedStream) bool { return s.Config.Transactional })
@@ -65,15 +65,14 @@ func (g *Group) prepareRandomQueue(sources []arrivalSource, peakWait time.Durati
 		g.typicalRate()*peakWait.Seconds()*minQueueCoverage > float64(records) {
 		return
 	}
-	g.Queue = RandomQueue{
+	*q = RandomQueue{
 		sources: sources, maxLevelRecords: records,
 		waitingByPartition: make([][]sim.Time, len(g.Partitions)), members: make([]queueMember, len(g.Members)),
 	}
 }
 
-// drawRandomQueue simulates a lag-free period at the given load level.
-func (g *Group) drawRandomQueue(period timespan.Span, level int) {
-	q := &g.Queue
+// draw simulates a lag-free period at the given load level.
+func (q *RandomQueue) draw(g *Group, period timespan.Span, level int) {
 	if q.sources == nil {
 		return
 	}
@@ -88,26 +87,25 @@ func (g *Group) drawRandomQueue(period timespan.Span, level int) {
 	if expected > left {
 		period.To = period.From.Add(timespan.Scale(period.To.Sub(period.From), left/expected))
 	}
-	g.resumeRandomQueue(period.From)
+	q.resume(g, period.From)
 	q.arrivals = q.arrivals[:0]
 	for k := range q.sources {
 		records := g.Streams[k].UnabortedRecordsBetween(period.From, period.To)
-		g.drawRecords(&q.sources[k], k, period, records, func(l backlog.Range) { q.arrivals = append(q.arrivals, l) })
+		g.drawn.drawRecords(g, &q.sources[k], k, period, records, func(l backlog.Range) { q.arrivals = append(q.arrivals, l) })
 	}
 	slices.SortStableFunc(q.arrivals, func(a, b backlog.Range) int { return int(a.From - b.From) })
 	for _, l := range q.arrivals {
-		g.advanceRandomQueue(l.From, lag)
+		q.advance(g, l.From, lag)
 		q.waitingByPartition[l.Partition] = append(q.waitingByPartition[l.Partition], l.From)
 		q.recordCount++
 	}
-	g.advanceRandomQueue(period.To, lag)
+	q.advance(g, period.To, lag)
 	lag.recordCount += len(q.arrivals)
 }
 
-// resumeRandomQueue copies the group's assignment. It also empties the queue if the group has simulated
+// resume copies the group's assignment. It also empties the queue if the group has simulated
 // a backlog of its own in the meantime.
-func (g *Group) resumeRandomQueue(at sim.Time) {
-	q := &g.Queue
+func (q *RandomQueue) resume(g *Group, at sim.Time) {
 	if q.now != at {
 		clear(q.waitingByPartition)
 		clear(q.members)
@@ -115,8 +113,8 @@ func (g *Group) resumeRandomQueue(at sim.Time) {
 	}
 	for i := range q.members {
 		m := &q.members[i]
-		if m.partitions = m.partitions[:0]; g.Share != nil && g.Share.isWorking(int32(i)) {
-			m.partitions = append(m.partitions, g.Share.sharers[i].partitions...)
+		if m.partitions = m.partitions[:0]; g.Share != nil {
+			m.partitions = append(m.partitions, g.Share.partitionsInUse(int32(i))...)
 		}
 	}
 	for p := 0; g.Share == nil && p < len(g.Partitions); p++ {
@@ -126,16 +124,15 @@ func (g *Group) resumeRandomQueue(at sim.Time) {
 	}
 }
 
-// advanceRandomQueue runs the members' polls until the given time, and records the lag. As in the batch
+// advance runs the members' polls until the given time, and records the lag. As in the batch
 // model, a record lags until its poll ends.
-func (g *Group) advanceRandomQueue(until sim.Time, lag *drawnLag) {
-	q := &g.Queue
+func (q *RandomQueue) advance(g *Group, until sim.Time, lag *drawnLag) {
 	for q.now < until {
 		next, oldest := until, sim.Never
 		for i := range q.members {
 			m := &q.members[i]
 			if m.polledCount == 0 || m.pollEnd <= q.now {
-				g.pollRandomQueue(i, lag)
+				q.poll(g, i, lag)
 			}
 			if m.polledCount > 0 {
 				next, oldest = min(next, m.pollEnd), min(oldest, m.oldest)
@@ -153,18 +150,18 @@ func (g *Group) advanceRandomQueue(until sim.Time, lag *drawnLag) {
 	}
 }
 
-// pollRandomQueue ends a member's poll, and starts the next one if records are available.
-func (g *Group) pollRandomQueue(member int, lag *drawnLag) {
-	q, m := &g.Queue, &g.Queue.members[member]
+// poll ends a member's poll, and starts the next one if records are available.
+func (q *RandomQueue) poll(g *Group, member int, lag *drawnLag) {
+	m := &q.members[member]
 	q.recordCount -= m.polledCount
 	m.fetched = m.fetched[m.polledCount:]
 	available := len(m.fetched)
 	if available == 0 && q.recordCount > 0 {
-		available = g.fetchFromRandomQueue(m)
+		available = q.fetch(g, m)
 	}
 	if m.polledCount = min(available, int(g.maxPollRecords())); m.polledCount > 0 {
 		m.oldest = slices.Min(m.fetched)
-		m.pollEnd = q.now.Add(g.drawPollTime(&g.Members[member], q.now, float64(m.polledCount)))
+		m.pollEnd = q.now.Add(g.drawn.drawPollTime(g, &g.Members[member], q.now, float64(m.polledCount)))
 		rounds := func(records int) float64 { return math.Ceil(float64(records) / g.processingCost.threadCount) }
 		for k, createdAt := range m.fetched[:m.polledCount] { // Latency ends with the record, not with its poll.
 			processedAt := q.now.Add(timespan.Scale(m.pollEnd.Sub(q.now), rounds(k+1)/rounds(m.polledCount)))
@@ -173,16 +170,16 @@ func (g *Group) pollRandomQueue(member int, lag *drawnLag) {
 	}
 }
 
-// fetchFromRandomQueue fills a member's buffer, and returns the number of records that its next poll can
+// fetch fills a member's buffer, and returns the number of records that its next poll can
 // get. A share consumer acquires up to max.poll.records from each broker, and starts with the first response.
-func (g *Group) fetchFromRandomQueue(m *queueMember) (available int) {
+func (q *RandomQueue) fetch(g *Group, m *queueMember) (available int) {
 	fetches, limit := len(m.partitions), math.MaxInt
 	if g.Share != nil {
 		fetches, limit = g.Share.concurrentFetches(), int(g.maxPollRecords())
 	}
 	for k := 0; k < len(m.partitions) && fetches > 0; k++ {
 		m.nextPartition = (m.nextPartition + 1) % len(m.partitions)
-		waiting := &g.Queue.waitingByPartition[m.partitions[m.nextPartition]]
+		waiting := &q.waitingByPartition[m.partitions[m.nextPartition]]
 		if n := min(len(*waiting), limit); n > 0 {
 			m.fetched, *waiting, fetches = append(m.fetched, (*waiting)[:n]...), (*waiting)[n:], fetches-1
 			if available == 0 || g.Share == nil {

@@ -14,8 +14,8 @@ import (
 type replicaWait struct{ until, otherwiseConsumableAt sim.Time }
 
 // scheduleReplicaStalls schedules one action for each time at which stalls of a group begin.
-func (st *Stage) scheduleReplicaStalls(group int, g *Group) {
-	stalls := st.Effects.ReplicaStallsOf(group)
+func (st *Stage) scheduleReplicaStalls(g *Group) {
+	stalls := slices.Clone(st.Effects.ReplicaStallsOf(g.index))
 	slices.SortStableFunc(stalls, func(a, b effects.ReplicaStall) int { return cmp.Compare(a.From, b.From) })
 	for first := range stalls {
 		if at := stalls[first].From; first == 0 || stalls[first-1].From < at {
@@ -58,7 +58,7 @@ func (g *Group) reportedRackOf(member int) string {
 	if len(zones) == 0 { // A group in another region names a rack.
 		return g.Spec.Config.Rack
 	}
-	return g.Spec.ReportedRack(cmp.Or(g.deployment.ZoneOf(pod), zones[pod%len(zones)]))
+	return g.Spec.ReportedRack(cmp.Or(g.pods.deployment.ZoneOf(pod), zones[pod%len(zones)]))
 }
 
 // A replicaSelector finds the replica from which a member fetches.

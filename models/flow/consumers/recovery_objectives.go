@@ -4,33 +4,34 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/standby"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
 // observeRecovery schedules the observations of a group from which the RPO and the RTO follow.
-func (st *Stage) observeRecovery(group int, g *Group) {
+func (st *Stage) observeRecovery(g *Group) {
 	loadEnd, _ := st.LoadAndRunEnd()
 	for i := range st.Standby.PrimaryOutages() {
 		o := &st.Standby.PrimaryOutages()[i]
-		if o.From < loadEnd && slices.Contains(st.Standby.MirrorsToStandby(o), group) {
+		if o.From < loadEnd && slices.Contains(st.Standby.MirrorsToStandby(o), g.index) {
 			k := slices.IndexFunc(g.Streams, func(s ConsumedStream) bool { return s.Stream == &st.Streams[o.PrimaryStream] })
 			g.scheduleAction(o.From, func() {
 				gone := g.UnprocessedCountsByStream[k]
-				o.UnreadByGroup[group] = g.unprocessedByStream()[k] - gone.Skipped - gone.Deleted - gone.superseded
+				o.NoteUnread(g.index, g.unprocessedByStream()[k]-gone.Skipped-gone.Deleted-gone.superseded)
 			})
 		}
-		if groups, from := st.Standby.RecoveringGroups(o); from < loadEnd && slices.Contains(groups, group) {
-			g.scheduleAction(from, func() { g.noteWhenReadable(from, loadEnd, &o.ReadableAtByGroup[group]) })
+		if groups, from := st.Standby.RecoveringGroups(o); from < loadEnd && slices.Contains(groups, g.index) {
+			g.scheduleAction(from, func() { g.noteWhenReadable(from, loadEnd, o) })
 		}
 	}
 }
 
-// noteWhenReadable stores the first time before until at which the group can read all its partitions.
+// noteWhenReadable notes the first time before until at which the group can read all its partitions.
 // It checks at intervals of 1 % of the time since the given start.
-func (g *Group) noteWhenReadable(since, until sim.Time, at *sim.Time) {
+func (g *Group) noteWhenReadable(since, until sim.Time, o *standby.PrimaryOutage) {
 	if len(g.BlockedPartitions) == 0 {
-		*at = g.Now
+		o.NoteReadable(g.index, g.Now)
 	} else if next := g.Now.Add(max(g.Now.Sub(since)/100, time.Second)); next < until {
-		g.scheduleAction(next, func() { g.noteWhenReadable(since, until, at) })
+		g.scheduleAction(next, func() { g.noteWhenReadable(since, until, o) })
 	}
 }

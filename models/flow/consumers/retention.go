@@ -72,8 +72,8 @@ func (g *Group) meanPartitionBytes(topic int, from, to sim.Time) float64 {
 	sum := g.retentionByTopic[topic].PriorRate() * min(0, to).Sub(min(0, from)).Seconds()
 	for k := range g.Streams {
 		if s := &g.Streams[k]; s.GroupTopicIndex == topic {
-			sum += s.Stream.RecordsBetween(max(0, from),
-				max(0, to)) * float64(s.MeanRecordBytes) / float64(g.createdPartitionCountOf(s))
+			records := s.Stream.RecordsBetween(max(0, from), max(0, to))
+			sum += records * float64(s.MeanRecordBytes) / float64(g.growth.createdPartitionCountOf(s))
 		}
 	}
 	return sum
@@ -85,7 +85,7 @@ func (g *Group) meanPartitionBytes(topic int, from, to sim.Time) float64 {
 func (g *Group) deleteUnreadRecordsBefore(topic int, start sim.Time) {
 	resetToLatest := !g.rules.ValidatesPositions && !g.Spec.Config.ResetEarliest
 	resetToLatest = resetToLatest && g.Share == nil // A share group continues at the log start.
-	g.identicalMemberSetsStale = true
+	g.identical.isStale = true
 	for _, i := range g.LaggingMembers {
 		m := &g.Members[i]
 		q := &m.brokerBacklog

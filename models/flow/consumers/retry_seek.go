@@ -36,15 +36,15 @@ func canSimulateSeeks(g *scenario.Group, failures float64, partitions int, run t
 // and fetches again (SeekUtils.doSeeks in Spring Kafka, seekToBlockedRecords in models/batch). It
 // gets its backlog partition by partition, so other partitions can overtake the failed record, and
 // their own failures postpone its retry.
-func (g *Group) seekToFailedRecord(member int32) {
-	b, m, q := &g.failing.blocking, &g.Members[member], g.sleepQueueOf(member)
+func (b *blockingRetries) seekToFailedRecord(g *Group, member int32) {
+	m, q := &g.Members[member], b.sleepQueueOf(g, member)
 	if q == nil || !q.sleep.seeksBack || len(m.currentPollRecords) == 0 {
 		return
 	}
-	if p := g.assignFailedRecord(member, backlog.AllPartitions); p != backlog.AllPartitions {
+	if p := b.assignFailedRecord(g, member, backlog.AllPartitions); p != backlog.AllPartitions {
 		b.failedRecords[p] = q.sleep.record
 	}
-	waiting := g.inFetchOrder(member, slices.Concat(m.currentPollRecords, m.fetchBuffer.Ranges(), m.brokerBacklog.Ranges()))
+	waiting := b.inFetchOrder(g, member, slices.Concat(m.currentPollRecords, m.fetchBuffer.Ranges(), m.brokerBacklog.Ranges()))
 	m.currentPollRecords, m.pollRecordCount = m.currentPollRecords[:0], 0
 	m.fetchBuffer.Clear()
 	m.brokerBacklog.Clear()
@@ -57,7 +57,7 @@ func (g *Group) seekToFailedRecord(member int32) {
 // receives it after a seek. The brokers respond in a random order. A partition that had caught up
 // comes later than those with a backlog of their own, because its pending fetch has returned with
 // the first new record, and the next fetch waits until that record is polled.
-func (g *Group) inFetchOrder(member int32, waiting []backlog.Range) (ordered []backlog.Range) {
+func (b *blockingRetries) inFetchOrder(g *Group, member int32, waiting []backlog.Range) (ordered []backlog.Range) {
 	ranks := map[int32]float64{}
 	rank := func(ranges []backlog.Range, offset float64) {
 		for _, l := range ranges {

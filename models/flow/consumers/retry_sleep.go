@@ -30,18 +30,18 @@ type failedRecord struct {
 }
 
 // sleepQueueOf returns the retry queue of a member that sleeps during backoffs, or nil.
-func (g *Group) sleepQueueOf(member int32) *retryQueue {
-	if g.failing.blocking.queues == nil || !g.failing.policy.BackoffBlocksConsumer() {
+func (b *blockingRetries) sleepQueueOf(g *Group, member int32) *retryQueue {
+	if b.queues == nil || !g.failing.policy.BackoffBlocksConsumer() {
 		return nil
 	}
-	return &g.failing.blocking.queues[member]
+	return &b.queues[member]
 }
 
 // markMembersThatWillSleep starts to simulate the polls of members that reach a failing record in
 // this step, and reports sleeps beyond max.poll.interval.ms to the group protocol.
-func (g *Group) markMembersThatWillSleep() {
+func (b *blockingRetries) markMembersThatWillSleep(g *Group) {
 	for i := range g.Members {
-		m, q := &g.Members[i], &g.failing.blocking.queues[i]
+		m, q := &g.Members[i], &b.queues[i]
 		if missedPollAt := q.sleep.missedPollAt; missedPollAt <= g.Now {
 			if q.sleep.missedPollAt = sim.Never; m.pollRecordCount > 0 {
 				g.setBusy(m, timespan.Span{From: missedPollAt, To: q.sleep.nextPollAt})
@@ -59,8 +59,7 @@ func (g *Group) markMembersThatWillSleep() {
 }
 
 // measureSleepingMembers notes the age of the oldest failing record at the end of a step.
-func (g *Group) measureSleepingMembers(next sim.Time) {
-	b := &g.failing.blocking
+func (b *blockingRetries) measureSleepingMembers(g *Group, next sim.Time) {
 	b.oldestRecordAge = 0
 	for _, i := range g.LaggingMembers {
 		b.oldestRecordAge = max(b.oldestRecordAge, next.Sub(backlog.OldestTimestamp(g.Members[i].currentPollRecords, next)))
@@ -68,8 +67,8 @@ func (g *Group) measureSleepingMembers(next sim.Time) {
 }
 
 // limitPollToNextFailure returns how many of limit records a member's next poll may contain.
-func (g *Group) limitPollToNextFailure(member int32, limit float64) float64 {
-	switch q := g.sleepQueueOf(member); {
+func (b *blockingRetries) limitPollToNextFailure(g *Group, member int32, limit float64) float64 {
+	switch q := b.sleepQueueOf(g, member); {
 	case q == nil:
 		return limit
 	case q.recordsUntilFailure <= backlog.Epsilon:
@@ -81,8 +80,8 @@ func (g *Group) limitPollToNextFailure(member int32, limit float64) float64 {
 
 // limitPollToFailedRecord returns how many of limit records a member takes from its fetch buffer, so
 // that a record that has failed before forms a poll of its own.
-func (g *Group) limitPollToFailedRecord(m *Member, limit float64) float64 {
-	if len(g.failing.blocking.failedRecords) == 0 {
+func (b *blockingRetries) limitPollToFailedRecord(m *Member, limit float64) float64 {
+	if len(b.failedRecords) == 0 {
 		return limit
 	}
 	before := 0.0
@@ -90,7 +89,7 @@ func (g *Group) limitPollToFailedRecord(m *Member, limit float64) float64 {
 		switch {
 		case before >= limit:
 			return limit
-		case !g.startsWithFailedRecord(l):
+		case !b.startsWithFailedRecord(l):
 			before += l.Count
 		case before > backlog.Epsilon:
 			return before
@@ -103,32 +102,32 @@ func (g *Group) limitPollToFailedRecord(m *Member, limit float64) float64 {
 
 // startsWithFailedRecord reports whether a range belongs to a partition whose next record has failed
 // before.
-func (g *Group) startsWithFailedRecord(l backlog.Range) bool {
-	_, found := g.failing.blocking.failedRecords[l.Partition]
+func (b *blockingRetries) startsWithFailedRecord(l backlog.Range) bool {
+	_, found := b.failedRecords[l.Partition]
 	return found && l.Count > backlog.Epsilon && !l.Redelivered
 }
 
-// addRetriesToPoll extends the poll that a member has just begun if its record fails. It reports
+// extendPoll extends the poll that a member has just begun if its record fails. It reports
 // whether the poll finishes its records within the run.
-func (g *Group) addRetriesToPoll(member int32) bool {
+func (b *blockingRetries) extendPoll(g *Group, member int32) bool {
 	f, m := &g.failing, &g.Members[member]
 	if f.policy == nil {
 		return true
 	}
-	q := g.sleepQueueOf(member)
+	q := b.sleepQueueOf(g, member)
 	if q == nil {
 		return true
 	}
 	q.sleep.seeksBack = false
-	switch k := slices.IndexFunc(m.currentPollRecords, g.startsWithFailedRecord); {
+	switch k := slices.IndexFunc(m.currentPollRecords, b.startsWithFailedRecord); {
 	case k >= 0:
 		p := m.currentPollRecords[k].Partition
-		g.beginSleep(member, f.blocking.failedRecords[p])
-		delete(f.blocking.failedRecords, p)
+		b.beginSleep(g, member, b.failedRecords[p])
+		delete(b.failedRecords, p)
 	case q.recordsUntilFailure <= backlog.Epsilon:
-		f.counts.retried += f.blocking.failuresPerEvent
-		q.recordsUntilFailure = f.drawFailureGap() - m.pollRecordCount
-		g.beginSleep(member, failedRecord{firstFailureAt: sim.Never})
+		f.counts.retried += b.failuresPerEvent
+		q.recordsUntilFailure = b.drawFailureGap(f) - m.pollRecordCount
+		b.beginSleep(g, member, failedRecord{firstFailureAt: sim.Never})
 	default:
 		q.recordsUntilFailure -= m.pollRecordCount
 	}
@@ -137,21 +136,21 @@ func (g *Group) addRetriesToPoll(member int32) bool {
 
 // beginSleep makes an attempt on the record in a member's poll, and extends the poll by the retries
 // that follow. Each member counts only its own attempts.
-func (g *Group) beginSleep(member int32, r failedRecord) {
-	f, m, q := &g.failing, &g.Members[member], g.sleepQueueOf(member)
+func (b *blockingRetries) beginSleep(g *Group, member int32, r failedRecord) {
+	f, m, q := &g.failing, &g.Members[member], b.sleepQueueOf(g, member)
 	// The record may arrive later in the time slice.
 	at := max(m.pollEnd, backlog.OldestTimestamp(m.currentPollRecords, sim.Never-1))
 	if at > g.Timeline.RunEnd {
 		at = m.pollEnd
 	}
-	if r.firstFailureAt = min(r.firstFailureAt, at); f.blocking.seeksBack {
+	if r.firstFailureAt = min(r.firstFailureAt, at); b.seeksBack {
 		if r.attemptsByMember == nil {
 			r.attemptsByMember = map[int32]int{}
 		}
 		r.attemptsByMember[member]++
 	}
-	schedule, seeksBack := f.scheduleAfterAttempt(r.attemptsByMember[member], at.Sub(r.firstFailureAt))
-	g.beginRetries(q, at, &schedule)
+	schedule, seeksBack := b.scheduleAfterAttempt(f, r.attemptsByMember[member], at.Sub(r.firstFailureAt))
+	b.beginRetries(g, q, at, &schedule)
 	m.pollEnd, q.sleep = q.retryEnd, retrySleep{record: r, seeksBack: seeksBack, missedPollAt: sim.Never}
 	if q.retryEnd <= g.Timeline.RunEnd {
 		q.sleep.outcome = schedule.Outcome
@@ -168,14 +167,16 @@ func (g *Group) beginSleep(member int32, r failedRecord) {
 // scheduleAfterAttempt returns the retries that follow an attempt within the same poll, and whether
 // the consumer then seeks back for a further attempt. elapsed is the time since the record first
 // failed.
-func (f *failingRecords) scheduleAfterAttempt(attempts int, elapsed time.Duration) (s retry.Schedule, seeksBack bool) {
+func (b *blockingRetries) scheduleAfterAttempt(
+	f *failingRecords, attempts int, elapsed time.Duration,
+) (s retry.Schedule, seeksBack bool) {
 	backoffs := f.policy.Pauses
 	switch {
 	case elapsed > 0 && elapsed >= f.policy.Lasts:
 		return retry.Schedule{}, false
-	case f.blocking.seeksBack && attempts > len(backoffs) && retry.GivesUp(f.policy.Last):
+	case b.seeksBack && attempts > len(backoffs) && retry.GivesUp(f.policy.Last):
 		return retry.Schedule{Outcome: f.policy.Last}, false
-	case f.blocking.seeksBack:
+	case b.seeksBack:
 		backoff := backoffs[min(attempts, len(backoffs))-1]
 		return retry.Schedule{Duration: backoff, LongestBackoff: backoff}, true
 	case elapsed == 0 || f.policy.Lasts == scenario.Forever:
@@ -186,11 +187,11 @@ func (f *failingRecords) scheduleAfterAttempt(attempts int, elapsed time.Duratio
 
 // assignFailedRecord returns the partition of the failing record in a member's poll. It draws one if
 // the poll is spread over all of the member's partitions.
-func (g *Group) assignFailedRecord(member, fallback int32) int32 {
+func (b *blockingRetries) assignFailedRecord(g *Group, member, fallback int32) int32 {
 	records := g.Members[member].currentPollRecords
 	p := records[len(records)-1].Partition
 	if p == backlog.AllPartitions {
-		p = g.drawPartitionOf(member, fallback)
+		p = b.drawPartitionOf(g, member, fallback)
 	}
 	for k := range records {
 		records[k].Partition = p
@@ -200,13 +201,13 @@ func (g *Group) assignFailedRecord(member, fallback int32) int32 {
 
 // passOnFailingRecord is called when a member loses partition p. If the member is sleeping for a
 // record of p, the next owner gets that record.
-func (g *Group) passOnFailingRecord(p, member int32) {
-	f, m, q := &g.failing, &g.Members[member], g.sleepQueueOf(member)
-	if q == nil || q.retryEnd <= g.Now || len(m.currentPollRecords) == 0 || g.assignFailedRecord(member, p) != p {
+func (b *blockingRetries) passOnFailingRecord(g *Group, p, member int32) {
+	f, m, q := &g.failing, &g.Members[member], b.sleepQueueOf(g, member)
+	if q == nil || q.retryEnd <= g.Now || len(m.currentPollRecords) == 0 || b.assignFailedRecord(g, member, p) != p {
 		return
 	}
-	f.blocking.failedRecords[p] = q.sleep.record
-	f.counts.addOutcome(q.sleep.outcome, -f.blocking.failuresPerEvent)
+	b.failedRecords[p] = q.sleep.record
+	f.counts.addOutcome(q.sleep.outcome, -b.failuresPerEvent)
 	g.Partitions[p].backlog = append(g.Partitions[p].backlog, m.currentPollRecords...)
 	m.currentPollRecords, m.pollEnd, q.retryEnd = m.currentPollRecords[:0], g.Now, g.Now
 	if q.sleep.missedPollAt == sim.Never { // A member that was removed from the group still finishes its sleep.
@@ -217,7 +218,7 @@ func (g *Group) passOnFailingRecord(p, member int32) {
 
 // drawPartitionOf returns the partition of a random record of a member, or fallback if the member
 // receives no records.
-func (g *Group) drawPartitionOf(member, fallback int32) int32 {
+func (b *blockingRetries) drawPartitionOf(g *Group, member, fallback int32) int32 {
 	draw := g.failing.random.Float64()
 	for p := range g.Partitions {
 		if x := &g.Partitions[p]; x.OwnerIndex == member && x.BlockedSince == sim.Never {
@@ -229,10 +230,10 @@ func (g *Group) drawPartitionOf(member, fallback int32) int32 {
 	return fallback
 }
 
-// retryStepLength returns the step length of a group with blocking retries, given the usual time
+// stepLength returns the step length of a group with blocking retries, given the usual time
 // slice. It returns 0 if the usual rules apply.
-func (g *Group) retryStepLength(slice time.Duration) time.Duration {
-	if b := &g.failing.blocking; b.queues != nil && len(g.BlockedPartitions) == b.heldCount {
+func (b *blockingRetries) stepLength(g *Group, slice time.Duration) time.Duration {
+	if b.queues != nil && len(g.BlockedPartitions) == b.heldCount {
 		return max(slice, b.minStepLength)
 	}
 	return 0

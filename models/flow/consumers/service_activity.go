@@ -31,7 +31,7 @@ const (
 // record sets the activity from the group's next sample time on. lag is the group's backlog in records, and
 // isLagFree is true for a period that is not simulated in steps.
 func (a *callActivity) record(g *Group, lag float64, isLagFree bool) {
-	if g.processingCost.serviceLatencies == nil {
+	if g.services.latencies == nil {
 		return
 	}
 	var x timelapse.GroupActivity
@@ -40,7 +40,7 @@ func (a *callActivity) record(g *Group, lag float64, isLagFree bool) {
 	} else if x = a.consumerGroupActivity(g); isLagFree {
 		x.ArrivalFraction = 1
 	}
-	limit := int(g.processingCost.maxConcurrentServiceCallers)
+	limit := int(g.services.maxCallers)
 	x.Backlogged = min(x.Backlogged, limit)
 	x.Paced = min(x.Paced, limit-x.Backlogged)
 	from := sim.Time((g.Now.Sub(0) + activitySampleInterval - 1).Truncate(activitySampleInterval))
@@ -61,7 +61,7 @@ func (a *callActivity) consumerGroupActivity(g *Group) (x timelapse.GroupActivit
 	if a.hasBacklogByIndex == nil {
 		a.hasBacklogByIndex = make([]bool, len(g.Members))
 	}
-	usualRate := g.maxThroughput(&Member{slowdownFactor: 1})
+	usualRate := g.usualThroughput()
 	paced, all := 0.0, 0.0
 	for i := range g.Members {
 		m, c := &g.Members[i], &g.Membership.Members[i]

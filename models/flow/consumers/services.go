@@ -4,20 +4,50 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/effects"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/services/timelapse"
 )
 
+// serviceCalls makes the members of a group wait for the downstream services that they call.
+type serviceCalls struct {
+	latencies  []timelapse.ProcessingTime // current and future; nil if the group calls no service
+	maxCallers float64                    // number of members that can call the services at the same time
+}
+
+// waitSeconds returns how long a member waits for the services per record, beyond its own processing time. The
+// running members share the capacity of the services.
+func (sc *serviceCalls) waitSeconds(g *Group, x *timelapse.ProcessingTime) float64 {
+	shared := x.SecondsPerRecordAllBacklogged * min(1, float64(g.Metrics.runningMemberCount)/sc.maxCallers)
+	own := g.processingCost.workSecondsPerRecord / g.processingCost.threadCount
+	return g.failing.secondsForFailedCalls(g, x) + max(0, max(x.SecondsPerRecordAlone, shared)-own)
+}
+
+// updateWait recomputes the service wait after the service latency or the number of running
+// members has changed.
+func (sc *serviceCalls) updateWait(g *Group) {
+	if len(sc.latencies) == 0 {
+		return
+	}
+	for len(sc.latencies) > 1 && sc.latencies[1].From <= g.Now {
+		g.failing.countFailedCalls(g)
+		sc.latencies = sc.latencies[1:]
+	}
+	if waits := sc.waitSeconds(g, &sc.latencies[0]); waits != g.processingCost.serviceWaitSecondsPerRecord {
+		g.processingCost.serviceWaitSecondsPerRecord, g.keepsUpUntil = waits, 0
+	}
+}
+
 // attachServiceLatency makes a group's members wait for the services that they call.
-func (st *Stage) attachServiceLatency(group int, g *Group) (err error) {
-	if len(g.Spec.Processing.Calls) == 0 || st.ServiceModel.MaxCallingConsumers(group) == 0 {
+func (st *Stage) attachServiceLatency(g *Group) (err error) {
+	if len(g.Spec.Processing.Calls) == 0 || st.ServiceModel.MaxCallingConsumers(g.index) == 0 {
 		return nil
 	}
-	if g.processingCost.serviceLatencies, err = st.Calls.ServiceRun().ProcessingTimes(group); err != nil {
+	if g.services.latencies, err = st.Calls.ServiceRun().ProcessingTimes(g.index); err != nil {
 		return err
 	}
 	g.ForwardBacklog.TracksCalls = setup.CallsPublishingService(st.Spec, g.Spec)
-	st.blockGroupOnPublishStalls(group, g)
-	g.processingCost.maxConcurrentServiceCallers = float64(st.ServiceModel.MaxCallingConsumers(group))
-	for _, x := range g.processingCost.serviceLatencies[1:] {
+	st.blockGroupOnPublishStalls(g)
+	g.services.maxCallers = float64(st.ServiceModel.MaxCallingConsumers(g.index))
+	for _, x := range g.services.latencies[1:] {
 		g.scheduleEvent(memberEvent{at: x.From, kind: serviceLatencyChanges})
 	}
 	return nil
@@ -25,7 +55,7 @@ func (st *Stage) attachServiceLatency(group int, g *Group) (err error) {
 
 // blockGroupOnPublishStalls stops a group while a service that it calls waits for Kafka. A poll ends
 // only when all of its records are processed, so a single stalled call holds up a member.
-func (st *Stage) blockGroupOnPublishStalls(group int, g *Group) {
+func (st *Stage) blockGroupOnPublishStalls(g *Group) {
 	calls := st.Spec.CallFanOut(g.Spec.Processing.Calls...)
 	var stalled []timespan.Span
 	for _, x := range st.Calls.ServiceRun().ProduceStalls {
@@ -34,8 +64,8 @@ func (st *Stage) blockGroupOnPublishStalls(group int, g *Group) {
 		}
 	}
 	for _, x := range timespan.Union(stalled) {
-		for p := range st.GroupPartitionCount(group) {
-			st.Effects.AddReadOutage(group, effects.ReadOutage{
+		for p := range st.GroupPartitionCount(g.index) {
+			st.Effects.AddReadOutage(g.index, effects.ReadOutage{
 				From: x.From, Partition: int32(p), MemberResumeTimes: []effects.ConsumerResumeTime{{At: x.To}},
 			})
 		}

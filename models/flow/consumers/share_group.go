@@ -1,6 +1,7 @@
 package consumers
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -8,7 +9,9 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/effects"
 	"github.com/kafkasim/kafkasim/models/flow/rebalance"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/sharegroup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -19,9 +22,8 @@ import (
 // member is ever marked as lagging, and a partition's OwnerIndex is any one of its members.
 type ShareGroup struct {
 	*Group
-	shared       []sharedPartition // indexed like partitions
-	sharers      []shareMember     // indexed like members
-	heldLocks    []heldLock
+	capacity     sharegroup.Capacity
+	locks        sharegroup.Locks
 	brokerCount  int
 	batchRecords float64 // records per producer batch
 	shortestStep time.Duration
@@ -31,7 +33,7 @@ type ShareGroup struct {
 	// Their size is known only from the baselines.
 	interruptedPolls []float64
 	latencies        latencyRun
-	collapse         collapseTimer
+	collapse         sharegroup.CollapseTimer
 	stalledBatches   [][]stalledBatch  // indexed like partitions
 	openPolls        []openPolls       // indexed like partitions
 	failingWrites    [][]timespan.Span // when the writes of each partition's state use up their attempts
@@ -41,22 +43,6 @@ type ShareGroup struct {
 	firstRecordTime func(p int32) sim.Time
 	// drawArrivalRate draws the rate per second at which a partition receives its next record.
 	drawArrivalRate func(p int32) float64
-}
-
-type sharedPartition struct {
-	members []int32
-	// The remaining fields describe the current step, in records.
-	backlog, arrivals, wanted, delivered float64
-	pollRecords                          float64 // size of a fetch
-	workers                              float64 // members that process the partition at the same time
-	deliveriesPerRecord                  float64
-	hasStalledBatch                      bool // the next fetch is a batch that grew beyond a poll during a write stall
-}
-
-type shareMember struct {
-	partitions   []int32
-	rate         float64 // records per second
-	spare, offer float64 // unused capacity in the current step, and the part of it offered to each partition
 }
 
 // A share group's step is an eighth of the age of its backlog, because a fluid queue changes
@@ -72,7 +58,7 @@ func newShareGroup(spec *scenario.Spec, g *Group) *ShareGroup {
 		return nil
 	}
 	return &ShareGroup{
-		Group: g, shared: make([]sharedPartition, len(g.Partitions)), sharers: make([]shareMember, len(g.Members)),
+		Group: g, capacity: sharegroup.NewCapacity(g.Spec, len(g.Partitions)),
 		interruptedPolls: make([]float64, len(g.Spec.Topics)), expiryDurations: make([]time.Duration, len(g.Partitions)),
 		stalledBatches: make([][]stalledBatch, len(g.Partitions)), openPolls: make([]openPolls, len(g.Partitions)),
 		failingWrites:   make([][]timespan.Span, len(g.Partitions)),
@@ -83,24 +69,35 @@ func newShareGroup(spec *scenario.Spec, g *Group) *ShareGroup {
 }
 
 // prepareShareGroup adds the stalls and backlogs that only a share group has.
-func (st *Stage) prepareShareGroup(group int, g *Group) {
-	if g.Share != nil {
-		st.blockOnShareState(group, g)
-		st.attachCollapseTimer(group, g)
-		st.addStalledBatches(g)
-		g.Share.firstRecordTime = func(p int32) sim.Time {
-			x := effects.ReadOutage{From: g.Now, RecordsVisibleAt: g.Now.Add(g.Spec.Config.Share.LockDuration)}
-			st.Incidents.StartAtFirstRecord(&x, g.Spec.Topics[g.Partitions[p].TopicIndex], g.Partitions[p].PartitionNumber, 0)
-			return x.From
-		}
-		g.Share.drawArrivalRate = func(p int32) (rate float64) {
-			x := &g.Partitions[p]
-			for _, i := range st.StreamIndexesByTopic[g.Spec.Topics[x.TopicIndex]] {
-				rate += st.drawArrivalRate(&st.Streams[i], x.PartitionNumber, g.Now, &g.random)
-			}
-			return rate
-		}
+func (st *Stage) prepareShareGroup(g *Group) {
+	s := g.Share
+	if s == nil {
+		return
 	}
+	state := sharegroup.FindStateOutages(st.Run, st.Incidents, st.Faults.BrokerFaults(), g.index, s.utilizationBefore)
+	for _, outage := range state.ReadOutages {
+		st.Effects.AddReadOutage(g.index, outage)
+	}
+	sample := sharegroup.NewCollapseSampler(st.Run, g.index, st.Producers.PeakPartitionRate)
+	s.failingWrites, s.collapse = state.FailingWrites, sharegroup.NewCollapseTimer(st.Seed, g.Spec.Name, len(g.Partitions), sample)
+	st.addStalledBatches(g)
+	s.firstRecordTime = func(p int32) sim.Time {
+		x := effects.ReadOutage{From: g.Now, RecordsVisibleAt: g.Now.Add(g.Spec.Config.Share.LockDuration)}
+		st.Incidents.StartAtFirstRecord(&x, g.Spec.Topics[g.Partitions[p].TopicIndex], g.Partitions[p].PartitionNumber, 0)
+		return x.From
+	}
+	s.drawArrivalRate = func(p int32) (rate float64) {
+		x := &g.Partitions[p]
+		for _, i := range st.StreamIndexesByTopic[g.Spec.Topics[x.TopicIndex]] {
+			rate += st.drawArrivalRate(&st.Streams[i], x.PartitionNumber, g.Now, &g.random)
+		}
+		return rate
+	}
+}
+
+// utilizationBefore returns the load of the second before the given time, relative to the members' capacity.
+func (s *ShareGroup) utilizationBefore(at sim.Time) float64 {
+	return s.recordsBetween(max(0, at.Add(-time.Second)), at) / s.usualThroughput() / float64(max(1, s.Spec.Members))
 }
 
 // stallPartition blocks a partition that no member serves. Its lag begins with its next record.
@@ -111,20 +108,10 @@ func (s *ShareGroup) stallPartition(p int32) {
 	}
 }
 
-// trackAssignment updates the members of a partition and the partitions of a member.
-func (s *ShareGroup) trackAssignment(v *rebalance.OwnershipChange) {
-	x, m := &s.shared[v.Partition], &s.sharers[v.Member]
-	x.members = slices.DeleteFunc(x.members, func(i int32) bool { return i == v.Member })
-	m.partitions = slices.DeleteFunc(m.partitions, func(p int32) bool { return p == v.Partition })
-	if v.IsAssignment {
-		x.members, m.partitions = append(x.members, v.Member), append(m.partitions, v.Partition)
-	}
-}
-
 // applyAssignment applies a change of the assignment, which does not interrupt the partition's other members.
 func (s *ShareGroup) applyAssignment(v *rebalance.OwnershipChange) {
-	s.trackAssignment(v)
-	x, members := &s.Partitions[v.Partition], s.shared[v.Partition].members
+	s.capacity.Assign(v)
+	x, members := &s.Partitions[v.Partition], s.capacity.Partitions[v.Partition].Members
 	if len(members) == 0 {
 		s.stallPartition(v.Partition)
 		x.OwnerIndex = noOwner
@@ -165,8 +152,8 @@ func (s *ShareGroup) stepEnd() sim.Time {
 			end = min(end, max(at, s.Now.Add(setup.ShortestGroupStep)))
 		}
 	}
-	for _, h := range s.heldLocks {
-		stopAt(h.expiresAt)
+	for _, h := range s.locks {
+		stopAt(h.ExpiresAt)
 	}
 	for _, p := range s.BlockedPartitions {
 		stopAt(s.Partitions[p].consumableAt)
@@ -184,19 +171,17 @@ func (s *ShareGroup) runShareStep(next sim.Time) {
 	s.beginRemoteReads()
 	s.allocateCapacity(next.Sub(s.Now).Seconds())
 	s.applyRateLimit(next)
-	for p := range int32(len(s.shared)) {
-		if x := &s.shared[p]; x.isStalled() {
+	for p := range int32(len(s.Partitions)) {
+		if x := &s.capacity.Partitions[p]; x.IsStalled() {
 			s.stallPartition(p)
-		} else if x.hasFallenBehind() {
+		} else if x.HasFallenBehind() {
 			s.blockPartition(&effects.ReadOutage{Partition: p})
 		}
 	}
-	for k := range s.heldLocks {
-		s.heldLocks[k].room -= s.shared[s.heldLocks[k].partition].delivered
-	}
+	s.locks.Charge(&s.capacity)
 	for _, p := range s.BlockedPartitions {
 		if s.isRemote(p) {
-			s.RemoteReads.Record(next, s.shared[p].delivered, s.shared[p].arrivals)
+			s.RemoteReads.Record(next, s.capacity.Partitions[p].Delivered, s.capacity.Partitions[p].Arrivals)
 		}
 		s.countFailedAcknowledgements(p, next)
 		s.drainBacklog(p, next)
@@ -262,12 +247,12 @@ func (s *ShareGroup) isServed(p int32) bool {
 
 // drainBacklog adds a step's arrivals to a partition's backlog and removes the delivered records.
 func (s *ShareGroup) drainBacklog(p int32, next sim.Time) {
-	x, step := &s.Partitions[p], &s.shared[p]
-	if !s.isServed(p) || step.isStalled() && !s.isReadableAt(p, s.Now) {
+	x, step := &s.Partitions[p], &s.capacity.Partitions[p]
+	if !s.isServed(p) || step.IsStalled() && !s.isReadableAt(p, s.Now) {
 		return
 	}
 	s.moveArrivalsToBacklog(p, next)
-	at, left, ranges := s.Now, step.delivered, x.backlog
+	at, left, ranges := s.Now, step.Delivered, x.backlog
 	for len(ranges) > 0 && (left > backlog.Epsilon || ranges[0].Count <= backlog.Epsilon) {
 		done := ranges[0]
 		switch {
@@ -278,7 +263,7 @@ func (s *ShareGroup) drainBacklog(p int32, next sim.Time) {
 		default:
 			ranges = ranges[1:]
 		}
-		end := at.Add(timespan.Scale(next.Sub(s.Now), done.Count/max(step.delivered, backlog.Epsilon)))
+		end := at.Add(timespan.Scale(next.Sub(s.Now), done.Count/max(step.Delivered, backlog.Epsilon)))
 		if work := s.Spec.Processing.Time; done.To > s.Metrics.warmupEnd {
 			s.latencies.add(&s.Metrics.DeliveryLatencyByTopic[x.TopicIndex], max(0, at.Sub(done.From))+work,
 				max(0, end.Sub(done.To))+work, done.Count)
@@ -288,15 +273,16 @@ func (s *ShareGroup) drainBacklog(p int32, next sim.Time) {
 	x.backlog = append(x.backlog[:0], ranges...)
 	s.countExpiredLocks(p, next.Sub(s.Now))
 	// Only the member with the newest fetch is in order, apart from the last record of each fetch.
-	s.outOfOrder += float64(step.delivered * (1 - 1/max(1, step.workers)) * (1 - 1/step.pollRecords))
+	s.outOfOrder += float64(step.Delivered * (1 - 1/max(1, step.Workers)) * (1 - 1/step.PollRecords))
 }
 
 func (s *ShareGroup) resumeIfDrained(p int32) bool {
 	x := &s.Partitions[p]
-	if !s.isServed(p) || len(x.backlog) > 0 || s.shared[p].isStalled() {
+	if !s.isServed(p) || len(x.backlog) > 0 || s.capacity.Partitions[p].IsStalled() {
 		return false
 	}
-	x.BlockedSince, s.shared[p].backlog, s.expiryDurations[p] = sim.Never, 0, 0
+	x.BlockedSince, s.expiryDurations[p] = sim.Never, 0
+	s.capacity.ClearBacklog(p)
 	s.openPolls[p] = openPolls{}
 	s.adjustMemberShares(p, x.OwnerIndex, 1)
 	return true
@@ -308,24 +294,24 @@ type openPolls struct{ records, processedRecords float64 }
 
 // advancePolls adds the deliveries of a step to a partition's polls, and ends those that are complete.
 func (s *ShareGroup) advancePolls(p int32) {
-	polls, step := &s.openPolls[p], &s.shared[p]
+	polls, step := &s.openPolls[p], &s.capacity.Partitions[p]
 	if polls.processedRecords == 0 {
-		polls.records = min(step.pollRecords*s.concurrentPolls(p), step.backlog)
+		polls.records = min(step.PollRecords*s.concurrentPolls(p), step.Backlog)
 		if polls.records <= s.evenThroughput(p)*s.shortestStep.Seconds() { // Steps cannot time polls this short.
 			return
 		}
 	}
-	isRepeated := step.deliveriesPerRecord > 1 // The fluid queue then serves a record after its first poll has ended.
-	if polls.processedRecords += step.delivered; polls.processedRecords >= polls.records || step.delivered == 0 || isRepeated {
+	isRepeated := step.DeliveriesPerRecord > 1 // The fluid queue then serves a record after its first poll has ended.
+	if polls.processedRecords += step.Delivered; polls.processedRecords >= polls.records || step.Delivered == 0 || isRepeated {
 		polls.processedRecords = 0
 	}
 }
 
 // concurrentPolls returns the mean number of polls that process a partition's backlog at the same time.
 func (s *ShareGroup) concurrentPolls(p int32) (polls float64) {
-	for _, i := range s.shared[p].members {
+	for _, i := range s.capacity.Partitions[p].Members {
 		if s.isWorking(i) {
-			polls += 1 / float64(len(s.sharers[i].partitions))
+			polls += 1 / float64(len(s.capacity.Members[i].Partitions))
 		}
 	}
 	return min(polls, float64(s.Spec.Config.Share.MaxRecordLocks)/s.fetchSize(p))
@@ -347,12 +333,7 @@ func (s *ShareGroup) nextPollTime() time.Duration {
 // expires and another member takes it.
 func (s *ShareGroup) oldestAgeWithLocks(backlogAge time.Duration) time.Duration {
 	age := min(backlogAge+min(backlogAge, s.nextPollTime(), s.Spec.Config.Share.LockDuration), max(backlogAge, s.Now.Sub(0)))
-	for _, h := range s.heldLocks {
-		if s.Now <= h.expiresAt {
-			age = max(age, s.Now.Sub(h.createdAt))
-		}
-	}
-	return age
+	return max(age, s.locks.OldestAge(s.Now))
 }
 
 // onMemberEvent accounts for the records that a member holds when it fails or recovers.
@@ -374,11 +355,11 @@ func (s *ShareGroup) onMemberEvent(e *memberEvent) {
 	case memberCrashes:
 		s.releaseLocks(e.member, false)
 		// The processed part of the poll was not acknowledged.
-		if own := s.sharers[e.member].partitions; isWorking && len(own) > 0 {
+		if own := s.capacity.Members[e.member].Partitions; isWorking && len(own) > 0 {
 			s.redeliverPolls(own[0], s.random.Float64()*(1-1/max(s.batchRecords, s.maxPollRecords())))
 		}
-		if isWorking && (e.isHostLost || s.deployment.OutageOf(s.Spec.PodOfConsumer(int(e.member)), s.Now.Sub(0)) != nil) {
-			s.holdLocks(e.member, noOwner, false)
+		if isWorking && (e.isHostLost || s.pods.deployment.OutageOf(s.Spec.PodOfConsumer(int(e.member)), s.Now.Sub(0)) != nil) {
+			s.holdLocks(e.member, sharegroup.NoMember, false)
 		}
 	}
 }
@@ -391,7 +372,7 @@ func (s *ShareGroup) onLeaderChange(p int32) {
 
 // redeliverPolls counts a number of processed polls of a partition as duplicates.
 func (s *ShareGroup) redeliverPolls(p int32, polls float64) {
-	if topic := s.Partitions[p].TopicIndex; s.shared[p].backlog > 0 {
+	if topic := s.Partitions[p].TopicIndex; s.capacity.Partitions[p].Backlog > 0 {
 		s.Metrics.duplicatesByTopic[topic] += float64(polls * s.fetchSize(p))
 	} else {
 		s.interruptedPolls[topic] += polls
@@ -401,4 +382,51 @@ func (s *ShareGroup) redeliverPolls(p int32, polls float64) {
 func (s *ShareGroup) isWorking(i int32) bool {
 	m := &s.Membership.Members[i]
 	return m.Up && !m.Paused && !m.Leaving && !s.isHung(i)
+}
+
+func (s *ShareGroup) hasSeveralMembers(p int32) bool {
+	return len(s.capacity.Partitions[p].Members) > 1
+}
+
+// partitionsInUse returns the partitions from which a member is taking records.
+func (s *ShareGroup) partitionsInUse(member int32) []int32 {
+	if !s.isWorking(member) {
+		return nil
+	}
+	return s.capacity.Members[member].Partitions
+}
+
+// checkForCollapses stalls the partitions that collapse now, and returns the time of the next check.
+func (s *ShareGroup) checkForCollapses() sim.Time {
+	next, isDue := s.collapse.NextCheck(s.Now, s.Timeline.LoadEnd)
+	if !isDue {
+		return next
+	}
+	rate := s.recordsBetween(s.Now, next) / next.Sub(s.Now).Seconds()
+	if !s.isSampleRelevant(rate) {
+		return next
+	}
+	collapsed, stall := s.collapse.Advance(s.Now, rate, func(p int32) float64 {
+		if !s.isServed(p) {
+			return math.Inf(1)
+		}
+		return s.capacity.Partitions[p].Backlog
+	})
+	for _, p := range collapsed {
+		s.blockPartition(&effects.ReadOutage{Partition: p, MemberResumeTimes: []effects.ConsumerResumeTime{{At: s.Now.Add(stall)}}})
+	}
+	return next
+}
+
+// maxSampledUtilization is the load, relative to the members' capacity, above which the fluid queue
+// builds a backlog so quickly that a sample adds nothing.
+const maxSampledUtilization = 1.1
+
+// isSampleRelevant reports whether the batch model's sample describes the group at the given records per second.
+func (s *ShareGroup) isSampleRelevant(rate float64) bool {
+	utilization := rate / s.usualThroughput() / float64(max(1, s.Metrics.runningMemberCount))
+	if s.autoscaler != nil && s.Metrics.runningMemberCount > s.Spec.Members && utilization < impact.AutoscaledUtilization {
+		return false // The sampled group has fewer members.
+	}
+	return rate > 0 && utilization <= maxSampledUtilization
 }

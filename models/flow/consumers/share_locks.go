@@ -8,34 +8,22 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/batching"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/sharegroup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// A heldLock is a fetch that a member has acquired but does not process. The other members can
-// process one in-flight window before the partition stalls.
-type heldLock struct {
-	member, partition int32
-	records, room     float64
-	createdAt         sim.Time // creation time of the oldest held record; Never if the member has processed them
-	expiresAt         sim.Time
-}
-
-func (s *ShareGroup) isLockHeld(h heldLock) bool { return s.Now < h.expiresAt }
-
-func (s *ShareGroup) holdsNoLocks() bool {
-	return s == nil || !slices.ContainsFunc(s.heldLocks, s.isLockHeld)
-}
+func (s *ShareGroup) holdsNoLocks() bool { return s == nil || !s.locks.AnyHeld(s.Now) }
 
 // fetchedPartitions returns one partition for each fetch that a member can have at a time.
 func (s *ShareGroup) fetchedPartitions(member int32) []int32 {
-	own := s.sharers[member].partitions
+	own := s.capacity.Members[member].Partitions
 	return own[:min(len(own), s.concurrentFetches())]
 }
 
 // holdLocks locks the records that a member has acquired when it stops, and those that its pending fetches
-// still acquire. A member that hangs keeps fetching until it has records. holder is noOwner if the locks can
+// still acquire. A member that hangs keeps fetching until it has records. holder is NoMember if the locks can
 // only expire.
 func (s *ShareGroup) holdLocks(member, holder int32, hangs bool) {
 	for _, p := range s.fetchedPartitions(member) {
@@ -51,7 +39,7 @@ func (s *ShareGroup) holdLocks(member, holder int32, hangs bool) {
 // if no other member can reach the leader.
 func (s *ShareGroup) holdLocksOfCutOffMembers() {
 	for i := range s.connectivity.cuts {
-		for member := range int32(len(s.sharers)) {
+		for member := range int32(len(s.Members)) {
 			for _, p := range s.fetchedPartitions(member) {
 				s.holdLocksDuring(s.connectivity.cuts[i].StallOf(member, p), member, p)
 			}
@@ -62,30 +50,31 @@ func (s *ShareGroup) holdLocksOfCutOffMembers() {
 // holdLocksDuring locks a member's records of one partition, if the member's stall begins now.
 func (s *ShareGroup) holdLocksDuring(stall timespan.Span, member, p int32) {
 	canFetch := func(other int32) bool { return s.connectivity.canFetchDuring(other, p, stall) }
-	if stall.From != s.Now || stall.To <= s.Now || !s.isWorking(member) || !slices.ContainsFunc(s.shared[p].members, canFetch) {
+	if stall.From != s.Now || stall.To <= s.Now || !s.isWorking(member) ||
+		!slices.ContainsFunc(s.capacity.Partitions[p].Members, canFetch) {
 		return
 	}
 	if s.drawIsProcessing(member, p) {
-		if s.addLock(noOwner, p, sim.Never, stall.To); stall.To.Sub(s.Now) > s.Spec.Config.Share.LockDuration {
+		if s.addLock(sharegroup.NoMember, p, sim.Never, stall.To); stall.To.Sub(s.Now) > s.Spec.Config.Share.LockDuration {
 			s.redeliverPolls(p, 1)
 		}
 	} else if s.drawFetchSuccess(member, p) {
-		s.addLock(noOwner, p, s.Now, stall.To)
+		s.addLock(sharegroup.NoMember, p, s.Now, stall.To)
 	}
 }
 
 // addLock locks one fetch of a partition until it is released or expires.
 func (s *ShareGroup) addLock(holder, p int32, createdAt, releasedAt sim.Time) {
 	config := &s.Spec.Config.Share
-	s.heldLocks = append(s.heldLocks, heldLock{
-		member: holder, partition: p, records: s.fetchSize(p), room: float64(config.MaxRecordLocks),
-		createdAt: createdAt, expiresAt: min(releasedAt, s.Now.Add(config.LockDuration)),
+	s.locks = append(s.locks, sharegroup.Lock{
+		Member: holder, Partition: p, Records: s.fetchSize(p), Room: float64(config.MaxRecordLocks),
+		CreatedAt: createdAt, ExpiresAt: min(releasedAt, s.Now.Add(config.LockDuration)),
 	})
 }
 
 // drawIsProcessing reports whether a member is processing the fetch that contains a partition.
 func (s *ShareGroup) drawIsProcessing(member, p int32) bool {
-	if s.shared[p].backlog > 0 {
+	if s.capacity.Partitions[p].Backlog > 0 {
 		return true
 	}
 	capacity := s.maxThroughput(&s.Members[member]) * float64(max(1, s.Metrics.runningMemberCount))
@@ -97,7 +86,7 @@ func (s *ShareGroup) drawIsProcessing(member, p int32) bool {
 // If x records arrive per wait as a Poisson process, a fetch times out with probability e^−x, and lasts
 // (1 − e^−x) / x waits on average. The member therefore spends x / (e^x − 1) of its idle time in such fetches.
 func (s *ShareGroup) drawFetchSuccess(member, p int32) bool {
-	partitionsPerFetch := float64(len(s.sharers[member].partitions)) / float64(len(s.fetchedPartitions(member)))
+	partitionsPerFetch := float64(len(s.capacity.Members[member].Partitions)) / float64(len(s.fetchedPartitions(member)))
 	x := s.drawArrivalRate(p) * partitionsPerFetch * s.Spec.Config.FetchMaxWait.Seconds()
 	return x > 0 && s.random.Float64() >= x/math.Expm1(x)
 }
@@ -120,10 +109,10 @@ func (st *Stage) drawArrivalRate(s *recordstream.Stream, partition int, at sim.T
 // releaseLocks ends a member's locks. A member that resumes processes its records even if their
 // locks have expired and another member has processed them.
 func (s *ShareGroup) releaseLocks(member int32, resumes bool) {
-	s.heldLocks = slices.DeleteFunc(s.heldLocks, func(h heldLock) bool {
-		if h.member == member && resumes && !s.isLockHeld(h) {
-			s.Metrics.duplicatesByTopic[s.Partitions[h.partition].TopicIndex] += h.records
+	var expired sharegroup.Locks
+	if s.locks, expired = s.locks.Release(member, s.Now); resumes {
+		for _, l := range expired {
+			s.Metrics.addDuplicates(s.Partitions[l.Partition].TopicIndex, l.Records)
 		}
-		return h.member == member || h.member == noOwner && !s.isLockHeld(h)
-	})
+	}
 }

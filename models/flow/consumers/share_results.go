@@ -6,7 +6,9 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/baseline"
 	"github.com/kafkasim/kafkasim/models/flow/rounding"
+	"github.com/kafkasim/kafkasim/models/flow/sharegroup"
 	"github.com/kafkasim/kafkasim/models/result/tally"
+	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -63,28 +65,50 @@ func (s *ShareGroup) addResults(out *tally.Group) {
 // countExpiredLocks counts the duplicates of a step. No lock expires until polls have been too long for a
 // whole lock duration, but the batch of a write stall is repeated in full.
 func (s *ShareGroup) countExpiredLocks(p int32, length time.Duration) {
-	step, duration := &s.shared[p], &s.expiryDurations[p]
-	if *duration += length; step.deliveriesPerRecord <= 1 {
+	step, duration := &s.capacity.Partitions[p], &s.expiryDurations[p]
+	if *duration += length; step.DeliveriesPerRecord <= 1 {
 		*duration = 0
 	}
 	fraction := min(1, max(0, float64(*duration-s.Spec.Config.Share.LockDuration)/float64(length)))
-	if step.hasStalledBatch {
+	if step.HasStalledBatch {
 		fraction = 1
 	}
-	s.Metrics.duplicatesByTopic[s.Partitions[p].TopicIndex] += float64(fraction * step.delivered * (step.deliveriesPerRecord - 1))
+	s.Metrics.duplicatesByTopic[s.Partitions[p].TopicIndex] += float64(fraction * step.Delivered * (step.DeliveriesPerRecord - 1))
 }
 
 // countRestOfExpiredPolls counts the records with expired locks that a member still holds when it regains
 // its speed. If it needs c seconds for its fetches, it is at a random point of them, and holds
 // (c − lock duration)² / 2c seconds of such records on average.
 func (s *ShareGroup) countRestOfExpiredPolls(member int32) {
-	m, lock, held := &s.sharers[member], s.Spec.Config.Share.LockDuration, 0.0
+	m, lock, held := &s.capacity.Members[member], s.Spec.Config.Share.LockDuration, 0.0
 	for _, p := range s.fetchedPartitions(member) {
 		if s.expiryDurations[p] >= lock {
-			held += s.shared[p].pollRecords
+			held += s.capacity.Partitions[p].PollRecords
 		}
 	}
-	if late := held - float64(m.rate*lock.Seconds()); late > 0 {
-		s.Metrics.duplicatesByTopic[s.Partitions[m.partitions[0]].TopicIndex] += late * late / (2 * held)
+	if late := held - float64(m.Rate*lock.Seconds()); late > 0 {
+		s.Metrics.duplicatesByTopic[s.Partitions[m.Partitions[0]].TopicIndex] += late * late / (2 * held)
 	}
+}
+
+// countFailedAcknowledgements counts a step's duplicates in a partition whose state cannot be written. A member
+// waits until its acknowledgement fails, and then acquires the oldest available records. Each record is therefore
+// processed once for each delivery that the limit allows (completeShareStateRequest in models/batch).
+func (s *ShareGroup) countFailedAcknowledgements(p int32, next sim.Time) {
+	x, failing := &s.Partitions[p], time.Duration(0)
+	for _, w := range s.failingWrites[p] {
+		failing = max(failing, min(w.To, next).Sub(max(w.From, s.Now)))
+	}
+	if failing == 0 || x.recordsVisibleAt > s.Now {
+		return
+	}
+	polls := s.concurrentPolls(p)
+	if polls == 0 {
+		return
+	}
+	config := &s.Spec.Config.Share
+	held := min(polls*s.maxPollRecords(), float64(config.MaxRecordLocks), s.blockedBacklog(p, s.Now))
+	cycleSeconds := sharegroup.StateRetryTime().Seconds() + held/s.evenThroughput(p)
+	s.Metrics.duplicatesByTopic[x.TopicIndex] += float64(
+		held * failing.Seconds() / cycleSeconds * (1 - 1/float64(config.DeliveryLimit)))
 }

@@ -45,3 +45,9 @@ type Stage struct {
 func (st *Stage) Groups() []*Group { return st.groups }
 
 func (st *Stage) NodePools() *nodes.NodePools { return st.nodePools }
+
+// Reset discards the groups and their observers, and empties the node pools.
+func (st *Stage) Reset() {
+	st.groups, st.nodePools, st.newObserver = make([]*Group, len(st.Spec.Groups)), nodes.New(st.Spec, 0), nil
+	st.remoteReaders = st.newRemoteReaders()
+}

@@ -69,9 +69,8 @@ func (st *Stage) newStaleMetadata(g *Group, b *faults.BrokerFault) *staleMetadat
 		if s.delaysAllAssigned {
 			// franz-go refreshes its metadata before it validates new positions (consumer.go listOrEpoch),
 			// and dials each broker twice (broker.go handleReq).
-			m.wait *= 2 *
-				time.Duration(drawFailedAttempts(len(b.Brokers)-noticed[i],
-					len(st.Spec.Clusters[g.Spec.Cluster].Brokers)-noticed[i], &random))
+			listed := len(st.Spec.Clusters[g.Spec.Cluster].Brokers) - noticed[i]
+			m.wait *= 2 * time.Duration(drawFailedAttempts(len(b.Brokers)-noticed[i], listed, &random))
 		}
 		s.members[i] = m
 	}

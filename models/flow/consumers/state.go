@@ -41,7 +41,8 @@ func (t groupTasks) Delay(task int, until, previous sim.Time) {
 // attachChangelog lets a group restore its state from a topic.
 func (st *Stage) attachChangelog(g *Group) {
 	if state := g.Spec.State; state != nil && state.Changelog != nil {
-		g.state.RestoreFrom(statestore.NewChangelog(st.Run, *state.Changelog, st.Disks.LogSizesIncludingPriorData, st.Load.MeanLoadOf))
+		changelog := statestore.NewChangelog(st.Run, *state.Changelog, st.Disks.LogSizesIncludingPriorData, st.Load.MeanLoadOf)
+		g.state.RestoreFrom(changelog)
 	}
 }
 

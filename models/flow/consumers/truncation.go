@@ -20,7 +20,7 @@ func (st *Stage) observeTruncations(g *Group) {
 		if k < 0 || !st.Spec.IsMirror(g.Spec) && st.isMirrored(t.Stream.TopicIndex) {
 			continue
 		}
-		g.scheduleAction(max(0, t.At-1), func() { t.Unfetched = max(t.Unfetched, g.unfetchedRecords(k)) })
+		g.scheduleAction(max(0, t.At-1), func() { t.NoteUnfetched(g.unfetchedRecords(k)) })
 	}
 	// The backlog of a mirror, or of a group whose cluster is destroyed or replaced by a standby, is
 	// needed later to count what the group has missed (CountUnreadLosses).
@@ -68,7 +68,7 @@ func (g *Group) truncateBacklogs(all []effects.Truncation, at sim.Time) {
 		if records == 0 {
 			continue
 		}
-		g.identicalMemberSetsStale = true
+		g.identical.isStale = true
 		m.brokerBacklog.RemoveNewest(records, func(partition int32) float64 {
 			if partition == backlog.AllPartitions {
 				return min(1, share)

@@ -145,7 +145,10 @@ func (log *Log) noteTruncation(partition int, t Truncation) {
 	log.truncations = append(log.truncations, t)
 }
 
-// Truncations returns the acknowledged records that incidents removed from the logs.
+// NoteUnfetched records how many records of the stream a group had not fetched. The highest number counts.
+func (t *Truncation) NoteUnfetched(records float64) { t.Unfetched = max(t.Unfetched, records) }
+
+// Truncations  returns the acknowledged records that incidents removed from the logs.
 func (log *Log) Truncations() []Truncation { return log.truncations }
 
 // A PartitionLoss holds the records of a record stream that one incident loses, or writes twice, in

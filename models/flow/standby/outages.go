@@ -60,6 +60,12 @@ func (st *Stage) findSwitchTimes(outages []PrimaryOutage) []PrimaryOutage {
 	})
 }
 
+// NoteUnread records how many records a mirror had not read when the outage began.
+func (o *PrimaryOutage) NoteUnread(group int, records float64) { o.UnreadByGroup[group] = records }
+
+// NoteReadable records when a recovering group could read all its partitions.
+func (o *PrimaryOutage) NoteReadable(group int, at sim.Time) { o.ReadableAtByGroup[group] = at }
+
 // MirrorsToStandby returns the groups that forward the primary topic to the standby's cluster, either
 // directly or through other clusters.
 func (st *Stage) MirrorsToStandby(o *PrimaryOutage) []int {

@@ -1,13 +1,11 @@
 package consumers
 
 import (
-	"cmp"
 	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/disks"
-	"github.com/kafkasim/kafkasim/models/flow/effects"
 	"github.com/kafkasim/kafkasim/models/flow/remotereads"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
@@ -86,11 +84,7 @@ func (g *Group) limitRemoteReaders(next sim.Time) {
 		if fraction == 0 {
 			continue
 		}
-		m.throttleSecondsPerRecord = max(m.throttleSecondsPerRecord,
-			1/max(effects.MinGroupRate, rates[i]/g.meanRecordBytes/fraction))
-		if k, isListed := slices.BinarySearch(g.fetchLimitedMembers, i); !isListed {
-			g.fetchLimitedMembers = slices.Insert(g.fetchLimitedMembers, k, i)
-		}
+		g.fetchLimits.limitMember(g, i, rates[i]/g.meanRecordBytes/fraction)
 		if rates[i] > 0 && g.isConsuming(i) {
 			records += float64(fraction * min(m.brokerBacklog.Count(), g.maxThroughput(m)*next.Sub(g.Now).Seconds()))
 			arrivals += float64(fraction * g.recordsArrivingFor(m))
@@ -111,28 +105,5 @@ func (st *Stage) FinishRemoteReads() {
 		st.Warn(diag.RemoteReadsOverloaded.Warning(
 			"reads from the object store overloaded the brokers' reader threads or quota, so the time that " +
 				"consumers need to catch up is only a rough estimate; raise remote.log.reader.threads"))
-	}
-}
-
-// runUntilRemoteRead simulates the group through its next step with remote reads. It returns false if the
-// group reaches the end of the run instead.
-func (g *Group) runUntilRemoteRead() bool {
-	g.RemoteReads.TakeTurn()
-	for next := g.nextEventTime(); next != sim.Never; next = g.nextEventTime() {
-		if g.advanceAndApplyEvents(next); g.RemoteReads.MustYield() {
-			return true
-		}
-	}
-	return false
-}
-
-// runRemoteReaders simulates groups to the end of the run, always advancing the one that is furthest behind.
-func (st *Stage) runRemoteReaders(groups []int) {
-	for len(groups) > 0 {
-		first := slices.MinFunc(groups, func(a, b int) int { return cmp.Compare(st.groups[a].Now, st.groups[b].Now) })
-		if !st.groups[first].runUntilRemoteRead() {
-			st.finishGroups(first)
-			groups = slices.DeleteFunc(groups, func(i int) bool { return i == first })
-		}
 	}
 }

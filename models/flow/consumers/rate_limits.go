@@ -6,14 +6,38 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/effects"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
+// newQuota returns the limits on a group's rate. A forwarding group loses nothing under a write limit, because it
+// stops consuming while its producers' buffers are full.
+func (st *Stage) newQuota(g *Group) consumerQuota {
+	q := consumerQuota{allowance: st.GroupQuotas[g.index], streams: st.Streams, linkLimits: st.linkLimitsOf(g)}
+	if len(st.Effects.ReadLimits())+len(st.Effects.WriteLimits()) == 0 {
+		return q
+	}
+	isInput := func(s *recordstream.Stream) bool { return slices.Contains(g.Spec.Topics, s.TopicIndex) }
+	isOutput := func(s *recordstream.Stream) bool { return s.ForwardingGroupIndex == g.index }
+	q.readLimits = st.combineStreamLimits(st.Effects.ReadLimits(), recordstream.Indexes(st.Scenario.Streams, isInput))
+	q.forwardingLimits = st.combineStreamLimits(st.Effects.WriteLimits(), recordstream.Indexes(st.Scenario.Streams, isOutput))
+	return q
+}
+
+// combineStreamLimits returns the limits on the total rate of the given record streams.
+func (st *Stage) combineStreamLimits(limits []sendqueue.Limit, streams []int) (list effects.GroupRateLimits) {
+	for period, rate := range sendqueue.TotalLimits(limits, st.Streams, streams) {
+		list = append(list, effects.GroupRateLimit{Span: period, MaxRecordsPerSecond: max(effects.MinGroupRate, rate)})
+	}
+	return list
+}
+
 // linkLimitsOf returns the limit that links put on the rate at which a group reads and forwards
 // records, or nil if it uses no link.
-func (st *Stage) linkLimitsOf(group int, g *Group) effects.GroupRateLimits {
+func (st *Stage) linkLimitsOf(g *Group) effects.GroupRateLimits {
 	spec := g.Spec
 	if !st.Spec.CrossesLink(spec) || len(g.Streams) == 0 {
 		return nil
@@ -22,10 +46,10 @@ func (st *Stage) linkLimitsOf(group int, g *Group) effects.GroupRateLimits {
 	for k := range g.Streams {
 		s := &g.Streams[k]
 		n := s.UnabortedRecordsBetween(0, s.RateCurve().End()) + backlog.Epsilon
-		records, readBytes, rawBytes = records+n, readBytes+float64(n*float64(s.MeanRecordBytes)),
-			rawBytes+float64(n*float64(st.Spec.Producers[s.ProducerIndex].RecordSize.Mean))
+		records, readBytes = records+n, readBytes+float64(n*float64(s.MeanRecordBytes))
+		rawBytes += float64(n * float64(st.Spec.Producers[s.ProducerIndex].RecordSize.Mean))
 	}
-	members, rate := spec.ActiveMembers(spec.MaxMembers(), st.GroupPartitionCount(group)), math.Inf(1)
+	members, rate := spec.ActiveMembers(spec.MaxMembers(), st.GroupPartitionCount(g.index)), math.Inf(1)
 	if st.Spec.RoundTripTime(spec.Location, spec.Cluster) > 0 {
 		bytes, _ := st.Spec.FetchThroughputAcrossLink(spec)
 		rate = bytes * records / readBytes
@@ -37,11 +61,12 @@ func (st *Stage) linkLimitsOf(group int, g *Group) effects.GroupRateLimits {
 		}
 	}
 	var limits effects.GroupRateLimits
-	from := sim.Time(0)
+	from, rate := sim.Time(0), max(effects.MinGroupRate, rate)
 	for _, x := range g.PeriodsWithoutFetches {
-		limits, from = append(limits, effects.GroupRateLimit{
-			Span: timespan.Span{From: from, To: x.From}, MaxRecordsPerSecond: max(effects.MinGroupRate, rate),
-		}, effects.GroupRateLimit{Span: x, MaxRecordsPerSecond: cutOffRate(spec)}), x.To
+		limits = append(limits,
+			effects.GroupRateLimit{Span: timespan.Span{From: from, To: x.From}, MaxRecordsPerSecond: rate},
+			effects.GroupRateLimit{Span: x, MaxRecordsPerSecond: cutOffRate(spec)})
+		from = x.To
 		for _, at := range []sim.Time{x.From, x.To} {
 			if at < sim.Time(st.Spec.Duration) {
 				g.scheduleAction(at, func() {}) // End a step here, because the lowest limit applies to a whole step.
@@ -49,7 +74,7 @@ func (st *Stage) linkLimitsOf(group int, g *Group) effects.GroupRateLimits {
 		}
 	}
 	return append(limits, effects.GroupRateLimit{
-		Span: timespan.Span{From: from, To: sim.Never}, MaxRecordsPerSecond: max(effects.MinGroupRate, rate),
+		Span: timespan.Span{From: from, To: sim.Never}, MaxRecordsPerSecond: rate,
 	})
 }
 
@@ -67,13 +92,4 @@ func (g *Group) isCutOffFromSource() bool {
 // buffered records have yet to cross it.
 func (g *Group) canPoll(m *Member) bool {
 	return !g.isCutOffFromSource() || g.quota.linkLimits == nil && m.fetchBuffer.Count() > backlog.Epsilon
-}
-
-// linkCreditRecords returns how much unused throughput a group keeps from one step to the next: one
-// poll per lagging member if it uses a link. Otherwise steps without a new poll would leave the link idle.
-func (g *Group) linkCreditRecords() float64 {
-	if g.quota.linkLimits == nil || g.isCutOffFromSource() {
-		return 0
-	}
-	return g.maxPollRecords() * float64(len(g.LaggingMembers))
 }

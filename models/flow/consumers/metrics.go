@@ -125,7 +125,7 @@ func (gm *GroupMetrics) recordMemberCount(g *Group) {
 	}
 	slices.Sort(gm.closingTimes)
 	gm.DeliveryProgress.maxRunningMembers = max(gm.DeliveryProgress.maxRunningMembers, gm.runningMemberCount)
-	g.updateServiceWait()
+	g.services.updateWait(g)
 }
 
 // recordLagFreePeriod records that all members keep up from now until the given time.
@@ -137,7 +137,7 @@ func (gm *GroupMetrics) recordLagFreePeriod(g *Group, until sim.Time) {
 			records += g.Streams[k].UnabortedRecordsBetween(at, next)
 		}
 		level := gm.LagFreeLoadHistogram.Add(records/next.Sub(at).Seconds(), next.Sub(at), records)
-		g.drawRandomQueue(timespan.Span{From: at, To: next}, level)
+		g.Queue.draw(g, timespan.Span{From: at, To: next}, level)
 		at = next
 	}
 	gm.callActivity.record(g, 0, true)
@@ -168,7 +168,7 @@ func (gm *GroupMetrics) recordStep(g *Group, next sim.Time, laggingArrivals floa
 	d := next.Sub(g.Now)
 	part, lagFree := min(1, usual/max(all, backlog.Epsilon)), time.Duration(0)
 	if max(lag, before.LagRecords, (age+before.OldestRecordAge).Seconds()) <= backlog.Epsilon &&
-		readable > backlog.Epsilon && !g.drawsHealthyLag() {
+		readable > backlog.Epsilon && !g.drawn.drawsHealthyLag(g) {
 		// The step shows no lag, so the readable partitions have the lag of the baseline.
 		part, lagFree = 0, timespan.Scale(d, min(1, readable/all))
 	}
@@ -176,9 +176,8 @@ func (gm *GroupMetrics) recordStep(g *Group, next sim.Time, laggingArrivals floa
 	if d -= lagFree; d < time.Microsecond { // The rest is a rounding error.
 		return
 	}
-	backlog.AddUniformDistribution(&gm.backlogSizesByLagFreeFraction[int(part*
-		float64(len(gm.backlogSizesByLagFreeFraction)-1)+0.5)], time.Duration(before.LagRecords+0.5), time.Duration(lag+0.5),
-		float64(d))
+	sizes := &gm.backlogSizesByLagFreeFraction[int(part*float64(len(gm.backlogSizesByLagFreeFraction)-1)+0.5)]
+	backlog.AddUniformDistribution(sizes, time.Duration(before.LagRecords+0.5), time.Duration(lag+0.5), float64(d))
 	backlog.AddUniformDistribution(&gm.LagTime, before.OldestRecordAge, age, float64(d))
 }
 
@@ -289,12 +288,13 @@ func (gm *GroupMetrics) addDeliveryLatency(g *Group, l *backlog.Range, m *Member
 	})
 }
 
-// Initialize prepares the metrics of a group for a run.
-func (gm *GroupMetrics) Initialize(p *setup.Scenario, group int) {
-	topics := len(p.Spec.Groups[group].Topics)
-	gm.warmupEnd, gm.TimeSeriesInterval, gm.TracksLagByPartition, gm.identicalMemberCount = sim.Time(p.Spec.Warmup),
-		p.TimeGrid.Step, p.SeriesLayout.HasLagPerPartition(), 1
-	gm.droppedRecords, gm.replayedRecords = eventtime.NewHistogram(p.Spec), eventtime.NewHistogram(p.Spec)
-	gm.rewoundByTopic = make([]float64, topics)
-	gm.DeliveryLatencyByTopic, gm.duplicatesByTopic = make([]stats.Sketch, topics), make([]float64, topics)
+// initialize prepares the metrics of a group for a run.
+func (gm *GroupMetrics) initialize(run *setup.Run, group int) {
+	spec := &run.Spec.Groups[group]
+	gm.random = rng.New(run.Seed, "group/"+spec.Name, "samples")
+	gm.warmupEnd, gm.identicalMemberCount = sim.Time(run.Spec.Warmup), 1
+	gm.TimeSeriesInterval, gm.TracksLagByPartition = run.TimeGrid.Step, run.SeriesLayout.HasLagPerPartition()
+	gm.droppedRecords, gm.replayedRecords = eventtime.NewHistogram(run.Spec), eventtime.NewHistogram(run.Spec)
+	gm.rewoundByTopic, gm.duplicatesByTopic = make([]float64, len(spec.Topics)), make([]float64, len(spec.Topics))
+	gm.DeliveryLatencyByTopic = make([]stats.Sketch, len(spec.Topics))
 }

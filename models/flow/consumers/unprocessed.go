@@ -55,12 +55,10 @@ func (g *Group) countRemainingBacklog() {
 	for _, p := range g.BlockedPartitions {
 		x := &g.Partitions[p]
 		g.countPendingRanges(x.backlog, nil)
-		g.attributeRecordsToStreams(&backlog.Range{
-			Count: x.neverVisibleRecords, To: g.Now, Partition: p,
-		}, nil, anyTopic, countAsPending)
-		g.attributeRecordsToStreams(&backlog.Range{
-			Count: g.arrivedWhileBlocked(p, g.Now), From: x.BlockedSince, To: g.Now, Partition: p,
-		}, nil, anyTopic, countAsPending)
+		neverVisible := backlog.Range{Count: x.neverVisibleRecords, To: g.Now, Partition: p}
+		g.attributeRecordsToStreams(&neverVisible, nil, anyTopic, countAsPending)
+		arrived := backlog.Range{Count: g.arrivedWhileBlocked(p, g.Now), From: x.BlockedSince, To: g.Now, Partition: p}
+		g.attributeRecordsToStreams(&arrived, nil, anyTopic, countAsPending)
 	}
 }
 
@@ -158,4 +156,14 @@ func (g *Group) streamWeightInRange(l *backlog.Range, m *Member, k int) float64 
 		return s.CurrentFractionOfPartition(g.Partitions[l.Partition].PartitionNumber) * rate
 	}
 	return 0
+}
+
+// processedByStream returns how many records of each stream the group has attempted to process, and
+// their sum.
+func (g *Group) processedByStream() (counts []float64, total float64) {
+	for k, e := range g.UnprocessedCountsByStream {
+		n := max(0, g.Streams[k].UnabortedRecordsBetween(0, g.Now)-e.Pending-e.Skipped-e.Deleted-e.superseded)
+		counts, total = append(counts, n), total+n
+	}
+	return counts, total
 }

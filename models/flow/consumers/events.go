@@ -46,26 +46,25 @@ const (
 	memberHangEnds
 )
 
-// ScheduleFaults schedules the scenario's faults that affect members of the group. A fault on all
+// scheduleMemberFaults schedules the scenario's faults that affect members of the group. A fault on all
 // members is expanded only when it occurs, because an autoscaler may change the group's size.
-func (g *Group) ScheduleFaults(spec *scenario.Spec, group int) {
-	g.faults = spec.Faults
-	g.scheduleZoneOutages(spec, group)
+func (g *Group) scheduleMemberFaults(spec *scenario.Spec) {
+	g.pods.scheduleZoneOutages(g, spec)
 	for i := range spec.Faults {
 		f := &spec.Faults[i]
 		switch begins, _ := memberEventKindsForFault(f.Kind); {
-		case f.Kind == scenario.NodeLoss && f.Target.Group == group:
+		case f.Kind == scenario.NodeLoss && f.Target.Group == g.index:
 			g.scheduleEvent(memberEvent{at: sim.Time(f.At), kind: nodeFails, faultIndex: i})
 		case begins == 0:
 		case f.Target.IncludesAllClientsOf(g.Spec.Cluster),
-			f.Target.Kind == scenario.TargetGroupMember && f.Target.Group == group && f.Target.Node == 0:
+			f.Target.Kind == scenario.TargetGroupMember && f.Target.Group == g.index && f.Target.Node == 0:
 			// Schedule it now, so that a poll that begins earlier allows for it.
 			if f.Kind == scenario.SlowDownstream && g.autoscaler == nil {
 				g.scheduleFaultOnAllMembers(f)
 				break
 			}
 			g.scheduleEvent(memberEvent{at: sim.Time(f.At), kind: faultOnAllMembers, faultIndex: i})
-		case f.Target.Kind == scenario.TargetGroupMember && f.Target.Group == group:
+		case f.Target.Kind == scenario.TargetGroupMember && f.Target.Group == g.index:
 			g.scheduleFault(f, int32(f.Target.Node-1), sim.Time(f.At))
 		}
 	}
@@ -144,7 +143,7 @@ func (g *Group) applyEvent(f *memberEvent) {
 	if f.kind == memberStarts && int(f.member) >= g.desiredMemberCount() {
 		return // Do not start a member that the autoscaler has removed in the meantime.
 	}
-	if g.deferStartUntilReconnect(f) || g.applyZoneEvent(f) || g.applyNodeEvent(f) {
+	if g.connectivity.deferStartUntilReconnect(g, f) || g.pods.applyZoneEvent(g, f) || g.pods.applyNodeEvent(g, f) {
 		return
 	}
 	if g.failedToForm {
@@ -169,7 +168,7 @@ func (g *Group) changeMember(f *memberEvent) {
 	// applyEvent or its caller handles these.
 	case faultOnAllMembers, serviceLatencyChanges, nodeFails, zoneFails, memberRescheduled:
 	case connectivityChanges:
-		g.updateConnectivity()
+		g.connectivity.update(g)
 	case clusterGoesDown:
 		g.handleClusterOutage(f.outageEnd)
 	case memberCrashes:
@@ -192,7 +191,7 @@ func (g *Group) changeMember(f *memberEvent) {
 		g.endHang(f.member)
 	case memberSlowdownStarts:
 		m.slowdownFactor *= f.slowdownFactor
-		m.isNewlySlowed, g.identicalMemberSetsStale = g.drawn.hasEvictions && !g.drawn.isPerRecord, true
+		m.isNewlySlowed, g.identical.isStale = g.drawn.hasEvictions && !g.drawn.isPerRecord, true
 		g.slowedMemberCount++
 	case memberSlowdownEnds:
 		m.slowdownFactor /= f.slowdownFactor
@@ -203,7 +202,7 @@ func (g *Group) changeMember(f *memberEvent) {
 // crashMember stops a member without a commit or a LeaveGroup request.
 func (g *Group) crashMember(member int32) {
 	m := &g.Members[member]
-	g.leaveTransactionOpenUntilEvent(member, memberStarts)
+	g.transactions.leaveOpenUntilEvent(g, member, memberStarts)
 	g.markLagging(member)
 	m.hangsUntil, m.commitReturnsAt = 0, 0
 	// With an even flow, the start times of polls do not vary, so the crash comes at a random point of the
@@ -215,7 +214,7 @@ func (g *Group) crashMember(member int32) {
 	}
 	g.Membership.CrashMember(member, g.Now.Sub(m.LastCommitTime(g, g.Now)))
 	g.applyOwnershipChanges()
-	m.currentPollRecords, m.pollRecordCount, g.identicalMemberSetsStale = m.currentPollRecords[:0], 0, true
+	m.currentPollRecords, m.pollRecordCount, g.identical.isStale = m.currentPollRecords[:0], 0, true
 	m.busy, m.revokedRecordCount = timespan.Span{}, 0
 }
 
@@ -232,32 +231,6 @@ func (m *Member) remainingPollTime(now sim.Time) time.Duration {
 type GroupTimeline struct {
 	ReadOutages     []effects.ReadOutage
 	LoadEnd, RunEnd sim.Time
-}
-
-// RunGroups simulates groups to the end of the run, always advancing the group with the earliest
-// next event.
-func RunGroups(groups ...*Group) {
-	for {
-		var first *Group
-		soonest := sim.Never
-		for _, g := range groups {
-			if next := g.nextEventTime(); next < soonest {
-				first, soonest = g, next
-			}
-		}
-		if first == nil {
-			break
-		}
-		first.advanceAndApplyEvents(soonest)
-	}
-	for _, g := range groups {
-		g.Metrics.recordMemberCount(g)
-		// Append the final record counts, which also apply to all later points.
-		g.Metrics.DeliveryProgress.appendTimeSeriesPoint(g, g.Now, g.Now)
-		g.countRemainingBacklog()
-		g.compacted.finish()
-		g.countFailedRecords()
-	}
 }
 
 // nextEventTime returns the time of the group's next event, or Never if the group has finished.
@@ -289,7 +262,7 @@ func (g *Group) advanceAndApplyEvents(next sim.Time) {
 		case f.action != nil:
 			f.action()
 		case f.kind == serviceLatencyChanges:
-			g.updateServiceWait()
+			g.services.updateWait(g)
 		default:
 			g.applyEvent(&f)
 		}
@@ -299,6 +272,18 @@ func (g *Group) advanceAndApplyEvents(next sim.Time) {
 	}
 	g.triggerProbingRebalance()
 	for g.autoscaler.nextEvaluation() <= g.Now {
-		g.evaluateAutoscaler()
+		g.autoscaler.evaluate(g)
+	}
+}
+
+// scheduleAction schedules a function to run when the group reaches the given time.
+func (g *Group) scheduleAction(at sim.Time, action func()) {
+	g.scheduleEvent(memberEvent{at: at, action: action})
+}
+
+// resumeMembershipClock lets the group protocol run, at a random point of the heartbeat interval.
+func (g *Group) resumeMembershipClock() {
+	if !g.failedToForm {
+		g.Membership.ResumeClock(time.Duration(g.random.Float64() * float64(g.Spec.Config.HeartbeatInterval)))
 	}
 }

@@ -14,17 +14,14 @@ import (
 type groupConnectivity struct {
 	cuts               []effects.MemberCut
 	withoutCoordinator [][]timespan.Span // for each member, the periods in which it cannot reach the coordinator; nil if all can
-	arrivals           unevenArrivals
 	brokerCount        int
 }
 
 // scheduleConnectivityChanges schedules an event wherever a member of a group loses or regains a
 // partition leader or its coordinator.
-func (st *Stage) scheduleConnectivityChanges(group int, g *Group) {
-	g.connectivity.cuts = st.Effects.MemberCutsOf(group)
+func (st *Stage) scheduleConnectivityChanges(g *Group) {
+	g.connectivity.cuts = st.Effects.MemberCutsOf(g.index)
 	var times []sim.Time
-	st.scheduleReleases(group, g)
-	g.scheduleGains()
 	for i := range g.connectivity.cuts {
 		for _, s := range slices.Concat(g.connectivity.cuts[i].FetchStalls...) {
 			times = append(times, s.From, s.To)
@@ -35,10 +32,11 @@ func (st *Stage) scheduleConnectivityChanges(group int, g *Group) {
 			continue
 		}
 		if slices.Contains(p.Deposed.IsDeposed, true) {
-			st.scheduleMetadataRefresh(p, group, g, p.FencedAt)
+			refresher := &metadataRefresher{p, &st.Cluster, st.lastMetadataRefreshBefore(p, g)}
+			refresher.schedule(g, p.FencedAt)
 		}
 		if p.AnyClientSides() != 0 {
-			times = append(times, st.cutOffFromCoordinator(p, group, g)...)
+			times = append(times, st.cutOffFromCoordinator(p, g)...)
 		}
 	}
 	slices.Sort(times)
@@ -49,12 +47,12 @@ func (st *Stage) scheduleConnectivityChanges(group int, g *Group) {
 
 // cutOffFromCoordinator records the periods in which a network partition separates the members of a
 // group from their coordinator, and returns the times at which they start and end.
-func (st *Stage) cutOffFromCoordinator(p *faults.NetworkPartition, group int, g *Group) (times []sim.Time) {
+func (st *Stage) cutOffFromCoordinator(p *faults.NetworkPartition, g *Group) (times []sim.Time) {
 	c := &g.connectivity
 	c.brokerCount = len(st.Spec.Clusters[g.Spec.Cluster].Brokers)
 	for _, coordinator := range st.Incidents.CoordinatorPeriods(g.Spec) {
 		for m := range g.Members {
-			if !coordinator.Overlaps(p.Span) || !p.SidesOfMember(group, m).IsCutOffFrom(p.BrokerSides[coordinator.Broker]) {
+			if !coordinator.Overlaps(p.Span) || !p.SidesOfMember(g.index, m).IsCutOffFrom(p.BrokerSides[coordinator.Broker]) {
 				continue
 			}
 			if c.withoutCoordinator == nil {
@@ -108,16 +106,17 @@ func (c *groupConnectivity) coordinatorOutageAt(member int32, at sim.Time) (time
 	return timespan.Span{}, false
 }
 
-// updateConnectivity blocks the partitions whose owners cannot reach their
+// update blocks the partitions whose owners cannot reach their
 // leaders, and suspends or resumes the heartbeats of members.
-func (g *Group) updateConnectivity() {
+func (c *groupConnectivity) update(g *Group) {
 	for i := range g.Partitions {
-		if x := &g.Partitions[i]; x.OwnerIndex != noOwner && !g.connectivity.canFetch(x.OwnerIndex, int32(i), g.Now) {
-			g.blockPartition(&effects.ReadOutage{Partition: int32(i), RecordsUnreadAtStart: g.drawUnconsumedRecords(int32(i))})
+		if x := &g.Partitions[i]; x.OwnerIndex != noOwner && !c.canFetch(x.OwnerIndex, int32(i), g.Now) {
+			unread := c.drawUnconsumedRecords(g, int32(i))
+			g.blockPartition(&effects.ReadOutage{Partition: int32(i), RecordsUnreadAtStart: unread})
 		}
 	}
 	for i := range int32(len(g.Members)) {
-		g.updateCoordinatorConnection(i)
+		c.updateCoordinatorConnection(g, i)
 	}
 	g.applyOwnershipChanges()
 	// Wake the group when a session expires, because it may have no lag.
@@ -128,12 +127,12 @@ func (g *Group) updateConnectivity() {
 
 // drawUnconsumedRecords returns how many written records of a partition its owner has not received, if it
 // is cut off from the leader now. They wait for the owner even if later records expire in their producers.
-func (g *Group) drawUnconsumedRecords(p int32) float64 {
-	for i := range g.connectivity.cuts {
-		c := &g.connectivity.cuts[i]
-		if s := c.StallOf(g.Partitions[p].OwnerIndex, p); s.From == g.Now && s.To > s.From &&
+func (c *groupConnectivity) drawUnconsumedRecords(g *Group, p int32) float64 {
+	for i := range c.cuts {
+		cut := &c.cuts[i]
+		if s := cut.StallOf(g.Partitions[p].OwnerIndex, p); s.From == g.Now && s.To > s.From &&
 			g.Partitions[p].BlockedSince >= g.Now.Add(-time.Second) {
-			return float64(c.Unconsumed.DrawRecordCount(g.random.Float64()))
+			return float64(cut.Unconsumed.DrawRecordCount(g.random.Float64()))
 		}
 	}
 	return 0
@@ -141,8 +140,8 @@ func (g *Group) drawUnconsumedRecords(p int32) float64 {
 
 // deferStartUntilReconnect postpones the start of a member that could not reach its coordinator, and
 // reports whether it did.
-func (g *Group) deferStartUntilReconnect(f *memberEvent) bool {
-	s, isCutOff := g.connectivity.coordinatorOutageAt(f.member, g.Now)
+func (c *groupConnectivity) deferStartUntilReconnect(g *Group, f *memberEvent) bool {
+	s, isCutOff := c.coordinatorOutageAt(f.member, g.Now)
 	if !isCutOff || f.kind != memberStarts {
 		return false
 	}

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/faults"
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
@@ -19,15 +18,6 @@ type groupGrowth struct {
 	// unwrittenPartitions lists the added partitions that no producer writes to yet. They are not in
 	// BlockedPartitions, so that the group can skip the time in which it keeps up.
 	unwrittenPartitions []int32
-}
-
-// CurrentFractionOfPartition returns the fraction of the record stream that goes to a partition at
-// the group's current time.
-func (s ConsumedStream) CurrentFractionOfPartition(partition int) float64 {
-	if s.currentFractions != nil {
-		return s.currentFractions[partition]
-	}
-	return s.Stream.RecordFractionOfPartition(partition)
 }
 
 // partitionCountsAt returns how many partitions each of a group's topics has at the given time.
@@ -50,8 +40,8 @@ func (st *Stage) scheduleAddedPartitions(g *Group) {
 				g.Membership.SetPartitionCounts(counts)
 			})
 			// Only the group's leader starts a rebalance for new partitions, so only its refresh matters.
-			g.scheduleAction(faults.NextMetadataRefresh(st.Seed, "member/"+g.Spec.Name+"/0", g.Spec.Config.MetadataMaxAge,
-				x.From), g.refreshMetadata)
+			refreshAt := faults.NextMetadataRefresh(st.Seed, "member/"+g.Spec.Name+"/0", g.Spec.Config.MetadataMaxAge, x.From)
+			g.scheduleAction(refreshAt, g.refreshMetadata)
 			g.growth.createdCounts = st.partitionCountsAt(g.Spec, -1)
 		}
 	}
@@ -60,7 +50,7 @@ func (st *Stage) scheduleAddedPartitions(g *Group) {
 	}
 	g.Membership.SetPartitionCounts(g.growth.createdCounts)
 	if g.state != nil {
-		g.state.SetInitialTaskCount(g.createdPartitionCount())
+		g.state.SetInitialTaskCount(g.growth.createdPartitionCount(g))
 		if g.Spec.UsesWarmupReplicas() {
 			st.Warn(diag.StreamsPartitionsAdded.Warning(
 				"group " + g.Spec.Name + " is assumed to own the added partitions from the start, but a stateful Kafka Streams " +
@@ -71,35 +61,28 @@ func (st *Stage) scheduleAddedPartitions(g *Group) {
 		if h := g.Streams[k].Partitioning(); h != nil {
 			g.Streams[k].currentFractions = h.Steps()[0].Fractions
 			for _, step := range h.Steps()[1:] {
-				g.scheduleAction(step.From, func() { g.repartition(k, step.Fractions) })
+				g.scheduleAction(step.From, func() { g.growth.repartition(g, k, step.Fractions) })
 			}
 		}
 	}
 }
 
 // isCreated reports whether one of the group's partitions exists at the group's current time.
-func (g *Group) isCreated(p int) bool {
-	return g.growth.createdCounts == nil ||
-		g.Partitions[p].PartitionNumber < int(g.growth.createdCounts[g.Partitions[p].TopicIndex])
+func (gg *groupGrowth) isCreated(g *Group, p int) bool {
+	return gg.createdCounts == nil ||
+		g.Partitions[p].PartitionNumber < int(gg.createdCounts[g.Partitions[p].TopicIndex])
 }
 
 // setAsideAddedPartitions removes the partitions that do not exist yet from the blocked partitions
 // of a group that has just formed.
-func (g *Group) setAsideAddedPartitions() {
+func (gg *groupGrowth) setAsideAddedPartitions(g *Group) {
 	g.BlockedPartitions = slices.DeleteFunc(g.BlockedPartitions, func(p int32) bool {
-		if g.isCreated(int(p)) {
+		if gg.isCreated(g, int(p)) {
 			return false
 		}
-		g.Partitions[p].unownedSince, g.growth.unwrittenPartitions = sim.Never, append(g.growth.unwrittenPartitions, p)
+		g.Partitions[p].unownedSince, gg.unwrittenPartitions = sim.Never, append(gg.unwrittenPartitions, p)
 		return true
 	})
-}
-
-// resumeMembershipClock lets the group protocol run, at a random point of the heartbeat interval.
-func (g *Group) resumeMembershipClock() {
-	if !g.failedToForm {
-		g.Membership.ResumeClock(time.Duration(g.random.Float64() * float64(g.Spec.Config.HeartbeatInterval)))
-	}
 }
 
 // refreshMetadata lets the members discover the partitions that exist now. A paused member
@@ -115,7 +98,7 @@ func (g *Group) refreshMetadata() {
 }
 
 // repartition changes how one of the group's record streams is divided among its partitions.
-func (g *Group) repartition(stream int, fractions []float64) {
+func (gg *groupGrowth) repartition(g *Group, stream int, fractions []float64) {
 	for _, p := range g.BlockedPartitions { // Store the records that have arrived with the old shares.
 		if x := &g.Partitions[p]; x.TopicIndex == g.Streams[stream].GroupTopicIndex && x.recordsVisibleAt <= g.Now {
 			g.moveArrivalsToBacklog(p)
@@ -131,8 +114,8 @@ func (g *Group) repartition(stream int, fractions []float64) {
 	adjustShares(-1)
 	g.Streams[stream].currentFractions = fractions
 	adjustShares(1)
-	g.identicalMemberSetsStale = true
-	g.growth.unwrittenPartitions = slices.DeleteFunc(g.growth.unwrittenPartitions, func(p int32) bool {
+	g.identical.isStale = true
+	gg.unwrittenPartitions = slices.DeleteFunc(gg.unwrittenPartitions, func(p int32) bool {
 		x := &g.Partitions[p]
 		if x.TopicIndex != g.Streams[stream].GroupTopicIndex || fractions[x.PartitionNumber] == 0 {
 			return false
@@ -144,26 +127,15 @@ func (g *Group) repartition(stream int, fractions []float64) {
 	})
 }
 
-// moveArrivalsToBacklog adds the records that have arrived in a blocked partition to its backlog.
-func (g *Group) moveArrivalsToBacklog(p int32) {
-	x := &g.Partitions[p]
-	if n := g.arrivedWhileBlocked(p, g.Now); n > backlog.Epsilon {
-		x.backlog = append(x.backlog, backlog.Range{
-			Count: n, From: max(x.BlockedSince, x.earliestAppendTime), To: g.Now, Partition: p,
-		})
-	}
-	x.BlockedSince = max(x.BlockedSince, g.Now)
-}
-
 // withoutUncreatedPartitions removes the partitions that do not exist yet from a list that has one
 // entry for each of the group's partitions.
-func (g *Group) withoutUncreatedPartitions(offsets []autoscale.PartitionOffsets) []autoscale.PartitionOffsets {
-	if g.growth.createdCounts == nil {
+func (gg *groupGrowth) withoutUncreatedPartitions(g *Group, offsets []autoscale.PartitionOffsets) []autoscale.PartitionOffsets {
+	if gg.createdCounts == nil {
 		return offsets
 	}
 	created := offsets[:0]
 	for p := range offsets {
-		if g.isCreated(p) {
+		if gg.isCreated(g, p) {
 			created = append(created, offsets[p])
 		}
 	}
@@ -171,25 +143,20 @@ func (g *Group) withoutUncreatedPartitions(offsets []autoscale.PartitionOffsets)
 }
 
 // createdPartitionCount returns how many of the group's partitions exist now.
-func (g *Group) createdPartitionCount() (count int) {
-	if g.growth.createdCounts == nil {
+func (gg *groupGrowth) createdPartitionCount(g *Group) (count int) {
+	if gg.createdCounts == nil {
 		return len(g.Partitions)
 	}
-	for _, n := range g.growth.createdCounts {
+	for _, n := range gg.createdCounts {
 		count += int(n)
 	}
 	return count
 }
 
 // createdPartitionCountOf returns how many partitions the topic of a record stream has now.
-func (g *Group) createdPartitionCountOf(s *ConsumedStream) int {
-	if g.growth.createdCounts == nil {
+func (gg *groupGrowth) createdPartitionCountOf(s *ConsumedStream) int {
+	if gg.createdCounts == nil {
 		return s.PartitionCount()
 	}
-	return int(g.growth.createdCounts[s.GroupTopicIndex])
-}
-
-// scheduleAction schedules a function to run when the group reaches the given time.
-func (g *Group) scheduleAction(at sim.Time, action func()) {
-	g.scheduleEvent(memberEvent{at: at, action: action})
+	return int(gg.createdCounts[s.GroupTopicIndex])
 }

@@ -1,0 +1,69 @@
+// Package consumers simulates consumer groups and share groups: which member owns each partition, how backlogs grow and
+// drain, and which records are delayed, duplicated or never processed.
+//
+// The stage reads the run and the stages in its Input. It owns the groups, the node pools and the readers of the
+// object store. It changes only the following outside itself:
+//
+//   - the record streams that a group forwards, whose rate follows the group's lag (forward.go);
+//   - a group's read outages in the effects, which it extends, corrects for crashed producers and sorts while it
+//     prepares the group;
+//   - the open transactions in the effects (exactly_once.go);
+//   - the backlog that is noted for each truncation (truncation.go) and each outage of a primary cluster
+//     (recovery_objectives.go);
+//   - the extra load of the brokers, for disk reads, remote reads and restores;
+//   - the cached logs of the cleaners, which it discards if they are outdated (compaction.go);
+//   - the warnings of the run.
+//
+// Only methods of Stage see the Input. They create the groups (prepare.go) and run them (simulate.go). Everything
+// else works on one Group, and receives from other stages only the values or functions in its own fields.
+//
+// # The core
+//
+// The core of a Group owns the clock, the partitions, the members and their backlogs. While all members keep up,
+// it jumps from one event to the next. Otherwise it advances in steps (step.go).
+//
+//   - group.go, streams.go and processing_cost.go: the state, the input and the speed of a group.
+//   - events.go, pause.go, rolling_restart.go and blocked_commits.go: the faults of members.
+//   - poll.go, long_polls.go, librdkafka.go and identical_members.go: the polls of lagging members.
+//   - ownership.go and commits.go: partitions that move or are blocked, and uncommitted records.
+//   - producer_crash.go and read_replica.go: outages that depend on crashed producers and on followers.
+//   - metrics.go, delivered.go, unprocessed.go, service_activity.go and window_history.go: measurements.
+//   - observe*.go and outcome*.go: what later stages read, and the results that they complete.
+//
+// # Features
+//
+// A feature is a field of Group that owns its state. It may read the whole group, schedule events and add to the
+// measurements. The list gives the methods through which the core drives it, and what else it may change.
+//
+//   - consumerQuota (quota.go, rate_limits.go) and fetchLimiter (fetch_limit.go): isExceededBefore, beginStep,
+//     endStep and limitPoll. They mark members as lagging and throttle them.
+//   - failingRecords (failing_records.go): prepare, countFailedCalls and finish. It sets the attempts per record.
+//   - blockingRetries (blocking_retries.go, retry_*.go): limitToNextFailure, skipSuccessfulRecords, stepLength,
+//     beginStep, endStep and keepsBlocked; around a poll, limitPollTo*, extendPoll, seekToFailedRecord and
+//     passOnFailingRecord. It blocks partitions, drains and reorders backlogs, and extends polls.
+//   - serviceCalls (services.go): updateWait and waitSeconds. It sets the wait per record.
+//   - drawnArrivals (drawn_arrivals.go): evenUntil, stepLength, beginStep and advanceMember. It marks members as
+//     lagging, fills their backlogs and runs their polls.
+//   - RandomQueue (random_queue.go): draw. It advances the sources and the random stream of drawnArrivals.
+//   - unevenArrivals (arrival_shares.go, backlog_release.go): its own events. It changes the shares of
+//     partitions, and adds the records of a write stall to their backlogs.
+//   - groupGrowth (add_partitions.go): its own events. It adds partitions and changes their shares.
+//   - compactedReader (compaction.go): read, removeSuperseded and finish. It shrinks the ranges that are read.
+//   - openTransactions (exactly_once.go): leaveOpen and leaveOpenUntilEvent. It reports open transactions.
+//   - PartitionMerger (window_merge.go): beginStep and forwardPoll. It changes nothing else.
+//   - autoscalerState (autoscaler.go): nextEvaluation and evaluate. It adds and removes pods.
+//   - podPlacement (pods.go): add, remove, applyNodeEvent and applyZoneEvent. It changes the node pools, and
+//     starts and stops the members of all groups in a pool.
+//   - groupConnectivity (connectivity.go, coordinator_outage.go): canFetch, update, deferStartUntilReconnect and
+//     redeliverAfterCoordinatorOutage. It blocks partitions, disconnects members and adds redelivered records.
+//   - metadataRefresher (deposed_leader.go) and staleMetadata (stale_metadata.go): their own events, and
+//     readyTime. They decide when an owner can read a partition.
+//   - groupSwitch (group_switch.go): its own events. It restarts members and moves their offsets.
+//   - ShareGroup (share_*.go) replaces the steps of the core with its own (advance), and may change whatever the
+//     core may. The core passes it assignments, member events and leader changes. Package sharegroup has the
+//     parts that do not need a Group.
+//
+// The other features are packages that cannot access a Group. One file here connects each of them and applies
+// its results to members and partitions: coldreads (cold_reads.go), remotereads (remote_reads.go), retention
+// (retention.go), statestore (state.go) and forwarding (forward.go).
+package consumers

@@ -1,0 +1,115 @@
+package consumers
+
+import (
+	"github.com/kafkasim/kafkasim/models/flow/effects"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// prepareGroup creates the initial state of a group and schedules all of its faults and outages. Events with the
+// same time occur in the order in which they were scheduled, so the order of these steps affects the results.
+func (st *Stage) prepareGroup(index int) error {
+	if err := st.Ctx.Err(); err != nil {
+		return err
+	}
+	g := newGroup(st.Run, index)
+	if err := st.attachFeatures(g); err != nil {
+		return err
+	}
+	st.scheduleAddedPartitions(g)
+	g.form()
+	st.scheduleLogChanges(g)
+	st.scheduleObservations(g)
+	st.collectReadOutages(g)
+	g.drawn.prepare(g, st.Spec, st.Seed)
+	st.scheduleFaults(g)
+	g.failing.prepare(g, st.Seed)
+	st.groups[index] = g
+	return nil
+}
+
+// attachFeatures gives the features that depend on other stages their inputs.
+func (st *Stage) attachFeatures(g *Group) (err error) {
+	if st.newObserver != nil {
+		g.Metrics.observer = st.newObserver(g.index, newView(g))
+	}
+	g.PeriodsWithoutFetches = st.Faults.PeriodsWithoutFetches(g.index)
+	g.pods = podPlacement{pools: st.nodePools, groups: st.groups, warn: st.Warn}
+	g.ColdReads = st.newColdReader(g.Spec.Cluster)
+	g.fetchLimits = fetchLimiter{limits: st.fetchLimitsOf(g.index)}
+	g.quota = st.newQuota(g)
+	g.transactions = st.newOpenTransactions(g)
+	st.attachCompactedLogs(g)
+	st.attachChangelog(g)
+	if g.idleWhenPausedProbability, err = st.idleWhenPausedProbability(g.index); err != nil {
+		return err
+	}
+	return st.attachServiceLatency(g)
+}
+
+// scheduleLogChanges schedules what changes the group's logs, or its position in them.
+func (st *Stage) scheduleLogChanges(g *Group) {
+	st.scheduleRetentionChanges(g)
+	st.prepareRemoteReads(g)
+	st.scheduleGroupSwitches(g)
+}
+
+// scheduleObservations schedules the measurements of the group's backlog that other stages need.
+func (st *Stage) scheduleObservations(g *Group) {
+	st.observeRecovery(g)
+	st.observeTruncations(g)
+}
+
+// collectReadOutages adds the outages that depend on the group's own settings to those of the earlier stages,
+// and puts them all on its timeline.
+func (st *Stage) collectReadOutages(g *Group) {
+	st.omitCrashedRecordsFromOutages(g)
+	st.applyForwardingBackpressure(g.index)
+	st.blockOnOpenTransactions(g.index)
+	st.blockOnSilentCoordinator(g)
+	st.prepareShareGroup(g)
+	st.Effects.SortReadOutages(g.index)
+	g.Timeline.ReadOutages = st.Effects.ReadOutagesOf(g.index)
+}
+
+// scheduleFaults schedules the faults of the members, and the effects of broker and network faults on them.
+func (st *Stage) scheduleFaults(g *Group) {
+	g.Membership.SessionEnd = st.Incidents.SessionEnd
+	g.scheduleMemberFaults(st.Spec)
+	st.scheduleBlockedCommits(g)
+	st.scheduleReleases(g)
+	g.uneven.scheduleGains(g)
+	st.scheduleConnectivityChanges(g)
+	st.scheduleReplicaStalls(g)
+	st.scheduleStaleMetadata(g)
+	st.scheduleClusterOutages(g)
+	if neverReads(st.Spec, g.Spec) {
+		g.blockForever()
+	}
+}
+
+// blockForever blocks all partitions of a group for the whole run.
+func (g *Group) blockForever() {
+	for p := range g.Partitions {
+		g.blockPartition(&effects.ReadOutage{Partition: int32(p)})
+		g.Partitions[p].consumableAt = sim.Never
+	}
+}
+
+// neverReads reports whether a group has no offset to start from, or gives up every fetch before
+// the broker responds.
+func neverReads(spec *scenario.Spec, g *scenario.Group) bool {
+	c := &g.Config
+	return c.ResetNone || g.Client == scenario.Java && c.FetchMaxWait >= c.RequestTimeout && !canFillFetch(spec, g)
+}
+
+// canFillFetch reports whether the partitions of one fetch can supply fetch.min.bytes. Each counts
+// with at most max.partition.fetch.bytes (DelayedFetch.tryComplete).
+func canFillFetch(spec *scenario.Spec, g *scenario.Group) bool {
+	partitions := 0
+	for _, t := range g.Topics {
+		partitions += spec.Topics[t].Partitions
+	}
+	fetches := max(1, g.Members*len(spec.Clusters[g.Cluster].Brokers))
+	return float64((partitions+fetches-1)/fetches)*float64(g.Config.PartitionFetchMax) >= float64(g.Config.FetchMinBytes)
+}

@@ -1,0 +1,76 @@
+package consumers
+
+import (
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// A ConsumedStream is a record stream (one producer's records for one topic) as seen by a consumer
+// group that reads it.
+type ConsumedStream struct {
+	*recordstream.Stream
+	GroupTopicIndex  int       // index of the topic in the group's list of topics
+	AbortedFraction  float64   // share of records in aborted transactions, which the group skips
+	currentFractions []float64 // share of each partition at the group's time; nil unless the topic gains partitions
+}
+
+// UnabortedRecordsBetween returns how many records the group receives from the record stream between two
+// times.
+func (s ConsumedStream) UnabortedRecordsBetween(from, to sim.Time) float64 {
+	return (1 - s.AbortedFraction) * s.Stream.RecordsBetween(from, to)
+}
+
+// UnabortedRateAt returns how many records per second the group receives from the record stream.
+func (s ConsumedStream) UnabortedRateAt(at sim.Time) float64 {
+	return (1 - s.AbortedFraction) * s.Stream.RateAt(at)
+}
+
+// peakRate returns an upper bound on the records per second that the group receives from the record
+// stream between two times.
+func (s ConsumedStream) peakRate(from, to sim.Time) float64 {
+	return (1 - s.AbortedFraction) * s.Stream.PeakRate(from, to)
+}
+
+// recordsBetween returns the number of records that arrive for the group between two times.
+func (g *Group) recordsBetween(from, to sim.Time) (sum float64) {
+	for k := range g.Streams {
+		sum += g.Streams[k].UnabortedRecordsBetween(from, to)
+	}
+	return sum
+}
+
+// CurrentFractionOfPartition returns the fraction of the record stream that goes to a partition at
+// the group's current time.
+func (s ConsumedStream) CurrentFractionOfPartition(partition int) float64 {
+	if s.currentFractions != nil {
+		return s.currentFractions[partition]
+	}
+	return s.Stream.RecordFractionOfPartition(partition)
+}
+
+// meanRecordSize returns the mean size in bytes of the records that the group receives during the
+// run. The result is exact if all records have the same size.
+func (g *Group) meanRecordSize() float64 {
+	size, records, more := 1.0, 0.0, 0.0
+	for k := range g.Streams {
+		s := &g.Streams[k]
+		if k == 0 {
+			size = max(size, float64(s.MeanRecordBytes))
+		}
+		n := s.UnabortedRecordsBetween(0, s.RateCurve().End())
+		records += n
+		more += n * (float64(s.MeanRecordBytes) - size)
+	}
+	return max(1, size+more/max(records, 1))
+}
+
+// partitionArrivals returns the number of records that arrive in a partition during a period.
+func (g *Group) partitionArrivals(x *GroupPartition, period timespan.Span) (records float64) {
+	for k := 0; k < len(g.Streams) && period.From < period.To; k++ {
+		if s := &g.Streams[k]; s.GroupTopicIndex == x.TopicIndex {
+			records += s.CurrentFractionOfPartition(x.PartitionNumber) * s.UnabortedRecordsBetween(period.From, period.To)
+		}
+	}
+	return records
+}
