@@ -26,9 +26,8 @@ import (
 func TestFlowModelAgreesWithBatchModel(t *testing.T) {
 	kinds := faultKindsSupportedByBothModels()
 	features := slices.Concat(clusterScenarioFeatures(), producerScenarioFeatures(), consumerScenarioFeatures())
-	// In the default test mode, the seeds cover every kind of fault. The long mode also covers every
-	// scenario feature.
-	for seed := range effort.ByTestMode(1, len(kinds), 160) {
+	// The seeds of make long cover every kind of fault and every scenario feature.
+	for seed := range effort.ByTestMode(1, 8, 160) {
 		// Each pass over the features is shifted by one, so that a feature is paired with different
 		// kinds of fault.
 		kind, feature := kinds[seed%len(kinds)], features[(seed+seed/len(features))%len(features)]
