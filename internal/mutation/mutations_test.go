@@ -269,7 +269,7 @@ func mutations() []mutation {
 		},
 		{
 			description: "the flow model keeps combined-mode controllers running when their brokers fail",
-			file:        "models/flow/faults/broker_fault.go",
+			file:        "models/flow/faults/controller_quorum.go",
 			old:         "b.FailedControllerIDs = voters\n",
 			new:         "b.FailedControllerIDs = voters[:0]\n",
 			pkg:         flowTestPackage, testPattern: flowVsBatchTestPattern + "all-brokers-die$",

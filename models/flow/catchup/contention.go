@@ -30,8 +30,8 @@ type Contention struct {
 
 // recordContention records the share of each topic's records that competed with catch-up traffic in
 // a step.
-func (cs *catchUpSimulator) recordContention(step timespan.Span) {
-	var busiest catchUpFetchStats
+func (cs *clusterSimulator) recordContention(step timespan.Span) {
+	var busiest fetchStats
 	sum := 0.0
 	for _, b := range cs.brokers {
 		n := cs.bandwidthByBroker[b].inboundCatchUp
@@ -65,12 +65,12 @@ func (cs *catchUpSimulator) recordContention(step timespan.Span) {
 
 // writeRatesSharingCatchUpFetchers returns, by topic, the bytes/s of partitions that have an in-sync follower on
 // a fetcher that carries catch-up traffic in this step.
-func (cs *catchUpSimulator) writeRatesSharingCatchUpFetchers() []float64 {
+func (cs *clusterSimulator) writeRatesSharingCatchUpFetchers() []float64 {
 	var affected []int32
 	for _, b := range cs.brokers {
-		for i := 0; cs.bandwidthByBroker[b].inboundCatchUp.bytesPerSecond > 0 &&
-			i < len(cs.bandwidthByBroker[b].hostedPartitions); i++ {
-			p := cs.bandwidthByBroker[b].hostedPartitions[i]
+		follower := &cs.bandwidthByBroker[b]
+		for i := 0; follower.inboundCatchUp.bytesPerSecond > 0 && i < len(follower.hostedPartitions); i++ {
+			p := follower.hostedPartitions[i]
 			if !cs.isInSync(p, b) || !slices.Contains(cs.replicasByPartition[p], b) {
 				continue
 			}
@@ -92,7 +92,7 @@ func (cs *catchUpSimulator) writeRatesSharingCatchUpFetchers() []float64 {
 
 // addContention records that the given fraction of a topic's records competed with catch-up traffic
 // during one step.
-func (cs *catchUpSimulator) addContention(topic int, c *Contention, step timespan.Span, share float64, traffic catchUpFetchStats) {
+func (cs *clusterSimulator) addContention(topic int, c *Contention, step timespan.Span, share float64, traffic fetchStats) {
 	if share <= 0 {
 		return
 	}
@@ -104,11 +104,13 @@ func (cs *catchUpSimulator) addContention(topic int, c *Contention, step timespa
 		n := share * cs.regularLoad.ratesByStream[i] * step.To.Sub(step.From).Seconds()
 		c.RecordsByStream[k], records = c.RecordsByStream[k]+n, records+n
 	}
-	c.DurationNanos, c.AffectedRecords, c.WeightedByteRate = c.DurationNanos+float64(step.To-step.From),
-		c.AffectedRecords+records, c.WeightedByteRate+records*traffic.bytesPerSecond
-	c.WeightedPeerCount = c.WeightedPeerCount + records*float64(traffic.peerBrokerCount)
-	c.WeightedFetcherCount = c.WeightedFetcherCount + records*float64(traffic.fetcherCount)
-	if c.WeightedReplicaCount += records * float64(traffic.replicaCount); traffic.throttled {
+	c.DurationNanos += float64(step.To - step.From)
+	c.AffectedRecords += records
+	c.WeightedByteRate += records * traffic.bytesPerSecond
+	c.WeightedPeerCount += records * float64(traffic.peerBrokerCount)
+	c.WeightedFetcherCount += records * float64(traffic.fetcherCount)
+	c.WeightedReplicaCount += records * float64(traffic.replicaCount)
+	if traffic.throttled {
 		c.ThrottledRecords += records
 	}
 }

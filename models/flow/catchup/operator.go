@@ -36,7 +36,7 @@ type clusterOperator struct {
 }
 
 // startOperator starts the cluster's operator, if it has one.
-func (cs *catchUpSimulator) startOperator() {
+func (cs *clusterSimulator) startOperator() {
 	config := &cs.Spec.Clusters[cs.clusterIndex]
 	if config.Operator == nil {
 		return
@@ -58,7 +58,7 @@ func (cs *catchUpSimulator) startOperator() {
 
 // pollOperator lets the operator observe the cluster from now on. It returns the time of the
 // operator's next action or of the next change of a broker's state, but at most until.
-func (cs *catchUpSimulator) pollOperator(until sim.Time) sim.Time {
+func (cs *clusterSimulator) pollOperator(until sim.Time) sim.Time {
 	// During a long wait, the operator is polled less often, which delays an action by at most 0.1 %
 	// of that wait.
 	const pollsPerWait = 1000
@@ -87,7 +87,7 @@ func (cs *catchUpSimulator) pollOperator(until sim.Time) sim.Time {
 
 // applyOperatorAction carries out the action that pollOperator found, and starts the scenario's
 // faults that are due.
-func (cs *catchUpSimulator) applyOperatorAction() {
+func (cs *clusterSimulator) applyOperatorAction() {
 	o := cs.operator
 	if o == nil {
 		return
@@ -115,7 +115,7 @@ func (cs *catchUpSimulator) applyOperatorAction() {
 	cs.checkTargetsOfDueFaults()
 }
 
-func (cs *catchUpSimulator) requestRollingRestart(f *scenario.Fault) {
+func (cs *clusterSimulator) requestRollingRestart(f *scenario.Fault) {
 	roll := operator.RollingRestart{
 		ID: len(cs.clusterOperations.RollingRestarts), Downtime: f.Duration, PauseBetweenBrokers: f.Pause,
 	}
@@ -128,18 +128,17 @@ func (cs *catchUpSimulator) requestRollingRestart(f *scenario.Fault) {
 }
 
 // stopBroker adds the fault for one step of the rolling restart f.
-func (cs *catchUpSimulator) stopBroker(broker kafka.BrokerID, f *scenario.Fault) {
+func (cs *clusterSimulator) stopBroker(broker kafka.BrokerID, f *scenario.Fault) {
 	b := cs.Faults.RestartStep(f, broker, cs.now)
 	cs.addFault(&b, nil)
 }
 
 // replaceBroker adds the fault that replaces a broker with an empty one. It takes the place of the
 // fault that has kept the broker from serving.
-func (cs *catchUpSimulator) replaceBroker(broker kafka.BrokerID) {
+func (cs *clusterSimulator) replaceBroker(broker kafka.BrokerID) {
 	f := &scenario.Fault{
-		At: cs.now.Sub(0), Kind: scenario.ReplaceBroker, Topic: -1, Move: &scenario.ReplicaMove{
-			Throttle: cs.operator.config.Operator.Throttle,
-		},
+		At: cs.now.Sub(0), Kind: scenario.ReplaceBroker, Topic: -1,
+		Move: &scenario.ReplicaMove{Throttle: cs.operator.config.Operator.Throttle},
 	}
 	b := &faults.BrokerFault{
 		At: cs.now, Kind: scenario.BrokerStop, Brokers: []kafka.BrokerID{broker}, ScenarioFault: f, ReplacementFault: f,
@@ -166,7 +165,7 @@ func (cs *catchUpSimulator) replaceBroker(broker kafka.BrokerID) {
 
 // losesLastReplica reports whether all other replicas of some partition fail before the replacement b
 // has caught up. Only then does its empty disk lose records.
-func (cs *catchUpSimulator) losesLastReplica(b *faults.BrokerFault) bool {
+func (cs *clusterSimulator) losesLastReplica(b *faults.BrokerFault) bool {
 	survives := func(broker kafka.BrokerID) bool {
 		return !slices.ContainsFunc(cs.faults, func(x *faults.BrokerFault) bool {
 			return x.At <= b.InSyncAt() && b.RestartAt() < x.InSyncAt() && slices.Contains(x.Brokers, broker)
@@ -181,29 +180,29 @@ func (cs *catchUpSimulator) losesLastReplica(b *faults.BrokerFault) bool {
 
 // addFault adds a fault that the operator causes, and the catch-up that follows it. The end of the
 // catch-up finishes the given entries of ClusterOperations.Reassignments.
-func (cs *catchUpSimulator) addFault(b *faults.BrokerFault, tasks []int) {
+func (cs *clusterSimulator) addFault(b *faults.BrokerFault, tasks []int) {
 	cs.faults, cs.regularLoad.validUntil = append(cs.faults, b), cs.now
 	if !b.NeedsCatchUp() {
 		return
 	}
 	cs.delayRegistration(b)
-	job := catchUpJob{fault: b.ReplacementFault, taskIndexes: tasks, dueAt: fetchResumeTime(&cs.Cluster, b), brokerFault: b}
+	j := job{fault: b.ReplacementFault, taskIndexes: tasks, dueAt: fetchResumeTime(&cs.Cluster, b), brokerFault: b}
 	i := len(cs.jobs)
-	for i > 0 && cs.jobs[i-1].dueAt > job.dueAt {
+	for i > 0 && cs.jobs[i-1].dueAt > j.dueAt {
 		i--
 	}
-	cs.jobs = slices.Insert(cs.jobs, i, job)
+	cs.jobs = slices.Insert(cs.jobs, i, j)
 }
 
 // removeBrokerFromFault removes a broker from a fault whose catch-up has not started. A fault
 // without brokers is dropped, and the tasks that its catch-up would have finished are returned.
-func (cs *catchUpSimulator) removeBrokerFromFault(b *faults.BrokerFault, broker kafka.BrokerID) (tasks []int) {
+func (cs *clusterSimulator) removeBrokerFromFault(b *faults.BrokerFault, broker kafka.BrokerID) (tasks []int) {
 	cs.regularLoad.validUntil = cs.now
 	if b.RemoveBroker(broker); len(b.Brokers) > 0 {
 		return nil
 	}
 	cs.faults = slices.DeleteFunc(cs.faults, func(x *faults.BrokerFault) bool { return x == b })
-	if i := slices.IndexFunc(cs.jobs, func(j catchUpJob) bool { return j.brokerFault == b }); i >= 0 {
+	if i := slices.IndexFunc(cs.jobs, func(j job) bool { return j.brokerFault == b }); i >= 0 {
 		tasks, cs.jobs = cs.jobs[i].taskIndexes, slices.Delete(cs.jobs, i, i+1)
 	}
 	return tasks
@@ -212,7 +211,7 @@ func (cs *catchUpSimulator) removeBrokerFromFault(b *faults.BrokerFault, broker 
 // checkTargetsOfDueFaults handles the scenario's faults that begin now and hit a broker that is down
 // because of the operator, which was not known when their targets were resolved. As in the batch
 // model, such a broker is skipped, unless the fault replaces it.
-func (cs *catchUpSimulator) checkTargetsOfDueFaults() {
+func (cs *clusterSimulator) checkTargetsOfDueFaults() {
 	from := cs.operator.checkedUntil
 	cs.operator.checkedUntil = cs.now
 	isDue := func(b *faults.BrokerFault) bool {
@@ -228,7 +227,7 @@ func (cs *catchUpSimulator) checkTargetsOfDueFaults() {
 	}
 }
 
-func (cs *catchUpSimulator) checkTargets(b *faults.BrokerFault) {
+func (cs *clusterSimulator) checkTargets(b *faults.BrokerFault) {
 	for _, broker := range b.Brokers {
 		i := slices.IndexFunc(cs.faults, func(x *faults.BrokerFault) bool {
 			return (x.At < b.At || x.At == b.At && x.IsOperatorStop) && b.At < x.RestartAt() &&
@@ -242,7 +241,7 @@ func (cs *catchUpSimulator) checkTargets(b *faults.BrokerFault) {
 			outage := cs.faults[i]
 			b.ContinueOutage(outage)
 			tasks := cs.removeBrokerFromFault(outage, broker)
-			if k := slices.IndexFunc(cs.jobs, func(j catchUpJob) bool { return j.brokerFault == b }); k >= 0 {
+			if k := slices.IndexFunc(cs.jobs, func(j job) bool { return j.brokerFault == b }); k >= 0 {
 				cs.jobs[k].taskIndexes = append(cs.jobs[k].taskIndexes, tasks...)
 			}
 		}
@@ -255,7 +254,7 @@ func (cs *catchUpSimulator) checkTargets(b *faults.BrokerFault) {
 }
 
 // storeOperatorFaults replaces the run's broker faults with the list that the operator has changed.
-func (cs *catchUpSimulator) storeOperatorFaults() {
+func (cs *clusterSimulator) storeOperatorFaults() {
 	if cs.operator == nil {
 		return
 	}
@@ -282,29 +281,4 @@ func IsSeparatedByOperator(c *topology.Topology, earlier, later *faults.BrokerFa
 	return !slices.ContainsFunc(earlier.PartitionCatchUps, func(x faults.PartitionCatchUp) bool {
 		return later.At < fetchResumeTime(c, earlier).Add(x.Duration) && later.AffectsAnyBroker(c.Replicas(x.Partition))
 	})
-}
-
-// OperatorElectionTime returns the first time after at when the operator makes a broker the leader
-// of its partitions again.
-func (st *Stage) OperatorElectionTime(broker kafka.BrokerID, at sim.Time) sim.Time {
-	if o := st.operators[st.Cluster.ClusterOf(broker)]; o != nil {
-		if i := slices.IndexFunc(o.electionTimes[broker], func(t sim.Time) bool { return t > at }); i >= 0 {
-			return o.electionTimes[broker][i]
-		}
-	}
-	return sim.Never
-}
-
-// OperatorLog returns the logs of all operators in time order. With several clusters, each goal
-// starts with the name of its cluster.
-func (st *Stage) OperatorLog() (all []operator.Entry) {
-	for _, o := range st.operators {
-		for i := 0; o != nil && i < len(o.Log); i++ {
-			if all = append(all, o.Log[i]); len(st.Spec.Clusters) > 1 {
-				all[len(all)-1].Goal = o.config.Name + ": " + o.Log[i].Goal
-			}
-		}
-	}
-	slices.SortStableFunc(all, func(a, b operator.Entry) int { return cmp.Compare(a.At, b.At) })
-	return all
 }

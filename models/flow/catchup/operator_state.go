@@ -21,10 +21,10 @@ func servingAt(c *topology.Topology, b *faults.BrokerFault) sim.Time {
 
 // clusterStateForOperator returns what the operator observes now, and the time at which a broker's
 // state changes next.
-func (cs *catchUpSimulator) clusterStateForOperator() (s *operator.ClusterState, validUntil sim.Time) {
+func (cs *clusterSimulator) clusterStateForOperator() (s *operator.ClusterState, validUntil sim.Time) {
 	s = &operator.ClusterState{BrokerStates: make([]operator.BrokerState, len(cs.brokers))}
 	isFenced, validUntil := cs.observeBrokers(s)
-	s.IsReplacementCatchingUp = slices.ContainsFunc(cs.jobs, func(j catchUpJob) bool {
+	s.IsReplacementCatchingUp = slices.ContainsFunc(cs.jobs, func(j job) bool {
 		return j.isStarted && j.fault != nil && j.brokerFault != nil &&
 			s.BrokerStates[j.brokerFault.Brokers[0]-cs.brokers[0]] == operator.Serving
 	})
@@ -39,15 +39,14 @@ func (cs *catchUpSimulator) clusterStateForOperator() (s *operator.ClusterState,
 // observeBrokers fills in the state of each broker. It returns which brokers have left all ISRs, by
 // global broker ID, and the time of the next change. A broker that shuts down cleanly leaves them at
 // once, and any other when its session expires or it registers again (docs/kafka.md A.8).
-func (cs *catchUpSimulator) observeBrokers(s *operator.ClusterState) (isFenced []bool, validUntil sim.Time) {
+func (cs *clusterSimulator) observeBrokers(s *operator.ClusterState) (isFenced []bool, validUntil sim.Time) {
 	isFenced, validUntil = make([]bool, len(cs.bandwidthByBroker)), sim.Never
 	for _, b := range cs.faults {
 		if !cs.isInCluster(b) {
 			continue
 		}
-		fencedAt, exitedAt, servingAt :=
-			min(b.At.Add(cs.operator.config.Config.SessionTimeout), fetchResumeTime(&cs.Cluster, b)), b.At,
-			servingAt(&cs.Cluster, b)
+		fencedAt := min(b.At.Add(cs.operator.config.Config.SessionTimeout), fetchResumeTime(&cs.Cluster, b))
+		exitedAt, servingAt := b.At, servingAt(&cs.Cluster, b)
 		if b.Kind == scenario.BrokerStop {
 			fencedAt, exitedAt = b.At, b.At.Add(faults.ShutdownTime(&cs.Cluster, b.Brokers[0]))
 		}
@@ -71,7 +70,7 @@ func (cs *catchUpSimulator) observeBrokers(s *operator.ClusterState) (isFenced [
 	return isFenced, validUntil
 }
 
-func (cs *catchUpSimulator) markRemovedBrokers(s *operator.ClusterState) {
+func (cs *clusterSimulator) markRemovedBrokers(s *operator.ClusterState) {
 	for i, x := range cs.brokers {
 		if cs.operator.isRemoved[x] {
 			s.BrokerStates[i] = operator.Removed
@@ -80,7 +79,7 @@ func (cs *catchUpSimulator) markRemovedBrokers(s *operator.ClusterState) {
 }
 
 // observePartitions fills in the partition counts, and the brokers that Strimzi must not restart.
-func (cs *catchUpSimulator) observePartitions(s *operator.ClusterState, isFenced []bool) {
+func (cs *clusterSimulator) observePartitions(s *operator.ClusterState, isFenced []bool) {
 	o := cs.operator
 	copy(o.isLeaderCandidate, o.hasLostLeadership)
 	topics := cs.SpecAt(cs.now).Topics
@@ -100,7 +99,7 @@ func (cs *catchUpSimulator) observePartitions(s *operator.ClusterState, isFenced
 	}
 }
 
-func (cs *catchUpSimulator) observePartition(s *operator.ClusterState, p int32, minISR int, isFenced []bool) {
+func (cs *clusterSimulator) observePartition(s *operator.ClusterState, p int32, minISR int, isFenced []bool) {
 	o, replicas := cs.operator, cs.replicasByPartition[p]
 	isInISR := func(i int) bool {
 		return !isFenced[replicas[i]] && cs.findLaggingReplica(p, replicas[i]) == nil && !cs.hasLeftISRWhileCutOff(p, replicas[i])
@@ -144,4 +143,19 @@ func (o *clusterOperator) observeQuorum(s *operator.ClusterState) {
 		o.activeControllerID = serving[0]
 	}
 	s.ActiveControllerID = o.activeControllerID
+}
+
+// observeCommittedPartitions fills in the state of the partitions as of the last time at which a
+// controller was active.
+func (cs *clusterSimulator) observeCommittedPartitions(s *operator.ClusterState, isFenced []bool) {
+	last := cs.operator.lastCommittedState
+	if last == nil || cs.hasController() {
+		cs.observePartitions(s, isFenced)
+		cs.operator.lastCommittedState = s
+		return
+	}
+	s.OfflinePartitions = last.OfflinePartitions
+	s.UnderReplicatedPartitions = last.UnderReplicatedPartitions
+	s.NonPreferredLeaderCount = last.NonPreferredLeaderCount
+	s.RestartBlockedPerBroker = last.RestartBlockedPerBroker
 }

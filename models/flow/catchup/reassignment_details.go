@@ -40,7 +40,7 @@ func isLeaderBudget(kind int) bool {
 }
 
 // recordCopyLimits records what limits each lagging replica in a step.
-func (cs *catchUpSimulator) recordCopyLimits(step time.Duration) {
+func (cs *clusterSimulator) recordCopyLimits(step time.Duration) {
 	for i := range cs.jobs {
 		j := &cs.jobs[i]
 		j.limits.hasIdleLeader = j.limiter != nil && slices.ContainsFunc(j.moves, func(t partitionMove) bool {
@@ -54,7 +54,7 @@ func (cs *catchUpSimulator) recordCopyLimits(step time.Duration) {
 
 // recordJobDetails stores the progress and the main limit of a job that has finished, or that is
 // still running when the load ends.
-func (cs *catchUpSimulator) recordJobDetails(j *catchUpJob) {
+func (cs *clusterSimulator) recordJobDetails(j *job) {
 	for _, i := range j.taskIndexes {
 		task, copied := &cs.clusterOperations.Reassignments[i], cs.copiedFraction(j)
 		task.Details = &result.ReassignmentDetails{CopiedFraction: copied, LimitedBy: cs.describeCopyLimit(j)}
@@ -66,7 +66,7 @@ func (cs *catchUpSimulator) recordJobDetails(j *catchUpJob) {
 }
 
 // copiedFraction returns the fraction of their logs that the new replicas of a started job hold.
-func (cs *catchUpSimulator) copiedFraction(j *catchUpJob) float64 {
+func (cs *clusterSimulator) copiedFraction(j *job) float64 {
 	total, missing := 0.0, 0.0
 	for i := range j.moves {
 		t := &j.moves[i]
@@ -84,7 +84,7 @@ func (cs *catchUpSimulator) copiedFraction(j *catchUpJob) float64 {
 
 // describeCopyLimit names the resource that limited a job's replicas for the longest time. It
 // returns "" if the job copied nothing.
-func (cs *catchUpSimulator) describeCopyLimit(j *catchUpJob) string {
+func (cs *clusterSimulator) describeCopyLimit(j *job) string {
 	seconds := slices.Max(j.limits.secondsByBudget[:])
 	if seconds == 0 {
 		return ""

@@ -2,7 +2,6 @@ package catchup
 
 import (
 	"slices"
-	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/faults"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
@@ -11,9 +10,6 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
-
-// SampleInterval is the usual time between load samples while replicas catch up.
-const SampleInterval = time.Minute
 
 // fetchResumeTime returns the time at which the brokers of a fault start fetching again.
 func fetchResumeTime(c *topology.Topology, b *faults.BrokerFault) sim.Time {
@@ -25,7 +21,7 @@ func fetchResumeTime(c *topology.Topology, b *faults.BrokerFault) sim.Time {
 
 // activeFaultsByBrokerAt returns the fault that keeps each broker from fetching at the given time, or nil. The
 // result is indexed by broker ID.
-func (cs *catchUpSimulator) activeFaultsByBrokerAt(at sim.Time) []*faults.BrokerFault {
+func (cs *clusterSimulator) activeFaultsByBrokerAt(at sim.Time) []*faults.BrokerFault {
 	all := make([]*faults.BrokerFault, len(cs.bandwidthByBroker))
 	for _, b := range cs.faults {
 		if b.At <= at && at < fetchResumeTime(&cs.Cluster, b) {
@@ -39,7 +35,7 @@ func (cs *catchUpSimulator) activeFaultsByBrokerAt(at sim.Time) []*faults.Broker
 
 // partitionsToCatchUp returns the partitions in which the returning brokers of a job have missed
 // data.
-func (cs *catchUpSimulator) partitionsToCatchUp(j *catchUpJob) (moves []partitionMove) {
+func (cs *clusterSimulator) partitionsToCatchUp(j *job) (moves []partitionMove) {
 	b := j.brokerFault
 	written := cs.BytesByPartition(func(s *recordstream.Stream) float64 { return s.RecordsBetween(b.At, cs.now) })
 	before := cs.activeFaultsByBrokerAt(cs.now - 1)
@@ -90,7 +86,7 @@ func (cs *catchUpSimulator) partitionsToCatchUp(j *catchUpJob) (moves []partitio
 // therefore stay out of its ISR until a replica that failed later is back. They are not eligible if
 // the ISR still had min.insync.replicas members after they left (KIP-966). Only an operator needs
 // this distinction, because the batch model decides the election itself.
-func (cs *catchUpSimulator) waitsForLastLeader(p int32, b *faults.BrokerFault) bool {
+func (cs *clusterSimulator) waitsForLastLeader(p int32, b *faults.BrokerFault) bool {
 	topic, _ := cs.Cluster.TopicOf(p)
 	if cs.operator == nil || cs.Spec.Topics[topic].Config.UncleanElection {
 		return false
@@ -106,7 +102,7 @@ func (cs *catchUpSimulator) waitsForLastLeader(p int32, b *faults.BrokerFault) b
 
 // allReplicasLost reports whether all replicas of a partition are down and will return with empty
 // disks.
-func (cs *catchUpSimulator) allReplicasLost(p int32, outages []*faults.BrokerFault) bool {
+func (cs *clusterSimulator) allReplicasLost(p int32, outages []*faults.BrokerFault) bool {
 	return !slices.ContainsFunc(cs.replicasByPartition[p], func(x kafka.BrokerID) bool {
 		return outages[x] == nil || !outages[x].LosesLogs()
 	})
@@ -114,7 +110,7 @@ func (cs *catchUpSimulator) allReplicasLost(p int32, outages []*faults.BrokerFau
 
 // writableTimeFraction returns the fraction of a fault's duration in which a partition had enough replicas
 // to accept writes.
-func (cs *catchUpSimulator) writableTimeFraction(p int32, b *faults.BrokerFault, outages []*faults.BrokerFault) float64 {
+func (cs *clusterSimulator) writableTimeFraction(p int32, b *faults.BrokerFault, outages []*faults.BrokerFault) float64 {
 	up, since := 0, b.At
 	for _, x := range cs.replicasByPartition[p] {
 		if outages[x] == nil {
@@ -134,7 +130,7 @@ func (cs *catchUpSimulator) writableTimeFraction(p int32, b *faults.BrokerFault,
 
 // awaitsReturningLeader reports whether a leaderless partition is waiting for a replica that will
 // return with its log intact.
-func (cs *catchUpSimulator) awaitsReturningLeader(p int32) bool {
+func (cs *clusterSimulator) awaitsReturningLeader(p int32) bool {
 	topic, _ := cs.Cluster.TopicOf(p)
 	return !cs.Spec.Topics[topic].Config.UncleanElection &&
 		slices.ContainsFunc(cs.replicasByPartition[p], func(x kafka.BrokerID) bool {
@@ -145,7 +141,7 @@ func (cs *catchUpSimulator) awaitsReturningLeader(p int32) bool {
 
 // recordCatchUpTimes stores each partition's catch-up time in the job's broker fault. It is called when
 // the job finishes or the load ends.
-func (cs *catchUpSimulator) recordCatchUpTimes(j *catchUpJob) {
+func (cs *clusterSimulator) recordCatchUpTimes(j *job) {
 	_, last := cs.LoadAndRunEnd()
 	var times []faults.PartitionCatchUp
 	for i := range j.moves {
@@ -155,4 +151,25 @@ func (cs *catchUpSimulator) recordCatchUpTimes(j *catchUpJob) {
 		}
 	}
 	j.brokerFault.SetCatchUpTimes(times, j.pendingMoveCount <= 0)
+}
+
+// missedRecords reports whether a fault kept a broker from replicating a partition. During a network
+// partition, that is true of a follower that could not reach the leader, and of a fenced leader,
+// which did not learn of its successor.
+func (cs *clusterSimulator) missedRecords(b *faults.BrokerFault, p int32, broker kafka.BrokerID) bool {
+	if b.Partition == nil {
+		return slices.Contains(b.Brokers, broker)
+	}
+	leader := faults.FirstLiveReplica(&cs.Cluster, p, cs.Faults.BrokerFaults(), b.RestartAt()-1)
+	wasReplaced := broker != leader && broker == faults.FirstLiveReplica(&cs.Cluster, p, cs.Faults.BrokerFaults(), b.At-1) &&
+		slices.Contains(b.Brokers, broker)
+	return leader != kafka.NoBroker && (wasReplaced || b.Partition.Separates(broker, leader))
+}
+
+// inSyncCountDuringPartition returns how many replicas of p kept replicating during a network
+// partition.
+func (cs *clusterSimulator) inSyncCountDuringPartition(b *faults.BrokerFault, p int32) int {
+	return len(slices.DeleteFunc(slices.Clone(cs.replicasByPartition[p]), func(x kafka.BrokerID) bool {
+		return cs.missedRecords(b, p, x)
+	}))
 }

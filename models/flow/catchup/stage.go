@@ -1,14 +1,20 @@
 package catchup
 
 import (
+	"cmp"
+	"slices"
+
 	"github.com/kafkasim/kafkasim/models/flow/disks"
 	"github.com/kafkasim/kafkasim/models/flow/faults"
 	"github.com/kafkasim/kafkasim/models/flow/load"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/tally"
+	"github.com/kafkasim/kafkasim/scenarios/operator"
+	"github.com/kafkasim/kafkasim/sim"
 )
 
-// Input holds the stages that this one uses.
+// Input holds the run and the stages that this one uses.
 type Input struct {
 	*setup.Run
 	Faults *faults.Stage
@@ -16,7 +22,7 @@ type Input struct {
 	Disks  *disks.Stage
 }
 
-// A Stage holds the state of this stage in one run.
+// A Stage holds the reassignments, operators and contention of one run.
 type Stage struct {
 	Input
 	operators []*clusterOperator // by scenario cluster; nil for a cluster without an operator
@@ -25,6 +31,48 @@ type Stage struct {
 	clusterOperations tally.ClusterOperations
 }
 
+// ContentionByTopic returns how each topic's records competed with catch-up traffic, or nil if none did.
 func (st *Stage) ContentionByTopic() [][ContentionKindCount]Contention { return st.contentionByTopic }
 
+// ClusterOperations returns the reassignments and rolling restarts of the run. Callers must not change them.
 func (st *Stage) ClusterOperations() *tally.ClusterOperations { return &st.clusterOperations }
+
+// Simulate simulates reassignments and the catch-up of returning brokers until they finish or the load
+// ends. It replaces the result of an earlier call.
+func (st *Stage) Simulate() {
+	st.Cluster.ClearReassignments()
+	st.Load.ClearExtra()
+	st.contentionByTopic, st.clusterOperations.Reassignments = nil, nil
+	st.clusterOperations.RollingRestarts, st.operators = nil, make([]*clusterOperator, len(st.Spec.Clusters))
+	st.Faults.RestorePlannedDowntimes()
+	for clusterIndex := range st.Spec.Clusters {
+		st.simulateCluster(clusterIndex)
+	}
+	st.Cluster.SortReassignments()
+	st.Faults.CopyCatchUpToFencedBrokers()
+}
+
+// OperatorElectionTime returns the first time after at when the operator makes a broker the leader
+// of its partitions again.
+func (st *Stage) OperatorElectionTime(broker kafka.BrokerID, at sim.Time) sim.Time {
+	if o := st.operators[st.Cluster.ClusterOf(broker)]; o != nil {
+		if i := slices.IndexFunc(o.electionTimes[broker], func(t sim.Time) bool { return t > at }); i >= 0 {
+			return o.electionTimes[broker][i]
+		}
+	}
+	return sim.Never
+}
+
+// OperatorLog returns the logs of all operators in time order. With several clusters, each goal
+// starts with the name of its cluster.
+func (st *Stage) OperatorLog() (all []operator.Entry) {
+	for _, o := range st.operators {
+		for i := 0; o != nil && i < len(o.Log); i++ {
+			if all = append(all, o.Log[i]); len(st.Spec.Clusters) > 1 {
+				all[len(all)-1].Goal = o.config.Name + ": " + o.Log[i].Goal
+			}
+		}
+	}
+	slices.SortStableFunc(all, func(a, b operator.Entry) int { return cmp.Compare(a.At, b.At) })
+	return all
+}

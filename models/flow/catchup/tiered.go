@@ -6,7 +6,7 @@ import (
 
 // restoreRemoteState reports whether a lagging replica can fetch. One that is behind the leader's local
 // log must first load its state from the object store (TierStateMachine).
-func (cs *catchUpSimulator) restoreRemoteState(j *catchUpJob, p int32, c *laggingReplica) bool {
+func (cs *clusterSimulator) restoreRemoteState(j *job, p int32, c *laggingReplica) bool {
 	if !cs.HasTieredStorage || c.hasStartedFetching {
 		return true
 	}
@@ -14,11 +14,11 @@ func (cs *catchUpSimulator) restoreRemoteState(j *catchUpJob, p int32, c *laggin
 		if cs.Spec.IsObjectStoreDown(cs.clusterIndex, cs.now.Sub(0)) {
 			return false
 		}
-		if isEmpty := j.brokerFault == nil ||
-			j.brokerFault.LosesLogs(); isEmpty && tiered.SkipsUploadedSegments(&cs.Spec.Clusters[cs.clusterIndex]) {
+		isEmpty := j.brokerFault == nil || j.brokerFault.LosesLogs()
+		if isEmpty && tiered.SkipsUploadedSegments(&cs.Spec.Clusters[cs.clusterIndex]) {
 			topic, _ := cs.Cluster.TopicOf(p)
-			c.missingBytes = min(c.missingBytes,
-				max(1, cs.Disks.Tiered().BytesNotUploaded(topic, int(p), cs.regularLoad.bytesPerSecondByPartition[p], cs.now)))
+			notUploaded := cs.Disks.Tiered().BytesNotUploaded(topic, int(p), cs.regularLoad.bytesPerSecondByPartition[p], cs.now)
+			c.missingBytes = min(c.missingBytes, max(1, notUploaded))
 		}
 	}
 	c.hasStartedFetching = true
@@ -27,7 +27,7 @@ func (cs *catchUpSimulator) restoreRemoteState(j *catchUpJob, p int32, c *laggin
 
 // needsRemoteState reports whether a replica lacks the whole local log of a partition whose older
 // segments are only in the object store.
-func (cs *catchUpSimulator) needsRemoteState(p int32, missingBytes float64) bool {
+func (cs *clusterSimulator) needsRemoteState(p int32, missingBytes float64) bool {
 	const almostAll = 0.99 // The size of the log is interpolated.
 	topic, _ := cs.Cluster.TopicOf(p)
 	spec, rate, age := cs.SpecAt(cs.now), max(1, cs.regularLoad.bytesPerSecondByPartition[p]), cs.PriorUptime+cs.now.Sub(0)

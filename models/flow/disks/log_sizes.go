@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -21,8 +22,8 @@ func (st *Stage) LogSizes(at sim.Time) []float64 { return st.logSizes(at, MeanRe
 // logSizes is like LogSizes, with the given excess over the retention limits.
 func (st *Stage) logSizes(at sim.Time, excess float64) []float64 {
 	all := st.BytesByPartition(func(s *recordstream.Stream) float64 {
-		kept := max(time.Millisecond,
-			min(at.Sub(0)+st.PriorLogAge(s.TopicIndex), st.Spec.Topics[s.TopicIndex].Config.RetentionTime))
+		age := at.Sub(0) + st.PriorLogAge(s.TopicIndex)
+		kept := max(time.Millisecond, min(age, st.Spec.Topics[s.TopicIndex].Config.RetentionTime))
 		return st.recordsAppendedBetween(s, at.Add(-kept), at) / kept.Seconds()
 	})
 	for t := range st.Spec.Topics {
@@ -30,11 +31,12 @@ func (st *Stage) logSizes(at sim.Time, excess float64) []float64 {
 			continue
 		}
 		for p := st.Cluster.FirstPartition(t); p < st.Cluster.FirstPartition(t)+st.Spec.Topics[t].Partitions; p++ {
-			all[p] = st.LimitByEarlierRetention(st.SpecAt(at).RetainedBytes(t, all[p], st.ClusterLifetime+at.Sub(0), excess),
-				t, all[p], at, excess)
+			retained := st.SpecAt(at).RetainedBytes(t, all[p], st.ClusterLifetime+at.Sub(0), excess)
+			all[p] = st.LimitByEarlierRetention(retained, t, all[p], at, excess)
 		}
 	}
-	return st.withLocalSizes(st.Cleaners.WithCompactedLogSizes(all, at), at, excess)
+	st.Cleaners.CleanedLogs().ReplaceSizes(all, at)
+	return st.withLocalSizes(all, at, excess)
 }
 
 // LogSizesIncludingPriorData returns the size of each partition in bytes, including data written before
@@ -51,7 +53,8 @@ func (st *Stage) LogSizesIncludingPriorData(at sim.Time) []float64 {
 			logs[p] = st.Spec.RetainedBytes(topic, rate, st.PriorUptime+at.Sub(0), MeanRetentionExcess)
 		}
 	}
-	return st.withLocalSizes(st.Cleaners.WithCompactedLogSizes(logs, at), at, MeanRetentionExcess)
+	st.Cleaners.CleanedLogs().ReplaceSizes(logs, at)
+	return st.withLocalSizes(logs, at, MeanRetentionExcess)
 }
 
 // replicaDiskSizes returns the maximum bytes that a replica of each partition occupies. Deleted
@@ -65,17 +68,18 @@ func (st *Stage) replicaDiskSizes(at sim.Time) []float64 {
 		if byDelay[delay] == nil {
 			then := at.Add(-delay)
 			bytes := st.logSizes(then, maxRetentionExcess)
-			for p, written := range st.BytesByPartition(func(s *recordstream.Stream) float64 {
-				return st.recordsAppendedBetween(s, then, at)
-			}) {
-				bytes[p] += written
+			written := st.BytesByPartition(func(s *recordstream.Stream) float64 { return st.recordsAppendedBetween(s, then, at) })
+			for p := range written {
+				bytes[p] += written[p]
 			}
 			byDelay[delay] = bytes
 		}
 		first := st.Cluster.FirstPartition(t)
 		copy(all[first:first+st.Spec.Topics[t].Partitions], byDelay[delay][first:])
 	}
-	return st.Cleaners.WithCompactedDiskSizes(all, at)
+	previousSample := at.Add(-st.Spec.Duration / setup.LoadSamplesPerRun)
+	st.Cleaners.CleanedLogs().ReplaceDiskUsage(all, previousSample, at)
+	return all
 }
 
 // LocalBytesAtRate returns the mean size on disk of a partition that has received rate bytes per second.
@@ -97,8 +101,8 @@ func (st *Stage) LimitByEarlierRetention(bytes float64, topic int, rate float64,
 	periods := st.Cluster.Topics().Periods()
 	for i := 1; i < len(periods) && periods[i].From <= at; i++ {
 		if x := &periods[i]; x.Fault.Kind == scenario.ConfigChange && x.Fault.Topic == topic {
-			bytes = min(bytes,
-				periods[i-1].Spec.RetainedBytes(topic, rate, x.From.Sub(0), excess)+float64(rate*at.Sub(x.From).Seconds()))
+			before := periods[i-1].Spec.RetainedBytes(topic, rate, x.From.Sub(0), excess)
+			bytes = min(bytes, before+float64(rate*at.Sub(x.From).Seconds()))
 		}
 	}
 	return bytes

@@ -9,7 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/tally"
 )
 
-// Input holds the stages that this one uses.
+// Input holds the run and the stages that this one uses.
 type Input struct {
 	*setup.Run
 	Faults   *faults.Stage
@@ -17,7 +17,7 @@ type Input struct {
 	Uploads  *uploads.Stage
 }
 
-// A Stage holds the state of this stage in one run.
+// A Stage holds the disk usage of one run, and computes the sizes of logs on demand.
 type Stage struct {
 	Input
 	fullDiskLogs map[kafka.BrokerID][]float64 // sizes by partition when a broker's disk filled up; only with tiered storage

@@ -6,7 +6,6 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/faults"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
-	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -63,20 +62,6 @@ func (st *Stage) TieredCounts() *tally.TieredStorage {
 	}
 	c.UploadedBytes = max(0, math.Round(c.UploadedBytes))
 	return c
-}
-
-// recordFullDisk stores the sizes of the logs on a full disk, which holds the given fraction of each.
-func (st *Stage) recordFullDisk(b kafka.BrokerID, logs []float64, fraction float64) {
-	if !st.HasTieredStorage {
-		return
-	}
-	if st.fullDiskLogs == nil {
-		st.fullDiskLogs = map[kafka.BrokerID][]float64{}
-	}
-	st.fullDiskLogs[b] = make([]float64, len(logs))
-	for p, bytes := range logs {
-		st.fullDiskLogs[b][p] = bytes * fraction
-	}
 }
 
 // pendingUploadBytes is like BytesNotUploaded, but uses the known segment boundaries of a log that

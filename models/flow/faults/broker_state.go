@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/flow/topology"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -12,6 +13,7 @@ import (
 // A BrokerState describes a broker's availability for its partitions.
 type BrokerState uint8
 
+// The states of a broker, from the most to the least available.
 const (
 	BrokerInSync     BrokerState = iota
 	brokerCatchingUp             // the broker is fetching the data that it missed and cannot lead yet
@@ -75,4 +77,30 @@ func (st *Stage) FencedPeriod(b *BrokerFault) timespan.Span {
 	}
 	x.To = st.QuorumOf(st.Cluster.ClusterOf(b.Brokers[0])).NextActiveTime(x.To)
 	return x
+}
+
+// IsDown reports whether a broker is down at the given time.
+func IsDown(all []BrokerFault, broker kafka.BrokerID, at sim.Time) bool {
+	return ActiveFaultIndex(all, broker, at) >= 0
+}
+
+// ActiveFaultIndex returns the index of the fault that keeps a broker down at the given time, or
+// -1. A broker that is only cut off is not down.
+func ActiveFaultIndex(all []BrokerFault, broker kafka.BrokerID, at sim.Time) int {
+	return slices.IndexFunc(all, func(b BrokerFault) bool {
+		return b.At <= at && at < b.RestartAt() && b.Partition == nil && slices.Contains(b.Brokers, broker)
+	})
+}
+
+// FirstLiveReplica returns the first replica of a partition that is neither down nor recovering at
+// the given time, or NoBroker.
+func FirstLiveReplica(c *topology.Topology, p int32, all []BrokerFault, at sim.Time) kafka.BrokerID {
+	for _, b := range c.Replicas(p) {
+		if !slices.ContainsFunc(all, func(x BrokerFault) bool {
+			return x.At <= at && at < x.LogRecoveryEnd() && slices.Contains(x.Brokers, b)
+		}) {
+			return b
+		}
+	}
+	return kafka.NoBroker
 }

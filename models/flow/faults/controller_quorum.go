@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/quorum"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/flow/topology"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -79,9 +80,8 @@ func (st *Stage) stopController(f *scenario.Fault, voter int) bool {
 		return false
 	}
 	st.controllerOutages = append(st.controllerOutages, quorum.Outage{
-		Span: timespan.Span{
-			From: at, To: at.Add(f.Duration),
-		}, ClusterIndex: f.Target.Cluster, Voter: voter, Kind: quorum.VoterFaultKind(f.Kind),
+		Span: timespan.Span{From: at, To: at.Add(f.Duration)}, ClusterIndex: f.Target.Cluster,
+		Voter: voter, Kind: quorum.VoterFaultKind(f.Kind),
 	})
 	return true
 }
@@ -169,7 +169,7 @@ func (st *Stage) NextActiveControllerTime(clusterIndex int, at sim.Time) sim.Tim
 	return st.quorumByCluster[clusterIndex].NextActiveTime(at)
 }
 
-// QuorumOf returns the quorum history of a cluster. It is empty unless hasQuorumFault is set, because
+// QuorumOf returns the quorum history of a cluster. It is empty unless HasQuorumFault is true, because
 // sampled incidents already include the elections that broker faults cause.
 func (st *Stage) QuorumOf(clusterIndex int) quorum.History {
 	if !st.hasQuorumFault {
@@ -197,10 +197,6 @@ func (st *Stage) quorumLossWarnings() (warnings []diag.Warning) {
 	return warnings
 }
 
-// This file holds the effects of controller outages and network partitions on catch-up, reassignments
-// and operators. Without an active controller, no reassignment starts or completes, no ISR changes
-// and no restarted broker registers. Replicas do not fetch across a network partition.
-
 // QuorumForCatchUp returns the quorum history that a cluster's catch-up simulation observes. It is
 // empty if a controller is always active, apart from the elections that broker faults cause. It does
 // not include the controllers that an operator restarts. It cannot use quorumByCluster, because the
@@ -208,11 +204,9 @@ func (st *Stage) quorumLossWarnings() (warnings []diag.Warning) {
 func (st *Stage) QuorumForCatchUp(clusterIndex int) quorum.History {
 	history := st.SimulateQuorum(clusterIndex, st.brokerFaults)
 	hasOperations := st.Spec.Clusters[clusterIndex].Operator != nil || st.Spec.HasReplicaMoves()
-	brokerFaultsEndMajority := slices.ContainsFunc(st.brokerFaults, func(b BrokerFault) bool {
-		return b.FailedControllerIDs != nil
-	}) &&
-		slices.ContainsFunc(history, func(p quorum.Period) bool { return !p.HasMajority })
-	if classify.NeedsQuorumHistory(st.Spec) || hasOperations && brokerFaultsEndMajority {
+	stopsControllers := slices.ContainsFunc(st.brokerFaults, func(b BrokerFault) bool { return b.FailedControllerIDs != nil })
+	losesMajority := slices.ContainsFunc(history, func(p quorum.Period) bool { return !p.HasMajority })
+	if classify.NeedsQuorumHistory(st.Spec) || hasOperations && stopsControllers && losesMajority {
 		return history
 	}
 	return nil
@@ -251,4 +245,59 @@ func (st *Stage) nextQuorumTime(cluster int, at sim.Time) sim.Time {
 		at = next
 	}
 	return at
+}
+
+// markQuorumLoss finds the faults that cost a cluster its controller quorum in combined mode, where
+// controllers run inside brokers. It stores the failed controllers in each such fault. If the
+// quorum survives, another controller takes over within about 3 s (kafka.md A.8), and the flow
+// model ignores that delay.
+func markQuorumLoss(c *topology.Topology, spec *scenario.Spec, all []BrokerFault) {
+	for i := range all {
+		b := &all[i]
+		voters := colocatedControllers(c, spec, b)
+		if len(voters) == 0 {
+			continue
+		}
+		clusterIndex, down := c.ClusterOf(b.Brokers[0]), slices.Clone(voters)
+		for k := range all {
+			if x := &all[k]; x.At < b.RestartAt() && b.At < x.RestartAt() && c.ClusterOf(x.Brokers[0]) == clusterIndex {
+				down = append(down, colocatedControllers(c, spec, x)...)
+			}
+		}
+		slices.Sort(down)
+		if 2*len(slices.Compact(down)) >= spec.Clusters[clusterIndex].VoterCount() {
+			b.FailedControllerIDs = voters
+		}
+	}
+}
+
+// colocatedControllers returns the controllers that run in the brokers of a fault, with the IDs
+// that the batch model uses for them.
+func colocatedControllers(c *topology.Topology, spec *scenario.Spec, b *BrokerFault) []int {
+	clusterIndex := c.ClusterOf(b.Brokers[0])
+	if spec.Clusters[clusterIndex].Controllers > 0 || b.Partition != nil {
+		return nil
+	}
+	var voters []int
+	for i, v := range spec.Clusters[clusterIndex].VoterBrokerIndexes() {
+		if slices.Contains(b.Brokers, kafka.BrokerID(c.BrokerIDOffset(clusterIndex)+v+1)) {
+			voters = append(voters, FirstControllerID+i)
+		}
+	}
+	return voters
+}
+
+// votersInLostRack returns the controllers in the rack that a rack loss takes down, or nil for
+// other faults.
+func votersInLostRack(c *scenario.Cluster, f *scenario.Fault) []int {
+	if f.Kind != scenario.RackLoss {
+		return nil
+	}
+	var voters []int
+	for i, rack := range c.VoterRacks() {
+		if rack == f.Target.Rack {
+			voters = append(voters, FirstControllerID+i)
+		}
+	}
+	return voters
 }

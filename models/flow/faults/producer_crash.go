@@ -61,11 +61,8 @@ func (st *Stage) resolveProducerCrashes() {
 func (st *Stage) crashTargetedProducers(i int, restartTimes [][]sim.Time) {
 	f := &st.Spec.Faults[i]
 	producer := CrashedProducerOf(st.Spec, f)
-	c, running := ProducerCrash{
-		Span: timespan.Span{
-			From: sim.Time(f.At), To: sim.Time(f.At).Add(f.Duration),
-		}, StopsService: f.Kind == scenario.ServiceCrash,
-	}, 0
+	down := timespan.Span{From: sim.Time(f.At), To: sim.Time(f.At).Add(f.Duration)}
+	c, running := ProducerCrash{Span: down, StopsService: f.Kind == scenario.ServiceCrash}, 0
 	for n, restartAt := range restartTimes[producer] {
 		if restartAt > c.From {
 			continue
@@ -77,8 +74,8 @@ func (st *Stage) crashTargetedProducers(i int, restartTimes [][]sim.Time) {
 	if len(c.Instances) > 0 {
 		c.RunningFraction = float64(len(c.Instances)) / float64(running)
 		st.crashesByProducer[producer] = append(st.crashesByProducer[producer], c)
-	} else if text := SkippedFaultWarning(i, f); !c.StopsService && !slices.Contains(st.crashWarnings, text) {
-		st.crashWarnings = append(st.crashWarnings, text)
+	} else if w := SkippedFaultWarning(i, f); !c.StopsService && !slices.Contains(st.crashWarnings, w) {
+		st.crashWarnings = append(st.crashWarnings, w)
 	}
 }
 
@@ -114,8 +111,7 @@ func RunningInstances(spec *scenario.Producer, crashes []ProducerCrash, at sim.T
 }
 
 // LongestWaitBetweenCrashes returns the longest part of a stall in which a record stream's producer
-// does not lose all of its waiting records in a crash.
-// The warm-up does not count.
+// does not lose all of its waiting records in a crash. The warm-up does not count.
 func (st *Stage) LongestWaitBetweenCrashes(s *recordstream.Stream, stall timespan.Span) (longest time.Duration) {
 	stall.From = st.MeasuredPartOf(stall).From
 	for _, c := range st.CrashesOf(s.ProducerIndex) {

@@ -7,7 +7,6 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
-	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -28,10 +27,6 @@ func interruptRecovery(earlier []BrokerFault, b *BrokerFault) (interrupted bool)
 		}
 	}
 	return interrupted
-}
-
-func (b *BrokerFault) AffectsAnyBroker(brokers []kafka.BrokerID) bool {
-	return slices.ContainsFunc(brokers, func(x kafka.BrokerID) bool { return slices.Contains(b.Brokers, x) })
 }
 
 // appendFaultWithLogRecovery sets the mean log recovery time of a fault's brokers and appends the
@@ -85,4 +80,21 @@ func (st *Stage) activeSegmentSizes(at sim.Time) []float64 {
 		}
 	}
 	return written
+}
+
+// withRestartsAfterOutage returns the crashes of brokers with full disks. Kafka does not recover from
+// them by itself, but every incident of the yearly model must end. That model assumes that the brokers
+// get more space and are restarted as soon as the object store is back.
+func (st *Stage) withRestartsAfterOutage(diskFull []BrokerFault) (all []BrokerFault) {
+	if st.ClusterLifetime == 0 {
+		return diskFull
+	}
+	for _, crash := range diskFull {
+		crash.Downtime = time.Second
+		if end := st.NextObjectStoreChange(crash.At); end != sim.Never {
+			crash.Downtime = end.Sub(crash.At)
+		}
+		all = st.appendFaultWithLogRecovery(all, crash)
+	}
+	return all
 }

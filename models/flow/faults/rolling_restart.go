@@ -13,8 +13,8 @@ import (
 )
 
 // appendRollingRestart appends one fault per broker. Each broker stops after the previous one has
-// restarted and the configured pause has passed. If the cluster has an operator, that adds the
-// faults later (operator.go).
+// restarted and the configured pause has passed. If the cluster has an operator, package catchup
+// adds the faults later.
 func (st *Stage) appendRollingRestart(all []BrokerFault, f *scenario.Fault, brokers []kafka.BrokerID) []BrokerFault {
 	if st.Spec.IsOperatorRestart(f) {
 		return all
@@ -72,4 +72,46 @@ func (st *Stage) RestartStep(f *scenario.Fault, broker kafka.BrokerID, at sim.Ti
 // Exiting takes a fifth of the startup time (processExitLatency in models/batch).
 func ShutdownTime(c *topology.Topology, broker kafka.BrokerID) time.Duration {
 	return classify.ControllerHeartbeatWait + c.Broker(broker).Hardware.CleanLoad.Median/5
+}
+
+// appendRestartsUntil appends the steps of rolling restarts that begin by the given time. A rolling
+// restart waits until the previous broker is running again, pauses, and then waits while the next broker
+// is paused or not running (advanceBrokerRollingRestart in models/batch). A network partition can delay both
+// brokers further.
+func (st *Stage) appendRestartsUntil(all []BrokerFault, until sim.Time) []BrokerFault {
+	for i, steps := range st.pendingRestarts {
+		for ; len(steps) > 0; steps = steps[1:] {
+			at, pause := steps[0].At, steps[0].ScenarioFault.Pause
+			if previous := steps[0].previousBroker; previous != kafka.NoBroker {
+				at = st.registrationTime(all, previous, nextRunningTime(&st.Cluster, all, previous, at.Add(-pause))).Add(pause)
+			}
+			next := steps[0].Brokers[0]
+			if at = st.handoverTime(all, next, nextRunningTime(&st.Cluster, all, next, at)); at > until || at == sim.Never {
+				break
+			}
+			delay := at.Sub(steps[0].At)
+			for k := 0; delay > 0 && k < len(steps); k++ {
+				steps[k].At = steps[k].At.Add(delay)
+			}
+			all = st.appendFaultWithLogRecovery(all, steps[0])
+		}
+		st.pendingRestarts[i] = steps
+	}
+	return all
+}
+
+// nextRunningTime returns the first time from at on at which a broker has started and is not paused.
+func nextRunningTime(c *topology.Topology, all []BrokerFault, broker kafka.BrokerID, at sim.Time) sim.Time {
+	for i := range all {
+		b := &all[i]
+		if b.Partition != nil || b.At > at || !slices.Contains(b.Brokers, broker) {
+			continue
+		}
+		runsAt := b.LogRecoveryEnd()
+		if !b.KeepsRunning() {
+			runsAt = runsAt.Add(c.Broker(broker).Hardware.CleanLoad.Median)
+		}
+		at = max(at, runsAt)
+	}
+	return at
 }

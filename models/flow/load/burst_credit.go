@@ -12,6 +12,7 @@ import (
 // each network direction and one for the disk.
 type BurstCredit struct{ InboundBucket, OutboundBucket, DiskBucket host.TokenBucket }
 
+// NewBurstCredit returns the full token buckets of a machine.
 func NewBurstCredit(h *scenario.Hardware) BurstCredit {
 	newBucket := func(base, burst unit.ByteRate, duration time.Duration) host.TokenBucket {
 		return host.NewTokenBucket(float64(base), float64(burst), float64(burst-base)*duration.Seconds())
@@ -63,6 +64,6 @@ func (c *BurstCredit) SpareCapacity(t *Traffic, h *scenario.Hardware, seconds fl
 // Reads get the capacity that writes leave free, and at least half of the disk, as in host.Disk's
 // model of Linux.
 func (c *BurstCredit) ReadCapacity(t *Traffic, h *scenario.Hardware, seconds float64) float64 {
-	return max(c.SpareCapacity(t, h, seconds).DiskRead,
-		c.DiskBucket.MaxAmountIn(seconds)/seconds/2*float64(h.DiskRead)/float64(h.DiskWrite))
+	halfOfDisk := c.DiskBucket.MaxAmountIn(seconds) / seconds / 2 * float64(h.DiskRead) / float64(h.DiskWrite)
+	return max(c.SpareCapacity(t, h, seconds).DiskRead, halfOfDisk)
 }

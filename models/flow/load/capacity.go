@@ -72,8 +72,8 @@ func PeakLoadInBrokers(p *setup.Scenario, streams []recordstream.Stream, cluster
 				load[r] += float64(peaks[i] * amount * n)
 			}
 		}
-		busy = max(busy, load[host.CPU]/SpareCores(h, len(brokers)),
-			max(load[host.NetworkIn], load[host.NetworkOut])/float64(h.NetworkBase), load[host.DiskBusyTime]/float64(h.DiskWrite))
+		network := max(load[host.NetworkIn], load[host.NetworkOut]) / float64(h.NetworkBase)
+		busy = max(busy, load[host.CPU]/SpareCores(h, len(brokers)), network, load[host.DiskBusyTime]/float64(h.DiskWrite))
 	}
 	return busy / clientShare(p)
 }

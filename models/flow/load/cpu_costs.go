@@ -57,8 +57,8 @@ func produceRequestRates(
 		leaders := float64(min(brokers, s.PartitionCount()))
 		queues, partitions = queues*leaders, float64(s.PartitionCount())/leaders
 	}
-	perRequest := min(1+float64(records/queues*s.Config.Linger.Seconds()),
-		partitions*float64(max(1, s.Config.BatchSize/s.MeanRecordBytes)))
+	perBatch := float64(max(1, s.Config.BatchSize/s.MeanRecordBytes))
+	perRequest := min(1+float64(records/queues*s.Config.Linger.Seconds()), partitions*perBatch)
 	return records / perRequest, records / perRequest * min(perRequest, partitions)
 }
 

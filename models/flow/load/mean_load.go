@@ -1,8 +1,6 @@
 package load
 
 import (
-	"slices"
-
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/kafka"
@@ -28,20 +26,15 @@ type streamLoad struct {
 // MeanLoadOf returns the mean broker load of the cluster that contains the given broker.
 func (st *Stage) MeanLoadOf(broker kafka.BrokerID) MeanBrokerLoad {
 	l := MeanBrokerLoad{Hardware: st.Cluster.Broker(broker).Hardware}
-	clusterIndex := 0
-	for c := range st.Spec.Clusters {
-		if of := st.Cluster.BrokersOf(c); slices.Contains(of, broker) {
-			clusterIndex, l.Brokers = c, of
-		}
-	}
+	clusterIndex := st.Cluster.ClusterOf(broker)
+	l.Brokers = st.Cluster.BrokersOf(clusterIndex)
 	groupCounts := st.GroupCountsByTopic()
 	for i := range st.Streams {
 		s := &st.Streams[i]
 		if t := &st.Spec.Topics[s.TopicIndex]; t.Cluster == clusterIndex {
 			replicas := float64(t.ReplicationFactor)
-			l.streams = append(l.streams, streamLoad{
-				s, replicas, replicas - 1 + st.UploadsPerByte(s.TopicIndex, 0) + float64(groupCounts[s.TopicIndex]),
-			})
+			sends := replicas - 1 + st.UploadsPerByte(s.TopicIndex, 0) + float64(groupCounts[s.TopicIndex])
+			l.streams = append(l.streams, streamLoad{s, replicas, sends})
 		}
 	}
 	return l

@@ -26,10 +26,10 @@ type Client struct {
 // BufferCapacityRecords returns how many records fit into one client's buffer. The Java client allocates
 // memory in whole batches (BufferPool.java, batch.size) and fills them with compressed records. kgo
 // counts uncompressed records.
-func (ps *Client) BufferCapacityRecords() float64 {
-	c, size := &ps.Spec.Config, float64(max(1, ps.Spec.RecordSize.Mean))
-	if ps.Spec.Client == scenario.Java && float64(c.BatchSize) > size {
-		return math.Floor(float64(c.BufferMemory)/float64(c.BatchSize)) * RecordsPerFullBatch(ps.Spec)
+func (cl *Client) BufferCapacityRecords() float64 {
+	c, size := &cl.Spec.Config, float64(max(1, cl.Spec.RecordSize.Mean))
+	if cl.Spec.Client == scenario.Java && float64(c.BatchSize) > size {
+		return math.Floor(float64(c.BufferMemory)/float64(c.BatchSize)) * RecordsPerFullBatch(cl.Spec)
 	}
 	return min(float64(c.BufferMemory)/size, float64(c.BufferRecords))
 }
@@ -39,7 +39,7 @@ func RecordsPerFullBatch(p *scenario.Producer) float64 {
 	return producer.RecordsPerFullBatch(p.Client, &p.Config, max(1, p.RecordSize.Mean))
 }
 
-// SetProducerRate replaces the rate of a producer's clients and record streams in all runs.
+// SetProducerRate replaces the rate of a producer's clients and record streams. The scenario must not be shared yet.
 func (p *Scenario) SetProducerRate(producer int, curve *workload.Curve) {
 	for i := range p.Clients {
 		p.Clients[i].SetRateOf(producer, curve)
@@ -49,9 +49,9 @@ func (p *Scenario) SetProducerRate(producer int, curve *workload.Curve) {
 
 // SetRateOf replaces the rate of the client if it belongs to the producer, and discards any backlog that
 // was computed for the previous rate.
-func (ps *Client) SetRateOf(producer int, curve *workload.Curve) {
-	if ps.ProducerIndex == producer {
-		ps.RateCurve, ps.Backlog = curve, nil
+func (cl *Client) SetRateOf(producer int, curve *workload.Curve) {
+	if cl.ProducerIndex == producer {
+		cl.RateCurve, cl.Backlog = curve, nil
 	}
 }
 
@@ -84,6 +84,7 @@ func (p *Scenario) ProducerTopicOf(s *recordstream.Stream) int {
 // A ByProducerTopic holds one value for each topic of each producer.
 type ByProducerTopic[T any] [][]T
 
+// NewByProducerTopic returns a zero value for each topic of each producer.
 func NewByProducerTopic[T any](spec *scenario.Spec) ByProducerTopic[T] {
 	all := make(ByProducerTopic[T], len(spec.Producers))
 	for i := range all {
@@ -98,14 +99,25 @@ func (b ByProducerTopic[T]) Of(p *Scenario, s *recordstream.Stream) *T {
 }
 
 // GeneratedRate returns the rate at which the application generates records.
-func (ps *Client) GeneratedRate() *workload.Curve {
-	if ps.Backlog == nil {
-		return ps.RateCurve
+func (cl *Client) GeneratedRate() *workload.Curve {
+	if cl.Backlog == nil {
+		return cl.RateCurve
 	}
-	return ps.Backlog.OfferedRate
+	return cl.Backlog.OfferedRate
 }
 
 // MetadataRefreshDelay approximates how long a client needs to learn that the controller has fenced
 // a partition's leader. It is short because a client refreshes its metadata as soon as a request
 // fails.
 const MetadataRefreshDelay = time.Second
+
+// ProducerIndexInTopic returns a producer's position among the producers that write to its topic.
+func (run *Run) ProducerIndexInTopic(producer int) int {
+	n := 0
+	for i := range producer {
+		if slices.Contains(run.Spec.Producers[i].TopicIndexes(), run.Spec.Producers[producer].Topic) {
+			n++
+		}
+	}
+	return n
+}

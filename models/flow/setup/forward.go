@@ -45,17 +45,16 @@ func (p *Scenario) addForwardedStreams() {
 		}
 		for _, t := range p.Spec.Groups[g].Topics {
 			for i := range p.Streams {
-				if p.Streams[i].TopicIndex != t {
+				source, group := &p.Streams[i], &p.Spec.Groups[g]
+				if source.TopicIndex != t {
 					continue
 				}
-				read := (1 - AbortedFractionSkippedBy(&p.Streams[i], p.Spec, &p.Spec.Groups[g])) *
-					retry.ForwardedFraction(&p.Spec.Groups[g])
-				s := p.NewStream(p.Streams[i].ProducerIndex, *to, read*p.Streams[i].FractionOfProducerRate,
-					p.Streams[i].RateCurve())
+				read := (1 - AbortedFractionSkippedBy(source, p.Spec, group)) * retry.ForwardedFraction(group)
+				s := p.NewStream(source.ProducerIndex, *to, read*source.FractionOfProducerRate, source.RateCurve())
 				s.ProducerClientIndex, s.ForwardingGroupIndex, s.SourceStreamIndex = NoIndex, g, i
-				s.Config = &p.Spec.Groups[g].Writer.Config
+				s.Config = &group.Writer.Config
 				s.MeanRecordBytes = recordstream.CompressedSize(&p.Spec.Producers[s.ProducerIndex], s.Config)
-				s.CopyActiveAndDropPeriods(&p.Streams[i])
+				s.CopyActiveAndDropPeriods(source)
 				p.Streams = append(p.Streams, s)
 			}
 		}
@@ -84,7 +83,7 @@ func (p *Scenario) PooledForwardingDepth() (deepest int) {
 
 // groupsToSimulateTogether returns the sets of consumer groups that are simulated together, in
 // simulation order. Groups that share a node pool compete for capacity, so they form one set. These
-// sets come last; estimateOutputOfPooledGroups provides the records that they forward.
+// sets come last, and package flow estimates the records that they forward in advance.
 func groupsToSimulateTogether(spec *scenario.Spec, order []int) (all [][]int) {
 	var pools [][]int
 	for _, g := range order {

@@ -89,7 +89,7 @@ func (p *Scenario) addProducerStreams(producer, topic int, part float64) {
 	}
 }
 
-// clientIndexFor returns the index in p.clients of the client with which a producer writes to a
+// clientIndexFor returns the index in p.Clients of the client with which a producer writes to a
 // cluster, and adds the client if necessary. A producer has one client per cluster.
 func (p *Scenario) clientIndexFor(producer, cluster int) int {
 	primaryCluster := p.Spec.Topics[p.Spec.Producers[producer].Topic].Cluster

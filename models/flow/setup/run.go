@@ -2,24 +2,30 @@ package setup
 
 import (
 	"context"
+	"iter"
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/failures"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/flow/topology"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
+	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// A Run is the basis of all stages in one replication.
+// A Run holds what all stages of one replication share. Its Scenario is a shallow copy whose Spec includes the
+// random faults of the replication.
 type Run struct {
 	*Scenario
-	Streams  []recordstream.Stream // copy of the scenario's record streams, with the periods in which this run drops records
+	Streams  []recordstream.Stream // copy of the scenario's record streams, which the stages change
 	Ctx      context.Context
-	Sampler  *impact.Sampler
+	Sampler  *impact.Sampler // nil in a run that samples no incident
 	Seed     uint64
-	Cluster  topology.Topology
+	Cluster  topology.Topology // the brokers and replicas of all clusters
 	warnings []diag.Warning
 }
 
@@ -43,4 +49,65 @@ func (run *Run) Warn(warnings ...diag.Warning) { run.warnings = append(run.warni
 // ClearWarnings removes the warnings, before the stages that raised them are repeated.
 func (run *Run) ClearWarnings() { run.warnings = nil }
 
+// Warnings returns the warnings of the run, in the order in which they were added.
 func (run *Run) Warnings() []diag.Warning { return run.warnings }
+
+// TopicAt returns a topic with the settings and the partition count that it has at the given time.
+func (run *Run) TopicAt(topic int, at sim.Time) *scenario.Topic {
+	return &run.SpecAt(at).Topics[topic]
+}
+
+// SpecAt returns the scenario with the topics as they are at the given time. Any negative time
+// gives the topics as the scenario defines them.
+func (run *Run) SpecAt(at sim.Time) *scenario.Spec {
+	if h := run.Cluster.Topics(); h != nil {
+		return h.SpecAt(at)
+	}
+	return run.Spec
+}
+
+// PartitionsOfTopic yields the cluster-wide indexes of a topic's partitions.
+func (run *Run) PartitionsOfTopic(topic int) iter.Seq[int] {
+	return func(yield func(int) bool) {
+		for n := range run.Spec.Topics[topic].Partitions {
+			if !yield(run.Cluster.FirstPartition(topic) + n) {
+				return
+			}
+		}
+	}
+}
+
+// MeasuredPartOf returns the part of a period between the warm-up and the end of the load. It is
+// empty or reversed if there is none.
+func (run *Run) MeasuredPartOf(x timespan.Span) timespan.Span {
+	loadEnd, _ := run.LoadAndRunEnd()
+	return timespan.Span{From: max(x.From, sim.Time(run.Spec.Warmup)), To: min(x.To, loadEnd)}
+}
+
+// BytesByPartition returns the bytes per partition, given a function that returns the number of
+// records in each record stream.
+func (run *Run) BytesByPartition(records func(s *recordstream.Stream) float64) []float64 {
+	all := make([]float64, run.Cluster.PartitionCount())
+	for i := range run.Streams {
+		s := &run.Streams[i]
+		bytes := records(s) * float64(s.MeanRecordBytes)
+		for n := range s.PartitionCount() {
+			all[run.Cluster.FirstPartition(s.TopicIndex)+n] += bytes * s.RecordFractionOfPartition(n)
+		}
+	}
+	return all
+}
+
+// PartitionWriteRates returns the bytes/s written to each partition at the given time.
+func (run *Run) PartitionWriteRates(at sim.Time) []float64 {
+	return run.BytesByPartition(func(s *recordstream.Stream) float64 { return s.RateAt(at) })
+}
+
+// MeanPartitionRate returns the mean records per second per partition of a topic at the given time.
+func (run *Run) MeanPartitionRate(topic int, at sim.Time) unit.Rate {
+	sum := 0.0
+	for _, i := range run.StreamIndexesByTopic[topic] {
+		sum += run.Streams[i].RateAt(at)
+	}
+	return unit.Rate(sum / float64(run.Spec.Topics[topic].Partitions))
+}

@@ -46,6 +46,7 @@ func keysOfCleanedTopics(spec *scenario.Spec) (keys []*compaction.Keys) {
 	return keys
 }
 
+// IsCleaned reports whether the log cleaner compacts a topic.
 func (p *Scenario) IsCleaned(topic int) bool {
 	return p.KeysByTopic != nil && p.KeysByTopic[topic] != nil
 }

@@ -40,9 +40,8 @@ func (st *Stage) SimulateDiskUsage() (diskFull []faults.BrokerFault) {
 			}
 		}
 		crash := faults.BrokerFault{
-			At: to, Kind: scenario.BrokerCrash, Downtime: scenario.Forever, IsDiskFull: true, ScenarioFault: &scenario.Fault{
-				Topic: -1,
-			},
+			At: to, Kind: scenario.BrokerCrash, Downtime: scenario.Forever, IsDiskFull: true,
+			ScenarioFault: &scenario.Fault{Topic: -1},
 		}
 		moved = appendReassignedPartitionSizes(&st.Cluster, moved, logs)
 		undeleted := st.pendingDeletionBytesByBroker(to, moved)
@@ -128,4 +127,18 @@ func diskFullTime(step timespan.Span, before, after, size float64) sim.Time {
 // disk was full.
 func (st *Stage) PeakDiskUsage() (used float64, fullAt time.Duration) {
 	return st.diskUsage.MaxDiskUsedFraction, st.diskUsage.DiskFullAt
+}
+
+// recordFullDisk stores the sizes of the logs on a full disk, which holds the given fraction of each.
+func (st *Stage) recordFullDisk(b kafka.BrokerID, logs []float64, fraction float64) {
+	if !st.HasTieredStorage {
+		return
+	}
+	if st.fullDiskLogs == nil {
+		st.fullDiskLogs = map[kafka.BrokerID][]float64{}
+	}
+	st.fullDiskLogs[b] = make([]float64, len(logs))
+	for p, bytes := range logs {
+		st.fullDiskLogs[b][p] = bytes * fraction
+	}
 }

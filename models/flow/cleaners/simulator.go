@@ -28,10 +28,10 @@ const (
 // A logClass identifies the partitions of a topic that receive about the same load.
 type logClass struct{ topic, level int }
 
-// A cleanerSetup prepares and runs the simulation of the log cleaners.
-type cleanerSetup struct {
+// A simulator prepares and runs the simulation of the log cleaners.
+type simulator struct {
 	*Stage
-	result         CompactedLogs
+	result         history
 	steps          int
 	recordsByTopic []compaction.Inflow
 	classes        []logClass        // by partition
@@ -40,10 +40,10 @@ type cleanerSetup struct {
 	phase          float64
 }
 
-func (st *Stage) newCleanerSetup() *cleanerSetup {
+func (st *Stage) newSimulator() *simulator {
 	const minSteps, maxStepOfShortRun = 24, 30 * time.Second
 	random := rng.New(st.Seed, "cleaners", "phases")
-	c := &cleanerSetup{
+	c := &simulator{
 		Stage: st, steps: min(setup.LoadSamplesPerRun, max(minSteps, int(st.Spec.Duration/maxStepOfShortRun))),
 		phase:          random.Float64(),
 		recordsByTopic: make([]compaction.Inflow, len(st.Spec.Topics)), logsByClass: map[logClass][]*compaction.Log{},
@@ -69,23 +69,22 @@ func (st *Stage) newCleanerSetup() *cleanerSetup {
 	return c
 }
 
-func (c *cleanerSetup) stepStart(k int) sim.Time {
+func (c *simulator) stepStart(k int) sim.Time {
 	return sim.Time(timespan.Scale(c.Spec.Duration, float64(k)/float64(c.steps)))
 }
 
 // recordShare returns the fraction of a topic's records that a partition receives once it exists.
-func (c *cleanerSetup) recordShare(topic, number int) (share float64) {
+func (c *simulator) recordShare(topic, number int) (share float64) {
 	for _, i := range c.StreamIndexesByTopic[topic] {
 		s := &c.Streams[i]
-		share += cmp.Or(s.FractionAt(number, 0),
-			s.FractionAt(number, sim.Time(c.Spec.Duration))) * c.result.recordsByStream[i].Total() / max(backlog.Epsilon,
-			c.recordsByTopic[topic].Total())
+		fraction := cmp.Or(s.FractionAt(number, 0), s.FractionAt(number, sim.Time(c.Spec.Duration)))
+		share += fraction * c.result.recordsByStream[i].Total() / max(backlog.Epsilon, c.recordsByTopic[topic].Total())
 	}
 	return share
 }
 
 // classifyPartitions determines the class and the load of each partition.
-func (c *cleanerSetup) classifyPartitions() {
+func (c *simulator) classifyPartitions() {
 	const levelsPerDoubling, minShare = 2, 1e-12
 	n := c.Cluster.PartitionCount()
 	c.classes, c.loads = make([]logClass, n), make([]compaction.Load, n)
@@ -97,15 +96,15 @@ func (c *cleanerSetup) classifyPartitions() {
 			c.loads[p].All += float64(share * c.result.recordsByStream[i].Total() * float64(c.Streams[i].MeanRecordBytes))
 		}
 		if c.hasCleanedRecords(topic) {
-			c.classes[p].level = int(
-				math.Round(levelsPerDoubling * math.Log2(max(minShare, share*float64(c.Spec.Topics[topic].Partitions)))))
+			relativeLoad := max(minShare, share*float64(c.Spec.Topics[topic].Partitions))
+			c.classes[p].level = int(math.Round(levelsPerDoubling * math.Log2(relativeLoad)))
 			c.loads[p].Cleaned = c.loads[p].All
 		}
 	}
 }
 
 // placementAt returns the replicas of each partition and the load of each broker at the given time.
-func (c *cleanerSetup) placementAt(seconds float64) (placement [][]kafka.BrokerID, loads []compaction.Load) {
+func (c *simulator) placementAt(seconds float64) (placement [][]kafka.BrokerID, loads []compaction.Load) {
 	placement, loads = slices.Clone(c.Cluster.Placement()), make([]compaction.Load, c.Cluster.BrokerCount())
 	for _, r := range slices.Backward(c.Cluster.Reassignments()[:c.Cluster.AppliedReassignmentCount()]) {
 		placement[r.Partition] = r.OldReplicas
@@ -125,7 +124,7 @@ func (c *cleanerSetup) placementAt(seconds float64) (placement [][]kafka.BrokerI
 
 // loadFactorsOf returns Broker.LoadFactorsAt for a broker with the given initial partitions. A replica
 // that has left the broker counts with the mean load of its partition's current brokers.
-func (c *cleanerSetup) loadFactorsOf(broker kafka.BrokerID, partitions []int32) func(float64) compaction.Load {
+func (c *simulator) loadFactorsOf(broker kafka.BrokerID, partitions []int32) func(float64) compaction.Load {
 	moves := c.Cluster.Reassignments()
 	if len(moves) == 0 {
 		return nil
@@ -154,7 +153,7 @@ func (c *cleanerSetup) loadFactorsOf(broker kafka.BrokerID, partitions []int32) 
 }
 
 // simulate runs the cleaners of enough brokers, busiest first, and assigns a log to every cleaned partition.
-func (c *cleanerSetup) simulate() *CompactedLogs {
+func (c *simulator) simulate() *history {
 	type hostedLogs struct {
 		index      int
 		partitions []int32
@@ -163,7 +162,7 @@ func (c *cleanerSetup) simulate() *CompactedLogs {
 	c.classifyPartitions()
 	placement, loads := c.placementAt(-1)
 	brokers := make([]hostedLogs, len(loads))
-	c.result.byPartition = make([]*compaction.Log, len(placement))
+	c.result.byPartition = make(Logs, len(placement))
 	for p, replicas := range placement {
 		for _, b := range replicas {
 			brokers[b-1] = hostedLogs{int(b - 1), append(brokers[b-1].partitions, int32(p)), loads[b-1].Cleaned}
@@ -187,13 +186,13 @@ func (c *cleanerSetup) simulate() *CompactedLogs {
 	return &c.result
 }
 
-func (c *cleanerSetup) hasCleanedRecords(topic int) bool {
+func (c *simulator) hasCleanedRecords(topic int) bool {
 	return c.IsCleaned(topic) && len(c.StreamIndexesByTopic[topic]) > 0
 }
 
 // simulateBroker runs the cleaner of the broker with the given partitions, and returns the number of
 // logs that it simulated.
-func (c *cleanerSetup) simulateBroker(index int, partitions []int32) int {
+func (c *simulator) simulateBroker(index int, partitions []int32) int {
 	config := &c.Spec.Clusters[c.Spec.Topics[c.classes[partitions[0]].topic].Cluster].Config.Cleaner
 	b := compaction.Broker{
 		Machine: compaction.Machine{Hardware: c.Cluster.Brokers()[index].Hardware, Config: config}, StopsAt: math.Inf(1),
@@ -228,12 +227,12 @@ func (c *cleanerSetup) simulateBroker(index int, partitions []int32) int {
 		}
 	}
 	loadEnd, end := c.LoadAndRunEnd()
-	c.result.Utilization = max(c.result.Utilization,
-		b.Simulate(loadEnd.Seconds(), end.Seconds(), min(c.steps, 1+logWindowsPerBroker/len(b.Logs))))
+	windows := min(c.steps, 1+logWindowsPerBroker/len(b.Logs))
+	c.result.utilization = max(c.result.utilization, b.Simulate(loadEnd.Seconds(), end.Seconds(), windows))
 	return len(b.Logs)
 }
 
-func (c *cleanerSetup) newLog(p int32) *compaction.Log {
+func (c *simulator) newLog(p int32) *compaction.Log {
 	topic, number := c.Cluster.TopicOf(p)
 	c.phase = math.Mod(c.phase+math.Phi, 1) // The golden ratio spreads any number of logs evenly over their cycle.
 	l := &compaction.Log{

@@ -6,14 +6,16 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/faults"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
-	"github.com/kafkasim/kafkasim/scenarios/operator"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
+// Without an active controller, no reassignment starts or completes, no ISR changes and no restarted broker
+// registers. Replicas do not fetch across a network partition.
+
 // delayJobsUntilControllerIsActive postpones the reassignments that are submitted, and the catch-up of
 // the brokers that restart, while no controller is reachable.
-func (cs *catchUpSimulator) delayJobsUntilControllerIsActive() {
+func (cs *clusterSimulator) delayJobsUntilControllerIsActive() {
 	if cs.quorum = cs.Faults.QuorumForCatchUp(cs.clusterIndex); cs.quorum == nil {
 		return
 	}
@@ -31,7 +33,7 @@ func (cs *catchUpSimulator) delayJobsUntilControllerIsActive() {
 // delayRegistration sets how long the restarted brokers of a fault wait until they reach an active
 // controller. If the wait exceeds initial.broker.registration.timeout.ms, they exit and stay down
 // (BrokerLifecycleManager.RegistrationTimeoutEvent).
-func (cs *catchUpSimulator) delayRegistration(b *faults.BrokerFault) {
+func (cs *clusterSimulator) delayRegistration(b *faults.BrokerFault) {
 	b.SetRegistrationWait(0)
 	if cs.quorum == nil || b.KeepsRunning() && b.ReplacementFault == nil {
 		return
@@ -48,17 +50,18 @@ func (cs *catchUpSimulator) delayRegistration(b *faults.BrokerFault) {
 	cs.quorum = cs.Faults.SimulateQuorum(cs.clusterIndex, cs.Faults.BrokerFaults()) // In combined mode, controllers exit too.
 	for _, x := range b.Brokers {
 		cs.Warn(diag.BrokerNotRegistered.Warningf(
-			"broker %d found no controller to register with for %s (initial.broker.registration.timeout.ms), exited and was not restarted",
+			"broker %d found no controller to register with for %s (initial.broker.registration.timeout.ms), "+
+				"exited and was not restarted",
 			int(x)-cs.Cluster.BrokerIDOffset(cs.clusterIndex), timeout))
 	}
 }
 
 // hasController reports whether a controller is active now.
-func (cs *catchUpSimulator) hasController() bool { return cs.quorum.NextActiveTime(cs.now) == cs.now }
+func (cs *clusterSimulator) hasController() bool { return cs.quorum.NextActiveTime(cs.now) == cs.now }
 
 // nextConnectivityChange returns the next time at which the active controller or a network partition
 // changes, or Never.
-func (cs *catchUpSimulator) nextConnectivityChange() sim.Time {
+func (cs *clusterSimulator) nextConnectivityChange() sim.Time {
 	if cs.quorum == nil {
 		return sim.Never
 	}
@@ -74,7 +77,7 @@ func (cs *catchUpSimulator) nextConnectivityChange() sim.Time {
 }
 
 // isLinkCut reports whether a network partition separates two brokers now.
-func (cs *catchUpSimulator) isLinkCut(a, b kafka.BrokerID) bool {
+func (cs *clusterSimulator) isLinkCut(a, b kafka.BrokerID) bool {
 	return slices.ContainsFunc(cs.Faults.NetworkPartitions(), func(p *faults.NetworkPartition) bool {
 		return p.Contains(cs.now) && p.Separates(a, b)
 	})
@@ -82,13 +85,13 @@ func (cs *catchUpSimulator) isLinkCut(a, b kafka.BrokerID) bool {
 
 // isrShrinkTime returns when leaders remove the followers that a network partition cuts off from the
 // ISR (replica.lag.time.max.ms).
-func (cs *catchUpSimulator) isrShrinkTime(p *faults.NetworkPartition) sim.Time {
+func (cs *clusterSimulator) isrShrinkTime(p *faults.NetworkPartition) sim.Time {
 	return p.From.Add(cs.Spec.Clusters[p.ClusterIndex].Config.ReplicaLagTimeMax)
 }
 
 // hasLeftISRWhileCutOff reports whether a broker is out of a partition's ISR because it cannot reach
 // the leader.
-func (cs *catchUpSimulator) hasLeftISRWhileCutOff(partition int32, b kafka.BrokerID) bool {
+func (cs *clusterSimulator) hasLeftISRWhileCutOff(partition int32, b kafka.BrokerID) bool {
 	return slices.ContainsFunc(cs.Faults.NetworkPartitions(), func(p *faults.NetworkPartition) bool {
 		if cs.now < cs.isrShrinkTime(p) || cs.now >= p.To {
 			return false
@@ -98,25 +101,10 @@ func (cs *catchUpSimulator) hasLeftISRWhileCutOff(partition int32, b kafka.Broke
 	})
 }
 
-// observeCommittedPartitions fills in the state of the partitions as of the last time at which a
-// controller was active.
-func (cs *catchUpSimulator) observeCommittedPartitions(s *operator.ClusterState, isFenced []bool) {
-	last := cs.operator.lastCommittedState
-	if last == nil || cs.hasController() {
-		cs.observePartitions(s, isFenced)
-		cs.operator.lastCommittedState = s
-		return
-	}
-	s.OfflinePartitions = last.OfflinePartitions
-	s.UnderReplicatedPartitions = last.UnderReplicatedPartitions
-	s.NonPreferredLeaderCount = last.NonPreferredLeaderCount
-	s.RestartBlockedPerBroker = last.RestartBlockedPerBroker
-}
-
 // writableFractionAfterFencing returns the fraction of the time since a fault in which a partition
 // with enough other replicas accepted writes. Writes with acks=all wait for the failed brokers until a
 // controller removes them from the ISR.
-func (cs *catchUpSimulator) writableFractionAfterFencing(p int32, b *faults.BrokerFault) float64 {
+func (cs *clusterSimulator) writableFractionAfterFencing(p int32, b *faults.BrokerFault) float64 {
 	topic, _ := cs.Cluster.TopicOf(p)
 	fencedAt := min(cs.quorum.NextActiveTime(b.At), cs.now)
 	if fencedAt == b.At || slices.ContainsFunc(cs.StreamIndexesByTopic[topic], func(i int) bool {

@@ -1,0 +1,183 @@
+package faults
+
+import (
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models/flow/classify"
+	"github.com/kafkasim/kafkasim/models/flow/topology"
+	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/rng"
+)
+
+// ResolveTargets determines which brokers and controllers each fault hits, in addition to the crashes in
+// diskFull. It replaces the result of an earlier call, and returns a warning for each fault without a target.
+// The catch-up stage must run next, because the downtimes are provisional until then.
+func (st *Stage) ResolveTargets(diskFull []BrokerFault) (warnings []diag.Warning) {
+	targets := rng.New(st.Seed, "faults", "random targets")
+	st.brokerFaults, warnings = st.resolveBrokerFaults(st.withRestartsAfterOutage(diskFull), &targets)
+	return warnings
+}
+
+// resolveBrokerFaults resolves the targets of the scenario's broker faults and returns them in time
+// order, together with the crashes in diskFull. It also resolves the controller faults and network
+// partitions, and stores them in st. It returns a warning for each fault that has no live target.
+func (st *Stage) resolveBrokerFaults(diskFull []BrokerFault, random *rng.Stream) (all []BrokerFault, warnings []diag.Warning) {
+	spec, c := st.Spec, &st.Cluster
+	all, st.controllerOutages, st.networkPartitions = slices.Clone(diskFull), nil, nil
+	st.pendingRestarts = nil
+	faults := make([]int, 0, len(spec.Faults))
+	for i := range spec.Faults {
+		if f := &spec.Faults[i]; classify.IsBrokerFault(f.Kind) && f.Target.Kind != scenario.TargetGroupMember ||
+			classify.IsControllerFault(f) || classify.IsPartitionFault(f) {
+			faults = append(faults, i)
+		}
+	}
+	slices.SortStableFunc(faults, func(a, b int) int { return int(spec.Faults[a].At - spec.Faults[b].At) })
+	for _, group := range groupSimultaneousFaults(spec, faults) {
+		f := &spec.Faults[group[0]]
+		all = st.appendRestartsUntil(all, sim.Time(f.At))
+		var skipReason string
+		c.SetPlacementToTime(sim.Time(f.At))
+		switch {
+		case classify.IsPartitionFault(f):
+			all, skipReason = st.appendNetworkPartition(all, f, random)
+		case classify.IsControllerFault(f):
+			all, skipReason = st.appendControllerFault(all, f)
+		default:
+			all, skipReason = st.appendBrokerFault(all, group, random)
+		}
+		if skipReason == "" {
+			continue
+		}
+		if w := DescribeSkippedFault(group[0], f, skipReason); !slices.Contains(warnings, w) {
+			warnings = append(warnings, w)
+		}
+	}
+	all = st.appendRestartsUntil(all, sim.Never)
+	// Drop faults after the end of the run, which a slow rolling restart can produce.
+	runEnd := sim.Time(spec.Duration + spec.Drain)
+	all = slices.DeleteFunc(all, func(b BrokerFault) bool { return b.At >= runEnd })
+	slices.SortStableFunc(all, func(a, b BrokerFault) int { return int(a.At - b.At) })
+	markQuorumLoss(c, spec, all)
+	return all, warnings
+}
+
+// targetIsDown is the reason for skipping a fault whose target is not running.
+const targetIsDown = "its target is already down"
+
+// appendBrokerFault resolves the targets of a group of identical faults and appends them to all as
+// one fault. The second result is the reason why the fault was skipped, if it was.
+func (st *Stage) appendBrokerFault(all []BrokerFault, group []int, random *rng.Stream) ([]BrokerFault, string) {
+	spec, f := st.Spec, &st.Spec.Faults[group[0]]
+	at, controllerIDs := sim.Time(f.At), votersInLostRack(&spec.Clusters[f.Target.Cluster], f)
+	var brokers []kafka.BrokerID
+	for _, k := range group {
+		brokers = append(brokers, TargetBrokers(&st.Cluster, &spec.Faults[k].Target, all, at, random)...)
+	}
+	slices.Sort(brokers)
+	brokers = slices.Compact(brokers)
+	skipReason := targetIsDown
+	for _, id := range f.AffectedControllerIDs(&spec.Clusters[f.Target.Cluster], &f.Target, 0) {
+		if st.stopController(f, id-FirstControllerID) {
+			skipReason = ""
+		}
+	}
+	switch {
+	case len(brokers) == 0 && f.Target.Kind == scenario.TargetRack: // The rack holds only controllers.
+		return all, ""
+	case f.Kind == scenario.ReplaceBroker && len(brokers) > 0:
+		all = appendBrokerReplacement(spec, all, f, brokers[0])
+		interruptRecovery(all[:len(all)-1], &all[len(all)-1])
+		return all, ""
+	case f.Kind == scenario.RollingRestart:
+		st.pendingRestarts = append(st.pendingRestarts, st.appendRollingRestart(nil, f, brokers))
+		return all, ""
+	}
+	if brokers = slices.DeleteFunc(brokers, func(b kafka.BrokerID) bool { return IsDown(all, b, at) }); len(brokers) == 0 {
+		return all, skipReason
+	}
+	return st.appendFaultWithLogRecovery(all, BrokerFault{
+		At: at, Kind: f.Kind, Downtime: f.Duration, Brokers: brokers, FailedControllerIDs: controllerIDs, ScenarioFault: f,
+	}), ""
+}
+
+// minFaultsToMerge is the smallest number of identical, simultaneous broker faults that are merged
+// into one fault with interchangeable brokers. Without merging, the batch model needs one partition
+// for each combination of failed brokers, which means hundreds when a whole cluster fails.
+const minFaultsToMerge = 6
+
+// groupSimultaneousFaults groups the indexes of identical faults that hit many brokers at the same time.
+// Every other fault forms a group of its own.
+func groupSimultaneousFaults(spec *scenario.Spec, faults []int) (groups [][]int) {
+	grouped := map[int]bool{}
+	for n, i := range faults {
+		if grouped[i] {
+			continue
+		}
+		f, group := &spec.Faults[i], []int{i}
+		for _, k := range faults[n+1:] {
+			other := &spec.Faults[k]
+			if other.At != f.At || f.Target.Kind != scenario.TargetBroker || classify.IsPartitionFault(f) ||
+				f.Kind == scenario.ReplaceBroker || f.Kind == scenario.RollingRestart {
+				break
+			}
+			if other.Kind == f.Kind && other.Duration == f.Duration && other.Target.Kind == f.Target.Kind &&
+				other.Target.Cluster == f.Target.Cluster {
+				group = append(group, k)
+			}
+		}
+		if len(group) < minFaultsToMerge {
+			group = group[:1]
+		}
+		for _, k := range group {
+			grouped[k] = true
+		}
+		groups = append(groups, group)
+	}
+	return groups
+}
+
+// TargetBrokers returns the brokers that a fault target selects at the given time.
+func TargetBrokers(c *topology.Topology, t *scenario.Target, all []BrokerFault, at sim.Time, random *rng.Stream) []kafka.BrokerID {
+	switch t.Kind { //nolint:exhaustive // other targets select several brokers, or select none and were rejected earlier
+	case scenario.TargetBroker:
+		return []kafka.BrokerID{kafka.BrokerID(c.BrokerIDOffset(t.Cluster) + t.Node)}
+	case scenario.TargetLeaderOf, scenario.TargetFollowerOf:
+		p := int32(c.FirstPartition(t.Topic) + t.Partition)
+		leader := FirstLiveReplica(c, p, all, at)
+		if t.Kind == scenario.TargetLeaderOf && leader != kafka.NoBroker {
+			return []kafka.BrokerID{leader}
+		}
+		for _, b := range c.Replicas(p) {
+			if b != leader && !IsDown(all, b, at) {
+				return []kafka.BrokerID{b}
+			}
+		}
+		return nil
+	case scenario.TargetRandomBroker:
+		brokers := slices.DeleteFunc(c.BrokersOf(t.Cluster), func(b kafka.BrokerID) bool { return IsDown(all, b, at) })
+		if len(brokers) == 0 {
+			return nil
+		}
+		return []kafka.BrokerID{brokers[random.IntN(len(brokers))]}
+	}
+	return slices.DeleteFunc(c.BrokersOf(t.Cluster), func(b kafka.BrokerID) bool {
+		return t.Kind == scenario.TargetRack && c.Broker(b).Rack != t.Rack
+	})
+}
+
+// SkippedFaultWarning returns the warning for fault i, whose target is already down.
+func SkippedFaultWarning(i int, f *scenario.Fault) diag.Warning {
+	return DescribeSkippedFault(i, f, targetIsDown)
+}
+
+// DescribeSkippedFault returns the warning for fault i, which was skipped for the given reason.
+func DescribeSkippedFault(i int, f *scenario.Fault, reason string) diag.Warning {
+	if f.IsSampled {
+		return diag.FaultSkipped.Warning(scenario.SkippedRandomFaultsWarning)
+	}
+	return diag.FaultSkipped.Warningf("fault %d (line %d) at %s was skipped: %s", i+1, f.Line, f.At, reason)
+}

@@ -1,0 +1,19 @@
+// Package load computes the network, disk and CPU load of each broker, and the capacity that it leaves.
+//
+// The regular load is computed on demand. For that the package reads the record streams, the topology, the broker
+// states and network partitions of package faults, and the work of package cleaners.
+//
+// It owns only the list of [Extra] traffic, which later stages fill with [Stage.AddExtra] and which catchup clears
+// before each of its passes. [Stage.SteadyIntervals] replays the leaders and moves the topology's cursor. Nothing
+// else changes the run.
+//
+// # Files
+//
+//   - intervals.go: each broker's share of each stream, in the periods in which it is constant. cross_zone.go
+//     adds the racks of clients, and background.go the log cleaners and uploads.
+//   - traffic.go and extra.go: the regular and the temporary traffic of a broker, in bytes/s.
+//   - cpu_costs.go: the CPU time of produce and fetch requests.
+//   - capacity.go: the resources that one record needs, for finding overloads.
+//   - mean_load.go: the mean load of a cluster's brokers, and what their page cache holds.
+//   - burst_credit.go: the token buckets of a machine, of which each caller keeps its own.
+package load
