@@ -7,7 +7,8 @@
 // It reads the scenario, the topology and the rates of the record streams.
 //
 // It owns the broker faults, controller outages, network partitions, producer crashes and quorum histories.
-// Package catchup amends the broker faults, only through the methods in amendments.go.
+// Package catchup amends the broker faults, only through the methods in amendments.go. Package incidents
+// records the deposed leaders of a network partition, through the methods of [NetworkPartition].
 //
 // Outside itself, it records the changes of topics in the topology and in the run's Spec, adds the discovery of
 // new partitions to the record streams, moves the topology's cursor, and warns of a lost quorum. It returns the

@@ -3,9 +3,11 @@ package flowtest
 
 import (
 	"context"
+	"math"
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/faults"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/workload"
@@ -22,6 +24,21 @@ cluster: {brokers: 3}
 topics: [{name: t, partitions: 12, replication_factor: 3}]
 producers: [{name: p, topic: t, rate: 1200/s, record_size: 1 KiB}]
 consumers: [{group: g, topics: [t], members: 4, processing: {time: 1 ms}, client: java, protocol: cooperative}]
+`
+
+// ThreeBrokerScenario writes 10 MB/s to each of three partitions. Broker 1 leads partition 0, broker 2
+// partition 1 and broker 3 partition 2, and each broker follows the other two.
+const ThreeBrokerScenario = `
+scenario: outage
+duration: 1 h
+cluster: {brokers: 3, racks: 3, controllers: 3}
+topics:
+  - name: t
+    partitions: 3
+    replication_factor: 3
+    config: {min.insync.replicas: 2}
+    assignment: [[1, 2, 3], [2, 3, 1], [3, 1, 2]]
+producers: [{name: p, topic: t, rate: 30 MB/s, record_size: 10 KB}]
 `
 
 // ParseSpec parses a scenario that the flow model supports. settings holds alternating override
@@ -59,4 +76,21 @@ func NewRun(spec *scenario.Spec) *setup.Run {
 	sampler := impact.NewSampler(spec, impact.Options{Workers: 1, SamplesPerIncident: 1})
 	run.Start(context.Background(), NewScenario(spec), sampler, 0)
 	return run
+}
+
+// ResolveFaults returns the faults of NewRun(spec) with their targets, before any replica has caught up.
+func ResolveFaults(spec *scenario.Spec) *faults.Stage {
+	st := &faults.Stage{Input: faults.Input{Run: NewRun(spec)}}
+	st.Start()
+	st.Warn(st.ResolveTargets(nil)...)
+	st.SimulateQuorums()
+	return st
+}
+
+// CheckClose fails the test unless got is within the given fraction of want.
+func CheckClose(t *testing.T, name string, got, want, tolerance float64) {
+	t.Helper()
+	if !(math.Abs(got-want) <= tolerance*math.Abs(want)) {
+		t.Errorf("%s is %g, want %g", name, got, want)
+	}
 }

@@ -22,7 +22,8 @@
 //
 // Streams start as a copy of the scenario's streams. Package faults adds the discovery of new partitions,
 // incidents steers records away from stalled partitions, producers sets the accepted rates and the periods with
-// dropped, rejected or rerouted records, and consumers sets the streams that groups forward.
+// dropped, rejected or rerouted records, standby reroutes records after a failover, and consumers sets the
+// streams that groups forward.
 //
 // Cluster holds the history of replicas, leaders and topics. Package faults records the changes of topics,
 // catchup the reassignments and incidents the interim leaders. It shows that history at one time, its cursor,

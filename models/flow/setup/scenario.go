@@ -118,7 +118,7 @@ type BusyConnections struct {
 	// AreSlow is set if the cluster is sampled with any placement and at any cost. The baseline's
 	// few partitions do not reproduce the queues of a stretched cluster, whatever its buffers.
 	AreSlow           bool
-	HasQueuedRequests bool // requests may queue on a connection, so their latency must be sampled
+	HasQueuedRequests bool // some producer's requests queue up enough to sample the cluster
 }
 
 // Utilization adds up the two transfers of a write, because a connection's next request waits for both.
