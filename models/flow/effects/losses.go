@@ -66,7 +66,9 @@ func (log *Log) DistributeLosses(p int32, safe []bool, at, last sim.Time, o Reco
 			Duplicated:               float64(part * o.Duplicated),
 		}
 		log.AddLosses(s, own)
-		log.noteTruncation(number, Truncation{Stream: s, At: at, RecordFraction: share, Truncated: own.Truncated, Lost: own.LostAcked})
+		log.noteTruncation(number, Truncation{
+			Stream: s, At: at, RecordFraction: share, Truncated: own.Truncated, Lost: own.LostAcked,
+		})
 		log.notePartitionLoss(PartitionLoss{s, number, at, own.LostAcked, own.Duplicated})
 	}
 }
@@ -148,7 +150,7 @@ func (log *Log) noteTruncation(partition int, t Truncation) {
 // NoteUnfetched records how many records of the stream a group had not fetched. The highest number counts.
 func (t *Truncation) NoteUnfetched(records float64) { t.Unfetched = max(t.Unfetched, records) }
 
-// Truncations  returns the acknowledged records that incidents removed from the logs.
+// Truncations returns the acknowledged records that incidents removed from the logs.
 func (log *Log) Truncations() []Truncation { return log.truncations }
 
 // A PartitionLoss holds the records of a record stream that one incident loses, or writes twice, in

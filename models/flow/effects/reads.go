@@ -102,7 +102,9 @@ func (log *Log) AddReadOutage(group int, x ReadOutage) {
 func (log *Log) HoldBackCommittedReads(topic, partition int, held timespan.Span) {
 	for g, index := range log.GroupsConsuming(topic, partition) {
 		if held.From < held.To && log.Spec.Groups[g].Config.ReadCommitted {
-			log.AddReadOutage(g, ReadOutage{From: held.From, Partition: index, MemberResumeTimes: []ConsumerResumeTime{{At: held.To}}})
+			log.AddReadOutage(g, ReadOutage{
+				From: held.From, Partition: index, MemberResumeTimes: []ConsumerResumeTime{{At: held.To}},
+			})
 		}
 	}
 }

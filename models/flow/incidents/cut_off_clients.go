@@ -56,7 +56,8 @@ func (st *Stage) applyClientPartitions(x *Incident, t *topicSample) error {
 	copy(x.context.producerSides, shared)
 	st.avoidStalledPartitions(t.firstWriteStall, sharedStallCount)
 	for _, r := range t.releases {
-		st.Effects.AddRecordRelease(effects.RecordRelease{StreamStall: st.Effects.WriteStalls()[r.stallIndex], Schedule: r.schedule})
+		stall := st.Effects.WriteStalls()[r.stallIndex]
+		st.Effects.AddRecordRelease(effects.RecordRelease{StreamStall: stall, Schedule: r.schedule})
 	}
 	for g, n := 0, 0; g < len(st.Spec.Groups); g++ {
 		if !slices.Contains(st.Spec.Groups[g].Topics, t.request.TopicIndex) {

@@ -74,7 +74,8 @@ func (st *Stage) stallUnaffectedPartitions(topic int, at sim.Time, leaders []blo
 					Requests: st.pendingRequestsOf(p, at.Add(leader.stall.From), true, false),
 				})
 				reads := st.ReadStallsForAllGroups(topic, wait)
-				st.addReadOutages(p, at, &impact.Outcome{ProduceStall: wait, Backlog: leader.backlog, ConsumerGroupOutcomes: reads}, 0, 0)
+				blocked := impact.Outcome{ProduceStall: wait, Backlog: leader.backlog, ConsumerGroupOutcomes: reads}
+				st.addReadOutages(p, at, &blocked, 0, 0)
 			}
 		}
 	}

@@ -44,6 +44,7 @@ func (st *Stage) applyIncidentOutcome(
 		}
 	}
 	st.countExpiredAppends(at, class, o)
+	shrinkAt := at.Add(o.ISRShrinkDelay)
 	for i, p := range class.partitions {
 		outcome := o
 		if class.timesInSyncBeforeSlowest != nil && slowest != scenario.Forever {
@@ -52,7 +53,7 @@ func (st *Stage) applyIncidentOutcome(
 			outcome.UnderReplicatedTime = min(o.UnderReplicatedTime, own)
 		}
 		st.Effects.AddUnhealthyTimes(class.topicIndex, effects.UnhealthyTimes{UnderReplicated: outcome.UnderReplicatedTime})
-		st.Effects.RecordUnhealthyPartitions(tally.UnderReplicatedSeriesIndex, at.Add(o.ISRShrinkDelay), outcome.UnderReplicatedTime, 1)
+		st.Effects.RecordUnhealthyPartitions(tally.UnderReplicatedSeriesIndex, shrinkAt, outcome.UnderReplicatedTime, 1)
 		st.countLosses(p, class, at, o)
 		st.addReadOutages(p, at, outcome, draw, st.timeoutSlack(at, class, o, o.ProduceStall))
 	}

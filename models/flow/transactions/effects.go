@@ -55,7 +55,8 @@ func (st *Stage) recordTransactionStalls(stream int, h instanceHistory, share fl
 		if x.records.To <= x.sentAt { // The other records have waited for the previous transaction.
 			st.Effects.AddWriteStall(effects.StreamStall{
 				Span: timespan.Span{From: x.records.From, To: x.sentAt}, StallsNewRecordsUntil: x.records.To,
-				StreamIndex: stream, RecordFraction: share * (1 - stalled), Kind: effects.WaitsForCommit, PartitionNumber: setup.NoIndex,
+				StreamIndex: stream, RecordFraction: share * (1 - stalled), Kind: effects.WaitsForCommit,
+				PartitionNumber: setup.NoIndex,
 			})
 		}
 	}

@@ -37,8 +37,8 @@ func (h instanceHistory) readOutages(needsCommit bool, runEnd sim.Time) (outages
 	outage := effects.ReadOutage{From: sim.Never}
 	for _, x := range h {
 		outage.From = min(outage.From, x.records.From)
-		// The wait continues with the next transaction.
-		if isHidden := needsCommit || x.stalledFraction >= rounding.AllRecordsFractionThreshold; isHidden && x.endedAt > x.records.To {
+		isHidden := needsCommit || x.stalledFraction >= rounding.AllRecordsFractionThreshold
+		if isHidden && x.endedAt > x.records.To { // The wait continues with the next transaction.
 			if x.isAborted {
 				// Begin before the sampled outages and the open transactions of other instances, because
 				// the cutoff does not apply to records that have already arrived in a blocked partition.

@@ -1,0 +1,83 @@
+package effects_test
+
+import (
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/effects"
+	"github.com/kafkasim/kafkasim/models/flow/flowtest"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// twoProducers writes 300 and 100 records/s to a topic with two partitions. One group reads only committed
+// records, and has another topic of three partitions first.
+const twoProducers = `scenario: two
+duration: 1 h
+cluster: {brokers: 3}
+topics: [{name: other, partitions: 3, replication_factor: 3}, {name: t, partitions: 2, replication_factor: 3}]
+producers:
+  - {name: large, topic: t, rate: 300/s, record_size: 1 KB}
+  - {name: small, topic: t, rate: 100/s, record_size: 1 KB, config: {acks: 1}}
+consumers:
+  - {group: any, topics: [t], members: 1, processing: {time: 1 ms}}
+  - {group: committed, topics: [other, t], members: 1, processing: {time: 1 ms}, config: {isolation.level: read_committed}}
+`
+
+func newLog(t *testing.T) *effects.Log {
+	t.Helper()
+	return flowtest.NewLog(flowtest.NewRun(flowtest.ParseSpec(t, twoProducers)))
+}
+
+// All fractions in these cases are powers of two or their sums, so the results are exact.
+func TestLossesAreDividedAmongProducers(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		name             string
+		safe             []bool
+		at               time.Duration
+		lost, duplicated [2]float64
+	}{
+		{"by rate", []bool{false, false}, time.Minute, [2]float64{75, 25}, [2]float64{30, 10}},
+		{"only unsafe producers lose", []bool{true, false}, time.Minute, [2]float64{0, 100}, [2]float64{30, 10}},
+		// After one second, the partition holds only 50 records of the small producer.
+		{"no more than was written", []bool{true, false}, time.Second, [2]float64{0, 50}, [2]float64{30, 10}},
+	} {
+		log, at := newLog(t), sim.Time(c.at)
+		partition := int32(log.Cluster.FirstPartition(1))
+		log.DistributeLosses(partition, c.safe, at, at, effects.RecordLosses{LostAcked: 100, Duplicated: 40})
+		for p, byTopic := range log.Losses() {
+			if got := byTopic[0]; got.LostAcked != c.lost[p] || got.Duplicated != c.duplicated[p] {
+				t.Errorf("%s: producer %d has %+v, want %g lost and %g duplicated", c.name, p, got, c.lost[p], c.duplicated[p])
+			}
+		}
+		if got := log.DuplicatedWritesByTopic(); !slices.Equal(got, []float64{0, 40}) {
+			t.Errorf("%s: the topics hold %v duplicates, want 0 and 40", c.name, got)
+		}
+	}
+}
+
+func TestOpenTransactionBlocksOnlyCommittedReads(t *testing.T) {
+	t.Parallel()
+	log, held := newLog(t), flowtest.Seconds(10, 70)
+	log.HoldBackCommittedReads(1, 1, held)
+	if got := log.ReadOutagesOf(0); len(got) > 0 {
+		t.Errorf("the read_uncommitted group has outages: %+v", got)
+	}
+	got := log.ReadOutagesOf(1)
+	if len(got) != 1 || got[0].Partition != 3+1 || got[0].From != held.From || got[0].MemberResumeTimes[0].At != held.To {
+		t.Errorf("the read_committed group has %+v, want its partition 4 blocked during %v", got, held)
+	}
+}
+
+func TestDetachedCopyLeavesItsOriginalUnchanged(t *testing.T) {
+	t.Parallel()
+	log := newLog(t)
+	log.AddReadOutage(0, effects.ReadOutage{From: 1})
+	trial := *log
+	trial.Detach()
+	trial.AddReadOutage(0, effects.ReadOutage{From: 2})
+	if original, copied := len(log.ReadOutagesOf(0)), len(trial.ReadOutagesOf(0)); original != 1 || copied != 2 {
+		t.Errorf("the original has %d outages and the copy %d, want 1 and 2", original, copied)
+	}
+}
