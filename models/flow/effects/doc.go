@@ -2,8 +2,8 @@
 // stages: write stalls, rate limits, read outages, lost records and the health of partitions.
 //
 // A Log reads the scenario, the record streams and the topology, to find the producers and groups that an effect
-// concerns. It owns all lists and counts that it returns, and they change only through its methods. It changes
-// nothing outside itself and draws no random numbers.
+// concerns. It owns all lists and counts that it returns, and they change only through methods of this package. It
+// changes nothing outside itself and draws no random numbers.
 //
 //   - writes.go: stalls of writes. Packages incidents and transactions add them, and package producers applies them.
 //   - limits.go: limits on write and read rates, from packages degradation, overload and producers.

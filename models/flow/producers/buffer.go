@@ -14,6 +14,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
 // A Buffer stands for the buffers of all instances of one writer, in which records wait for stalled partitions.
@@ -52,10 +53,10 @@ func NewForwardingBuffer(run *setup.Run, log *effects.Log, group int) *Buffer {
 }
 
 // Buffer returns the producer's buffer. It has no stalls before Stage.Simulate.
-func (ps *Producer) Buffer() *Buffer {
-	buf := &Buffer{client: &ps.Client, stalls: ps.WriteStalls}
-	if ps.CrashEffects != nil {
-		buf.crashes = ps.CrashEffects.Crashes
+func (p *Producer) Buffer() *Buffer {
+	buf := &Buffer{client: &p.Client, stalls: p.WriteStalls}
+	if p.CrashEffects != nil {
+		buf.crashes = p.CrashEffects.Crashes
 	}
 	return buf
 }
@@ -306,4 +307,24 @@ func (buf *Buffer) occupiedSpace(stalls []WriteStall, refused []timespan.Span, p
 		}
 	}
 	return space
+}
+
+// Delay returns how long the records of stalls wait in the buffer. It leaves out the
+// records that arrive while the buffer is full. last is the latest possible end of the run.
+func (buf *Buffer) Delay(loadEnd, last sim.Time) *stats.Sketch {
+	delay := new(stats.Sketch)
+	for _, stalls := range buf.OverlappingStalls() {
+		full := buf.FullPeriodsOf(stalls, loadEnd)
+		for _, x := range stalls {
+			until := min(x.StallsNewRecordsUntil, loadEnd)
+			if len(full) > 0 {
+				until = min(until, full[0].From)
+			}
+			if end := min(x.To, last); until > x.From {
+				records := x.RecordFraction * buf.OfferedRecords(x.From, until)
+				AddFineUniformDistribution(delay, end.Sub(until), end.Sub(x.From), records)
+			}
+		}
+	}
+	return delay
 }

@@ -181,17 +181,17 @@ func (st *Stage) abortOpenTransactions(producer int, c *faults.ProducerCrash, ra
 
 // splitStallsAtCrashes ends a producer's stalls for the records that crashed instances hold, and
 // continues them for later records. It returns the parts that end in a crash.
-func (ps *Producer) splitStallsAtCrashes() (ended []WriteStall) {
-	if ps.CrashEffects == nil {
+func (p *Producer) splitStallsAtCrashes() (ended []WriteStall) {
+	if p.CrashEffects == nil {
 		return nil
 	}
-	for _, c := range ps.CrashEffects.Crashes {
+	for _, c := range p.CrashEffects.Crashes {
 		resumesAt := c.From
-		if len(c.Instances) == ps.Spec.Instances {
+		if len(c.Instances) == p.Spec.Instances {
 			resumesAt = c.To
 		}
-		for i := range len(ps.WriteStalls) {
-			x := ps.WriteStalls[i]
+		for i := range len(p.WriteStalls) {
+			x := p.WriteStalls[i]
 			if c.From <= x.From || c.From >= x.To {
 				continue
 			}
@@ -199,15 +199,15 @@ func (ps *Producer) splitStallsAtCrashes() (ended []WriteStall) {
 			lost := x
 			lost.To, lost.StallsNewRecordsUntil = c.From, min(x.StallsNewRecordsUntil, c.From)
 			lost.RecordFraction, lost.topics = part, x.topics.clone()
-			ended, ps.WriteStalls[i].RecordFraction = append(ended, lost), x.RecordFraction-part
-			ps.WriteStalls = append(ps.WriteStalls, lost)
+			ended, p.WriteStalls[i].RecordFraction = append(ended, lost), x.RecordFraction-part
+			p.WriteStalls = append(p.WriteStalls, lost)
 			if resumesAt < x.StallsNewRecordsUntil {
 				later := x
 				later.From, later.RecordFraction, later.topics = resumesAt, part, x.topics.clone()
-				ps.WriteStalls.add(later)
+				p.WriteStalls.add(later)
 			}
 		}
-		ps.WriteStalls = slices.DeleteFunc(ps.WriteStalls, func(x WriteStall) bool { return x.RecordFraction <= 0 })
+		p.WriteStalls = slices.DeleteFunc(p.WriteStalls, func(x WriteStall) bool { return x.RecordFraction <= 0 })
 	}
 	return ended
 }
@@ -219,15 +219,15 @@ func (e *CrashEffects) hasCrashAt(at sim.Time) bool {
 
 // countStalledCrashLosses counts the records that were neither dropped nor expired when crashes
 // ended the given stalls.
-func (ps *Producer) countStalledCrashLosses(ended []WriteStall) {
-	drops := timespan.Union(ps.DropPeriods)
+func (p *Producer) countStalledCrashLosses(ended []WriteStall) {
+	drops := timespan.Union(p.DropPeriods)
 	for _, x := range ended {
-		records := -ps.expiredRecords(&x, drops)
+		records := -p.expiredRecords(&x, drops)
 		for _, admitted := range timespan.Subtract([]timespan.Span{{From: x.From, To: x.StallsNewRecordsUntil}}, drops) {
-			records += float64(x.RecordFraction * ps.OfferedRecords(admitted.From, admitted.To))
+			records += float64(x.RecordFraction * p.OfferedRecords(admitted.From, admitted.To))
 		}
-		ps.CrashEffects.stalledLosses = append(ps.CrashEffects.stalledLosses, stalledLoss{x.To, max(0, records)})
-		ps.attributeToTopics(&x, sendqueue.TopicOutcome{Crashed: max(0, records)})
+		p.CrashEffects.stalledLosses = append(p.CrashEffects.stalledLosses, stalledLoss{x.To, max(0, records)})
+		p.attributeToTopics(&x, sendqueue.TopicOutcome{Crashed: max(0, records)})
 	}
 }
 
@@ -245,14 +245,14 @@ func (e *CrashEffects) StalledRecordsLostBy(now sim.Time) (records float64) {
 }
 
 // recordsLostToCrashes returns how many of a producer's records crashes lose in the whole run.
-func (ps *Producer) recordsLostToCrashes() float64 {
-	e := ps.CrashEffects
+func (p *Producer) recordsLostToCrashes() float64 {
+	e := p.CrashEffects
 	if e == nil {
 		return 0
 	}
 	records := e.GeneratedRate.Integral(sim.Never) - e.SurvivingRate.Integral(sim.Never) + e.StalledRecordsLostBy(sim.Never)
-	if ps.Backlog != nil {
-		records += ps.Backlog.CrashedRecords
+	if p.Backlog != nil {
+		records += p.Backlog.CrashedRecords
 	}
 	return records
 }

@@ -18,6 +18,6 @@
 //   - oversized.go, crash.go and synchronous.go reduce the records that producers send.
 //   - quota.go, link.go and connections.go add limits, and write_limit.go runs the send queues under them.
 //   - stalls.go collects the stalls of each client, and buffer.go finds when they fill its Buffer.
-//   - outcomes.go counts the dropped, expired and delayed records, and topic_counts.go divides them among topics.
-//   - producer.go holds the resulting state.
+//   - undelivered.go counts the dropped, expired and delayed records, and topic_counts.go divides them among topics.
+//   - producer.go holds the resulting state, and outcome.go is the view of it from which results are computed.
 package producers

@@ -74,12 +74,12 @@ type LinkDelay struct {
 // addStallLatency adds the latencies of a stall's records, which are spread evenly between two bounds.
 // regions.late and regions.delay read the latency of a producer with a location, so it gets a finer
 // distribution, and one without the records that it drops.
-func (ps *Producer) addStallLatency(x *WriteStall, shortest, longest time.Duration, records, expired, unmeasured float64) {
-	if ps.Spec.Location == nil {
-		backlog.AddUniformDistribution(&ps.Latency, shortest, longest, records-max(expired, unmeasured))
+func (p *Producer) addStallLatency(x *WriteStall, shortest, longest time.Duration, records, expired, unmeasured float64) {
+	if p.Spec.Location == nil {
+		backlog.AddUniformDistribution(&p.Latency, shortest, longest, records-max(expired, unmeasured))
 		return
 	}
-	AddFineUniformDistribution(&ps.Latency, shortest, longest, records-max(expired+ps.droppedDuring(x), unmeasured))
+	AddFineUniformDistribution(&p.Latency, shortest, longest, records-max(expired+p.droppedDuring(x), unmeasured))
 }
 
 // AddFineUniformDistribution is like AddUniformDistribution, whose 8 points put the maximum 6 % of the

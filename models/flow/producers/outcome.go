@@ -151,23 +151,3 @@ func (o Outcome) SampleBuffers(times []sim.Time) []BufferSample {
 	}
 	return samples
 }
-
-// Delay returns how long the records of stalls wait in the buffer. It leaves out the
-// records that arrive while the buffer is full. last is the latest possible end of the run.
-func (b *Buffer) Delay(loadEnd, last sim.Time) *stats.Sketch {
-	delay := new(stats.Sketch)
-	for _, stalls := range b.OverlappingStalls() {
-		full := b.FullPeriodsOf(stalls, loadEnd)
-		for _, x := range stalls {
-			until := min(x.StallsNewRecordsUntil, loadEnd)
-			if len(full) > 0 {
-				until = min(until, full[0].From)
-			}
-			if end := min(x.To, last); until > x.From {
-				records := x.RecordFraction * b.OfferedRecords(x.From, until)
-				AddFineUniformDistribution(delay, end.Sub(until), end.Sub(x.From), records)
-			}
-		}
-	}
-	return delay
-}

@@ -99,8 +99,8 @@ func (st *Stage) recordsSentBy(index int) (n float64) {
 }
 
 // RejectedRecords returns how many records the application has seen fail as too large by now.
-func (ps *Producer) RejectedRecords(now sim.Time) (n float64) {
-	for _, s := range ps.oversizedStreams {
+func (p *Producer) RejectedRecords(now sim.Time) (n float64) {
+	for _, s := range p.oversizedStreams {
 		_, reported := s.OversizedRecords(0, now)
 		n += reported
 	}

@@ -27,25 +27,25 @@ type Producer struct {
 }
 
 // OfferedRecords returns how many records the producer offers between two times.
-func (ps *Producer) OfferedRecords(from, to sim.Time) float64 {
-	return ps.RateCurve.Integral(to) - ps.RateCurve.Integral(from)
+func (p *Producer) OfferedRecords(from, to sim.Time) float64 {
+	return p.RateCurve.Integral(to) - p.RateCurve.Integral(from)
 }
 
 // GeneratedRecords returns how many records the application generates between two times, including
 // those that the brokers do not accept.
-func (ps *Producer) GeneratedRecords(from, to sim.Time) float64 {
-	if e := ps.CrashEffects; e != nil {
+func (p *Producer) GeneratedRecords(from, to sim.Time) float64 {
+	if e := p.CrashEffects; e != nil {
 		return e.GeneratedRate.Integral(to) - e.GeneratedRate.Integral(from)
 	}
-	if ps.Backlog == nil {
-		return ps.OfferedRecords(from, to)
+	if p.Backlog == nil {
+		return p.OfferedRecords(from, to)
 	}
-	return ps.Backlog.OfferedRate.Integral(to) - ps.Backlog.OfferedRate.Integral(from)
+	return p.Backlog.OfferedRate.Integral(to) - p.Backlog.OfferedRate.Integral(from)
 }
 
 // UnacceptedRecords returns how many of the records offered so far quotas and write limits have held back.
-func (ps *Producer) UnacceptedRecords(now sim.Time) (records float64) {
-	for _, c := range append([]*Producer{ps}, ps.limitedClients...) {
+func (p *Producer) UnacceptedRecords(now sim.Time) (records float64) {
+	for _, c := range append([]*Producer{p}, p.limitedClients...) {
 		if c.Backlog != nil {
 			records += c.Backlog.OfferedRate.Integral(now) - c.RateCurve.Integral(now)
 		}
@@ -55,18 +55,18 @@ func (ps *Producer) UnacceptedRecords(now sim.Time) (records float64) {
 
 // StalledRecords returns how many records wait for stalled partitions now, and how many have failed since
 // before, if the buffer had no limit.
-func (ps *Producer) StalledRecords(before, now sim.Time) (waiting, failed float64) {
-	for _, x := range ps.WriteStalls {
+func (p *Producer) StalledRecords(before, now sim.Time) (waiting, failed float64) {
+	for _, x := range p.WriteStalls {
 		if now < x.From || before >= x.To {
 			continue
 		}
 		timeout := [...]sim.Time{
-			effects.WaitsInBuffer:      sim.Time(ps.Spec.Config.DeliveryTimeout),
+			effects.WaitsInBuffer:      sim.Time(p.Spec.Config.DeliveryTimeout),
 			effects.WaitsForCommit:     sim.Never,
 			effects.FailsInTransaction: 0,
 		}[x.Kind]
 		joinedBy := func(at sim.Time) float64 {
-			return float64(x.RecordFraction * ps.OfferedRecords(x.From, max(x.From, min(at, x.StallsNewRecordsUntil))))
+			return float64(x.RecordFraction * p.OfferedRecords(x.From, max(x.From, min(at, x.StallsNewRecordsUntil))))
 		}
 		if failed += joinedBy(min(now, x.To)-timeout) - joinedBy(before-timeout); now < x.To {
 			waiting += joinedBy(now) - joinedBy(now-timeout)
@@ -76,24 +76,24 @@ func (ps *Producer) StalledRecords(before, now sim.Time) (waiting, failed float6
 }
 
 // UnacknowledgedRecords returns how many of the records offered so far have failed or still wait in a stall.
-func (ps *Producer) UnacknowledgedRecords(now sim.Time) float64 {
-	sum := ps.CrashEffects.StalledRecordsLostBy(now) + ps.RejectedRecords(now)
-	for _, c := range ps.limitedClients {
+func (p *Producer) UnacknowledgedRecords(now sim.Time) float64 {
+	sum := p.CrashEffects.StalledRecordsLostBy(now) + p.RejectedRecords(now)
+	for _, c := range p.limitedClients {
 		sum += c.Backlog.OfferedRate.Integral(now) - c.RateCurve.Integral(now)
 	}
-	for _, h := range ps.DropPeriods {
+	for _, h := range p.DropPeriods {
 		if h.From < now {
-			sum += ps.OfferedRecords(h.From, min(h.To, now))
+			sum += p.OfferedRecords(h.From, min(h.To, now))
 		}
 	}
-	drops := timespan.Union(ps.DropPeriods)
-	for _, x := range ps.WriteStalls {
+	drops := timespan.Union(p.DropPeriods)
+	for _, x := range p.WriteStalls {
 		if now >= x.To {
-			sum += ps.expiredRecords(&x, drops)
+			sum += p.expiredRecords(&x, drops)
 			continue
 		}
 		for _, admitted := range timespan.Subtract([]timespan.Span{{From: x.From, To: min(now, x.StallsNewRecordsUntil)}}, drops) {
-			sum += float64(x.RecordFraction * ps.OfferedRecords(admitted.From, admitted.To))
+			sum += float64(x.RecordFraction * p.OfferedRecords(admitted.From, admitted.To))
 		}
 	}
 	return sum

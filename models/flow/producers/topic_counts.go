@@ -11,11 +11,11 @@ import (
 )
 
 // outcomesOfTopic returns the counts of the topic at a position among the producer's topics.
-func (ps *Producer) outcomesOfTopic(position int) *sendqueue.TopicOutcome {
-	if ps.outcomesByTopic == nil {
-		ps.outcomesByTopic = make([]sendqueue.TopicOutcome, len(ps.Spec.TopicIndexes()))
+func (p *Producer) outcomesOfTopic(position int) *sendqueue.TopicOutcome {
+	if p.outcomesByTopic == nil {
+		p.outcomesByTopic = make([]sendqueue.TopicOutcome, len(p.Spec.TopicIndexes()))
 	}
-	return &ps.outcomesByTopic[position]
+	return &p.outcomesByTopic[position]
 }
 
 // A topicMix divides the records of a stall among the producer's topics. It lists only the stalled
@@ -33,9 +33,9 @@ type topicWeight struct {
 func (m topicMix) clone() topicMix { return topicMix{slices.Clone(m.weights), m.totalWeight} }
 
 // attributeToTopics divides the outcomes of a stall's records among the stalled topics.
-func (ps *Producer) attributeToTopics(x *WriteStall, o sendqueue.TopicOutcome) {
+func (p *Producer) attributeToTopics(x *WriteStall, o sendqueue.TopicOutcome) {
 	for _, t := range x.topics.weights {
-		ps.outcomesOfTopic(t.position).AddScaled(o, t.weight/x.topics.totalWeight)
+		p.outcomesOfTopic(t.position).AddScaled(o, t.weight/x.topics.totalWeight)
 	}
 }
 
@@ -49,22 +49,22 @@ func topicMixOf(p *setup.Scenario, s *recordstream.Stream) topicMix {
 
 // ClientCountsByTopic divides the records that a producer generates, and those that its clients do not
 // get acknowledged, among its topics.
-func (ps *Producer) ClientCountsByTopic() []tally.TopicRecords {
-	counts := make([]tally.TopicRecords, len(ps.Spec.TopicIndexes()))
-	topics, total := float64(len(counts)), &ps.recordCounts
+func (p *Producer) ClientCountsByTopic() []tally.TopicRecords {
+	counts := make([]tally.TopicRecords, len(p.Spec.TopicIndexes()))
+	topics, total := float64(len(counts)), &p.recordCounts
 	var sum sendqueue.TopicOutcome
 	for k := range counts {
-		sum.AddScaled(*ps.outcomesOfTopic(k), 1)
+		sum.AddScaled(*p.outcomesOfTopic(k), 1)
 	}
 	divide := func(records int64, weightOf func(o *sendqueue.TopicOutcome) float64) []int64 {
-		return rounding.DivideByWeight(records, ps.outcomesByTopic, weightOf)
+		return rounding.DivideByWeight(records, p.outcomesByTopic, weightOf)
 	}
 	// A full buffer and a dead instance affect all topics alike.
-	lostToCrashes := ps.recordsLostToCrashes()
+	lostToCrashes := p.recordsLostToCrashes()
 	offeredWhileDown := max(0, lostToCrashes-sum.Crashed) / topics
 
 	evenly := func(*sendqueue.TopicOutcome) float64 { return 1 }
-	generated := divide(rounding.ToInt(ps.GeneratedRecords(0, ps.RateCurve.End())), evenly)
+	generated := divide(rounding.ToInt(p.GeneratedRecords(0, p.RateCurve.End())), evenly)
 	dropped := divide(total.LostToFullBuffer, evenly)
 	expired := divide(total.LostExpired, func(o *sendqueue.TopicOutcome) float64 { return o.Expired })
 	pending := divide(total.InFlightAtEnd, func(o *sendqueue.TopicOutcome) float64 { return o.Pending })

@@ -49,7 +49,8 @@ func TestProducerFailsOverAndBack(t *testing.T) {
 		{"some partitions still acknowledge", []effects.StreamStall{stall(0.5, 600, 1200)}, nil},
 		{"long outage", []effects.StreamStall{stall(1, 600, 1200)}, []timespan.Span{flowtest.Seconds(630, 1500)}},
 		{
-			"another stall delays the return", []effects.StreamStall{stall(1, 600, 1200), stall(0.5, 1400, 1410)},
+			"another stall delays the return",
+			[]effects.StreamStall{stall(1, 600, 1200), stall(0.5, 1400, 1410)},
 			[]timespan.Span{flowtest.Seconds(630, 1710)},
 		},
 	} {

@@ -11,7 +11,8 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// computeOutcomes computes whether stalled records are eventually acknowledged, dropped or expired.
+// computeOutcomes computes whether stalled records are eventually acknowledged, dropped or expired. It then
+// merges the clients of each producer.
 func (st *Stage) computeOutcomes() {
 	for client, stalls := range st.stallsByClient() {
 		st.producers[client].WriteStalls = stalls
@@ -43,88 +44,88 @@ func (st *Stage) computeOutcomes() {
 // computeStalledRecordOutcomes computes the outcome of stalled records. Records are dropped while the buffer is
 // full and expire after the delivery timeout. Records that still wait at the end of the run count
 // as in flight. Records of the warm-up have no latency (countAckedBatch in models/batch).
-func (ps *Producer) computeStalledRecordOutcomes(warmupEnd, loadEnd, last sim.Time) {
-	buf := ps.Buffer()
+func (p *Producer) computeStalledRecordOutcomes(warmupEnd, loadEnd, last sim.Time) {
+	buf := p.Buffer()
 	for _, stalls := range buf.OverlappingStalls() {
 		drops, lost, left := dropPeriodsOf(buf.FullPeriodsOf(stalls, loadEnd)), 0.0, 0.0
-		ps.DropPeriods = append(ps.DropPeriods, drops...)
+		p.DropPeriods = append(p.DropPeriods, drops...)
 		for _, x := range stalls {
 			endless := x.To > last
 			if x = x.clampTo(loadEnd); endless {
 				x.To = last
 			}
-			n, expired := x.RecordFraction*ps.OfferedRecords(x.From, x.StallsNewRecordsUntil), ps.expiredRecords(&x, drops)
+			n, expired := x.RecordFraction*p.OfferedRecords(x.From, x.StallsNewRecordsUntil), p.expiredRecords(&x, drops)
 			lost += expired
-			ps.attributeToTopics(&x, sendqueue.TopicOutcome{Expired: expired})
+			p.attributeToTopics(&x, sendqueue.TopicOutcome{Expired: expired})
 			measuredFrom := max(x.From, min(warmupEnd, x.StallsNewRecordsUntil))
-			unmeasured := float64(x.RecordFraction * ps.OfferedRecords(x.From, measuredFrom))
-			ps.DelayedRecords += n - unmeasured
+			unmeasured := float64(x.RecordFraction * p.OfferedRecords(x.From, measuredFrom))
+			p.DelayedRecords += n - unmeasured
 			if endless {
-				pending := max(0, n-ps.droppedDuring(&x)-expired)
+				pending := max(0, n-p.droppedDuring(&x)-expired)
 				left += pending
-				ps.attributeToTopics(&x, sendqueue.TopicOutcome{Pending: pending})
+				p.attributeToTopics(&x, sendqueue.TopicOutcome{Pending: pending})
 				continue
 			}
-			if ps.CrashEffects.hasCrashAt(x.To) { // The records are never acknowledged, so they have no latency.
+			if p.CrashEffects.hasCrashAt(x.To) { // The records are never acknowledged, so they have no latency.
 				continue
 			}
 			longest := x.To.Sub(measuredFrom)
 			if x.Kind == effects.WaitsInBuffer { // Older records have expired.
-				longest = min(longest, ps.Spec.Config.DeliveryTimeout)
+				longest = min(longest, p.Spec.Config.DeliveryTimeout)
 			}
-			ps.addStallLatency(&x, min(longest, x.To.Sub(x.StallsNewRecordsUntil)), longest, n, expired, unmeasured)
+			p.addStallLatency(&x, min(longest, x.To.Sub(x.StallsNewRecordsUntil)), longest, n, expired, unmeasured)
 		}
-		ps.recordCounts.LostExpired += rounding.ToInt(lost)
-		ps.recordCounts.InFlightAtEnd += rounding.ToInt(left)
+		p.recordCounts.LostExpired += rounding.ToInt(lost)
+		p.recordCounts.InFlightAtEnd += rounding.ToInt(left)
 	}
 }
 
 // expiredRecords returns how many records expire during a stall. Records offered in the given drop
 // periods, which are sorted, never enter the buffer.
-func (ps *Producer) expiredRecords(x *WriteStall, drops []timespan.Span) float64 {
+func (p *Producer) expiredRecords(x *WriteStall, drops []timespan.Span) float64 {
 	if x.Kind == effects.FailsInTransaction {
-		return float64(x.RecordFraction*ps.OfferedRecords(x.From, x.StallsNewRecordsUntil)) - ps.droppedDuring(x)
+		return float64(x.RecordFraction*p.OfferedRecords(x.From, x.StallsNewRecordsUntil)) - p.droppedDuring(x)
 	}
-	limit := ps.Spec.Config.DeliveryTimeout
+	limit := p.Spec.Config.DeliveryTimeout
 	if x.Kind == effects.WaitsForCommit || limit == scenario.Forever || x.To.Sub(x.From) <= limit {
 		return 0
 	}
-	records, cutoff := 0.0, batching.ExpiryCutoff(ps.Spec, x.Span, x.batches.recordGap)
+	records, cutoff := 0.0, batching.ExpiryCutoff(p.Spec, x.Span, x.batches.recordGap)
 	for _, admitted := range timespan.Subtract([]timespan.Span{{From: x.From, To: min(x.StallsNewRecordsUntil, cutoff)}}, drops) {
 		if len(drops) > 0 && admitted.From > drops[0].From { // These records wait for space before their timeout starts.
-			admitted.To = min(admitted.To, cutoff.Add(-ps.Spec.Config.MaxBlock))
+			admitted.To = min(admitted.To, cutoff.Add(-p.Spec.Config.MaxBlock))
 		}
 		if admitted.To > admitted.From {
-			records += ps.OfferedRecords(admitted.From, admitted.To)
+			records += p.OfferedRecords(admitted.From, admitted.To)
 		}
 	}
 	return x.RecordFraction * records
 }
 
 // droppedDuring returns how many of a stall's records are dropped because the buffer is full.
-func (ps *Producer) droppedDuring(x *WriteStall) (records float64) {
+func (p *Producer) droppedDuring(x *WriteStall) (records float64) {
 	joining := timespan.Span{From: x.From, To: x.StallsNewRecordsUntil}
-	for _, full := range timespan.Intersect([]timespan.Span{joining}, timespan.Union(ps.DropPeriods)) {
-		records += float64(x.RecordFraction * ps.OfferedRecords(full.From, full.To))
+	for _, full := range timespan.Intersect([]timespan.Span{joining}, timespan.Union(p.DropPeriods)) {
+		records += float64(x.RecordFraction * p.OfferedRecords(full.From, full.To))
 	}
 	return records
 }
 
 // addBacklogEffects adds the losses and latency caused by a backlog to those caused by incidents.
-func (ps *Producer) addBacklogEffects() {
-	h := ps.Backlog
+func (p *Producer) addBacklogEffects() {
+	h := p.Backlog
 	if h == nil {
 		return
 	}
-	ps.recordCounts.LostToFullBuffer += int64(h.DroppedRecords)
-	ps.recordCounts.LostExpired += int64(h.ExpiredRecords)
-	ps.recordCounts.InFlightAtEnd += int64(h.QueuedRecords)
-	ps.recordCounts.WrittenButReportedFailed += int64(h.PhantomRecords)
+	p.recordCounts.LostToFullBuffer += int64(h.DroppedRecords)
+	p.recordCounts.LostExpired += int64(h.ExpiredRecords)
+	p.recordCounts.InFlightAtEnd += int64(h.QueuedRecords)
+	p.recordCounts.WrittenButReportedFailed += int64(h.PhantomRecords)
 	for position, o := range h.OutcomesByTopic {
-		ps.outcomesOfTopic(position).AddScaled(o, 1)
+		p.outcomesOfTopic(position).AddScaled(o, 1)
 	}
-	ps.Latency.Merge(&h.Latency)
-	ps.DelayedRecords += h.DelayedRecords
+	p.Latency.Merge(&h.Latency)
+	p.DelayedRecords += h.DelayedRecords
 }
 
 // droppedRecords returns how many records a producer client drops because its buffer is full.
@@ -146,33 +147,33 @@ func (st *Stage) droppedRecords(client int) int64 {
 }
 
 // merge adds the results of other, which is the same producer's client for another cluster.
-func (ps *Producer) merge(other *Producer) {
-	ps.recordCounts.LostToFullBuffer += other.recordCounts.LostToFullBuffer
-	ps.recordCounts.LostExpired += other.recordCounts.LostExpired
-	ps.recordCounts.InFlightAtEnd += other.recordCounts.InFlightAtEnd
-	ps.recordCounts.WrittenButReportedFailed += other.recordCounts.WrittenButReportedFailed
+func (p *Producer) merge(other *Producer) {
+	p.recordCounts.LostToFullBuffer += other.recordCounts.LostToFullBuffer
+	p.recordCounts.LostExpired += other.recordCounts.LostExpired
+	p.recordCounts.InFlightAtEnd += other.recordCounts.InFlightAtEnd
+	p.recordCounts.WrittenButReportedFailed += other.recordCounts.WrittenButReportedFailed
 	for position, o := range other.outcomesByTopic {
-		ps.outcomesOfTopic(position).AddScaled(o, 1)
+		p.outcomesOfTopic(position).AddScaled(o, 1)
 	}
-	if ps.CrashEffects != nil {
-		ps.CrashEffects.stalledLosses = append(ps.CrashEffects.stalledLosses, other.CrashEffects.stalledLosses...)
+	if p.CrashEffects != nil {
+		p.CrashEffects.stalledLosses = append(p.CrashEffects.stalledLosses, other.CrashEffects.stalledLosses...)
 	}
 	if other.Backlog != nil {
-		merged := sendqueue.Outcome{OfferedRate: ps.RateCurve}
-		if ps.Backlog != nil {
-			merged = *ps.Backlog
+		merged := sendqueue.Outcome{OfferedRate: p.RateCurve}
+		if p.Backlog != nil {
+			merged = *p.Backlog
 		}
 		merged.ThrottledTime += other.Backlog.ThrottledTime
-		ps.Backlog = &merged
-		if ps.Spec.Arrivals != scenario.SendAfterAck { // It sends fewer records instead of leaving them unacknowledged.
-			ps.limitedClients = append(ps.limitedClients, other)
+		p.Backlog = &merged
+		if p.Spec.Arrivals != scenario.SendAfterAck { // It sends fewer records instead of leaving them unacknowledged.
+			p.limitedClients = append(p.limitedClients, other)
 		}
 	}
-	ps.Latency.Merge(&other.Latency)
-	ps.DelayedRecords += other.DelayedRecords
+	p.Latency.Merge(&other.Latency)
+	p.DelayedRecords += other.DelayedRecords
 	for _, x := range other.WriteStalls {
 		x.topics = x.topics.clone()
-		ps.WriteStalls = append(ps.WriteStalls, x)
+		p.WriteStalls = append(p.WriteStalls, x)
 	}
-	ps.DropPeriods = append(ps.DropPeriods, other.DropPeriods...)
+	p.DropPeriods = append(p.DropPeriods, other.DropPeriods...)
 }
