@@ -15,7 +15,7 @@
 //   - the warnings of the run.
 //
 // Only methods of Stage see the Input. They create the groups (prepare.go) and run them (simulate.go). Everything
-// else works on one Group, and receives from other stages only the values or functions in its own fields.
+// else works on one Group, and can use only those parts of other stages that its own fields hold.
 //
 // # The core
 //

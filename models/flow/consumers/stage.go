@@ -33,7 +33,7 @@ type Input struct {
 	Calls       *calls.Stage
 }
 
-// A Stage holds the state of this stage in one run.
+// A Stage holds the groups of one run. Call Reset, Simulate, FinishRemoteReads and ApplyCacheEviction, in this order.
 type Stage struct {
 	Input
 	groups        []*Group
@@ -42,8 +42,10 @@ type Stage struct {
 	newObserver   func(group int, v *View) Observer // nil if the groups are not observed
 }
 
+// Groups returns the simulated groups, indexed like those of the scenario.
 func (st *Stage) Groups() []*Group { return st.groups }
 
+// NodePools returns the nodes on which the groups' pods have run.
 func (st *Stage) NodePools() *nodes.NodePools { return st.nodePools }
 
 // Reset discards the groups and their observers, and empties the node pools.

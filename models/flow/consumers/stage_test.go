@@ -39,7 +39,7 @@ func simulateStage(t *testing.T, st *Stage) []*Group {
 	if err := st.Simulate(); err != nil {
 		t.Fatal(err)
 	}
-	return st.Groups()
+	return st.groups
 }
 
 // TestReadOutageDelaysForwardedRecords blocks all partitions of a forwarding group from minute 10 to minute 20.

@@ -5,7 +5,7 @@
 //   - locks.go owns the records that stopped members have acquired.
 //   - collapse.go decides when a busy partition gets a random backlog. It reads samples of the batch model.
 //   - state.go returns the outages during which the group's state cannot be written. It reads the broker
-//     faults and the placement of replicas, and draws from the incidents when a partition's next record arrives.
+//     faults, the placement of replicas and, from the incidents, when a partition's next record arrives.
 package sharegroup
 
 import (
