@@ -12,7 +12,8 @@
 //   - model.go builds the setup.Scenario that all runs share.
 //   - simulation.go gives each stage its input, and runs those up to the producers.
 //   - passes.go adds services and consumer groups, and repeats a run whose groups feed back into its load.
-//   - run.go, summary.go, recording.go and sampled_incident.go return the results that callers ask for.
+//   - run.go, summary.go, recording.go and sampled_incident.go run the remaining stages for the result that a
+//     caller asks for.
 //
 // TestFlowModelAccuracy in package models compares the flow model with the batch model.
 package flow

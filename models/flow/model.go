@@ -26,9 +26,7 @@ func New(spec *scenario.Spec) *Model {
 // NewWithKeyDistributionCache is like New but reuses cached key distributions, which is faster for many
 // scenarios with the same keys.
 func NewWithKeyDistributionCache(spec *scenario.Spec, keyShares *workload.PartitionFractionCache) *Model {
-	p := setup.New(spec, keyShares, func(p *setup.Scenario, producer int) *workload.Curve {
-		return calls.OfferedRateCurveOf(p, producer)
-	})
+	p := setup.New(spec, keyShares, calls.OfferedRateCurveOf)
 	forwarding.AddPublishedRecords(p)
 	producers.AddQuotas(p)
 	p.BusyConnectionsByCluster = degradation.EstimateBusyConnections(p)

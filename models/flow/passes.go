@@ -12,63 +12,64 @@ import (
 )
 
 // simulatePass runs the broker faults, the services and the consumer groups of one run.
-func (r *Runner) simulatePass(ctx context.Context, p *setup.Scenario, number, turn int) (*simulation, error) {
-	d := r.startPass(ctx, p, number, turn)
-	if err := d.simulateBrokerFaults(); err != nil {
+func (r *Runner) simulatePass(ctx context.Context, p *setup.Scenario, number, forcedSample int) (*simulation, error) {
+	s := r.startPass(ctx, p, number, forcedSample)
+	if err := s.simulateBrokerFaults(); err != nil {
 		return nil, err
 	}
-	if d.ServiceModel != nil {
-		withActualRates, err := d.calls.Simulate(p)
+	if s.ServiceModel != nil {
+		withActualRates, err := s.calls.Simulate(p)
 		if err != nil {
 			return nil, err
 		}
-		if first := d; withActualRates != nil {
-			d = r.startPass(ctx, withActualRates, number, turn)
-			d.calls.KeepServiceRun(first.calls.ServiceRun())
-			if err := d.simulateBrokerFaults(); err != nil {
+		if first := s; withActualRates != nil {
+			s = r.startPass(ctx, withActualRates, number, forcedSample)
+			s.calls.KeepServiceRun(first.calls.ServiceRun())
+			if err := s.simulateBrokerFaults(); err != nil {
 				return nil, err
 			}
 		}
-		d.Warn(d.calls.ServiceBacklogWarnings()...)
+		s.Warn(s.calls.ServiceBacklogWarnings()...)
 	}
-	if err := d.estimateOutputOfPooledGroups(); err != nil {
+	if err := s.estimateOutputOfPooledGroups(); err != nil {
 		return nil, err
 	}
-	if err := d.consumers.Simulate(); err != nil {
+	if err := s.consumers.Simulate(); err != nil {
 		return nil, err
 	}
-	if err := d.regions.MeasureMirrorLags(); err != nil {
+	if err := s.regions.MeasureMirrorLags(); err != nil {
 		return nil, err
 	}
-	d.Warn(slices.Concat(d.QuotaWarnings, d.faults.CrashWarnings(), limitations.CombinationWarnings(d.Spec))...)
-	d.uploads.Finish(d.disks.LogSizes)
-	d.consumers.FinishRemoteReads()
-	return d, d.consumers.ApplyCacheEviction()
+	s.Warn(slices.Concat(s.QuotaWarnings, s.faults.CrashWarnings(), limitations.CombinationWarnings(s.Spec))...)
+	s.uploads.Finish(s.disks.LogSizes)
+	s.consumers.FinishRemoteReads()
+	return s, s.consumers.ApplyCacheEviction()
 }
 
-// startPass returns the initial state of a pass over a replication.
+// startPass returns the initial state of a pass over a replication. If forcedSample is not 0, it selects the
+// batch model run that provides the first incident.
 func (r *Runner) startPass(ctx context.Context, p *setup.Scenario, number, forcedSample int) *simulation {
-	d := newSimulation(ctx, p, r.sampler, number)
-	d.incidents.ForceFirstSample(forcedSample)
+	s := newSimulation(ctx, p, r.sampler, number)
+	s.incidents.ForceFirstSample(forcedSample)
 	if r.observe != nil {
-		r.observe(d)
+		r.observe(s)
 	}
-	return d
+	return s
 }
 
 // simulate runs one replication. It is repeated if the groups loaded their services differently than the
 // service model assumed.
 func (r *Runner) simulate(ctx context.Context, number, forcedSample int) (*simulation, error) {
-	sm, err := r.simulateWithPublishedRecords(ctx, number, forcedSample)
+	s, err := r.simulateWithPublishedRecords(ctx, number, forcedSample)
 	if err != nil {
 		return nil, err
 	}
-	activity := sm.consumers.ActivityForSecondPass()
+	activity := s.consumers.ActivityForSecondPass()
 	if activity == nil {
-		return sm, nil
+		return s, nil
 	}
 	p := &r.model.precomputed
-	p = calls.WithPublishRates(p, sm.PublishingGroups.ProcessedRateByGroup, p.ServiceModel.BaselinePublishRate)
+	p = calls.WithPublishRates(p, s.PublishingGroups.ProcessedRateByGroup, p.ServiceModel.BaselinePublishRate)
 	p.ActivityByGroup = activity
 	return r.simulatePass(ctx, p, number, forcedSample)
 }
@@ -79,16 +80,14 @@ func (r *Runner) simulate(ctx context.Context, number, forcedSample int) (*simul
 func (r *Runner) simulateWithPublishedRecords(ctx context.Context, number, forcedSample int) (*simulation, error) {
 	p := &r.model.precomputed
 	for repeats := p.PublishingGroups.ChainLength; ; repeats-- {
-		sm, err := r.simulatePass(ctx, p, number, forcedSample)
+		s, err := r.simulatePass(ctx, p, number, forcedSample)
 		if err != nil || repeats == 0 {
-			return sm, err
+			return s, err
 		}
-		rates := forwarding.ProcessedRates(sm.Scenario, sm.Streams, sm.consumers.ForwardBacklogs())
-		hasLagged := slices.ContainsFunc(sm.consumers.Groups(), func(g *consumers.Group) bool {
-			return len(g.ForwardBacklog.Samples) > 0
-		})
+		rates := forwarding.ProcessedRates(s.Scenario, s.Streams, s.consumers.ForwardBacklogs())
+		hasLagged := slices.ContainsFunc(s.consumers.Outcomes(), func(g consumers.Outcome) bool { return len(g.ForwardBacklog()) > 0 })
 		if !hasLagged && forwarding.HaveEqualTotals(rates, p.PublishingGroups.ProcessedRateByGroup) {
-			return sm, nil
+			return s, nil
 		}
 		p = calls.WithPublishRates(p, rates, p.ServiceModel.BaselinePublishRate)
 	}

@@ -24,18 +24,18 @@ func (m *Model) NewRunner(sampler *impact.Sampler) *Runner {
 // of the scenario with its own seed. Run returns an error if ctx is canceled or if the batch model
 // cannot simulate a fault.
 func (r *Runner) Run(ctx context.Context, number int) (result.Replication, error) {
-	sm, err := r.simulate(ctx, number, 0)
+	s, err := r.simulate(ctx, number, 0)
 	if err != nil {
 		return result.Replication{}, err
 	}
-	return sm.finish(number)
+	return s.finish(number)
 }
 
 // finish runs the stages that follow the last pass, and returns the complete result.
-func (sm *simulation) finish(number int) (result.Replication, error) {
-	if err := sm.latency.Estimate(); err != nil {
+func (s *simulation) finish(number int) (result.Replication, error) {
+	if err := s.latency.Estimate(); err != nil {
 		return result.Replication{}, err
 	}
-	sm.cleaners.DiscardIfOutdated()
-	return sm.results.Replication(number)
+	s.cleaners.DiscardIfOutdated()
+	return s.results.Replication(number)
 }

@@ -23,13 +23,7 @@ func (r *Runner) FirstIncidentOfSummarizedRun(ctx context.Context, number int) (
 }
 
 func (r *Runner) firstIncident(ctx context.Context, number, forcedSample int) (*SampledIncident, error) {
-	d := newSimulation(ctx, &r.model.precomputed, r.sampler, number)
-	d.incidents.ForceFirstSample(forcedSample)
-	err := d.simulateBrokerFaults()
-	if d.incidents.FirstIncident() != nil {
-		x := &d.incidents.FirstIncident().Incident
-		x.FullDiskBrokers = d.incidents.FullDiskBrokers(x)
-		x.IsObjectStoreDown = d.ClusterLifetime > 0 && len(x.FullDiskBrokers) > 0 // Nothing else fills a disk in the yearly model.
-	}
-	return d.incidents.FirstIncident(), err
+	s := r.startPass(ctx, &r.model.precomputed, number, forcedSample)
+	err := s.simulateBrokerFaults()
+	return s.incidents.FirstIncident(), err
 }

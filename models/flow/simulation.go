@@ -53,95 +53,95 @@ type simulation struct {
 }
 
 // connect gives each stage its input.
-func (sm *simulation) connect() {
-	sm.faults.Input = faults.Input{Run: &sm.Run}
-	sm.cleaners.Input = cleaners.Input{Run: &sm.Run, Faults: &sm.faults}
-	sm.load.Input = load.Input{Run: &sm.Run, Faults: &sm.faults, Cleaners: &sm.cleaners}
-	sm.uploads.Input = uploads.Input{Run: &sm.Run, Faults: &sm.faults, Load: &sm.load}
-	sm.disks.Input = disks.Input{Run: &sm.Run, Faults: &sm.faults, Cleaners: &sm.cleaners, Uploads: &sm.uploads}
-	sm.catchUp.Input = catchup.Input{Run: &sm.Run, Faults: &sm.faults, Load: &sm.load, Disks: &sm.disks}
-	sm.effects.Input = effects.Input{Run: &sm.Run}
-	sm.incidents.Input = incidents.Input{Run: &sm.Run, Faults: &sm.faults, CatchUp: &sm.catchUp, Effects: &sm.effects}
-	sm.degradation.Input = degradation.Input{Run: &sm.Run, Faults: &sm.faults, Effects: &sm.effects, Incidents: &sm.incidents}
-	sm.overload.Input = overload.Input{
-		Run: &sm.Run, Faults: &sm.faults, Load: &sm.load, Effects: &sm.effects, Degradation: &sm.degradation,
+func (s *simulation) connect() {
+	s.faults.Input = faults.Input{Run: &s.Run}
+	s.cleaners.Input = cleaners.Input{Run: &s.Run, Faults: &s.faults}
+	s.load.Input = load.Input{Run: &s.Run, Faults: &s.faults, Cleaners: &s.cleaners}
+	s.uploads.Input = uploads.Input{Run: &s.Run, Faults: &s.faults, Load: &s.load}
+	s.disks.Input = disks.Input{Run: &s.Run, Faults: &s.faults, Cleaners: &s.cleaners, Uploads: &s.uploads}
+	s.catchUp.Input = catchup.Input{Run: &s.Run, Faults: &s.faults, Load: &s.load, Disks: &s.disks}
+	s.effects.Input = effects.Input{Run: &s.Run}
+	s.incidents.Input = incidents.Input{Run: &s.Run, Faults: &s.faults, CatchUp: &s.catchUp, Effects: &s.effects}
+	s.degradation.Input = degradation.Input{Run: &s.Run, Faults: &s.faults, Effects: &s.effects, Incidents: &s.incidents}
+	s.overload.Input = overload.Input{
+		Run: &s.Run, Faults: &s.faults, Load: &s.load, Effects: &s.effects, Degradation: &s.degradation,
 	}
-	sm.producers.Input = producers.Input{
-		Run: &sm.Run, Faults: &sm.faults, Effects: &sm.effects, Degradation: &sm.degradation, Overload: &sm.overload,
+	s.producers.Input = producers.Input{
+		Run: &s.Run, Faults: &s.faults, Effects: &s.effects, Degradation: &s.degradation, Overload: &s.overload,
 	}
-	sm.transactions.Input = transactions.Input{
-		Run: &sm.Run, Faults: &sm.faults, Effects: &sm.effects, Incidents: &sm.incidents, Producers: &sm.producers,
+	s.transactions.Input = transactions.Input{
+		Run: &s.Run, Faults: &s.faults, Effects: &s.effects, Incidents: &s.incidents, Producers: &s.producers,
 	}
-	sm.standby.Input = standby.Input{Run: &sm.Run, Effects: &sm.effects, Producers: &sm.producers}
-	sm.calls.Input = calls.Input{Run: &sm.Run, Faults: &sm.faults, Degradation: &sm.degradation, Producers: &sm.producers}
-	sm.consumers.Input = consumers.Input{
-		Run: &sm.Run, Faults: &sm.faults, Cleaners: &sm.cleaners, Load: &sm.load, Uploads: &sm.uploads, Disks: &sm.disks,
-		Effects: &sm.effects, Incidents: &sm.incidents, Degradation: &sm.degradation, Producers: &sm.producers,
-		Standby: &sm.standby, Calls: &sm.calls,
+	s.standby.Input = standby.Input{Run: &s.Run, Effects: &s.effects, Producers: &s.producers}
+	s.calls.Input = calls.Input{Run: &s.Run, Faults: &s.faults, Degradation: &s.degradation, Producers: &s.producers}
+	s.consumers.Input = consumers.Input{
+		Run: &s.Run, Faults: &s.faults, Cleaners: &s.cleaners, Load: &s.load, Uploads: &s.uploads, Disks: &s.disks,
+		Effects: &s.effects, Incidents: &s.incidents, Degradation: &s.degradation, Producers: &s.producers,
+		Standby: &s.standby, Calls: &s.calls,
 	}
-	sm.latency.Input = latency.Input{
-		Run: &sm.Run, CatchUp: &sm.catchUp, Effects: &sm.effects, Degradation: &sm.degradation, Producers: &sm.producers,
-		Consumers: &sm.consumers,
+	s.latency.Input = latency.Input{
+		Run: &s.Run, CatchUp: &s.catchUp, Effects: &s.effects, Degradation: &s.degradation, Producers: &s.producers,
+		Consumers: &s.consumers,
 	}
-	sm.regions.Input = regions.Input{
-		Run: &sm.Run, Faults: &sm.faults, Producers: &sm.producers, Standby: &sm.standby, Consumers: &sm.consumers,
-		Latency: &sm.latency,
+	s.regions.Input = regions.Input{
+		Run: &s.Run, Faults: &s.faults, Producers: &s.producers, Standby: &s.standby, Consumers: &s.consumers,
+		Latency: &s.latency,
 	}
-	sm.windowing.Input = windowing.Input{
-		Run: &sm.Run, Effects: &sm.effects, Producers: &sm.producers, Consumers: &sm.consumers, Latency: &sm.latency,
+	s.windowing.Input = windowing.Input{
+		Run: &s.Run, Effects: &s.effects, Producers: &s.producers, Consumers: &s.consumers, Latency: &s.latency,
 	}
-	sm.results.Input = results.Input{
-		Run: &sm.Run, Faults: &sm.faults, Cleaners: &sm.cleaners, Load: &sm.load, Disks: &sm.disks,
-		CatchUp: &sm.catchUp, Effects: &sm.effects, Incidents: &sm.incidents, Degradation: &sm.degradation,
-		Overload: &sm.overload, Producers: &sm.producers, Calls: &sm.calls, Consumers: &sm.consumers, Latency: &sm.latency,
-		Regions: &sm.regions, Windowing: &sm.windowing,
+	s.results.Input = results.Input{
+		Run: &s.Run, Faults: &s.faults, Cleaners: &s.cleaners, Load: &s.load, Disks: &s.disks,
+		CatchUp: &s.catchUp, Effects: &s.effects, Incidents: &s.incidents, Degradation: &s.degradation,
+		Overload: &s.overload, Producers: &s.producers, Calls: &s.calls, Consumers: &s.consumers, Latency: &s.latency,
+		Regions: &s.regions, Windowing: &s.windowing,
 	}
-	sm.scraping = scraping.Input{
-		Run: &sm.Run, Faults: &sm.faults, Cleaners: &sm.cleaners, Disks: &sm.disks, Effects: &sm.effects,
-		Incidents: &sm.incidents, Degradation: &sm.degradation, Producers: &sm.producers,
+	s.scraping = scraping.Input{
+		Run: &s.Run, Faults: &s.faults, Cleaners: &s.cleaners, Disks: &s.disks, Effects: &s.effects,
+		Incidents: &s.incidents, Degradation: &s.degradation, Producers: &s.producers,
 	}
 }
 
 // simulateBrokerFaults applies all broker faults and reassignments, and computes their effect on
 // producers.
-func (sm *simulation) simulateBrokerFaults() error {
-	if err := sm.producers.PrepareRates(); err != nil {
+func (s *simulation) simulateBrokerFaults() error {
+	if err := s.producers.PrepareRates(); err != nil {
 		return err
 	}
-	sm.resolveFaults()
-	sm.faults.SimulateQuorums()
-	if err := sm.incidents.Simulate(); err != nil {
+	s.resolveFaults()
+	s.faults.SimulateQuorums()
+	if err := s.incidents.Simulate(); err != nil {
 		return err
 	}
-	drops := sm.transactions.Simulate()
-	sm.standby.Simulate()
-	if err := sm.degradation.Simulate(); err != nil {
+	drops := s.transactions.Simulate()
+	s.standby.Simulate()
+	if err := s.degradation.Simulate(); err != nil {
 		return err
 	}
-	return sm.producers.Simulate(drops)
+	return s.producers.Simulate(drops)
 }
 
 // resolveFaults determines which brokers each fault hits, and simulates their catch-up. It makes up
 // to three passes, because the results depend on each other. Fault targets depend on completed
 // reassignments, reassignments wait for brokers that are down, and both affect whether a disk fills
 // up.
-func (sm *simulation) resolveFaults() {
+func (s *simulation) resolveFaults() {
 	find := func(full []faults.BrokerFault) {
-		sm.ClearWarnings()
-		sm.Warn(sm.faults.ResolveTargets(full)...)
-		sm.catchUp.Simulate()
-		sm.cleaners.ApplyReassignments()
+		s.ClearWarnings()
+		s.Warn(s.faults.ResolveTargets(full)...)
+		s.catchUp.Simulate()
+		s.cleaners.ApplyReassignments()
 	}
-	sm.uploads.Simulate(sm.disks.LogSizes)
+	s.uploads.Simulate(s.disks.LogSizes)
 	find(nil)
-	if len(sm.Cluster.Reassignments()) > 0 && len(sm.faults.BrokerFaults()) > 0 {
+	if len(s.Cluster.Reassignments()) > 0 && len(s.faults.BrokerFaults()) > 0 {
 		find(nil)
 	}
-	if sm.disks.MayFillDisks() {
-		if len(sm.faults.BrokerFaults())+len(sm.Cluster.Reassignments()) > 0 { // Other brokers upload after leaders have moved.
-			sm.uploads.Simulate(sm.disks.LogSizes)
+	if s.disks.MayFillDisks() {
+		if len(s.faults.BrokerFaults())+len(s.Cluster.Reassignments()) > 0 { // Other brokers upload after leaders have moved.
+			s.uploads.Simulate(s.disks.LogSizes)
 		}
-		if full := sm.disks.SimulateDiskUsage(); len(full) > 0 {
+		if full := s.disks.SimulateDiskUsage(); len(full) > 0 {
 			find(full)
 		}
 	}
@@ -149,20 +149,20 @@ func (sm *simulation) resolveFaults() {
 
 // newSimulation returns the initial state of the replication with the given number.
 func newSimulation(ctx context.Context, p *setup.Scenario, sampler *impact.Sampler, number int) *simulation {
-	sm := new(simulation)
-	sm.connect()
-	sm.Start(ctx, p, sampler, number)
-	sm.effects.Start()
-	sm.incidents.Start()
-	sm.producers.Start()
-	sm.consumers.Reset()
-	sm.faults.Start()
-	return sm
+	s := new(simulation)
+	s.connect()
+	s.Start(ctx, p, sampler, number)
+	s.effects.Start()
+	s.incidents.Start()
+	s.producers.Start()
+	s.consumers.Reset()
+	s.faults.Start()
+	return s
 }
 
 // fork returns a copy of the run on which the groups can be simulated without changing the original.
-func (sm *simulation) fork() *simulation {
-	trial := new(*sm)
+func (s *simulation) fork() *simulation {
+	trial := new(*s)
 	trial.connect()
 	trial.Detach()
 	trial.load.Detach()
@@ -175,14 +175,14 @@ func (sm *simulation) fork() *simulation {
 // Their consumers may run in the same pool, so no order simulates every group after its input.
 // Instead, the groups are simulated on a copy of the run, once for each such group in the longest
 // chain. Each pass starts with the output of the previous one.
-func (sm *simulation) estimateOutputOfPooledGroups() error {
-	for range sm.PooledForwardingDepth() {
-		trial := sm.fork()
+func (s *simulation) estimateOutputOfPooledGroups() error {
+	for range s.PooledForwardingDepth() {
+		trial := s.fork()
 		if err := trial.consumers.Simulate(); err != nil {
 			return err
 		}
-		copy(sm.Streams, trial.Streams)
-		sm.effects.ReplaceOpenTransactions(trial.effects.OpenTransactions()[len(sm.effects.OpenTransactions()):])
+		copy(s.Streams, trial.Streams)
+		s.effects.ReplaceOpenTransactions(trial.effects.OpenTransactions()[len(s.effects.OpenTransactions()):])
 	}
 	return nil
 }

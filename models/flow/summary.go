@@ -30,45 +30,45 @@ type Outage struct {
 // provides several sample runs of each incident. Summarize uses them in rotation for the first
 // incident, so that consecutive replications use each sample run once.
 func (r *Runner) Summarize(ctx context.Context, number int) (Summary, error) {
-	d, err := r.simulate(ctx, number, 1+number)
+	s, err := r.simulate(ctx, number, 1+number)
 	if err != nil {
 		return Summary{}, err
 	}
-	d.latency.Collect()
-	return Summary{Counts: d.results.SummaryCounts(), Outages: d.outages(), Overloads: d.overload.Overloads()}, nil
+	s.latency.Collect()
+	return Summary{Counts: s.results.SummaryCounts(), Outages: s.outages(), Overloads: s.overload.Overloads()}, nil
 }
 
 // SimulateRecordCounts runs one replication and returns only its record counts and stall times, as
 // Summarize does. Unlike Summarize, it samples each incident exactly as Run does.
 func (r *Runner) SimulateRecordCounts(ctx context.Context, number int) (*tally.Counts, error) {
-	d, err := r.simulate(ctx, number, 0)
+	s, err := r.simulate(ctx, number, 0)
 	if err != nil {
 		return nil, err
 	}
-	d.latency.Collect()
-	return d.results.RecordCounts(), nil
+	s.latency.Collect()
+	return s.results.RecordCounts(), nil
 }
 
 // Outages returns the broker outages of a run. It samples no incident and simulates no client, so
 // it is much faster than Runner.Summarize.
 func (m *Model) Outages(ctx context.Context, number int) []Outage {
-	d := newSimulation(ctx, &m.precomputed, nil, number)
-	d.resolveFaults()
-	return d.outages()
+	s := newSimulation(ctx, &m.precomputed, nil, number)
+	s.resolveFaults()
+	return s.outages()
 }
 
 // DiskUsage returns the peak used fraction of the fullest disk in a run without broker faults. If the
 // fraction is 1, fullAt is when the first disk is full. Like Outages, it simulates no client.
 func (m *Model) DiskUsage(ctx context.Context, number int) (used float64, fullAt time.Duration) {
-	d := newSimulation(ctx, &m.precomputed, nil, number)
-	d.uploads.Simulate(d.disks.LogSizes)
-	d.disks.SimulateDiskUsage()
-	return d.disks.PeakDiskUsage()
+	s := newSimulation(ctx, &m.precomputed, nil, number)
+	s.uploads.Simulate(s.disks.LogSizes)
+	s.disks.SimulateDiskUsage()
+	return s.disks.PeakDiskUsage()
 }
 
-func (sm *simulation) outages() (all []Outage) {
-	for i := range sm.faults.BrokerFaults() {
-		b := &sm.faults.BrokerFaults()[i]
+func (s *simulation) outages() (all []Outage) {
+	for i := range s.faults.BrokerFaults() {
+		b := &s.faults.BrokerFaults()[i]
 		all = append(all, Outage{Brokers: b.Brokers, From: b.At, To: b.InSyncAt()})
 	}
 	return all

@@ -17,7 +17,16 @@ type rankedIncident struct {
 }
 
 // FirstIncident returns the sample that explains the first incident of the run, or nil if none was sampled.
-func (st *Stage) FirstIncident() *SampledIncident { return st.firstIncident }
+func (st *Stage) FirstIncident() *SampledIncident {
+	if st.firstIncident == nil {
+		return nil
+	}
+	first := *st.firstIncident
+	x := &first.Incident
+	x.FullDiskBrokers = st.FullDiskBrokers(x)
+	x.IsObjectStoreDown = st.ClusterLifetime > 0 && len(x.FullDiskBrokers) > 0 // Nothing else fills a disk in the yearly model.
+	return &first
+}
 
 // WorstIncidents returns the sample of the worst affected topic of each incident, ordered by lost records
 // and then by write stall. Unless the effects keep their impacts, it returns only the first incident.
