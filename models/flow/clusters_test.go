@@ -25,7 +25,8 @@ func runScenario(t *testing.T, text string, set ...scenario.Override) result.Rep
 	if unsupported := spec.UnsupportedBy(scenario.FlowModel); len(unsupported) > 0 {
 		t.Fatal(unsupported)
 	}
-	out, err := New(spec).NewRunner(impact.NewSampler(spec, impact.Options{SamplesPerIncident: 12, Workers: 2, Cache: &incidentSampleCache})).Run(context.Background(), 0)
+	sampler := impact.NewSampler(spec, impact.Options{SamplesPerIncident: 12, Workers: 2, Cache: &incidentSampleCache})
+	out, err := New(spec).NewRunner(sampler).Run(context.Background(), 0)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -84,7 +85,8 @@ func TestBrokerCrashAffectsOnlyItsOwnCluster(t *testing.T) {
 	}
 	// An unresponsive broker is fenced 9 s after its last heartbeat (kafka.md A.8), give or take
 	// half a heartbeat interval. A sixth of the 12 partitions is leaderless for that long.
-	assertWithinRelativeTolerance(t, "time without a leader in the west", metricValue(t, run, "leaderless.time{cluster=west,topic=events}"), 2*9, 0.2)
+	assertWithinRelativeTolerance(t, "time without a leader in the west",
+		metricValue(t, run, "leaderless.time{cluster=west,topic=events}"), 2*9, 0.2)
 	// Each of the three eastern brokers receives all eastern writes, and each of the six western
 	// brokers receives half of the western writes.
 	for name, want := range map[string]float64{"{cluster=east,broker=1}": 1.2e6, "{cluster=west,broker=1}": 1.2e6} {

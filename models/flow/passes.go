@@ -85,7 +85,9 @@ func (r *Runner) simulateWithPublishedRecords(ctx context.Context, number, force
 			return s, err
 		}
 		rates := forwarding.ProcessedRates(s.Scenario, s.Streams, s.consumers.ForwardBacklogs())
-		hasLagged := slices.ContainsFunc(s.consumers.Outcomes(), func(g consumers.Outcome) bool { return len(g.ForwardBacklog()) > 0 })
+		hasLagged := slices.ContainsFunc(s.consumers.Outcomes(), func(g consumers.Outcome) bool {
+			return len(g.ForwardBacklog()) > 0
+		})
 		if !hasLagged && forwarding.HaveEqualTotals(rates, p.PublishingGroups.ProcessedRateByGroup) {
 			return s, nil
 		}

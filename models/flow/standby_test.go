@@ -55,7 +55,8 @@ func TestProducerFailsOverToStandbyDuringOutage(t *testing.T) {
 	assertWithinRelativeTolerance(t, "how long writes stand still", metricValue(t, run, "produce.stall"), 150, 0.05)
 	// Each of the three standby brokers receives all of its cluster's traffic, for 19.5 + 10 of the
 	// 59 minutes after the warm-up.
-	assertWithinRelativeTolerance(t, "what comes to the standby", metricValue(t, run, "network.in{cluster=second,broker=1}"), 1e6*29.5/59, 0.05)
+	assertWithinRelativeTolerance(t, "what comes to the standby",
+		metricValue(t, run, "network.in{cluster=second,broker=1}"), 1e6*29.5/59, 0.05)
 }
 
 // TestClusterOutageLosesRecordsWithoutFailover checks that all records of the outage are lost,
@@ -73,9 +74,12 @@ func TestClusterOutageLosesRecordsWithoutFailover(t *testing.T) {
 func TestEvacuationRedirectsTraffic(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
-	run := runScenario(t, twoRegionsScenario, scenario.Override{Path: "faults", Value: "[{at: 15 min, kind: evacuation, target: cluster east, to: cluster west, duration: 30 min}]"})
-	assertWithinRelativeTolerance(t, "what comes to the east", metricValue(t, run, "network.in{cluster=east,broker=1}"), 1.2e6*(60-30-1)/59, 0.02)
-	assertWithinRelativeTolerance(t, "what comes to the west", metricValue(t, run, "network.in{cluster=west,broker=1}"), 3*(2.4e6+1.2e6*30/59)/6, 0.05)
+	const evacuation = "[{at: 15 min, kind: evacuation, target: cluster east, to: cluster west, duration: 30 min}]"
+	run := runScenario(t, twoRegionsScenario, scenario.Override{Path: "faults", Value: evacuation})
+	assertWithinRelativeTolerance(t, "what comes to the east",
+		metricValue(t, run, "network.in{cluster=east,broker=1}"), 1.2e6*(60-30-1)/59, 0.02)
+	assertWithinRelativeTolerance(t, "what comes to the west",
+		metricValue(t, run, "network.in{cluster=west,broker=1}"), 3*(2.4e6+1.2e6*30/59)/6, 0.05)
 	for _, lost := range []string{"records.lost.buffer", "records.lost.expired", "records.lost.acked", "records.in_flight_at_end"} {
 		if n := metricValue(t, run, lost); n != 0 {
 			t.Errorf("%s is %g", lost, n)

@@ -136,7 +136,8 @@ func (st *Stage) addContendedGroupMetrics(g *Group, slowed *slowedShares) error 
 			// A group's lag is that of its worst partition, so time in which several topics are
 			// affected counts only once.
 			if more := min(1, x.DurationNanos/float64(loadEnd.Sub(0)-st.Spec.Warmup)) - slowed.contendedTime; more > 0 {
-				baseline.MergeWithQuantileDelay(&g.LagTime, lag, x.LagTimeByGroup[n], healthy.LagTimeByGroup[n], more*float64(lag.Count()))
+				slow, fast = x.LagTimeByGroup[n], healthy.LagTimeByGroup[n]
+				baseline.MergeWithQuantileDelay(&g.LagTime, lag, slow, fast, more*float64(lag.Count()))
 				slowed.contendedTime += more
 			}
 		}

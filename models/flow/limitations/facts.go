@@ -42,6 +42,7 @@ type Facts struct {
 
 // FactsOf returns the results of the model's preparation that determine its approximations.
 func FactsOf(p *setup.Scenario) *Facts {
+	query := classify.Query{Spec: p.Spec}
 	f := &Facts{
 		MayOverloadBrokers: mayOverloadBrokers(p),
 		HasBusyConnections: slices.ContainsFunc(p.BusyConnectionsByCluster, func(b setup.BusyConnections) bool {
@@ -53,7 +54,7 @@ func FactsOf(p *setup.Scenario) *Facts {
 			slices.ContainsFunc(p.Spec.Faults, func(f scenario.Fault) bool {
 				return faults.CrashedProducerOf(p.Spec, &f) != setup.NoIndex
 			}),
-		HasCoarseRetries:                classify.Query{Spec: p.Spec}.HasGroup(func(g *scenario.Group) bool { return hasCoarseRetries(p, g) }),
+		HasCoarseRetries:                query.HasGroup(func(g *scenario.Group) bool { return hasCoarseRetries(p, g) }),
 		HasPooledForwarding:             p.PooledForwardingDepth() > 0,
 		ScalesServicesDown:              p.ServiceModel != nil && p.ServiceModel.IsScaledDown(),
 		FeedsServiceCallsThroughRollout: calls.FeedsServiceCallsThroughRollout(p),

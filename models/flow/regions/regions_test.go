@@ -38,7 +38,8 @@ func TestStandbyWithoutMirrorLacksTheRetainedRecords(t *testing.T) {
 	t.Parallel()
 	for retention, lacking := range map[string]time.Duration{"3600000": 20 * time.Minute, "300000": 5 * time.Minute} {
 		all := afterOutage(t, "topics.orders.config", "{retention.ms: "+retention+"}").Recoveries()
-		if len(all) != 1 || !all[0].HasFailedOver || all[0].HasMirror || all[0].ProducersResumeAt-all[0].FailedAt != 30*time.Second {
+		if len(all) != 1 || !all[0].HasFailedOver || all[0].HasMirror ||
+			all[0].ProducersResumeAt-all[0].FailedAt != 30*time.Second {
 			t.Fatalf("the recoveries are %+v, want one failover after 30 s", all)
 		}
 		const tolerance = 1e-5 // Times are searched to a millisecond.

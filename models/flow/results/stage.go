@@ -3,8 +3,8 @@
 //
 // It reads the outputs of all stages in its Input. It owns the intervals of steady broker load, and notes
 // whether traffic that package overload does not simulate overloaded a broker. Outside itself, it warns about
-// that overload, moves the topology's time cursor to compute loads and log sizes, and closes the metrics of
-// the groups (consumers.Outcome.Counts).
+// that overload, moves the topology's time cursor to compute the load, and closes the metrics of the
+// groups (consumers.Outcome.Counts).
 //
 //   - counts.go: the outcome of every record, and the worst-case loss.
 //   - series.go: the time series of clients and brokers.

@@ -85,7 +85,8 @@ func (s *Scraper) replicaLogs(p int32, h *partitionHistory, highWatermark scrape
 			}
 			elapsed := max(now.Sub(max(s.scrapeTime(from), 0)), time.Millisecond)
 			rate := size * (highWatermark.At(k) - highWatermark.At(from)) / elapsed.Seconds()
-			if window := min(s.Spec.InitialLogAge(t), retention); now.Sub(0) < window { // The log holds records from before the run.
+			// The log still holds records from before the run.
+			if window := min(s.Spec.InitialLogAge(t), retention); now.Sub(0) < window {
 				rate = priorRate + float64((rate-priorRate)*float64(now)/float64(window))
 			}
 			return math.Floor(s.Disks.LocalBytesAtRate(t, int(p), rate, now))
