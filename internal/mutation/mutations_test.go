@@ -284,8 +284,8 @@ func mutations() []mutation {
 		{
 			description: "the flow model lets a paused consumer keep partitions that were assigned to other members",
 			file:        "models/flow/consumers/ownership.go",
-			old:         "if v.IsAssignment && x.OwnerIndex != noOwner && (",
-			new:         "if !v.IsAssignment && x.OwnerIndex != noOwner && (",
+			old:         "if v.IsAssignment && x.ownerIndex != noOwner && (",
+			new:         "if !v.IsAssignment && x.ownerIndex != noOwner && (",
 			pkg:         flowTestPackage, testPattern: flowVsBatchTestPattern + "java-member-frozen$",
 		},
 		{

@@ -14,7 +14,9 @@ import (
 // incidents already sampled. Its variants have ten times the load or partitions, a duration of one
 // week, an autoscaler that evaluates every 15 s without scaling, or about 200 rebalances.
 func BenchmarkFullDayRun(b *testing.B) {
-	scaler := scenario.Override{Path: "consumers.readers.autoscaler", Value: "{kind: keda, lag_threshold: 10000000, min: 500, max: 501}"}
+	scaler := scenario.Override{
+		Path: "consumers.readers.autoscaler", Value: "{kind: keda, lag_threshold: 10000000, min: 500, max: 501}",
+	}
 	for _, c := range []struct {
 		name                 string
 		loadFactor           float64
@@ -31,7 +33,8 @@ func BenchmarkFullDayRun(b *testing.B) {
 		{"rebalances=200,autoscaler", 1, 1000, 67, []scenario.Override{scaler}},
 	} {
 		b.Run(c.name, func(b *testing.B) {
-			spec, problems := scenarios.Parse("day.yaml", []byte(large.NetflixDayScenario(c.loadFactor, c.partitions, c.restarts)), c.changes)
+			spec, problems := scenarios.Parse("day.yaml",
+				[]byte(large.NetflixDayScenario(c.loadFactor, c.partitions, c.restarts)), c.changes)
 			if len(problems) > 0 {
 				b.Fatal(problems)
 			}

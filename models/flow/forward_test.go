@@ -58,7 +58,9 @@ func TestForwardingGroupTrafficInBothClusters(t *testing.T) {
 func TestForwardingGroupDeliversBacklogAfterOutage(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
-	run := runScenario(t, forwardingScenario, scenario.Override{Path: "faults", Value: "[{at: 20 min, kind: consumer_crash, target: members of router, duration: 10 min}]"})
+	run := runScenario(t, forwardingScenario, scenario.Override{
+		Path: "faults", Value: "[{at: 20 min, kind: consumer_crash, target: members of router, duration: 10 min}]",
+	})
 	peak := 0.0
 	for i := range run.Series {
 		if run.Series[i].Name == "network.in{cluster=back,broker=1}" {

@@ -42,11 +42,14 @@ faults:
 	if err != nil {
 		t.Fatal(err)
 	}
-	explicit, err := New(failures.SampleRandomFaults(spec, rng.DeriveSeed(spec.Seed, number))).NewRunner(sampler).Run(t.Context(), number)
+	explicit, err := New(failures.SampleRandomFaults(spec, rng.DeriveSeed(spec.Seed, number))).NewRunner(sampler).Run(
+		t.Context(), number)
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, name := range []string{"produce.stall", "elections.clean", "leaderless.time", "under_replicated.time", "rebalances", "lag.time"} {
+	for _, name := range []string{
+		"produce.stall", "elections.clean", "leaderless.time", "under_replicated.time", "rebalances", "lag.time",
+	} {
 		a, b := metricValue(t, drawn, name), metricValue(t, explicit, name)
 		if a != b || a == 0 {
 			t.Errorf("%s: %g at random, %g as written; want the same, and not 0", name, a, b)
@@ -75,7 +78,8 @@ producers:
   - {name: lone, topic: alone, instances: 4, rate: 100/s, record_size: 1 KB, client: java, config: {acks: all}}
 faults: [`+fault+"]\n")
 		for _, name := range []string{"quick", "safe", "lone"} {
-			lost, bound := metricValue(t, run, "records.lost.acked{producer="+name+"}"), metricValue(t, run, "loss.bound.acked{producer="+name+"}")
+			lost := metricValue(t, run, "records.lost.acked{producer="+name+"}")
+			bound := metricValue(t, run, "loss.bound.acked{producer="+name+"}")
 			// A clean restart cannot lose the records of a single replica. A bound that equals the loss was raised to it.
 			isSafe := name == "safe" || name == "lone" && strings.Contains(fault, "rolling_restart")
 			if isSafe && bound > 0 || !isSafe && lost >= bound {

@@ -30,36 +30,36 @@ func (st *Stage) partitionCountsAt(g *scenario.Group, at sim.Time) (counts []gro
 
 // scheduleAddedPartitions schedules the effects of add_partitions faults on a group that has not
 // formed yet.
-func (st *Stage) scheduleAddedPartitions(g *Group) {
-	for _, t := range g.Spec.Topics {
+func (st *Stage) scheduleAddedPartitions(g *group) {
+	for _, t := range g.spec.Topics {
 		for _, x := range st.Cluster.Topics().ChangesOf(scenario.AddPartitions, t) {
-			counts := st.partitionCountsAt(g.Spec, x.From)
+			counts := st.partitionCountsAt(g.spec, x.From)
 			g.scheduleAction(x.From, func() {
 				g.growth.createdCounts = counts
 				g.resumeMembershipClock()
-				g.Membership.SetPartitionCounts(counts)
+				g.membership.SetPartitionCounts(counts)
 			})
 			// Only the group's leader starts a rebalance for new partitions, so only its refresh matters.
-			refreshAt := faults.NextMetadataRefresh(st.Seed, "member/"+g.Spec.Name+"/0", g.Spec.Config.MetadataMaxAge, x.From)
+			refreshAt := faults.NextMetadataRefresh(st.Seed, "member/"+g.spec.Name+"/0", g.spec.Config.MetadataMaxAge, x.From)
 			g.scheduleAction(refreshAt, g.refreshMetadata)
-			g.growth.createdCounts = st.partitionCountsAt(g.Spec, -1)
+			g.growth.createdCounts = st.partitionCountsAt(g.spec, -1)
 		}
 	}
 	if g.growth.createdCounts == nil {
 		return
 	}
-	g.Membership.SetPartitionCounts(g.growth.createdCounts)
+	g.membership.SetPartitionCounts(g.growth.createdCounts)
 	if g.state != nil {
 		g.state.SetInitialTaskCount(g.growth.createdPartitionCount(g))
-		if g.Spec.UsesWarmupReplicas() {
+		if g.spec.UsesWarmupReplicas() {
 			st.Warn(diag.StreamsPartitionsAdded.Warning(
-				"group " + g.Spec.Name + " is assumed to own the added partitions from the start, but a stateful Kafka Streams " +
+				"group " + g.spec.Name + " is assumed to own the added partitions from the start, but a stateful Kafka Streams " +
 					"application stops when its input topic has more partitions than its changelog topics"))
 		}
 	}
-	for k := range g.Streams {
-		if h := g.Streams[k].Partitioning(); h != nil {
-			g.Streams[k].currentFractions = h.Steps()[0].Fractions
+	for k := range g.streams {
+		if h := g.streams[k].Partitioning(); h != nil {
+			g.streams[k].currentFractions = h.Steps()[0].Fractions
 			for _, step := range h.Steps()[1:] {
 				g.scheduleAction(step.From, func() { g.growth.repartition(g, k, step.Fractions) })
 			}
@@ -68,68 +68,68 @@ func (st *Stage) scheduleAddedPartitions(g *Group) {
 }
 
 // isCreated reports whether one of the group's partitions exists at the group's current time.
-func (gg *groupGrowth) isCreated(g *Group, p int) bool {
+func (gg *groupGrowth) isCreated(g *group, p int) bool {
 	return gg.createdCounts == nil ||
-		g.Partitions[p].PartitionNumber < int(gg.createdCounts[g.Partitions[p].TopicIndex])
+		g.partitions[p].partitionNumber < int(gg.createdCounts[g.partitions[p].topicIndex])
 }
 
 // setAsideAddedPartitions removes the partitions that do not exist yet from the blocked partitions
 // of a group that has just formed.
-func (gg *groupGrowth) setAsideAddedPartitions(g *Group) {
-	g.BlockedPartitions = slices.DeleteFunc(g.BlockedPartitions, func(p int32) bool {
+func (gg *groupGrowth) setAsideAddedPartitions(g *group) {
+	g.blockedPartitions = slices.DeleteFunc(g.blockedPartitions, func(p int32) bool {
 		if gg.isCreated(g, int(p)) {
 			return false
 		}
-		g.Partitions[p].unownedSince, gg.unwrittenPartitions = sim.Never, append(gg.unwrittenPartitions, p)
+		g.partitions[p].unownedSince, gg.unwrittenPartitions = sim.Never, append(gg.unwrittenPartitions, p)
 		return true
 	})
 }
 
 // refreshMetadata lets the members discover the partitions that exist now. A paused member
 // discovers them at a later refresh.
-func (g *Group) refreshMetadata() {
+func (g *group) refreshMetadata() {
 	if g.failedToForm {
 		return
 	}
 	g.resumeMembershipClock()
-	if !g.Membership.RefreshMetadata() {
-		g.scheduleAction(g.Now.Add(max(g.Spec.Config.MetadataMaxAge, time.Second)), g.refreshMetadata)
+	if !g.membership.RefreshMetadata() {
+		g.scheduleAction(g.now.Add(max(g.spec.Config.MetadataMaxAge, time.Second)), g.refreshMetadata)
 	}
 }
 
 // repartition changes how one of the group's record streams is divided among its partitions.
-func (gg *groupGrowth) repartition(g *Group, stream int, fractions []float64) {
-	for _, p := range g.BlockedPartitions { // Store the records that have arrived with the old shares.
-		if x := &g.Partitions[p]; x.TopicIndex == g.Streams[stream].GroupTopicIndex && x.recordsVisibleAt <= g.Now {
+func (gg *groupGrowth) repartition(g *group, stream int, fractions []float64) {
+	for _, p := range g.blockedPartitions { // Store the records that have arrived with the old shares.
+		if x := &g.partitions[p]; x.topicIndex == g.streams[stream].groupTopicIndex && x.recordsVisibleAt <= g.now {
 			g.moveArrivalsToBacklog(p)
 		}
 	}
 	adjustShares := func(sign float64) {
-		for p := range g.Partitions {
-			if x := &g.Partitions[p]; x.BlockedSince == sim.Never && x.TopicIndex == g.Streams[stream].GroupTopicIndex {
-				g.adjustMemberShares(int32(p), x.OwnerIndex, sign)
+		for p := range g.partitions {
+			if x := &g.partitions[p]; x.blockedSince == sim.Never && x.topicIndex == g.streams[stream].groupTopicIndex {
+				g.adjustMemberShares(int32(p), x.ownerIndex, sign)
 			}
 		}
 	}
 	adjustShares(-1)
-	g.Streams[stream].currentFractions = fractions
+	g.streams[stream].currentFractions = fractions
 	adjustShares(1)
 	g.identical.isStale = true
 	gg.unwrittenPartitions = slices.DeleteFunc(gg.unwrittenPartitions, func(p int32) bool {
-		x := &g.Partitions[p]
-		if x.TopicIndex != g.Streams[stream].GroupTopicIndex || fractions[x.PartitionNumber] == 0 {
+		x := &g.partitions[p]
+		if x.topicIndex != g.streams[stream].groupTopicIndex || fractions[x.partitionNumber] == 0 {
 			return false
 		}
 		// The first owner of a partition finds no committed offset and follows auto.offset.reset.
-		x.resetsToLatest = x.OwnerIndex == noOwner && x.unownedSince == sim.Never && resetsToLatest(&g.Spec.Config)
-		x.BlockedSince, x.unownedSince, g.BlockedPartitions = g.Now, sim.Never, append(g.BlockedPartitions, p)
+		x.resetsToLatest = x.ownerIndex == noOwner && x.unownedSince == sim.Never && resetsToLatest(&g.spec.Config)
+		x.blockedSince, x.unownedSince, g.blockedPartitions = g.now, sim.Never, append(g.blockedPartitions, p)
 		return true
 	})
 }
 
 // withoutUncreatedPartitions removes the partitions that do not exist yet from a list that has one
 // entry for each of the group's partitions.
-func (gg *groupGrowth) withoutUncreatedPartitions(g *Group, offsets []autoscale.PartitionOffsets) []autoscale.PartitionOffsets {
+func (gg *groupGrowth) withoutUncreatedPartitions(g *group, offsets []autoscale.PartitionOffsets) []autoscale.PartitionOffsets {
 	if gg.createdCounts == nil {
 		return offsets
 	}
@@ -143,9 +143,9 @@ func (gg *groupGrowth) withoutUncreatedPartitions(g *Group, offsets []autoscale.
 }
 
 // createdPartitionCount returns how many of the group's partitions exist now.
-func (gg *groupGrowth) createdPartitionCount(g *Group) (count int) {
+func (gg *groupGrowth) createdPartitionCount(g *group) (count int) {
 	if gg.createdCounts == nil {
-		return len(g.Partitions)
+		return len(g.partitions)
 	}
 	for _, n := range gg.createdCounts {
 		count += int(n)
@@ -154,9 +154,9 @@ func (gg *groupGrowth) createdPartitionCount(g *Group) (count int) {
 }
 
 // createdPartitionCountOf returns how many partitions the topic of a record stream has now.
-func (gg *groupGrowth) createdPartitionCountOf(s *ConsumedStream) int {
+func (gg *groupGrowth) createdPartitionCountOf(s *consumedStream) int {
 	if gg.createdCounts == nil {
 		return s.PartitionCount()
 	}
-	return int(gg.createdCounts[s.GroupTopicIndex])
+	return int(gg.createdCounts[s.groupTopicIndex])
 }

@@ -19,19 +19,19 @@ type unevenArrivals struct {
 
 // avoidedRecords returns by how many records the stream's total since a partition was blocked must be
 // reduced, so that the partition's current share of the rest is what it has received.
-func (s ConsumedStream) avoidedRecords(x *GroupPartition, now sim.Time) float64 {
-	blocked, extra := timespan.Span{From: x.BlockedSince, To: now}, 0.0
+func (s consumedStream) avoidedRecords(x *groupPartition, now sim.Time) float64 {
+	blocked, extra := timespan.Span{From: x.blockedSince, To: now}, 0.0
 	for i := range s.Steerings() {
 		if s.Steerings()[i].Overlaps(blocked) {
-			extra += s.Steerings()[i].ExtraRecords(s.Stream, x.PartitionNumber, blocked)
+			extra += s.Steerings()[i].ExtraRecords(s.Stream, x.partitionNumber, blocked)
 		}
 	}
 	if extra == 0 && (s.currentFractions == nil || s.Partitioning() != nil) {
 		return 0
 	}
-	total, scale := s.UnabortedRecordsBetween(blocked.From, blocked.To), 1.0
-	if current := s.CurrentFractionOfPartition(x.PartitionNumber); s.Partitioning() == nil && current > 0 {
-		scale = s.Stream.RecordFractionOfPartition(x.PartitionNumber) / current
+	total, scale := s.unabortedRecordsBetween(blocked.From, blocked.To), 1.0
+	if current := s.currentFractionOfPartition(x.partitionNumber); s.Partitioning() == nil && current > 0 {
+		scale = s.Stream.RecordFractionOfPartition(x.partitionNumber) / current
 	}
 	if total+extra <= total*backlog.Epsilon { // A rounding error would count with its full age in lag.time.
 		return total
@@ -44,9 +44,9 @@ const gainStep = 0.05
 
 // scheduleGains schedules the periods in which a group's readable partitions receive the records that
 // avoid stalled ones.
-func (a *unevenArrivals) scheduleGains(g *Group) {
-	for k := 0; k < len(g.Streams) && g.Share == nil; k++ {
-		for _, x := range g.Streams[k].Steerings() {
+func (a *unevenArrivals) scheduleGains(g *group) {
+	for k := 0; k < len(g.streams) && g.share == nil; k++ {
+		for _, x := range g.streams[k].Steerings() {
 			current := 1.0
 			change := func(at sim.Time, gain float64) {
 				if gain = 1 + float64(gainStep*math.Round((gain-1)/gainStep)); gain != current {
@@ -63,22 +63,22 @@ func (a *unevenArrivals) scheduleGains(g *Group) {
 	}
 }
 
-func (a *unevenArrivals) setGain(g *Group, stream int, gain float64) {
+func (a *unevenArrivals) setGain(g *group, stream int, gain float64) {
 	if a.gainByStream == nil {
-		a.gainByStream = slices.Repeat([]float64{1}, len(g.Streams))
+		a.gainByStream = slices.Repeat([]float64{1}, len(g.streams))
 	}
 	a.gainByStream[stream] = gain
-	for p := range g.Partitions {
-		if g.Partitions[p].TopicIndex == g.Streams[stream].GroupTopicIndex {
+	for p := range g.partitions {
+		if g.partitions[p].topicIndex == g.streams[stream].groupTopicIndex {
 			a.updateArrivalShare(g, int32(p))
 		}
 	}
 }
 
 // withhold changes the share of a partition's new records that wait in their producers.
-func (a *unevenArrivals) withhold(g *Group, p int32, change float64) {
+func (a *unevenArrivals) withhold(g *group, p int32, change float64) {
 	if a.withheldShares == nil {
-		a.withheldShares = make([]float64, len(g.Partitions))
+		a.withheldShares = make([]float64, len(g.partitions))
 	}
 	if a.withheldShares[p] += change; a.withheldShares[p] < backlog.Epsilon {
 		a.withheldShares[p] = 0
@@ -88,28 +88,28 @@ func (a *unevenArrivals) withhold(g *Group, p int32, change float64) {
 
 // updateArrivalShare applies the current gains and withheld share to a partition. It leaves out the topics
 // that gain partitions, whose shares follow their Partitioning.
-func (a *unevenArrivals) updateArrivalShare(g *Group, p int32) {
-	x := &g.Partitions[p]
-	if x.BlockedSince == sim.Never {
-		g.adjustMemberShares(p, x.OwnerIndex, -1)
-		defer g.adjustMemberShares(p, x.OwnerIndex, 1)
+func (a *unevenArrivals) updateArrivalShare(g *group, p int32) {
+	x := &g.partitions[p]
+	if x.blockedSince == sim.Never {
+		g.adjustMemberShares(p, x.ownerIndex, -1)
+		defer g.adjustMemberShares(p, x.ownerIndex, 1)
 	}
-	for k := range g.Streams {
-		s := &g.Streams[k]
-		if s.GroupTopicIndex != x.TopicIndex || s.Partitioning() != nil {
+	for k := range g.streams {
+		s := &g.streams[k]
+		if s.groupTopicIndex != x.topicIndex || s.Partitioning() != nil {
 			continue
 		}
 		for n := len(s.currentFractions); n < s.PartitionCount(); n++ {
 			s.currentFractions = append(s.currentFractions, s.Stream.RecordFractionOfPartition(n))
 		}
-		share := s.Stream.RecordFractionOfPartition(x.PartitionNumber)
+		share := s.Stream.RecordFractionOfPartition(x.partitionNumber)
 		if a.gainByStream != nil {
 			share *= a.gainByStream[k]
 		}
 		if a.withheldShares != nil {
 			share *= max(backlog.Epsilon, 1-a.withheldShares[p])
 		}
-		s.currentFractions[x.PartitionNumber] = share
+		s.currentFractions[x.partitionNumber] = share
 	}
 	g.identical.isStale = true
 }

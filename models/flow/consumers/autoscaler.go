@@ -55,11 +55,11 @@ func (s *autoscalerState) nextEvaluation() sim.Time {
 }
 
 // evaluate runs the autoscaler once and starts or stops pods according to its decision.
-func (s *autoscalerState) evaluate(g *Group) {
+func (s *autoscalerState) evaluate(g *group) {
 	s.observeGroup(g)
 	d := s.scaler.Evaluate(&s.observedState)
-	s.decisionHistory.AddIfChanged(time.Duration(g.Now), s.desiredPodCount, d)
-	for s.desiredPodCount < d.Members && s.desiredPodCount < g.Spec.MaxPods() {
+	s.decisionHistory.AddIfChanged(time.Duration(g.now), s.desiredPodCount, d)
+	for s.desiredPodCount < d.Members && s.desiredPodCount < g.spec.MaxPods() {
 		g.pods.add(g, s.desiredPodCount)
 		s.desiredPodCount++
 	}
@@ -68,38 +68,38 @@ func (s *autoscalerState) evaluate(g *Group) {
 		// (ActivePodsWithRanks in pkg/controller/controller_utils.go).
 		s.desiredPodCount--
 		g.pods.remove(g, s.desiredPodCount)
-		for i := range g.Spec.ConsumersOfPod(s.desiredPodCount) {
-			if g.Membership.Members[i].Up {
-				g.applyEvent(&memberEvent{at: g.Now, member: int32(i), kind: memberLeaves})
+		for i := range g.spec.ConsumersOfPod(s.desiredPodCount) {
+			if g.membership.Members[i].Up {
+				g.applyEvent(&memberEvent{at: g.now, member: int32(i), kind: memberLeaves})
 			}
 		}
 	}
 }
 
 // observeGroup fills in the metrics that the autoscaler observes.
-func (s *autoscalerState) observeGroup(g *Group) {
+func (s *autoscalerState) observeGroup(g *group) {
 	v := &s.observedState
 	arrived := 0.0
-	for k := range g.Streams {
-		n := g.Streams[k].UnabortedRecordsBetween(s.lastObservedAt, g.Now)
+	for k := range g.streams {
+		n := g.streams[k].unabortedRecordsBetween(s.lastObservedAt, g.now)
 		s.arrivedRecordsByStream[k] += n
 		arrived += n
 	}
-	backlog, _ := g.totalLag(g.Now)
-	seconds := g.Now.Sub(s.lastObservedAt).Seconds()
-	v.RequestedMembers, v.ReadyMembers = s.desiredPodCount, g.Spec.PodCountForConsumers(g.Metrics.runningMemberCount)
+	backlog, _ := g.totalLag(g.now)
+	seconds := g.now.Sub(s.lastObservedAt).Seconds()
+	v.RequestedMembers, v.ReadyMembers = s.desiredPodCount, g.spec.PodCountForConsumers(g.metrics.runningMemberCount)
 	v.OldestRecordAge = g.oldestRecordAge()
 	v.ProcessedRecordsPerSecond, v.Utilization, v.CPUUtilization = 0, 0, 0
 	if seconds > 0 && v.ReadyMembers > 0 {
 		v.ProcessedRecordsPerSecond = max(0, arrived+s.previousBacklogRecords-backlog) / seconds
-		perMember := v.ProcessedRecordsPerSecond / float64(g.Metrics.runningMemberCount)
-		v.Utilization = min(1, perMember/g.maxThroughput(&Member{slowdownFactor: g.meanSlowdownFactor()}))
-		v.CPUUtilization = g.Spec.Autoscaler.CPUUsage(v.Utilization, min(1, perMember*g.cpuSecondsPerRecordAndThread()))
+		perMember := v.ProcessedRecordsPerSecond / float64(g.metrics.runningMemberCount)
+		v.Utilization = min(1, perMember/g.maxThroughput(&member{slowdownFactor: g.meanSlowdownFactor()}))
+		v.CPUUtilization = g.spec.Autoscaler.CPUUsage(v.Utilization, min(1, perMember*g.cpuSecondsPerRecordAndThread()))
 	}
-	s.lastObservedAt, s.previousBacklogRecords = g.Now, backlog
+	s.lastObservedAt, s.previousBacklogRecords = g.now, backlog
 	switch {
 	case s.offsetsByPartition == nil:
-	case s.needsPerPartitionOffsets || len(g.LaggingMembers) > 0 || len(g.BlockedPartitions) > 0:
+	case s.needsPerPartitionOffsets || len(g.laggingMembers) > 0 || len(g.blockedPartitions) > 0:
 		s.observeOffsets(g)
 	default:
 		s.observeTotalOffsets(g)
@@ -108,18 +108,18 @@ func (s *autoscalerState) observeGroup(g *Group) {
 
 // cpuSecondsPerRecordAndThread returns the CPU time of a record, divided by a member's threads. Service
 // calls, slow_downstream faults, backoffs and commits are waits, so they add nothing.
-func (g *Group) cpuSecondsPerRecordAndThread() float64 {
+func (g *group) cpuSecondsPerRecordAndThread() float64 {
 	c := &g.processingCost
 	return c.attemptsPerRecord * (c.workSecondsPerRecord + c.clientOverheadSecondsPerRecord) /
-		float64(max(1, g.Spec.Processing.Threads))
+		float64(max(1, g.spec.Processing.Threads))
 }
 
 // meanSlowdownFactor returns the mean factor by which faults slow down the running members.
-func (g *Group) meanSlowdownFactor() float64 {
+func (g *group) meanSlowdownFactor() float64 {
 	sum, count := 0.0, 0.0
-	for i := range g.Members {
-		if g.Membership.Members[i].Up {
-			sum, count = sum+g.Members[i].slowdownFactor, count+1
+	for i := range g.members {
+		if g.membership.Members[i].Up {
+			sum, count = sum+g.members[i].slowdownFactor, count+1
 		}
 	}
 	return max(1, sum/max(1, count))
@@ -128,15 +128,15 @@ func (g *Group) meanSlowdownFactor() float64 {
 // observeOffsets computes the end offset and the committed offset of each partition. The lag is the
 // partition's share of its owner's backlog plus the records processed since the owner's last
 // commit.
-func (s *autoscalerState) observeOffsets(g *Group) {
-	for i := range g.Members {
-		s.secondsSinceCommitByMember[i] = g.Now.Sub(g.Members[i].LastCommitTime(g, g.Now)).Seconds()
+func (s *autoscalerState) observeOffsets(g *group) {
+	for i := range g.members {
+		s.secondsSinceCommitByMember[i] = g.now.Sub(g.members[i].lastCommitTime(g, g.now)).Seconds()
 	}
 	s.observedState.Partitions = s.offsetsByPartition
 	from := 0
-	for topic := range g.Spec.Topics {
+	for topic := range g.spec.Topics {
 		to := from
-		for to < len(g.Partitions) && g.Partitions[to].TopicIndex == topic {
+		for to < len(g.partitions) && g.partitions[to].topicIndex == topic {
 			to++
 		}
 		s.observeTopicOffsets(g, topic, from, to)
@@ -147,31 +147,31 @@ func (s *autoscalerState) observeOffsets(g *Group) {
 
 // observeTopicOffsets computes the end offsets and committed offsets of one topic. The topic's
 // partitions are g.Partitions[from:to].
-func (s *autoscalerState) observeTopicOffsets(g *Group, topic, from, to int) {
+func (s *autoscalerState) observeTopicOffsets(g *group, topic, from, to int) {
 	end, rate, uneven := 0.0, 0.0, false // Sum the end offset and records/s per partition over the producers without keys.
-	for k := range g.Streams {
-		x := &g.Streams[k]
-		s.ratesByStream[k] = x.UnabortedRateAt(g.Now)
+	for k := range g.streams {
+		x := &g.streams[k]
+		s.ratesByStream[k] = x.unabortedRateAt(g.now)
 		switch {
-		case x.GroupTopicIndex != topic:
+		case x.groupTopicIndex != topic:
 		case x.PartitionFractions() != nil:
 			uneven = true
 		default:
-			end += s.arrivedRecordsByStream[k] * x.CurrentFractionOfPartition(0)
-			rate += s.ratesByStream[k] * x.CurrentFractionOfPartition(0)
+			end += s.arrivedRecordsByStream[k] * x.currentFractionOfPartition(0)
+			rate += s.ratesByStream[k] * x.currentFractionOfPartition(0)
 		}
 	}
 	for p := from; p < to; p++ {
-		x, end, rate := &g.Partitions[p], end, rate
-		for k := 0; uneven && k < len(g.Streams); k++ {
-			if stream := &g.Streams[k]; stream.GroupTopicIndex == topic && stream.PartitionFractions() != nil {
-				end += stream.CurrentFractionOfPartition(x.PartitionNumber) * s.arrivedRecordsByStream[k]
-				rate += stream.CurrentFractionOfPartition(x.PartitionNumber) * s.ratesByStream[k]
+		x, end, rate := &g.partitions[p], end, rate
+		for k := 0; uneven && k < len(g.streams); k++ {
+			if stream := &g.streams[k]; stream.groupTopicIndex == topic && stream.PartitionFractions() != nil {
+				end += stream.currentFractionOfPartition(x.partitionNumber) * s.arrivedRecordsByStream[k]
+				rate += stream.currentFractionOfPartition(x.partitionNumber) * s.ratesByStream[k]
 			}
 		}
-		behind, hasBacklog := g.PartitionBacklog(int32(p), g.Now)
+		behind, hasBacklog := g.partitionBacklog(int32(p), g.now)
 		if !hasBacklog {
-			behind = rate * s.secondsSinceCommitByMember[x.OwnerIndex]
+			behind = rate * s.secondsSinceCommitByMember[x.ownerIndex]
 		}
 		s.observedState.Partitions[p] = autoscale.PartitionOffsets{LogEnd: int64(end), Committed: int64(max(0, end-behind))}
 	}
@@ -190,10 +190,10 @@ func (st *Stage) ScalingDecisions() []result.Decision {
 
 // observeTotalOffsets gives the autoscaler the offsets of a group that keeps up, summed over all
 // partitions. It is a faster form of observeOffsets.
-func (s *autoscalerState) observeTotalOffsets(g *Group) {
+func (s *autoscalerState) observeTotalOffsets(g *group) {
 	end, behind := 0.0, 0.0
-	for k := range g.Streams {
-		behind += g.commitTracker.uncommittedRecords(g, k, g.Now)
+	for k := range g.streams {
+		behind += g.commitTracker.uncommittedRecords(g, k, g.now)
 		end += s.arrivedRecordsByStream[k]
 	}
 	s.totalOffsets[0] = autoscale.PartitionOffsets{

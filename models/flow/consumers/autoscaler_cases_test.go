@@ -24,8 +24,8 @@ consumers: [{group: g, topics: [t], processing: {time: 0.1 ms}, client: java,
 `
 
 // groupSizeHistory returns the successive sizes of a group, separated by spaces.
-func groupSizeHistory(g *Group) string {
-	visited := []int{g.Spec.Members}
+func groupSizeHistory(g *group) string {
+	visited := []int{g.spec.Members}
 	for _, e := range g.autoscaler.decisionHistory {
 		if e.Members != visited[len(visited)-1] {
 			visited = append(visited, e.Members)
@@ -35,7 +35,7 @@ func groupSizeHistory(g *Group) string {
 }
 
 // lastTimeScaledTo returns the last time at which the autoscaler changed the group's size to members.
-func lastTimeScaledTo(g *Group, members int) sim.Time {
+func lastTimeScaledTo(g *group, members int) sim.Time {
 	at := sim.Never
 	for _, e := range g.autoscaler.decisionHistory {
 		if e.Members == members && e.PreviousMembers != members {
@@ -155,8 +155,8 @@ func TestRangeAssignorLeavesMembersIdle(t *testing.T) {
 			"consumers.g.config", "{partition.assignment.strategy: "+c.assignor+"}", "consumers.g.autoscaler",
 			"{kind: schedule, steps: [{at: 0 s, members: 30}]}")
 		var owners []int32
-		for i := range g.Partitions {
-			if o := g.Partitions[i].OwnerIndex; o != noOwner && !slices.Contains(owners, o) {
+		for i := range g.partitions {
+			if o := g.partitions[i].ownerIndex; o != noOwner && !slices.Contains(owners, o) {
 				owners = append(owners, o)
 			}
 		}
@@ -177,7 +177,7 @@ func TestScaleDownOfStaticMembersWaitsForSessionTimeout(t *testing.T) {
 		g := parseAndSimulateGroup(t, autoscaledScenario, "topics.t.partitions", "24", "producers.p.rate", "24k/s",
 			"consumers.g.config", c.config, "consumers.g.members", "12",
 			"consumers.g.autoscaler", "{kind: schedule, steps: [{at: 0 s, members: 12}, {at: 10 min, members: 9}]}")
-		if got := time.Duration(g.Metrics.LagTime.Max()); got < c.least || got > c.most {
+		if got := time.Duration(g.metrics.LagTime.Max()); got < c.least || got > c.most {
 			t.Errorf("%s: readers were %v behind, want %v to %v", c.config, got, c.least, c.most)
 		}
 	}
@@ -196,7 +196,7 @@ func TestThroughputMetricUnderestimatesDemandWhenSaturated(t *testing.T) {
 	if got := groupSizeHistory(g); !strings.HasPrefix(got, "10 12 13 16 17 21 22 27 28 34") {
 		t.Errorf("members: %s", got)
 	}
-	if got := float64(g.Metrics.LagRecords.Max()); !(got >= 0.8*52e6 && got <= 1.2*52e6) {
+	if got := float64(g.metrics.LagRecords.Max()); !(got >= 0.8*52e6 && got <= 1.2*52e6) {
 		t.Errorf("the backlog peaks at %g records, want 52 million", got)
 	}
 }
@@ -219,7 +219,7 @@ func TestRollingRestartOfStaticMembersAvoidsRebalances(t *testing.T) {
 			"topics.t.partitions", "40",
 			"consumers.g.members", "20", "consumers.g.startup", "20 s", "consumers.g.protocol", "eager",
 			"consumers.g.config", c.config)
-		if got := g.Membership.RebalanceCount() - g.Metrics.initialRebalanceCount; got != c.rebalances {
+		if got := g.membership.RebalanceCount() - g.metrics.initialRebalanceCount; got != c.rebalances {
 			t.Errorf("%s: %d rebalances, want %d", c.name, got, c.rebalances)
 		}
 	}

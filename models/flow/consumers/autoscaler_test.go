@@ -51,7 +51,7 @@ func BenchmarkAutoscaler(b *testing.B) {
 }
 
 // simulateWithAutoscaler simulates the group of varyingLoadScenario with the given autoscaler.
-func simulateWithAutoscaler(t *testing.T, autoscaler string, overrides ...string) *Group {
+func simulateWithAutoscaler(t *testing.T, autoscaler string, overrides ...string) *group {
 	t.Helper()
 	return parseAndSimulateGroup(t, varyingLoadScenario, append([]string{"consumers.g.autoscaler", autoscaler}, overrides...)...)
 }
@@ -63,8 +63,8 @@ func TestTargetTrackingScalesWithLoad(t *testing.T) {
 	g := simulateWithAutoscaler(t,
 		"{kind: target_tracking, metric: records_per_second, target: 1500/s, min: 2, max: 48, "+
 			"scale_in_cooldown: 60 s, scale_out_cooldown: 60 s, low_points: 3}")
-	if g.Metrics.LagTime.Max() > int64(time.Minute) {
-		t.Errorf("readers were %v behind", time.Duration(g.Metrics.LagTime.Max()))
+	if g.metrics.LagTime.Max() > int64(time.Minute) {
+		t.Errorf("readers were %v behind", time.Duration(g.metrics.LagTime.Max()))
 	}
 	most, last := 0, g.desiredMemberCount()
 	for _, e := range g.autoscaler.decisionHistory {
@@ -86,7 +86,7 @@ func TestNewMemberRunsOnlyAfterStartupTime(t *testing.T) {
 	g := simulateWithAutoscaler(t,
 		"{kind: schedule, startup: 5 min, steps: [{at: 0 s, members: 16}, {at: 20 min, members: 20}, {at: 40 min, members: 16}]}",
 		"consumers.g.members", "16")
-	used := g.Metrics.totalMemberUptime - 16*time.Hour
+	used := g.metrics.totalMemberUptime - 16*time.Hour
 	// The tolerance covers two 15 s autoscaler evaluations and the time to leave.
 	if want := 4 * 15 * time.Minute; !flowtest.IsNear(used, want, 2*time.Minute) {
 		t.Errorf("the four others ran for %v in all, want %v", used, want)
@@ -102,10 +102,10 @@ func TestRollingRestartAffectsOnlyCurrentMembers(t *testing.T) {
 		"[{at: 21 min, kind: rolling_restart, target: members of g, duration: 10 s, pause: 5 s}, "+
 			"{at: 29 min, kind: consumer_stop, target: member 20 of g, duration: 5 min}]")
 	// Expect 4, because each of the two starts and two exits increments the incarnation.
-	if got := g.Membership.Members[23].Incarnation; got != 4 {
+	if got := g.membership.Members[23].Incarnation; got != 4 {
 		t.Errorf("member 24 started and ended %d times in all, want two of each: the autoscaler's and the deploy's", got)
 	}
-	if g.Metrics.runningMemberCount != 12 {
-		t.Errorf("%d members at the end, want 12", g.Metrics.runningMemberCount)
+	if g.metrics.runningMemberCount != 12 {
+		t.Errorf("%d members at the end, want 12", g.metrics.runningMemberCount)
 	}
 }

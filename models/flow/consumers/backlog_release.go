@@ -25,7 +25,7 @@ type flush struct {
 }
 
 // scheduleReleases schedules the arrival of the records that waited in the write stalls of a group's topics.
-func (st *Stage) scheduleReleases(g *Group) {
+func (st *Stage) scheduleReleases(g *group) {
 	releases := st.Effects.PartitionReleasesOf(g.index)
 	for len(releases) > 0 { // Use one event for the partitions whose stalls end together.
 		n := 1
@@ -56,45 +56,45 @@ func (st *Stage) scheduleReleases(g *Group) {
 }
 
 // partitionIndexOf returns the index of a topic's partition in g.Partitions, or -1.
-func (g *Group) partitionIndexOf(topic, number int) int32 {
-	position := slices.Index(g.Spec.Topics, topic)
-	return int32(slices.IndexFunc(g.Partitions, func(x GroupPartition) bool {
-		return x.PartitionNumber == number && x.TopicIndex == position
+func (g *group) partitionIndexOf(topic, number int) int32 {
+	position := slices.Index(g.spec.Topics, topic)
+	return int32(slices.IndexFunc(g.partitions, func(x groupPartition) bool {
+		return x.partitionNumber == number && x.topicIndex == position
 	}))
 }
 
 // releasePartition turns the records that wait for a blocked partition into flushes, just before its
 // write stall ends.
-func (a *unevenArrivals) releasePartition(g *Group, r *effects.PartitionRelease) {
-	x := &g.Partitions[r.Partition]
-	if x.BlockedSince == sim.Never {
+func (a *unevenArrivals) releasePartition(g *group, r *effects.PartitionRelease) {
+	x := &g.partitions[r.Partition]
+	if x.blockedSince == sim.Never {
 		return
 	}
-	count := g.arrivedWhileBlocked(r.Partition, g.Now)
+	count := g.arrivedWhileBlocked(r.Partition, g.now)
 	if count <= backlog.Epsilon { // The producers have avoided the partition, so its first records are new.
-		x.BlockedSince = max(x.BlockedSince, g.Now)
+		x.blockedSince = max(x.blockedSince, g.now)
 	}
-	if x.recordsVisibleAt <= g.Now || x.recordsVisibleAt > r.StallEnd.Add(r.Delays[0]+incidents.StallEndTolerance) {
+	if x.recordsVisibleAt <= g.now || x.recordsVisibleAt > r.StallEnd.Add(r.Delays[0]+incidents.StallEndTolerance) {
 		return // The records are already in the log, or are hidden for another reason.
 	}
 	if count < 1 || r.Delays[len(r.Delays)-1].Seconds()+float64(count*r.SecondsPerRecord) < setup.ShortestGroupStep.Seconds() {
 		return
 	}
 	timeout := time.Duration(0)
-	for k := range g.Streams {
-		if s := &g.Streams[k]; s.GroupTopicIndex == x.TopicIndex {
+	for k := range g.streams {
+		if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex {
 			timeout = max(timeout, s.Config.DeliveryTimeout)
 		}
 	}
-	records := backlog.Range{Count: count, From: x.BlockedSince, To: g.Now, Partition: r.Partition}
+	records := backlog.Range{Count: count, From: x.blockedSince, To: g.now, Partition: r.Partition}
 	g.uneven.addFlushes(g, records, &r.FlushSchedule, timeout, true)
-	x.BlockedSince = g.Now
+	x.blockedSince = g.now
 }
 
 // addFlushes divides a backlog among the parts of a schedule. If withholds is set, the late parts also
 // hold back their new records.
 func (a *unevenArrivals) addFlushes(
-	g *Group, held backlog.Range, f *effects.FlushSchedule, deliveryTimeout time.Duration, withholds bool,
+	g *group, held backlog.Range, f *effects.FlushSchedule, deliveryTimeout time.Duration, withholds bool,
 ) {
 	duration := timespan.Scale(time.Second, held.Count*f.SecondsPerRecord)
 	maxAge := min(deliveryTimeout, cmp.Or(f.LongestWait, deliveryTimeout))
@@ -108,7 +108,7 @@ func (a *unevenArrivals) addFlushes(
 		x.records.Count *= share
 		x.records.From = min(held.To, max(held.From, start.Add(-maxAge)))
 		if withholds && len(rest) < len(f.Delays) {
-			x.withheldShare, x.withheldSince = share, g.Now
+			x.withheldShare, x.withheldSince = share, g.now
 			a.withhold(g, held.Partition, share)
 		}
 		a.flushes, rest = append(a.flushes, x), rest[n:]
@@ -119,17 +119,17 @@ func (a *unevenArrivals) addFlushes(
 func (a *unevenArrivals) awaitsFlushes() bool { return len(a.flushes) > 0 }
 
 // scheduleFlushes schedules the next delivery of flushed records, unless one is scheduled by then.
-func (a *unevenArrivals) scheduleFlushes(g *Group) {
+func (a *unevenArrivals) scheduleFlushes(g *group) {
 	next := sim.Never
 	for i := range a.flushes {
-		next = min(next, max(a.flushes[i].span.From, g.Now))
+		next = min(next, max(a.flushes[i].span.From, g.now))
 	}
 	if next == sim.Never {
 		return
 	}
 	// Deliver at the end of a step, so that all partitions share their events.
 	next += sim.Time(setup.ShortestGroupStep) - next%sim.Time(setup.ShortestGroupStep)
-	if a.nextDeliveryAt <= g.Now || next < a.nextDeliveryAt {
+	if a.nextDeliveryAt <= g.now || next < a.nextDeliveryAt {
 		a.nextDeliveryAt = next
 		g.scheduleAction(next, func() { a.deliverFlushes(g) })
 	}
@@ -146,14 +146,14 @@ func latestFlushStart(flushes []flush, before sim.Time) (latest sim.Time) {
 }
 
 // deliverFlushes passes the records that have reached the log by now to their consumers.
-func (a *unevenArrivals) deliverFlushes(g *Group) {
+func (a *unevenArrivals) deliverFlushes(g *group) {
 	hasDelivered, flushTime := false, time.Duration(0)
 	var starts []sim.Time      // when each instance begins to send to each partition
 	var spread []backlog.Range // records that arrive one batch at a time, or well before the step's last flush
-	latest := latestFlushStart(a.flushes, g.Now)
+	latest := latestFlushStart(a.flushes, g.now)
 	for i := range a.flushes {
 		f := &a.flushes[i]
-		if f.span.From >= g.Now {
+		if f.span.From >= g.now {
 			continue
 		}
 		a.addWithheldRecords(g, f)
@@ -163,10 +163,10 @@ func (a *unevenArrivals) deliverFlushes(g *Group) {
 		}
 		f.delays = nil
 		sent, isSpread := f.records, remainingTime > setup.ShortestGroupStep || f.hasBegun
-		if f.records.Count = 0; f.span.To > g.Now {
+		if f.records.Count = 0; f.span.To > g.now {
 			f.records.Count = sent.Count
-			sent, f.records = f.records.Split(sent.Count * float64(g.Now-f.span.From) / float64(f.span.To-f.span.From))
-			f.span.From, f.hasBegun = g.Now, true
+			sent, f.records = f.records.Split(sent.Count * float64(g.now-f.span.From) / float64(f.span.To-f.span.From))
+			f.span.From, f.hasBegun = g.now, true
 		}
 		if !isSpread && g.canProcessWithin(&sent, latest.Sub(f.span.From)) {
 			spread = append(spread, sent)
@@ -185,8 +185,8 @@ func (a *unevenArrivals) deliverFlushes(g *Group) {
 	a.flushes = slices.DeleteFunc(a.flushes, func(f flush) bool { return f.records.Count <= 0 })
 	if hasDelivered {
 		g.hasJustUnblockedPartition = true
-		g.Metrics.recordLagAfterUnblock(g, flushTime)
-		g.Metrics.recordAgeOfFurtherFlushes(g, starts)
+		g.metrics.recordLagAfterUnblock(g, flushTime)
+		g.metrics.recordAgeOfFurtherFlushes(g, starts)
 	}
 	for _, records := range spread { // They count as lag only if consumers have not processed them by the end of the step.
 		g.deliver(records)
@@ -196,44 +196,44 @@ func (a *unevenArrivals) deliverFlushes(g *Group) {
 
 // canProcessWithin reports whether the owner of a readable partition can fetch and process its records in the
 // given time. A batch call waits for further records instead.
-func (g *Group) canProcessWithin(records *backlog.Range, d time.Duration) bool {
-	x := &g.Partitions[records.Partition]
-	return x.BlockedSince == sim.Never && !g.usesBatchCalls() &&
-		records.Count < (d-2*g.oneWayNetworkDelay).Seconds()*g.maxThroughput(&g.Members[x.OwnerIndex])
+func (g *group) canProcessWithin(records *backlog.Range, d time.Duration) bool {
+	x := &g.partitions[records.Partition]
+	return x.blockedSince == sim.Never && !g.usesBatchCalls() &&
+		records.Count < (d-2*g.oneWayNetworkDelay).Seconds()*g.maxThroughput(&g.members[x.ownerIndex])
 }
 
 // addWithheldRecords adds to a flush that begins now the records that its instances have held back since the
 // end of the stall. A blocked partition counts them itself.
-func (a *unevenArrivals) addWithheldRecords(g *Group, f *flush) {
+func (a *unevenArrivals) addWithheldRecords(g *group, f *flush) {
 	if f.withheldShare == 0 {
 		return
 	}
-	if x := &g.Partitions[f.records.Partition]; x.BlockedSince == sim.Never {
-		from := min(max(f.withheldSince, x.consumableAt), g.Now)
-		for k := range g.Streams {
-			if s := &g.Streams[k]; s.GroupTopicIndex == x.TopicIndex && s.Partitioning() == nil {
-				share := f.withheldShare * s.Stream.RecordFractionOfPartition(x.PartitionNumber)
-				f.records.Count += float64(share * s.UnabortedRecordsBetween(from, g.Now))
+	if x := &g.partitions[f.records.Partition]; x.blockedSince == sim.Never {
+		from := min(max(f.withheldSince, x.consumableAt), g.now)
+		for k := range g.streams {
+			if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex && s.Partitioning() == nil {
+				share := f.withheldShare * s.Stream.RecordFractionOfPartition(x.partitionNumber)
+				f.records.Count += float64(share * s.unabortedRecordsBetween(from, g.now))
 			}
 		}
-		f.records.To = g.Now
+		f.records.To = g.now
 	}
 	a.withhold(g, f.records.Partition, -f.withheldShare)
 	f.withheldShare = 0
 }
 
 // deliver adds records to the backlog of their partition, and reports whether a member can fetch them now.
-func (g *Group) deliver(records backlog.Range) bool {
-	x := &g.Partitions[records.Partition]
-	if g.Share != nil {
+func (g *group) deliver(records backlog.Range) bool {
+	x := &g.partitions[records.Partition]
+	if g.share != nil {
 		g.blockPartition(&effects.ReadOutage{Partition: records.Partition})
 	}
-	if x.BlockedSince != sim.Never {
+	if x.blockedSince != sim.Never {
 		x.backlog = append(x.backlog, records)
-		return g.Share != nil && g.Share.isServed(records.Partition)
+		return g.share != nil && g.share.isServed(records.Partition)
 	}
-	g.markLagging(x.OwnerIndex)
-	m := &g.Members[x.OwnerIndex]
+	g.markLagging(x.ownerIndex)
+	m := &g.members[x.ownerIndex]
 	m.brokerBacklog.Add(records)
 	g.awaitFullBatch(m)
 	m.isDrainingWriteStall, g.identical.isStale = true, true

@@ -27,12 +27,12 @@ func TestNewOwnerRestoresStateBeforeConsuming(t *testing.T) {
 		spec.Groups[0].State = &state
 		g := simulateGroup(spec)
 		const session = 45 * time.Second // session timeout; the other members notice up to one 3 s heartbeat later
-		if pause := g.Metrics.longestRebalancePause - c.load; pause < session-3*time.Second || pause > session+4*time.Second {
-			t.Errorf("nobody read for %v; the session takes %v, the state %v", g.Metrics.longestRebalancePause, session, c.load)
+		if pause := g.metrics.longestRebalancePause - c.load; pause < session-3*time.Second || pause > session+4*time.Second {
+			t.Errorf("nobody read for %v; the session takes %v, the state %v", g.metrics.longestRebalancePause, session, c.load)
 		}
-		if most := 300 * c.checkpoint.Seconds(); !(g.Metrics.duplicatesByTopic[0] > 0 && g.Metrics.duplicatesByTopic[0] <= most) {
+		if most := 300 * c.checkpoint.Seconds(); !(g.metrics.duplicatesByTopic[0] > 0 && g.metrics.duplicatesByTopic[0] <= most) {
 			t.Errorf("%.0f records were processed again; 300 a second came since a checkpoint at most %v ago",
-				g.Metrics.duplicatesByTopic[0], c.checkpoint)
+				g.metrics.duplicatesByTopic[0], c.checkpoint)
 		}
 	}
 }
@@ -57,7 +57,7 @@ func TestRetentionDeletesUnreadRecords(t *testing.T) {
 			g := parseAndSimulateGroup(t, flowtest.OneHourScenario+stopFault, "topics.t.config", c.topic,
 				"consumers.g.config", "{auto.offset.reset: "+c.reset+"}",
 				"cluster.config.log.retention.check.interval.ms", "60000")
-			e := g.UnprocessedCountsByStream[0]
+			e := g.unprocessedCountsByStream[0]
 			for _, x := range []struct {
 				what      string
 				got, want float64
@@ -82,7 +82,7 @@ func TestActiveSegmentOfIdleTopicExpires(t *testing.T) {
 		flowtest.OneHourScenario+"faults: [{at: 10 min, kind: consumer_stop, target: members of g, duration: 40 min}]\n",
 		"producers.p.rate", "{shape: steps, steps: [{at: 0 s, rate: 1200/s}, {at: 20 min, rate: 0/s}]}", "topics.t.config",
 		"{retention.ms: 600000}")
-	if got := g.UnprocessedCountsByStream[0].Deleted; !(got >= 9.9*minute && got <= 10.1*minute) {
+	if got := g.unprocessedCountsByStream[0].Deleted; !(got >= 9.9*minute && got <= 10.1*minute) {
 		t.Errorf("%.1f minutes of records were deleted, want 10", got/minute)
 	}
 }
@@ -99,7 +99,7 @@ func TestRetentionChecksHaveRandomPhase(t *testing.T) {
 		"topics.t.config", "{retention.ms: 60000, segment.ms: 60000}")
 	sum := 0.0
 	for seed := range uint64(runs) {
-		sum += simulateGroupWithSeed(spec, seed).UnprocessedCountsByStream[0].Deleted / minute
+		sum += simulateGroupWithSeed(spec, seed).unprocessedCountsByStream[0].Deleted / minute
 	}
 	// A run deletes 9 to 13 minutes of records, with a standard deviation of 1.4. The mean of 100
 	// runs therefore has a standard error of 0.14.

@@ -13,12 +13,12 @@ import (
 
 // scheduleBlockedCommits stalls a group that commits after each poll while a broker fault delays its commits.
 // A consumer does not poll during a synchronous commit, so its healthy partitions lag too.
-func (st *Stage) scheduleBlockedCommits(g *Group) {
-	if g.Spec.Commit != scenario.CommitAfterEachPoll || g.Spec.Delivery == scenario.ExactlyOnce || g.Share != nil ||
+func (st *Stage) scheduleBlockedCommits(g *group) {
+	if g.spec.Commit != scenario.CommitAfterEachPoll || g.spec.Delivery == scenario.ExactlyOnce || g.share != nil ||
 		len(st.Faults.BrokerFaults()) == 0 {
 		return
 	}
-	periods, replicas := st.Incidents.CoordinatorPeriods(g.Spec), st.Incidents.OffsetsReplicasOf(g.Spec)
+	periods, replicas := st.Incidents.CoordinatorPeriods(g.spec), st.Incidents.OffsetsReplicasOf(g.spec)
 	for i := range st.Faults.BrokerFaults() {
 		b := &st.Faults.BrokerFaults()[i]
 		coordinator := periods[slices.IndexFunc(periods, func(p incidents.CoordinatorPeriod) bool { return b.At <= p.To })].Broker
@@ -28,7 +28,7 @@ func (st *Stage) scheduleBlockedCommits(g *Group) {
 		case slices.Contains(b.Brokers, coordinator):
 			wait = g.commitWaitForFailedCoordinator(b)
 		case b.AffectsAnyBroker(replicas): // The commit times out before the controller removes the follower from the ISR.
-			config := &st.Spec.Clusters[g.Spec.Cluster].Config
+			config := &st.Spec.Clusters[g.spec.Cluster].Config
 			wait = min(config.OffsetsCommitTimeout, config.SessionTimeout, b.OutOfSyncTime())
 		}
 		if wait > 0 {
@@ -41,12 +41,12 @@ func (st *Stage) scheduleBlockedCommits(g *Group) {
 // It fails at once if the connection closes, and otherwise when the connection's first request times out
 // (onCoordinatorLost in models/batch). A machine that returns resets the connection at the next heartbeat,
 // but the consumer protocol sends none while one is unanswered.
-func (g *Group) commitWaitForFailedCoordinator(b *faults.BrokerFault) time.Duration {
-	timeout := g.Membership.HeartbeatTimeout()
+func (g *group) commitWaitForFailedCoordinator(b *faults.BrokerFault) time.Duration {
+	timeout := g.membership.HeartbeatTimeout()
 	switch {
 	case !b.IsSilent():
 		return 0
-	case !b.KeepsRunning() && g.Spec.Protocol == scenario.ConsumerProtocol:
+	case !b.KeepsRunning() && g.spec.Protocol == scenario.ConsumerProtocol:
 		return timeout
 	}
 	return min(timeout, b.Downtime)
@@ -54,13 +54,13 @@ func (g *Group) commitWaitForFailedCoordinator(b *faults.BrokerFault) time.Durat
 
 // blockNextCommits keeps each member from polling between its next commit and the given time. That commit
 // follows the member's next record.
-func (g *Group) blockNextCommits(until sim.Time) {
-	for i := range g.Members {
-		m := &g.Members[i]
-		records, wait := g.arrivalsBetween(m, g.Now, until), until.Sub(g.Now)
-		first := g.Now.Add(timespan.Scale(wait, 1/max(1, records)) + g.Spec.Processing.Time)
+func (g *group) blockNextCommits(until sim.Time) {
+	for i := range g.members {
+		m := &g.members[i]
+		records, wait := g.arrivalsBetween(m, g.now, until), until.Sub(g.now)
+		first := g.now.Add(timespan.Scale(wait, 1/max(1, records)) + g.spec.Processing.Time)
 		if m.pollRecordCount > 0 {
-			first = max(g.Now, m.pollEnd)
+			first = max(g.now, m.pollEnd)
 		}
 		if first < until {
 			g.scheduleFault(&scenario.Fault{Kind: scenario.ConsumerHang, Duration: until.Sub(first)}, int32(i), first)

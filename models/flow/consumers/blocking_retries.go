@@ -74,17 +74,17 @@ func RetryResolution(failures float64, queues int, blocked, run time.Duration) (
 		min(longestGroupStep, time.Duration(busySeconds*float64(queues)/maxRetryQueueSteps*float64(time.Second)))
 }
 
-func (b *blockingRetries) prepare(g *Group) {
+func (b *blockingRetries) prepare(g *group) {
 	f := &g.failing
-	b.queues = make([]retryQueue, RetryQueueCount(g.Spec, len(g.Partitions)))
-	failures, run := f.policy.Share*g.recordsBetween(0, g.Timeline.LoadEnd), g.Timeline.RunEnd.Sub(0)
+	b.queues = make([]retryQueue, RetryQueueCount(g.spec, len(g.partitions)))
+	failures, run := f.policy.Share*g.recordsBetween(0, g.timeline.loadEnd), g.timeline.runEnd.Sub(0)
 	b.failuresPerEvent, b.minStepLength = RetryResolution(failures, len(b.queues), f.schedule.Duration, run)
-	b.seeksBack = b.failuresPerEvent == 1 && canSimulateSeeks(g.Spec, failures, len(g.Partitions), run)
+	b.seeksBack = b.failuresPerEvent == 1 && canSimulateSeeks(g.spec, failures, len(g.partitions), run)
 	b.failedRecords = map[int32]failedRecord{}
 	for i := range b.queues {
 		b.queues[i] = retryQueue{recordsUntilFailure: b.drawFailureGap(f) - 1, sleep: retrySleep{missedPollAt: sim.Never}}
 	}
-	b.budgets, b.peakRateByStream = make([]memberBudget, len(g.Members)), make([]float64, len(g.Streams))
+	b.budgets, b.peakRateByStream = make([]memberBudget, len(g.members)), make([]float64, len(g.streams))
 }
 
 // drawFailureGap returns the number of records from one simulated failure to the next. For merged
@@ -102,22 +102,22 @@ func (b *blockingRetries) drawFailureGap(f *failingRecords) (records float64) {
 }
 
 // beginRetries blocks a queue from the given time, and counts the outcome if the run includes it.
-func (b *blockingRetries) beginRetries(g *Group, q *retryQueue, at sim.Time, s *retry.Schedule) {
+func (b *blockingRetries) beginRetries(g *group, q *retryQueue, at sim.Time, s *retry.Schedule) {
 	f := &g.failing
-	q.retryEnd = g.Timeline.RunEnd.Add(time.Second)
-	if seconds := s.Duration.Seconds() * b.failuresPerEvent; seconds <= g.Timeline.RunEnd.Sub(at).Seconds() {
+	q.retryEnd = g.timeline.runEnd.Add(time.Second)
+	if seconds := s.Duration.Seconds() * b.failuresPerEvent; seconds <= g.timeline.runEnd.Sub(at).Seconds() {
 		q.retryEnd = at.Add(timespan.Scale(s.Duration, b.failuresPerEvent))
 		f.counts.addOutcome(s.Outcome, b.failuresPerEvent)
 	}
 }
 
 // recordsOfQueue returns the part of the given records per stream that goes to retry queue i.
-func (b *blockingRetries) recordsOfQueue(g *Group, i int, recordsByStream []float64) (sum float64) {
+func (b *blockingRetries) recordsOfQueue(g *group, i int, recordsByStream []float64) (sum float64) {
 	for k, n := range recordsByStream {
 		if g.failing.policy.BackoffBlocksConsumer() {
-			sum += float64(g.Members[i].recordFractionByStream[k] * n)
-		} else if x, s := &g.Partitions[i], &g.Streams[k]; s.GroupTopicIndex == x.TopicIndex {
-			sum += float64(s.CurrentFractionOfPartition(x.PartitionNumber) * n)
+			sum += float64(g.members[i].recordFractionByStream[k] * n)
+		} else if x, s := &g.partitions[i], &g.streams[k]; s.groupTopicIndex == x.topicIndex {
+			sum += float64(s.currentFractionOfPartition(x.partitionNumber) * n)
 		}
 	}
 	return sum
@@ -125,34 +125,34 @@ func (b *blockingRetries) recordsOfQueue(g *Group, i int, recordsByStream []floa
 
 // limitToNextFailure returns a time, at most end, before which no record blocks a group that keeps
 // up.
-func (b *blockingRetries) limitToNextFailure(g *Group, end sim.Time) sim.Time {
-	if b.queues == nil || len(g.LaggingMembers) > 0 || len(g.BlockedPartitions) > 0 {
+func (b *blockingRetries) limitToNextFailure(g *group, end sim.Time) sim.Time {
+	if b.queues == nil || len(g.laggingMembers) > 0 || len(g.blockedPartitions) > 0 {
 		return end
 	}
-	end = min(end, g.Now.Add(keepUpLookahead))
-	for k := range g.Streams {
-		b.peakRateByStream[k] = g.Streams[k].peakRate(g.Now, end)
+	end = min(end, g.now.Add(keepUpLookahead))
+	for k := range g.streams {
+		b.peakRateByStream[k] = g.streams[k].peakRate(g.now, end)
 	}
-	seconds := end.Sub(g.Now).Seconds()
+	seconds := end.Sub(g.now).Seconds()
 	for i := range b.queues {
 		if rate := b.recordsOfQueue(g, i, b.peakRateByStream); rate*seconds > b.queues[i].recordsUntilFailure {
 			seconds = b.queues[i].recordsUntilFailure / max(rate, backlog.Epsilon)
 			if seconds < max(setup.ShortestGroupStep, b.minStepLength).Seconds() {
-				return g.Now
+				return g.now
 			}
-			end = g.Now.Add(time.Duration(seconds * float64(time.Second)))
+			end = g.now.Add(time.Duration(seconds * float64(time.Second)))
 		}
 	}
 	return end
 }
 
 // skipSuccessfulRecords counts the records of a lag-free period towards the next failures.
-func (b *blockingRetries) skipSuccessfulRecords(g *Group, until sim.Time) {
+func (b *blockingRetries) skipSuccessfulRecords(g *group, until sim.Time) {
 	if b.queues == nil {
 		return
 	}
-	for k := range g.Streams {
-		g.arrivalsByStream[k] = g.Streams[k].UnabortedRecordsBetween(g.Now, until)
+	for k := range g.streams {
+		g.arrivalsByStream[k] = g.streams[k].unabortedRecordsBetween(g.now, until)
 	}
 	for i := range b.queues {
 		b.queues[i].recordsUntilFailure = max(0, b.queues[i].recordsUntilFailure-b.recordsOfQueue(g, i, g.arrivalsByStream))
@@ -161,18 +161,18 @@ func (b *blockingRetries) skipSuccessfulRecords(g *Group, until sim.Time) {
 }
 
 // beginStep finds the queues that reach a failing record in the step that ends at next.
-func (b *blockingRetries) beginStep(g *Group, next sim.Time) {
+func (b *blockingRetries) beginStep(g *group, next sim.Time) {
 	switch {
 	case b.queues == nil:
 	case g.failing.policy.BackoffBlocksConsumer():
 		b.markMembersThatWillSleep(g)
 	default:
-		b.holdPartitionsThatWillFail(g, next.Sub(g.Now).Seconds())
+		b.holdPartitionsThatWillFail(g, next.Sub(g.now).Seconds())
 	}
 }
 
 // endStep completes a step after the lagging members have been advanced.
-func (b *blockingRetries) endStep(g *Group, next sim.Time) {
+func (b *blockingRetries) endStep(g *group, next sim.Time) {
 	switch {
 	case b.queues == nil:
 	case g.failing.policy.BackoffBlocksConsumer():
@@ -184,13 +184,13 @@ func (b *blockingRetries) endStep(g *Group, next sim.Time) {
 
 // holdPartitionsThatWillFail moves the partitions that reach a failing record in this step, with
 // their backlog, from their owners to the held partitions.
-func (b *blockingRetries) holdPartitionsThatWillFail(g *Group, seconds float64) {
-	for p := range g.Partitions {
-		x, q := &g.Partitions[p], &b.queues[p]
-		if x.BlockedSince != sim.Never || !g.isConsuming(x.OwnerIndex) {
+func (b *blockingRetries) holdPartitionsThatWillFail(g *group, seconds float64) {
+	for p := range g.partitions {
+		x, q := &g.partitions[p], &b.queues[p]
+		if x.blockedSince != sim.Never || !g.isConsuming(x.ownerIndex) {
 			continue
 		}
-		m, records, share := &g.Members[x.OwnerIndex], b.recordsOfQueue(g, p, g.arrivalsByStream), 0.0
+		m, records, share := &g.members[x.ownerIndex], b.recordsOfQueue(g, p, g.arrivalsByStream), 0.0
 		if m.isLagging {
 			share = g.partitionFractionOfMember(int32(p), m)
 			records = min(records+float64(share*m.queuedRecords()), share*seconds*g.maxThroughput(m))
@@ -203,21 +203,21 @@ func (b *blockingRetries) holdPartitionsThatWillFail(g *Group, seconds float64) 
 			x.backlog = m.fetchBuffer.RemovePartition(int32(p), share, x.backlog)
 			x.backlog = m.brokerBacklog.RemovePartition(int32(p), share, x.backlog)
 		}
-		g.adjustMemberShares(int32(p), x.OwnerIndex, -1)
-		x.BlockedSince, q.isHeld = g.Now, true
-		g.BlockedPartitions, b.heldCount = append(g.BlockedPartitions, int32(p)), b.heldCount+1
+		g.adjustMemberShares(int32(p), x.ownerIndex, -1)
+		x.blockedSince, q.isHeld = g.now, true
+		g.blockedPartitions, b.heldCount = append(g.blockedPartitions, int32(p)), b.heldCount+1
 	}
 }
 
 // keepsBlocked is called when a blocked partition is readable, and reports whether it is
 // held. A partition whose backlog contains a failing record becomes held.
-func (b *blockingRetries) keepsBlocked(g *Group, p int32) bool {
-	x := &g.Partitions[p]
+func (b *blockingRetries) keepsBlocked(g *group, p int32) bool {
+	x := &g.partitions[p]
 	if b.queues == nil || g.failing.policy.BackoffBlocksConsumer() {
 		return false
 	}
 	q := &b.queues[p]
-	if isHeld := !x.resetsToLatest && (q.isHeld || g.blockedBacklog(p, g.Now) > q.recordsUntilFailure); isHeld && !q.isHeld {
+	if isHeld := !x.resetsToLatest && (q.isHeld || g.blockedBacklog(p, g.now) > q.recordsUntilFailure); isHeld && !q.isHeld {
 		q.isHeld, b.heldCount = true, b.heldCount+1
 	} else if !isHeld && q.isHeld {
 		q.isHeld, q.retryEnd, b.heldCount = false, 0, b.heldCount-1
@@ -226,55 +226,55 @@ func (b *blockingRetries) keepsBlocked(g *Group, p int32) bool {
 }
 
 // canProcessHeldPartition reports whether p is held and its owner can read it.
-func (b *blockingRetries) canProcessHeldPartition(g *Group, p int32) bool {
-	return b.queues[p].isHeld && g.isReadableAt(p, g.Now) && g.isConsuming(g.Partitions[p].OwnerIndex)
+func (b *blockingRetries) canProcessHeldPartition(g *group, p int32) bool {
+	return b.queues[p].isHeld && g.isReadableAt(p, g.now) && g.isConsuming(g.partitions[p].ownerIndex)
 }
 
 // advanceHeldPartitions processes the held partitions until next, and gives those that have caught
 // up back to their owners.
-func (b *blockingRetries) advanceHeldPartitions(g *Group, next sim.Time) {
+func (b *blockingRetries) advanceHeldPartitions(g *group, next sim.Time) {
 	if b.oldestRecordAge = 0; b.heldCount == 0 {
 		return
 	}
-	b.computeMemberBudgets(g, next.Sub(g.Now).Seconds())
-	undelayed, n := 0.0, len(g.BlockedPartitions)
+	b.computeMemberBudgets(g, next.Sub(g.now).Seconds())
+	undelayed, n := 0.0, len(g.blockedPartitions)
 	first := g.failing.random.IntN(n) // Vary the order, because the first partitions may use up the budget.
 	for i := range n {
-		if p := g.BlockedPartitions[(first+i)%n]; b.canProcessHeldPartition(g, p) {
+		if p := g.blockedPartitions[(first+i)%n]; b.canProcessHeldPartition(g, p) {
 			undelayed += b.processHeldPartition(g, p, next)
-			b.oldestRecordAge = max(b.oldestRecordAge, next.Sub(backlog.OldestTimestamp(g.Partitions[p].backlog, next)))
+			b.oldestRecordAge = max(b.oldestRecordAge, next.Sub(backlog.OldestTimestamp(g.partitions[p].backlog, next)))
 		}
 	}
-	if next > g.Metrics.warmupEnd {
-		g.Metrics.LagFreeLoadHistogram.Add(g.recordsBetween(g.Now, next)/next.Sub(g.Now).Seconds(), 0, undelayed)
+	if next > g.metrics.warmupEnd {
+		g.metrics.lagFreeLoadHistogram.Add(g.recordsBetween(g.now, next)/next.Sub(g.now).Seconds(), 0, undelayed)
 	}
-	for _, i := range g.LaggingMembers { // The time spent on held partitions delays the member's current poll.
-		if m, x := &g.Members[i], &b.budgets[i]; m.pollRecordCount > 0 {
+	for _, i := range g.laggingMembers { // The time spent on held partitions delays the member's current poll.
+		if m, x := &g.members[i], &b.budgets[i]; m.pollRecordCount > 0 {
 			m.pollEnd = m.pollEnd.Add(time.Duration((x.startSeconds - x.seconds) * float64(time.Second)))
 		}
 	}
-	g.BlockedPartitions = slices.DeleteFunc(g.BlockedPartitions, func(p int32) bool {
-		x := &g.Partitions[p]
-		if len(x.backlog) > 0 || x.BlockedSince != next || !b.canProcessHeldPartition(g, p) {
+	g.blockedPartitions = slices.DeleteFunc(g.blockedPartitions, func(p int32) bool {
+		x := &g.partitions[p]
+		if len(x.backlog) > 0 || x.blockedSince != next || !b.canProcessHeldPartition(g, p) {
 			return false
 		}
-		x.BlockedSince, b.queues[p].isHeld, b.heldCount = sim.Never, false, b.heldCount-1
-		g.adjustMemberShares(p, x.OwnerIndex, 1)
+		x.blockedSince, b.queues[p].isHeld, b.heldCount = sim.Never, false, b.heldCount-1
+		g.adjustMemberShares(p, x.ownerIndex, 1)
 		return true
 	})
 }
 
 // computeMemberBudgets determines how much of a step each member has for its held partitions: the
 // time that its other partitions leave, and at least their fair share.
-func (b *blockingRetries) computeMemberBudgets(g *Group, seconds float64) {
+func (b *blockingRetries) computeMemberBudgets(g *group, seconds float64) {
 	clear(b.budgets)
-	for _, p := range g.BlockedPartitions {
-		if owner := g.Partitions[p].OwnerIndex; b.queues[p].isHeld && owner != noOwner {
+	for _, p := range g.blockedPartitions {
+		if owner := g.partitions[p].ownerIndex; b.queues[p].isHeld && owner != noOwner {
 			b.budgets[owner].heldRecords += b.recordsOfQueue(g, int(p), g.arrivalsByStream) + backlog.Epsilon
 		}
 	}
 	for i := range b.budgets {
-		m, x := &g.Members[i], &b.budgets[i]
+		m, x := &g.members[i], &b.budgets[i]
 		if x.heldRecords == 0 {
 			continue
 		}
@@ -289,22 +289,22 @@ func (b *blockingRetries) computeMemberBudgets(g *Group, seconds float64) {
 
 // processHeldPartition processes a held partition's records in order until next. It returns the
 // number of records that did not wait.
-func (b *blockingRetries) processHeldPartition(g *Group, p int32, next sim.Time) (undelayed float64) {
-	f, x := &g.failing, &g.Partitions[p]
-	q, budget, throughput := &b.queues[p], &b.budgets[x.OwnerIndex], g.maxThroughput(&g.Members[x.OwnerIndex])
-	g.Metrics.endRebalancePause(x, g.Now)
-	if x.BlockedSince < next {
+func (b *blockingRetries) processHeldPartition(g *group, p int32, next sim.Time) (undelayed float64) {
+	f, x := &g.failing, &g.partitions[p]
+	q, budget, throughput := &b.queues[p], &b.budgets[x.ownerIndex], g.maxThroughput(&g.members[x.ownerIndex])
+	g.metrics.endRebalancePause(x, g.now)
+	if x.blockedSince < next {
 		x.backlog = backlog.Extend(x.backlog, backlog.Range{
 			Count: g.arrivedWhileBlocked(p, next), Partition: p,
-			From: min(next, max(x.BlockedSince, x.earliestAppendTime)), To: next,
+			From: min(next, max(x.blockedSince, x.earliestAppendTime)), To: next,
 		})
-		x.BlockedSince, x.baselineInFlightRecords = next, 0
+		x.blockedSince, x.baselineInFlightRecords = next, 0
 	}
 	if backlog.OldestTimestamp(x.backlog, next) > q.failingRecordTime { // Retention has deleted the failing record.
 		q.retryEnd = 0
 	}
 	done := 0
-	for at := max(g.Now, q.retryEnd); done < len(x.backlog) && at < next; {
+	for at := max(g.now, q.retryEnd); done < len(x.backlog) && at < next; {
 		l := &x.backlog[done]
 		switch {
 		case l.Count <= backlog.Epsilon:
@@ -336,7 +336,7 @@ const NegligibleWait = time.Millisecond
 // processHeldRange processes up to limit records from the front of l at the given records per
 // second. It stops at a failing record, and when it has caught up with the arrivals.
 func (b *blockingRetries) processHeldRange(
-	g *Group, l *backlog.Range, q *retryQueue, at sim.Time, limit, speed float64,
+	g *group, l *backlog.Range, q *retryQueue, at sim.Time, limit, speed float64,
 ) (end sim.Time, records float64, hadToWait bool) {
 	records, wait := min(l.Count, limit), at.Sub(l.From)
 	if gain := l.To.Sub(l.From).Seconds()/l.Count - 1/speed; wait > NegligibleWait && gain > 0 {
@@ -349,12 +349,12 @@ func (b *blockingRetries) processHeldRange(
 	first, rest := l.Split(records)
 	*l, end = rest, max(first.To, at.Add(time.Duration(records/speed*float64(time.Second))))
 	hadToWait = first.Redelivered || max(wait, end.Sub(first.To)) > NegligibleWait
-	switch topic := g.Partitions[first.Partition].TopicIndex; {
+	switch topic := g.partitions[first.Partition].topicIndex; {
 	case first.Redelivered:
-		g.Metrics.duplicatesByTopic[topic] += records
+		g.metrics.duplicatesByTopic[topic] += records
 		g.noteReplay(&first, records, 0)
-	case hadToWait && first.From >= g.Metrics.warmupEnd:
-		backlog.AddUniformDistribution(&g.Metrics.DeliveryLatencyByTopic[topic], wait, end.Sub(first.To), records)
+	case hadToWait && first.From >= g.metrics.warmupEnd:
+		backlog.AddUniformDistribution(&g.metrics.DeliveryLatencyByTopic[topic], wait, end.Sub(first.To), records)
 	}
 	return end, records, hadToWait
 }

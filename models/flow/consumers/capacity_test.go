@@ -26,8 +26,8 @@ faults: [{at: 10 min, kind: consumer_stop, target: members of g, duration: 10 mi
 	catchUpTime := func(sets ...string) (after time.Duration, caughtUp bool) {
 		g := parseAndSimulateGroup(t, text, sets...)
 		// The group has caught up once its lag stays below one second's worth of records.
-		for i := len(g.Metrics.LagSeries) - 1; i >= 0 && g.Metrics.LagSeries[i].LagRecords < 1e6; i-- {
-			after, caughtUp = time.Duration(i)*g.Metrics.TimeSeriesInterval-restartAt, true
+		for i := len(g.metrics.lagSeries) - 1; i >= 0 && g.metrics.lagSeries[i].LagRecords < 1e6; i-- {
+			after, caughtUp = time.Duration(i)*g.metrics.timeSeriesInterval-restartAt, true
 		}
 		return after, caughtUp
 	}
@@ -44,12 +44,12 @@ faults: [{at: 10 min, kind: consumer_stop, target: members of g, duration: 10 mi
 func TestDailyLoadCycleGivesExpectedRecordCountAndConsumerHours(t *testing.T) {
 	t.Parallel()
 	g := simulateGroup(flowtest.ParseSpec(t, large.NetflixDayScenario(1, 1000, 0)))
-	end := g.Streams[0].RateCurve().End()
-	records := g.Streams[0].UnabortedRecordsBetween(0, end)
+	end := g.streams[0].RateCurve().End()
+	records := g.streams[0].unabortedRecordsBetween(0, end)
 	if want := 0.6 * 1e6 * 86_400; !(records >= 0.999*want && records <= 1.001*want) {
 		t.Errorf("%.4g records, want %.4g", records, want)
 	}
-	if least := 5760 * time.Hour; g.Metrics.totalMemberUptime < least {
-		t.Errorf("members worked for %v in all; the records alone take %v", g.Metrics.totalMemberUptime, least)
+	if least := 5760 * time.Hour; g.metrics.totalMemberUptime < least {
+		t.Errorf("members worked for %v in all; the records alone take %v", g.metrics.totalMemberUptime, least)
 	}
 }

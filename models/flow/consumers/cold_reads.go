@@ -22,22 +22,22 @@ func (st *Stage) newColdReader(cluster int) coldreads.Reader {
 func (st *Stage) ApplyCacheEviction() error {
 	var reads []load.Extra
 	for _, g := range st.groups {
-		reads = append(reads, g.ColdReads.DiskReadLoads...)
+		reads = append(reads, g.coldReads.DiskReadLoads...)
 	}
 	for i, g := range st.groups {
-		others := g.ColdReads.CompetingReads(reads, g.Metrics.hadLagDuring)
+		others := g.coldReads.CompetingReads(reads, g.metrics.hadLagDuring)
 		// A rerun would have the reader threads to itself.
-		if len(others) == 0 || g.Spec.Forward != nil || g.Spec.Nodes != nil || g.RemoteReads.HasCompeted() {
+		if len(others) == 0 || g.spec.Forward != nil || g.spec.Nodes != nil || g.remoteReads.HasCompeted() {
 			continue
 		}
 		if err := st.prepareGroup(i); err != nil {
 			return err
 		}
 		rerun := st.groups[i]
-		rerun.ColdReads.ShareDisks(others)
+		rerun.coldReads.ShareDisks(others)
 		runGroups(rerun)
-		for _, s := range rerun.ColdReads.DiskReadLoads {
-			if !g.ColdReads.WasReadingDuring(s.Span) {
+		for _, s := range rerun.coldReads.DiskReadLoads {
+			if !g.coldReads.WasReadingDuring(s.Span) {
 				st.Load.AddExtra(s)
 			}
 		}
@@ -46,31 +46,31 @@ func (st *Stage) ApplyCacheEviction() error {
 }
 
 // hadLagDuring reports whether the group had any lag during the given period or just after it.
-func (gm *GroupMetrics) hadLagDuring(x timespan.Span) bool {
-	from, to := int(x.From.Sub(0)/gm.TimeSeriesInterval), int(x.To.Sub(0)/gm.TimeSeriesInterval)+2
-	return slices.ContainsFunc(gm.LagSeries[min(from, len(gm.LagSeries)):min(to, len(gm.LagSeries))], func(p LagPoint) bool {
+func (gm *groupMetrics) hadLagDuring(x timespan.Span) bool {
+	from, to := int(x.From.Sub(0)/gm.timeSeriesInterval), int(x.To.Sub(0)/gm.timeSeriesInterval)+2
+	return slices.ContainsFunc(gm.lagSeries[min(from, len(gm.lagSeries)):min(to, len(gm.lagSeries))], func(p LagPoint) bool {
 		return p.OldestRecordAge > 0
 	})
 }
 
 // applyDiskReads sets the fetch time per record of the members that read from disk in the next step. If
 // the disks cannot deliver as fast as the members could process, the members wait for each record.
-func (g *Group) applyDiskReads(next sim.Time) {
-	if !g.ColdReads.MayRead(g.Metrics.maxLagSinceLastPoint.OldestRecordAge) {
+func (g *group) applyDiskReads(next sim.Time) {
+	if !g.coldReads.MayRead(g.metrics.maxLagSinceLastPoint.OldestRecordAge) {
 		return
 	}
-	horizon, wanted, readers := g.ColdReads.BeginStep(g.Now), 0.0, 0.0
-	for _, i := range g.LaggingMembers {
-		m := &g.Members[i]
+	horizon, wanted, readers := g.coldReads.BeginStep(g.now), 0.0, 0.0
+	for _, i := range g.laggingMembers {
+		m := &g.members[i]
 		if m.diskSecondsPerRecord = 0; g.readsFromDisk(m, horizon) {
 			readers, wanted = readers+1, wanted+g.meanRecordBytes*g.maxThroughput(m)
 		}
 	}
 	if readers == 0 {
-		g.ColdReads.Pause()
-	} else if capacity := g.ColdReads.Read(timespan.Span{From: g.Now, To: next}, wanted); wanted > capacity {
-		for _, i := range g.LaggingMembers {
-			if m := &g.Members[i]; g.readsFromDisk(m, horizon) {
+		g.coldReads.Pause()
+	} else if capacity := g.coldReads.Read(timespan.Span{From: g.now, To: next}, wanted); wanted > capacity {
+		for _, i := range g.laggingMembers {
+			if m := &g.members[i]; g.readsFromDisk(m, horizon) {
 				m.diskSecondsPerRecord = readers * g.meanRecordBytes / capacity
 			}
 		}
@@ -79,12 +79,12 @@ func (g *Group) applyDiskReads(next sim.Time) {
 
 // readsFromDisk reports whether most of a member's next records are on disk, and neither in the page cache
 // nor only in the object store.
-func (g *Group) readsFromDisk(m *Member, pageCacheHorizon sim.Time) bool {
-	return m.nextFetchTimestamp(g.Now) < pageCacheHorizon && g.remoteFraction(m) < 0.5
+func (g *group) readsFromDisk(m *member, pageCacheHorizon sim.Time) bool {
+	return m.nextFetchTimestamp(g.now) < pageCacheHorizon && g.remoteFraction(m) < 0.5
 }
 
 // nextFetchTimestamp returns the creation time of the next record that the member has to fetch.
-func (m *Member) nextFetchTimestamp(now sim.Time) sim.Time {
+func (m *member) nextFetchTimestamp(now sim.Time) sim.Time {
 	if ranges := m.brokerBacklog.Ranges(); len(ranges) > 0 {
 		return ranges[0].From
 	}

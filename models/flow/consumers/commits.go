@@ -30,15 +30,15 @@ type commitSums struct {
 }
 
 // rebuild recomputes the sums from the current assignment.
-func (c *commitTracker) rebuild(g *Group) {
+func (c *commitTracker) rebuild(g *group) {
 	if c.membersByCommitPhase == nil {
-		for i := range g.Members {
+		for i := range g.members {
 			c.membersByCommitPhase = append(c.membersByCommitPhase, int32(i))
 		}
 		slices.SortFunc(c.membersByCommitPhase, func(a, b int32) int {
-			return cmp.Or(int(g.Members[a].commitPhase-g.Members[b].commitPhase), int(a-b))
+			return cmp.Or(int(g.members[a].commitPhase-g.members[b].commitPhase), int(a-b))
 		})
-		c.sumsByStream, c.lastQueryPhase = make([]commitSums, len(g.Streams)), sim.Never
+		c.sumsByStream, c.lastQueryPhase = make([]commitSums, len(g.streams)), sim.Never
 	}
 	for k := range c.sumsByStream {
 		s := &c.sumsByStream[k]
@@ -47,7 +47,7 @@ func (c *commitTracker) rebuild(g *Group) {
 		s.weightedPhaseSeconds = 0
 		s.recordFractionSuffixSums[len(c.membersByCommitPhase)] = 0
 		for at := len(c.membersByCommitPhase) - 1; at >= 0; at-- {
-			m := &g.Members[c.membersByCommitPhase[at]]
+			m := &g.members[c.membersByCommitPhase[at]]
 			s.recordFractionSuffixSums[at] = s.recordFractionSuffixSums[at+1] + m.recordFractionByStream[k]
 			s.weightedPhaseSeconds += m.recordFractionByStream[k] * m.commitPhase.Sub(0).Seconds()
 		}
@@ -57,7 +57,7 @@ func (c *commitTracker) rebuild(g *Group) {
 
 // uncommittedRecords returns how many records of one producer and topic are uncommitted at the
 // given time, assuming that all members keep up.
-func (c *commitTracker) uncommittedRecords(g *Group, stream int, at sim.Time) float64 {
+func (c *commitTracker) uncommittedRecords(g *group, stream int, at sim.Time) float64 {
 	if c.membersByCommitPhase == nil || c.needsRebuild {
 		c.rebuild(g)
 	}
@@ -66,24 +66,24 @@ func (c *commitTracker) uncommittedRecords(g *Group, stream int, at sim.Time) fl
 	if since != c.lastQueryPhase { // Find the next member to commit, unless the offset into the interval is unchanged.
 		c.lastQueryPhase = since
 		c.nextCommitterPosition, _ = slices.BinarySearchFunc(c.membersByCommitPhase, since+1, func(i int32, at sim.Time) int {
-			return int(g.Members[i].commitPhase - at)
+			return int(g.members[i].commitPhase - at)
 		})
 	}
 	s := &c.sumsByStream[stream]
 	// Multiply the record rate by the members' mean time since their last commit. Members that have
 	// yet to commit in the current interval last committed one interval earlier.
 	return (s.recordFractionSuffixSums[0]*since.Sub(0).Seconds() - s.weightedPhaseSeconds +
-		s.recordFractionSuffixSums[c.nextCommitterPosition]*interval.Seconds()) * g.Streams[stream].UnabortedRateAt(at)
+		s.recordFractionSuffixSums[c.nextCommitterPosition]*interval.Seconds()) * g.streams[stream].unabortedRateAt(at)
 }
 
-// PartitionBacklog returns the number of uncommitted records of a partition that is blocked or
+// partitionBacklog returns the number of uncommitted records of a partition that is blocked or
 // whose owner lags. If the owner keeps up, hasBacklog is false.
-func (g *Group) PartitionBacklog(p int32, now sim.Time) (records float64, hasBacklog bool) {
-	x := &g.Partitions[p]
-	if x.BlockedSince != sim.Never {
+func (g *group) partitionBacklog(p int32, now sim.Time) (records float64, hasBacklog bool) {
+	x := &g.partitions[p]
+	if x.blockedSince != sim.Never {
 		return g.blockedBacklog(p, now), true
 	}
-	m := &g.Members[x.OwnerIndex]
+	m := &g.members[x.ownerIndex]
 	if !m.isLagging {
 		return 0, false
 	}
@@ -92,50 +92,50 @@ func (g *Group) PartitionBacklog(p int32, now sim.Time) (records float64, hasBac
 
 // appendCommittedLag appends the number of visible, uncommitted records at the given time, for each
 // partition or for each topic. waiting is the group's total number of unprocessed records.
-func (g *Group) appendCommittedLag(lags []float64, at sim.Time, waiting float64) []float64 {
-	if g.Metrics.TracksLagByPartition {
+func (g *group) appendCommittedLag(lags []float64, at sim.Time, waiting float64) []float64 {
+	if g.metrics.tracksLagByPartition {
 		return g.appendCommittedLagByPartition(lags, at)
 	}
-	lags = append(lags, make([]float64, len(g.Spec.Topics))...)
-	lag := lags[len(lags)-len(g.Spec.Topics):]
-	for k := range g.Streams {
-		lag[g.Streams[k].GroupTopicIndex] += g.commitTracker.uncommittedRecords(g, k, at)
+	lags = append(lags, make([]float64, len(g.spec.Topics))...)
+	lag := lags[len(lags)-len(g.spec.Topics):]
+	for k := range g.streams {
+		lag[g.streams[k].groupTopicIndex] += g.commitTracker.uncommittedRecords(g, k, at)
 	}
 	if len(lag) == 1 {
 		lag[0] += waiting
 		return lags
 	}
-	for _, i := range g.LaggingMembers {
-		m := &g.Members[i]
+	for _, i := range g.laggingMembers {
+		m := &g.members[i]
 		for topic := range lag {
-			recent := backlog.Range{From: g.Now, To: at, Partition: backlog.AllPartitions}
+			recent := backlog.Range{From: g.now, To: at, Partition: backlog.AllPartitions}
 			lag[topic] += m.unprocessedRecords() * g.topicFraction(&recent, m, topic)
 		}
 	}
-	for _, p := range g.BlockedPartitions {
-		x := &g.Partitions[p]
-		if lag[x.TopicIndex] += g.blockedBacklog(p, at); x.recordsVisibleAt > at {
-			lag[x.TopicIndex] -= g.arrivedWhileBlocked(p, at)
+	for _, p := range g.blockedPartitions {
+		x := &g.partitions[p]
+		if lag[x.topicIndex] += g.blockedBacklog(p, at); x.recordsVisibleAt > at {
+			lag[x.topicIndex] -= g.arrivedWhileBlocked(p, at)
 		}
 	}
 	return lags
 }
 
-func (g *Group) appendCommittedLagByPartition(lags []float64, at sim.Time) []float64 {
-	rates := make([]float64, len(g.Streams))
+func (g *group) appendCommittedLagByPartition(lags []float64, at sim.Time) []float64 {
+	rates := make([]float64, len(g.streams))
 	for k := range rates {
-		rates[k] = g.Streams[k].UnabortedRateAt(at)
+		rates[k] = g.streams[k].unabortedRateAt(at)
 	}
-	for p := range g.Partitions {
-		x := &g.Partitions[p]
-		behind, hasBacklog := g.PartitionBacklog(int32(p), at)
+	for p := range g.partitions {
+		x := &g.partitions[p]
+		behind, hasBacklog := g.partitionBacklog(int32(p), at)
 		if x.recordsVisibleAt > at {
 			behind -= g.arrivedWhileBlocked(int32(p), at)
 		}
 		for k := 0; !hasBacklog && k < len(rates); k++ {
-			if s := &g.Streams[k]; s.GroupTopicIndex == x.TopicIndex {
-				behind += s.CurrentFractionOfPartition(x.PartitionNumber) * rates[k] *
-					at.Sub(g.Members[x.OwnerIndex].LastCommitTime(g, at)).Seconds()
+			if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex {
+				behind += s.currentFractionOfPartition(x.partitionNumber) * rates[k] *
+					at.Sub(g.members[x.ownerIndex].lastCommitTime(g, at)).Seconds()
 			}
 		}
 		lags = append(lags, behind)
@@ -149,23 +149,23 @@ const minCommitInterval = 100 * time.Millisecond
 
 // commitInterval returns the time between two commits of a member, or between two checkpoints for a
 // stateful group.
-func (g *Group) commitInterval() time.Duration {
-	if g.Spec.State != nil {
-		return g.Spec.State.Checkpoint
+func (g *group) commitInterval() time.Duration {
+	if g.spec.State != nil {
+		return g.spec.State.Checkpoint
 	}
-	if g.Spec.Delivery == scenario.ExactlyOnce {
-		return g.Spec.Writer.CommitEvery
+	if g.spec.Delivery == scenario.ExactlyOnce {
+		return g.spec.Writer.CommitEvery
 	}
 	// The member commits every poll, so auto.commit.interval.ms does not apply.
-	if g.Spec.Commit != scenario.CommitAfterProcessing {
+	if g.spec.Commit != scenario.CommitAfterProcessing {
 		return minCommitInterval
 	}
-	return max(g.Spec.Config.AutoCommitInterval, minCommitInterval)
+	return max(g.spec.Config.AutoCommitInterval, minCommitInterval)
 }
 
-// LastCommitTime returns the time of the member's latest periodic commit, assuming that the member
+// lastCommitTime returns the time of the member's latest periodic commit, assuming that the member
 // keeps up.
-func (m *Member) LastCommitTime(g *Group, at sim.Time) sim.Time {
+func (m *member) lastCommitTime(g *group, at sim.Time) sim.Time {
 	interval := g.commitInterval()
 	elapsed := at.Sub(m.commitPhase) % interval
 	if elapsed < 0 {

@@ -16,7 +16,7 @@ import (
 type compactedReader struct {
 	scenario *setup.Scenario
 	cleaners *cleaners.Stage
-	group    *Group
+	group    *group
 	parts    []rangePart // scratch space
 }
 
@@ -30,8 +30,8 @@ type rangePart struct {
 }
 
 // attachCompactedLogs lets a group read compacted topics.
-func (st *Stage) attachCompactedLogs(g *Group) {
-	if slices.ContainsFunc(g.Spec.Topics, st.IsCleaned) {
+func (st *Stage) attachCompactedLogs(g *group) {
+	if slices.ContainsFunc(g.spec.Topics, st.IsCleaned) {
 		st.Cleaners.DiscardIfOutdated()
 		g.compacted = &compactedReader{scenario: st.Scenario, cleaners: st.Cleaners, group: g}
 	}
@@ -39,14 +39,14 @@ func (st *Stage) attachCompactedLogs(g *Group) {
 
 // compactedParts returns the parts of a range whose first records have been compacted. For a range
 // of all partitions of member m, the first partition of each topic represents the others.
-func (r *compactedReader) compactedParts(l *backlog.Range, m *Member) []rangePart {
+func (r *compactedReader) compactedParts(l *backlog.Range, m *member) []rangePart {
 	g := r.group
 	r.parts = r.parts[:0]
 	if l.From < 0 || l.To <= l.From || l.Count <= 0 { // A range from before the run contains only surviving records.
 		return nil
 	}
-	for k, topic := range g.Spec.Topics {
-		if !r.scenario.IsCleaned(topic) || l.Partition != backlog.AllPartitions && g.Partitions[l.Partition].TopicIndex != k {
+	for k, topic := range g.spec.Topics {
+		if !r.scenario.IsCleaned(topic) || l.Partition != backlog.AllPartitions && g.partitions[l.Partition].topicIndex != k {
 			continue
 		}
 		if part := r.partOfTopic(l, m, k); part.keyDensity > 0 {
@@ -58,24 +58,24 @@ func (r *compactedReader) compactedParts(l *backlog.Range, m *Member) []rangePar
 }
 
 // partOfTopic returns the zero value unless the range starts with compacted records of the topic.
-func (r *compactedReader) partOfTopic(l *backlog.Range, m *Member, topic int) (part rangePart) {
+func (r *compactedReader) partOfTopic(l *backlog.Range, m *member, topic int) (part rangePart) {
 	g, keys, records := r.group, 0.0, 0.0
-	candidates := g.Partitions
+	candidates := g.partitions
 	if l.Partition != backlog.AllPartitions {
 		candidates = candidates[l.Partition:][:1]
 	}
 	for p := range candidates {
 		x := &candidates[p]
-		if x.TopicIndex != topic ||
-			l.Partition == backlog.AllPartitions && (x.OwnerIndex == noOwner || &g.Members[x.OwnerIndex] != m) {
+		if x.topicIndex != topic ||
+			l.Partition == backlog.AllPartitions && (x.ownerIndex == noOwner || &g.members[x.ownerIndex] != m) {
 			continue
 		}
-		log := r.cleaners.CleanedLog(g.Spec.Topics[topic], x.PartitionNumber)
+		log := r.cleaners.CleanedLog(g.spec.Topics[topic], x.partitionNumber)
 		if log == nil || log.Bytes.Total() == 0 {
 			continue
 		}
 		if part.log == nil {
-			part = rangePart{topic: topic, log: log, checkpoint: log.Checkpoint(g.Now.Seconds())}
+			part = rangePart{topic: topic, log: log, checkpoint: log.Checkpoint(g.now.Seconds())}
 		}
 		if part.checkpoint <= l.From.Add(time.Microsecond).Seconds() {
 			return rangePart{}
@@ -124,7 +124,7 @@ func offsetsHolding(l *backlog.Range, parts []rangePart, records, limit float64)
 
 // read is like Range.Split, but first holds up to count records that compaction has left. The
 // records between them are counted as superseded.
-func (r *compactedReader) read(l backlog.Range, m *Member, count float64) (first, rest backlog.Range) {
+func (r *compactedReader) read(l backlog.Range, m *member, count float64) (first, rest backlog.Range) {
 	parts := r.compactedParts(&l, m)
 	if len(parts) == 0 {
 		return l.Split(min(count, l.Count))
@@ -142,16 +142,16 @@ func (r *compactedReader) read(l backlog.Range, m *Member, count float64) (first
 	return first, rest
 }
 
-func (r *compactedReader) countSuperseded(l *backlog.Range, m *Member, p *rangePart, offsets float64) float64 {
+func (r *compactedReader) countSuperseded(l *backlog.Range, m *member, p *rangePart, offsets float64) float64 {
 	n, gone := p.superseded(l, offsets), *l
-	gone.Count = n * r.group.Metrics.identicalMemberCount
+	gone.Count = n * r.group.metrics.identicalMemberCount
 	r.group.attributeRecordsToStreams(&gone, m, p.topic, func(e *UnprocessedRecords, amount float64) { e.superseded += amount })
 	return n
 }
 
 // removeSuperseded counts the superseded records of a topic, or of anyTopic, in a range that the group
 // will never read, and returns their number.
-func (r *compactedReader) removeSuperseded(l *backlog.Range, m *Member, topic int) (n float64) {
+func (r *compactedReader) removeSuperseded(l *backlog.Range, m *member, topic int) (n float64) {
 	if r == nil {
 		return 0
 	}
@@ -169,35 +169,35 @@ func (r *compactedReader) finish() {
 		return
 	}
 	g := r.group
-	before := slices.Clone(g.UnprocessedCountsByStream)
-	for _, i := range g.LaggingMembers {
-		ranges := g.Members[i].brokerBacklog.Ranges()
+	before := slices.Clone(g.unprocessedCountsByStream)
+	for _, i := range g.laggingMembers {
+		ranges := g.members[i].brokerBacklog.Ranges()
 		for k := range ranges {
-			r.removeSuperseded(&ranges[k], &g.Members[i], anyTopic)
+			r.removeSuperseded(&ranges[k], &g.members[i], anyTopic)
 		}
 	}
-	for _, p := range g.BlockedPartitions {
-		x := &g.Partitions[p]
+	for _, p := range g.blockedPartitions {
+		x := &g.partitions[p]
 		for k := range x.backlog {
 			r.removeSuperseded(&x.backlog[k], nil, anyTopic)
 		}
-		if x.recordsVisibleAt <= g.Now {
-			end := min(g.Now, g.Timeline.LoadEnd)
-			arrived := backlog.Range{Count: g.arrivedWhileBlocked(p, g.Now), From: x.BlockedSince, To: end, Partition: p}
+		if x.recordsVisibleAt <= g.now {
+			end := min(g.now, g.timeline.loadEnd)
+			arrived := backlog.Range{Count: g.arrivedWhileBlocked(p, g.now), From: x.blockedSince, To: end, Partition: p}
 			r.removeSuperseded(&arrived, nil, anyTopic)
 		}
 	}
 	for k := range before {
-		e := &g.UnprocessedCountsByStream[k]
+		e := &g.unprocessedCountsByStream[k]
 		e.Pending = max(0, e.Pending-(e.superseded-before[k].superseded))
 	}
 }
 
 // supersededRecords returns how many records of one of the group's topics were superseded.
-func (g *Group) supersededRecords(topic int) (n float64) {
-	for k := range g.Streams {
-		if g.Streams[k].GroupTopicIndex == topic {
-			n += g.UnprocessedCountsByStream[k].superseded
+func (g *group) supersededRecords(topic int) (n float64) {
+	for k := range g.streams {
+		if g.streams[k].groupTopicIndex == topic {
+			n += g.unprocessedCountsByStream[k].superseded
 		}
 	}
 	return n
@@ -208,5 +208,5 @@ func (r *compactedReader) firstLogOf(topic int) *compaction.Log {
 	if r == nil {
 		return nil
 	}
-	return r.cleaners.CleanedLog(r.group.Spec.Topics[topic], 0)
+	return r.cleaners.CleanedLog(r.group.spec.Topics[topic], 0)
 }

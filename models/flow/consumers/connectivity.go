@@ -19,7 +19,7 @@ type groupConnectivity struct {
 
 // scheduleConnectivityChanges schedules an event wherever a member of a group loses or regains a
 // partition leader or its coordinator.
-func (st *Stage) scheduleConnectivityChanges(g *Group) {
+func (st *Stage) scheduleConnectivityChanges(g *group) {
 	g.connectivity.cuts = st.Effects.MemberCutsOf(g.index)
 	var times []sim.Time
 	for i := range g.connectivity.cuts {
@@ -28,7 +28,7 @@ func (st *Stage) scheduleConnectivityChanges(g *Group) {
 		}
 	}
 	for _, p := range st.Faults.NetworkPartitions() {
-		if p.ClusterIndex != g.Spec.Cluster || g.failedToForm {
+		if p.ClusterIndex != g.spec.Cluster || g.failedToForm {
 			continue
 		}
 		if slices.Contains(p.Deposed.IsDeposed, true) {
@@ -47,16 +47,16 @@ func (st *Stage) scheduleConnectivityChanges(g *Group) {
 
 // cutOffFromCoordinator records the periods in which a network partition separates the members of a
 // group from their coordinator, and returns the times at which they start and end.
-func (st *Stage) cutOffFromCoordinator(p *faults.NetworkPartition, g *Group) (times []sim.Time) {
+func (st *Stage) cutOffFromCoordinator(p *faults.NetworkPartition, g *group) (times []sim.Time) {
 	c := &g.connectivity
-	c.brokerCount = len(st.Spec.Clusters[g.Spec.Cluster].Brokers)
-	for _, coordinator := range st.Incidents.CoordinatorPeriods(g.Spec) {
-		for m := range g.Members {
+	c.brokerCount = len(st.Spec.Clusters[g.spec.Cluster].Brokers)
+	for _, coordinator := range st.Incidents.CoordinatorPeriods(g.spec) {
+		for m := range g.members {
 			if !coordinator.Overlaps(p.Span) || !p.SidesOfMember(g.index, m).IsCutOffFrom(p.BrokerSides[coordinator.Broker]) {
 				continue
 			}
 			if c.withoutCoordinator == nil {
-				c.withoutCoordinator = make([][]timespan.Span, len(g.Members))
+				c.withoutCoordinator = make([][]timespan.Span, len(g.members))
 			}
 			period := timespan.Span{From: max(p.From, coordinator.From), To: min(c.reconnectTime(int32(m), p.To), coordinator.To)}
 			c.withoutCoordinator[m] = timespan.Union(append(c.withoutCoordinator[m], period))
@@ -108,30 +108,30 @@ func (c *groupConnectivity) coordinatorOutageAt(member int32, at sim.Time) (time
 
 // update blocks the partitions whose owners cannot reach their
 // leaders, and suspends or resumes the heartbeats of members.
-func (c *groupConnectivity) update(g *Group) {
-	for i := range g.Partitions {
-		if x := &g.Partitions[i]; x.OwnerIndex != noOwner && !c.canFetch(x.OwnerIndex, int32(i), g.Now) {
+func (c *groupConnectivity) update(g *group) {
+	for i := range g.partitions {
+		if x := &g.partitions[i]; x.ownerIndex != noOwner && !c.canFetch(x.ownerIndex, int32(i), g.now) {
 			unread := c.drawUnconsumedRecords(g, int32(i))
 			g.blockPartition(&effects.ReadOutage{Partition: int32(i), RecordsUnreadAtStart: unread})
 		}
 	}
-	for i := range int32(len(g.Members)) {
+	for i := range int32(len(g.members)) {
 		c.updateCoordinatorConnection(g, i)
 	}
 	g.applyOwnershipChanges()
 	// Wake the group when a session expires, because it may have no lag.
-	if at := g.Membership.NextDeadline(); g.Now < at && at != sim.Never {
+	if at := g.membership.NextDeadline(); g.now < at && at != sim.Never {
 		g.scheduleEvent(memberEvent{at: at, kind: connectivityChanges})
 	}
 }
 
 // drawUnconsumedRecords returns how many written records of a partition its owner has not received, if it
 // is cut off from the leader now. They wait for the owner even if later records expire in their producers.
-func (c *groupConnectivity) drawUnconsumedRecords(g *Group, p int32) float64 {
+func (c *groupConnectivity) drawUnconsumedRecords(g *group, p int32) float64 {
 	for i := range c.cuts {
 		cut := &c.cuts[i]
-		if s := cut.StallOf(g.Partitions[p].OwnerIndex, p); s.From == g.Now && s.To > s.From &&
-			g.Partitions[p].BlockedSince >= g.Now.Add(-time.Second) {
+		if s := cut.StallOf(g.partitions[p].ownerIndex, p); s.From == g.now && s.To > s.From &&
+			g.partitions[p].blockedSince >= g.now.Add(-time.Second) {
 			return float64(cut.Unconsumed.DrawRecordCount(g.random.Float64()))
 		}
 	}
@@ -140,8 +140,8 @@ func (c *groupConnectivity) drawUnconsumedRecords(g *Group, p int32) float64 {
 
 // deferStartUntilReconnect postpones the start of a member that could not reach its coordinator, and
 // reports whether it did.
-func (c *groupConnectivity) deferStartUntilReconnect(g *Group, f *memberEvent) bool {
-	s, isCutOff := c.coordinatorOutageAt(f.member, g.Now)
+func (c *groupConnectivity) deferStartUntilReconnect(g *group, f *memberEvent) bool {
+	s, isCutOff := c.coordinatorOutageAt(f.member, g.now)
 	if !isCutOff || f.kind != memberStarts {
 		return false
 	}

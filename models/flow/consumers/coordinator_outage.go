@@ -16,24 +16,24 @@ import (
 // but commits nothing. Its client decides when it gives them up (groups.Member.OnSessionTimeout).
 
 // updateCoordinatorConnection suspends or resumes the heartbeats and commits of a member.
-func (c *groupConnectivity) updateCoordinatorConnection(g *Group, member int32) {
-	previous, wasCutOff := c.coordinatorOutageAt(member, g.Now-1)
-	outage, isCutOff := c.coordinatorOutageAt(member, g.Now)
+func (c *groupConnectivity) updateCoordinatorConnection(g *group, member int32) {
+	previous, wasCutOff := c.coordinatorOutageAt(member, g.now-1)
+	outage, isCutOff := c.coordinatorOutageAt(member, g.now)
 	switch {
 	case isCutOff && !wasCutOff:
 		g.awaitCommit(member, outage)
 	case wasCutOff && !isCutOff:
 		c.processReassignedPartitions(g, member, previous)
 	}
-	g.Membership.SetDisconnected(member, isCutOff, g.Now.Sub(g.Members[member].LastCommitTime(g, g.Now)))
+	g.membership.SetDisconnected(member, isCutOff, g.now.Sub(g.members[member].lastCommitTime(g, g.now)))
 }
 
 // awaitCommit stops a member that commits after each poll until its first commit in an outage times out.
 // Its later commits fail at once while it looks for the coordinator (commitPositions in models/batch).
-func (g *Group) awaitCommit(member int32, outage timespan.Span) {
-	if g.Spec.Commit == scenario.CommitAfterEachPoll && g.Share == nil && g.Membership.Members[member].Up {
+func (g *group) awaitCommit(member int32, outage timespan.Span) {
+	if g.spec.Commit == scenario.CommitAfterEachPoll && g.share == nil && g.membership.Members[member].Up {
 		g.markLagging(member)
-		g.Members[member].commitReturnsAt = min(outage.From.Add(g.Spec.Config.RequestTimeout), outage.To)
+		g.members[member].commitReturnsAt = min(outage.From.Add(g.spec.Config.RequestTimeout), outage.To)
 		g.identical.isStale = true
 	}
 }
@@ -41,17 +41,17 @@ func (g *Group) awaitCommit(member int32, outage timespan.Span) {
 // redeliverAfterCoordinatorOutage adds to the backlog of a lost partition the records that its owner processed
 // but could not commit. processedUntil is when the owner stopped consuming the partition. A member that
 // reconnects learns of its removal with its next heartbeat.
-func (c *groupConnectivity) redeliverAfterCoordinatorOutage(g *Group, v *rebalance.OwnershipChange, processedUntil sim.Time) {
-	outage, ok := c.coordinatorOutageAt(v.Member, g.Now)
+func (c *groupConnectivity) redeliverAfterCoordinatorOutage(g *group, v *rebalance.OwnershipChange, processedUntil sim.Time) {
+	outage, ok := c.coordinatorOutageAt(v.Member, g.now)
 	if !ok {
-		outage, ok = c.coordinatorOutageAt(v.Member, g.Now.Add(-g.Spec.Config.HeartbeatInterval))
+		outage, ok = c.coordinatorOutageAt(v.Member, g.now.Add(-g.spec.Config.HeartbeatInterval))
 	}
 	if !ok || v.CommitAt != sim.Never {
 		return
 	}
-	x, m := &g.Partitions[v.Partition], &g.Members[v.Member]
+	x, m := &g.partitions[v.Partition], &g.members[v.Member]
 	m.lostPartitionsAt = v.At
-	uncommitted := timespan.Span{From: max(0, m.LastCommitTime(g, outage.From)), To: processedUntil}
+	uncommitted := timespan.Span{From: max(0, m.lastCommitTime(g, outage.From)), To: processedUntil}
 	if !c.canFetchDuring(v.Member, v.Partition, timespan.Span{From: outage.From, To: min(outage.To, v.At)}) {
 		uncommitted.To = min(uncommitted.To, outage.From)
 	}
@@ -73,21 +73,21 @@ func (c *groupConnectivity) redeliverAfterCoordinatorOutage(g *Group, v *rebalan
 // have taken over its partitions. The first broker that it reaches serves its fetches at once. The member
 // finds the coordinator retry.backoff.ms later, and handles its removal after the poll that is then in
 // progress (AbstractCoordinator.ensureCoordinatorReady).
-func (c *groupConnectivity) processReassignedPartitions(g *Group, member int32, outage timespan.Span) {
-	m, client := &g.Members[member], &g.Membership.Members[member]
-	if !g.rules.FetchesOnlyInPoll || g.Share != nil || !client.Up || client.Paused || g.isHung(member) {
+func (c *groupConnectivity) processReassignedPartitions(g *group, member int32, outage timespan.Span) {
+	m, client := &g.members[member], &g.membership.Members[member]
+	if !g.rules.FetchesOnlyInPoll || g.share != nil || !client.Up || client.Paused || g.isHung(member) {
 		return
 	}
-	lost := slices.DeleteFunc(slices.Clone(g.Membership.OwnedPartitions(member)), func(p int32) bool {
-		return g.Partitions[p].OwnerIndex == member
+	lost := slices.DeleteFunc(slices.Clone(g.membership.OwnedPartitions(member)), func(p int32) bool {
+		return g.partitions[p].ownerIndex == member
 	})
 	onFirstBroker := max(1, float64(len(lost))/float64(c.brokerCount))
 	poll := g.recordsPerStalePoll(onFirstBroker)
-	limit := poll * max(1, math.Ceil(g.Spec.Config.RetryBackoff.Seconds()/(poll*g.secondsPerRecord(m))))
+	limit := poll * max(1, math.Ceil(g.spec.Config.RetryBackoff.Seconds()/(poll*g.secondsPerRecord(m))))
 	for _, p := range lost {
-		x := &g.Partitions[p]
+		x := &g.partitions[p]
 		if c.canFetchDuring(member, p, outage) { // The member has consumed it along with the new owner.
-			reassigned := timespan.Span{From: max(outage.From, m.lostPartitionsAt), To: g.Now}
+			reassigned := timespan.Span{From: max(outage.From, m.lostPartitionsAt), To: g.now}
 			g.countStaleRecords(x, reassigned.From, g.partitionArrivals(x, reassigned))
 			continue
 		}
@@ -97,30 +97,30 @@ func (c *groupConnectivity) processReassignedPartitions(g *Group, member int32, 
 }
 
 // recordsPerStalePoll returns the size of a poll after one fetch from partitions with a long backlog.
-func (g *Group) recordsPerStalePoll(partitions float64) float64 {
-	return min(g.maxPollRecords(), partitions*max(1, float64(g.Spec.Config.PartitionFetchMax)/g.meanRecordBytes))
+func (g *group) recordsPerStalePoll(partitions float64) float64 {
+	return min(g.maxPollRecords(), partitions*max(1, float64(g.spec.Config.PartitionFetchMax)/g.meanRecordBytes))
 }
 
 // countStaleRecords counts the duplicates that a member processes from a partition that it no longer owns.
-func (g *Group) countStaleRecords(x *GroupPartition, createdAt sim.Time, records float64) {
-	g.Metrics.duplicatesByTopic[x.TopicIndex] += records
-	g.Metrics.replayedRecords.Add(createdAt, createdAt, records)
+func (g *group) countStaleRecords(x *groupPartition, createdAt sim.Time, records float64) {
+	g.metrics.duplicatesByTopic[x.topicIndex] += records
+	g.metrics.replayedRecords.Add(createdAt, createdAt, records)
 }
 
 // handleClusterOutage applies a cluster outage to a group. A franz-go member drops its partitions
 // when no broker is listening, because kgo retries a request only if another broker is available.
 // It then tries to rejoin, with a backoff that grows to retry.backoff.max.ms.
-func (g *Group) handleClusterOutage(until sim.Time) {
-	if g.Spec.Client != scenario.FranzGo {
+func (g *group) handleClusterOutage(until sim.Time) {
+	if g.spec.Client != scenario.FranzGo {
 		return
 	}
-	g.Membership.DisconnectUntil(until.Add(time.Duration(g.random.Float64() * float64(g.Spec.Config.RetryBackoffMax))))
+	g.membership.DisconnectUntil(until.Add(time.Duration(g.random.Float64() * float64(g.spec.Config.RetryBackoffMax))))
 	g.applyOwnershipChanges()
 }
 
-func (st *Stage) scheduleClusterOutages(g *Group) {
+func (st *Stage) scheduleClusterOutages(g *group) {
 	for _, x := range st.Incidents.ClusterOutages() {
-		if x.ClusterIndex == g.Spec.Cluster {
+		if x.ClusterIndex == g.spec.Cluster {
 			g.scheduleEvent(memberEvent{at: x.From, kind: clusterGoesDown, outageEnd: x.To})
 		}
 	}

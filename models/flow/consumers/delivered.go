@@ -11,11 +11,11 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// DeliveryProgress counts the distinct records that a group has processed, for the
+// deliveryProgress counts the distinct records that a group has processed, for the
 // records.delivered series. All counts are cumulative and per topic of the group. As in the batch
 // model, they exclude records forwarded by another group.
-type DeliveryProgress struct {
-	CountsByPointAndTopic []float64 // for each time series point, one cumulative record count per topic
+type deliveryProgress struct {
+	countsByPointAndTopic []float64 // for each time series point, one cumulative record count per topic
 	latestCountsByTopic   []float64 // cumulative record counts at the latest time series point
 	latestPointAt         sim.Time
 	maxRunningMembers     int // maximum number of running consumers since the latest time series point
@@ -31,15 +31,15 @@ type expiryPeriod struct {
 
 // recordExpired notes that the records sent to a partition during the given period expire in the
 // producer and never reach the log.
-func (g *Group) recordExpired(x *GroupPartition, during timespan.Span) {
-	p := &g.Metrics.DeliveryProgress
+func (g *group) recordExpired(x *groupPartition, during timespan.Span) {
+	p := &g.metrics.deliveryProgress
 	i := slices.IndexFunc(p.expiryPeriods, func(e expiryPeriod) bool { return e.Span == during })
 	if i < 0 {
-		i, p.expiryPeriods = len(p.expiryPeriods), append(p.expiryPeriods, expiryPeriod{during, make([]float64, len(g.Streams))})
+		i, p.expiryPeriods = len(p.expiryPeriods), append(p.expiryPeriods, expiryPeriod{during, make([]float64, len(g.streams))})
 	}
-	for k := range g.Streams {
-		if s := &g.Streams[k]; s.GroupTopicIndex == x.TopicIndex {
-			p.expiryPeriods[i].expiredFractionByStream[k] += s.CurrentFractionOfPartition(x.PartitionNumber)
+	for k := range g.streams {
+		if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex {
+			p.expiryPeriods[i].expiredFractionByStream[k] += s.currentFractionOfPartition(x.partitionNumber)
 		}
 	}
 }
@@ -47,9 +47,9 @@ func (g *Group) recordExpired(x *GroupPartition, during timespan.Span) {
 // appendTimeSeriesPoint appends the processed record counts for one point of the time series. The group has
 // already been simulated up to now, which may be later than the point, so the counts are
 // interpolated.
-func (p *DeliveryProgress) appendTimeSeriesPoint(g *Group, point, now sim.Time) {
+func (p *deliveryProgress) appendTimeSeriesPoint(g *group, point, now sim.Time) {
 	// Without a backlog, count the records at the point itself instead of interpolating.
-	if len(g.LaggingMembers) == 0 && len(g.BlockedPartitions) == 0 {
+	if len(g.laggingMembers) == 0 && len(g.blockedPartitions) == 0 {
 		now = point
 	}
 	counts := g.processedByTopic(now)
@@ -70,35 +70,35 @@ func (p *DeliveryProgress) appendTimeSeriesPoint(g *Group, point, now sim.Time) 
 	scale := 1.0
 	work := total *
 		(g.processingCost.workSecondsPerRecord/g.processingCost.threadCount + g.processingCost.clientOverheadSecondsPerRecord)
-	if available := float64(min(p.maxRunningMembers, len(g.Partitions))) * point.Sub(p.latestPointAt).Seconds(); work > available {
+	if available := float64(min(p.maxRunningMembers, len(g.partitions))) * point.Sub(p.latestPointAt).Seconds(); work > available {
 		scale = available / work
 	}
 	for t, n := range counts {
 		p.latestCountsByTopic[t] += scale * n
 	}
-	p.CountsByPointAndTopic = append(p.CountsByPointAndTopic, p.latestCountsByTopic...)
-	p.latestPointAt, p.maxRunningMembers = point, g.Metrics.runningMemberCount
+	p.countsByPointAndTopic = append(p.countsByPointAndTopic, p.latestCountsByTopic...)
+	p.latestPointAt, p.maxRunningMembers = point, g.metrics.runningMemberCount
 }
 
 // processedByTopic counts the records of each topic that the group has processed by now: all that
 // have arrived, except those that are waiting, were skipped or were deleted.
-func (g *Group) processedByTopic(now sim.Time) []float64 {
-	done := make([]float64, len(g.Streams))
-	for k := range g.Streams {
-		s := &g.Streams[k]
-		done[k] = s.UnabortedRecordsBetween(0, now) - g.UnprocessedCountsByStream[k].Skipped -
-			g.UnprocessedCountsByStream[k].Deleted
-		for _, e := range g.Metrics.DeliveryProgress.expiryPeriods {
+func (g *group) processedByTopic(now sim.Time) []float64 {
+	done := make([]float64, len(g.streams))
+	for k := range g.streams {
+		s := &g.streams[k]
+		done[k] = s.unabortedRecordsBetween(0, now) - g.unprocessedCountsByStream[k].Skipped -
+			g.unprocessedCountsByStream[k].Deleted
+		for _, e := range g.metrics.deliveryProgress.expiryPeriods {
 			if e.From < now && e.expiredFractionByStream[k] > 0 {
-				done[k] -= e.expiredFractionByStream[k] * s.UnabortedRecordsBetween(e.From, min(e.To, now))
+				done[k] -= e.expiredFractionByStream[k] * s.unabortedRecordsBetween(e.From, min(e.To, now))
 			}
 		}
 	}
 	g.subtractBacklog(done, now)
-	counts := make([]float64, len(g.Spec.Topics))
+	counts := make([]float64, len(g.spec.Topics))
 	for k, n := range done {
-		if s := &g.Streams[k]; s.ForwardingGroupIndex == setup.NoIndex {
-			counts[s.GroupTopicIndex] += float64(n * (1 - retry.AbandonedFraction(g.Spec, scenario.SkipRecord)))
+		if s := &g.streams[k]; s.ForwardingGroupIndex == setup.NoIndex {
+			counts[s.groupTopicIndex] += float64(n * (1 - retry.AbandonedFraction(g.spec, scenario.SkipRecord)))
 		}
 	}
 	return counts
@@ -107,13 +107,13 @@ func (g *Group) processedByTopic(now sim.Time) []float64 {
 // subtractBacklog subtracts the group's backlog from the processed record count of each record
 // stream. The backlog is divided among the streams in proportion to their arrivals while it built
 // up.
-func (g *Group) subtractBacklog(processed []float64, now sim.Time) {
-	if len(g.LaggingMembers) == 0 && len(g.BlockedPartitions) == 0 {
+func (g *group) subtractBacklog(processed []float64, now sim.Time) {
+	if len(g.laggingMembers) == 0 && len(g.blockedPartitions) == 0 {
 		return
 	}
 	recent, weights := make([]float64, len(processed)), make([]float64, len(processed))
-	for k := range g.Streams {
-		recent[k] = g.Streams[k].UnabortedRecordsBetween(max(0, g.Now.Add(-g.oldestRecordAge())), now) + backlog.Epsilon
+	for k := range g.streams {
+		recent[k] = g.streams[k].unabortedRecordsBetween(max(0, g.now.Add(-g.oldestRecordAge())), now) + backlog.Epsilon
 	}
 	subtract := func(unprocessed float64, share func(k int) float64) {
 		sum := 0.0
@@ -125,19 +125,19 @@ func (g *Group) subtractBacklog(processed []float64, now sim.Time) {
 			processed[k] -= unprocessed * weights[k] / sum
 		}
 	}
-	for _, i := range g.LaggingMembers {
-		m := &g.Members[i]
+	for _, i := range g.laggingMembers {
+		m := &g.members[i]
 		unprocessed := countUnprocessed(m.brokerBacklog.Ranges()) + countUnprocessed(m.fetchBuffer.Ranges()) +
-			countUnprocessed(m.currentPollRecords)*(1-m.pollFractionDone(now, g.Membership.Members[i].Paused))
+			countUnprocessed(m.currentPollRecords)*(1-m.pollFractionDone(now, g.membership.Members[i].Paused))
 		subtract(unprocessed, func(k int) float64 { return m.recordFractionByStream[k] + backlog.Epsilon })
 	}
-	for _, p := range g.BlockedPartitions {
-		x := &g.Partitions[p]
+	for _, p := range g.blockedPartitions {
+		x := &g.partitions[p]
 		subtract(countUnprocessed(x.backlog)+x.neverVisibleRecords+g.arrivedWhileBlocked(p, now), func(k int) float64 {
-			if g.Streams[k].GroupTopicIndex != x.TopicIndex {
+			if g.streams[k].groupTopicIndex != x.topicIndex {
 				return 0
 			}
-			return g.Streams[k].CurrentFractionOfPartition(x.PartitionNumber)
+			return g.streams[k].currentFractionOfPartition(x.partitionNumber)
 		})
 	}
 }
@@ -153,7 +153,7 @@ func countUnprocessed(ranges []backlog.Range) (n float64) {
 }
 
 // pollFractionDone returns the fraction of the current poll that the member has processed.
-func (m *Member) pollFractionDone(now sim.Time, paused bool) float64 {
+func (m *member) pollFractionDone(now sim.Time, paused bool) float64 {
 	if paused {
 		now = m.pause.since
 	}

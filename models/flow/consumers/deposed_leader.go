@@ -21,8 +21,8 @@ type metadataRefresher struct {
 }
 
 // schedule schedules the group's first periodic metadata refresh after the given time.
-func (r *metadataRefresher) schedule(g *Group, after sim.Time) {
-	interval := max(g.Spec.Config.MetadataMaxAge, time.Second)
+func (r *metadataRefresher) schedule(g *group, after sim.Time) {
+	interval := max(g.spec.Config.MetadataMaxAge, time.Second)
 	if interval == scenario.Forever {
 		return
 	}
@@ -39,8 +39,8 @@ func (r *metadataRefresher) schedule(g *Group, after sim.Time) {
 // counted during a network partition. It is the mean start time of the consumers, unless an earlier
 // fault made their fetches fail: every refresh restarts the interval (Metadata.timeToNextUpdate). A
 // deposed leader returns its first error when its network partition heals.
-func (st *Stage) lastMetadataRefreshBefore(p *faults.NetworkPartition, g *Group) sim.Time {
-	last := sim.Time(-batch.MeanConsumerAgeAtStart(g.Spec.Config.HeartbeatInterval))
+func (st *Stage) lastMetadataRefreshBefore(p *faults.NetworkPartition, g *group) sim.Time {
+	last := sim.Time(-batch.MeanConsumerAgeAtStart(g.spec.Config.HeartbeatInterval))
 	for i := range st.Faults.BrokerFaults() {
 		b := &st.Faults.BrokerFaults()[i]
 		at := b.At
@@ -56,20 +56,20 @@ func (st *Stage) lastMetadataRefreshBefore(p *faults.NetworkPartition, g *Group)
 
 // refresh lets each member that fetches from a deposed leader request metadata, and resumes
 // the partitions of those that find the new leader. It reports whether all members have found it.
-func (r *metadataRefresher) refresh(g *Group) (isDone bool) {
+func (r *metadataRefresher) refresh(g *group) (isDone bool) {
 	p := r.partition
-	leaders, stalled := make([][]kafka.BrokerID, len(g.Members)), make([][]*GroupPartition, len(g.Members))
+	leaders, stalled := make([][]kafka.BrokerID, len(g.members)), make([][]*groupPartition, len(g.members))
 	isDone = true
-	for i := range g.Partitions {
-		x := &g.Partitions[i]
-		global := r.cluster.FirstPartition(g.Spec.Topics[x.TopicIndex]) + x.PartitionNumber
-		isStalled := p.Deposed.IsDeposed[global] && x.consumableAt > g.Now
-		if x.OwnerIndex == noOwner {
+	for i := range g.partitions {
+		x := &g.partitions[i]
+		global := r.cluster.FirstPartition(g.spec.Topics[x.topicIndex]) + x.partitionNumber
+		isStalled := p.Deposed.IsDeposed[global] && x.consumableAt > g.now
+		if x.ownerIndex == noOwner {
 			isDone = isDone && !isStalled
 			continue
 		}
-		if leaders[x.OwnerIndex] = append(leaders[x.OwnerIndex], p.Deposed.LeaderBefore[global]); isStalled {
-			stalled[x.OwnerIndex] = append(stalled[x.OwnerIndex], x)
+		if leaders[x.ownerIndex] = append(leaders[x.ownerIndex], p.Deposed.LeaderBefore[global]); isStalled {
+			stalled[x.ownerIndex] = append(stalled[x.ownerIndex], x)
 		}
 	}
 	for m := range stalled {
@@ -81,7 +81,7 @@ func (r *metadataRefresher) refresh(g *Group) (isDone bool) {
 			continue
 		}
 		for _, x := range stalled[m] {
-			x.consumableAt = g.Now
+			x.consumableAt = g.now
 		}
 	}
 	return isDone
@@ -90,7 +90,7 @@ func (r *metadataRefresher) refresh(g *Group) (isDone bool) {
 // pickBroker returns the broker from which a consumer on the given sides receives metadata,
 // or NoBroker. A Java consumer prefers its open connections, which are those to the leaders of its
 // partitions. franz-go takes the next of all brokers in a random order.
-func (r *metadataRefresher) pickBroker(g *Group, sides faults.SideSet, leaders []kafka.BrokerID) kafka.BrokerID {
+func (r *metadataRefresher) pickBroker(g *group, sides faults.SideSet, leaders []kafka.BrokerID) kafka.BrokerID {
 	p := r.partition
 	brokers := slices.DeleteFunc(r.cluster.BrokersOf(p.ClusterIndex), func(b kafka.BrokerID) bool {
 		return sides.IsCutOffFrom(p.BrokerSides[b])
@@ -99,6 +99,6 @@ func (r *metadataRefresher) pickBroker(g *Group, sides faults.SideSet, leaders [
 		return kafka.NoBroker
 	}
 	return brokers[kafka.LeastLoadedNode(len(brokers), g.random.IntN(len(brokers)), func(i int) kafka.NodeConnectionState {
-		return kafka.NodeConnectionState{Ready: g.Spec.Client == scenario.Java && slices.Contains(leaders, brokers[i])}
+		return kafka.NodeConnectionState{Ready: g.spec.Client == scenario.Java && slices.Contains(leaders, brokers[i])}
 	})]
 }

@@ -44,13 +44,13 @@
 //   - serviceCalls (services.go): updateWait and waitSeconds. It sets the wait per record.
 //   - drawnArrivals (drawn_arrivals.go): evenUntil, stepLength, beginStep and advanceMember. It marks members as
 //     lagging, fills their backlogs and runs their polls.
-//   - RandomQueue (random_queue.go): draw. It advances the sources and the random stream of drawnArrivals.
+//   - randomQueue (random_queue.go): draw. It advances the sources and the random stream of drawnArrivals.
 //   - unevenArrivals (arrival_shares.go, backlog_release.go): its own events. It changes the shares of
 //     partitions, and adds the records of a write stall to their backlogs.
 //   - groupGrowth (add_partitions.go): its own events. It adds partitions and changes their shares.
 //   - compactedReader (compaction.go): read, removeSuperseded and finish. It shrinks the ranges that are read.
 //   - openTransactions (exactly_once.go): leaveOpen and leaveOpenUntilEvent. It reports open transactions.
-//   - PartitionMerger (window_merge.go): beginStep and forwardPoll. It changes nothing else.
+//   - partitionMerger (window_merge.go): beginStep and forwardPoll. It changes nothing else.
 //   - autoscalerState (autoscaler.go): nextEvaluation and evaluate. It adds and removes pods.
 //   - podPlacement (pods.go): add, remove, applyNodeEvent and applyZoneEvent. It changes the node pools, and
 //     starts and stops the members of all groups in a pool.
@@ -59,7 +59,7 @@
 //   - metadataRefresher (deposed_leader.go) and staleMetadata (stale_metadata.go): their own events, and
 //     readyTime. They decide when an owner can read a partition.
 //   - groupSwitch (group_switch.go): its own events. It restarts members and moves their offsets.
-//   - ShareGroup (share_*.go) replaces the steps of the core with its own (advance), and may change whatever the
+//   - shareGroup (share_*.go) replaces the steps of the core with its own (advance), and may change whatever the
 //     core may. The core passes it assignments, member events and leader changes. Package sharegroup has the
 //     parts that do not need a Group.
 //

@@ -82,33 +82,33 @@ const (
 )
 
 // prepare decides whether and when the group's arrivals are drawn. Blocking retries draw
-// their own records, and a share group draws them only for its RandomQueue.
-func (d *drawnArrivals) prepare(g *Group, spec *scenario.Spec, seed uint64) {
-	d.hasEvictions = classify.IsEvictedBySlowdown(spec, g.Spec)
-	if classify.BlocksOnFailingRecords(g.Spec) || g.failedToForm || g.Merger != nil || g.compacted != nil ||
-		len(g.Spec.Processing.Calls) > 0 || len(g.Streams) == 0 {
+// their own records, and a share group draws them only for its randomQueue.
+func (d *drawnArrivals) prepare(g *group, spec *scenario.Spec, seed uint64) {
+	d.hasEvictions = classify.IsEvictedBySlowdown(spec, g.spec)
+	if classify.BlocksOnFailingRecords(g.spec) || g.failedToForm || g.merger != nil || g.compacted != nil ||
+		len(g.spec.Processing.Calls) > 0 || len(g.streams) == 0 {
 		return
 	}
-	job, rate, loadEnd := g.Spec.Processing.Time, 0.0, g.Timeline.LoadEnd
-	for k := range g.Streams {
-		rate += g.Streams[k].peakRate(0, loadEnd) / g.activeMemberCount()
+	job, rate, loadEnd := g.spec.Processing.Time, 0.0, g.timeline.loadEnd
+	for k := range g.streams {
+		rate += g.streams[k].peakRate(0, loadEnd) / g.activeMemberCount()
 	}
 	hasLongJobs := job >= classify.LongJob && rate <= maxLongJobRate
 	if !hasLongJobs && g.autoscaler != nil {
 		return
 	}
-	d.random = rng.New(seed, "group/"+g.Spec.Name, "drawn arrivals")
-	sources, longestWait := make([]arrivalSource, len(g.Streams)), time.Duration(0)
+	d.random = rng.New(seed, "group/"+g.spec.Name, "drawn arrivals")
+	sources, longestWait := make([]arrivalSource, len(g.streams)), time.Duration(0)
 	for k := range sources {
-		sources[k] = d.newSource(g, &g.Streams[k])
+		sources[k] = d.newSource(g, &g.streams[k])
 		longestWait = max(longestWait, sources[k].waitAfterRun)
 	}
 	peakWait := max(longestWait, g.estimatePeakWait(sources, loadEnd))
 	hasQueues := hasLongJobs || peakWait >= minNoticeableWait
 	if hasQueues {
-		g.Queue.prepare(g, sources, peakWait)
+		g.queue.prepare(g, sources, peakWait)
 	}
-	if g.Share != nil {
+	if g.share != nil {
 		return
 	}
 	// Each poll of a slowed member is a multiple of the previous one, so chance in the first small polls decides
@@ -117,21 +117,21 @@ func (d *drawnArrivals) prepare(g *Group, spec *scenario.Spec, seed uint64) {
 	if !d.isPerRecord && !slices.ContainsFunc(sources, func(s arrivalSource) bool { return s.hasLongRuns }) {
 		return
 	}
-	d.sources, d.rangesByMember = sources, make([][]backlog.Range, len(g.Members))
+	d.sources, d.rangesByMember = sources, make([][]backlog.Range, len(g.members))
 	d.settlingTime = max(minSettlingTime, settlingJobCount*min(job, time.Hour), longestWait)
 	d.shortestStep = min(max(job/stepsPerJob, longestWait/stepsPerJob/2, shortestDrawnStepTime), longestGroupStep)
-	d.remainingSteps = maxDrawnMemberSteps / max(1, len(g.Members))
+	d.remainingSteps = maxDrawnMemberSteps / max(1, len(g.members))
 	d.isPermanent = hasQueues && loadEnd.Sub(0)/d.shortestStep <= time.Duration(d.remainingSteps/2)
 }
 
-func (g *Group) activeMemberCount() float64 {
-	return float64(max(1, g.Spec.ActiveMembers(len(g.Members), len(g.Partitions))))
+func (g *group) activeMemberCount() float64 {
+	return float64(max(1, g.spec.ActiveMembers(len(g.members), len(g.partitions))))
 }
 
 // typicalRate returns the mean records per second that the scenario offers to the group.
-func (g *Group) typicalRate() (rate float64) {
-	for k := range g.Streams {
-		rate += g.Streams[k].TypicalRate
+func (g *group) typicalRate() (rate float64) {
+	for k := range g.streams {
+		rate += g.streams[k].TypicalRate
 	}
 	return rate
 }
@@ -139,22 +139,22 @@ func (g *Group) typicalRate() (rate float64) {
 // estimatePeakWait returns roughly the longest wait of a record behind the runs that meet at one member by
 // chance. Runs are the jobs of an M/D/1 queue. Its waits are about exponential (Kingman's heavy-traffic
 // approximation), so the longest of n waits is ln n times their mean.
-func (g *Group) estimatePeakWait(sources []arrivalSource, loadEnd sim.Time) time.Duration {
-	job, rate, runLength := g.secondsPerRecord(&Member{slowdownFactor: 1}), g.typicalRate(), 0.0
+func (g *group) estimatePeakWait(sources []arrivalSource, loadEnd sim.Time) time.Duration {
+	job, rate, runLength := g.secondsPerRecord(&member{slowdownFactor: 1}), g.typicalRate(), 0.0
 	load := rate * job / g.activeMemberCount()
 	if load <= 0 || load >= 1 { // The backlog of an overloaded group is not random.
 		return 0
 	}
 	for k := range sources {
-		runLength += sources[k].runLength * g.Streams[k].TypicalRate / rate
+		runLength += sources[k].runLength * g.streams[k].TypicalRate / rate
 	}
 	meanWait, runs := runLength*job*load/(2*(1-load)), rate*loadEnd.Sub(0).Seconds()/runLength
 	return timespan.Scale(time.Second, min(meanWait*math.Log(max(1, runs)), time.Hour.Seconds()))
 }
 
-func (d *drawnArrivals) newSource(g *Group, s *ConsumedStream) arrivalSource {
+func (d *drawnArrivals) newSource(g *group, s *consumedStream) arrivalSource {
 	p := &g.producerSpecs[s.ProducerIndex]
-	first := slices.IndexFunc(g.Partitions, func(x GroupPartition) bool { return x.TopicIndex == s.GroupTopicIndex })
+	first := slices.IndexFunc(g.partitions, func(x groupPartition) bool { return x.topicIndex == s.groupTopicIndex })
 	source := arrivalSource{
 		firstPartition: int32(first), isEvenlySpaced: p.Arrivals == scenario.EvenlySpacedArrivals,
 		recordsUntilNext: d.random.Float64(), runLength: 1, instances: make([]stickyRun, 1),
@@ -173,7 +173,7 @@ func (d *drawnArrivals) newSource(g *Group, s *ConsumedStream) arrivalSource {
 		return source
 	}
 	source.hasLongRuns = source.runLength >= rate*minNoticeableRun.Seconds()
-	job := g.secondsPerRecord(&Member{slowdownFactor: 1})
+	job := g.secondsPerRecord(&member{slowdownFactor: 1})
 	wait := max(0, source.runLength*(job-1/rate))
 	// Random arrivals also queue at a member that only just keeps up. The mean wait is that of an M/D/1 queue
 	// (Pollaczek-Khinchine formula), but a run of n records deviates from its mean rate by only √n records.
@@ -187,16 +187,16 @@ func (d *drawnArrivals) newSource(g *Group, s *ConsumedStream) arrivalSource {
 }
 
 // evenUntil returns the time, at most end, from which arrivals must be drawn.
-func (d *drawnArrivals) evenUntil(g *Group, end sim.Time) sim.Time {
+func (d *drawnArrivals) evenUntil(g *group, end sim.Time) sim.Time {
 	switch {
-	case d.sources == nil || d.remainingSteps <= 0 || g.Now >= g.Timeline.LoadEnd:
+	case d.sources == nil || d.remainingSteps <= 0 || g.now >= g.timeline.loadEnd:
 		return end
-	case d.isPermanent || g.Now < d.activeUntil:
-		return g.Now
+	case d.isPermanent || g.now < d.activeUntil:
+		return g.now
 	}
 	for i := 0; i < len(g.pendingEvents) && g.pendingEvents[i].at < end.Add(d.settlingTime); i++ {
 		if e := &g.pendingEvents[i]; e.action == nil && e.kind != connectivityChanges && e.kind != clusterGoesDown {
-			return max(g.Now, e.at.Add(-d.settlingTime))
+			return max(g.now, e.at.Add(-d.settlingTime))
 		}
 	}
 	return end
@@ -204,30 +204,30 @@ func (d *drawnArrivals) evenUntil(g *Group, end sim.Time) sim.Time {
 
 // drawsHealthyLag reports whether the drawn arrivals of this step account for the lag of members that keep up. The
 // lag of short jobs falls between the ends of the steps.
-func (d *drawnArrivals) drawsHealthyLag(g *Group) bool {
-	return d.isActive && (d.isPermanent || g.Spec.Processing.Time >= setup.ShortestGroupStep)
+func (d *drawnArrivals) drawsHealthyLag(g *group) bool {
+	return d.isActive && (d.isPermanent || g.spec.Processing.Time >= setup.ShortestGroupStep)
 }
 
 // isDisturbed reports whether the group rebalances, or has a member that is slow or unresponsive.
-func (g *Group) isDisturbed() bool {
-	return !g.Membership.IsQuiescent() || g.Membership.NextDeadline() != sim.Never || g.slowedMemberCount > 0 ||
-		slices.ContainsFunc(g.LaggingMembers, func(i int32) bool { return g.isHung(i) || g.Membership.Members[i].Paused })
+func (g *group) isDisturbed() bool {
+	return !g.membership.IsQuiescent() || g.membership.NextDeadline() != sim.Never || g.slowedMemberCount > 0 ||
+		slices.ContainsFunc(g.laggingMembers, func(i int32) bool { return g.isHung(i) || g.membership.Members[i].Paused })
 }
 
 // stepLength returns the length of a step outside a rebalance while arrivals are drawn. Polls are
 // timed exactly within such a step, so it can be long unless a partition or a session is due.
-func (d *drawnArrivals) stepLength(g *Group, slice time.Duration) time.Duration {
-	until := min(g.Now.Add(max(slice, d.shortestStep)), g.Membership.NextDeadline())
-	for _, p := range g.BlockedPartitions {
-		if x := &g.Partitions[p]; x.OwnerIndex != noOwner && max(x.consumableAt, x.recordsVisibleAt) > g.Now {
+func (d *drawnArrivals) stepLength(g *group, slice time.Duration) time.Duration {
+	until := min(g.now.Add(max(slice, d.shortestStep)), g.membership.NextDeadline())
+	for _, p := range g.blockedPartitions {
+		if x := &g.partitions[p]; x.ownerIndex != noOwner && max(x.consumableAt, x.recordsVisibleAt) > g.now {
 			until = min(until, max(x.consumableAt, x.recordsVisibleAt))
 		}
 	}
-	return max(until.Sub(g.Now), setup.ShortestGroupStep)
+	return max(until.Sub(g.now), setup.ShortestGroupStep)
 }
 
 // beginStep draws the arrivals of the step that ends at next, if they are drawn at this time.
-func (d *drawnArrivals) beginStep(g *Group, next sim.Time) {
+func (d *drawnArrivals) beginStep(g *group, next sim.Time) {
 	if d.sources == nil {
 		return
 	}
@@ -238,13 +238,13 @@ func (d *drawnArrivals) beginStep(g *Group, next sim.Time) {
 		return
 	}
 	d.remainingSteps--
-	for i := range g.Members {
-		if d.rangesByMember[i] = d.rangesByMember[i][:0]; g.Membership.Members[i].Up || g.recordsArrivingFor(&g.Members[i]) > 0 {
+	for i := range g.members {
+		if d.rangesByMember[i] = d.rangesByMember[i][:0]; g.membership.Members[i].Up || g.recordsArrivingFor(&g.members[i]) > 0 {
 			g.markLagging(int32(i))
 		}
 	}
 	for k := range d.sources {
-		switch step := (timespan.Span{From: g.Now, To: next}); {
+		switch step := (timespan.Span{From: g.now, To: next}); {
 		case d.isPerRecord:
 			d.drawRecords(g, &d.sources[k], k, step, g.arrivalsByStream[k], func(l backlog.Range) { d.deliver(g, l) })
 		case d.sources[k].hasLongRuns:
@@ -256,16 +256,16 @@ func (d *drawnArrivals) beginStep(g *Group, next sim.Time) {
 	for _, ranges := range d.rangesByMember {
 		slices.SortStableFunc(ranges, func(a, b backlog.Range) int { return int(a.From - b.From) })
 	}
-	for _, p := range g.BlockedPartitions {
-		if x := &g.Partitions[p]; d.fillsBacklogOf(g, x) {
-			x.BlockedSince = next
+	for _, p := range g.blockedPartitions {
+		if x := &g.partitions[p]; d.fillsBacklogOf(g, x) {
+			x.blockedSince = next
 		}
 	}
 }
 
 // drawRecords draws the single records of stream k, given their expected number in the step.
 func (d *drawnArrivals) drawRecords(
-	g *Group, s *arrivalSource, k int, step timespan.Span, expected float64, deliver func(backlog.Range),
+	g *group, s *arrivalSource, k int, step timespan.Span, expected float64, deliver func(backlog.Range),
 ) {
 	for s.recordsUntilNext < expected {
 		at := step.From.Add(timespan.Scale(step.To.Sub(step.From), s.recordsUntilNext/expected))
@@ -284,7 +284,7 @@ func (d *drawnArrivals) drawRecords(
 }
 
 // drawRuns divides the records of stream k among the partitions that its instances write to.
-func (d *drawnArrivals) drawRuns(g *Group, k int, step timespan.Span) {
+func (d *drawnArrivals) drawRuns(g *group, k int, step timespan.Span) {
 	instances := len(d.sources[k].instances)
 	for i := range instances {
 		rest := backlog.Range{Count: g.arrivalsByStream[k] / float64(instances), From: step.From, To: step.To}
@@ -299,32 +299,32 @@ func (d *drawnArrivals) drawRuns(g *Group, k int, step timespan.Span) {
 }
 
 // spreadEvenly delivers the records of stream k as an even flow, beside the runs of other streams.
-func (d *drawnArrivals) spreadEvenly(g *Group, k int, step timespan.Span) {
-	s, records := &g.Streams[k], g.arrivalsByStream[k]
-	for _, i := range g.LaggingMembers {
+func (d *drawnArrivals) spreadEvenly(g *group, k int, step timespan.Span) {
+	s, records := &g.streams[k], g.arrivalsByStream[k]
+	for _, i := range g.laggingMembers {
 		l := backlog.Range{
-			Count: records * g.Members[i].recordFractionByStream[k], From: step.From, To: step.To, Partition: backlog.AllPartitions,
+			Count: records * g.members[i].recordFractionByStream[k], From: step.From, To: step.To, Partition: backlog.AllPartitions,
 		}
 		d.rangesByMember[i] = append(d.rangesByMember[i], l)
 	}
-	for _, p := range g.BlockedPartitions {
-		if x := &g.Partitions[p]; x.TopicIndex == s.GroupTopicIndex {
+	for _, p := range g.blockedPartitions {
+		if x := &g.partitions[p]; x.topicIndex == s.groupTopicIndex {
 			d.deliver(g, backlog.Range{
-				Count: records * s.CurrentFractionOfPartition(x.PartitionNumber), From: step.From, To: step.To, Partition: p,
+				Count: records * s.currentFractionOfPartition(x.partitionNumber), From: step.From, To: step.To, Partition: p,
 			})
 		}
 	}
 }
 
 // currentRun returns the run of a producer instance, and starts a new one if the last has ended.
-func (d *drawnArrivals) currentRun(g *Group, s *arrivalSource, k, instance int) *stickyRun {
-	stream, run := &g.Streams[k], &s.instances[instance]
+func (d *drawnArrivals) currentRun(g *group, s *arrivalSource, k, instance int) *stickyRun {
+	stream, run := &g.streams[k], &s.instances[instance]
 	if run.remainingRecords > backlog.Epsilon {
 		return run
 	}
 	draw, number := d.random.Float64(), 0
 	for ; number < g.growth.createdPartitionCountOf(stream)-1; number++ {
-		if draw -= stream.CurrentFractionOfPartition(number); draw < 0 {
+		if draw -= stream.currentFractionOfPartition(number); draw < 0 {
 			break
 		}
 	}
@@ -334,10 +334,10 @@ func (d *drawnArrivals) currentRun(g *Group, s *arrivalSource, k, instance int) 
 
 // deliver passes drawn records to the owner or the backlog of their partition. It drops them if
 // an even flow of records arrives there instead.
-func (d *drawnArrivals) deliver(g *Group, l backlog.Range) {
-	switch x := &g.Partitions[l.Partition]; {
-	case x.BlockedSince == sim.Never:
-		d.rangesByMember[x.OwnerIndex] = append(d.rangesByMember[x.OwnerIndex], l)
+func (d *drawnArrivals) deliver(g *group, l backlog.Range) {
+	switch x := &g.partitions[l.Partition]; {
+	case x.blockedSince == sim.Never:
+		d.rangesByMember[x.ownerIndex] = append(d.rangesByMember[x.ownerIndex], l)
 	case d.fillsBacklogOf(g, x):
 		x.backlog = backlog.Extend(x.backlog, l)
 	}
@@ -345,12 +345,12 @@ func (d *drawnArrivals) deliver(g *Group, l backlog.Range) {
 
 // fillsBacklogOf reports whether the backlog of a blocked partition receives the drawn records of
 // this step. A partition that a broker outage blocks does not.
-func (d *drawnArrivals) fillsBacklogOf(g *Group, x *GroupPartition) bool {
-	return x.BlockedSince == g.Now && max(x.recordsVisibleAt, x.earliestAppendTime) <= g.Now && len(x.backlog) < maxDrawnRanges
+func (d *drawnArrivals) fillsBacklogOf(g *group, x *groupPartition) bool {
+	return x.blockedSince == g.now && max(x.recordsVisibleAt, x.earliestAppendTime) <= g.now && len(x.backlog) < maxDrawnRanges
 }
 
 // isReceivedBy reports whether a member gets the drawn records of this step.
-func (d *drawnArrivals) isReceivedBy(m *Member) bool {
+func (d *drawnArrivals) isReceivedBy(m *member) bool {
 	return d.isActive &&
 		len(m.brokerBacklog.Ranges())+len(m.fetchBuffer.Ranges()) < maxDrawnRanges
 }
@@ -365,8 +365,8 @@ func (d *drawnArrivals) round(records float64) float64 {
 }
 
 // advanceMember is Group.advanceMember for a member whose arrivals are drawn.
-func (d *drawnArrivals) advanceMember(g *Group, i int32, next sim.Time) {
-	m, c, arrivals := &g.Members[i], &g.Membership.Members[i], d.rangesByMember[i]
+func (d *drawnArrivals) advanceMember(g *group, i int32, next sim.Time) {
+	m, c, arrivals := &g.members[i], &g.membership.Members[i], d.rangesByMember[i]
 	receive := func(until sim.Time) {
 		n := sort.Search(len(arrivals), func(k int) bool { return arrivals[k].From > until })
 		for _, l := range arrivals[:n] {
@@ -375,9 +375,9 @@ func (d *drawnArrivals) advanceMember(g *Group, i int32, next sim.Time) {
 		arrivals = arrivals[n:]
 	}
 	defer receive(next)
-	for at := g.Now; c.Up && !c.Paused && at < next; {
+	for at := g.now; c.Up && !c.Paused && at < next; {
 		if receive(at); m.pollRecordCount == 0 {
-			if at >= m.nextCommitAt && at >= m.busy.To && g.Membership.CanCommit(i) {
+			if at >= m.nextCommitAt && at >= m.busy.To && g.membership.CanCommit(i) {
 				g.commit(m, at)
 			}
 			if !g.tryPoll(i, at, next) {
@@ -396,16 +396,16 @@ func (d *drawnArrivals) advanceMember(g *Group, i int32, next sim.Time) {
 
 // drawPollTime returns how long a member's threads need for whole records with random processing
 // times. As in the batch model, a record takes the speed that the member has when it begins.
-func (d *drawnArrivals) drawPollTime(g *Group, m *Member, at sim.Time, records float64) time.Duration {
+func (d *drawnArrivals) drawPollTime(g *group, m *member, at sim.Time, records float64) time.Duration {
 	c := &g.processingCost
 	d.threadTimes = append(d.threadTimes[:0], make([]time.Duration, int(min(c.threadCount, math.Ceil(records))))...)
-	worker, events := Member{slowdownFactor: m.slowdownFactor}, g.pendingEvents
+	worker, events := member{slowdownFactor: m.slowdownFactor}, g.pendingEvents
 	for ; records > backlog.Epsilon; records-- {
 		free := &d.threadTimes[slices.Index(d.threadTimes, slices.Min(d.threadTimes))]
 		for ; len(events) > 0 && events[0].at <= at.Add(*free); events = events[1:] {
 			g.applySpeedChange(&events[0], m, &worker)
 		}
-		work := float64(workload.DrawProcessingTime(&d.random, &g.Spec.Processing).Seconds()*worker.slowdownFactor) +
+		work := float64(workload.DrawProcessingTime(&d.random, &g.spec.Processing).Seconds()*worker.slowdownFactor) +
 			c.clientOverheadSecondsPerRecord
 		*free += timespan.Scale(time.Second, min(work*c.attemptsPerRecord*min(1, records), scenario.Year.Seconds()/10))
 	}

@@ -48,7 +48,7 @@ const (
 
 // scheduleMemberFaults schedules the scenario's faults that affect members of the group. A fault on all
 // members is expanded only when it occurs, because an autoscaler may change the group's size.
-func (g *Group) scheduleMemberFaults(spec *scenario.Spec) {
+func (g *group) scheduleMemberFaults(spec *scenario.Spec) {
 	g.pods.scheduleZoneOutages(g, spec)
 	for i := range spec.Faults {
 		f := &spec.Faults[i]
@@ -56,7 +56,7 @@ func (g *Group) scheduleMemberFaults(spec *scenario.Spec) {
 		case f.Kind == scenario.NodeLoss && f.Target.Group == g.index:
 			g.scheduleEvent(memberEvent{at: sim.Time(f.At), kind: nodeFails, faultIndex: i})
 		case begins == 0:
-		case f.Target.IncludesAllClientsOf(g.Spec.Cluster),
+		case f.Target.IncludesAllClientsOf(g.spec.Cluster),
 			f.Target.Kind == scenario.TargetGroupMember && f.Target.Group == g.index && f.Target.Node == 0:
 			// Schedule it now, so that a poll that begins earlier allows for it.
 			if f.Kind == scenario.SlowDownstream && g.autoscaler == nil {
@@ -72,14 +72,14 @@ func (g *Group) scheduleMemberFaults(spec *scenario.Spec) {
 
 // scheduleFault schedules the start and the end of a fault for one member, and returns the end
 // time.
-func (g *Group) scheduleFault(f *scenario.Fault, member int32, at sim.Time) sim.Time {
+func (g *group) scheduleFault(f *scenario.Fault, member int32, at sim.Time) sim.Time {
 	begins, ends := memberEventKindsForFault(f.Kind)
 	g.scheduleEvent(memberEvent{
 		at: at, member: member, kind: begins, slowdownFactor: f.Factor, outageEnd: at.Add(min(f.Duration, quantity.MaxDuration)),
 	})
-	reassignsTasks := ends == memberStarts && g.Spec.CanReassignConnectTasks()
+	reassignsTasks := ends == memberStarts && g.spec.CanReassignConnectTasks()
 	if reassignsTasks {
-		g.connectTaskRestartTime = g.Spec.ConnectTaskRestartTime(f, at.Sub(0), g.connectTaskRestartTime)
+		g.connectTaskRestartTime = g.spec.ConnectTaskRestartTime(f, at.Sub(0), g.connectTaskRestartTime)
 		g.scheduleEvent(memberEvent{at: sim.Time(g.connectTaskRestartTime), member: member, kind: ends})
 	}
 	if f.Duration == scenario.Forever {
@@ -87,11 +87,11 @@ func (g *Group) scheduleFault(f *scenario.Fault, member int32, at sim.Time) sim.
 	}
 	endsAt := at.Add(f.Duration)
 	if ends == memberStarts {
-		endsAt = endsAt.Add(g.Spec.Startup)
+		endsAt = endsAt.Add(g.spec.Startup)
 	}
 	if ends == memberSlowdownEnds && !g.drawn.isPerRecord { // A record that begins during the fault stays slow until it is done.
 		endsAt = max(endsAt,
-			at.Add(timespan.Scale(time.Second, min(g.Spec.Processing.Time.Seconds()*f.Factor, quantity.MaxDuration.Seconds()))))
+			at.Add(timespan.Scale(time.Second, min(g.spec.Processing.Time.Seconds()*f.Factor, quantity.MaxDuration.Seconds()))))
 	}
 	if !reassignsTasks {
 		g.scheduleEvent(memberEvent{at: endsAt, member: member, kind: ends, slowdownFactor: f.Factor})
@@ -100,18 +100,18 @@ func (g *Group) scheduleFault(f *scenario.Fault, member int32, at sim.Time) sim.
 }
 
 // scheduleFaultOnAllMembers schedules a fault for all current members.
-func (g *Group) scheduleFaultOnAllMembers(f *scenario.Fault) {
+func (g *group) scheduleFaultOnAllMembers(f *scenario.Fault) {
 	if f.Kind == scenario.RollingRestart {
 		g.restartPods(f, 0, g.desiredMemberCount())
 		return
 	}
 	for i := range int32(g.desiredMemberCount()) {
-		g.scheduleFault(f, i, max(g.Now, sim.Time(f.At)))
+		g.scheduleFault(f, i, max(g.now, sim.Time(f.At)))
 	}
 }
 
 // scheduleEvent inserts an event after all pending events with the same or an earlier time.
-func (g *Group) scheduleEvent(f memberEvent) {
+func (g *group) scheduleEvent(f memberEvent) {
 	at := sort.Search(len(g.pendingEvents), func(i int) bool { return g.pendingEvents[i].at > f.at })
 	g.pendingEvents = slices.Insert(g.pendingEvents, at, f)
 }
@@ -135,7 +135,7 @@ func memberEventKindsForFault(kind scenario.FaultKind) (begins, ends memberEvent
 }
 
 // applyEvent applies a member event at the current time.
-func (g *Group) applyEvent(f *memberEvent) {
+func (g *group) applyEvent(f *memberEvent) {
 	if f.kind == faultOnAllMembers {
 		g.scheduleFaultOnAllMembers(&g.faults[f.faultIndex])
 		return
@@ -147,23 +147,23 @@ func (g *Group) applyEvent(f *memberEvent) {
 		return
 	}
 	if g.failedToForm {
-		c := &g.Membership.Members[f.member]
+		c := &g.membership.Members[f.member]
 		c.Up = f.kind == memberStarts || c.Up && f.kind != memberCrashes && f.kind != memberLeaves
-		g.Metrics.recordMemberCount(g)
+		g.metrics.recordMemberCount(g)
 		return
 	}
 	g.keepsUpUntil = 0
 	g.resumeMembershipClock()
-	if g.Share != nil {
-		g.Share.onMemberEvent(f)
+	if g.share != nil {
+		g.share.onMemberEvent(f)
 	}
 	g.changeMember(f)
-	g.Metrics.recordMemberCount(g)
+	g.metrics.recordMemberCount(g)
 }
 
 // changeMember applies an event to a member of a group that has formed.
-func (g *Group) changeMember(f *memberEvent) {
-	m, c := &g.Members[f.member], &g.Membership.Members[f.member]
+func (g *group) changeMember(f *memberEvent) {
+	m, c := &g.members[f.member], &g.membership.Members[f.member]
 	switch f.kind {
 	// applyEvent or its caller handles these.
 	case faultOnAllMembers, serviceLatencyChanges, nodeFails, zoneFails, memberRescheduled:
@@ -174,9 +174,9 @@ func (g *Group) changeMember(f *memberEvent) {
 	case memberCrashes:
 		g.crashMember(f.member)
 	case memberLeaves:
-		g.Membership.CloseMember(f.member, m.remainingPollTime(g.Now))
+		g.membership.CloseMember(f.member, m.remainingPollTime(g.now))
 	case memberStarts:
-		g.Membership.StartMember(f.member)
+		g.membership.StartMember(f.member)
 	case memberPauses:
 		if c.Up && !c.Paused {
 			g.pauseMember(f.member)
@@ -200,8 +200,8 @@ func (g *Group) changeMember(f *memberEvent) {
 }
 
 // crashMember stops a member without a commit or a LeaveGroup request.
-func (g *Group) crashMember(member int32) {
-	m := &g.Members[member]
+func (g *group) crashMember(member int32) {
+	m := &g.members[member]
 	g.transactions.leaveOpenUntilEvent(g, member, memberStarts)
 	g.markLagging(member)
 	m.hangsUntil, m.commitReturnsAt = 0, 0
@@ -209,53 +209,53 @@ func (g *Group) crashMember(member int32) {
 	// poll.
 	if !g.drawn.isActive {
 		work := m.pollEnd.Sub(m.pollStart)
-		m.pollStart = g.Now.Add(-time.Duration(g.random.Float64() * float64(work)))
+		m.pollStart = g.now.Add(-time.Duration(g.random.Float64() * float64(work)))
 		m.pollEnd = m.pollStart.Add(work)
 	}
-	g.Membership.CrashMember(member, g.Now.Sub(m.LastCommitTime(g, g.Now)))
+	g.membership.CrashMember(member, g.now.Sub(m.lastCommitTime(g, g.now)))
 	g.applyOwnershipChanges()
 	m.currentPollRecords, m.pollRecordCount, g.identical.isStale = m.currentPollRecords[:0], 0, true
 	m.busy, m.revokedRecordCount = timespan.Span{}, 0
 }
 
 // remainingPollTime returns how long the member needs to finish its current poll.
-func (m *Member) remainingPollTime(now sim.Time) time.Duration {
+func (m *member) remainingPollTime(now sim.Time) time.Duration {
 	if m.pollRecordCount == 0 {
 		return max(0, m.busy.To.Sub(now))
 	}
 	return max(0, m.pollEnd.Sub(now))
 }
 
-// A GroupTimeline holds a group's pending read outages and end times. The load stops at LoadEnd,
-// and the group may drain its backlog until RunEnd.
-type GroupTimeline struct {
-	ReadOutages     []effects.ReadOutage
-	LoadEnd, RunEnd sim.Time
+// A groupTimeline holds a group's pending read outages and end times. The load stops at loadEnd,
+// and the group may drain its backlog until runEnd.
+type groupTimeline struct {
+	readOutages     []effects.ReadOutage
+	loadEnd, runEnd sim.Time
 }
 
 // nextEventTime returns the time of the group's next event, or Never if the group has finished.
-func (g *Group) nextEventTime() sim.Time {
-	c := &g.Timeline
-	next := c.LoadEnd
-	if g.Now >= c.LoadEnd {
-		if g.Now >= c.RunEnd || len(g.LaggingMembers) == 0 && len(g.BlockedPartitions) == 0 && g.Share.holdsNoLocks() {
+func (g *group) nextEventTime() sim.Time {
+	c := &g.timeline
+	next := c.loadEnd
+	if g.now >= c.loadEnd {
+		if g.now >= c.runEnd || len(g.laggingMembers) == 0 && len(g.blockedPartitions) == 0 && g.share.holdsNoLocks() {
 			return sim.Never
 		}
-		next = min(g.Now.Add(time.Second), c.RunEnd)
+		next = min(g.now.Add(time.Second), c.runEnd)
 	}
-	if len(c.ReadOutages) > 0 {
-		next = min(next, c.ReadOutages[0].From)
+	if len(c.readOutages) > 0 {
+		next = min(next, c.readOutages[0].From)
 	}
 	if len(g.pendingEvents) > 0 {
 		next = min(next, g.pendingEvents[0].at)
 	}
-	return min(next, g.autoscaler.nextEvaluation(), g.state.NextProbingRebalance(g.Now))
+	return min(next, g.autoscaler.nextEvaluation(), g.state.NextProbingRebalance(g.now))
 }
 
 // advanceAndApplyEvents advances the group to the given time and applies all events that are due.
-func (g *Group) advanceAndApplyEvents(next sim.Time) {
+func (g *group) advanceAndApplyEvents(next sim.Time) {
 	g.advanceTo(next)
-	for len(g.pendingEvents) > 0 && g.pendingEvents[0].at <= g.Now {
+	for len(g.pendingEvents) > 0 && g.pendingEvents[0].at <= g.now {
 		f := g.pendingEvents[0]
 		g.pendingEvents = g.pendingEvents[1:]
 		switch {
@@ -267,23 +267,23 @@ func (g *Group) advanceAndApplyEvents(next sim.Time) {
 			g.applyEvent(&f)
 		}
 	}
-	for c := &g.Timeline; len(c.ReadOutages) > 0 && c.ReadOutages[0].From <= g.Now; c.ReadOutages = c.ReadOutages[1:] {
-		g.blockPartition(&c.ReadOutages[0])
+	for c := &g.timeline; len(c.readOutages) > 0 && c.readOutages[0].From <= g.now; c.readOutages = c.readOutages[1:] {
+		g.blockPartition(&c.readOutages[0])
 	}
 	g.triggerProbingRebalance()
-	for g.autoscaler.nextEvaluation() <= g.Now {
+	for g.autoscaler.nextEvaluation() <= g.now {
 		g.autoscaler.evaluate(g)
 	}
 }
 
 // scheduleAction schedules a function to run when the group reaches the given time.
-func (g *Group) scheduleAction(at sim.Time, action func()) {
+func (g *group) scheduleAction(at sim.Time, action func()) {
 	g.scheduleEvent(memberEvent{at: at, action: action})
 }
 
 // resumeMembershipClock lets the group protocol run, at a random point of the heartbeat interval.
-func (g *Group) resumeMembershipClock() {
+func (g *group) resumeMembershipClock() {
 	if !g.failedToForm {
-		g.Membership.ResumeClock(time.Duration(g.random.Float64() * float64(g.Spec.Config.HeartbeatInterval)))
+		g.membership.ResumeClock(time.Duration(g.random.Float64() * float64(g.spec.Config.HeartbeatInterval)))
 	}
 }

@@ -34,58 +34,58 @@ type openTransactions struct {
 	stalledUntil     []sim.Time // by member: when it resumes from its latest stall
 }
 
-func (st *Stage) newOpenTransactions(g *Group) *openTransactions {
-	if g.Spec.Delivery != scenario.ExactlyOnce {
+func (st *Stage) newOpenTransactions(g *group) *openTransactions {
+	if g.spec.Delivery != scenario.ExactlyOnce {
 		return nil
 	}
 	return &openTransactions{
-		report: st.Effects.AddOpenTransaction, checkInterval: st.Spec.Clusters[g.Spec.Cluster].Config.TransactionCheckInterval,
-		outputPartitions: st.Spec.Topics[*g.Spec.Forward].Partitions, hasKeys: st.Incidents.ForwardsKeys(g.index),
-		stalledUntil: make([]sim.Time, len(g.Members)),
+		report: st.Effects.AddOpenTransaction, checkInterval: st.Spec.Clusters[g.spec.Cluster].Config.TransactionCheckInterval,
+		outputPartitions: st.Spec.Topics[*g.spec.Forward].Partitions, hasKeys: st.Incidents.ForwardsKeys(g.index),
+		stalledUntil: make([]sim.Time, len(g.members)),
 	}
 }
 
 // leaveOpen reports the open transaction of a member that stops now. The transaction ends when the member
 // resumes or restarts (TransactionCoordinator.handleInitProducerId), or at the coordinator's first check after
 // transaction.timeout.ms (TransactionCoordinator.abortTimedOutTransactions).
-func (o *openTransactions) leaveOpen(g *Group, member int32, resumesAt sim.Time) {
-	if o == nil || !g.isConsuming(member) || resumesAt <= o.stalledUntil[member] && g.Now < o.stalledUntil[member] {
+func (o *openTransactions) leaveOpen(g *group, member int32, resumesAt sim.Time) {
+	if o == nil || !g.isConsuming(member) || resumesAt <= o.stalledUntil[member] && g.now < o.stalledUntil[member] {
 		return
 	}
-	began := max(0, g.Members[member].LastCommitTime(g, g.Now))
-	abortAt := began.Add(g.Spec.Writer.Config.TransactionTimeout + g.random.UniformDuration(0, o.checkInterval))
-	t := effects.OpenTransaction{Span: timespan.Span{From: began, To: min(resumesAt, abortAt)}, TopicIndex: *g.Spec.Forward}
+	began := max(0, g.members[member].lastCommitTime(g, g.now))
+	abortAt := began.Add(g.spec.Writer.Config.TransactionTimeout + g.random.UniformDuration(0, o.checkInterval))
+	t := effects.OpenTransaction{Span: timespan.Span{From: began, To: min(resumesAt, abortAt)}, TopicIndex: *g.spec.Forward}
 	o.stalledUntil[member] = resumesAt
-	if t.PartitionNumbers = o.drawPartitions(g, member, g.Now.Sub(began)); len(t.PartitionNumbers) > 0 {
+	if t.PartitionNumbers = o.drawPartitions(g, member, g.now.Sub(began)); len(t.PartitionNumbers) > 0 {
 		o.report(t)
 	}
 }
 
 // drawPartitions returns the output partitions to which a member has written in a
 // transaction of the given age. A member without recent records has no open transaction.
-func (o *openTransactions) drawPartitions(g *Group, member int32, age time.Duration) (numbers []int) {
+func (o *openTransactions) drawPartitions(g *group, member int32, age time.Duration) (numbers []int) {
 	total, outputs := 0.0, o.outputPartitions
-	for p := range g.Partitions {
-		x := &g.Partitions[p]
-		if x.OwnerIndex != member {
+	for p := range g.partitions {
+		x := &g.partitions[p]
+		if x.ownerIndex != member {
 			continue
 		}
 		records := 0.0
-		for k := range g.Streams {
-			if s := &g.Streams[k]; s.GroupTopicIndex == x.TopicIndex {
-				records += s.CurrentFractionOfPartition(x.PartitionNumber) * s.UnabortedRateAt(g.Now) * age.Seconds()
+		for k := range g.streams {
+			if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex {
+				records += s.currentFractionOfPartition(x.partitionNumber) * s.unabortedRateAt(g.now) * age.Seconds()
 			}
 		}
 		// No record has arrived, assuming Poisson arrivals.
-		if g.Members[member].unprocessedRecords() < 1 && g.random.Exp() >= records {
+		if g.members[member].unprocessedRecords() < 1 && g.random.Exp() >= records {
 			continue
 		}
 		if total += max(1, records); o.hasKeys {
-			numbers = append(numbers, x.PartitionNumber%outputs)
+			numbers = append(numbers, x.partitionNumber%outputs)
 		}
 	}
 	if !o.hasKeys { // The sticky partitioner switches to a random partition after each batch.size bytes.
-		batches := math.Ceil(total * g.meanRecordBytes / float64(max(1, g.Spec.Writer.Config.BatchSize)))
+		batches := math.Ceil(total * g.meanRecordBytes / float64(max(1, g.spec.Writer.Config.BatchSize)))
 		for range min(int(batches), maxDrawsPerPartition*outputs) {
 			numbers = append(numbers, g.random.IntN(outputs))
 		}
@@ -96,7 +96,7 @@ func (o *openTransactions) drawPartitions(g *Group, member int32, age time.Durat
 
 // leaveOpenUntilEvent is like leaveOpen  for a member that resumes with its
 // next event of the given kind.
-func (o *openTransactions) leaveOpenUntilEvent(g *Group, member int32, kind memberEventKind) {
+func (o *openTransactions) leaveOpenUntilEvent(g *group, member int32, kind memberEventKind) {
 	if o == nil {
 		return
 	}
@@ -134,13 +134,13 @@ func (st *Stage) blockOnOpenTransactions(group int) {
 
 // countUncommittableRecords counts all records of an exactly-once group as pending if every one of
 // its transactions times out.
-func (st *Stage) countUncommittableRecords(g *Group) {
-	if g.Spec.Delivery != scenario.ExactlyOnce ||
-		g.Spec.Writer.AbortedRecordFraction(&st.Spec.Clusters[g.Spec.Cluster].Config) < 1 {
+func (st *Stage) countUncommittableRecords(g *group) {
+	if g.spec.Delivery != scenario.ExactlyOnce ||
+		g.spec.Writer.AbortedRecordFraction(&st.Spec.Clusters[g.spec.Cluster].Config) < 1 {
 		return
 	}
 	processed, _ := g.processedByStream()
 	for k, n := range processed {
-		g.UnprocessedCountsByStream[k].Pending += n
+		g.unprocessedCountsByStream[k].Pending += n
 	}
 }

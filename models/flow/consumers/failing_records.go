@@ -57,23 +57,23 @@ type retryTopicDelay struct {
 }
 
 // prepare sets up the group's processing failures, if it has any.
-func (f *failingRecords) prepare(g *Group, seed uint64) {
-	policy := g.Spec.Processing.Failing
+func (f *failingRecords) prepare(g *group, seed uint64) {
+	policy := g.spec.Processing.Failing
 	if policy == nil {
 		return
 	}
-	f.policy, f.random = policy, rng.New(seed, "group/"+g.Spec.Name, "failures")
-	f.attemptTime = g.Spec.Processing.Time + 2*g.oneWayNetworkDelay + 1 // The consumer fetches the record again for each attempt.
-	if g.Share != nil {
-		f.attemptTime += g.Share.redeliveryWait()
+	f.policy, f.random = policy, rng.New(seed, "group/"+g.spec.Name, "failures")
+	f.attemptTime = g.spec.Processing.Time + 2*g.oneWayNetworkDelay + 1 // The consumer fetches the record again for each attempt.
+	if g.share != nil {
+		f.attemptTime += g.share.redeliveryWait()
 	}
-	f.schedule = retry.ScheduleOf(g.Spec, f.attemptTime)
+	f.schedule = retry.ScheduleOf(g.spec, f.attemptTime)
 	// A consumer that sleeps makes its attempts during the blocked time. Retries without a backoff
 	// add only one record to each poll.
-	if len(policy.Pauses) > 0 && !policy.BackoffBlocksConsumer() || g.Share != nil {
+	if len(policy.Pauses) > 0 && !policy.BackoffBlocksConsumer() || g.share != nil {
 		g.processingCost.attemptsPerRecord += float64(policy.Share * f.schedule.Retries)
 	}
-	if classify.BlocksOnFailingRecords(g.Spec) {
+	if classify.BlocksOnFailingRecords(g.spec) {
 		g.retries.prepare(g)
 	}
 }
@@ -81,11 +81,11 @@ func (f *failingRecords) prepare(g *Group, seed uint64) {
 // secondsForFailedCalls returns the time per record that a member spends on retries of failed
 // service calls. The calling thread sleeps during a blocking backoff, and under Spring the whole
 // consumer does (onServiceCallFailed in models/batch).
-func (f *failingRecords) secondsForFailedCalls(g *Group, x *timelapse.ProcessingTime) float64 {
+func (f *failingRecords) secondsForFailedCalls(g *group, x *timelapse.ProcessingTime) float64 {
 	if x.FailedFraction == 0 {
 		return 0
 	}
-	policy := g.Spec.Processing.Failing
+	policy := g.spec.Processing.Failing
 	r := retry.ExpectedForCalls(policy, func(time.Duration) float64 { return x.FailedFraction })
 	attempts := r.Retries * x.SecondsPerRecordAlone
 	switch {
@@ -104,19 +104,19 @@ const callFailureSamples = 64
 
 // countFailedCalls counts the records whose service calls have failed since the last count. It must
 // be called before the services' current behavior is replaced by the next one.
-func (f *failingRecords) countFailedCalls(g *Group) {
+func (f *failingRecords) countFailedCalls(g *group) {
 	periods := g.services.latencies
 	if f.policy == nil || len(periods) == 0 {
 		return
 	}
-	from, length := f.callsCountedUntil, g.Now.Sub(f.callsCountedUntil)
-	available := f.backlogAtCallsCount + g.recordsBetween(from, g.Now)
-	f.callsCountedUntil = g.Now
-	f.backlogAtCallsCount, _ = g.totalLag(g.Now)
+	from, length := f.callsCountedUntil, g.now.Sub(f.callsCountedUntil)
+	available := f.backlogAtCallsCount + g.recordsBetween(from, g.now)
+	f.callsCountedUntil = g.now
+	f.backlogAtCallsCount, _ = g.totalLag(g.now)
 	if periods[0].FailedFraction == 0 || length <= 0 {
 		return
 	}
-	capacity := float64(g.Spec.ActiveMembers(g.Metrics.runningMemberCount, len(g.Partitions))) * length.Seconds() *
+	capacity := float64(g.spec.ActiveMembers(g.metrics.runningMemberCount, len(g.partitions))) * length.Seconds() *
 		g.usualThroughput()
 	records := min(available, capacity) / callFailureSamples
 	for i := range callFailureSamples {
@@ -136,7 +136,7 @@ func (f *failingRecords) countFailedCalls(g *Group) {
 
 // countCallsInRetryTopic counts the delays and the reordering among records whose failed service
 // calls are retried through the retry topic. length is how long the services behave as they do now.
-func (f *failingRecords) countCallsInRetryTopic(g *Group, records float64, r retry.Calls, length time.Duration) {
+func (f *failingRecords) countCallsInRetryTopic(g *group, records float64, r retry.Calls, length time.Duration) {
 	longest := max(length, timespan.Scale(slices.Max(f.policy.Pauses), float64(len(f.policy.Pauses))))
 	delay := time.Duration(min(r.BackoffSeconds/r.Retried, longest.Seconds()) * float64(time.Second))
 	delivered := records * (r.Retried - r.Abandoned)
@@ -151,19 +151,19 @@ func (f *failingRecords) countCallsInRetryTopic(g *Group, records float64, r ret
 // countReorderedRecords counts how many of the records that wait for delay in the retry topic are
 // processed out of order. That happens if the record's producer instance writes another record to
 // its partition in the meantime.
-func (f *failingRecords) countReorderedRecords(g *Group, records float64, delay time.Duration) {
+func (f *failingRecords) countReorderedRecords(g *group, records float64, delay time.Duration) {
 	instances := 0
-	for k := range g.Streams {
-		instances += g.producerSpecs[g.Streams[k].ProducerIndex].Instances
+	for k := range g.streams {
+		instances += g.producerSpecs[g.streams[k].ProducerIndex].Instances
 	}
-	end := g.Timeline.LoadEnd
-	rate := g.recordsBetween(0, end) / end.Sub(0).Seconds() / float64(max(1, instances)*len(g.Partitions))
+	end := g.timeline.loadEnd
+	rate := g.recordsBetween(0, end) / end.Sub(0).Seconds() / float64(max(1, instances)*len(g.partitions))
 	f.counts.outOfOrder -= float64(records * math.Expm1(-rate*delay.Seconds())) // Poisson arrivals
 }
 
 // finish completes the failure counts at the end of the run, and moves the records that
 // were skipped or still wait in the retry topic to the group's unprocessed records.
-func (f *failingRecords) finish(g *Group) {
+func (f *failingRecords) finish(g *group) {
 	if f.policy == nil {
 		return
 	}
@@ -172,23 +172,23 @@ func (f *failingRecords) finish(g *Group) {
 	if total <= 0 {
 		return
 	}
-	if f.policy.Then != scenario.BlockAndRetry || g.Share != nil {
+	if f.policy.Then != scenario.BlockAndRetry || g.share != nil {
 		f.countNonBlockingFailures(g, total)
 	}
 	for k, n := range processed {
-		g.UnprocessedCountsByStream[k].Skipped += min(n, f.counts.skipped*n/total)
-		g.UnprocessedCountsByStream[k].Pending += min(n, f.counts.awaitingRetry*n/total)
+		g.unprocessedCountsByStream[k].Skipped += min(n, f.counts.skipped*n/total)
+		g.unprocessedCountsByStream[k].Pending += min(n, f.counts.awaitingRetry*n/total)
 	}
 }
 
 // countNonBlockingFailures draws how many of the processed records failed, and counts their
 // outcomes.
-func (f *failingRecords) countNonBlockingFailures(g *Group, processed float64) {
+func (f *failingRecords) countNonBlockingFailures(g *group, processed float64) {
 	failed := drawBinomial(&f.random, processed, f.policy.Share)
 	if !retry.GivesUp(f.policy.Then) { // The record goes to a retry topic, or a share consumer releases it.
 		f.counts.retried += failed
-		finishedBefore := g.Timeline.RunEnd.Add(-min(f.schedule.Duration, g.Timeline.RunEnd.Sub(0)))
-		f.counts.awaitingRetry = failed * min(1, g.recordsBetween(min(finishedBefore, g.Now), g.Now)/processed)
+		finishedBefore := g.timeline.runEnd.Add(-min(f.schedule.Duration, g.timeline.runEnd.Sub(0)))
+		f.counts.awaitingRetry = failed * min(1, g.recordsBetween(min(finishedBefore, g.now), g.now)/processed)
 		if failed -= f.counts.awaitingRetry; failed > 0 && f.schedule.Outcome != scenario.SkipRecord {
 			f.countReorderedRecords(g, failed, f.schedule.Duration)
 			f.retryTopicDelays = append(f.retryTopicDelays, retryTopicDelay{failed, f.schedule.Duration})
@@ -220,16 +220,16 @@ func drawGeometric(random *rng.Stream, p float64) float64 {
 
 // addResults adds the counts of failed records to the group's results, divided among its
 // topics by their processed records, and adds the delays of the retry topic to the latencies.
-func (f *failingRecords) addResults(g *Group, topics []tally.TopicConsumption) {
+func (f *failingRecords) addResults(g *group, topics []tally.TopicConsumption) {
 	if f.policy == nil {
 		return
 	}
-	all := max(g.recordsBetween(0, g.Now), backlog.Epsilon)
+	all := max(g.recordsBetween(0, g.now), backlog.Epsilon)
 	for t := range topics {
 		share, out := 0.0, &topics[t]
-		for k := range g.Streams {
-			if g.Streams[k].GroupTopicIndex == t {
-				share += g.Streams[k].UnabortedRecordsBetween(0, g.Now) / all
+		for k := range g.streams {
+			if g.streams[k].groupTopicIndex == t {
+				share += g.streams[k].unabortedRecordsBetween(0, g.now) / all
 			}
 		}
 		out.CanProcessingFail, out.RetriedRecords = true, rounding.ToInt(share*f.counts.retried)

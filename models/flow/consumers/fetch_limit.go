@@ -49,12 +49,12 @@ func (st *Stage) fetchLimitsOf(group int) (limits []fetchLimit) {
 }
 
 // sourceOf returns the ID of the broker from which a partition's owner fetches.
-func (l *fetchLimit) sourceOf(g *Group, x *GroupPartition) int {
-	replicas := l.replicasByTopic[x.TopicIndex][x.PartitionNumber]
+func (l *fetchLimit) sourceOf(g *group, x *groupPartition) int {
+	replicas := l.replicasByTopic[x.topicIndex][x.partitionNumber]
 	if l.brokers == nil {
 		return replicas[0]
 	}
-	rack := g.reportedRackOf(int(x.OwnerIndex))
+	rack := g.reportedRackOf(int(x.ownerIndex))
 	return replicas[max(0, slices.IndexFunc(replicas, func(id int) bool { return l.brokers[id-1].Rack == rack }))]
 }
 
@@ -65,22 +65,22 @@ type limitedFetches struct {
 }
 
 // byMember applies the limit to the current owners of the partitions.
-func (l *fetchLimit) byMember(g *Group) []limitedFetches {
-	all := make([]limitedFetches, len(g.Members))
-	for p := range g.Partitions {
-		x := &g.Partitions[p]
-		if x.OwnerIndex == noOwner || x.BlockedSince != sim.Never || x.PartitionNumber >= len(l.replicasByTopic[x.TopicIndex]) {
+func (l *fetchLimit) byMember(g *group) []limitedFetches {
+	all := make([]limitedFetches, len(g.members))
+	for p := range g.partitions {
+		x := &g.partitions[p]
+		if x.ownerIndex == noOwner || x.blockedSince != sim.Never || x.partitionNumber >= len(l.replicasByTopic[x.topicIndex]) {
 			continue
 		}
-		rate, ok := l.reads.FetchLimit(int(x.OwnerIndex)+1, l.sourceOf(g, x))
+		rate, ok := l.reads.FetchLimit(int(x.ownerIndex)+1, l.sourceOf(g, x))
 		if !ok {
 			continue
 		}
-		f := &all[x.OwnerIndex]
+		f := &all[x.ownerIndex]
 		f.isLimited, f.maxRecordsPerSecond = true, f.maxRecordsPerSecond+rate
-		for k := range g.Streams {
-			if s := &g.Streams[k]; s.GroupTopicIndex == x.TopicIndex {
-				f.arrivals += g.arrivalsByStream[k] * s.CurrentFractionOfPartition(x.PartitionNumber)
+		for k := range g.streams {
+			if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex {
+				f.arrivals += g.arrivalsByStream[k] * s.currentFractionOfPartition(x.partitionNumber)
 			}
 		}
 	}
@@ -89,9 +89,9 @@ func (l *fetchLimit) byMember(g *Group) []limitedFetches {
 
 // isExceededBefore reports whether records may arrive faster than a member can fetch them
 // before end. g.arrivalsByStream must hold the peak rates up to that time.
-func (fl *fetchLimiter) isExceededBefore(g *Group, end sim.Time) bool {
+func (fl *fetchLimiter) isExceededBefore(g *group, end sim.Time) bool {
 	return slices.ContainsFunc(fl.limits, func(l fetchLimit) bool {
-		return l.From < end && g.Now < l.To &&
+		return l.From < end && g.now < l.To &&
 			slices.ContainsFunc(l.byMember(g), func(f limitedFetches) bool {
 				return f.arrivals > f.maxRecordsPerSecond
 			})
@@ -101,16 +101,16 @@ func (fl *fetchLimiter) isExceededBefore(g *Group, end sim.Time) bool {
 // beginStep sets the fetch time per record of each member for the next step. A member still
 // receives all records of its other partitions, so its backlog grows only by what the limited ones
 // cannot deliver.
-func (fl *fetchLimiter) beginStep(g *Group, next sim.Time) {
-	for len(fl.limits) > 0 && fl.limits[0].To <= g.Now {
+func (fl *fetchLimiter) beginStep(g *group, next sim.Time) {
+	for len(fl.limits) > 0 && fl.limits[0].To <= g.now {
 		fl.limits = fl.limits[1:]
 	}
-	if len(fl.limits) == 0 || g.Now < fl.limits[0].From {
+	if len(fl.limits) == 0 || g.now < fl.limits[0].From {
 		return
 	}
-	seconds := next.Sub(g.Now).Seconds()
+	seconds := next.Sub(g.now).Seconds()
 	for i, f := range fl.limits[0].byMember(g) {
-		m := &g.Members[i]
+		m := &g.members[i]
 		if f.arrivals > f.maxRecordsPerSecond*seconds {
 			g.markLagging(int32(i))
 		}
@@ -122,24 +122,24 @@ func (fl *fetchLimiter) beginStep(g *Group, next sim.Time) {
 
 // limitPoll returns how many of the given records a member's next poll can contain. Under
 // a fetch limit, a poll returns only what has arrived, which is taken to be one second's worth.
-func (fl *fetchLimiter) limitPoll(g *Group, member int32, records float64) float64 {
+func (fl *fetchLimiter) limitPoll(g *group, member int32, records float64) float64 {
 	if _, isLimited := slices.BinarySearch(fl.limitedMembers, member); isLimited {
-		return min(records, max(1, 1/g.Members[member].throttleSecondsPerRecord))
+		return min(records, max(1, 1/g.members[member].throttleSecondsPerRecord))
 	}
 	return records
 }
 
 // endStep lifts the limits of the step.
-func (fl *fetchLimiter) endStep(g *Group) {
+func (fl *fetchLimiter) endStep(g *group) {
 	for _, i := range fl.limitedMembers {
-		g.Members[i].throttleSecondsPerRecord = 0
+		g.members[i].throttleSecondsPerRecord = 0
 	}
 	fl.limitedMembers = fl.limitedMembers[:0]
 }
 
 // limitMember slows a member down to the given records per second until the step ends.
-func (fl *fetchLimiter) limitMember(g *Group, member int32, rate float64) {
-	m := &g.Members[member]
+func (fl *fetchLimiter) limitMember(g *group, member int32, rate float64) {
+	m := &g.members[member]
 	m.throttleSecondsPerRecord = max(m.throttleSecondsPerRecord, 1/max(effects.MinGroupRate, rate))
 	if k, isListed := slices.BinarySearch(fl.limitedMembers, member); !isListed {
 		fl.limitedMembers = slices.Insert(fl.limitedMembers, k, member)
@@ -147,10 +147,10 @@ func (fl *fetchLimiter) limitMember(g *Group, member int32, rate float64) {
 }
 
 // rateFromLeader returns the records per second that a slow broker or network delivers for a share partition.
-func (fl *fetchLimiter) rateFromLeader(x *GroupPartition, now sim.Time) float64 {
+func (fl *fetchLimiter) rateFromLeader(x *groupPartition, now sim.Time) float64 {
 	for k := range fl.limits {
-		if l := &fl.limits[k]; l.Contains(now) && x.PartitionNumber < len(l.replicasByTopic[x.TopicIndex]) {
-			if rate, ok := l.reads.FetchLimit(int(x.OwnerIndex)+1, l.replicasByTopic[x.TopicIndex][x.PartitionNumber][0]); ok {
+		if l := &fl.limits[k]; l.Contains(now) && x.partitionNumber < len(l.replicasByTopic[x.topicIndex]) {
+			if rate, ok := l.reads.FetchLimit(int(x.ownerIndex)+1, l.replicasByTopic[x.topicIndex][x.partitionNumber][0]); ok {
 				return rate
 			}
 		}

@@ -12,19 +12,19 @@ import (
 )
 
 // unprocessedByStream returns how many records of each record stream the group has not processed.
-func (g *Group) unprocessedByStream() []float64 {
-	if g.ForwardBacklog.TracksCalls {
+func (g *group) unprocessedByStream() []float64 {
+	if g.forwardBacklog.TracksCalls {
 		return g.uncalledByStream()
 	}
-	ends := g.UnprocessedCountsByStream
-	g.UnprocessedCountsByStream = slices.Clone(ends)
+	ends := g.unprocessedCountsByStream
+	g.unprocessedCountsByStream = slices.Clone(ends)
 	g.countRemainingBacklog()
-	backlog := make([]float64, len(g.UnprocessedCountsByStream))
-	for k := range g.UnprocessedCountsByStream {
-		backlog[k] = g.UnprocessedCountsByStream[k].Pending + g.UnprocessedCountsByStream[k].Skipped +
-			g.UnprocessedCountsByStream[k].Deleted + g.UnprocessedCountsByStream[k].superseded
+	backlog := make([]float64, len(g.unprocessedCountsByStream))
+	for k := range g.unprocessedCountsByStream {
+		backlog[k] = g.unprocessedCountsByStream[k].Pending + g.unprocessedCountsByStream[k].Skipped +
+			g.unprocessedCountsByStream[k].Deleted + g.unprocessedCountsByStream[k].superseded
 	}
-	g.UnprocessedCountsByStream = ends
+	g.unprocessedCountsByStream = ends
 	return backlog
 }
 
@@ -32,7 +32,7 @@ func (g *Group) unprocessedByStream() []float64 {
 // lag.
 func (st *Stage) updateForwardedStreams(group int) {
 	g := st.groups[group]
-	if len(g.ForwardBacklog.Samples) == 0 {
+	if len(g.forwardBacklog.Samples) == 0 {
 		return
 	}
 	for i := range st.Streams {
@@ -40,10 +40,10 @@ func (st *Stage) updateForwardedStreams(group int) {
 		if s.ForwardingGroupIndex != group {
 			continue
 		}
-		for k := range g.Streams {
-			if in := &g.Streams[k]; in.Stream == &st.Streams[s.SourceStreamIndex] {
-				s.SetAcceptedRate(g.ForwardBacklog.OutputRate(k, in.UnabortedRecordsBetween, in.RateCurve().End()), s.Delay())
-				s.FractionOfProducerRate = retry.ForwardedFraction(g.Spec)
+		for k := range g.streams {
+			if in := &g.streams[k]; in.Stream == &st.Streams[s.SourceStreamIndex] {
+				s.SetAcceptedRate(g.forwardBacklog.OutputRate(k, in.unabortedRecordsBetween, in.RateCurve().End()), s.Delay())
+				s.FractionOfProducerRate = retry.ForwardedFraction(g.spec)
 				s.CopyActiveAndDropPeriods(&recordstream.Stream{})
 			}
 		}
@@ -51,10 +51,10 @@ func (st *Stage) updateForwardedStreams(group int) {
 }
 
 // sampleForwardBacklog ends a step that began at from, for a group that passes its records on.
-func (g *Group) sampleForwardBacklog(from sim.Time) {
-	if g.Spec.Forward != nil || g.ForwardBacklog.TracksCalls {
-		isLagging := len(g.LaggingMembers) > 0 || len(g.BlockedPartitions) > 0
-		g.ForwardBacklog.RecordStep(timespan.Span{From: from, To: g.Now}, isLagging, g.unprocessedByStream)
+func (g *group) sampleForwardBacklog(from sim.Time) {
+	if g.spec.Forward != nil || g.forwardBacklog.TracksCalls {
+		isLagging := len(g.laggingMembers) > 0 || len(g.blockedPartitions) > 0
+		g.forwardBacklog.RecordStep(timespan.Span{From: from, To: g.now}, isLagging, g.unprocessedByStream)
 	}
 }
 
@@ -79,18 +79,18 @@ func (st *Stage) applyForwardingBackpressure(group int) {
 func (st *Stage) ForwardBacklogs() []forwarding.Backlog {
 	backlogs := make([]forwarding.Backlog, len(st.groups))
 	for i, g := range st.groups {
-		backlogs[i] = g.ForwardBacklog
+		backlogs[i] = g.forwardBacklog
 	}
 	return backlogs
 }
 
 // uncalledByStream returns for how many records of each record stream the group has made no calls.
 // Calls are spread over the duration of a poll.
-func (g *Group) uncalledByStream() []float64 {
-	records := make([]float64, len(g.Streams))
-	g.subtractBacklog(records, g.Now)
+func (g *group) uncalledByStream() []float64 {
+	records := make([]float64, len(g.streams))
+	g.subtractBacklog(records, g.now)
 	for k := range records {
-		records[k] = g.UnprocessedCountsByStream[k].gone() - records[k]
+		records[k] = g.unprocessedCountsByStream[k].gone() - records[k]
 	}
 	return records
 }

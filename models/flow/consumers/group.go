@@ -21,26 +21,26 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// A Group simulates one consumer group: its partition assignment and its backlog. While all
+// A group simulates one consumer group: its partition assignment and its backlog. While all
 // members keep up, it jumps from one event to the next. Otherwise it advances in steps that are
 // short compared with the age of the backlog.
-type Group struct {
+type group struct {
 	groupSettings
 
-	Now           sim.Time
-	Timeline      GroupTimeline
+	now           sim.Time
+	timeline      groupTimeline
 	pendingEvents []memberEvent // sorted by time
 	stepCount     int
 	random        rng.Stream
 
-	Streams           []ConsumedStream
-	Partitions        []GroupPartition
-	Members           []Member
-	Membership        *rebalance.Group
-	LaggingMembers    []int32 // indexes of the members that have a backlog
-	BlockedPartitions []int32 // partitions that no member is consuming
+	streams           []consumedStream
+	partitions        []groupPartition
+	members           []member
+	membership        *rebalance.Group
+	laggingMembers    []int32 // indexes of the members that have a backlog
+	blockedPartitions []int32 // partitions that no member is consuming
 	// when the current rebalance began or last moved a partition; Never outside a rebalance
-	RebalanceProgressAt sim.Time
+	rebalanceProgressAt sim.Time
 	// the group never became stable: it has no coordinator, or members leave as fast as they join
 	failedToForm              bool
 	hasJustUnblockedPartition bool          // a blocked partition has just become readable
@@ -51,15 +51,15 @@ type Group struct {
 	identical     identicalMemberSets
 	commitTracker commitTracker
 
-	Metrics                   GroupMetrics
-	UnprocessedCountsByStream []UnprocessedRecords // records that the group has not processed, for each producer and topic
+	metrics                   groupMetrics
+	unprocessedCountsByStream []UnprocessedRecords // records that the group has not processed, for each producer and topic
 
 	// The remaining fields are the features. The package comment lists what each may change.
-	Share            *ShareGroup // nil for a consumer group
+	share            *shareGroup // nil for a consumer group
 	quota            consumerQuota
 	fetchLimits      fetchLimiter
-	ColdReads        coldreads.Reader
-	RemoteReads      *remotereads.Reader
+	coldReads        coldreads.Reader
+	remoteReads      *remotereads.Reader
 	compacted        *compactedReader
 	retentionByTopic []retention.Log
 	state            *statestore.Tracker // nil if the group is stateless
@@ -67,8 +67,8 @@ type Group struct {
 	retries          blockingRetries
 	services         serviceCalls
 	transactions     *openTransactions
-	ForwardBacklog   forwarding.Backlog
-	Merger           *PartitionMerger // nil unless the group merges partitions for a group with windows
+	forwardBacklog   forwarding.Backlog
+	merger           *partitionMerger // nil unless the group merges partitions for a group with windows
 	autoscaler       *autoscalerState // nil if the group has no autoscaler
 	pods             podPlacement
 	connectivity     groupConnectivity
@@ -76,13 +76,13 @@ type Group struct {
 	growth           groupGrowth
 	uneven           unevenArrivals
 	drawn            drawnArrivals
-	Queue            RandomQueue
+	queue            randomQueue
 }
 
 // groupSettings holds what does not change while a group is simulated.
 type groupSettings struct {
-	Spec                      *scenario.Group
-	PeriodsWithoutFetches     []timespan.Span // periods in which no broker of the group's cluster can serve its backlog
+	spec                      *scenario.Group
+	periodsWithoutFetches     []timespan.Span // periods in which no broker of the group's cluster can serve its backlog
 	index                     int             // in the scenario's groups
 	rules                     clientrules.Rules
 	producerSpecs             []scenario.Producer
@@ -107,11 +107,11 @@ type arrivalCache struct {
 	keepsUpUntil             sim.Time // all members keep up until this time unless something changes
 }
 
-// A GroupPartition holds a group's state for one partition.
-type GroupPartition struct {
-	TopicIndex, PartitionNumber int
-	OwnerIndex                  int32    // index of the member that owns the partition, or noOwner
-	BlockedSince                sim.Time // when consumption of the partition stopped; Never while it is being consumed
+// A groupPartition holds a group's state for one partition.
+type groupPartition struct {
+	topicIndex, partitionNumber int
+	ownerIndex                  int32    // index of the member that owns the partition, or noOwner
+	blockedSince                sim.Time // when consumption of the partition stopped; Never while it is being consumed
 	recordsVisibleAt            sim.Time // time before which consumers cannot see new records
 	flushSecondsPerRecord       float64  // that of the ReadOutage that ends at recordsVisibleAt
 	neverVisibleRecords         float64  // written records that consumers cannot see before the run ends
@@ -130,8 +130,8 @@ type GroupPartition struct {
 
 const noOwner int32 = -1
 
-// A Member holds the application state of one group member.
-type Member struct {
+// A member holds the application state of one group member.
+type member struct {
 	// for each producer and topic, the fraction of records in the member's readable partitions
 	recordFractionByStream []float64
 	brokerBacklog          backlog.Queue   // records waiting on the brokers
@@ -165,116 +165,116 @@ type Member struct {
 
 // newGroup returns the initial state of a group without any backlog, and without the features that depend on
 // other stages. Call form to start its members.
-func newGroup(run *setup.Run, index int) *Group {
+func newGroup(run *setup.Run, index int) *group {
 	spec, config := run.Spec, &run.Spec.Groups[index]
 	cluster, delay := &spec.Clusters[config.Cluster], run.NetworkDelayByCluster[config.Cluster]
-	g := &Group{
+	g := &group{
 		groupSettings: groupSettings{
-			Spec: config, index: index, rules: clientrules.Of(config.Client), producerSpecs: spec.Producers, faults: spec.Faults,
+			spec: config, index: index, rules: clientrules.Of(config.Client), producerSpecs: spec.Producers, faults: spec.Faults,
 			replicas:           replicaSelector{&run.Cluster, spec.FetchesFromFollowers(config)},
 			oneWayNetworkDelay: delay, minStepLength: spec.Duration / maxGroupSteps,
 		},
 		random:         rng.New(run.Seed, "group/"+config.Name, "phases"),
 		failedToForm:   !cluster.CanCreateOffsetsTopic(),
 		processingCost: newProcessingCost(config, cluster, delay),
-		RemoteReads:    new(remotereads.Reader),
+		remoteReads:    new(remotereads.Reader),
 	}
-	g.Timeline.LoadEnd, g.Timeline.RunEnd = run.LoadAndRunEnd()
+	g.timeline.loadEnd, g.timeline.runEnd = run.LoadAndRunEnd()
 	topics := g.subscribe(spec, run.Streams)
-	g.Membership = rebalance.New(config, cluster, topics, delay)
+	g.membership = rebalance.New(config, cluster, topics, delay)
 	if at := spec.ProtocolMigrationTime(index); at != scenario.Forever {
-		g.Membership.MigrateFrom(at, spec.GroupAfterProtocolMigration(index), topics)
+		g.membership.MigrateFrom(at, spec.GroupAfterProtocolMigration(index), topics)
 	}
-	g.Members = make([]Member, config.MaxMembers())
-	weights := make([]float64, len(g.Members)*len(g.Streams))
-	for i := range g.Members {
-		g.Members[i] = Member{
-			recordFractionByStream: weights[i*len(g.Streams):][:len(g.Streams)], slowdownFactor: 1,
+	g.members = make([]member, config.MaxMembers())
+	weights := make([]float64, len(g.members)*len(g.streams))
+	for i := range g.members {
+		g.members[i] = member{
+			recordFractionByStream: weights[i*len(g.streams):][:len(g.streams)], slowdownFactor: 1,
 			commitPhase: sim.Time(g.random.UniformDuration(0, g.commitInterval())),
 		}
 	}
-	g.Metrics.initialize(run, index)
-	g.state = statestore.New(config, g.Membership, groupTasks{g}, len(g.Partitions), g.meanRecordBytes)
+	g.metrics.initialize(run, index)
+	g.state = statestore.New(config, g.membership, groupTasks{g}, len(g.partitions), g.meanRecordBytes)
 	g.retentionByTopic = newRetentionLogs(spec, g, run.Seed)
-	g.autoscaler = newAutoscalerState(config, len(g.Streams), len(g.Partitions), run.Seed)
-	g.Share, g.Merger = newShareGroup(spec, g), newPartitionMerger(run.Scenario, g)
+	g.autoscaler = newAutoscalerState(config, len(g.streams), len(g.partitions), run.Seed)
+	g.share, g.merger = newShareGroup(spec, g), newPartitionMerger(run.Scenario, g)
 	return g
 }
 
 // subscribe adds the partitions and the record streams of the group's topics, and returns the size of each topic.
-func (g *Group) subscribe(spec *scenario.Spec, streams []recordstream.Stream) (topics []groups.PartitionCount) {
-	for k, t := range g.Spec.Topics {
-		g.Partitions = slices.Grow(g.Partitions, spec.Topics[t].Partitions)
+func (g *group) subscribe(spec *scenario.Spec, streams []recordstream.Stream) (topics []groups.PartitionCount) {
+	for k, t := range g.spec.Topics {
+		g.partitions = slices.Grow(g.partitions, spec.Topics[t].Partitions)
 		for n := range spec.Topics[t].Partitions {
-			g.Partitions = append(g.Partitions, GroupPartition{TopicIndex: k, PartitionNumber: n, OwnerIndex: noOwner})
+			g.partitions = append(g.partitions, groupPartition{topicIndex: k, partitionNumber: n, ownerIndex: noOwner})
 		}
 		for i := range streams {
 			if s := &streams[i]; s.TopicIndex == t {
-				aborted := setup.AbortedFractionSkippedBy(s, spec, g.Spec)
-				g.Streams = append(g.Streams, ConsumedStream{Stream: s, GroupTopicIndex: k, AbortedFraction: aborted})
-				g.Timeline.LoadEnd = max(g.Timeline.LoadEnd, s.RateCurve().End())
+				aborted := setup.AbortedFractionSkippedBy(s, spec, g.spec)
+				g.streams = append(g.streams, consumedStream{Stream: s, groupTopicIndex: k, abortedFraction: aborted})
+				g.timeline.loadEnd = max(g.timeline.loadEnd, s.RateCurve().End())
 			}
 		}
 		topics = append(topics, groups.PartitionCount(spec.Topics[t].Partitions))
 	}
-	n := len(g.Streams)
+	n := len(g.streams)
 	g.arrivalCache = arrivalCache{
 		arrivalsByStream: make([]float64, n), readableFractionByStream: make([]float64, n),
 		maxMemberShareByStream: make([]float64, n), blockedArrivalsByStream: make([]float64, n),
 	}
-	g.UnprocessedCountsByStream, g.meanRecordBytes = make([]UnprocessedRecords, n), g.meanRecordSize()
+	g.unprocessedCountsByStream, g.meanRecordBytes = make([]UnprocessedRecords, n), g.meanRecordSize()
 	return topics
 }
 
 // form runs the group's initial rebalance before the load begins.
-func (g *Group) form() {
+func (g *group) form() {
 	if g.failedToForm {
-		for i := range g.Spec.Members {
-			g.Membership.Members[i].Up = true
+		for i := range g.spec.Members {
+			g.membership.Members[i].Up = true
 		}
 	} else {
-		g.failedToForm = !g.Membership.FormGroup(g.Spec.Members)
+		g.failedToForm = !g.membership.FormGroup(g.spec.Members)
 	}
-	for _, m := range g.Membership.OwnershipChanges {
-		if g.Share != nil {
-			g.Share.capacity.Assign(&m)
+	for _, m := range g.membership.OwnershipChanges {
+		if g.share != nil {
+			g.share.capacity.Assign(&m)
 		}
-		g.Partitions[m.Partition].OwnerIndex = noOwner
+		g.partitions[m.Partition].ownerIndex = noOwner
 		if m.IsAssignment {
-			g.Partitions[m.Partition].OwnerIndex = m.Member
+			g.partitions[m.Partition].ownerIndex = m.Member
 		}
 	}
-	g.Membership.OwnershipChanges = g.Membership.OwnershipChanges[:0]
-	for p := range g.Partitions {
-		x := &g.Partitions[p]
-		if x.BlockedSince, x.unownedSince = 0, 0; x.OwnerIndex != noOwner {
-			x.BlockedSince, x.unownedSince = sim.Never, sim.Never
-			g.adjustMemberShares(int32(p), x.OwnerIndex, 1)
-			g.state.SetHolder(int32(p), x.OwnerIndex)
+	g.membership.OwnershipChanges = g.membership.OwnershipChanges[:0]
+	for p := range g.partitions {
+		x := &g.partitions[p]
+		if x.blockedSince, x.unownedSince = 0, 0; x.ownerIndex != noOwner {
+			x.blockedSince, x.unownedSince = sim.Never, sim.Never
+			g.adjustMemberShares(int32(p), x.ownerIndex, 1)
+			g.state.SetHolder(int32(p), x.ownerIndex)
 		} else {
-			g.BlockedPartitions = append(g.BlockedPartitions, int32(p))
+			g.blockedPartitions = append(g.blockedPartitions, int32(p))
 		}
 	}
 	g.growth.setAsideAddedPartitions(g)
-	g.Metrics.initialRebalanceCount = g.Membership.RebalanceCount()
-	g.Metrics.recordMemberCount(g)
+	g.metrics.initialRebalanceCount = g.membership.RebalanceCount()
+	g.metrics.recordMemberCount(g)
 }
 
 // desiredMemberCount returns the number of consumers that the group should currently have.
-func (g *Group) desiredMemberCount() int {
+func (g *group) desiredMemberCount() int {
 	if g.autoscaler != nil {
-		return g.autoscaler.desiredPodCount * g.Spec.ConsumersPerPod()
+		return g.autoscaler.desiredPodCount * g.spec.ConsumersPerPod()
 	}
-	return g.Spec.Members
+	return g.spec.Members
 }
 
 // adjustMemberShares updates the fraction of each producer's records that a member receives. sign
 // is 1 if the member gains partition p, and -1 if it loses it.
-func (g *Group) adjustMemberShares(p, member int32, sign float64) {
-	x := &g.Partitions[p]
-	for k := range g.Streams {
-		if s := &g.Streams[k]; s.GroupTopicIndex == x.TopicIndex {
-			w, part := &g.Members[member].recordFractionByStream[k], sign*s.CurrentFractionOfPartition(x.PartitionNumber)
+func (g *group) adjustMemberShares(p, member int32, sign float64) {
+	x := &g.partitions[p]
+	for k := range g.streams {
+		if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex {
+			w, part := &g.members[member].recordFractionByStream[k], sign*s.currentFractionOfPartition(x.partitionNumber)
 			if *w += part; *w < 1e-12 { // Clear the tiny remainder that floating-point rounding leaves.
 				*w = 0
 			}
@@ -286,7 +286,7 @@ func (g *Group) adjustMemberShares(p, member int32, sign float64) {
 }
 
 // recordsArrivingFor returns the number of records that arrive for a member in the current step.
-func (g *Group) recordsArrivingFor(m *Member) float64 {
+func (g *group) recordsArrivingFor(m *member) float64 {
 	sum := 0.0
 	for k, n := range g.arrivalsByStream {
 		sum += m.recordFractionByStream[k] * n
@@ -295,60 +295,60 @@ func (g *Group) recordsArrivingFor(m *Member) float64 {
 }
 
 // oldestRecordAge returns the age of the oldest waiting record.
-func (g *Group) oldestRecordAge() time.Duration {
+func (g *group) oldestRecordAge() time.Duration {
 	return g.oldestRecordAgeUpTo(scenario.Forever)
 }
 
 // oldestRecordAgeUpTo is like oldestRecordAge, but stops searching at an age of at least limit.
-func (g *Group) oldestRecordAgeUpTo(limit time.Duration) time.Duration {
-	first := g.Now
+func (g *group) oldestRecordAgeUpTo(limit time.Duration) time.Duration {
+	first := g.now
 	for _, i := range g.distinctLaggingMembers() {
-		if g.Now.Sub(first) >= limit {
+		if g.now.Sub(first) >= limit {
 			break
 		}
-		m := &g.Members[i]
-		first = min(first, m.brokerBacklog.OldestTimestamp(g.Now), m.fetchBuffer.OldestTimestamp(g.Now),
-			backlog.OldestTimestamp(m.currentPollRecords, g.Now))
+		m := &g.members[i]
+		first = min(first, m.brokerBacklog.OldestTimestamp(g.now), m.fetchBuffer.OldestTimestamp(g.now),
+			backlog.OldestTimestamp(m.currentPollRecords, g.now))
 	}
-	for _, p := range g.BlockedPartitions {
-		if g.Now.Sub(first) >= limit {
+	for _, p := range g.blockedPartitions {
+		if g.now.Sub(first) >= limit {
 			break
 		}
-		x := &g.Partitions[p]
-		first = min(first, backlog.OldestTimestamp(x.backlog, g.Now))
-		if x.recordsVisibleAt <= g.Now && !g.Share.hasJustResumed(p) {
-			first = min(first, max(x.BlockedSince, x.earliestAppendTime))
+		x := &g.partitions[p]
+		first = min(first, backlog.OldestTimestamp(x.backlog, g.now))
+		if x.recordsVisibleAt <= g.now && !g.share.hasJustResumed(p) {
+			first = min(first, max(x.blockedSince, x.earliestAppendTime))
 		}
 	}
-	if g.Share != nil {
-		return g.Share.oldestAgeWithLocks(g.Now.Sub(first))
+	if g.share != nil {
+		return g.share.oldestAgeWithLocks(g.now.Sub(first))
 	}
-	return max(g.Now.Sub(first), g.retries.oldestRecordAge)
+	return max(g.now.Sub(first), g.retries.oldestRecordAge)
 }
 
 // markLagging starts to track an individual backlog for a member.
-func (g *Group) markLagging(i int32) {
-	m := &g.Members[i]
-	if m.isLagging || g.Share != nil {
+func (g *group) markLagging(i int32) {
+	m := &g.members[i]
+	if m.isLagging || g.share != nil {
 		return
 	}
 	m.isLagging, g.isMaxMemberShareStale, g.identical.isStale = true, true, true
-	g.LaggingMembers = append(g.LaggingMembers, i)
-	last := m.LastCommitTime(g, g.Now)
+	g.laggingMembers = append(g.laggingMembers, i)
+	last := m.lastCommitTime(g, g.now)
 	m.nextCommitAt = last.Add(g.commitInterval())
-	m.uncommittedRecords = g.arrivalsBetween(m, last, g.Now)
+	m.uncommittedRecords = g.arrivalsBetween(m, last, g.now)
 }
 
 // arrivalsBetween returns the number of records that arrive for a member between two times.
-func (g *Group) arrivalsBetween(m *Member, from, to sim.Time) float64 {
+func (g *group) arrivalsBetween(m *member, from, to sim.Time) float64 {
 	sum := 0.0
-	for k := range g.Streams {
-		sum += m.recordFractionByStream[k] * g.Streams[k].UnabortedRecordsBetween(max(from, 0), to)
+	for k := range g.streams {
+		sum += m.recordFractionByStream[k] * g.streams[k].unabortedRecordsBetween(max(from, 0), to)
 	}
 	return sum
 }
 
-func (g *Group) isConsuming(member int32) bool {
-	c := &g.Membership.Members[member]
+func (g *group) isConsuming(member int32) bool {
+	c := &g.membership.Members[member]
 	return c.Up && !c.Paused && !g.isHung(member)
 }

@@ -24,7 +24,7 @@ type groupSwitch struct {
 	run               *setup.Run
 	cleaners          *cleaners.Stage
 	disks             *disks.Stage
-	group             *Group
+	group             *group
 	fault             *scenario.Fault
 	stoppedMembers    []int32
 	translatedOffsets []kafka.Offset // by partition, the highest offset that MirrorMaker 2 has translated; -1 if there is none
@@ -36,7 +36,7 @@ type groupSwitch struct {
 const denseCheckpointCount = 64
 
 // scheduleGroupSwitches schedules the group_switch faults of a group.
-func (st *Stage) scheduleGroupSwitches(g *Group) {
+func (st *Stage) scheduleGroupSwitches(g *group) {
 	for i := range st.Spec.Faults {
 		f := &st.Spec.Faults[i]
 		if f.Kind != scenario.GroupSwitchToMirror || f.Target.Group != g.index {
@@ -44,7 +44,7 @@ func (st *Stage) scheduleGroupSwitches(g *Group) {
 		}
 		s := &groupSwitch{
 			run: st.Run, cleaners: st.Cleaners, disks: st.Disks, group: g, fault: f,
-			translatedOffsets: slices.Repeat([]kafka.Offset{-1}, len(g.Partitions)),
+			translatedOffsets: slices.Repeat([]kafka.Offset{-1}, len(g.partitions)),
 		}
 		g.scheduleAction(sim.Time(f.At), func() {
 			if !s.stopMembers() {
@@ -54,7 +54,7 @@ func (st *Stage) scheduleGroupSwitches(g *Group) {
 		if f.Switch.Offsets != scenario.TranslatedOffsets || f.Duration == scenario.Forever {
 			continue
 		}
-		last := f.At + f.Duration - mirror.DrawCheckpointAge(st.Seed, g.Spec.Name, f.Switch.Every)
+		last := f.At + f.Duration - mirror.DrawCheckpointAge(st.Seed, g.spec.Name, f.Switch.Every)
 		for n := 0; time.Duration(n)*f.Switch.Every < last; n++ { // n counts checkpoints backward from the last one.
 			g.scheduleAction(sim.Time(last-time.Duration(n)*f.Switch.Every), s.translateOffsets)
 			if n >= denseCheckpointCount {
@@ -67,14 +67,14 @@ func (st *Stage) scheduleGroupSwitches(g *Group) {
 // stopMembers closes the running members, and reports whether there were any.
 func (s *groupSwitch) stopMembers() bool {
 	g := s.group
-	for i := range g.Membership.Members {
-		if m := &g.Membership.Members[i]; m.Up && !m.Paused && !m.Leaving {
+	for i := range g.membership.Members {
+		if m := &g.membership.Members[i]; m.Up && !m.Paused && !m.Leaving {
 			s.stoppedMembers = append(s.stoppedMembers, int32(i))
-			g.applyEvent(&memberEvent{at: g.Now, member: int32(i), kind: memberLeaves})
+			g.applyEvent(&memberEvent{at: g.now, member: int32(i), kind: memberLeaves})
 		}
 	}
 	if len(s.stoppedMembers) > 0 {
-		g.scheduleAction(g.Now.Add(s.fault.Duration), s.finish)
+		g.scheduleAction(g.now.Add(s.fault.Duration), s.finish)
 	}
 	return len(s.stoppedMembers) > 0
 }
@@ -82,11 +82,11 @@ func (s *groupSwitch) stopMembers() bool {
 // translateOffsets simulates one checkpoint of MirrorMaker 2, which never moves an offset backward.
 func (s *groupSwitch) translateOffsets() {
 	g := s.group
-	for p := range g.Partitions {
-		end := g.logEndOffset(p, g.Now)
-		uncommitted, hasBacklog := g.PartitionBacklog(int32(p), g.Now)
+	for p := range g.partitions {
+		end := g.logEndOffset(p, g.now)
+		uncommitted, hasBacklog := g.partitionBacklog(int32(p), g.now)
 		if !hasBacklog {
-			uncommitted = end - g.logEndOffset(p, max(0, g.Members[g.Partitions[p].OwnerIndex].LastCommitTime(g, g.Now)))
+			uncommitted = end - g.logEndOffset(p, max(0, g.members[g.partitions[p].ownerIndex].lastCommitTime(g, g.now)))
 		}
 		if committed := kafka.Offset(end - uncommitted); committed > 0 {
 			s.translatedOffsets[p] = max(s.translatedOffsets[p], mirror.TranslateOffset(committed, kafka.Offset(end)))
@@ -98,32 +98,32 @@ func (s *groupSwitch) translateOffsets() {
 func (s *groupSwitch) finish() {
 	g := s.group
 	if slices.ContainsFunc(s.stoppedMembers, func(i int32) bool {
-		return g.Membership.Members[i].Up && g.Membership.Members[i].Leaving
+		return g.membership.Members[i].Up && g.membership.Members[i].Leaving
 	}) {
 		// Check less often as the wait grows, because a member that retries a record may never stop.
-		waited := g.Now.Sub(sim.Time(s.fault.At)) - s.fault.Duration
+		waited := g.now.Sub(sim.Time(s.fault.At)) - s.fault.Duration
 		delay := min(max(waited/setup.LagAgeToStepRatio, setup.ShortestGroupStep), longestGroupStep)
-		g.scheduleAction(g.Now.Add(delay), s.finish)
+		g.scheduleAction(g.now.Add(delay), s.finish)
 		return
 	}
 	g.applyOwnershipChanges()
 	for topic := range g.retentionByTopic {
-		g.retentionByTopic[topic].CatchUp(g.Now)
+		g.retentionByTopic[topic].CatchUp(g.now)
 	}
-	for _, p := range g.BlockedPartitions {
-		if g.Partitions[p].OwnerIndex == noOwner {
+	for _, p := range g.blockedPartitions {
+		if g.partitions[p].ownerIndex == noOwner {
 			s.moveOffset(p)
 		}
 	}
 	for _, i := range s.stoppedMembers {
-		g.scheduleEvent(memberEvent{at: g.Now.Add(g.Spec.Startup), member: i, kind: memberStarts})
+		g.scheduleEvent(memberEvent{at: g.now.Add(g.spec.Startup), member: i, kind: memberStarts})
 	}
 }
 
 // moveOffset sets the offset at which the next owner of a partition starts.
 func (s *groupSwitch) moveOffset(p int32) {
-	g, x := s.group, &s.group.Partitions[p]
-	logStart := g.logEndOffset(int(p), max(0, g.retentionByTopic[x.TopicIndex].Start()))
+	g, x := s.group, &s.group.partitions[p]
+	logStart := g.logEndOffset(int(p), max(0, g.retentionByTopic[x.topicIndex].Start()))
 	switch translated := float64(s.translatedOffsets[p]); {
 	case s.fault.Switch.Offsets == scenario.LatestOffsets:
 		g.seekToEnd(p)
@@ -131,9 +131,9 @@ func (s *groupSwitch) moveOffset(p int32) {
 		g.rewind(p, logStart)
 		s.rewindBeforeRun(p)
 		// With full logs, offsets were translated before the run.
-	case translated >= logStart, logStart == 0 && g.retentionByTopic[x.TopicIndex].PriorRate() > 0:
+	case translated >= logStart, logStart == 0 && g.retentionByTopic[x.topicIndex].PriorRate() > 0:
 		g.rewind(p, max(0, translated))
-	case !resetsToLatest(&g.Spec.Config): // Without a valid offset, the consumer follows auto.offset.reset.
+	case !resetsToLatest(&g.spec.Config): // Without a valid offset, the consumer follows auto.offset.reset.
 		g.rewind(p, logStart)
 	default:
 		x.resetsToLatest = true
@@ -143,39 +143,39 @@ func (s *groupSwitch) moveOffset(p int32) {
 // rewindBeforeRun adds the records that a full log still holds from before the run to the front of
 // a partition's backlog.
 func (s *groupSwitch) rewindBeforeRun(p int32) {
-	run, g, x := s.run, s.group, &s.group.Partitions[p]
-	topic, log := g.Spec.Topics[x.TopicIndex], &g.retentionByTopic[x.TopicIndex]
-	if log.PriorRate() == 0 || log.Start() > 0 || x.PartitionNumber >= run.TopicAt(topic, -1).Partitions {
+	run, g, x := s.run, s.group, &s.group.partitions[p]
+	topic, log := g.spec.Topics[x.topicIndex], &g.retentionByTopic[x.topicIndex]
+	if log.PriorRate() == 0 || log.Start() > 0 || x.partitionNumber >= run.TopicAt(topic, -1).Partitions {
 		return
 	}
-	bytes := run.SpecAt(g.Now).RetainedBytes(topic, log.PriorRate(), g.Now.Sub(0), disks.MeanRetentionExcess)
-	bytes = s.disks.LimitByEarlierRetention(bytes, topic, log.PriorRate(), g.Now, disks.MeanRetentionExcess)
-	seconds := bytes/log.PriorRate() - g.Now.Sub(0).Seconds()
-	if l := s.cleaners.CleanedLog(topic, x.PartitionNumber); l != nil && l.Bytes.PriorRate > 0 {
-		seconds = (l.Size(g.Now.Seconds()) - l.SizeSince(0, g.Now.Seconds())) / l.Bytes.PriorRate
+	bytes := run.SpecAt(g.now).RetainedBytes(topic, log.PriorRate(), g.now.Sub(0), disks.MeanRetentionExcess)
+	bytes = s.disks.LimitByEarlierRetention(bytes, topic, log.PriorRate(), g.now, disks.MeanRetentionExcess)
+	seconds := bytes/log.PriorRate() - g.now.Sub(0).Seconds()
+	if l := s.cleaners.CleanedLog(topic, x.partitionNumber); l != nil && l.Bytes.PriorRate > 0 {
+		seconds = (l.Size(g.now.Seconds()) - l.SizeSince(0, g.now.Seconds())) / l.Bytes.PriorRate
 	}
 	if seconds <= 0 {
 		return
 	}
 	log.IncludePriorRecords(-sim.Time(timespan.Scale(time.Second, seconds)))
 	old := backlog.Range{From: log.Start(), Partition: p, Redelivered: true}
-	for k := range g.Streams {
-		if in := &g.Streams[k]; in.GroupTopicIndex == x.TopicIndex {
-			meanRate := in.UnabortedRecordsBetween(0, sim.Time(run.Spec.Duration)) / run.Spec.Duration.Seconds()
-			old.Count += float64(in.CurrentFractionOfPartition(x.PartitionNumber) * meanRate * seconds)
+	for k := range g.streams {
+		if in := &g.streams[k]; in.groupTopicIndex == x.topicIndex {
+			meanRate := in.unabortedRecordsBetween(0, sim.Time(run.Spec.Duration)) / run.Spec.Duration.Seconds()
+			old.Count += float64(in.currentFractionOfPartition(x.partitionNumber) * meanRate * seconds)
 		}
 	}
-	g.Metrics.rewoundByTopic[x.TopicIndex] += old.Count
+	g.metrics.rewoundByTopic[x.topicIndex] += old.Count
 	x.backlog = slices.Insert(x.backlog, 0, old)
 }
 
 // logEndOffset returns how many of the run's records one of the group's partitions has received by
 // the given time, without those that the group skips because they are aborted.
-func (g *Group) logEndOffset(p int, at sim.Time) (offset float64) {
-	x := &g.Partitions[p]
-	for k := range g.Streams {
-		if s := &g.Streams[k]; s.GroupTopicIndex == x.TopicIndex {
-			offset += float64((1 - s.AbortedFraction) * s.RecordsInPartition(x.PartitionNumber, at))
+func (g *group) logEndOffset(p int, at sim.Time) (offset float64) {
+	x := &g.partitions[p]
+	for k := range g.streams {
+		if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex {
+			offset += float64((1 - s.abortedFraction) * s.RecordsInPartition(x.partitionNumber, at))
 		}
 	}
 	return offset
@@ -183,22 +183,22 @@ func (g *Group) logEndOffset(p int, at sim.Time) (offset float64) {
 
 // seekToEnd makes the next owner of a blocked partition start at the current end of the log. Until
 // then, the records before it still count as lag.
-func (g *Group) seekToEnd(p int32) {
-	x := &g.Partitions[p]
-	if x.recordsVisibleAt <= g.Now { // Otherwise the new records are still waiting in their producers.
+func (g *group) seekToEnd(p int32) {
+	x := &g.partitions[p]
+	if x.recordsVisibleAt <= g.now { // Otherwise the new records are still waiting in their producers.
 		g.moveArrivalsToBacklog(p)
 	}
-	x.skipsUntil, x.resetsToLatest = g.Now, false
+	x.skipsUntil, x.resetsToLatest = g.now, false
 }
 
 // applySeek skips the part of a newly assigned partition's backlog that seekToEnd has passed.
-func (g *Group) applySeek(x *GroupPartition) {
+func (g *group) applySeek(x *groupPartition) {
 	if x.skipsUntil == 0 {
 		return
 	}
 	x.backlog = slices.DeleteFunc(x.backlog, func(l backlog.Range) bool {
 		if l.To <= x.skipsUntil {
-			g.dropRecords(&l, nil, x.TopicIndex, countAsSkipped)
+			g.dropRecords(&l, nil, x.topicIndex, countAsSkipped)
 		}
 		return l.To <= x.skipsUntil
 	})
@@ -207,16 +207,16 @@ func (g *Group) applySeek(x *GroupPartition) {
 
 // rewind moves the position in a blocked partition back to the given offset, so that the records
 // from there on are processed again.
-func (g *Group) rewind(p int32, offset float64) {
-	x := &g.Partitions[p]
+func (g *group) rewind(p int32, offset float64) {
+	x := &g.partitions[p]
 	x.skipsUntil, x.resetsToLatest = 0, false
-	position := g.logEndOffset(int(p), g.Now) - g.blockedBacklog(p, g.Now)
+	position := g.logEndOffset(int(p), g.now) - g.blockedBacklog(p, g.now)
 	if position-offset <= backlog.Epsilon {
 		return
 	}
-	g.Metrics.rewoundByTopic[x.TopicIndex] += position - offset
+	g.metrics.rewoundByTopic[x.topicIndex] += position - offset
 	timeOf := func(offset float64) sim.Time {
-		return rounding.FirstTimeAbove(0, g.Now, offset, func(at sim.Time) float64 { return g.logEndOffset(int(p), at) })
+		return rounding.FirstTimeAbove(0, g.now, offset, func(at sim.Time) float64 { return g.logEndOffset(int(p), at) })
 	}
 	x.backlog = slices.Insert(x.backlog, 0, backlog.Range{
 		Count: position - offset, From: timeOf(offset), To: timeOf(max(offset, position-1)), Partition: p, Redelivered: true,

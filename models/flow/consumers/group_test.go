@@ -15,28 +15,28 @@ import (
 )
 
 // simulateGroup simulates the first group of a scenario without any broker faults.
-func simulateGroup(spec *scenario.Spec) *Group { return simulateGroupWithSeed(spec, 1) }
+func simulateGroup(spec *scenario.Spec) *group { return simulateGroupWithSeed(spec, 1) }
 
 // simulateGroupWithSeed is like simulateGroup but uses the given seed.
-func simulateGroupWithSeed(spec *scenario.Spec, seed uint64) *Group {
+func simulateGroupWithSeed(spec *scenario.Spec, seed uint64) *group {
 	g := formGroup(spec, seed)
 	g.drawn.prepare(g, spec, seed)
 	g.scheduleMemberFaults(spec)
 	g.failing.prepare(g, seed)
 	runGroups(g)
-	Outcome{group: g}.AddBacklogSizes(&g.Metrics.LagAndLatencyDistributions, nil)
+	Outcome{group: g}.AddBacklogSizes(&g.metrics.LagAndLatencyDistributions, nil)
 	return g
 }
 
 // formGroup returns the first group of a scenario at time 0, without the features that depend on other stages.
-func formGroup(spec *scenario.Spec, seed uint64) *Group {
+func formGroup(spec *scenario.Spec, seed uint64) *group {
 	p := flowtest.NewScenario(spec)
 	g := newGroup(&setup.Run{Scenario: p, Streams: p.Streams, Seed: seed}, 0)
 	g.form()
 	return g
 }
 
-func parseAndSimulateGroup(t *testing.T, text string, settings ...string) *Group {
+func parseAndSimulateGroup(t *testing.T, text string, settings ...string) *group {
 	t.Helper()
 	return simulateGroup(flowtest.ParseSpec(t, text, settings...))
 }
@@ -63,19 +63,19 @@ func TestRollingRestartCausesExpectedRebalancesAndLag(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			g := parseAndSimulateGroup(t, flowtest.OneHourScenario+deploy, "consumers.g.startup", startup.String(),
 				"consumers.g.config", c.config)
-			if got := g.Membership.RebalanceCount() - g.Metrics.initialRebalanceCount; got != c.rebalances {
+			if got := g.membership.RebalanceCount() - g.metrics.initialRebalanceCount; got != c.rebalances {
 				t.Errorf("%d rebalances, want %d", got, c.rebalances)
 			}
-			if got := time.Duration(g.Metrics.LagTime.Max()); got < c.minLag || got > c.maxLag {
+			if got := time.Duration(g.metrics.LagTime.Max()); got < c.minLag || got > c.maxLag {
 				t.Errorf("the oldest record waited for %v, want %v to %v", got, c.minLag, c.maxLag)
 			}
-			if downtime := 4*g.Now.Sub(0) - g.Metrics.totalMemberUptime; !flowtest.IsNear(downtime, 4*startup, time.Second) {
+			if downtime := 4*g.now.Sub(0) - g.metrics.totalMemberUptime; !flowtest.IsNear(downtime, 4*startup, time.Second) {
 				t.Errorf("members were away for %v in all, want four times %v", downtime, startup)
 			}
 			// A leaving member commits all its offsets. A member that gives up partitions to a new
 			// member commits shortly before it learns which ones. The four restarts therefore
 			// duplicate only a few milliseconds' worth of records, at 300 records/s per member.
-			if duplicates := g.Metrics.duplicatesByTopic[0]; duplicates > 10 {
+			if duplicates := g.metrics.duplicatesByTopic[0]; duplicates > 10 {
 				t.Errorf("%g records were processed twice", duplicates)
 			}
 		})
@@ -90,7 +90,7 @@ func TestMemberStoppedWhilePausedLeavesOnResume(t *testing.T) {
   - {at: 600 s, kind: consumer_pause, target: member 1 of g, duration: 5 s}
   - {at: 602 s, kind: consumer_stop, target: member 1 of g, duration: 15 s}
 `)
-	if got := time.Duration(g.Metrics.LagTime.Max()); got < 5*time.Second || got > 15*time.Second {
+	if got := time.Duration(g.metrics.LagTime.Max()); got < 5*time.Second || got > 15*time.Second {
 		t.Errorf("the oldest record waited for %v, want the pause and a few heartbeats", got)
 	}
 }
@@ -103,21 +103,21 @@ func TestLongBrokerOutageNeedsFewSimulationSteps(t *testing.T) {
 	g := formGroup(spec, 1)
 	const downtime = 4*time.Hour + 123*time.Millisecond
 	g.advanceTo(sim.Time(10 * time.Minute))
-	resumeAt := g.Now.Add(downtime)
-	for i := range g.Partitions {
+	resumeAt := g.now.Add(downtime)
+	for i := range g.partitions {
 		g.blockPartition(&effects.ReadOutage{
 			Partition: int32(i), RecordsVisibleAt: resumeAt, MemberResumeTimes: []effects.ConsumerResumeTime{{At: resumeAt}},
 		})
 	}
 	steps := 0
-	for ; len(g.BlockedPartitions) > 0; steps++ {
+	for ; len(g.blockedPartitions) > 0; steps++ {
 		step, slice := g.nextStepLength()
-		g.runStep(g.Now.Add(step), slice)
+		g.runStep(g.now.Add(step), slice)
 	}
 	if checks := int(downtime / spec.Clusters[0].Config.RetentionCheckInterval); steps > 4*checks {
 		t.Errorf("%d steps for %d looks", steps, checks)
 	}
-	if late := g.Now.Sub(resumeAt); late < 0 || late > setup.ShortestGroupStep {
+	if late := g.now.Sub(resumeAt); late < 0 || late > setup.ShortestGroupStep {
 		t.Errorf("it reads on %v after brokers are back", late)
 	}
 	if age := g.oldestRecordAge(); !flowtest.IsNear(age, downtime, time.Second) {
@@ -139,13 +139,13 @@ consumers: [{group: g, topics: [t], members: 1, processing: {time: 0 s}, client:
 `)
 	g := formGroup(spec, 1)
 	resumeAt := sim.Time(time.Minute + 10*time.Second)
-	g.Timeline.ReadOutages = []effects.ReadOutage{
+	g.timeline.readOutages = []effects.ReadOutage{
 		{From: sim.Time(time.Minute), RecordsVisibleAt: resumeAt, MemberResumeTimes: []effects.ConsumerResumeTime{{At: resumeAt}}},
 	}
 	runGroups(g)
-	if longest := time.Duration(g.Metrics.LagTime.Max()); !flowtest.IsNear(longest, 10*time.Second, time.Second) ||
-		len(g.LaggingMembers) > 0 {
-		t.Errorf("the oldest record waits for %v, want 10 s, and %d members are behind at the end", longest, len(g.LaggingMembers))
+	if longest := time.Duration(g.metrics.LagTime.Max()); !flowtest.IsNear(longest, 10*time.Second, time.Second) ||
+		len(g.laggingMembers) > 0 {
+		t.Errorf("the oldest record waits for %v, want 10 s, and %d members are behind at the end", longest, len(g.laggingMembers))
 	}
 }
 
@@ -181,10 +181,10 @@ func TestRollingRestartStopsMembersSequentially(t *testing.T) {
 		t.Errorf("brokers restart too: %+v", brokerFaults)
 	}
 	g := simulateGroup(spec)
-	if fewest := g.Metrics.memberCountDistribution.Min(); fewest != 3 {
+	if fewest := g.metrics.memberCountDistribution.Min(); fewest != 3 {
 		t.Errorf("at least %d of 4 members were running, want 3", fewest)
 	}
-	if downtime := 4*g.Now.Sub(0) - g.Metrics.totalMemberUptime; !flowtest.IsNear(downtime, 4*24*time.Second, time.Second) {
+	if downtime := 4*g.now.Sub(0) - g.metrics.totalMemberUptime; !flowtest.IsNear(downtime, 4*24*time.Second, time.Second) {
 		t.Errorf("members were down for %v in all, want four times 24 s", downtime)
 	}
 }

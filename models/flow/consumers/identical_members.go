@@ -28,9 +28,9 @@ type identicalMemberSets struct {
 
 // advanceLaggingMembers simulates all lagging members until next, and returns the number of records
 // that arrived for them.
-func (g *Group) advanceLaggingMembers(next sim.Time, slice time.Duration) (arrived float64) {
-	if g.identical.isStale = next.Sub(g.Now) <= slice || g.Merger != nil || g.drawn.isActive; g.identical.isStale {
-		for _, i := range g.LaggingMembers {
+func (g *group) advanceLaggingMembers(next sim.Time, slice time.Duration) (arrived float64) {
+	if g.identical.isStale = next.Sub(g.now) <= slice || g.merger != nil || g.drawn.isActive; g.identical.isStale {
+		for _, i := range g.laggingMembers {
 			arrived += g.advanceMember(i, next, slice)
 		}
 		return arrived
@@ -38,7 +38,7 @@ func (g *Group) advanceLaggingMembers(next sim.Time, slice time.Duration) (arriv
 	g.identical.sets = g.identical.sets[:0]
 	g.identical.setIndexes = g.identical.setIndexes[:0]
 	g.identical.representatives = g.identical.representatives[:0]
-	for _, i := range g.LaggingMembers {
+	for _, i := range g.laggingMembers {
 		at := slices.IndexFunc(g.identical.sets, func(t identicalMembers) bool {
 			return g.areIdentical(t.representativeIndex, i)
 		})
@@ -52,14 +52,14 @@ func (g *Group) advanceLaggingMembers(next sim.Time, slice time.Duration) (arriv
 	}
 	for k := range g.identical.sets {
 		t := &g.identical.sets[k]
-		m := &g.Members[t.representativeIndex]
+		m := &g.members[t.representativeIndex]
 		before := m.unprocessedRecords()
-		g.Metrics.identicalMemberCount = t.memberCount
+		g.metrics.identicalMemberCount = t.memberCount
 		n := g.advanceMember(t.representativeIndex, next, slice)
 		arrived, t.recordsProcessedPerMember = arrived+n*t.memberCount, before+n-m.unprocessedRecords()
 	}
-	g.Metrics.identicalMemberCount = 1
-	for k, i := range g.LaggingMembers {
+	g.metrics.identicalMemberCount = 1
+	for k, i := range g.laggingMembers {
 		if t := &g.identical.sets[g.identical.setIndexes[k]]; t.representativeIndex != i {
 			g.copyProgress(i, t)
 		}
@@ -69,23 +69,23 @@ func (g *Group) advanceLaggingMembers(next sim.Time, slice time.Duration) (arriv
 
 // distinctLaggingMembers returns the indexes of the lagging members. Of several members with an
 // identical backlog, it may return only one.
-func (g *Group) distinctLaggingMembers() []int32 {
+func (g *group) distinctLaggingMembers() []int32 {
 	if g.identical.isStale {
-		return g.LaggingMembers
+		return g.laggingMembers
 	}
 	return g.identical.representatives
 }
 
 // areIdentical reports whether two members will behave identically, allowing for rounding errors.
-func (g *Group) areIdentical(a, b int32) bool {
-	x, y := &g.Members[a], &g.Members[b]
+func (g *group) areIdentical(a, b int32) bool {
+	x, y := &g.members[a], &g.members[b]
 	same := func(v, w float64) bool { return math.Abs(v-w) <= backlog.Epsilon*max(v, backlog.Epsilon) }
 	if !same(x.brokerBacklog.Count(), y.brokerBacklog.Count()) ||
 		!same(x.fetchBuffer.Count(), y.fetchBuffer.Count()) || !same(x.pollRecordCount, y.pollRecordCount) ||
 		x.pollRecordCount > 0 && x.pollEnd != y.pollEnd {
 		return false
 	}
-	c, d := &g.Membership.Members[a], &g.Membership.Members[b]
+	c, d := &g.membership.Members[a], &g.membership.Members[b]
 	return slices.EqualFunc(x.recordFractionByStream, y.recordFractionByStream, same) &&
 		x.slowdownFactor == y.slowdownFactor && x.diskSecondsPerRecord == y.diskSecondsPerRecord &&
 		same(x.throttleSecondsPerRecord, y.throttleSecondsPerRecord) && c.Up == d.Up && c.Paused == d.Paused &&
@@ -94,15 +94,15 @@ func (g *Group) areIdentical(a, b int32) bool {
 }
 
 // dependsOnOwnClient reports whether a member's progress depends on more than its backlog and speed.
-func (g *Group) dependsOnOwnClient(i int32) bool {
-	return g.isHung(i) || g.Members[i].isNewlySlowed || max(g.Members[i].batchCallEndsAt, g.Members[i].commitReturnsAt) > g.Now ||
-		g.Membership.AwaitsPoll(i) || !g.Membership.CanCommit(i)
+func (g *group) dependsOnOwnClient(i int32) bool {
+	return g.isHung(i) || g.members[i].isNewlySlowed || max(g.members[i].batchCallEndsAt, g.members[i].commitReturnsAt) > g.now ||
+		g.membership.AwaitsPoll(i) || !g.membership.CanCommit(i)
 }
 
 // copyProgress copies the backlog and poll state from the simulated representative of a set of
 // identical members to member i. Member i keeps its own commit schedule.
-func (g *Group) copyProgress(i int32, t *identicalMembers) {
-	m, x := &g.Members[i], &g.Members[t.representativeIndex]
+func (g *group) copyProgress(i int32, t *identicalMembers) {
+	m, x := &g.members[i], &g.members[t.representativeIndex]
 	m.brokerBacklog.CopyFrom(&x.brokerBacklog)
 	m.fetchBuffer.CopyFrom(&x.fetchBuffer)
 	m.currentPollRecords = append(m.currentPollRecords[:0], x.currentPollRecords...)

@@ -17,9 +17,9 @@ func TestBacklogMatchesClosedFormSolution(t *testing.T) {
 	throughput := 4 * g.usualThroughput()
 	burstSeconds := 10 * time.Minute.Seconds()
 	peakLag := (6000 - throughput) * burstSeconds
-	drain, _ := g.Metrics.lagPeak.DrainTime()
-	records := float64(g.Metrics.DeliveryLatencyByTopic[0].Count())
-	for _, l := range g.Metrics.LagFreeLoadHistogram.Buckets {
+	drain, _ := g.metrics.lagPeak.DrainTime()
+	records := float64(g.metrics.DeliveryLatencyByTopic[0].Count())
+	for _, l := range g.metrics.lagFreeLoadHistogram.Buckets {
 		records += l.RecordCount
 	}
 	for _, x := range []struct {
@@ -27,10 +27,10 @@ func TestBacklogMatchesClosedFormSolution(t *testing.T) {
 		got, want, tolerance float64
 	}{
 		// The tolerance is one 5 s simulation step, in which the backlog grows by 2,000 records/s.
-		{"records behind", float64(g.Metrics.LagRecords.Max()), peakLag, 2000 * 5},
+		{"records behind", float64(g.metrics.LagRecords.Max()), peakLag, 2000 * 5},
 		// The last record of the burst waits for the whole backlog. The tolerance is one simulation
 		// step, a fortieth of that wait, in which the lag falls by 2.3 s per second.
-		{"longest wait", time.Duration(g.Metrics.LagTime.Max()).Seconds(), peakLag / throughput, 2.3 * peakLag / throughput / 40},
+		{"longest wait", time.Duration(g.metrics.LagTime.Max()).Seconds(), peakLag / throughput, 2.3 * peakLag / throughput / 40},
 		// A backlog counts as drained when a tenth of it remains.
 		{"drain", drain.Seconds(), 0.9 * peakLag / (throughput - 1200), 15},
 		{"records delivered", records, 1200*3000 + 6000*burstSeconds, 1000},
@@ -39,9 +39,9 @@ func TestBacklogMatchesClosedFormSolution(t *testing.T) {
 			t.Errorf("%s: %.6g, want %.6g ± %.3g", x.what, x.got, x.want, x.tolerance)
 		}
 	}
-	first := &g.Members[0]
-	for i := range g.Members {
-		if m := &g.Members[i]; m.pollEnd != first.pollEnd {
+	first := &g.members[0]
+	for i := range g.members {
+		if m := &g.members[i]; m.pollEnd != first.pollEnd {
 			t.Errorf("member %d ended its last poll at %v, member 0 at %v", i, m.pollEnd, first.pollEnd)
 		}
 	}

@@ -19,19 +19,19 @@ import (
 
 // commitsInBackground reports whether the group's commits fire in the middle of a poll, as
 // librdkafka's do (commitStoredOffsets in models/batch).
-func (g *Group) commitsInBackground() bool {
-	return g.rules.AutoCommit == clientrules.CommitStoredOffsets && g.Spec.Commit == scenario.CommitAfterProcessing &&
+func (g *group) commitsInBackground() bool {
+	return g.rules.AutoCommit == clientrules.CommitStoredOffsets && g.spec.Commit == scenario.CommitAfterProcessing &&
 		g.state == nil
 }
 
 // storedRecordsAt returns how many records of a member's current poll a background commit covers.
 // The poll may combine several calls, and the automatic offset store covers each call from its start.
-func (g *Group) storedRecordsAt(m *Member, at sim.Time) float64 {
+func (g *group) storedRecordsAt(m *member, at sim.Time) float64 {
 	if at < m.pollStart || m.pollEnd <= m.pollStart {
 		return 0
 	}
 	stored := m.pollRecordCount * at.Sub(m.pollStart).Seconds() / m.pollEnd.Sub(m.pollStart).Seconds()
-	if g.Spec.StoresOffsetsBeforeProcessing() {
+	if g.spec.StoresOffsetsBeforeProcessing() {
 		stored = math.Ceil(stored/g.maxPollRecords()) * g.maxPollRecords()
 	}
 	return min(stored, m.pollRecordCount)
@@ -39,25 +39,25 @@ func (g *Group) storedRecordsAt(m *Member, at sim.Time) float64 {
 
 // committedPollFraction returns the part of its current poll that a member has committed in the
 // background when it crashes or exceeds max.poll.interval.ms.
-func (g *Group) committedPollFraction(m *Member, v *rebalance.OwnershipChange) float64 {
+func (g *group) committedPollFraction(m *member, v *rebalance.OwnershipChange) float64 {
 	missed := g.missedPollTime(m)
-	if !g.commitsInBackground() || m.pollRecordCount == 0 || g.Membership.Members[v.Member].Up && missed == 0 {
+	if !g.commitsInBackground() || m.pollRecordCount == 0 || g.membership.Members[v.Member].Up && missed == 0 {
 		return 0
 	}
-	return g.storedRecordsAt(m, m.LastCommitTime(g, min(v.At, cmp.Or(missed, sim.Never)))) / m.pollRecordCount
+	return g.storedRecordsAt(m, m.lastCommitTime(g, min(v.At, cmp.Or(missed, sim.Never)))) / m.pollRecordCount
 }
 
 // skipCallInProgress draws the records that the automatic offset store loses when a member without
 // a backlog crashes. The model has no polls for such a member. The rest of its call is lost if a
 // commit has fired since the call returned.
-func (g *Group) skipCallInProgress(m *Member, v *rebalance.OwnershipChange) {
-	if !g.Spec.StoresOffsetsBeforeProcessing() || g.Membership.Members[v.Member].Up || v.CommitAt != sim.Never ||
+func (g *group) skipCallInProgress(m *member, v *rebalance.OwnershipChange) {
+	if !g.spec.StoresOffsetsBeforeProcessing() || g.membership.Members[v.Member].Up || v.CommitAt != sim.Never ||
 		m.pollRecordCount > 0 || m.crashedAt == v.At ||
 		g.drawn.isActive && g.drawn.isPerRecord {
 		return
 	}
 	m.crashedAt = v.At
-	uncommitted := g.drawUncommittedRecords(m, m.LastCommitTime(g, v.At), v.At)
+	uncommitted := g.drawUncommittedRecords(m, m.lastCommitTime(g, v.At), v.At)
 	if m.queuedRecords() <= backlog.Epsilon {
 		m.uncommittedRecords = max(0, uncommitted)
 	}
@@ -75,7 +75,7 @@ const callHistoryBursts = 400
 // The result is negative if the commit is ahead. A call returns everything that arrived during the
 // previous one, so the sizes of calls vary far more than the rate does. They are drawn by replaying
 // the member's recent arrivals as Poisson bursts.
-func (g *Group) drawUncommittedRecords(m *Member, commit, until sim.Time) (uncommitted float64) {
+func (g *group) drawUncommittedRecords(m *member, commit, until sim.Time) (uncommitted float64) {
 	rate := g.arrivalsBetween(m, commit.Add(-time.Second), until) / until.Sub(max(0, commit.Add(-time.Second))).Seconds()
 	if !(rate > backlog.Epsilon) {
 		return 0
@@ -128,11 +128,11 @@ func (q *callQueue) waitForCall(at sim.Time, random *rng.Stream) sim.Time {
 // burstRecords returns how many records reach a member at once, averaged over its records. Without
 // keys, a producer instance writes to one partition at a time. Only the part of that run that arrives
 // faster than the member processes it forms a burst.
-func (g *Group) burstRecords(m *Member, at sim.Time) float64 {
+func (g *group) burstRecords(m *member, at sim.Time) float64 {
 	sum, total := 0.0, backlog.Epsilon
-	for k := range g.Streams {
-		s := &g.Streams[k]
-		p, rate := &g.producerSpecs[s.ProducerIndex], max(s.UnabortedRateAt(at), backlog.Epsilon)
+	for k := range g.streams {
+		s := &g.streams[k]
+		p, rate := &g.producerSpecs[s.ProducerIndex], max(s.unabortedRateAt(at), backlog.Epsilon)
 		instanceRate := rate / float64(max(1, p.Instances))
 		burst := 1 + instanceRate*s.Config.Linger.Seconds()/float64(s.PartitionCount())
 		if p.Keys.Count == 0 {
@@ -147,9 +147,9 @@ func (g *Group) burstRecords(m *Member, at sim.Time) float64 {
 // starvedSecondsPerRecord returns the least time per record of a librdkafka member with a backlog.
 // Its prefetch queue fills up, so it receives one queue and one fetch per fetch.queue.backoff.ms. A
 // smaller backlog arrives without any backoff.
-func (g *Group) starvedSecondsPerRecord(m *Member) float64 {
-	c := &g.Spec.Config
-	partitions := math.Ceil(float64(len(g.Partitions)) / float64(max(1, g.Metrics.runningMemberCount)))
+func (g *group) starvedSecondsPerRecord(m *member) float64 {
+	c := &g.spec.Config
+	partitions := math.Ceil(float64(len(g.partitions)) / float64(max(1, g.metrics.runningMemberCount)))
 	queue := min(float64(c.Librdkafka.QueueRecords), float64(c.Librdkafka.QueueBytes)/g.meanRecordBytes)
 	if m.unprocessedRecords() <= queue {
 		return 0
@@ -162,19 +162,19 @@ func (g *Group) starvedSecondsPerRecord(m *Member) float64 {
 // heartbeat, and rejoin with new member ids. Their resent commits keep the old ids in the group for
 // another session timeout (resumeBackgroundCommits in models/batch). A static member replaces its
 // old id at once.
-func (st *Stage) blockOnSilentCoordinator(g *Group) {
-	if !g.commitsInBackground() || g.Spec.Protocol == scenario.ConsumerProtocol || g.Spec.Config.StaticMembership {
+func (st *Stage) blockOnSilentCoordinator(g *group) {
+	if !g.commitsInBackground() || g.spec.Protocol == scenario.ConsumerProtocol || g.spec.Config.StaticMembership {
 		return
 	}
-	session, heartbeat := g.Spec.Config.SessionTimeout, g.Spec.Config.HeartbeatInterval
+	session, heartbeat := g.spec.Config.SessionTimeout, g.spec.Config.HeartbeatInterval
 	for i := range st.Faults.BrokerFaults() {
 		b := &st.Faults.BrokerFaults()[i]
-		if !b.IsSilent() || b.Downtime < session || !slices.Contains(b.Brokers, st.Incidents.CoordinatorAt(g.Spec, b.At-1)) {
+		if !b.IsSilent() || b.Downtime < session || !slices.Contains(b.Brokers, st.Incidents.CoordinatorAt(g.spec, b.At-1)) {
 			continue
 		}
 		from := b.At.Add(session - heartbeat/2)
 		resumes := []effects.ConsumerResumeTime{{At: from.Add(heartbeat + session)}}
-		for p := range g.Partitions {
+		for p := range g.partitions {
 			st.Effects.AddReadOutage(g.index, effects.ReadOutage{From: from, Partition: int32(p), MemberResumeTimes: resumes})
 		}
 		g.scheduleAction(from, func() { g.delayUnownedPartitions(resumes[0].At) })
@@ -183,9 +183,9 @@ func (st *Stage) blockOnSilentCoordinator(g *Group) {
 
 // delayUnownedPartitions keeps the partitions of failed members unread until the given time. A ReadOutage
 // delays only partitions that have an owner.
-func (g *Group) delayUnownedPartitions(until sim.Time) {
-	for p := range g.Partitions {
-		if x := &g.Partitions[p]; x.OwnerIndex == noOwner {
+func (g *group) delayUnownedPartitions(until sim.Time) {
+	for p := range g.partitions {
+		if x := &g.partitions[p]; x.ownerIndex == noOwner {
 			x.endReplicaWait()
 			x.consumableAt = max(x.consumableAt, until)
 		}

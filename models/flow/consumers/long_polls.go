@@ -19,11 +19,11 @@ import (
 const minLongPoll = 4 * setup.ShortestGroupStep
 
 // noteTimeBetweenPolls sets the busy period of a member that has just begun to process one poll.
-func (g *Group) noteTimeBetweenPolls(m *Member) {
+func (g *group) noteTimeBetweenPolls(m *member) {
 	if policy := g.failing.policy; policy != nil && policy.Backoff == scenario.SleepBetweenPolls && m.pollStart >= m.hangsUntil {
 		return // The consumer keeps polling while it retries.
 	}
-	unthrottled := Member{slowdownFactor: m.slowdownFactor}
+	unthrottled := member{slowdownFactor: m.slowdownFactor}
 	period := timespan.Span{From: m.pollStart, To: m.pollEnd}
 	if own, all := g.secondsPerRecord(&unthrottled), g.secondsPerRecord(m); own < all && m.pollStart >= m.hangsUntil {
 		// A quota or the broker's disk delays the fetch, so the member waits inside poll at first.
@@ -33,7 +33,7 @@ func (g *Group) noteTimeBetweenPolls(m *Member) {
 }
 
 // setBusy sets the period in which a member does not call poll, unless its client does not notice it.
-func (g *Group) setBusy(m *Member, period timespan.Span) {
+func (g *group) setBusy(m *member, period timespan.Span) {
 	if m.busy = (timespan.Span{}); !g.rules.RunsInBackground && period.To.Sub(period.From) >= minLongPoll {
 		m.busy = period
 	}
@@ -41,8 +41,8 @@ func (g *Group) setBusy(m *Member, period timespan.Span) {
 
 // missedPollTime returns when a member exceeds max.poll.interval.ms in its busy period, or 0 if it
 // polls in time.
-func (g *Group) missedPollTime(m *Member) sim.Time {
-	if limit := g.Spec.Config.MaxPollInterval; m.busy.To.Sub(m.busy.From) >= limit {
+func (g *group) missedPollTime(m *member) sim.Time {
+	if limit := g.spec.Config.MaxPollInterval; m.busy.To.Sub(m.busy.From) >= limit {
 		return m.busy.From.Add(limit)
 	}
 	return 0
@@ -50,19 +50,19 @@ func (g *Group) missedPollTime(m *Member) sim.Time {
 
 // runMembershipUntil advances the group protocol to the end of a step for which the lagging members
 // have been simulated.
-func (g *Group) runMembershipUntil(next sim.Time) {
-	for _, i := range g.LaggingMembers {
-		if m := &g.Members[i]; m.busy.To > next && m.busy.From < next {
-			g.Membership.StartProcessing(i, g.missedPollTime(m))
+func (g *group) runMembershipUntil(next sim.Time) {
+	for _, i := range g.laggingMembers {
+		if m := &g.members[i]; m.busy.To > next && m.busy.From < next {
+			g.membership.StartProcessing(i, g.missedPollTime(m))
 		}
 	}
-	g.Membership.RunUntil(next)
-	for _, i := range g.LaggingMembers {
-		if m := &g.Members[i]; (m.busy.To <= next || m.busy.From >= next) && !g.Membership.Members[i].Paused {
-			if g.Membership.AwaitsPoll(i) {
-				g.RebalanceProgressAt = next
+	g.membership.RunUntil(next)
+	for _, i := range g.laggingMembers {
+		if m := &g.members[i]; (m.busy.To <= next || m.busy.From >= next) && !g.membership.Members[i].Paused {
+			if g.membership.AwaitsPoll(i) {
+				g.rebalanceProgressAt = next
 			}
-			if g.Membership.Poll(i); m.busy.To <= next {
+			if g.membership.Poll(i); m.busy.To <= next {
 				m.busy = timespan.Span{}
 			}
 		}
@@ -71,15 +71,15 @@ func (g *Group) runMembershipUntil(next sim.Time) {
 
 // timeToAwaitedPoll returns the time until a client next exceeds max.poll.interval.ms or gets the poll
 // that it needs. It returns Forever if no client needs a poll.
-func (g *Group) timeToAwaitedPoll() time.Duration {
+func (g *group) timeToAwaitedPoll() time.Duration {
 	wait := scenario.Forever
-	for _, i := range g.LaggingMembers {
-		if m := &g.Members[i]; m.busy.To != 0 && g.Membership.AwaitsPoll(i) {
+	for _, i := range g.laggingMembers {
+		if m := &g.members[i]; m.busy.To != 0 && g.membership.AwaitsPoll(i) {
 			at := m.busy.To
-			if missed := g.missedPollTime(m); missed > g.Now {
+			if missed := g.missedPollTime(m); missed > g.now {
 				at = missed
 			}
-			wait = min(wait, max(at.Sub(g.Now), setup.ShortestGroupStep))
+			wait = min(wait, max(at.Sub(g.now), setup.ShortestGroupStep))
 		}
 	}
 	return wait
@@ -87,9 +87,9 @@ func (g *Group) timeToAwaitedPoll() time.Duration {
 
 // limitStepToPolls shortens a step so that it ends with the next poll that a client needs. A poll that
 // exceeds max.poll.interval.ms must also span the end of a step, or the group protocol would miss it.
-func (g *Group) limitStepToPolls(step time.Duration) time.Duration {
-	if len(g.LaggingMembers) == 0 {
+func (g *group) limitStepToPolls(step time.Duration) time.Duration {
+	if len(g.laggingMembers) == 0 {
 		return step
 	}
-	return min(step, g.timeToAwaitedPoll(), max(g.Spec.Config.MaxPollInterval, setup.ShortestGroupStep))
+	return min(step, g.timeToAwaitedPoll(), max(g.spec.Config.MaxPollInterval, setup.ShortestGroupStep))
 }

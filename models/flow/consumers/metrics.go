@@ -17,10 +17,10 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// GroupMetrics accumulates the measurements of one consumer group during a run.
-type GroupMetrics struct {
+// groupMetrics accumulates the measurements of one consumer group during a run.
+type groupMetrics struct {
 	warmupEnd            sim.Time // end of the warm-up; latency and lag before this time are not measured
-	LagFreeLoadHistogram baseline.LoadHistogram
+	lagFreeLoadHistogram baseline.LoadHistogram
 	LagAndLatencyDistributions
 	backlogSizesByLagFreeFraction [5]stats.Sketch // backlog sizes, by the fraction of the load read without lag: 0, 1/4, ..., 1
 	lagPeak                       tally.LagPeakTracker
@@ -39,14 +39,14 @@ type GroupMetrics struct {
 
 	initialRebalanceCount int
 
-	TimeSeriesInterval   time.Duration // interval between time series points
-	LagSeries            []LagPoint    // lag and member count at each time series point, starting at time 0
-	CommittedLags        []float64     // uncommitted records at each time series point, by partition or by topic
-	TracksLagByPartition bool          // CommittedLags has one value per partition
+	timeSeriesInterval   time.Duration // interval between time series points
+	lagSeries            []LagPoint    // lag and member count at each time series point, starting at time 0
+	committedLags        []float64     // uncommitted records at each time series point, by partition or by topic
+	tracksLagByPartition bool          // CommittedLags has one value per partition
 	maxLagSinceLastPoint LagPoint      // highest lag since the previous time series point
-	PreviousStepLag      LagPoint      // lag at the end of the previous step
+	previousStepLag      LagPoint      // lag at the end of the previous step
 
-	DeliveryProgress DeliveryProgress
+	deliveryProgress deliveryProgress
 	callActivity     callActivity
 
 	memberCountDistribution stats.Sketch
@@ -72,21 +72,21 @@ type LagPoint struct {
 }
 
 // appendTimeSeriesPoints appends all time series points that are due by until.
-func (gm *GroupMetrics) appendTimeSeriesPoints(g *Group, until sim.Time, lag float64, age time.Duration) {
+func (gm *groupMetrics) appendTimeSeriesPoints(g *group, until sim.Time, lag float64, age time.Duration) {
 	gm.maxLagSinceLastPoint.LagRecords = max(gm.maxLagSinceLastPoint.LagRecords, lag)
 	gm.maxLagSinceLastPoint.OldestRecordAge = max(gm.maxLagSinceLastPoint.OldestRecordAge, age)
-	for gm.TimeSeriesInterval > 0 {
-		at := sim.Time(time.Duration(len(gm.LagSeries)) * gm.TimeSeriesInterval)
+	for gm.timeSeriesInterval > 0 {
+		at := sim.Time(time.Duration(len(gm.lagSeries)) * gm.timeSeriesInterval)
 		if at > until {
 			break
 		}
 		gm.maxLagSinceLastPoint.MemberCount = gm.memberCountAt(at)
-		gm.LagSeries = append(gm.LagSeries, gm.maxLagSinceLastPoint)
-		gm.DeliveryProgress.appendTimeSeriesPoint(g, at, until)
-		gm.CommittedLags = g.appendCommittedLag(gm.CommittedLags, at, lag)
+		gm.lagSeries = append(gm.lagSeries, gm.maxLagSinceLastPoint)
+		gm.deliveryProgress.appendTimeSeriesPoint(g, at, until)
+		gm.committedLags = g.appendCommittedLag(gm.committedLags, at, lag)
 		gm.maxLagSinceLastPoint = LagPoint{LagRecords: lag, OldestRecordAge: age}
 	}
-	gm.PreviousStepLag = LagPoint{LagRecords: lag, OldestRecordAge: age}
+	gm.previousStepLag = LagPoint{LagRecords: lag, OldestRecordAge: age}
 	if gm.observer != nil {
 		gm.observer.ObserveUntil(until, age)
 	}
@@ -94,13 +94,13 @@ func (gm *GroupMetrics) appendTimeSeriesPoints(g *Group, until sim.Time, lag flo
 
 // memberCountAt returns the number of members at a time since the last recordMemberCount. As in the
 // batch model, it includes the closing members that have not finished their last poll.
-func (gm *GroupMetrics) memberCountAt(at sim.Time) int {
+func (gm *groupMetrics) memberCountAt(at sim.Time) int {
 	closed, _ := slices.BinarySearch(gm.closingTimes, at+1)
 	return gm.runningMemberCount + len(gm.closingTimes) - closed
 }
 
 // addMemberUptime records a period in which the number of members is constant.
-func (gm *GroupMetrics) addMemberUptime(until sim.Time) {
+func (gm *groupMetrics) addMemberUptime(until sim.Time) {
 	count := gm.memberCountAt(gm.memberCountChangedAt)
 	gm.totalMemberUptime += time.Duration(count) * until.Sub(gm.memberCountChangedAt)
 	if from := max(gm.memberCountChangedAt, gm.warmupEnd); until > from {
@@ -110,34 +110,34 @@ func (gm *GroupMetrics) addMemberUptime(until sim.Time) {
 }
 
 // recordMemberCount records the number of members that are running from now on.
-func (gm *GroupMetrics) recordMemberCount(g *Group) {
+func (gm *groupMetrics) recordMemberCount(g *group) {
 	for _, at := range gm.closingTimes {
-		gm.addMemberUptime(min(at, g.Now))
+		gm.addMemberUptime(min(at, g.now))
 	}
-	gm.addMemberUptime(g.Now)
+	gm.addMemberUptime(g.now)
 	gm.runningMemberCount, gm.closingTimes = 0, gm.closingTimes[:0]
-	for i := range g.Membership.Members {
-		if m := &g.Membership.Members[i]; m.Up && (!m.Leaving || m.RestartPending) {
+	for i := range g.membership.Members {
+		if m := &g.membership.Members[i]; m.Up && (!m.Leaving || m.RestartPending) {
 			gm.runningMemberCount++
-		} else if m.Up && m.ClosesAt > g.Now {
+		} else if m.Up && m.ClosesAt > g.now {
 			gm.closingTimes = append(gm.closingTimes, m.ClosesAt)
 		}
 	}
 	slices.Sort(gm.closingTimes)
-	gm.DeliveryProgress.maxRunningMembers = max(gm.DeliveryProgress.maxRunningMembers, gm.runningMemberCount)
+	gm.deliveryProgress.maxRunningMembers = max(gm.deliveryProgress.maxRunningMembers, gm.runningMemberCount)
 	g.services.updateWait(g)
 }
 
 // recordLagFreePeriod records that all members keep up from now until the given time.
-func (gm *GroupMetrics) recordLagFreePeriod(g *Group, until sim.Time) {
-	for at := max(g.Now, gm.warmupEnd); at < until; {
+func (gm *groupMetrics) recordLagFreePeriod(g *group, until sim.Time) {
+	for at := max(g.now, gm.warmupEnd); at < until; {
 		next := min(at.Add(setup.BaselineSampleInterval), until)
 		records := 0.0
-		for k := range g.Streams {
-			records += g.Streams[k].UnabortedRecordsBetween(at, next)
+		for k := range g.streams {
+			records += g.streams[k].unabortedRecordsBetween(at, next)
 		}
-		level := gm.LagFreeLoadHistogram.Add(records/next.Sub(at).Seconds(), next.Sub(at), records)
-		g.Queue.draw(g, timespan.Span{From: at, To: next}, level)
+		level := gm.lagFreeLoadHistogram.Add(records/next.Sub(at).Seconds(), next.Sub(at), records)
+		g.queue.draw(g, timespan.Span{From: at, To: next}, level)
 		at = next
 	}
 	gm.callActivity.record(g, 0, true)
@@ -147,11 +147,11 @@ func (gm *GroupMetrics) recordLagFreePeriod(g *Group, until sim.Time) {
 
 // recordStep records the lag at the end of a step in which lagging members received laggingArrivals
 // records. age is that of the oldest waiting record.
-func (gm *GroupMetrics) recordStep(g *Group, next sim.Time, laggingArrivals float64, age time.Duration) {
+func (gm *groupMetrics) recordStep(g *group, next sim.Time, laggingArrivals float64, age time.Duration) {
 	_, lag := g.totalLag(next)
 	gm.lagPeak.Observe(time.Duration(next), int64(lag+0.5), next <= gm.warmupEnd)
 	gm.callActivity.record(g, lag, false)
-	before := gm.PreviousStepLag
+	before := gm.previousStepLag
 	gm.appendTimeSeriesPoints(g, next, lag, age)
 	if next <= gm.warmupEnd {
 		return
@@ -165,14 +165,14 @@ func (gm *GroupMetrics) recordStep(g *Group, next sim.Time, laggingArrivals floa
 	if usual <= backlog.Epsilon { // A rounding error must not cause a baseline to be sampled.
 		usual = 0
 	}
-	d := next.Sub(g.Now)
+	d := next.Sub(g.now)
 	part, lagFree := min(1, usual/max(all, backlog.Epsilon)), time.Duration(0)
 	if max(lag, before.LagRecords, (age+before.OldestRecordAge).Seconds()) <= backlog.Epsilon &&
 		readable > backlog.Epsilon && !g.drawn.drawsHealthyLag(g) {
 		// The step shows no lag, so the readable partitions have the lag of the baseline.
 		part, lagFree = 0, timespan.Scale(d, min(1, readable/all))
 	}
-	gm.LagFreeLoadHistogram.Add(all/d.Seconds(), lagFree, usual)
+	gm.lagFreeLoadHistogram.Add(all/d.Seconds(), lagFree, usual)
 	if d -= lagFree; d < time.Microsecond { // The rest is a rounding error.
 		return
 	}
@@ -185,58 +185,58 @@ func (gm *GroupMetrics) recordStep(g *Group, next sim.Time, laggingArrivals floa
 // the batch model's next periodic lag measurement would observe it. It allows for the round trips and
 // the transfer of the fetches. flushTime is how long the producers take to write the backlog. Records are
 // written and processed oldest first, so the slower side determines the age that is left.
-func (gm *GroupMetrics) recordLagAfterUnblock(g *Group, flushTime time.Duration) {
-	measuredAt := g.Now.Add(timespan.Scale(setup.ShortestGroupStep, gm.random.Float64()))
+func (gm *groupMetrics) recordLagAfterUnblock(g *group, flushTime time.Duration) {
+	measuredAt := g.now.Add(timespan.Scale(setup.ShortestGroupStep, gm.random.Float64()))
 	total, remaining, ageShare := 0.0, 0.0, 0.0
-	if unsent := flushTime - measuredAt.Sub(g.Now); unsent > 0 {
+	if unsent := flushTime - measuredAt.Sub(g.now); unsent > 0 {
 		ageShare = float64(unsent) / float64(flushTime)
 	}
-	fetchRecords := max(1, float64(g.Spec.Config.PartitionFetchMax)/g.meanRecordBytes)
+	fetchRecords := max(1, float64(g.spec.Config.PartitionFetchMax)/g.meanRecordBytes)
 	pollRecords := min(g.maxPollRecords(), fetchRecords)
 	fetchSecondsPerRecord := float64(g.meanRecordBytes*g.processingCost.fetchSecondsPerByte) +
 		(2*g.oneWayNetworkDelay).Seconds()/fetchRecords
 	add := func(records, recordsPerSecond float64, readyAt sim.Time) {
-		work := max(0, measuredAt.Sub(max(g.Now.Add(2*g.oneWayNetworkDelay), readyAt)))
+		work := max(0, measuredAt.Sub(max(g.now.Add(2*g.oneWayNetworkDelay), readyAt)))
 		done := work.Seconds() / (1/recordsPerSecond + fetchSecondsPerRecord)
 		if total += records; records-done > backlog.Epsilon { // A record lags until its whole poll is processed.
 			remaining, ageShare = remaining+records-done, max(ageShare, 1-(done-math.Mod(done, pollRecords))/records)
 		}
 	}
-	for _, i := range g.LaggingMembers {
-		m := &g.Members[i]
+	for _, i := range g.laggingMembers {
+		m := &g.members[i]
 		add(m.unprocessedRecords(), g.maxThroughput(m), m.batchCallEndsAt)
 	}
-	for _, p := range g.BlockedPartitions {
-		if g.Share != nil && g.Share.isServed(p) {
-			add(g.blockedBacklog(p, g.Now)-g.arrivedWhileBlocked(p, g.Now), g.Share.evenThroughput(p), g.Now)
+	for _, p := range g.blockedPartitions {
+		if g.share != nil && g.share.isServed(p) {
+			add(g.blockedBacklog(p, g.now)-g.arrivedWhileBlocked(p, g.now), g.share.evenThroughput(p), g.now)
 		}
 	}
 	if ageShare == 0 {
 		return
 	}
 	age := timespan.Scale(g.oldestRecordAge(), ageShare)
-	_, lag := g.totalLag(g.Now) // Include the partitions whose owners have not found their leaders yet.
+	_, lag := g.totalLag(g.now) // Include the partitions whose owners have not found their leaders yet.
 	lag -= total - remaining
-	gm.PreviousStepLag.LagRecords = max(gm.PreviousStepLag.LagRecords, lag)
-	gm.PreviousStepLag.OldestRecordAge = max(gm.PreviousStepLag.OldestRecordAge, age)
-	gm.lagPeak.Observe(time.Duration(g.Now), int64(lag+0.5), g.Now <= gm.warmupEnd)
+	gm.previousStepLag.LagRecords = max(gm.previousStepLag.LagRecords, lag)
+	gm.previousStepLag.OldestRecordAge = max(gm.previousStepLag.OldestRecordAge, age)
+	gm.lagPeak.Observe(time.Duration(g.now), int64(lag+0.5), g.now <= gm.warmupEnd)
 }
 
 // recordAgeOfFurtherFlushes gives each flush after the first one of a step its own chance to meet the lag
 // measurement. The oldest records of a flush lag until they are fetched and their poll is committed.
-func (gm *GroupMetrics) recordAgeOfFurtherFlushes(g *Group, starts []sim.Time) {
+func (gm *groupMetrics) recordAgeOfFurtherFlushes(g *group, starts []sim.Time) {
 	slices.Sort(starts)
 	lagging := time.Duration(0)
 	for i := 1; i < len(starts); i++ {
 		lagging += min(starts[i].Sub(starts[i-1]), 2*g.oneWayNetworkDelay+g.commitLatency())
 	}
 	if lagging > 0 && timespan.Scale(setup.ShortestGroupStep, gm.random.Float64()) < lagging {
-		gm.PreviousStepLag.OldestRecordAge = max(gm.PreviousStepLag.OldestRecordAge, g.oldestRecordAge())
+		gm.previousStepLag.OldestRecordAge = max(gm.previousStepLag.OldestRecordAge, g.oldestRecordAge())
 	}
 }
 
 // endRebalancePause ends a partition's rebalance pause, if the partition had no owner.
-func (gm *GroupMetrics) endRebalancePause(x *GroupPartition, at sim.Time) {
+func (gm *groupMetrics) endRebalancePause(x *groupPartition, at sim.Time) {
 	if x.unownedSince != sim.Never {
 		gm.longestRebalancePause, gm.hadRebalancePause = max(gm.longestRebalancePause, at.Sub(x.unownedSince)), true
 		x.unownedSince = sim.Never
@@ -245,7 +245,7 @@ func (gm *GroupMetrics) endRebalancePause(x *GroupPartition, at sim.Time) {
 
 // recordPoll records the delivery latency and the duplicates of the poll that a member starts to
 // process.
-func (gm *GroupMetrics) recordPoll(g *Group, m *Member, at sim.Time) {
+func (gm *groupMetrics) recordPoll(g *group, m *member, at sim.Time) {
 	if m.pollRecordCount <= 0 {
 		return
 	}
@@ -254,7 +254,7 @@ func (gm *GroupMetrics) recordPoll(g *Group, m *Member, at sim.Time) {
 		l := &m.currentPollRecords[k]
 		if l.Redelivered {
 			g.divideAmongTopics(l, m, l.Count*gm.identicalMemberCount, gm.addDuplicates)
-			g.noteReplay(l, l.Count*gm.identicalMemberCount, g.Merger.streamTime(g, l.Partition, at))
+			g.noteReplay(l, l.Count*gm.identicalMemberCount, g.merger.streamTime(g, l.Partition, at))
 			continue
 		}
 		end := at.Add(time.Duration(float64(took) * l.Count / m.pollRecordCount))
@@ -273,12 +273,12 @@ func (gm *GroupMetrics) recordPoll(g *Group, m *Member, at sim.Time) {
 	}
 }
 
-func (gm *GroupMetrics) addDuplicates(topic int, records float64) {
+func (gm *groupMetrics) addDuplicates(topic int, records float64) {
 	gm.duplicatesByTopic[topic] += records
 }
 
 // addDeliveryLatency adds records of a range whose latencies are spread evenly between two values.
-func (gm *GroupMetrics) addDeliveryLatency(g *Group, l *backlog.Range, m *Member, first, last time.Duration, records float64) {
+func (gm *groupMetrics) addDeliveryLatency(g *group, l *backlog.Range, m *member, first, last time.Duration, records float64) {
 	sum := 0.0
 	g.divideAmongTopics(l, m, records, func(topic int, part float64) {
 		if part < records { // Round the running total, so that parts of less than one record still add up.
@@ -289,11 +289,11 @@ func (gm *GroupMetrics) addDeliveryLatency(g *Group, l *backlog.Range, m *Member
 }
 
 // initialize prepares the metrics of a group for a run.
-func (gm *GroupMetrics) initialize(run *setup.Run, group int) {
+func (gm *groupMetrics) initialize(run *setup.Run, group int) {
 	spec := &run.Spec.Groups[group]
 	gm.random = rng.New(run.Seed, "group/"+spec.Name, "samples")
 	gm.warmupEnd, gm.identicalMemberCount = sim.Time(run.Spec.Warmup), 1
-	gm.TimeSeriesInterval, gm.TracksLagByPartition = run.TimeGrid.Step, run.SeriesLayout.HasLagPerPartition()
+	gm.timeSeriesInterval, gm.tracksLagByPartition = run.TimeGrid.Step, run.SeriesLayout.HasLagPerPartition()
 	gm.droppedRecords, gm.replayedRecords = eventtime.NewHistogram(run.Spec), eventtime.NewHistogram(run.Spec)
 	gm.rewoundByTopic, gm.duplicatesByTopic = make([]float64, len(spec.Topics)), make([]float64, len(spec.Topics))
 	gm.DeliveryLatencyByTopic = make([]stats.Sketch, len(spec.Topics))

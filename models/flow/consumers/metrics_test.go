@@ -17,13 +17,13 @@ func TestConsecutiveFlushesMeetTheLagMeasurement(t *testing.T) {
 	for gap, want := range map[time.Duration]time.Duration{0: 0, time.Millisecond: time.Minute} {
 		g := simulateGroup(flowtest.ParseSpec(t, flowtest.OneHourScenario))
 		g.oneWayNetworkDelay = time.Millisecond
-		g.deliver(backlog.Range{Count: 1, From: g.Now.Add(-time.Minute), To: g.Now})
+		g.deliver(backlog.Range{Count: 1, From: g.now.Add(-time.Minute), To: g.now})
 		var starts []sim.Time
 		for i := range 51 {
-			starts = append(starts, g.Now.Add(time.Duration(i)*gap))
+			starts = append(starts, g.now.Add(time.Duration(i)*gap))
 		}
-		if g.Metrics.recordAgeOfFurtherFlushes(g, starts); g.Metrics.PreviousStepLag.OldestRecordAge != want {
-			t.Errorf("flushes %v apart: measured the age %v, want %v", gap, g.Metrics.PreviousStepLag.OldestRecordAge, want)
+		if g.metrics.recordAgeOfFurtherFlushes(g, starts); g.metrics.previousStepLag.OldestRecordAge != want {
+			t.Errorf("flushes %v apart: measured the age %v, want %v", gap, g.metrics.previousStepLag.OldestRecordAge, want)
 		}
 	}
 }

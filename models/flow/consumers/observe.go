@@ -19,7 +19,7 @@ func (st *Stage) Observe(newObserver func(group int, v *View) Observer) {
 
 // A View gives an Observer read-only access to the current state of its group.
 type View struct {
-	group *Group
+	group *group
 
 	// These buffers are reused by each call of Offsets.
 	offsets                    []PartitionOffsets
@@ -28,10 +28,10 @@ type View struct {
 	ratesByStream              []float64
 }
 
-func newView(g *Group) *View {
+func newView(g *group) *View {
 	return &View{
-		group: g, secondsSinceCommitByMember: make([]float64, len(g.Members)),
-		arrivedByStream: make([]float64, len(g.Streams)), ratesByStream: make([]float64, len(g.Streams)),
+		group: g, secondsSinceCommitByMember: make([]float64, len(g.members)),
+		arrivedByStream: make([]float64, len(g.streams)), ratesByStream: make([]float64, len(g.streams)),
 	}
 }
 
@@ -41,15 +41,15 @@ type TopicPartition struct{ Topic, Number int }
 // Partitions returns the partitions of all the group's topics.
 func (v *View) Partitions() []TopicPartition {
 	g := v.group
-	all := make([]TopicPartition, len(g.Partitions))
+	all := make([]TopicPartition, len(g.partitions))
 	for p := range all {
-		all[p] = TopicPartition{g.Spec.Topics[g.Partitions[p].TopicIndex], g.Partitions[p].PartitionNumber}
+		all[p] = TopicPartition{g.spec.Topics[g.partitions[p].topicIndex], g.partitions[p].partitionNumber}
 	}
 	return all
 }
 
 // MemberCount returns the number of members that the coordinator knows.
-func (v *View) MemberCount() int { return v.group.Membership.Size() }
+func (v *View) MemberCount() int { return v.group.membership.Size() }
 
 // A StepSummary describes a group in the step that is being observed.
 type StepSummary struct {
@@ -65,10 +65,10 @@ type StepSummary struct {
 func (v *View) Step() StepSummary {
 	g := v.group
 	s := StepSummary{
-		Start: g.Now, Lag: g.Metrics.PreviousStepLag.LagRecords, LaggingMembers: len(g.LaggingMembers),
-		BlockedPartitions: len(g.BlockedPartitions), IsRebalancing: g.RebalanceProgressAt != sim.Never,
+		Start: g.now, Lag: g.metrics.previousStepLag.LagRecords, LaggingMembers: len(g.laggingMembers),
+		BlockedPartitions: len(g.blockedPartitions), IsRebalancing: g.rebalanceProgressAt != sim.Never,
 	}
-	for _, n := range g.UnprocessedCountsByStream {
+	for _, n := range g.unprocessedCountsByStream {
 		s.Skipped, s.Deleted = s.Skipped+n.Skipped, s.Deleted+n.Deleted
 	}
 	return s
@@ -84,34 +84,34 @@ type PartitionOffsets struct {
 // end of the step. The result is valid until the next call.
 func (v *View) Offsets(at, stepEnd sim.Time) []PartitionOffsets {
 	g := v.group
-	for i := range g.Members {
-		v.secondsSinceCommitByMember[i] = at.Sub(g.Members[i].LastCommitTime(g, at)).Seconds()
+	for i := range g.members {
+		v.secondsSinceCommitByMember[i] = at.Sub(g.members[i].lastCommitTime(g, at)).Seconds()
 	}
-	for k := range g.Streams {
-		v.arrivedByStream[k], v.ratesByStream[k] = g.Streams[k].UnabortedRecordsBetween(0, at), g.Streams[k].UnabortedRateAt(at)
+	for k := range g.streams {
+		v.arrivedByStream[k], v.ratesByStream[k] = g.streams[k].unabortedRecordsBetween(0, at), g.streams[k].unabortedRateAt(at)
 	}
 	v.offsets = v.offsets[:0]
-	for p := range g.Partitions {
-		x := &g.Partitions[p]
-		behind, hasBacklog := g.PartitionBacklog(int32(p), stepEnd)
+	for p := range g.partitions {
+		x := &g.partitions[p]
+		behind, hasBacklog := g.partitionBacklog(int32(p), stepEnd)
 		end, offset := 0.0, -behind
-		for k := range g.Streams {
-			s := &g.Streams[k]
-			if s.GroupTopicIndex != x.TopicIndex {
+		for k := range g.streams {
+			s := &g.streams[k]
+			if s.groupTopicIndex != x.topicIndex {
 				continue
 			}
-			share := s.CurrentFractionOfPartition(x.PartitionNumber)
+			share := s.currentFractionOfPartition(x.partitionNumber)
 			if s.Partitioning() != nil { // Correct for the partition's earlier shares.
-				earlier := (1-s.AbortedFraction)*s.RecordsInPartition(x.PartitionNumber, at) - share*v.arrivedByStream[k]
+				earlier := (1-s.abortedFraction)*s.RecordsInPartition(x.partitionNumber, at) - share*v.arrivedByStream[k]
 				end, offset = end+earlier, offset+earlier
 			}
 			if end += share * v.arrivedByStream[k]; hasBacklog {
-				offset += share * s.UnabortedRecordsBetween(0, stepEnd)
+				offset += share * s.unabortedRecordsBetween(0, stepEnd)
 			} else {
-				offset += share * (v.arrivedByStream[k] - v.ratesByStream[k]*v.secondsSinceCommitByMember[x.OwnerIndex])
+				offset += share * (v.arrivedByStream[k] - v.ratesByStream[k]*v.secondsSinceCommitByMember[x.ownerIndex])
 			}
 		}
-		v.offsets = append(v.offsets, PartitionOffsets{Committed: offset, LogEnd: end, BlockedSince: x.BlockedSince})
+		v.offsets = append(v.offsets, PartitionOffsets{Committed: offset, LogEnd: end, BlockedSince: x.blockedSince})
 	}
 	return v.offsets
 }

@@ -8,8 +8,8 @@ import (
 // MemberState returns the playback state of a member whose previous state is given.
 func (v *View) MemberState(i int32, previous int64) int64 {
 	g := v.group
-	switch m := &g.Membership.Members[i]; {
-	case !m.Up && (previous == playback.Absent || m.Leaving || g.Now <= 0):
+	switch m := &g.membership.Members[i]; {
+	case !m.Up && (previous == playback.Absent || m.Leaving || g.now <= 0):
 		return playback.Absent
 	case !m.Up:
 		return playback.Down
@@ -17,7 +17,7 @@ func (v *View) MemberState(i int32, previous int64) int64 {
 		return playback.Stopping
 	case m.Paused || g.isHung(i):
 		return playback.Paused
-	case g.Members[i].slowdownFactor > 1:
+	case g.members[i].slowdownFactor > 1:
 		return playback.Slow
 	}
 	return playback.Running
@@ -27,13 +27,13 @@ func (v *View) MemberState(i int32, previous int64) int64 {
 func (v *View) SampleMembers(members []playback.Member, stepStart, at playback.Millis) {
 	g := v.group
 	counts := make([]int64, len(members))
-	for p := range g.Partitions {
-		if owner := g.Partitions[p].OwnerIndex; owner != noOwner {
+	for p := range g.partitions {
+		if owner := g.partitions[p].ownerIndex; owner != noOwner {
 			counts[owner]++
 		}
 	}
 	for i := range members {
 		members[i].Partitions.Set(stepStart, counts[i])
-		members[i].Lag.Set(at, rounding.ToInt(g.Members[i].unprocessedRecords()))
+		members[i].Lag.Set(at, rounding.ToInt(g.members[i].unprocessedRecords()))
 	}
 }

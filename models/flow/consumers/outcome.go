@@ -18,12 +18,12 @@ import (
 type Outcome struct {
 	Index int // in Spec.Groups
 	Spec  *scenario.Group
-	group *Group
+	group *group
 }
 
 // Outcome returns the outcome of the group with the given index.
 func (st *Stage) Outcome(group int) Outcome {
-	return Outcome{Index: group, Spec: st.groups[group].Spec, group: st.groups[group]}
+	return Outcome{Index: group, Spec: st.groups[group].spec, group: st.groups[group]}
 }
 
 // Outcomes returns the outcomes of all groups.
@@ -45,9 +45,9 @@ type StreamOutcome struct {
 // Streams returns the record streams that the group has read.
 func (o Outcome) Streams() []StreamOutcome {
 	g := o.group
-	all := make([]StreamOutcome, len(g.Streams))
+	all := make([]StreamOutcome, len(g.streams))
 	for k := range all {
-		all[k] = StreamOutcome{g.Streams[k].Stream, g.Streams[k].GroupTopicIndex, g.UnprocessedCountsByStream[k].Pending}
+		all[k] = StreamOutcome{g.streams[k].Stream, g.streams[k].groupTopicIndex, g.unprocessedCountsByStream[k].Pending}
 	}
 	return all
 }
@@ -55,28 +55,28 @@ func (o Outcome) Streams() []StreamOutcome {
 // StreamInputBetween returns the number of records of Streams()[k] that reach the group between two times.
 // It leaves out the aborted records that the group skips.
 func (o Outcome) StreamInputBetween(k int, from, to sim.Time) float64 {
-	return o.group.Streams[k].UnabortedRecordsBetween(from, to)
+	return o.group.streams[k].unabortedRecordsBetween(from, to)
 }
 
 // InputBetween returns the sum of StreamInputBetween over all streams.
 func (o Outcome) InputBetween(from, to sim.Time) (records float64) {
-	for k := range o.group.Streams {
+	for k := range o.group.streams {
 		records += o.StreamInputBetween(k, from, to)
 	}
 	return records
 }
 
 // PartitionCount returns the number of partitions of all the group's topics.
-func (o Outcome) PartitionCount() int { return len(o.group.Partitions) }
+func (o Outcome) PartitionCount() int { return len(o.group.partitions) }
 
 // SecondsPerRecord returns the time that a healthy member needs to process one record.
 func (o Outcome) SecondsPerRecord() float64 {
-	return o.group.secondsPerRecord(&Member{slowdownFactor: 1})
+	return o.group.secondsPerRecord(&member{slowdownFactor: 1})
 }
 
 // LastFetchOutageStart returns when the last period began in which no broker could serve the group's backlog.
 func (o Outcome) LastFetchOutageStart() (at sim.Time, found bool) {
-	periods := o.group.PeriodsWithoutFetches
+	periods := o.group.periodsWithoutFetches
 	if len(periods) == 0 {
 		return 0, false
 	}
@@ -84,18 +84,18 @@ func (o Outcome) LastFetchOutageStart() (at sim.Time, found bool) {
 }
 
 // DiskReads returns the load that the group caused by reading a backlog that had left the page cache.
-func (o Outcome) DiskReads() []load.Extra { return o.group.ColdReads.DiskReadLoads }
+func (o Outcome) DiskReads() []load.Extra { return o.group.coldReads.DiskReadLoads }
 
 // RemoteReadBytes returns the bytes that brokers read from the object store for the group.
-func (o Outcome) RemoteReadBytes() float64 { return o.group.RemoteReads.Bytes }
+func (o Outcome) RemoteReadBytes() float64 { return o.group.remoteReads.Bytes }
 
 // ForwardBacklog returns the backlog of a forwarding group during the periods in which it lagged.
-func (o Outcome) ForwardBacklog() []forwarding.Sample { return o.group.ForwardBacklog.Samples }
+func (o Outcome) ForwardBacklog() []forwarding.Sample { return o.group.forwardBacklog.Samples }
 
 // Distributions returns the lag and the delivery latency of the periods in which the group had a backlog.
 // AddBacklogSizes provides the lag in records.
 func (o Outcome) Distributions() *LagAndLatencyDistributions {
-	return &o.group.Metrics.LagAndLatencyDistributions
+	return &o.group.metrics.LagAndLatencyDistributions
 }
 
 // AddBacklogSizes adds the group's backlog sizes to the lag in records of a copy of its distributions. Even
@@ -109,7 +109,7 @@ func (o Outcome) AddBacklogSizes(to *LagAndLatencyDistributions, baselines []bas
 		lag += b.DurationNanos * b.MemberCountRatio * mean(b.Baseline.LagRecords)
 		committed += b.DurationNanos * b.MemberCountRatio * mean(b.Baseline.CommittedLag)
 	}
-	sizes := &o.group.Metrics.backlogSizesByLagFreeFraction
+	sizes := &o.group.metrics.backlogSizesByLagFreeFraction
 	for i := range sizes {
 		share := float64(i) / float64(len(sizes)-1)
 		baseline.MergeWithOffset(&to.LagRecords, &sizes[i], share*lag/duration)
@@ -118,24 +118,24 @@ func (o Outcome) AddBacklogSizes(to *LagAndLatencyDistributions, baselines []bas
 }
 
 // LagFreeLoad returns the time and the records at each record rate while the group kept up.
-func (o Outcome) LagFreeLoad() *baseline.LoadHistogram { return &o.group.Metrics.LagFreeLoadHistogram }
+func (o Outcome) LagFreeLoad() *baseline.LoadHistogram { return &o.group.metrics.lagFreeLoadHistogram }
 
 // WithDrawnLag returns the baseline for a bucket of LagFreeLoad, with the lag that random arrivals caused at
 // that rate in place of the sampled lag. If the group drew no such lag, it returns b.
 func (o Outcome) WithDrawnLag(b baseline.Weighted, bucket int) baseline.Weighted {
-	return o.group.Queue.WithDrawnLag(b, bucket)
+	return o.group.queue.withDrawnLag(b, bucket)
 }
 
 // CountBaselineRecords adds the records that a share group processed out of order or twice while it kept up.
 // It does nothing for a consumer group.
 func (st *Stage) CountBaselineRecords(group int, baselines []baseline.Weighted) {
-	if s := st.groups[group].Share; s != nil {
-		s.CountBaselineRecords(baselines)
+	if s := st.groups[group].share; s != nil {
+		s.countBaselineRecords(baselines)
 	}
 }
 
 // LagSeries returns the group's lag and member count at each point of the time grid until the group finished.
-func (o Outcome) LagSeries() []LagPoint { return o.group.Metrics.LagSeries }
+func (o Outcome) LagSeries() []LagPoint { return o.group.metrics.lagSeries }
 
 // A CommittedLagSeries holds the uncommitted records of one partition at each point of LagSeries. If the
 // scenario has no series for single partitions, it covers a whole topic and Partition is 0.
@@ -151,20 +151,20 @@ func (s CommittedLagSeries) At(point int) float64 { return s.values[point*s.stri
 // CommittedLags returns the group's series of uncommitted records.
 func (o Outcome) CommittedLags() iter.Seq[CommittedLagSeries] {
 	g := o.group
-	values := g.Metrics.CommittedLags
-	stride := len(values) / max(1, len(g.Metrics.LagSeries))
+	values := g.metrics.committedLags
+	stride := len(values) / max(1, len(g.metrics.lagSeries))
 	return func(yield func(CommittedLagSeries) bool) {
-		if !g.Metrics.TracksLagByPartition {
-			for i, topic := range g.Spec.Topics {
+		if !g.metrics.tracksLagByPartition {
+			for i, topic := range g.spec.Topics {
 				if !yield(CommittedLagSeries{topic, 0, values, i, stride}) {
 					return
 				}
 			}
 			return
 		}
-		for i := range g.Partitions {
-			x := &g.Partitions[i]
-			if !yield(CommittedLagSeries{g.Spec.Topics[x.TopicIndex], x.PartitionNumber, values, i, stride}) {
+		for i := range g.partitions {
+			x := &g.partitions[i]
+			if !yield(CommittedLagSeries{g.spec.Topics[x.topicIndex], x.partitionNumber, values, i, stride}) {
 				return
 			}
 		}
@@ -174,6 +174,6 @@ func (o Outcome) CommittedLags() iter.Seq[CommittedLagSeries] {
 // ProcessedRecords returns how many distinct records of one of its topics the group has processed by a point
 // of the time grid. It leaves out records that another group forwarded.
 func (o Outcome) ProcessedRecords(topicPosition, point int) float64 {
-	counts, topics := o.group.Metrics.DeliveryProgress.CountsByPointAndTopic, len(o.Spec.Topics)
+	counts, topics := o.group.metrics.deliveryProgress.countsByPointAndTopic, len(o.Spec.Topics)
 	return counts[min(point, len(counts)/topics-1)*topics+topicPosition]
 }

@@ -11,34 +11,34 @@ import (
 // duplicates include the records that were written twice, because it reads both copies. The first call
 // closes the group's metrics: it ends open rebalance pauses, and discards duplicates in aborted transactions.
 func (o Outcome) Counts(final *LagAndLatencyDistributions, duplicatedWritesByTopic []float64) tally.Group {
-	g, v := o.group, &o.group.Metrics
-	for p := range g.Partitions { // End any rebalance pause that is still open, so that it counts until the end of the run.
-		if x := &g.Partitions[p]; x.OwnerIndex == noOwner && x.unownedSince > 0 && x.unownedSince != sim.Never &&
-			g.arrivedWhileBlocked(int32(p), g.Now) >= 1 {
-			v.endRebalancePause(x, g.Now)
+	g, v := o.group, &o.group.metrics
+	for p := range g.partitions { // End any rebalance pause that is still open, so that it counts until the end of the run.
+		if x := &g.partitions[p]; x.ownerIndex == noOwner && x.unownedSince > 0 && x.unownedSince != sim.Never &&
+			g.arrivedWhileBlocked(int32(p), g.now) >= 1 {
+			v.endRebalancePause(x, g.now)
 		}
 	}
 	out := tally.Group{
-		Rebalances:            int64(g.Membership.RebalanceCount() - v.initialRebalanceCount),
+		Rebalances:            int64(g.membership.RebalanceCount() - v.initialRebalanceCount),
 		LongestRebalancePause: v.longestRebalancePause, HasRebalancePause: v.hadRebalancePause, LagPeak: v.lagPeak,
 		LagRecords: &final.LagRecords, LagTime: &final.LagTime, CommittedOffsetLag: &final.CommittedLag,
 		MemberCountDistribution: &v.memberCountDistribution, TotalMemberRunTime: v.totalMemberUptime,
 		ThrottledTime: g.quota.throttledTime, LongestRestore: g.state.LongestRestore(),
 	}
 	// Records are processed again only after their transaction was aborted, or after a group_switch.
-	if g.Spec.Delivery == scenario.ExactlyOnce {
+	if g.spec.Delivery == scenario.ExactlyOnce {
 		for k, rewound := range v.rewoundByTopic {
 			v.duplicatesByTopic[k] = min(v.duplicatesByTopic[k], rewound)
 		}
 	}
-	for k, t := range g.Spec.Topics {
+	for k, t := range g.spec.Topics {
 		out.ConsumptionByTopic = append(out.ConsumptionByTopic, tally.TopicConsumption{
 			DuplicatedRecords: rounding.ToInt(v.duplicatesByTopic[k] + duplicatedWritesByTopic[t]),
 			SupersededRecords: rounding.ToInt(g.supersededRecords(k)), DeliveryLatency: &final.DeliveryLatencyByTopic[k],
 		})
 	}
-	if g.Share != nil {
-		g.Share.addResults(&out)
+	if g.share != nil {
+		g.share.addResults(&out)
 	}
 	g.failing.addResults(g, out.ConsumptionByTopic)
 	return out

@@ -14,30 +14,30 @@ import (
 func (o Outcome) DropsAndReplays(replayKind windows.DisturbanceKind) []windows.Disturbance {
 	g := o.group
 	dropped, replayed := 0.0, 0.0
-	for _, e := range g.UnprocessedCountsByStream {
+	for _, e := range g.unprocessedCountsByStream {
 		dropped += e.Skipped + e.Deleted
 	}
-	for _, n := range g.Metrics.duplicatesByTopic {
+	for _, n := range g.metrics.duplicatesByTopic {
 		replayed += n
 	}
-	return append(g.Metrics.droppedRecords.Disturbances(windows.Loss, dropped, g.Now, o.InputBetween),
-		g.Metrics.replayedRecords.Disturbances(replayKind, replayed, g.Now, o.InputBetween)...)
+	return append(g.metrics.droppedRecords.Disturbances(windows.Loss, dropped, g.now, o.InputBetween),
+		g.metrics.replayedRecords.Disturbances(replayKind, replayed, g.now, o.InputBetween)...)
 }
 
 // PendingAtEnd returns the records that are still in the group's backlog when the run ends.
 func (o Outcome) PendingAtEnd(duration time.Duration) []windows.Disturbance {
 	g := o.group
 	pending := 0.0
-	for _, e := range g.UnprocessedCountsByStream {
+	for _, e := range g.unprocessedCountsByStream {
 		pending += e.Pending
 	}
-	from := max(0, g.Now.Add(-g.Metrics.PreviousStepLag.OldestRecordAge))
+	from := max(0, g.now.Add(-g.metrics.previousStepLag.OldestRecordAge))
 	if pending < 1 || from >= sim.Time(duration) {
 		return nil
 	}
-	share := pending / max(pending, o.InputBetween(from, g.Now))
+	share := pending / max(pending, o.InputBetween(from, g.now))
 	return []windows.Disturbance{{
-		Kind: windows.Delay, From: from, To: g.Now, SessionShare: share, RecordShare: 1,
+		Kind: windows.Delay, From: from, To: g.now, SessionShare: share, RecordShare: 1,
 		StreamTime: eventtime.FixedStreamTime(sim.Never),
 	}}
 }
@@ -45,5 +45,5 @@ func (o Outcome) PendingAtEnd(duration time.Duration) []windows.Disturbance {
 // OvertakenRecords returns the records of a stream that the group forwards behind newer ones, because it
 // merges partitions.
 func (o Outcome) OvertakenRecords(input *recordstream.Stream, loadEnd sim.Time) []windows.Disturbance {
-	return o.group.Merger.Delays(o.group, input, loadEnd)
+	return o.group.merger.delays(o.group, input, loadEnd)
 }

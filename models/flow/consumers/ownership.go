@@ -15,43 +15,43 @@ import (
 
 // applyOwnershipChanges applies the partition assignments and revocations that the group protocol
 // has produced since the last call.
-func (g *Group) applyOwnershipChanges() {
-	for k := range g.Membership.OwnershipChanges {
-		v := &g.Membership.OwnershipChanges[k]
-		if g.Share != nil {
-			g.Share.applyAssignment(v)
+func (g *group) applyOwnershipChanges() {
+	for k := range g.membership.OwnershipChanges {
+		v := &g.membership.OwnershipChanges[k]
+		if g.share != nil {
+			g.share.applyAssignment(v)
 			continue
 		}
-		x := &g.Partitions[v.Partition]
-		g.RebalanceProgressAt = g.Now
+		x := &g.partitions[v.Partition]
+		g.rebalanceProgressAt = g.now
 		// Revoke the partition on behalf of an owner that has not noticed its removal from the group.
-		if v.IsAssignment && x.OwnerIndex != noOwner && (x.OwnerIndex != v.Member || g.Membership.IsUnresponsive(v.Member)) {
+		if v.IsAssignment && x.ownerIndex != noOwner && (x.ownerIndex != v.Member || g.membership.IsUnresponsive(v.Member)) {
 			g.revokePartition(&rebalance.OwnershipChange{
-				At: v.At, Partition: v.Partition, Member: x.OwnerIndex, CommitAt: sim.Never,
+				At: v.At, Partition: v.Partition, Member: x.ownerIndex, CommitAt: sim.Never,
 			})
 		}
 		switch {
-		case v.IsAssignment && x.OwnerIndex == noOwner:
-			x.OwnerIndex = v.Member
+		case v.IsAssignment && x.ownerIndex == noOwner:
+			x.ownerIndex = v.Member
 			x.endReplicaWait()
 			g.applySeek(x)
 			// The new owner fetches the committed offset and then records, which takes two round
 			// trips.
 			g.delayUntilRestored(v.Partition, v.Member,
 				g.staleMetadata.readyTime(v.Partition, v.Member, v.At).Add(4*g.oneWayNetworkDelay))
-		case !v.IsAssignment && x.OwnerIndex == v.Member:
+		case !v.IsAssignment && x.ownerIndex == v.Member:
 			g.revokePartition(v)
 		}
 	}
-	g.Membership.OwnershipChanges = g.Membership.OwnershipChanges[:0]
+	g.membership.OwnershipChanges = g.membership.OwnershipChanges[:0]
 }
 
 // revokePartition takes a partition from its owner. Records that were processed but not committed
 // will be delivered again.
-func (g *Group) revokePartition(v *rebalance.OwnershipChange) {
-	x, m := &g.Partitions[v.Partition], &g.Members[v.Member]
-	processedUntil := min(x.BlockedSince, v.At)
-	if x.BlockedSince == sim.Never { // The partition was being consumed, so move its records from the member to its backlog.
+func (g *group) revokePartition(v *rebalance.OwnershipChange) {
+	x, m := &g.partitions[v.Partition], &g.members[v.Member]
+	processedUntil := min(x.blockedSince, v.At)
+	if x.blockedSince == sim.Never { // The partition was being consumed, so move its records from the member to its backlog.
 		g.identical.isStale = true
 		share := g.partitionFractionOfMember(v.Partition, m)
 		g.retries.passOnFailingRecord(g, v.Partition, v.Member)
@@ -73,11 +73,11 @@ func (g *Group) revokePartition(v *rebalance.OwnershipChange) {
 			g.noteLaggingReplay(x, timespan.Span{From: max(0, since), To: v.At}, done*share)
 		}
 		g.adjustMemberShares(v.Partition, v.Member, -1)
-		x.BlockedSince = g.Now
-		g.BlockedPartitions = append(g.BlockedPartitions, v.Partition)
+		x.blockedSince = g.now
+		g.blockedPartitions = append(g.blockedPartitions, v.Partition)
 	}
 	g.connectivity.redeliverAfterCoordinatorOutage(g, v, processedUntil)
-	x.OwnerIndex, x.unownedSince = noOwner, min(x.unownedSince, v.At)
+	x.ownerIndex, x.unownedSince = noOwner, min(x.unownedSince, v.At)
 }
 
 // returnInFlightRecords appends to backlog the records of a revoked partition that are in the
@@ -85,16 +85,16 @@ func (g *Group) revokePartition(v *rebalance.OwnershipChange) {
 // only between polls, so it has no such records (ConsumerCoordinator.onJoinPrepare, called from poll). A
 // franz-go member, or one that was paused, continues to process them. A crashed member never
 // processes the rest of its poll.
-func (g *Group) returnInFlightRecords(
-	v *rebalance.OwnershipChange, m *Member, share float64, returned []backlog.Range,
+func (g *group) returnInFlightRecords(
+	v *rebalance.OwnershipChange, m *member, share float64, returned []backlog.Range,
 ) []backlog.Range {
-	alive := g.Membership.Members[v.Member].Up
+	alive := g.membership.Members[v.Member].Up
 	done := 1.0
 	if !alive && m.pollEnd > m.pollStart {
 		done = min(1, v.At.Sub(m.pollStart).Seconds()/m.pollEnd.Sub(m.pollStart).Seconds())
 	}
-	committed := g.Spec.Commit == scenario.CommitBeforeProcessing || alive && v.CommitAt != sim.Never && !g.rules.RunsInBackground
-	committed = committed && (g.state == nil || alive && g.Spec.UsesWarmupReplicas())
+	committed := g.spec.Commit == scenario.CommitBeforeProcessing || alive && v.CommitAt != sim.Never && !g.rules.RunsInBackground
+	committed = committed && (g.state == nil || alive && g.spec.UsesWarmupReplicas())
 	stored := 1.0
 	if !committed {
 		stored = g.committedPollFraction(m, v)
@@ -129,16 +129,16 @@ func (g *Group) returnInFlightRecords(
 }
 
 // partitionFractionOfMember returns the fraction of a member's records that come from partition p.
-func (g *Group) partitionFractionOfMember(p int32, m *Member) float64 {
-	x := &g.Partitions[p]
+func (g *group) partitionFractionOfMember(p int32, m *member) float64 {
+	x := &g.partitions[p]
 	part, total := 0.0, 0.0
-	for k := range g.Streams {
-		s := &g.Streams[k]
+	for k := range g.streams {
+		s := &g.streams[k]
 		// a nonzero rate avoids dividing zero by zero after the load has ended
-		rate := max(s.UnabortedRateAt(g.Now), backlog.Epsilon)
+		rate := max(s.unabortedRateAt(g.now), backlog.Epsilon)
 		total += m.recordFractionByStream[k] * rate
-		if s.GroupTopicIndex == x.TopicIndex {
-			part += s.CurrentFractionOfPartition(x.PartitionNumber) * rate
+		if s.groupTopicIndex == x.topicIndex {
+			part += s.currentFractionOfPartition(x.partitionNumber) * rate
 		}
 	}
 	if total == 0 {
@@ -151,11 +151,11 @@ func (g *Group) partitionFractionOfMember(p int32, m *Member) float64 {
 // excluding the current poll, and the time of that commit. It is called when the member gives up a
 // partition. The count can be positive even in an orderly rebalance: a cooperative Java member
 // commits before it rejoins, and then keeps processing while the coordinator rejects its commits.
-func (g *Group) processedSinceCommit(m *Member, v *rebalance.OwnershipChange) (done float64, since sim.Time) {
-	since = m.LastCommitTime(g, v.At)
+func (g *group) processedSinceCommit(m *member, v *rebalance.OwnershipChange) (done float64, since sim.Time) {
+	since = m.lastCommitTime(g, v.At)
 	switch {
 	// Nothing is uncommitted, because Kafka Streams commits a task when it revokes it.
-	case v.CommitAt != sim.Never && g.Spec.UsesWarmupReplicas():
+	case v.CommitAt != sim.Never && g.spec.UsesWarmupReplicas():
 		return 0, v.At
 	case g.state != nil && m.isLagging: // A stateful group resumes from its last checkpoint, whatever the rebalance commits.
 		return m.uncommittedRecords, since
@@ -169,9 +169,9 @@ func (g *Group) processedSinceCommit(m *Member, v *rebalance.OwnershipChange) (d
 		return m.uncommittedRecords, v.CommitAt
 	case v.CommitAt != sim.Never:
 		return g.arrivalsBetween(m, v.CommitAt, v.At), v.CommitAt
-	case g.Spec.Commit == scenario.CommitAfterEachPoll && m.hasFailedCommit:
+	case g.spec.Commit == scenario.CommitAfterEachPoll && m.hasFailedCommit:
 		return m.uncommittedRecords, since
-	case g.Spec.Commit != scenario.CommitAfterProcessing && g.Spec.Delivery != scenario.ExactlyOnce:
+	case g.spec.Commit != scenario.CommitAfterProcessing && g.spec.Delivery != scenario.ExactlyOnce:
 		return 0, since // No earlier poll is uncommitted, because the member commits each poll.
 	case g.committedPollFraction(m, v) > 0:
 		return 0, since
@@ -184,22 +184,22 @@ func (g *Group) processedSinceCommit(m *Member, v *rebalance.OwnershipChange) (d
 // blockPartition applies a read outage to a partition. Each consumer discovers the new leader
 // independently, so members resume at different times, but all partitions of one member resume
 // together.
-func (g *Group) blockPartition(t *effects.ReadOutage) {
-	x := &g.Partitions[t.Partition]
-	if t.BlocksAllOwnerPartitions && x.OwnerIndex != noOwner {
+func (g *group) blockPartition(t *effects.ReadOutage) {
+	x := &g.partitions[t.Partition]
+	if t.BlocksAllOwnerPartitions && x.ownerIndex != noOwner {
 		g.blockAllPartitionsOfOwner(t)
 		return
 	}
-	if t.ChangesLeader && g.Share != nil {
-		g.Share.onLeaderChange(t.Partition)
+	if t.ChangesLeader && g.share != nil {
+		g.share.onLeaderChange(t.Partition)
 	}
-	hidden, wasHidden := t.RecordsVisibleAt, x.recordsVisibleAt > g.Now
+	hidden, wasHidden := t.RecordsVisibleAt, x.recordsVisibleAt > g.now
 	if t.IsForwarded {
 		x.earliestAppendTime = max(x.recordsVisibleAt, hidden)
 	}
-	if x.OwnerIndex != noOwner && len(t.MemberResumeTimes) > 0 {
-		resume := t.MemberResumeTimes[(int(x.OwnerIndex)+t.FirstMemberResumeIndex)%len(t.MemberResumeTimes)]
-		if g.Share != nil && g.Share.hasSeveralMembers(t.Partition) { // One late member does not stall a shared partition.
+	if x.ownerIndex != noOwner && len(t.MemberResumeTimes) > 0 {
+		resume := t.MemberResumeTimes[(int(x.ownerIndex)+t.FirstMemberResumeIndex)%len(t.MemberResumeTimes)]
+		if g.share != nil && g.share.hasSeveralMembers(t.Partition) { // One late member does not stall a shared partition.
 			resume = effects.MedianResumeTime(t.MemberResumeTimes)
 		}
 		if x.consumableAt = max(x.consumableAt, resume.At); resume.LagVisibleAt > 0 {
@@ -209,33 +209,33 @@ func (g *Group) blockPartition(t *effects.ReadOutage) {
 	if hidden > x.recordsVisibleAt {
 		x.recordsVisibleAt, x.flushSecondsPerRecord = hidden, t.FlushSecondsPerRecord
 	}
-	if x.BlockedSince == sim.Never {
-		g.adjustMemberShares(t.Partition, x.OwnerIndex, -1)
-		x.BlockedSince = g.Now
-		g.BlockedPartitions = append(g.BlockedPartitions, t.Partition)
+	if x.blockedSince == sim.Never {
+		g.adjustMemberShares(t.Partition, x.ownerIndex, -1)
+		x.blockedSince = g.now
+		g.blockedPartitions = append(g.blockedPartitions, t.Partition)
 	}
 	if t.RecordsUnreadAtStart > 0 {
-		x.backlog = append(x.backlog, backlog.Range{Count: t.RecordsUnreadAtStart, From: g.Now, To: g.Now, Partition: t.Partition})
+		x.backlog = append(x.backlog, backlog.Range{Count: t.RecordsUnreadAtStart, From: g.now, To: g.now, Partition: t.Partition})
 		x.baselineInFlightRecords += t.RecordsUnreadAtStart
 	}
 	if t.AppendedRecords > 0 {
-		x.aboveHighWatermark = backlog.Range{Count: t.AppendedRecords, From: g.Now, To: g.Now, Partition: t.Partition}
+		x.aboveHighWatermark = backlog.Range{Count: t.AppendedRecords, From: g.now, To: g.now, Partition: t.Partition}
 	}
-	if t.ProducerExpiryCutoff > x.BlockedSince {
+	if t.ProducerExpiryCutoff > x.blockedSince {
 		g.keepArrivals(t, wasHidden)
-		g.recordExpired(x, timespan.Span{From: max(x.BlockedSince, g.Now), To: max(t.ProducerExpiryCutoff, g.Now)})
-		x.BlockedSince = max(t.ProducerExpiryCutoff, min(x.recordsVisibleAt, g.nextAdmissionTime(x, t.ProducerExpiryCutoff)))
+		g.recordExpired(x, timespan.Span{From: max(x.blockedSince, g.now), To: max(t.ProducerExpiryCutoff, g.now)})
+		x.blockedSince = max(t.ProducerExpiryCutoff, min(x.recordsVisibleAt, g.nextAdmissionTime(x, t.ProducerExpiryCutoff)))
 	}
 }
 
 // nextAdmissionTime returns the first time, from the given one on, at which a producer admits a record for a
 // partition whose write stall begins now. A full buffer has room again whenever its records expire, which is
 // once per delivery.timeout.ms.
-func (g *Group) nextAdmissionTime(x *GroupPartition, from sim.Time) sim.Time {
+func (g *group) nextAdmissionTime(x *groupPartition, from sim.Time) sim.Time {
 	first := sim.Never
-	for k := range g.Streams {
-		s := &g.Streams[k]
-		if s.GroupTopicIndex != x.TopicIndex {
+	for k := range g.streams {
+		s := &g.streams[k]
+		if s.groupTopicIndex != x.topicIndex {
 			continue
 		}
 		i := slices.IndexFunc(s.DropPeriods, func(full timespan.Span) bool { return full.Contains(from) })
@@ -243,17 +243,17 @@ func (g *Group) nextAdmissionTime(x *GroupPartition, from sim.Time) sim.Time {
 		if i < 0 || timeout <= 0 {
 			return from
 		}
-		first = min(first, s.DropPeriods[i].To, from.Add(timeout-from.Sub(g.Now)%timeout))
+		first = min(first, s.DropPeriods[i].To, from.Add(timeout-from.Sub(g.now)%timeout))
 	}
 	return first
 }
 
 // blockAllPartitionsOfOwner extends a read outage to the other partitions of the same member.
-func (g *Group) blockAllPartitionsOfOwner(t *effects.ReadOutage) {
-	x := &g.Partitions[t.Partition]
-	g.transactions.leaveOpen(g, x.OwnerIndex, t.MemberResumeTimes[0].At)
-	for p := range g.Partitions {
-		if g.Partitions[p].OwnerIndex == x.OwnerIndex {
+func (g *group) blockAllPartitionsOfOwner(t *effects.ReadOutage) {
+	x := &g.partitions[t.Partition]
+	g.transactions.leaveOpen(g, x.ownerIndex, t.MemberResumeTimes[0].At)
+	for p := range g.partitions {
+		if g.partitions[p].ownerIndex == x.ownerIndex {
 			g.blockPartition(&effects.ReadOutage{Partition: int32(p), MemberResumeTimes: t.MemberResumeTimes})
 		}
 	}
@@ -262,118 +262,118 @@ func (g *Group) blockAllPartitionsOfOwner(t *effects.ReadOutage) {
 // nextMeasurementAroundUnblock returns the next lag measurement that comes just before or just after a blocked
 // partition becomes readable, or Never. A longer step would miss the peak of the partition's lag, and would
 // release the backlogs of several partitions together although they arrive one after another.
-func (g *Group) nextMeasurementAroundUnblock() sim.Time {
+func (g *group) nextMeasurementAroundUnblock() sim.Time {
 	const interval = sim.Time(setup.ShortestGroupStep)
 	first := sim.Never
-	for _, p := range g.BlockedPartitions {
-		x := &g.Partitions[p]
-		if at := max(x.consumableAt, x.recordsVisibleAt); x.OwnerIndex != noOwner && at > g.Now {
+	for _, p := range g.blockedPartitions {
+		x := &g.partitions[p]
+		if at := max(x.consumableAt, x.recordsVisibleAt); x.ownerIndex != noOwner && at > g.now {
 			first = min(first, at)
 		}
 	}
 	if first == sim.Never {
 		return first
 	}
-	return max(first-first%interval, g.Now-g.Now%interval+interval)
+	return max(first-first%interval, g.now-g.now%interval+interval)
 }
 
 // unblockPartitions resumes the blocked partitions that have become readable. Their owners receive
 // the accumulated backlog at once.
-func (g *Group) unblockPartitions() {
-	before, flushTime := len(g.BlockedPartitions), time.Duration(0)
+func (g *group) unblockPartitions() {
+	before, flushTime := len(g.blockedPartitions), time.Duration(0)
 	defer func() {
-		if g.hasJustUnblockedPartition = len(g.BlockedPartitions) < before; g.hasJustUnblockedPartition {
-			g.Metrics.recordLagAfterUnblock(g, flushTime)
+		if g.hasJustUnblockedPartition = len(g.blockedPartitions) < before; g.hasJustUnblockedPartition {
+			g.metrics.recordLagAfterUnblock(g, flushTime)
 		}
 	}()
-	g.BlockedPartitions = slices.DeleteFunc(g.BlockedPartitions, func(p int32) bool {
-		x := &g.Partitions[p]
-		if !g.isReadableAt(p, g.Now) || g.retries.keepsBlocked(g, p) {
+	g.blockedPartitions = slices.DeleteFunc(g.blockedPartitions, func(p int32) bool {
+		x := &g.partitions[p]
+		if !g.isReadableAt(p, g.now) || g.retries.keepsBlocked(g, p) {
 			return false
 		}
 		g.applyOffsetReset(p)
-		g.markLagging(x.OwnerIndex)
+		g.markLagging(x.ownerIndex)
 		g.identical.isStale = true
-		m := &g.Members[x.OwnerIndex]
+		m := &g.members[x.ownerIndex]
 		for _, l := range x.backlog {
 			m.brokerBacklog.Add(l)
 		}
-		arrived := g.drawn.round(g.arrivedWhileBlocked(p, g.Now))
+		arrived := g.drawn.round(g.arrivedWhileBlocked(p, g.now))
 		if g.fetchesAtOnce(m) || len(x.backlog) == 0 && arrived <= backlog.Epsilon {
-			g.Metrics.endRebalancePause(x, g.Now)
+			g.metrics.endRebalancePause(x, g.now)
 		}
 		m.brokerBacklog.Add(x.aboveHighWatermark)
 		x.backlog, x.baselineInFlightRecords, x.aboveHighWatermark = x.backlog[:0], 0, backlog.Range{}
-		m.brokerBacklog.Add(backlog.Range{Count: arrived, From: max(x.BlockedSince, x.earliestAppendTime), To: g.Now, Partition: p})
+		m.brokerBacklog.Add(backlog.Range{Count: arrived, From: max(x.blockedSince, x.earliestAppendTime), To: g.now, Partition: p})
 		g.awaitFullBatch(m)
-		x.BlockedSince, x.fetchesToSkip = sim.Never, g.random.IntN(maxSkippedFetches+1)
-		switch delay := g.Now.Sub(x.recordsVisibleAt); {
+		x.blockedSince, x.fetchesToSkip = sim.Never, g.random.IntN(maxSkippedFetches+1)
+		switch delay := g.now.Sub(x.recordsVisibleAt); {
 		case delay <= 2*setup.ShortestGroupStep: // The owner's fetch was waiting when writes resumed.
 			m.isDrainingWriteStall, x.fetchesToSkip = true, 0
 			flushTime = max(flushTime, timespan.Scale(time.Second, arrived*x.flushSecondsPerRecord))
-		case delay <= maxSkippedFetches*g.Spec.Config.FetchMaxWait+2*setup.ShortestGroupStep:
+		case delay <= maxSkippedFetches*g.spec.Config.FetchMaxWait+2*setup.ShortestGroupStep:
 			// A sampled consumer waits out its pending fetches, so the delay already includes them.
-			x.fetchesToSkip = max(0, x.fetchesToSkip-int(delay/max(setup.ShortestGroupStep, g.Spec.Config.FetchMaxWait))-1)
+			x.fetchesToSkip = max(0, x.fetchesToSkip-int(delay/max(setup.ShortestGroupStep, g.spec.Config.FetchMaxWait))-1)
 		}
-		g.adjustMemberShares(p, x.OwnerIndex, 1)
+		g.adjustMemberShares(p, x.ownerIndex, 1)
 		return true
 	})
 }
 
 // fetchesAtOnce reports whether a member fetches from a new partition without waiting for the
 // application to take its buffered records or to poll again (maybeFetch in models/batch).
-func (g *Group) fetchesAtOnce(m *Member) bool {
+func (g *group) fetchesAtOnce(m *member) bool {
 	return g.rules.Prefetches ||
 		m.fetchBuffer.Count() <= backlog.Epsilon && (m.pollRecordCount == 0 || !g.rules.FetchesOnlyInPoll)
 }
 
 // applyOffsetReset skips the whole backlog of a partition whose offset is reset to the end of the log.
-func (g *Group) applyOffsetReset(p int32) {
-	x := &g.Partitions[p]
+func (g *group) applyOffsetReset(p int32) {
+	x := &g.partitions[p]
 	if !x.resetsToLatest {
 		return
 	}
 	for k := range x.backlog {
-		g.dropRecords(&x.backlog[k], nil, x.TopicIndex, countAsSkipped)
+		g.dropRecords(&x.backlog[k], nil, x.topicIndex, countAsSkipped)
 	}
-	arrived := backlog.Range{Count: g.arrivedWhileBlocked(p, g.Now), From: x.BlockedSince, To: g.Now, Partition: p}
-	g.dropRecords(&arrived, nil, x.TopicIndex, countAsSkipped)
-	x.resetsToLatest, x.backlog, x.BlockedSince = false, x.backlog[:0], g.Now
+	arrived := backlog.Range{Count: g.arrivedWhileBlocked(p, g.now), From: x.blockedSince, To: g.now, Partition: p}
+	g.dropRecords(&arrived, nil, x.topicIndex, countAsSkipped)
+	x.resetsToLatest, x.backlog, x.blockedSince = false, x.backlog[:0], g.now
 }
 
 // isReadableAt reports whether a blocked partition has an owner that can read it at the given time.
-func (g *Group) isReadableAt(p int32, now sim.Time) bool {
-	x := &g.Partitions[p]
-	return x.OwnerIndex != noOwner && max(x.consumableAt, x.recordsVisibleAt) <= now &&
-		g.connectivity.canFetch(x.OwnerIndex, p, now)
+func (g *group) isReadableAt(p int32, now sim.Time) bool {
+	x := &g.partitions[p]
+	return x.ownerIndex != noOwner && max(x.consumableAt, x.recordsVisibleAt) <= now &&
+		g.connectivity.canFetch(x.ownerIndex, p, now)
 }
 
 // arrivedWhileBlocked returns how many records have arrived in a partition since it became blocked.
-func (g *Group) arrivedWhileBlocked(p int32, now sim.Time) float64 {
-	x := &g.Partitions[p]
-	if now <= x.BlockedSince { // Nothing has arrived, because the records sent so far expire in their producers.
+func (g *group) arrivedWhileBlocked(p int32, now sim.Time) float64 {
+	x := &g.partitions[p]
+	if now <= x.blockedSince { // Nothing has arrived, because the records sent so far expire in their producers.
 		return 0
 	}
 	// Cache the arrivals, because many partitions are blocked for the same period.
-	if x.BlockedSince != g.blockedArrivalsPeriod.From || now != g.blockedArrivalsPeriod.To {
-		g.blockedArrivalsPeriod = timespan.Span{From: x.BlockedSince, To: now}
-		for k := range g.Streams {
-			g.blockedArrivalsByStream[k] = g.Streams[k].UnabortedRecordsBetween(x.BlockedSince, now)
+	if x.blockedSince != g.blockedArrivalsPeriod.From || now != g.blockedArrivalsPeriod.To {
+		g.blockedArrivalsPeriod = timespan.Span{From: x.blockedSince, To: now}
+		for k := range g.streams {
+			g.blockedArrivalsByStream[k] = g.streams[k].unabortedRecordsBetween(x.blockedSince, now)
 		}
 	}
 	sum := 0.0
-	for k := range g.Streams {
-		if s := &g.Streams[k]; s.GroupTopicIndex == x.TopicIndex {
-			sum += s.CurrentFractionOfPartition(x.PartitionNumber) * (g.blockedArrivalsByStream[k] - s.avoidedRecords(x, now))
+	for k := range g.streams {
+		if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex {
+			sum += s.currentFractionOfPartition(x.partitionNumber) * (g.blockedArrivalsByStream[k] - s.avoidedRecords(x, now))
 		}
 	}
 	return sum
 }
 
 // blockedBacklog returns how many records a blocked partition holds for its next consumer.
-func (g *Group) blockedBacklog(p int32, now sim.Time) float64 {
+func (g *group) blockedBacklog(p int32, now sim.Time) float64 {
 	sum := g.arrivedWhileBlocked(p, now)
-	for _, l := range g.Partitions[p].backlog {
+	for _, l := range g.partitions[p].backlog {
 		sum += l.Count
 	}
 	return sum
@@ -382,18 +382,18 @@ func (g *Group) blockedBacklog(p int32, now sim.Time) float64 {
 // totalLag returns the number of records that the group has not processed, and how many of them
 // count as lag. Records that are not readable yet do not count if a waiting consumer will receive
 // them as soon as they are.
-func (g *Group) totalLag(now sim.Time) (all, visible float64) {
-	for _, i := range g.LaggingMembers {
-		all += g.Members[i].unprocessedRecords()
+func (g *group) totalLag(now sim.Time) (all, visible float64) {
+	for _, i := range g.laggingMembers {
+		all += g.members[i].unprocessedRecords()
 	}
 	visible = all
-	for _, p := range g.BlockedPartitions {
-		n := max(0, g.blockedBacklog(p, now)-g.Partitions[p].baselineInFlightRecords)
-		if all += n + g.Partitions[p].neverVisibleRecords; g.Partitions[p].recordsVisibleAt > now || g.isReadableAt(p, now) {
+	for _, p := range g.blockedPartitions {
+		n := max(0, g.blockedBacklog(p, now)-g.partitions[p].baselineInFlightRecords)
+		if all += n + g.partitions[p].neverVisibleRecords; g.partitions[p].recordsVisibleAt > now || g.isReadableAt(p, now) {
 			n -= g.arrivedWhileBlocked(p, now)
 		}
-		if g.Share != nil {
-			n += g.Share.openPolls[p].processedRecords
+		if g.share != nil {
+			n += g.share.openPolls[p].processedRecords
 		}
 		visible += n
 	}
@@ -401,29 +401,29 @@ func (g *Group) totalLag(now sim.Time) (all, visible float64) {
 }
 
 // moveArrivalsToBacklog adds the records that have arrived in a blocked partition to its backlog.
-func (g *Group) moveArrivalsToBacklog(p int32) {
-	x := &g.Partitions[p]
-	if n := g.arrivedWhileBlocked(p, g.Now); n > backlog.Epsilon {
+func (g *group) moveArrivalsToBacklog(p int32) {
+	x := &g.partitions[p]
+	if n := g.arrivedWhileBlocked(p, g.now); n > backlog.Epsilon {
 		x.backlog = append(x.backlog, backlog.Range{
-			Count: n, From: max(x.BlockedSince, x.earliestAppendTime), To: g.Now, Partition: p,
+			Count: n, From: max(x.blockedSince, x.earliestAppendTime), To: g.now, Partition: p,
 		})
 	}
-	x.BlockedSince = max(x.BlockedSince, g.Now)
+	x.blockedSince = max(x.blockedSince, g.now)
 }
 
 // keepArrivals stores the records that have reached a blocked partition when its writes stall. If the
 // stall outlasts the run, those above the high watermark never count as lag. The records of a short block
 // were consumed or have stalled too, because a sampled fetch stall begins at the last response, up to
 // fetch.max.wait.ms before the fault.
-func (g *Group) keepArrivals(t *effects.ReadOutage, wasHidden bool) {
-	x := &g.Partitions[t.Partition]
-	isShort := g.Now.Sub(x.BlockedSince) <= max(2*g.Spec.Config.FetchMaxWait, time.Second)
-	switch n := g.arrivedWhileBlocked(t.Partition, g.Now); {
+func (g *group) keepArrivals(t *effects.ReadOutage, wasHidden bool) {
+	x := &g.partitions[t.Partition]
+	isShort := g.now.Sub(x.blockedSince) <= max(2*g.spec.Config.FetchMaxWait, time.Second)
+	switch n := g.arrivedWhileBlocked(t.Partition, g.now); {
 	case n <= backlog.Epsilon:
-	case t.ProducerExpiryCutoff > g.Timeline.RunEnd && (wasHidden || isShort):
+	case t.ProducerExpiryCutoff > g.timeline.runEnd && (wasHidden || isShort):
 		x.neverVisibleRecords += n
 	case isShort:
 	case n >= 1: // A fraction of a record would count with its full age in lag.time.
-		x.backlog = append(x.backlog, backlog.Range{Count: n, From: x.BlockedSince, To: g.Now, Partition: t.Partition})
+		x.backlog = append(x.backlog, backlog.Range{Count: n, From: x.blockedSince, To: g.now, Partition: t.Partition})
 	}
 }

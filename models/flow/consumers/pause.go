@@ -17,17 +17,17 @@ type pauseState struct {
 }
 
 // pauseMember records that a member stops consuming its partitions now.
-func (g *Group) pauseMember(member int32) {
-	m := &g.Members[member]
+func (g *group) pauseMember(member int32) {
+	m := &g.members[member]
 	g.transactions.leaveOpenUntilEvent(g, member, memberResumes)
 	g.markLagging(member)
-	g.Membership.PauseMember(member, g.Now.Sub(m.LastCommitTime(g, g.Now)))
+	g.membership.PauseMember(member, g.now.Sub(m.lastCommitTime(g, g.now)))
 	isIdle := g.idleWhenPausedProbability > 0 && m.pollRecordCount == 0 && g.random.Float64() < g.idleWhenPausedProbability
-	m.pause = pauseState{since: g.Now, wasWaitingForFetch: isIdle}
+	m.pause = pauseState{since: g.now, wasWaitingForFetch: isIdle}
 	g.identical.isStale = true
-	for p := range g.Partitions {
-		if x := &g.Partitions[p]; x.OwnerIndex == member {
-			x.unownedSince = min(x.unownedSince, g.Now)
+	for p := range g.partitions {
+		if x := &g.partitions[p]; x.ownerIndex == member {
+			x.unownedSince = min(x.unownedSince, g.now)
 		}
 	}
 }
@@ -35,21 +35,21 @@ func (g *Group) pauseMember(member int32) {
 // resumeMember resumes a paused member in the middle of its poll, with the partitions that it still
 // owns. A fetch returns a partition's whole backlog, so the member works through its partitions one
 // at a time.
-func (g *Group) resumeMember(member int32) {
-	m := &g.Members[member]
-	pausedFor := g.Now.Sub(m.pause.since)
+func (g *group) resumeMember(member int32) {
+	m := &g.members[member]
+	pausedFor := g.now.Sub(m.pause.since)
 	m.pollStart, m.pollEnd, g.identical.isStale = m.pollStart.Add(pausedFor), m.pollEnd.Add(pausedFor), true
 	if m.busy.To != 0 {
 		m.busy.To = m.busy.To.Add(pausedFor)
 	}
 	var waiting []backlog.Range
-	for p := range g.Partitions {
-		x := &g.Partitions[p]
-		if x.OwnerIndex != member || x.BlockedSince != sim.Never {
+	for p := range g.partitions {
+		x := &g.partitions[p]
+		if x.ownerIndex != member || x.blockedSince != sim.Never {
 			continue
 		}
 		x.fetchesToSkip = 0
-		g.Metrics.endRebalancePause(x, g.Now)
+		g.metrics.endRebalancePause(x, g.now)
 		share := g.partitionFractionOfMember(int32(p), m)
 		for _, l := range m.brokerBacklog.Ranges() {
 			if l.Partition == backlog.AllPartitions {
@@ -65,57 +65,57 @@ func (g *Group) resumeMember(member int32) {
 	}
 	work := g.processStaleFetch(member)
 	if work > 0 {
-		g.setBusy(m, timespan.Span{From: g.Now, To: g.Now.Add(work)})
+		g.setBusy(m, timespan.Span{From: g.now, To: g.now.Add(work)})
 	}
-	if m.busy.To > g.Now {
-		g.Membership.StartProcessing(member, g.missedPollTime(m))
+	if m.busy.To > g.now {
+		g.membership.StartProcessing(member, g.missedPollTime(m))
 	}
-	g.Membership.ResumeMember(member, max(work, m.remainingPollTime(g.Now)))
+	g.membership.ResumeMember(member, max(work, m.remainingPollTime(g.now)))
 }
 
 // hangMember keeps a member from starting work on another record until the given time. Its heartbeats
 // continue, so the group removes it only max.poll.interval.ms after the poll that is stuck.
-func (g *Group) hangMember(member int32, until sim.Time) {
-	m, c := &g.Members[member], &g.Membership.Members[member]
+func (g *group) hangMember(member int32, until sim.Time) {
+	m, c := &g.members[member], &g.membership.Members[member]
 	if !c.Up || c.Paused || c.Leaving || until <= m.hangsUntil {
 		return
 	}
 	g.transactions.leaveOpenUntilEvent(g, member, memberHangEnds)
 	g.markLagging(member)
-	from := max(g.Now, m.hangsUntil)
+	from := max(g.now, m.hangsUntil)
 	m.hangsUntil, g.identical.isStale = until, true
 	recordEnd := from.Add(timespan.Scale(time.Second, g.secondsPerRecord(m)*g.processingCost.threadCount))
 	switch {
-	case g.Share != nil:
-		g.setBusy(m, timespan.Span{From: g.Now, To: until})
-		g.Membership.StartProcessing(member, g.missedPollTime(m))
-	case m.pollRecordCount > 1 && m.pollEnd > from && (from > g.Now || m.pollEnd > recordEnd): // The rest of the poll waits.
+	case g.share != nil:
+		g.setBusy(m, timespan.Span{From: g.now, To: until})
+		g.membership.StartProcessing(member, g.missedPollTime(m))
+	case m.pollRecordCount > 1 && m.pollEnd > from && (from > g.now || m.pollEnd > recordEnd): // The rest of the poll waits.
 		m.pollEnd = m.pollEnd.Add(until.Sub(from))
 		g.setBusy(m, timespan.Span{From: m.pollStart, To: m.pollEnd})
 	}
 }
 
 // endHang lets a member of a share group poll again. Other members poll when their stuck poll ends.
-func (g *Group) endHang(member int32) {
-	if g.Share != nil && !g.isHung(member) {
-		g.Membership.Poll(member)
+func (g *group) endHang(member int32) {
+	if g.share != nil && !g.isHung(member) {
+		g.membership.Poll(member)
 	}
 	g.identical.isStale = true
 }
 
-func (g *Group) isHung(member int32) bool { return g.Now < g.Members[member].hangsUntil }
+func (g *group) isHung(member int32) bool { return g.now < g.members[member].hangsUntil }
 
 // processStaleFetch counts the duplicates that a resumed member processes from partitions that it
 // lost while paused, and returns their processing time. A member with a pending fetch receives the
 // response before it learns of its removal from the group. A Java client handles the removal only
 // between polls.
-func (g *Group) processStaleFetch(member int32) time.Duration {
-	m, owned := &g.Members[member], g.Membership.OwnedPartitions(member)
-	if !m.pause.wasWaitingForFetch || len(owned) == 0 || g.Partitions[owned[0]].OwnerIndex == member {
+func (g *group) processStaleFetch(member int32) time.Duration {
+	m, owned := &g.members[member], g.membership.OwnedPartitions(member)
+	if !m.pause.wasWaitingForFetch || len(owned) == 0 || g.partitions[owned[0]].ownerIndex == member {
 		return 0
 	}
-	x := &g.Partitions[owned[0]]
-	records := min(g.partitionArrivals(x, timespan.Span{From: m.pause.since, To: g.Now}), g.recordsPerStalePoll(1))
+	x := &g.partitions[owned[0]]
+	records := min(g.partitionArrivals(x, timespan.Span{From: m.pause.since, To: g.now}), g.recordsPerStalePoll(1))
 	g.countStaleRecords(x, m.pause.since, records)
 	return time.Duration(records * g.secondsPerRecord(m) * float64(time.Second))
 }

@@ -14,43 +14,43 @@ import (
 // schedules events for the other groups of its pool.
 type podPlacement struct {
 	pools      *nodes.NodePools  // Kubernetes node pools that run the pods; nil if capacity is unlimited
-	groups     []*Group          // all groups of the run
+	groups     []*group          // all groups of the run
 	deployment *zones.Deployment // nil if no zone outage affects the pods
 	warn       func(...diag.Warning)
 }
 
-func (g *Group) podID(number int) nodes.PodID {
+func (g *group) podID(number int) nodes.PodID {
 	return nodes.PodID{GroupIndex: g.index, PodIndex: number}
 }
 
 // add places a new pod in a zone and starts it.
-func (pp *podPlacement) add(g *Group, pod int) {
-	pp.deployment.PlacePod(pod, g.Now.Sub(0))
+func (pp *podPlacement) add(g *group, pod int) {
+	pp.deployment.PlacePod(pod, g.now.Sub(0))
 	pp.schedulePod(g, pod)
 }
 
 // schedulePod starts a pod as soon as a node has capacity for it.
-func (pp *podPlacement) schedulePod(g *Group, pod int) {
-	g.startPodAt(pp.pools.SchedulePod(g.Now, g.podID(pod)), pod)
+func (pp *podPlacement) schedulePod(g *group, pod int) {
+	g.startPodAt(pp.pools.SchedulePod(g.now, g.podID(pod)), pod)
 }
 
-func (g *Group) startPodAt(scheduledAt sim.Time, pod int) {
-	for i := range g.Spec.ConsumersOfPod(pod) {
-		g.scheduleEvent(memberEvent{at: scheduledAt.Add(g.Spec.Startup), member: int32(i), kind: memberStarts})
+func (g *group) startPodAt(scheduledAt sim.Time, pod int) {
+	for i := range g.spec.ConsumersOfPod(pod) {
+		g.scheduleEvent(memberEvent{at: scheduledAt.Add(g.spec.Startup), member: int32(i), kind: memberStarts})
 	}
 }
 
 // cancelPodStart cancels the pending start of a pod.
-func (g *Group) cancelPodStart(pod int) {
+func (g *group) cancelPodStart(pod int) {
 	g.pendingEvents = slices.DeleteFunc(g.pendingEvents, func(f memberEvent) bool {
-		return f.kind == memberStarts && g.Spec.PodOfConsumer(int(f.member)) == pod
+		return f.kind == memberStarts && g.spec.PodOfConsumer(int(f.member)) == pod
 	})
 }
 
 // remove cancels the start of a pod, and gives its node capacity to a pending pod of any group.
-func (pp *podPlacement) remove(g *Group, pod int) {
+func (pp *podPlacement) remove(g *group, pod int) {
 	g.cancelPodStart(pod)
-	if next, moved := pp.pools.ReleasePod(g.Now, g.podID(pod)); moved {
+	if next, moved := pp.pools.ReleasePod(g.now, g.podID(pod)); moved {
 		other := pp.groups[next.GroupIndex]
 		other.cancelPodStart(next.PodIndex)
 		other.startPodAt(next.NodeReadyAt, next.PodIndex)
@@ -58,9 +58,9 @@ func (pp *podPlacement) remove(g *Group, pod int) {
 }
 
 // failNode crashes the members of all groups on a failed node and reschedules their pods.
-func (pp *podPlacement) failNode(g *Group, fault int) {
+func (pp *podPlacement) failNode(g *group, fault int) {
 	f := &g.faults[fault]
-	lost, rescheduleAt := pp.pools.LoseNode(g.Now, f)
+	lost, rescheduleAt := pp.pools.LoseNode(g.now, f)
 	if len(lost) == 0 {
 		pp.warn(diag.FaultSkipped.Warningf(
 			"fault %d (line %d) at %s was skipped: %s", fault+1, f.Line, f.At, nodes.NodeFaultSkipReason))
@@ -68,13 +68,13 @@ func (pp *podPlacement) failNode(g *Group, fault int) {
 	for _, m := range lost {
 		other := pp.groups[m.GroupIndex]
 		other.cancelPodStart(m.PodIndex)
-		if pp.pools.HasConnectWorker(g.Now, m.GroupIndex) {
-			other.pods.moveConnectTasks(other, m.PodIndex, g.Now, rescheduleAt)
+		if pp.pools.HasConnectWorker(g.now, m.GroupIndex) {
+			other.pods.moveConnectTasks(other, m.PodIndex, g.now, rescheduleAt)
 			continue
 		}
-		for i := range other.Spec.ConsumersOfPod(m.PodIndex) {
-			if other.Membership.Members[i].Up {
-				other.scheduleEvent(memberEvent{at: g.Now, member: int32(i), kind: memberCrashes, isHostLost: true})
+		for i := range other.spec.ConsumersOfPod(m.PodIndex) {
+			if other.membership.Members[i].Up {
+				other.scheduleEvent(memberEvent{at: g.now, member: int32(i), kind: memberCrashes, isHostLost: true})
 			}
 			other.scheduleEvent(memberEvent{at: rescheduleAt, member: int32(i), kind: memberRescheduled})
 		}
@@ -83,21 +83,21 @@ func (pp *podPlacement) failNode(g *Group, fault int) {
 
 // moveConnectTasks restarts the tasks of a Kafka Connect worker on the surviving workers after its
 // node is lost. The worker's pod still gets a new node, but the tasks do not wait for it.
-func (pp *podPlacement) moveConnectTasks(g *Group, pod int, lostAt, rescheduleAt sim.Time) {
-	for i := range g.Spec.ConsumersOfPod(pod) {
+func (pp *podPlacement) moveConnectTasks(g *group, pod int, lostAt, rescheduleAt sim.Time) {
+	for i := range g.spec.ConsumersOfPod(pod) {
 		g.scheduleFault(&scenario.Fault{Kind: scenario.ConsumerCrash, Duration: scenario.Forever}, int32(i), lostAt)
 	}
 	g.scheduleEvent(memberEvent{at: rescheduleAt, action: func() {
-		if pod < g.Spec.PodCountForConsumers(g.desiredMemberCount()) {
-			pp.pools.SchedulePod(g.Now, g.podID(pod))
+		if pod < g.spec.PodCountForConsumers(g.desiredMemberCount()) {
+			pp.pools.SchedulePod(g.now, g.podID(pod))
 		}
 	}})
 }
 
 // applyNodeEvent applies the node-related part of an event and reports whether the event is fully
 // handled.
-func (pp *podPlacement) applyNodeEvent(g *Group, f *memberEvent) bool {
-	pod := g.Spec.PodOfConsumer(int(f.member))
+func (pp *podPlacement) applyNodeEvent(g *group, f *memberEvent) bool {
+	pod := g.spec.PodOfConsumer(int(f.member))
 	switch f.kind { //nolint:exhaustive // other events do not depend on the member's node
 	case nodeFails:
 		pp.failNode(g, f.faultIndex)
@@ -108,13 +108,13 @@ func (pp *podPlacement) applyNodeEvent(g *Group, f *memberEvent) bool {
 		}
 		return true
 	case memberStarts: // Ignore the start while the member's pod is still waiting for a node.
-		return pp.pools.NodeReadyAt(g.podID(pod)) > g.Now && !pp.pools.HasConnectWorker(g.Now, g.index)
+		return pp.pools.NodeReadyAt(g.podID(pod)) > g.now && !pp.pools.HasConnectWorker(g.now, g.index)
 	}
 	return false
 }
 
 // scheduleZoneOutages schedules the outages of the zones in which the group's pods run.
-func (pp *podPlacement) scheduleZoneOutages(g *Group, spec *scenario.Spec) {
+func (pp *podPlacement) scheduleZoneOutages(g *group, spec *scenario.Spec) {
 	pp.deployment = zones.ForGroup(spec, g.index)
 	for _, o := range pp.deployment.Outages() {
 		g.scheduleEvent(memberEvent{at: sim.Time(o.From), kind: zoneFails, faultIndex: o.FaultIndex})
@@ -123,15 +123,15 @@ func (pp *podPlacement) scheduleZoneOutages(g *Group, spec *scenario.Spec) {
 
 // applyZoneEvent applies the zone-related part of an event and reports whether the event is fully
 // handled.
-func (pp *podPlacement) applyZoneEvent(g *Group, f *memberEvent) bool {
+func (pp *podPlacement) applyZoneEvent(g *group, f *memberEvent) bool {
 	switch f.kind { //nolint:exhaustive // other events do not depend on the member's zone
 	case zoneFails:
 		pp.failZone(g, f.faultIndex)
 		return true
 	case memberStarts: // Postpone the start until the member's zone returns.
-		o := pp.deployment.OutageOf(g.Spec.PodOfConsumer(int(f.member)), g.Now.Sub(0))
+		o := pp.deployment.OutageOf(g.spec.PodOfConsumer(int(f.member)), g.now.Sub(0))
 		if o != nil && o.To != scenario.Forever {
-			g.scheduleEvent(memberEvent{at: sim.Time(o.To).Add(g.Spec.Startup), member: f.member, kind: memberStarts})
+			g.scheduleEvent(memberEvent{at: sim.Time(o.To).Add(g.spec.Startup), member: f.member, kind: memberStarts})
 		}
 		return o != nil
 	}
@@ -140,15 +140,15 @@ func (pp *podPlacement) applyZoneEvent(g *Group, f *memberEvent) bool {
 
 // failZone crashes the members that run in a lost rack, for as long as the rack is down. A Kafka
 // Connect task restarts on a surviving worker instead.
-func (pp *podPlacement) failZone(g *Group, fault int) {
+func (pp *podPlacement) failZone(g *group, fault int) {
 	crash := scenario.Fault{Kind: scenario.ConsumerCrash, Duration: g.faults[fault].Duration}
 	for _, pod := range pp.deployment.PodsLostTo(fault) {
-		if g.Spec.CanReassignConnectTasks() {
-			pp.deployment.PlacePod(pod, g.Now.Sub(0))
+		if g.spec.CanReassignConnectTasks() {
+			pp.deployment.PlacePod(pod, g.now.Sub(0))
 		}
-		for i := range g.Spec.ConsumersOfPod(pod) {
-			if g.Membership.Members[i].Up {
-				g.scheduleFault(&crash, int32(i), g.Now)
+		for i := range g.spec.ConsumersOfPod(pod) {
+			if g.membership.Members[i].Up {
+				g.scheduleFault(&crash, int32(i), g.now)
 			}
 		}
 	}

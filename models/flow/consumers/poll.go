@@ -14,13 +14,13 @@ import (
 // arrived for it. Records that arrive during a time slice are available at its start. A member that
 // clears its backlog by the end of a slice has caught up and processes the remaining records as
 // they arrive.
-func (g *Group) advanceMember(i int32, next sim.Time, slice time.Duration) (arrived float64) {
-	m, c := &g.Members[i], &g.Membership.Members[i]
+func (g *group) advanceMember(i int32, next sim.Time, slice time.Duration) (arrived float64) {
+	m, c := &g.members[i], &g.membership.Members[i]
 	if g.drawn.isReceivedBy(m) {
 		g.drawn.advanceMember(g, i, next)
 		return g.recordsArrivingFor(m)
 	}
-	rate, arrivedUntil := g.recordsArrivingFor(m)/float64(next.Sub(g.Now)), g.Now
+	rate, arrivedUntil := g.recordsArrivingFor(m)/float64(next.Sub(g.now)), g.now
 	addArrivals := func(until sim.Time) {
 		amount := rate * float64(until.Sub(arrivedUntil))
 		m.brokerBacklog.Add(backlog.Range{Count: amount, From: arrivedUntil, To: until, Partition: backlog.AllPartitions})
@@ -30,12 +30,12 @@ func (g *Group) advanceMember(i int32, next sim.Time, slice time.Duration) (arri
 		addArrivals(next)
 		return arrived
 	}
-	for at := g.Now; at < next; {
+	for at := g.now; at < next; {
 		if at >= arrivedUntil {
-			if at == arrivedUntil && at > g.Now && m.pollRecordCount == 0 && m.queuedRecords() <= backlog.Epsilon {
+			if at == arrivedUntil && at > g.now && m.pollRecordCount == 0 && m.queuedRecords() <= backlog.Epsilon {
 				return arrived
 			}
-			addArrivals(min(next, at.Add(slice-at.Sub(g.Now)%slice)))
+			addArrivals(min(next, at.Add(slice-at.Sub(g.now)%slice)))
 		}
 		if m.pollRecordCount == 0 && !g.tryPoll(i, at, next) {
 			at = arrivedUntil
@@ -52,27 +52,27 @@ func (g *Group) advanceMember(i int32, next sim.Time, slice time.Duration) (arri
 }
 
 // tryPoll starts a member's next poll in the step that ends at next, and reports whether it got records.
-func (g *Group) tryPoll(i int32, at, next sim.Time) bool {
-	m := &g.Members[i]
+func (g *group) tryPoll(i int32, at, next sim.Time) bool {
+	m := &g.members[i]
 	if m.queuedRecords() >= g.maxPollRecords() {
 		m.batchCallEndsAt = min(m.batchCallEndsAt, at)
-	} else if g.uneven.awaitsFlushes() && m.batchCallEndsAt > g.Now+(next-g.Now)/2 {
+	} else if g.uneven.awaitsFlushes() && m.batchCallEndsAt > g.now+(next-g.now)/2 {
 		// Flushes are delivered when a step ends. A call that is open for most of the step receives them.
 		return false
 	}
-	return !g.Membership.Members[i].Leaving && at >= max(m.busy.To, m.commitReturnsAt) && g.canPoll(m) &&
+	return !g.membership.Members[i].Leaving && at >= max(m.busy.To, m.commitReturnsAt) && g.canPoll(m) &&
 		g.startPoll(i, at, g.pollsToCombine(i, next.Sub(at)))
 }
 
 // endPoll ends a member's poll, and reports whether the next one may start in the same step. It may not
 // if the client has a part of a rebalance to do first.
-func (g *Group) endPoll(i int32) bool {
+func (g *group) endPoll(i int32) bool {
 	g.retries.seekToFailedRecord(g, i)
 	g.finishPoll(i)
-	if m := &g.Members[i]; g.usesBatchCalls() && g.uneven.awaitsFlushes() {
+	if m := &g.members[i]; g.usesBatchCalls() && g.uneven.awaitsFlushes() {
 		m.batchCallEndsAt = m.pollEnd.Add(scenario.BatchCallTimeout)
 	}
-	return g.Members[i].busy.To == 0 || !g.Membership.AwaitsPoll(i)
+	return g.members[i].busy.To == 0 || !g.membership.AwaitsPoll(i)
 }
 
 // minPollsToCombine is the number of consecutive polls from which the flow model always simulates
@@ -83,9 +83,9 @@ const minPollsToCombine = 8
 // pollsToCombine returns how many consecutive polls to simulate as one large poll. If the polls are
 // similar or numerous, the result is about the number of polls that the member completes in the
 // time left. Otherwise it is 1.
-func (g *Group) pollsToCombine(member int32, left time.Duration) float64 {
-	m := &g.Members[member]
-	if g.isHung(member) || g.drawn.isPerRecord && g.Spec.Processing.Time >= minLongPoll {
+func (g *group) pollsToCombine(member int32, left time.Duration) float64 {
+	m := &g.members[member]
+	if g.isHung(member) || g.drawn.isPerRecord && g.spec.Processing.Time >= minLongPoll {
 		return 1
 	}
 	n := math.Floor(min(g.maxThroughput(m)*left.Seconds(), m.queuedRecords()) / g.maxPollRecords())
@@ -100,27 +100,27 @@ func (g *Group) pollsToCombine(member int32, left time.Duration) float64 {
 
 // hasUniformBacklog reports whether the member's backlog is spread over all of its partitions, with
 // no separate backlog for any one partition.
-func (m *Member) hasUniformBacklog() bool {
+func (m *member) hasUniformBacklog() bool {
 	return backlog.CoversAllPartitions(m.currentPollRecords) && backlog.CoversAllPartitions(m.fetchBuffer.Ranges()) &&
 		backlog.CoversAllPartitions(m.brokerBacklog.Ranges())
 }
 
 // queuedRecords returns the number of records that wait for the member, excluding its current poll.
-func (m *Member) queuedRecords() float64 {
+func (m *member) queuedRecords() float64 {
 	return m.brokerBacklog.Count() + m.fetchBuffer.Count()
 }
 
 // unprocessedRecords returns the number of records that wait for the member, including its current
 // poll.
-func (m *Member) unprocessedRecords() float64 {
+func (m *member) unprocessedRecords() float64 {
 	return m.queuedRecords() + max(0, m.pollRecordCount-m.revokedRecordCount)
 }
 
 // startPoll gives a member the records in its client's buffer and reports whether there were any.
 // It also refills the buffer, because both the Java and the franz-go client fetch again as soon as
 // the application has taken a broker's records.
-func (g *Group) startPoll(member int32, at sim.Time, polls float64) bool {
-	m, limit := &g.Members[member], g.fetchLimits.limitPoll(g, member, polls*g.maxPollRecords())
+func (g *group) startPoll(member int32, at sim.Time, polls float64) bool {
+	m, limit := &g.members[member], g.fetchLimits.limitPoll(g, member, polls*g.maxPollRecords())
 	limit = g.retries.limitPollToNextFailure(g, member, limit)
 	polls = math.Ceil(limit / g.maxPollRecords())
 	wasEmpty := m.fetchBuffer.Count() <= backlog.Epsilon
@@ -133,7 +133,7 @@ func (g *Group) startPoll(member int32, at sim.Time, polls float64) bool {
 		// and processes the first response at once.
 		others := m.brokerBacklog.KeepFirstPartition()
 		if p := m.brokerBacklog.Ranges()[0].Partition; p != backlog.AllPartitions {
-			g.Partitions[p].fetchesToSkip = 0
+			g.partitions[p].fetchesToSkip = 0
 		}
 		g.refillBuffer(m, at, 0)
 		for _, l := range others {
@@ -165,27 +165,27 @@ func (g *Group) startPoll(member int32, at sim.Time, polls float64) bool {
 		g.noteTimeBetweenPolls(m)
 	}
 	if g.retries.extendPoll(g, member) {
-		g.Metrics.recordPoll(g, m, at)
-		g.Merger.forwardPoll(g, member)
+		g.metrics.recordPoll(g, m, at)
+		g.merger.forwardPoll(g, member)
 	}
 	return true
 }
 
 // usesBatchCalls reports whether the group's polls are librdkafka calls for several records. They collect the
 // responses of all brokers.
-func (g *Group) usesBatchCalls() bool {
+func (g *group) usesBatchCalls() bool {
 	return g.rules.WaitsForFullBatch && g.maxPollRecords() > 1
 }
 
 // awaitFullBatch delays the next poll of a waiting member that has just received a backlog. A batch call
 // of librdkafka returns only when it is full or times out (waitForFullBatch in models/batch).
-func (g *Group) awaitFullBatch(m *Member) {
+func (g *group) awaitFullBatch(m *member) {
 	switch {
 	case !g.usesBatchCalls() || m.pollRecordCount > 0:
 	case m.queuedRecords() >= g.maxPollRecords():
 		m.batchCallEndsAt = 0
-	case m.batchCallEndsAt <= g.Now:
-		m.batchCallEndsAt = g.Now.Add(timespan.Scale(scenario.BatchCallTimeout, g.random.Float64()))
+	case m.batchCallEndsAt <= g.now:
+		m.batchCallEndsAt = g.now.Add(timespan.Scale(scenario.BatchCallTimeout, g.random.Float64()))
 	}
 }
 
@@ -197,8 +197,8 @@ const maxSkippedFetches = 2
 
 // includeInFetch reports whether the next fetch includes a partition. If not, it counts the fetch
 // as skipped. librdkafka omits no partition, because it fetches while it buffers data.
-func (g *Group) includeInFetch(p int32) bool {
-	x := &g.Partitions[p]
+func (g *group) includeInFetch(p int32) bool {
+	x := &g.partitions[p]
 	if x.fetchesToSkip == 0 || g.rules.Prefetches {
 		return true
 	}
@@ -208,35 +208,35 @@ func (g *Group) includeInFetch(p int32) bool {
 
 // refillBuffer fetches up to max.partition.fetch.bytes from each partition, or more if that is
 // needed to get the given number of records.
-func (g *Group) refillBuffer(m *Member, at sim.Time, records float64) {
+func (g *group) refillBuffer(m *member, at sim.Time, records float64) {
 	if g.isCutOffFromSource() {
 		return
 	}
 	partitions := 0.0
-	for k := range g.Streams {
-		partitions += m.recordFractionByStream[k] * float64(g.growth.createdPartitionCountOf(&g.Streams[k]))
+	for k := range g.streams {
+		partitions += m.recordFractionByStream[k] * float64(g.growth.createdPartitionCountOf(&g.streams[k]))
 	}
 	partitions = max(1, partitions)
 	var read func(backlog.Range, float64) (first, rest backlog.Range)
 	if g.compacted != nil {
 		read = func(l backlog.Range, count float64) (first, rest backlog.Range) { return g.compacted.read(l, m, count) }
 	}
-	m.brokerBacklog.FetchInto(max(1, float64(g.Spec.Config.PartitionFetchMax)/g.meanRecordBytes, records/partitions),
+	m.brokerBacklog.FetchInto(max(1, float64(g.spec.Config.PartitionFetchMax)/g.meanRecordBytes, records/partitions),
 		partitions, &m.fetchBuffer, g.includeInFetch, read)
 	for _, l := range m.fetchBuffer.Ranges() {
 		if l.Partition == backlog.AllPartitions {
 			continue
 		}
-		g.Metrics.endRebalancePause(&g.Partitions[l.Partition], at)
+		g.metrics.endRebalancePause(&g.partitions[l.Partition], at)
 	}
 }
 
 // finishPoll completes the member's current poll and commits if a commit is due. A member that has
 // exceeded max.poll.interval.ms has left the group, so only its earlier background commits count.
-func (g *Group) finishPoll(member int32) {
-	m := &g.Members[member]
+func (g *group) finishPoll(member int32) {
+	m := &g.members[member]
 	m.uncommittedRecords += max(0, m.pollRecordCount-m.revokedRecordCount)
-	commitBy, canCommit := m.pollEnd, g.Membership.CanCommit(member)
+	commitBy, canCommit := m.pollEnd, g.membership.CanCommit(member)
 	if missed := g.missedPollTime(m); missed != 0 {
 		commitBy, canCommit = missed, g.commitsInBackground()
 	}
@@ -257,7 +257,7 @@ func (g *Group) finishPoll(member int32) {
 
 // commit makes a lagging member's periodic commits up to the given time, and returns when the last
 // one was due.
-func (g *Group) commit(m *Member, until sim.Time) (due sim.Time) {
+func (g *group) commit(m *member, until sim.Time) (due sim.Time) {
 	interval := g.commitInterval()
 	due = m.nextCommitAt.Add(until.Sub(m.nextCommitAt).Truncate(interval))
 	m.uncommittedRecords, m.nextCommitAt = 0, due.Add(interval)
@@ -268,9 +268,9 @@ func (g *Group) commit(m *Member, until sim.Time) (due sim.Time) {
 // rememberUncommittedPoll keeps the partitions and creation times of a long poll that is not committed.
 // They can be much older than the last commit, and count as lag again if the poll is redelivered.
 // Windows track the event times of replays themselves (laggingReplay).
-func (g *Group) rememberUncommittedPoll(m *Member) {
+func (g *group) rememberUncommittedPoll(m *member) {
 	if m.pollEnd.Sub(m.pollStart) < minLongPoll || m.uncommittedRecords <= 0 || g.state != nil ||
-		g.Metrics.replayedRecords != nil {
+		g.metrics.replayedRecords != nil {
 		return
 	}
 	for _, l := range m.currentPollRecords {

@@ -29,13 +29,13 @@ func (st *Stage) prepareGroup(index int) error {
 }
 
 // attachFeatures gives the features that depend on other stages their inputs.
-func (st *Stage) attachFeatures(g *Group) (err error) {
+func (st *Stage) attachFeatures(g *group) (err error) {
 	if st.newObserver != nil {
-		g.Metrics.observer = st.newObserver(g.index, newView(g))
+		g.metrics.observer = st.newObserver(g.index, newView(g))
 	}
-	g.PeriodsWithoutFetches = st.Faults.PeriodsWithoutFetches(g.index)
+	g.periodsWithoutFetches = st.Faults.PeriodsWithoutFetches(g.index)
 	g.pods = podPlacement{pools: st.nodePools, groups: st.groups, warn: st.Warn}
-	g.ColdReads = st.newColdReader(g.Spec.Cluster)
+	g.coldReads = st.newColdReader(g.spec.Cluster)
 	g.fetchLimits = fetchLimiter{limits: st.fetchLimitsOf(g.index)}
 	g.quota = st.newQuota(g)
 	g.transactions = st.newOpenTransactions(g)
@@ -48,33 +48,33 @@ func (st *Stage) attachFeatures(g *Group) (err error) {
 }
 
 // scheduleLogChanges schedules what changes the group's logs, or its position in them.
-func (st *Stage) scheduleLogChanges(g *Group) {
+func (st *Stage) scheduleLogChanges(g *group) {
 	st.scheduleRetentionChanges(g)
 	st.prepareRemoteReads(g)
 	st.scheduleGroupSwitches(g)
 }
 
 // scheduleObservations schedules the measurements of the group's backlog that other stages need.
-func (st *Stage) scheduleObservations(g *Group) {
+func (st *Stage) scheduleObservations(g *group) {
 	st.observeRecovery(g)
 	st.observeTruncations(g)
 }
 
 // collectReadOutages adds the outages that depend on the group's own settings to those of the earlier stages,
 // and puts them all on its timeline.
-func (st *Stage) collectReadOutages(g *Group) {
+func (st *Stage) collectReadOutages(g *group) {
 	st.omitCrashedRecordsFromOutages(g)
 	st.applyForwardingBackpressure(g.index)
 	st.blockOnOpenTransactions(g.index)
 	st.blockOnSilentCoordinator(g)
 	st.prepareShareGroup(g)
 	st.Effects.SortReadOutages(g.index)
-	g.Timeline.ReadOutages = st.Effects.ReadOutagesOf(g.index)
+	g.timeline.readOutages = st.Effects.ReadOutagesOf(g.index)
 }
 
 // scheduleFaults schedules the faults of the members, and the effects of broker and network faults on them.
-func (st *Stage) scheduleFaults(g *Group) {
-	g.Membership.SessionEnd = st.Incidents.SessionEnd
+func (st *Stage) scheduleFaults(g *group) {
+	g.membership.SessionEnd = st.Incidents.SessionEnd
 	g.scheduleMemberFaults(st.Spec)
 	st.scheduleBlockedCommits(g)
 	st.scheduleReleases(g)
@@ -83,16 +83,16 @@ func (st *Stage) scheduleFaults(g *Group) {
 	st.scheduleReplicaStalls(g)
 	st.scheduleStaleMetadata(g)
 	st.scheduleClusterOutages(g)
-	if neverReads(st.Spec, g.Spec) {
+	if neverReads(st.Spec, g.spec) {
 		g.blockForever()
 	}
 }
 
 // blockForever blocks all partitions of a group for the whole run.
-func (g *Group) blockForever() {
-	for p := range g.Partitions {
+func (g *group) blockForever() {
+	for p := range g.partitions {
 		g.blockPartition(&effects.ReadOutage{Partition: int32(p)})
-		g.Partitions[p].consumableAt = sim.Never
+		g.partitions[p].consumableAt = sim.Never
 	}
 }
 

@@ -49,11 +49,11 @@ func newProcessingCost(group *scenario.Group, cluster *scenario.Cluster, oneWayD
 }
 
 // secondsPerRecord returns the time that a member currently needs for one record.
-func (g *Group) secondsPerRecord(m *Member) float64 {
+func (g *group) secondsPerRecord(m *member) float64 {
 	return g.secondsPerRecordWithServiceWait(m, g.processingCost.serviceWaitSecondsPerRecord)
 }
 
-func (g *Group) secondsPerRecordWithServiceWait(m *Member, serviceWaitSeconds float64) float64 {
+func (g *group) secondsPerRecordWithServiceWait(m *member, serviceWaitSeconds float64) float64 {
 	c, starved := &g.processingCost, 0.0
 	if m.isLagging && g.rules.Prefetches {
 		starved = g.starvedSecondsPerRecord(m)
@@ -65,25 +65,25 @@ func (g *Group) secondsPerRecordWithServiceWait(m *Member, serviceWaitSeconds fl
 }
 
 // maxThroughput returns how many records per second a member can process.
-func (g *Group) maxThroughput(m *Member) float64 {
+func (g *group) maxThroughput(m *member) float64 {
 	return 1 / (g.secondsPerRecord(m) + g.processingCost.commitSecondsPerRecord)
 }
 
 // usualThroughput returns the maxThroughput of a member that no fault or limit slows down.
-func (g *Group) usualThroughput() float64 { return g.maxThroughput(&Member{slowdownFactor: 1}) }
+func (g *group) usualThroughput() float64 { return g.maxThroughput(&member{slowdownFactor: 1}) }
 
 // maxPollRecords returns the maximum number of records in one poll.
-func (g *Group) maxPollRecords() float64 { return g.processingCost.maxPollRecords }
+func (g *group) maxPollRecords() float64 { return g.processingCost.maxPollRecords }
 
 // commitLatency returns how long a member waits to commit a poll.
-func (g *Group) commitLatency() time.Duration { return g.processingCost.commitLatency }
+func (g *group) commitLatency() time.Duration { return g.processingCost.commitLatency }
 
 // processingTime returns how long a member needs for the given number of records, starting at the
 // given time. A slow_downstream fault that starts or ends in the meantime changes the speed of the
 // remaining work.
-func (g *Group) processingTime(m *Member, at sim.Time, records float64) time.Duration {
+func (g *group) processingTime(m *member, at sim.Time, records float64) time.Duration {
 	took := g.processingTimeAtCurrentSpeed(m, at, records)
-	worker := Member{
+	worker := member{
 		slowdownFactor: m.slowdownFactor, diskSecondsPerRecord: m.diskSecondsPerRecord,
 		throttleSecondsPerRecord: m.throttleSecondsPerRecord,
 	}
@@ -99,9 +99,9 @@ func (g *Group) processingTime(m *Member, at sim.Time, records float64) time.Dur
 
 // applySpeedChange applies an event to worker if it starts or ends a slowdown of member m, and reports
 // whether it does.
-func (g *Group) applySpeedChange(f *memberEvent, m, worker *Member) bool {
+func (g *group) applySpeedChange(f *memberEvent, m, worker *member) bool {
 	switch {
-	case f.kind != memberSlowdownStarts && f.kind != memberSlowdownEnds || &g.Members[f.member] != m:
+	case f.kind != memberSlowdownStarts && f.kind != memberSlowdownEnds || &g.members[f.member] != m:
 		return false
 	case f.kind == memberSlowdownStarts:
 		worker.slowdownFactor *= f.slowdownFactor
@@ -113,7 +113,7 @@ func (g *Group) applySpeedChange(f *memberEvent, m, worker *Member) bool {
 
 // processingTimeAtCurrentSpeed is like processingTime but ignores future slow_downstream faults. It
 // does account for changes in service latency.
-func (g *Group) processingTimeAtCurrentSpeed(m *Member, at sim.Time, records float64) time.Duration {
+func (g *group) processingTimeAtCurrentSpeed(m *member, at sim.Time, records float64) time.Duration {
 	perRecord, from := g.secondsPerRecord(m), at
 	for i := 1; i < len(g.services.latencies); i++ {
 		next := &g.services.latencies[i]
@@ -128,7 +128,7 @@ func (g *Group) processingTimeAtCurrentSpeed(m *Member, at sim.Time, records flo
 }
 
 // pollTime returns how long a member needs for the records of a poll that it begins at the given time.
-func (g *Group) pollTime(m *Member, at sim.Time, records float64) time.Duration {
+func (g *group) pollTime(m *member, at sim.Time, records float64) time.Duration {
 	isLimitedByFetches := m.diskSecondsPerRecord > 0 || m.throttleSecondsPerRecord > 0
 	if g.drawn.isPerRecord && records > backlog.Epsilon && records <= maxDrawnPollRecords && !isLimitedByFetches {
 		return g.drawn.drawPollTime(g, m, at, records)

@@ -14,13 +14,13 @@ import (
 // omitCrashedRecordsFromOutages keeps the records that producers lose during a write stall from
 // reaching a group afterwards. It treats them as the oldest of the waiting records, like those that
 // expire.
-func (st *Stage) omitCrashedRecordsFromOutages(g *Group) {
+func (st *Stage) omitCrashedRecordsFromOutages(g *group) {
 	if st.Faults.CrashesByProducer() == nil {
 		return
 	}
 	st.Effects.AmendReadOutages(g.index, func(x effects.ReadOutage) effects.ReadOutage {
-		start, p := max(x.From, x.ProducerExpiryCutoff), &g.Partitions[x.Partition]
-		streams, lost := st.StreamIndexesByTopic[g.Spec.Topics[p.TopicIndex]], 0.0
+		start, p := max(x.From, x.ProducerExpiryCutoff), &g.partitions[x.Partition]
+		streams, lost := st.StreamIndexesByTopic[g.spec.Topics[p.topicIndex]], 0.0
 		for _, i := range streams {
 			s := &st.Streams[i]
 			// Without acks=all, the records are already in the log.
@@ -30,7 +30,7 @@ func (st *Stage) omitCrashedRecordsFromOutages(g *Group) {
 			records := st.recordsCrashedDuring(s, timespan.Span{From: start, To: x.RecordsVisibleAt})
 			if lost += records; x.WaitsForFollower {
 				inFlight := producers.AppendedRequestsPerConnection * st.Spec.Producers[s.ProducerIndex].Instances
-				x.AppendedRecords += min(float64(inFlight), records*s.RecordFractionOfPartition(p.PartitionNumber))
+				x.AppendedRecords += min(float64(inFlight), records*s.RecordFractionOfPartition(p.partitionNumber))
 			}
 		}
 		if lost > 0 {

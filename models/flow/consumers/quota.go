@@ -42,13 +42,13 @@ func (q *consumerQuota) addThrottledTime(d time.Duration) { q.throttledTime += d
 
 // isExceededBefore reports whether the arrival rate may exceed the quota before end.
 // g.arrivalsByStream must hold the peak rates up to that time.
-func (q *consumerQuota) isExceededBefore(g *Group, end sim.Time) bool {
-	rate, _ := q.maxRate(g.Now, end)
+func (q *consumerQuota) isExceededBefore(g *group, end sim.Time) bool {
+	rate, _ := q.maxRate(g.now, end)
 	return g.totalArrivingRecords() > rate
 }
 
 // totalArrivingRecords returns the number of records that arrive for all members in the current step.
-func (g *Group) totalArrivingRecords() float64 {
+func (g *group) totalArrivingRecords() float64 {
 	sum := 0.0
 	for k, n := range g.arrivalsByStream {
 		sum += g.readableFractionByStream[k] * n
@@ -57,15 +57,15 @@ func (g *Group) totalArrivingRecords() float64 {
 }
 
 // beginStep sets the throttle of each lagging member for the next step.
-func (q *consumerQuota) beginStep(g *Group, next sim.Time) {
-	maxRate, isQuota := q.maxRate(g.Now, next)
+func (q *consumerQuota) beginStep(g *group, next sim.Time) {
+	maxRate, isQuota := q.maxRate(g.now, next)
 	if q.isStepLimited = !math.IsInf(maxRate, 1); !q.isStepLimited {
 		return
 	}
-	seconds := next.Sub(g.Now).Seconds()
+	seconds := next.Sub(g.now).Seconds()
 	if g.totalArrivingRecords() > maxRate*seconds {
-		for i := range g.Members {
-			if g.recordsArrivingFor(&g.Members[i]) > 0 {
+		for i := range g.members {
+			if g.recordsArrivingFor(&g.members[i]) > 0 {
 				g.markLagging(int32(i))
 			}
 		}
@@ -75,17 +75,17 @@ func (q *consumerQuota) beginStep(g *Group, next sim.Time) {
 		window = q.allowance.BurstWindow()
 	}
 	// No member lagged before this step, so derive the burst credit from recent arrivals.
-	if q.lastLaggingStepEnd < g.Now || g.Now == 0 {
+	if q.lastLaggingStepEnd < g.now || g.now == 0 {
 		q.burstCreditRecords = window.Seconds() * maxRate
-		for k := range g.Streams {
-			recent := g.Streams[k].UnabortedRecordsBetween(max(0, g.Now.Add(-window)), g.Now)
+		for k := range g.streams {
+			recent := g.streams[k].unabortedRecordsBetween(max(0, g.now.Add(-window)), g.now)
 			q.burstCreditRecords = max(0, q.burstCreditRecords-g.readableFractionByStream[k]*recent)
 		}
 	}
 	weights := 0.0
 	q.stepBudgetRecords, q.backlogAtStepStart = maxRate*seconds-g.totalArrivingRecords(), 0
-	for _, i := range g.LaggingMembers {
-		m := &g.Members[i]
+	for _, i := range g.laggingMembers {
+		m := &g.members[i]
 		q.stepBudgetRecords += g.recordsArrivingFor(m)
 		q.backlogAtStepStart += m.queuedRecords()
 		weights += m.totalStreamShare()
@@ -93,38 +93,38 @@ func (q *consumerQuota) beginStep(g *Group, next sim.Time) {
 	// A member fetches a whole poll at once, which may overdraw the quota, but processes it over
 	// many steps. The overdraft is therefore repaid gradually.
 	rate := max(q.stepBudgetRecords/seconds+q.burstCreditRecords/max(seconds, 1), q.stepBudgetRecords/seconds/2,
-		maxRate/float64(len(g.Members)+1))
+		maxRate/float64(len(g.members)+1))
 	throttled := false
-	for _, i := range g.LaggingMembers {
-		if m := &g.Members[i]; m.totalStreamShare() > 0 {
+	for _, i := range g.laggingMembers {
+		if m := &g.members[i]; m.totalStreamShare() > 0 {
 			unthrottled := g.secondsPerRecord(m)
 			m.throttleSecondsPerRecord = weights / m.totalStreamShare() / rate
 			throttled = throttled || m.throttleSecondsPerRecord > unthrottled
 		} else if q.linkLimits != nil { // All its partitions are blocked, but its backlog must still cross the link.
-			m.throttleSecondsPerRecord = float64(g.Spec.MaxMembers()) / maxRate
+			m.throttleSecondsPerRecord = float64(g.spec.MaxMembers()) / maxRate
 		}
 	}
 	q.burstCreditRecords = min(q.burstCreditRecords, max(window.Seconds()*maxRate, q.linkCreditRecords(g)))
 	if throttled && isQuota {
-		q.addThrottledTime(next.Sub(g.Now))
+		q.addThrottledTime(next.Sub(g.now))
 	}
 }
 
 // endStep charges the records that lagging members fetched in a step to the quota.
-func (q *consumerQuota) endStep(g *Group, next sim.Time) {
-	if !q.isStepLimited || len(g.LaggingMembers) == 0 {
+func (q *consumerQuota) endStep(g *group, next sim.Time) {
+	if !q.isStepLimited || len(g.laggingMembers) == 0 {
 		return
 	}
 	q.burstCreditRecords, q.lastLaggingStepEnd = q.burstCreditRecords+q.stepBudgetRecords-q.backlogAtStepStart, next
-	for _, i := range g.LaggingMembers {
-		m := &g.Members[i]
+	for _, i := range g.laggingMembers {
+		m := &g.members[i]
 		q.burstCreditRecords, m.throttleSecondsPerRecord = q.burstCreditRecords+m.queuedRecords()-g.recordsArrivingFor(m), 0
 	}
 }
 
 // totalStreamShare returns the sum of the fractions of all record streams that the member receives.
 // The sum is proportional to its number of partitions.
-func (m *Member) totalStreamShare() float64 {
+func (m *member) totalStreamShare() float64 {
 	sum := 0.0
 	for _, w := range m.recordFractionByStream {
 		sum += w
@@ -134,9 +134,9 @@ func (m *Member) totalStreamShare() float64 {
 
 // linkCreditRecords returns how much unused throughput a group keeps from one step to the next: one
 // poll per lagging member if it uses a link. Otherwise steps without a new poll would leave the link idle.
-func (q *consumerQuota) linkCreditRecords(g *Group) float64 {
+func (q *consumerQuota) linkCreditRecords(g *group) float64 {
 	if q.linkLimits == nil || g.isCutOffFromSource() {
 		return 0
 	}
-	return g.maxPollRecords() * float64(len(g.LaggingMembers))
+	return g.maxPollRecords() * float64(len(g.laggingMembers))
 }

@@ -13,12 +13,12 @@ import (
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
-// A RandomQueue measures the lag and latency that random arrivals cause while a group keeps up on average. The peak
+// A randomQueue measures the lag and latency that random arrivals cause while a group keeps up on average. The peak
 // of that lag differs between runs and grows with their length, so it cannot come from the short sample
 // that all runs share (impact.GroupBaseline). The queue covers the periods that the group skips as
 // lag-free, and adds nothing to the group's backlog. It shares its sources and its random stream with the group's
 // drawnArrivals, so it does change which arrivals those draw later. Each load level gets a limited number of records.
-type RandomQueue struct {
+type randomQueue struct {
 	sources         []arrivalSource // one per consumed stream; nil if the sample provides the lag
 	maxLevelRecords int
 	levels          []drawnLag // indexed like the buckets of a baseline.LoadHistogram
@@ -55,24 +55,24 @@ const (
 	minQueueCoverage = 10
 )
 
-// prepare gives a group a RandomQueue, unless it is autoscaled, its members also wait for
+// prepare gives a group a randomQueue, unless it is autoscaled, its members also wait for
 // fetches or transactions, or it has too many records.
-func (q *RandomQueue) prepare(g *Group, sources []arrivalSource, peakWait time.Duration) {
-	c, records := &g.Spec.Config, maxQueueWork/(len(g.Members)+len(g.Partitions))
-	hasTransactions := g.Spec.Delivery == scenario.ExactlyOnce ||
-		c.ReadCommitted && slices.ContainsFunc(g.Streams, func(s ConsumedStream) bool { return s.Config.Transactional })
+func (q *randomQueue) prepare(g *group, sources []arrivalSource, peakWait time.Duration) {
+	c, records := &g.spec.Config, maxQueueWork/(len(g.members)+len(g.partitions))
+	hasTransactions := g.spec.Delivery == scenario.ExactlyOnce ||
+		c.ReadCommitted && slices.ContainsFunc(g.streams, func(s consumedStream) bool { return s.Config.Transactional })
 	if g.autoscaler != nil || c.FetchMinBytes > 1 || hasTransactions ||
 		g.typicalRate()*peakWait.Seconds()*minQueueCoverage > float64(records) {
 		return
 	}
-	*q = RandomQueue{
+	*q = randomQueue{
 		sources: sources, maxLevelRecords: records,
-		waitingByPartition: make([][]sim.Time, len(g.Partitions)), members: make([]queueMember, len(g.Members)),
+		waitingByPartition: make([][]sim.Time, len(g.partitions)), members: make([]queueMember, len(g.members)),
 	}
 }
 
 // draw simulates a lag-free period at the given load level.
-func (q *RandomQueue) draw(g *Group, period timespan.Span, level int) {
+func (q *randomQueue) draw(g *group, period timespan.Span, level int) {
 	if q.sources == nil {
 		return
 	}
@@ -90,7 +90,7 @@ func (q *RandomQueue) draw(g *Group, period timespan.Span, level int) {
 	q.resume(g, period.From)
 	q.arrivals = q.arrivals[:0]
 	for k := range q.sources {
-		records := g.Streams[k].UnabortedRecordsBetween(period.From, period.To)
+		records := g.streams[k].unabortedRecordsBetween(period.From, period.To)
 		g.drawn.drawRecords(g, &q.sources[k], k, period, records, func(l backlog.Range) { q.arrivals = append(q.arrivals, l) })
 	}
 	slices.SortStableFunc(q.arrivals, func(a, b backlog.Range) int { return int(a.From - b.From) })
@@ -105,7 +105,7 @@ func (q *RandomQueue) draw(g *Group, period timespan.Span, level int) {
 
 // resume copies the group's assignment. It also empties the queue if the group has simulated
 // a backlog of its own in the meantime.
-func (q *RandomQueue) resume(g *Group, at sim.Time) {
+func (q *randomQueue) resume(g *group, at sim.Time) {
 	if q.now != at {
 		clear(q.waitingByPartition)
 		clear(q.members)
@@ -113,12 +113,12 @@ func (q *RandomQueue) resume(g *Group, at sim.Time) {
 	}
 	for i := range q.members {
 		m := &q.members[i]
-		if m.partitions = m.partitions[:0]; g.Share != nil {
-			m.partitions = append(m.partitions, g.Share.partitionsInUse(int32(i))...)
+		if m.partitions = m.partitions[:0]; g.share != nil {
+			m.partitions = append(m.partitions, g.share.partitionsInUse(int32(i))...)
 		}
 	}
-	for p := 0; g.Share == nil && p < len(g.Partitions); p++ {
-		if owner := g.Partitions[p].OwnerIndex; owner != noOwner {
+	for p := 0; g.share == nil && p < len(g.partitions); p++ {
+		if owner := g.partitions[p].ownerIndex; owner != noOwner {
 			q.members[owner].partitions = append(q.members[owner].partitions, int32(p))
 		}
 	}
@@ -126,7 +126,7 @@ func (q *RandomQueue) resume(g *Group, at sim.Time) {
 
 // advance runs the members' polls until the given time, and records the lag. As in the batch
 // model, a record lags until its poll ends.
-func (q *RandomQueue) advance(g *Group, until sim.Time, lag *drawnLag) {
+func (q *randomQueue) advance(g *group, until sim.Time, lag *drawnLag) {
 	for q.now < until {
 		next, oldest := until, sim.Never
 		for i := range q.members {
@@ -151,7 +151,7 @@ func (q *RandomQueue) advance(g *Group, until sim.Time, lag *drawnLag) {
 }
 
 // poll ends a member's poll, and starts the next one if records are available.
-func (q *RandomQueue) poll(g *Group, member int, lag *drawnLag) {
+func (q *randomQueue) poll(g *group, member int, lag *drawnLag) {
 	m := &q.members[member]
 	q.recordCount -= m.polledCount
 	m.fetched = m.fetched[m.polledCount:]
@@ -161,7 +161,7 @@ func (q *RandomQueue) poll(g *Group, member int, lag *drawnLag) {
 	}
 	if m.polledCount = min(available, int(g.maxPollRecords())); m.polledCount > 0 {
 		m.oldest = slices.Min(m.fetched)
-		m.pollEnd = q.now.Add(g.drawn.drawPollTime(g, &g.Members[member], q.now, float64(m.polledCount)))
+		m.pollEnd = q.now.Add(g.drawn.drawPollTime(g, &g.members[member], q.now, float64(m.polledCount)))
 		rounds := func(records int) float64 { return math.Ceil(float64(records) / g.processingCost.threadCount) }
 		for k, createdAt := range m.fetched[:m.polledCount] { // Latency ends with the record, not with its poll.
 			processedAt := q.now.Add(timespan.Scale(m.pollEnd.Sub(q.now), rounds(k+1)/rounds(m.polledCount)))
@@ -172,17 +172,17 @@ func (q *RandomQueue) poll(g *Group, member int, lag *drawnLag) {
 
 // fetch fills a member's buffer, and returns the number of records that its next poll can
 // get. A share consumer acquires up to max.poll.records from each broker, and starts with the first response.
-func (q *RandomQueue) fetch(g *Group, m *queueMember) (available int) {
+func (q *randomQueue) fetch(g *group, m *queueMember) (available int) {
 	fetches, limit := len(m.partitions), math.MaxInt
-	if g.Share != nil {
-		fetches, limit = g.Share.concurrentFetches(), int(g.maxPollRecords())
+	if g.share != nil {
+		fetches, limit = g.share.concurrentFetches(), int(g.maxPollRecords())
 	}
 	for k := 0; k < len(m.partitions) && fetches > 0; k++ {
 		m.nextPartition = (m.nextPartition + 1) % len(m.partitions)
 		waiting := &q.waitingByPartition[m.partitions[m.nextPartition]]
 		if n := min(len(*waiting), limit); n > 0 {
 			m.fetched, *waiting, fetches = append(m.fetched, (*waiting)[:n]...), (*waiting)[n:], fetches-1
-			if available == 0 || g.Share == nil {
+			if available == 0 || g.share == nil {
 				available += n
 			}
 		}
@@ -190,8 +190,8 @@ func (q *RandomQueue) fetch(g *Group, m *queueMember) (available int) {
 	return available
 }
 
-// WithDrawnLag returns the baseline of a load level with the lag and latency of the group's RandomQueue, if it has any.
-func (q *RandomQueue) WithDrawnLag(b baseline.Weighted, level int) baseline.Weighted {
+// withDrawnLag returns the baseline of a load level with the lag and latency of the group's randomQueue, if it has any.
+func (q *randomQueue) withDrawnLag(b baseline.Weighted, level int) baseline.Weighted {
 	if level >= len(q.levels) || q.levels[level].lagTime.Count() == 0 {
 		return b
 	}

@@ -15,12 +15,12 @@ import (
 
 // newQuota returns the limits on a group's rate. A forwarding group loses nothing under a write limit, because it
 // stops consuming while its producers' buffers are full.
-func (st *Stage) newQuota(g *Group) consumerQuota {
+func (st *Stage) newQuota(g *group) consumerQuota {
 	q := consumerQuota{allowance: st.GroupQuotas[g.index], streams: st.Streams, linkLimits: st.linkLimitsOf(g)}
 	if len(st.Effects.ReadLimits())+len(st.Effects.WriteLimits()) == 0 {
 		return q
 	}
-	isInput := func(s *recordstream.Stream) bool { return slices.Contains(g.Spec.Topics, s.TopicIndex) }
+	isInput := func(s *recordstream.Stream) bool { return slices.Contains(g.spec.Topics, s.TopicIndex) }
 	isOutput := func(s *recordstream.Stream) bool { return s.ForwardingGroupIndex == g.index }
 	q.readLimits = st.combineStreamLimits(st.Effects.ReadLimits(), recordstream.Indexes(st.Scenario.Streams, isInput))
 	q.forwardingLimits = st.combineStreamLimits(st.Effects.WriteLimits(), recordstream.Indexes(st.Scenario.Streams, isOutput))
@@ -37,15 +37,15 @@ func (st *Stage) combineStreamLimits(limits []sendqueue.Limit, streams []int) (l
 
 // linkLimitsOf returns the limit that links put on the rate at which a group reads and forwards
 // records, or nil if it uses no link.
-func (st *Stage) linkLimitsOf(g *Group) effects.GroupRateLimits {
-	spec := g.Spec
-	if !st.Spec.CrossesLink(spec) || len(g.Streams) == 0 {
+func (st *Stage) linkLimitsOf(g *group) effects.GroupRateLimits {
+	spec := g.spec
+	if !st.Spec.CrossesLink(spec) || len(g.streams) == 0 {
 		return nil
 	}
 	var records, readBytes, rawBytes float64
-	for k := range g.Streams {
-		s := &g.Streams[k]
-		n := s.UnabortedRecordsBetween(0, s.RateCurve().End()) + backlog.Epsilon
+	for k := range g.streams {
+		s := &g.streams[k]
+		n := s.unabortedRecordsBetween(0, s.RateCurve().End()) + backlog.Epsilon
 		records, readBytes = records+n, readBytes+float64(n*float64(s.MeanRecordBytes))
 		rawBytes += float64(n * float64(st.Spec.Producers[s.ProducerIndex].RecordSize.Mean))
 	}
@@ -62,7 +62,7 @@ func (st *Stage) linkLimitsOf(g *Group) effects.GroupRateLimits {
 	}
 	var limits effects.GroupRateLimits
 	from, rate := sim.Time(0), max(effects.MinGroupRate, rate)
-	for _, x := range g.PeriodsWithoutFetches {
+	for _, x := range g.periodsWithoutFetches {
 		limits = append(limits,
 			effects.GroupRateLimit{Span: timespan.Span{From: from, To: x.From}, MaxRecordsPerSecond: rate},
 			effects.GroupRateLimit{Span: x, MaxRecordsPerSecond: cutOffRate(spec)})
@@ -83,13 +83,13 @@ func (st *Stage) linkLimitsOf(g *Group) effects.GroupRateLimits {
 func cutOffRate(g *scenario.Group) float64 { return effects.MinGroupRate * float64(g.MaxMembers()) }
 
 // isCutOffFromSource reports whether the group cannot fetch now.
-func (g *Group) isCutOffFromSource() bool {
-	return slices.ContainsFunc(g.PeriodsWithoutFetches, func(x timespan.Span) bool { return x.Contains(g.Now) })
+func (g *group) isCutOffFromSource() bool {
+	return slices.ContainsFunc(g.periodsWithoutFetches, func(x timespan.Span) bool { return x.Contains(g.now) })
 }
 
 // canPoll reports whether a member can get records. While its group cannot fetch, it still processes
 // its fetch buffer, unless the group uses a link: the link's rate limit applies at the poll, so the
 // buffered records have yet to cross it.
-func (g *Group) canPoll(m *Member) bool {
+func (g *group) canPoll(m *member) bool {
 	return !g.isCutOffFromSource() || g.quota.linkLimits == nil && m.fetchBuffer.Count() > backlog.Epsilon
 }

@@ -14,7 +14,7 @@ import (
 type replicaWait struct{ until, otherwiseConsumableAt sim.Time }
 
 // scheduleReplicaStalls schedules one action for each time at which stalls of a group begin.
-func (st *Stage) scheduleReplicaStalls(g *Group) {
+func (st *Stage) scheduleReplicaStalls(g *group) {
 	stalls := slices.Clone(st.Effects.ReplicaStallsOf(g.index))
 	slices.SortStableFunc(stalls, func(a, b effects.ReplicaStall) int { return cmp.Compare(a.From, b.From) })
 	for first := range stalls {
@@ -29,14 +29,14 @@ func (st *Stage) scheduleReplicaStalls(g *Group) {
 }
 
 // applyReplicaStall blocks a partition if its current owner fetches from an affected replica.
-func (st *Stage) applyReplicaStall(g *Group, s *effects.ReplicaStall) {
-	x := &g.Partitions[s.Partition]
-	if x.OwnerIndex == noOwner || int(x.OwnerIndex)%s.MemberClassCount != s.MemberClass {
+func (st *Stage) applyReplicaStall(g *group, s *effects.ReplicaStall) {
+	x := &g.partitions[s.Partition]
+	if x.ownerIndex == noOwner || int(x.ownerIndex)%s.MemberClassCount != s.MemberClass {
 		return
 	}
-	source, until := g.replicas.indexInRack(g.reportedRackOf(int(x.OwnerIndex)), s.Replicas), s.To
+	source, until := g.replicas.indexInRack(g.reportedRackOf(int(x.ownerIndex)), s.Replicas), s.To
 	if source > 0 && s.LeavesISRAt < until {
-		until = min(until, st.Incidents.NextLeaseExpiry(g.Spec, int(x.OwnerIndex), max(s.From, s.LeavesISRAt)))
+		until = min(until, st.Incidents.NextLeaseExpiry(g.spec, int(x.ownerIndex), max(s.From, s.LeavesISRAt)))
 	}
 	if s.Replicas[source] == s.Source && until > x.consumableAt {
 		x.endReplicaWait()
@@ -46,19 +46,19 @@ func (st *Stage) applyReplicaStall(g *Group, s *effects.ReplicaStall) {
 }
 
 // endReplicaWait undoes a ReplicaStall, because a new owner begins by fetching from the leader.
-func (x *GroupPartition) endReplicaWait() {
+func (x *groupPartition) endReplicaWait() {
 	if x.consumableAt == x.replicaWait.until {
 		x.consumableAt = x.replicaWait.otherwiseConsumableAt
 	}
 }
 
 // reportedRackOf returns the client.rack of a member.
-func (g *Group) reportedRackOf(member int) string {
-	pod, zones := g.Spec.PodOfConsumer(member), g.Spec.Zones
+func (g *group) reportedRackOf(member int) string {
+	pod, zones := g.spec.PodOfConsumer(member), g.spec.Zones
 	if len(zones) == 0 { // A group in another region names a rack.
-		return g.Spec.Config.Rack
+		return g.spec.Config.Rack
 	}
-	return g.Spec.ReportedRack(cmp.Or(g.pods.deployment.ZoneOf(pod), zones[pod%len(zones)]))
+	return g.spec.ReportedRack(cmp.Or(g.pods.deployment.ZoneOf(pod), zones[pod%len(zones)]))
 }
 
 // A replicaSelector finds the replica from which a member fetches.
@@ -68,12 +68,12 @@ type replicaSelector struct {
 }
 
 // sourceOf returns the broker from which the owner of a partition fetches.
-func (s replicaSelector) sourceOf(g *Group, x *GroupPartition) kafka.BrokerID {
-	replicas := s.cluster.ReplicasOf(g.Spec.Topics[x.TopicIndex], x.PartitionNumber)
+func (s replicaSelector) sourceOf(g *group, x *groupPartition) kafka.BrokerID {
+	replicas := s.cluster.ReplicasOf(g.spec.Topics[x.topicIndex], x.partitionNumber)
 	if !s.fetchesFromFollowers {
 		return replicas[0]
 	}
-	return replicas[s.indexInRack(g.reportedRackOf(int(x.OwnerIndex)), replicas)]
+	return replicas[s.indexInRack(g.reportedRackOf(int(x.ownerIndex)), replicas)]
 }
 
 // indexInRack returns the index of the first replica in a rack, or else 0 for the leader.

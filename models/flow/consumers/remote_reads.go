@@ -24,47 +24,47 @@ func (st *Stage) newRemoteReaders() *remotereads.Pool {
 }
 
 // prepareRemoteReads enables remote reads for a group that consumes a tiered topic.
-func (st *Stage) prepareRemoteReads(g *Group) {
-	if !st.HasTieredStorage || !slices.ContainsFunc(g.Spec.Topics, st.Spec.IsEverTiered) {
+func (st *Stage) prepareRemoteReads(g *group) {
+	if !st.HasTieredStorage || !slices.ContainsFunc(g.spec.Topics, st.Spec.IsEverTiered) {
 		return
 	}
-	g.RemoteReads = st.remoteReaders.NewReader(g.index, g.meanRecordBytes, &g.Now)
+	g.remoteReads = st.remoteReaders.NewReader(g.index, g.meanRecordBytes, &g.now)
 	_, last := st.LoadAndRunEnd()
 	for at := st.NextObjectStoreChange(0); at < last; at = st.NextObjectStoreChange(at) {
 		g.scheduleAction(at, func() {}) // End a step there.
 	}
-	for k, t := range g.Spec.Topics {
+	for k, t := range g.spec.Topics {
 		if st.TopicAt(t, -1).Config.IsTiered() { // The remote log manager applies the total retention.
-			g.retentionByTopic[k].CheckEvery(max(time.Second, st.Spec.Clusters[g.Spec.Cluster].Config.Tiered.TaskInterval))
+			g.retentionByTopic[k].CheckEvery(max(time.Second, st.Spec.Clusters[g.spec.Cluster].Config.Tiered.TaskInterval))
 		}
 	}
 }
 
 // beginRemoteReads finds the members that read from the object store in the next step, and their rates. A
 // follower serves remote reads too (ReplicaManager.findPreferredReadReplica).
-func (g *Group) beginRemoteReads() {
-	r := g.RemoteReads
-	if !r.IsEnabled() || !r.BeginStep(g.oldestRecordAge(), g.meanPartitionBytes) || g.Share != nil {
+func (g *group) beginRemoteReads() {
+	r := g.remoteReads
+	if !r.IsEnabled() || !r.BeginStep(g.oldestRecordAge(), g.meanPartitionBytes) || g.share != nil {
 		return
 	}
-	for p := range g.Partitions {
-		if x := &g.Partitions[p]; x.OwnerIndex != noOwner && x.BlockedSince == sim.Never && g.isConsuming(x.OwnerIndex) &&
-			r.IsRemote(x.TopicIndex, g.Members[x.OwnerIndex].nextFetchTimestamp(g.Now)) {
-			r.AddPartition(x.OwnerIndex, g.replicas.sourceOf(g, x))
+	for p := range g.partitions {
+		if x := &g.partitions[p]; x.ownerIndex != noOwner && x.blockedSince == sim.Never && g.isConsuming(x.ownerIndex) &&
+			r.IsRemote(x.topicIndex, g.members[x.ownerIndex].nextFetchTimestamp(g.now)) {
+			r.AddPartition(x.ownerIndex, g.replicas.sourceOf(g, x))
 		}
 	}
-	r.Allocate(len(g.Members), func(i int32) float64 { return g.meanRecordBytes * g.maxThroughput(&g.Members[i]) })
+	r.Allocate(len(g.members), func(i int32) float64 { return g.meanRecordBytes * g.maxThroughput(&g.members[i]) })
 }
 
 // remoteFraction returns the fraction of a member's next records that come from the object store.
-func (g *Group) remoteFraction(m *Member) float64 {
-	if len(g.RemoteReads.Rates()) == 0 {
+func (g *group) remoteFraction(m *member) float64 {
+	if len(g.remoteReads.Rates()) == 0 {
 		return 0
 	}
-	remote, total, oldest := 0.0, 0.0, m.nextFetchTimestamp(g.Now)
-	for k := range g.Streams {
-		records := float64(m.recordFractionByStream[k] * g.Streams[k].UnabortedRecordsBetween(max(0, oldest), g.Now))
-		if total += records; g.RemoteReads.IsRemote(g.Streams[k].GroupTopicIndex, oldest) {
+	remote, total, oldest := 0.0, 0.0, m.nextFetchTimestamp(g.now)
+	for k := range g.streams {
+		records := float64(m.recordFractionByStream[k] * g.streams[k].unabortedRecordsBetween(max(0, oldest), g.now))
+		if total += records; g.remoteReads.IsRemote(g.streams[k].groupTopicIndex, oldest) {
 			remote += records
 		}
 	}
@@ -72,25 +72,25 @@ func (g *Group) remoteFraction(m *Member) float64 {
 }
 
 // limitRemoteReaders applies the rates of beginRemoteReads as fetch limits, and counts the bytes that are read.
-func (g *Group) limitRemoteReaders(next sim.Time) {
-	rates := g.RemoteReads.Rates()
+func (g *group) limitRemoteReaders(next sim.Time) {
+	rates := g.remoteReads.Rates()
 	if len(rates) == 0 {
 		return
 	}
 	records, arrivals := 0.0, 0.0
-	for _, i := range g.LaggingMembers {
-		m := &g.Members[i]
+	for _, i := range g.laggingMembers {
+		m := &g.members[i]
 		fraction := g.remoteFraction(m)
 		if fraction == 0 {
 			continue
 		}
 		g.fetchLimits.limitMember(g, i, rates[i]/g.meanRecordBytes/fraction)
 		if rates[i] > 0 && g.isConsuming(i) {
-			records += float64(fraction * min(m.brokerBacklog.Count(), g.maxThroughput(m)*next.Sub(g.Now).Seconds()))
+			records += float64(fraction * min(m.brokerBacklog.Count(), g.maxThroughput(m)*next.Sub(g.now).Seconds()))
 			arrivals += float64(fraction * g.recordsArrivingFor(m))
 		}
 	}
-	g.RemoteReads.Record(next, records, arrivals)
+	g.remoteReads.Record(next, records, arrivals)
 }
 
 // RemoteReadRate returns the bytes per second that a broker reads from the object store.

@@ -11,7 +11,7 @@ import (
 
 // topicContent is the retention.Content of one of a group's topics.
 type topicContent struct {
-	group *Group
+	group *group
 	topic int
 }
 
@@ -27,21 +27,21 @@ func (c topicContent) RetainedBytes(from, now sim.Time) float64 {
 }
 
 func (c topicContent) HasStalledWrites(now sim.Time) bool {
-	return slices.ContainsFunc(c.group.BlockedPartitions, func(p int32) bool {
-		x := &c.group.Partitions[p]
-		return x.TopicIndex == c.topic && x.recordsVisibleAt > now
+	return slices.ContainsFunc(c.group.blockedPartitions, func(p int32) bool {
+		x := &c.group.partitions[p]
+		return x.topicIndex == c.topic && x.recordsVisibleAt > now
 	})
 }
 
 func (c topicContent) AwaitsUpload(end, now sim.Time) bool {
-	r := c.group.RemoteReads
+	r := c.group.remoteReads
 	return r.IsEnabled() && c.WrittenBytes(end, now) < r.UploadBacklog(c.topic, now)
 }
 
 // newRetentionLogs returns the log of each of a group's topics.
-func newRetentionLogs(spec *scenario.Spec, g *Group, seed uint64) []retention.Log {
-	logs, checkInterval := make([]retention.Log, len(g.Spec.Topics)), spec.Clusters[g.Spec.Cluster].Config.RetentionCheckInterval
-	for k, t := range g.Spec.Topics {
+func newRetentionLogs(spec *scenario.Spec, g *group, seed uint64) []retention.Log {
+	logs, checkInterval := make([]retention.Log, len(g.spec.Topics)), spec.Clusters[g.spec.Cluster].Config.RetentionCheckInterval
+	for k, t := range g.spec.Topics {
 		logs[k] = retention.NewLog(spec, t, checkInterval, seed, topicContent{g, k})
 	}
 	return logs
@@ -49,13 +49,13 @@ func newRetentionLogs(spec *scenario.Spec, g *Group, seed uint64) []retention.Lo
 
 // applyRetention deletes old segments that the group has not read, if a retention check falls
 // between the two times (UnifiedLog.deleteOldSegments).
-func (g *Group) applyRetention(from, to sim.Time) {
+func (g *group) applyRetention(from, to sim.Time) {
 	for topic := range g.retentionByTopic {
 		l := &g.retentionByTopic[topic]
 		if !l.HasCheckBetween(from, to) {
 			continue
 		}
-		oldest := g.Now.Add(-g.oldestRecordAge())
+		oldest := g.now.Add(-g.oldestRecordAge())
 		if oldest >= to { // Skip the retention check, because the group has no unread records.
 			continue
 		}
@@ -68,10 +68,10 @@ func (g *Group) applyRetention(from, to sim.Time) {
 
 // meanPartitionBytes returns the mean number of bytes written to a partition of a topic between two
 // times.
-func (g *Group) meanPartitionBytes(topic int, from, to sim.Time) float64 {
+func (g *group) meanPartitionBytes(topic int, from, to sim.Time) float64 {
 	sum := g.retentionByTopic[topic].PriorRate() * min(0, to).Sub(min(0, from)).Seconds()
-	for k := range g.Streams {
-		if s := &g.Streams[k]; s.GroupTopicIndex == topic {
+	for k := range g.streams {
+		if s := &g.streams[k]; s.groupTopicIndex == topic {
 			records := s.Stream.RecordsBetween(max(0, from), max(0, to))
 			sum += records * float64(s.MeanRecordBytes) / float64(g.growth.createdPartitionCountOf(s))
 		}
@@ -82,12 +82,12 @@ func (g *Group) meanPartitionBytes(topic int, from, to sim.Time) float64 {
 // deleteUnreadRecordsBefore removes a topic's unread records that were created before start. Consumers continue
 // at the new log start, except that a Java client with auto.offset.reset=latest skips to the log
 // end (kafka.md B.3, position lost).
-func (g *Group) deleteUnreadRecordsBefore(topic int, start sim.Time) {
-	resetToLatest := !g.rules.ValidatesPositions && !g.Spec.Config.ResetEarliest
-	resetToLatest = resetToLatest && g.Share == nil // A share group continues at the log start.
+func (g *group) deleteUnreadRecordsBefore(topic int, start sim.Time) {
+	resetToLatest := !g.rules.ValidatesPositions && !g.spec.Config.ResetEarliest
+	resetToLatest = resetToLatest && g.share == nil // A share group continues at the log start.
 	g.identical.isStale = true
-	for _, i := range g.LaggingMembers {
-		m := &g.Members[i]
+	for _, i := range g.laggingMembers {
+		m := &g.members[i]
 		q := &m.brokerBacklog
 		kept := q.Ranges()[:0]
 		before := q.Count()
@@ -105,8 +105,8 @@ func (g *Group) deleteUnreadRecordsBefore(topic int, start sim.Time) {
 			q.SetRanges(kept)
 		}
 	}
-	for _, p := range g.BlockedPartitions {
-		if g.Partitions[p].TopicIndex == topic {
+	for _, p := range g.blockedPartitions {
+		if g.partitions[p].topicIndex == topic {
 			g.deleteFromBlockedPartition(p, topic, start, resetToLatest)
 		}
 	}
@@ -114,24 +114,24 @@ func (g *Group) deleteUnreadRecordsBefore(topic int, start sim.Time) {
 
 // deleteFromBlockedPartition removes the unread records of a blocked partition that were created
 // before start.
-func (g *Group) deleteFromBlockedPartition(p int32, topic int, start sim.Time, resetToLatest bool) {
-	x := &g.Partitions[p]
+func (g *group) deleteFromBlockedPartition(p int32, topic int, start sim.Time, resetToLatest bool) {
+	x := &g.partitions[p]
 	for k := range x.backlog {
 		x.resetsToLatest = x.resetsToLatest || resetToLatest && x.backlog[k].From < start
 		x.backlog[k] = g.trimDeletedRecords(topic, start, x.backlog[k], nil)
 	}
-	if x.BlockedSince < start {
+	if x.blockedSince < start {
 		x.resetsToLatest = x.resetsToLatest || resetToLatest
-		gone := backlog.Range{Count: g.arrivedWhileBlocked(p, start), From: x.BlockedSince, To: start, Partition: p}
+		gone := backlog.Range{Count: g.arrivedWhileBlocked(p, start), From: x.blockedSince, To: start, Partition: p}
 		gone.Count -= g.compacted.removeSuperseded(&gone, nil, topic)
 		g.dropRecords(&gone, nil, topic, countAsDeleted)
-		x.BlockedSince = start
+		x.blockedSince = start
 	}
 }
 
 // trimDeletedRecords counts a topic's records that were created before start as deleted, and returns the
 // rest of the range.
-func (g *Group) trimDeletedRecords(topic int, start sim.Time, l backlog.Range, m *Member) backlog.Range {
+func (g *group) trimDeletedRecords(topic int, start sim.Time, l backlog.Range, m *member) backlog.Range {
 	if l.From >= start || l.Count <= 0 {
 		return l
 	}
@@ -154,12 +154,12 @@ func (g *Group) trimDeletedRecords(topic int, start sim.Time, l backlog.Range, m
 }
 
 // scheduleRetentionChanges makes a group's logs follow the config changes of their topics.
-func (st *Stage) scheduleRetentionChanges(g *Group) {
-	for k, t := range g.Spec.Topics {
+func (st *Stage) scheduleRetentionChanges(g *group) {
+	for k, t := range g.spec.Topics {
 		l := &g.retentionByTopic[k]
 		l.SetInitialConfig(&st.TopicAt(t, -1).Config)
 		for _, x := range st.Cluster.Topics().ChangesOf(scenario.ConfigChange, t) {
-			g.scheduleAction(x.From, func() { l.ChangeConfig(&x.Spec.Topics[t].Config, g.Now) })
+			g.scheduleAction(x.From, func() { l.ChangeConfig(&x.Spec.Topics[t].Config, g.now) })
 		}
 	}
 }

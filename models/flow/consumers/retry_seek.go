@@ -36,8 +36,8 @@ func canSimulateSeeks(g *scenario.Group, failures float64, partitions int, run t
 // and fetches again (SeekUtils.doSeeks in Spring Kafka, seekToBlockedRecords in models/batch). It
 // gets its backlog partition by partition, so other partitions can overtake the failed record, and
 // their own failures postpone its retry.
-func (b *blockingRetries) seekToFailedRecord(g *Group, member int32) {
-	m, q := &g.Members[member], b.sleepQueueOf(g, member)
+func (b *blockingRetries) seekToFailedRecord(g *group, member int32) {
+	m, q := &g.members[member], b.sleepQueueOf(g, member)
 	if q == nil || !q.sleep.seeksBack || len(m.currentPollRecords) == 0 {
 		return
 	}
@@ -57,7 +57,7 @@ func (b *blockingRetries) seekToFailedRecord(g *Group, member int32) {
 // receives it after a seek. The brokers respond in a random order. A partition that had caught up
 // comes later than those with a backlog of their own, because its pending fetch has returned with
 // the first new record, and the next fetch waits until that record is polled.
-func (b *blockingRetries) inFetchOrder(g *Group, member int32, waiting []backlog.Range) (ordered []backlog.Range) {
+func (b *blockingRetries) inFetchOrder(g *group, member int32, waiting []backlog.Range) (ordered []backlog.Range) {
 	ranks := map[int32]float64{}
 	rank := func(ranges []backlog.Range, offset float64) {
 		for _, l := range ranges {
@@ -77,15 +77,15 @@ func (b *blockingRetries) inFetchOrder(g *Group, member int32, waiting []backlog
 
 // appendByPartition appends a range of a member's backlog to out. It divides a range that covers all
 // partitions among those that the member can read.
-func (g *Group) appendByPartition(out []backlog.Range, member int32, l backlog.Range) []backlog.Range {
+func (g *group) appendByPartition(out []backlog.Range, member int32, l backlog.Range) []backlog.Range {
 	if l.Partition != backlog.AllPartitions {
 		return append(out, l)
 	}
 	total := l.Count
-	for p := range g.Partitions {
-		if x := &g.Partitions[p]; x.OwnerIndex == member && x.BlockedSince == sim.Never {
+	for p := range g.partitions {
+		if x := &g.partitions[p]; x.ownerIndex == member && x.blockedSince == sim.Never {
 			part := l
-			part.Partition, part.Count = int32(p), min(l.Count, total*g.partitionFractionOfMember(int32(p), &g.Members[member]))
+			part.Partition, part.Count = int32(p), min(l.Count, total*g.partitionFractionOfMember(int32(p), &g.members[member]))
 			out, l.Count = append(out, part), l.Count-part.Count
 		}
 	}

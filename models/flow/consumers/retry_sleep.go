@@ -30,7 +30,7 @@ type failedRecord struct {
 }
 
 // sleepQueueOf returns the retry queue of a member that sleeps during backoffs, or nil.
-func (b *blockingRetries) sleepQueueOf(g *Group, member int32) *retryQueue {
+func (b *blockingRetries) sleepQueueOf(g *group, member int32) *retryQueue {
 	if b.queues == nil || !g.failing.policy.BackoffBlocksConsumer() {
 		return nil
 	}
@@ -39,10 +39,10 @@ func (b *blockingRetries) sleepQueueOf(g *Group, member int32) *retryQueue {
 
 // markMembersThatWillSleep starts to simulate the polls of members that reach a failing record in
 // this step, and reports sleeps beyond max.poll.interval.ms to the group protocol.
-func (b *blockingRetries) markMembersThatWillSleep(g *Group) {
-	for i := range g.Members {
-		m, q := &g.Members[i], &b.queues[i]
-		if missedPollAt := q.sleep.missedPollAt; missedPollAt <= g.Now {
+func (b *blockingRetries) markMembersThatWillSleep(g *group) {
+	for i := range g.members {
+		m, q := &g.members[i], &b.queues[i]
+		if missedPollAt := q.sleep.missedPollAt; missedPollAt <= g.now {
 			if q.sleep.missedPollAt = sim.Never; m.pollRecordCount > 0 {
 				g.setBusy(m, timespan.Span{From: missedPollAt, To: q.sleep.nextPollAt})
 			}
@@ -59,15 +59,15 @@ func (b *blockingRetries) markMembersThatWillSleep(g *Group) {
 }
 
 // measureSleepingMembers notes the age of the oldest failing record at the end of a step.
-func (b *blockingRetries) measureSleepingMembers(g *Group, next sim.Time) {
+func (b *blockingRetries) measureSleepingMembers(g *group, next sim.Time) {
 	b.oldestRecordAge = 0
-	for _, i := range g.LaggingMembers {
-		b.oldestRecordAge = max(b.oldestRecordAge, next.Sub(backlog.OldestTimestamp(g.Members[i].currentPollRecords, next)))
+	for _, i := range g.laggingMembers {
+		b.oldestRecordAge = max(b.oldestRecordAge, next.Sub(backlog.OldestTimestamp(g.members[i].currentPollRecords, next)))
 	}
 }
 
 // limitPollToNextFailure returns how many of limit records a member's next poll may contain.
-func (b *blockingRetries) limitPollToNextFailure(g *Group, member int32, limit float64) float64 {
+func (b *blockingRetries) limitPollToNextFailure(g *group, member int32, limit float64) float64 {
 	switch q := b.sleepQueueOf(g, member); {
 	case q == nil:
 		return limit
@@ -80,7 +80,7 @@ func (b *blockingRetries) limitPollToNextFailure(g *Group, member int32, limit f
 
 // limitPollToFailedRecord returns how many of limit records a member takes from its fetch buffer, so
 // that a record that has failed before forms a poll of its own.
-func (b *blockingRetries) limitPollToFailedRecord(m *Member, limit float64) float64 {
+func (b *blockingRetries) limitPollToFailedRecord(m *member, limit float64) float64 {
 	if len(b.failedRecords) == 0 {
 		return limit
 	}
@@ -109,8 +109,8 @@ func (b *blockingRetries) startsWithFailedRecord(l backlog.Range) bool {
 
 // extendPoll extends the poll that a member has just begun if its record fails. It reports
 // whether the poll finishes its records within the run.
-func (b *blockingRetries) extendPoll(g *Group, member int32) bool {
-	f, m := &g.failing, &g.Members[member]
+func (b *blockingRetries) extendPoll(g *group, member int32) bool {
+	f, m := &g.failing, &g.members[member]
 	if f.policy == nil {
 		return true
 	}
@@ -131,16 +131,16 @@ func (b *blockingRetries) extendPoll(g *Group, member int32) bool {
 	default:
 		q.recordsUntilFailure -= m.pollRecordCount
 	}
-	return m.pollEnd <= g.Timeline.RunEnd && !q.sleep.seeksBack
+	return m.pollEnd <= g.timeline.runEnd && !q.sleep.seeksBack
 }
 
 // beginSleep makes an attempt on the record in a member's poll, and extends the poll by the retries
 // that follow. Each member counts only its own attempts.
-func (b *blockingRetries) beginSleep(g *Group, member int32, r failedRecord) {
-	f, m, q := &g.failing, &g.Members[member], b.sleepQueueOf(g, member)
+func (b *blockingRetries) beginSleep(g *group, member int32, r failedRecord) {
+	f, m, q := &g.failing, &g.members[member], b.sleepQueueOf(g, member)
 	// The record may arrive later in the time slice.
 	at := max(m.pollEnd, backlog.OldestTimestamp(m.currentPollRecords, sim.Never-1))
-	if at > g.Timeline.RunEnd {
+	if at > g.timeline.runEnd {
 		at = m.pollEnd
 	}
 	if r.firstFailureAt = min(r.firstFailureAt, at); b.seeksBack {
@@ -152,14 +152,14 @@ func (b *blockingRetries) beginSleep(g *Group, member int32, r failedRecord) {
 	schedule, seeksBack := b.scheduleAfterAttempt(f, r.attemptsByMember[member], at.Sub(r.firstFailureAt))
 	b.beginRetries(g, q, at, &schedule)
 	m.pollEnd, q.sleep = q.retryEnd, retrySleep{record: r, seeksBack: seeksBack, missedPollAt: sim.Never}
-	if q.retryEnd <= g.Timeline.RunEnd {
+	if q.retryEnd <= g.timeline.runEnd {
 		q.sleep.outcome = schedule.Outcome
 	}
 	from, length := at, min(schedule.Duration, q.retryEnd.Sub(at))
 	if f.policy.Backoff == scenario.SleepBetweenPolls {
 		from, length = at.Add(schedule.LongestBackoffStart), schedule.LongestBackoff
 	}
-	if length >= g.Spec.Config.MaxPollInterval {
+	if length >= g.spec.Config.MaxPollInterval {
 		q.sleep.missedPollAt, q.sleep.nextPollAt = from, from.Add(length)
 	}
 }
@@ -187,8 +187,8 @@ func (b *blockingRetries) scheduleAfterAttempt(
 
 // assignFailedRecord returns the partition of the failing record in a member's poll. It draws one if
 // the poll is spread over all of the member's partitions.
-func (b *blockingRetries) assignFailedRecord(g *Group, member, fallback int32) int32 {
-	records := g.Members[member].currentPollRecords
+func (b *blockingRetries) assignFailedRecord(g *group, member, fallback int32) int32 {
+	records := g.members[member].currentPollRecords
 	p := records[len(records)-1].Partition
 	if p == backlog.AllPartitions {
 		p = b.drawPartitionOf(g, member, fallback)
@@ -201,28 +201,28 @@ func (b *blockingRetries) assignFailedRecord(g *Group, member, fallback int32) i
 
 // passOnFailingRecord is called when a member loses partition p. If the member is sleeping for a
 // record of p, the next owner gets that record.
-func (b *blockingRetries) passOnFailingRecord(g *Group, p, member int32) {
-	f, m, q := &g.failing, &g.Members[member], b.sleepQueueOf(g, member)
-	if q == nil || q.retryEnd <= g.Now || len(m.currentPollRecords) == 0 || b.assignFailedRecord(g, member, p) != p {
+func (b *blockingRetries) passOnFailingRecord(g *group, p, member int32) {
+	f, m, q := &g.failing, &g.members[member], b.sleepQueueOf(g, member)
+	if q == nil || q.retryEnd <= g.now || len(m.currentPollRecords) == 0 || b.assignFailedRecord(g, member, p) != p {
 		return
 	}
 	b.failedRecords[p] = q.sleep.record
 	f.counts.addOutcome(q.sleep.outcome, -b.failuresPerEvent)
-	g.Partitions[p].backlog = append(g.Partitions[p].backlog, m.currentPollRecords...)
-	m.currentPollRecords, m.pollEnd, q.retryEnd = m.currentPollRecords[:0], g.Now, g.Now
+	g.partitions[p].backlog = append(g.partitions[p].backlog, m.currentPollRecords...)
+	m.currentPollRecords, m.pollEnd, q.retryEnd = m.currentPollRecords[:0], g.now, g.now
 	if q.sleep.missedPollAt == sim.Never { // A member that was removed from the group still finishes its sleep.
-		m.pollEnd = max(g.Now, q.sleep.nextPollAt)
+		m.pollEnd = max(g.now, q.sleep.nextPollAt)
 	}
 	q.sleep.missedPollAt = sim.Never
 }
 
 // drawPartitionOf returns the partition of a random record of a member, or fallback if the member
 // receives no records.
-func (b *blockingRetries) drawPartitionOf(g *Group, member, fallback int32) int32 {
+func (b *blockingRetries) drawPartitionOf(g *group, member, fallback int32) int32 {
 	draw := g.failing.random.Float64()
-	for p := range g.Partitions {
-		if x := &g.Partitions[p]; x.OwnerIndex == member && x.BlockedSince == sim.Never {
-			if draw -= g.partitionFractionOfMember(int32(p), &g.Members[member]); draw < 0 {
+	for p := range g.partitions {
+		if x := &g.partitions[p]; x.ownerIndex == member && x.blockedSince == sim.Never {
+			if draw -= g.partitionFractionOfMember(int32(p), &g.members[member]); draw < 0 {
 				return int32(p)
 			}
 		}
@@ -232,8 +232,8 @@ func (b *blockingRetries) drawPartitionOf(g *Group, member, fallback int32) int3
 
 // stepLength returns the step length of a group with blocking retries, given the usual time
 // slice. It returns 0 if the usual rules apply.
-func (b *blockingRetries) stepLength(g *Group, slice time.Duration) time.Duration {
-	if b.queues != nil && len(g.BlockedPartitions) == b.heldCount {
+func (b *blockingRetries) stepLength(g *group, slice time.Duration) time.Duration {
+	if b.queues != nil && len(g.blockedPartitions) == b.heldCount {
 		return max(slice, b.minStepLength)
 	}
 	return 0

@@ -9,7 +9,7 @@ import (
 
 // simulateStuckGroup simulates members that soon reach a record that they retry forever. They leave
 // the group when max.poll.interval.ms has passed.
-func simulateStuckGroup(t *testing.T, faults string) *Group {
+func simulateStuckGroup(t *testing.T, faults string) *group {
 	t.Helper()
 	return parseAndSimulateGroup(t, flowtest.OneHourScenario+faults, "consumers.g.framework", "streams",
 		"consumers.g.processing", "{time: 1 ms, failures: {share: 1 %, lasts: forever}, retries: {after: [200 ms], then: block}}")
@@ -20,7 +20,7 @@ func simulateStuckGroup(t *testing.T, faults string) *Group {
 func TestStuckMembersDoNotShortenSteps(t *testing.T) {
 	t.Parallel()
 	g := simulateStuckGroup(t, "")
-	if limit := int(g.Now.Sub(0) / time.Second); g.stepCount > limit {
+	if limit := int(g.now.Sub(0) / time.Second); g.stepCount > limit {
 		t.Errorf("%d steps, want at most %d", g.stepCount, limit)
 	}
 }
@@ -30,7 +30,7 @@ func TestStuckMembersDoNotShortenSteps(t *testing.T) {
 func TestClosingMemberCountsUntilItsPollEnds(t *testing.T) {
 	t.Parallel()
 	g := simulateStuckGroup(t, "faults: [{at: 2 min, kind: consumer_stop, target: member 1 of g}]\n")
-	if got, want := g.Metrics.totalMemberUptime, 4*g.Now.Sub(0); got != want {
+	if got, want := g.metrics.totalMemberUptime, 4*g.now.Sub(0); got != want {
 		t.Errorf("the members ran for %v in all, want %v", got, want)
 	}
 }

@@ -30,12 +30,12 @@ const (
 
 // record sets the activity from the group's next sample time on. lag is the group's backlog in records, and
 // isLagFree is true for a period that is not simulated in steps.
-func (a *callActivity) record(g *Group, lag float64, isLagFree bool) {
+func (a *callActivity) record(g *group, lag float64, isLagFree bool) {
 	if g.services.latencies == nil {
 		return
 	}
 	var x timelapse.GroupActivity
-	if g.Share != nil {
+	if g.share != nil {
 		x = shareGroupActivity(g, lag)
 	} else if x = a.consumerGroupActivity(g); isLagFree {
 		x.ArrivalFraction = 1
@@ -43,7 +43,7 @@ func (a *callActivity) record(g *Group, lag float64, isLagFree bool) {
 	limit := int(g.services.maxCallers)
 	x.Backlogged = min(x.Backlogged, limit)
 	x.Paced = min(x.Paced, limit-x.Backlogged)
-	from := sim.Time((g.Now.Sub(0) + activitySampleInterval - 1).Truncate(activitySampleInterval))
+	from := sim.Time((g.now.Sub(0) + activitySampleInterval - 1).Truncate(activitySampleInterval))
 	if n := len(a.periods); n > 0 && a.periods[n-1].From == from {
 		a.periods = a.periods[:n-1]
 	}
@@ -57,14 +57,14 @@ func (a *callActivity) record(g *Group, lag float64, isLagFree bool) {
 }
 
 // consumerGroupActivity returns the current activity of the running members that have records to process.
-func (a *callActivity) consumerGroupActivity(g *Group) (x timelapse.GroupActivity) {
+func (a *callActivity) consumerGroupActivity(g *group) (x timelapse.GroupActivity) {
 	if a.hasBacklogByIndex == nil {
-		a.hasBacklogByIndex = make([]bool, len(g.Members))
+		a.hasBacklogByIndex = make([]bool, len(g.members))
 	}
 	usualRate := g.usualThroughput()
 	paced, all := 0.0, 0.0
-	for i := range g.Members {
-		m, c := &g.Members[i], &g.Membership.Members[i]
+	for i := range g.members {
+		m, c := &g.members[i], &g.membership.Members[i]
 		a.hasBacklogByIndex[i] = m.pollRecordCount > 0 && (a.hasBacklogByIndex[i] || !g.drawn.isActive ||
 			m.unprocessedRecords() > minDrawnBacklogPerThread*g.processingCost.threadCount)
 		switch seconds := m.pollEnd.Sub(m.pollStart).Seconds(); {
@@ -88,8 +88,8 @@ func (a *callActivity) consumerGroupActivity(g *Group) (x timelapse.GroupActivit
 }
 
 // shareGroupActivity returns the current activity of a share group, whose members all work on one backlog.
-func shareGroupActivity(g *Group, lag float64) timelapse.GroupActivity {
-	members := g.Metrics.runningMemberCount
+func shareGroupActivity(g *group, lag float64) timelapse.GroupActivity {
+	members := g.metrics.runningMemberCount
 	if lag <= minDrawnBacklogPerThread*g.processingCost.threadCount*float64(members) {
 		return timelapse.GroupActivity{Paced: members, ArrivalFraction: 1}
 	}
@@ -112,7 +112,7 @@ func (a *callActivity) timeBelowSize(members int, end sim.Time) (total time.Dura
 func (st *Stage) ActivityForSecondPass() (byGroup [][]timelapse.GroupActivity) {
 	loadEnd, _ := st.LoadAndRunEnd()
 	for i, g := range st.groups {
-		a := &g.Metrics.callActivity
+		a := &g.metrics.callActivity
 		if len(a.periods) == 0 {
 			continue
 		}

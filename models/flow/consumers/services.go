@@ -15,19 +15,19 @@ type serviceCalls struct {
 
 // waitSeconds returns how long a member waits for the services per record, beyond its own processing time. The
 // running members share the capacity of the services.
-func (sc *serviceCalls) waitSeconds(g *Group, x *timelapse.ProcessingTime) float64 {
-	shared := x.SecondsPerRecordAllBacklogged * min(1, float64(g.Metrics.runningMemberCount)/sc.maxCallers)
+func (sc *serviceCalls) waitSeconds(g *group, x *timelapse.ProcessingTime) float64 {
+	shared := x.SecondsPerRecordAllBacklogged * min(1, float64(g.metrics.runningMemberCount)/sc.maxCallers)
 	own := g.processingCost.workSecondsPerRecord / g.processingCost.threadCount
 	return g.failing.secondsForFailedCalls(g, x) + max(0, max(x.SecondsPerRecordAlone, shared)-own)
 }
 
 // updateWait recomputes the service wait after the service latency or the number of running
 // members has changed.
-func (sc *serviceCalls) updateWait(g *Group) {
+func (sc *serviceCalls) updateWait(g *group) {
 	if len(sc.latencies) == 0 {
 		return
 	}
-	for len(sc.latencies) > 1 && sc.latencies[1].From <= g.Now {
+	for len(sc.latencies) > 1 && sc.latencies[1].From <= g.now {
 		g.failing.countFailedCalls(g)
 		sc.latencies = sc.latencies[1:]
 	}
@@ -37,14 +37,14 @@ func (sc *serviceCalls) updateWait(g *Group) {
 }
 
 // attachServiceLatency makes a group's members wait for the services that they call.
-func (st *Stage) attachServiceLatency(g *Group) (err error) {
-	if len(g.Spec.Processing.Calls) == 0 || st.ServiceModel.MaxCallingConsumers(g.index) == 0 {
+func (st *Stage) attachServiceLatency(g *group) (err error) {
+	if len(g.spec.Processing.Calls) == 0 || st.ServiceModel.MaxCallingConsumers(g.index) == 0 {
 		return nil
 	}
 	if g.services.latencies, err = st.Calls.ServiceRun().ProcessingTimes(g.index); err != nil {
 		return err
 	}
-	g.ForwardBacklog.TracksCalls = setup.CallsPublishingService(st.Spec, g.Spec)
+	g.forwardBacklog.TracksCalls = setup.CallsPublishingService(st.Spec, g.spec)
 	st.blockGroupOnPublishStalls(g)
 	g.services.maxCallers = float64(st.ServiceModel.MaxCallingConsumers(g.index))
 	for _, x := range g.services.latencies[1:] {
@@ -55,8 +55,8 @@ func (st *Stage) attachServiceLatency(g *Group) (err error) {
 
 // blockGroupOnPublishStalls stops a group while a service that it calls waits for Kafka. A poll ends
 // only when all of its records are processed, so a single stalled call holds up a member.
-func (st *Stage) blockGroupOnPublishStalls(g *Group) {
-	calls := st.Spec.CallFanOut(g.Spec.Processing.Calls...)
+func (st *Stage) blockGroupOnPublishStalls(g *group) {
+	calls := st.Spec.CallFanOut(g.spec.Processing.Calls...)
 	var stalled []timespan.Span
 	for _, x := range st.Calls.ServiceRun().ProduceStalls {
 		if calls[x.ServiceIndex] > 0 && x.Timeout > 0 {

@@ -28,14 +28,14 @@ func (st *Stage) Simulate() error {
 
 // finishGroups simulates the given groups together to the end of the run, and applies their results.
 func (st *Stage) finishGroups(set ...int) {
-	groups := make([]*Group, len(set))
+	groups := make([]*group, len(set))
 	for k, i := range set {
 		groups[k] = st.groups[i]
 	}
 	runGroups(groups...)
 	for _, i := range set {
-		st.groups[i].RemoteReads.Finish()
-		st.Load.AddExtra(st.groups[i].ColdReads.DiskReadLoads...)
+		st.groups[i].remoteReads.Finish()
+		st.Load.AddExtra(st.groups[i].coldReads.DiskReadLoads...)
 		st.Load.AddExtra(st.groups[i].state.Loads()...)
 		st.updateForwardedStreams(i)
 		st.countUncommittableRecords(st.groups[i])
@@ -45,8 +45,8 @@ func (st *Stage) finishGroups(set ...int) {
 // samplingError returns the error of a share group's sampling, if there was one.
 func (st *Stage) samplingError() error {
 	for _, g := range st.groups {
-		if g != nil && g.Share != nil && g.Share.collapse.Err() != nil {
-			return g.Share.collapse.Err()
+		if g != nil && g.share != nil && g.share.collapse.Err() != nil {
+			return g.share.collapse.Err()
 		}
 	}
 	return nil
@@ -54,9 +54,9 @@ func (st *Stage) samplingError() error {
 
 // runGroups simulates groups to the end of the run, always advancing the group with the earliest
 // next event.
-func runGroups(groups ...*Group) {
+func runGroups(groups ...*group) {
 	for {
-		var first *Group
+		var first *group
 		soonest := sim.Never
 		for _, g := range groups {
 			if next := g.nextEventTime(); next < soonest {
@@ -69,9 +69,9 @@ func runGroups(groups ...*Group) {
 		first.advanceAndApplyEvents(soonest)
 	}
 	for _, g := range groups {
-		g.Metrics.recordMemberCount(g)
+		g.metrics.recordMemberCount(g)
 		// Append the final record counts, which also apply to all later points.
-		g.Metrics.DeliveryProgress.appendTimeSeriesPoint(g, g.Now, g.Now)
+		g.metrics.deliveryProgress.appendTimeSeriesPoint(g, g.now, g.now)
 		g.countRemainingBacklog()
 		g.compacted.finish()
 		g.failing.finish(g)
@@ -80,10 +80,10 @@ func runGroups(groups ...*Group) {
 
 // runUntilRemoteRead simulates the group through its next step with remote reads. It returns false if the
 // group reaches the end of the run instead.
-func (g *Group) runUntilRemoteRead() bool {
-	g.RemoteReads.TakeTurn()
+func (g *group) runUntilRemoteRead() bool {
+	g.remoteReads.TakeTurn()
 	for next := g.nextEventTime(); next != sim.Never; next = g.nextEventTime() {
-		if g.advanceAndApplyEvents(next); g.RemoteReads.MustYield() {
+		if g.advanceAndApplyEvents(next); g.remoteReads.MustYield() {
 			return true
 		}
 	}
@@ -93,7 +93,7 @@ func (g *Group) runUntilRemoteRead() bool {
 // runRemoteReaders simulates groups to the end of the run, always advancing the one that is furthest behind.
 func (st *Stage) runRemoteReaders(groups []int) {
 	for len(groups) > 0 {
-		first := slices.MinFunc(groups, func(a, b int) int { return cmp.Compare(st.groups[a].Now, st.groups[b].Now) })
+		first := slices.MinFunc(groups, func(a, b int) int { return cmp.Compare(st.groups[a].now, st.groups[b].now) })
 		if !st.groups[first].runUntilRemoteRead() {
 			st.finishGroups(first)
 			groups = slices.DeleteFunc(groups, func(i int) bool { return i == first })

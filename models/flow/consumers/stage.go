@@ -36,20 +36,20 @@ type Input struct {
 // A Stage holds the groups of one run. Call Reset, Simulate, FinishRemoteReads and ApplyCacheEviction, in this order.
 type Stage struct {
 	Input
-	groups        []*Group
+	groups        []*group
 	remoteReaders *remotereads.Pool
 	nodePools     *nodes.NodePools                  // nodes on which group members run
 	newObserver   func(group int, v *View) Observer // nil if the groups are not observed
 }
 
 // Groups returns the simulated groups, indexed like those of the scenario.
-func (st *Stage) Groups() []*Group { return st.groups }
+func (st *Stage) Groups() []*group { return st.groups }
 
 // NodePools returns the nodes on which the groups' pods have run.
 func (st *Stage) NodePools() *nodes.NodePools { return st.nodePools }
 
 // Reset discards the groups and their observers, and empties the node pools.
 func (st *Stage) Reset() {
-	st.groups, st.nodePools, st.newObserver = make([]*Group, len(st.Spec.Groups)), nodes.New(st.Spec, 0), nil
+	st.groups, st.nodePools, st.newObserver = make([]*group, len(st.Spec.Groups)), nodes.New(st.Spec, 0), nil
 	st.remoteReaders = st.newRemoteReaders()
 }

@@ -34,7 +34,7 @@ func newStage(spec *scenario.Spec) *Stage {
 	return st
 }
 
-func simulateStage(t *testing.T, st *Stage) []*Group {
+func simulateStage(t *testing.T, st *Stage) []*group {
 	t.Helper()
 	if err := st.Simulate(); err != nil {
 		t.Fatal(err)
@@ -81,11 +81,11 @@ producers: [{name: p, topic: t, instances: 6, rate: 20k/s, record_size: 1 KB}]
 consumers: [{group: g, topics: [t], members: 12, processing: {time: 0.12 ms}, client: java, protocol: cooperative}]
 faults: [{at: 10 min, kind: consumer_stop, target: members of g, duration: 10 min}]
 `
-	catchUpTime := func(overrides ...string) (time.Duration, *Group) {
+	catchUpTime := func(overrides ...string) (time.Duration, *group) {
 		g := simulateStage(t, newStage(flowtest.ParseSpec(t, text, overrides...)))[0]
-		for i, x := range slices.Backward(g.Metrics.LagSeries) {
+		for i, x := range slices.Backward(g.metrics.lagSeries) {
 			if x.LagRecords > 20_000 {
-				return time.Duration(i)*g.Metrics.TimeSeriesInterval - 20*time.Minute, g
+				return time.Duration(i)*g.metrics.timeSeriesInterval - 20*time.Minute, g
 			}
 		}
 		return 0, g
@@ -96,15 +96,15 @@ faults: [{at: 10 min, kind: consumer_stop, target: members of g, duration: 10 mi
 	if want := 480 * time.Second; !flowtest.IsNear(fromDisk, want, 30*time.Second) {
 		t.Errorf("it is level after %v, want %v", fromDisk, want)
 	}
-	if most := time.Duration(g.Metrics.LagTime.Max()); !flowtest.IsNear(most, 10*time.Minute, 15*time.Second) {
+	if most := time.Duration(g.metrics.LagTime.Max()); !flowtest.IsNear(most, 10*time.Minute, 15*time.Second) {
 		t.Errorf("it is up to %v behind, want the ten minutes", most)
 	}
-	if n := len(g.ColdReads.DiskReadLoads); n != 1 ||
-		!flowtest.IsNear(time.Duration(g.ColdReads.DiskReadLoads[0].UniformTraffic.DiskRead), 15e6, 1e6) {
-		t.Errorf("disks have %d surges, want one of 15 MB/s: %v", n, g.ColdReads.DiskReadLoads)
+	if n := len(g.coldReads.DiskReadLoads); n != 1 ||
+		!flowtest.IsNear(time.Duration(g.coldReads.DiskReadLoads[0].UniformTraffic.DiskRead), 15e6, 1e6) {
+		t.Errorf("disks have %d surges, want one of 15 MB/s: %v", n, g.coldReads.DiskReadLoads)
 	}
 	fromMemory, g := catchUpTime("cluster.hardware.page_cache", "100 GB")
-	if !flowtest.IsNear(fromMemory, 150*time.Second, 20*time.Second) || len(g.ColdReads.DiskReadLoads) > 0 {
-		t.Errorf("from memory it is level after %v, want 2m30s; disks: %v", fromMemory, g.ColdReads.DiskReadLoads)
+	if !flowtest.IsNear(fromMemory, 150*time.Second, 20*time.Second) || len(g.coldReads.DiskReadLoads) > 0 {
+		t.Errorf("from memory it is level after %v, want 2m30s; disks: %v", fromMemory, g.coldReads.DiskReadLoads)
 	}
 }

@@ -32,44 +32,44 @@ type staleMember struct {
 
 // scheduleStaleMetadata tracks a group's metadata in each zone outage. It skips the Java client, whose
 // connection timeout is short compared with the producers' stall on the same partitions.
-func (st *Stage) scheduleStaleMetadata(g *Group) {
-	if g.rules.Metadata == clientrules.MetadataFromLeastLoaded || g.Share != nil {
+func (st *Stage) scheduleStaleMetadata(g *group) {
+	if g.rules.Metadata == clientrules.MetadataFromLeastLoaded || g.share != nil {
 		return
 	}
 	for i := range st.Faults.BrokerFaults() {
 		b := &st.Faults.BrokerFaults()[i]
-		if b.Kind == scenario.RackLoss && len(b.Brokers) > 0 && st.Cluster.ClusterOf(b.Brokers[0]) == g.Spec.Cluster {
+		if b.Kind == scenario.RackLoss && len(b.Brokers) > 0 && st.Cluster.ClusterOf(b.Brokers[0]) == g.spec.Cluster {
 			g.scheduleAction(b.At, func() { g.staleMetadata = st.newStaleMetadata(g, b) })
 		}
 	}
 }
 
-func (st *Stage) newStaleMetadata(g *Group, b *faults.BrokerFault) *staleMetadata {
+func (st *Stage) newStaleMetadata(g *group, b *faults.BrokerFault) *staleMetadata {
 	const maxMetadataAge = 365 * 24 * time.Hour // keeps the expiry time from overflowing
 	s := &staleMetadata{
-		outageEnd: b.RestartAt(), lostLeaders: st.lostLeadersOf(g.Spec, b), members: map[int32]*staleMember{},
+		outageEnd: b.RestartAt(), lostLeaders: st.lostLeadersOf(g.spec, b), members: map[int32]*staleMember{},
 		delaysAllAssigned: g.rules.ValidatesPositions,
 	}
-	noticed, fetchesFromFollowers := map[int32]int{}, st.Spec.FetchesFromFollowers(g.Spec)
+	noticed, fetchesFromFollowers := map[int32]int{}, st.Spec.FetchesFromFollowers(g.spec)
 	for p, n := range s.lostLeaders {
 		// A follower reports the new leader epoch at once, so the member refreshes its metadata before the
 		// remaining brokers are fenced. A fetch from a lost leader times out only after all of them are.
 		if n > 0 && !fetchesFromFollowers {
 			n = len(b.Brokers)
 		}
-		noticed[g.Partitions[p].OwnerIndex] = max(noticed[g.Partitions[p].OwnerIndex], n)
+		noticed[g.partitions[p].ownerIndex] = max(noticed[g.partitions[p].ownerIndex], n)
 	}
-	random := rng.New(rng.DeriveSeed(st.Seed, uint64(b.At)), "group/"+g.Spec.Name, "stale metadata")
-	for i := range int32(len(g.Members)) {
-		if !g.Membership.Members[i].Up {
+	random := rng.New(rng.DeriveSeed(st.Seed, uint64(b.At)), "group/"+g.spec.Name, "stale metadata")
+	for i := range int32(len(g.members)) {
+		if !g.membership.Members[i].Up {
 			continue
 		}
-		m := &staleMember{noticedCount: noticed[i], wait: g.Spec.Config.ConnectTimeout}
-		m.expiresAt = b.At.Add(timespan.Scale(min(g.Spec.Config.MetadataMaxAge, maxMetadataAge), random.Float64()))
+		m := &staleMember{noticedCount: noticed[i], wait: g.spec.Config.ConnectTimeout}
+		m.expiresAt = b.At.Add(timespan.Scale(min(g.spec.Config.MetadataMaxAge, maxMetadataAge), random.Float64()))
 		if s.delaysAllAssigned {
 			// franz-go refreshes its metadata before it validates new positions (consumer.go listOrEpoch),
 			// and dials each broker twice (broker.go handleReq).
-			listed := len(st.Spec.Clusters[g.Spec.Cluster].Brokers) - noticed[i]
+			listed := len(st.Spec.Clusters[g.spec.Cluster].Brokers) - noticed[i]
 			m.wait *= 2 * time.Duration(drawFailedAttempts(len(b.Brokers)-noticed[i], listed, &random))
 		}
 		s.members[i] = m

@@ -11,36 +11,36 @@ import (
 )
 
 // groupTasks presents the partitions of a group as statestore.Tasks.
-type groupTasks struct{ group *Group }
+type groupTasks struct{ group *group }
 
-func (t groupTasks) Now() sim.Time { return t.group.Now }
+func (t groupTasks) Now() sim.Time { return t.group.now }
 
 func (t groupTasks) DesiredMemberCount() int { return t.group.desiredMemberCount() }
 
 func (t groupTasks) Owner(task int) (member int, isOwned bool) {
-	owner := t.group.Partitions[task].OwnerIndex
+	owner := t.group.partitions[task].ownerIndex
 	return int(owner), owner != noOwner
 }
 
 func (t groupTasks) RecordsBetween(task int, period timespan.Span) (records float64) {
-	x := &t.group.Partitions[task]
-	for k := range t.group.Streams {
-		if s := &t.group.Streams[k]; s.GroupTopicIndex == x.TopicIndex {
-			records += s.CurrentFractionOfPartition(x.PartitionNumber) * s.UnabortedRecordsBetween(period.From, period.To)
+	x := &t.group.partitions[task]
+	for k := range t.group.streams {
+		if s := &t.group.streams[k]; s.groupTopicIndex == x.topicIndex {
+			records += s.currentFractionOfPartition(x.partitionNumber) * s.unabortedRecordsBetween(period.From, period.To)
 		}
 	}
 	return records
 }
 
 func (t groupTasks) Delay(task int, until, previous sim.Time) {
-	if x := &t.group.Partitions[task]; x.consumableAt <= previous || x.consumableAt < until {
+	if x := &t.group.partitions[task]; x.consumableAt <= previous || x.consumableAt < until {
 		x.consumableAt = until
 	}
 }
 
 // attachChangelog lets a group restore its state from a topic.
-func (st *Stage) attachChangelog(g *Group) {
-	if state := g.Spec.State; state != nil && state.Changelog != nil {
+func (st *Stage) attachChangelog(g *group) {
+	if state := g.spec.State; state != nil && state.Changelog != nil {
 		changelog := statestore.NewChangelog(st.Run, *state.Changelog, st.Disks.LogSizesIncludingPriorData, st.Load.MeanLoadOf)
 		g.state.RestoreFrom(changelog)
 	}
@@ -48,11 +48,11 @@ func (st *Stage) attachChangelog(g *Group) {
 
 // delayUntilRestored delays a partition that is assigned to a member at the given time until the
 // member has restored its state.
-func (g *Group) delayUntilRestored(p, member int32, at sim.Time) {
-	x := &g.Partitions[p]
+func (g *group) delayUntilRestored(p, member int32, at sim.Time) {
+	x := &g.partitions[p]
 	switch {
 	case g.state == nil:
-	case g.Spec.UsesWarmupReplicas():
+	case g.spec.UsesWarmupReplicas():
 		g.state.ActivateTask(p, member, at)
 		return
 	case slices.Contains(g.growth.unwrittenPartitions, p) || !g.state.HasHolder(p) && g.growth.createdCounts != nil:
@@ -67,10 +67,10 @@ func (g *Group) delayUntilRestored(p, member int32, at sim.Time) {
 }
 
 // triggerProbingRebalance starts a probing rebalance of a Kafka Streams group if one is due.
-func (g *Group) triggerProbingRebalance() {
-	if g.state.TakeProbingRebalance(g.Now) {
+func (g *group) triggerProbingRebalance() {
+	if g.state.TakeProbingRebalance(g.now) {
 		g.keepsUpUntil = 0
-		g.Membership.ResumeClock(time.Duration(g.random.Float64() * float64(g.Spec.Config.HeartbeatInterval)))
-		g.Membership.EnforceRebalance()
+		g.membership.ResumeClock(time.Duration(g.random.Float64() * float64(g.spec.Config.HeartbeatInterval)))
+		g.membership.EnforceRebalance()
 	}
 }

@@ -26,41 +26,41 @@ const (
 )
 
 // advanceTo simulates the group up to the given time, or until it must yield to other groups.
-func (g *Group) advanceTo(end sim.Time) {
-	if g.Share != nil && !g.failedToForm {
-		g.Share.advance(end)
+func (g *group) advanceTo(end sim.Time) {
+	if g.share != nil && !g.failedToForm {
+		g.share.advance(end)
 		return
 	}
-	for g.Now < end && !g.RemoteReads.MustYield() {
+	for g.now < end && !g.remoteReads.MustYield() {
 		even := g.drawn.evenUntil(g, end)
-		if at := g.lagFreeUntil(g.retries.limitToNextFailure(g, even)); at > g.Now {
+		if at := g.lagFreeUntil(g.retries.limitToNextFailure(g, even)); at > g.now {
 			g.skipLagFreePeriod(at)
 			continue
 		}
-		if at := g.idleUntil(even); at > g.Now {
-			for _, p := range g.BlockedPartitions {
-				g.Partitions[p].BlockedSince = max(g.Partitions[p].BlockedSince, at)
+		if at := g.idleUntil(even); at > g.now {
+			for _, p := range g.blockedPartitions {
+				g.partitions[p].blockedSince = max(g.partitions[p].blockedSince, at)
 			}
 			g.skipLagFreePeriod(at)
 			continue
 		}
 		step, slice := g.nextStepLength()
-		g.runStep(min(end, g.Now.Add(g.limitStepToPolls(step)), g.nextMeasurementAroundUnblock()), slice)
+		g.runStep(min(end, g.now.Add(g.limitStepToPolls(step)), g.nextMeasurementAroundUnblock()), slice)
 	}
 }
 
 // skipLagFreePeriod advances the group over a period in which no backlog builds up.
-func (g *Group) skipLagFreePeriod(until sim.Time) {
-	g.RebalanceProgressAt = sim.Never
+func (g *group) skipLagFreePeriod(until sim.Time) {
+	g.rebalanceProgressAt = sim.Never
 	g.retries.skipSuccessfulRecords(g, until)
-	g.Metrics.recordLagFreePeriod(g, until)
-	g.Membership.RunUntil(until)
-	g.Now = until
+	g.metrics.recordLagFreePeriod(g, until)
+	g.membership.RunUntil(until)
+	g.now = until
 }
 
 // nextStepLength returns the length of the next step and of a time slice within it. Records that
 // arrive during a slice are treated as available at its start.
-func (g *Group) nextStepLength() (step, slice time.Duration) {
+func (g *group) nextStepLength() (step, slice time.Duration) {
 	if g.failedToForm { // Use long steps, because the backlog is never consumed and does not drive autoscaling.
 		step = min(max(g.oldestRecordAge()/setup.LagAgeToStepRatio, longestGroupStep), setup.BaselineSampleInterval)
 		return step, step
@@ -68,11 +68,11 @@ func (g *Group) nextStepLength() (step, slice time.Duration) {
 	if g.hasJustUnblockedPartition { // Use short steps, because the backlog of an unblocked partition may clear quickly.
 		return 2 * setup.ShortestGroupStep, 2 * setup.ShortestGroupStep
 	}
-	if !g.Membership.IsQuiescentUntilPoll() {
+	if !g.membership.IsQuiescentUntilPoll() {
 		slice = g.timeSliceUpTo(g.longestRebalanceStep())
 		return slice, slice
 	}
-	slice, g.RebalanceProgressAt = g.timeSliceUpTo(longestGroupStep), sim.Never
+	slice, g.rebalanceProgressAt = g.timeSliceUpTo(longestGroupStep), sim.Never
 	if step = g.retries.stepLength(g, slice); step > 0 {
 		return step, step
 	}
@@ -83,8 +83,8 @@ func (g *Group) nextStepLength() (step, slice time.Duration) {
 	if step = g.stepLengthDuringOutage(); step > slice {
 		return step, step
 	}
-	if len(g.BlockedPartitions) > 0 ||
-		slices.ContainsFunc(g.distinctLaggingMembers(), func(i int32) bool { return !g.Members[i].hasUniformBacklog() }) {
+	if len(g.blockedPartitions) > 0 ||
+		slices.ContainsFunc(g.distinctLaggingMembers(), func(i int32) bool { return !g.members[i].hasUniformBacklog() }) {
 		return slice, slice
 	}
 	step = max(slice, min(TimeSlicesPerStep*slice, maxStepWithUniformBacklog), g.minStepLength)
@@ -92,48 +92,48 @@ func (g *Group) nextStepLength() (step, slice time.Duration) {
 }
 
 // timeSliceUpTo returns the time slice that suits the age of the backlog, at most limit.
-func (g *Group) timeSliceUpTo(limit time.Duration) time.Duration {
+func (g *group) timeSliceUpTo(limit time.Duration) time.Duration {
 	return min(max(g.oldestRecordAgeUpTo(limit*setup.LagAgeToStepRatio)/setup.LagAgeToStepRatio, setup.ShortestGroupStep), limit)
 }
 
 // longestRebalanceStep limits the step during a rebalance, because ownership changes take effect at
 // the end of a step. The limit grows while the rebalance waits for a member's next poll.
-func (g *Group) longestRebalanceStep() time.Duration {
-	if g.RebalanceProgressAt == sim.Never || g.timeToAwaitedPoll() == scenario.Forever {
-		g.RebalanceProgressAt = g.Now
+func (g *group) longestRebalanceStep() time.Duration {
+	if g.rebalanceProgressAt == sim.Never || g.timeToAwaitedPoll() == scenario.Forever {
+		g.rebalanceProgressAt = g.now
 	}
-	return min(max(g.Now.Sub(g.RebalanceProgressAt)/setup.LagAgeToStepRatio, 4*setup.ShortestGroupStep), longestGroupStep)
+	return min(max(g.now.Sub(g.rebalanceProgressAt)/setup.LagAgeToStepRatio, 4*setup.ShortestGroupStep), longestGroupStep)
 }
 
 // stepLengthDuringOutage returns the longest step for a group whose only backlog is in partitions
 // that a broker outage blocks. The result is a multiple of ShortestGroupStep, because partitions
 // are unblocked at the end of a step. It is ShortestGroupStep if a longer step would change any
 // result.
-func (g *Group) stepLengthDuringOutage() time.Duration {
+func (g *group) stepLengthDuringOutage() time.Duration {
 	const roundingError = 1e-3 // records; the lag is a difference of counts that reach billions in a long outage
-	if len(g.LaggingMembers) > 0 || len(g.BlockedPartitions) == 0 || g.Metrics.PreviousStepLag.LagRecords > roundingError ||
-		g.Metrics.PreviousStepLag.OldestRecordAge > 0 {
+	if len(g.laggingMembers) > 0 || len(g.blockedPartitions) == 0 || g.metrics.previousStepLag.LagRecords > roundingError ||
+		g.metrics.previousStepLag.OldestRecordAge > 0 {
 		return setup.ShortestGroupStep
 	}
-	until := min(g.Now.Add(setup.BaselineSampleInterval), g.Membership.NextDeadline())
-	if g.Spec.Forward != nil {
-		until = min(until, g.Now.Add(forwarding.SampleInterval))
+	until := min(g.now.Add(setup.BaselineSampleInterval), g.membership.NextDeadline())
+	if g.spec.Forward != nil {
+		until = min(until, g.now.Add(forwarding.SampleInterval))
 	}
-	if g.Now < g.Metrics.warmupEnd {
-		until = min(until, g.Metrics.warmupEnd)
+	if g.now < g.metrics.warmupEnd {
+		until = min(until, g.metrics.warmupEnd)
 	}
-	for _, p := range g.BlockedPartitions {
-		x := &g.Partitions[p]
+	for _, p := range g.blockedPartitions {
+		x := &g.partitions[p]
 		if backlog.OldestTimestamp(x.backlog, sim.Never) != sim.Never {
 			return setup.ShortestGroupStep
 		}
 		until = min(until, x.recordsVisibleAt)
 	}
 	for i := range g.retentionByTopic {
-		until = min(until, g.retentionByTopic[i].NextCheck(g.Now))
+		until = min(until, g.retentionByTopic[i].NextCheck(g.now))
 	}
-	if step := (until.Sub(g.Now) - 1).Truncate(setup.ShortestGroupStep); step > setup.ShortestGroupStep &&
-		g.canKeepUpUntil(g.Now.Add(step)) {
+	if step := (until.Sub(g.now) - 1).Truncate(setup.ShortestGroupStep); step > setup.ShortestGroupStep &&
+		g.canKeepUpUntil(g.now.Add(step)) {
 		return step
 	}
 	return setup.ShortestGroupStep
@@ -145,68 +145,68 @@ const keepUpLookahead = 10 * time.Minute
 
 // lagFreeUntil returns the time, at most end, until which all members process records as they
 // arrive. It returns the current time if any member does not.
-func (g *Group) lagFreeUntil(end sim.Time) sim.Time {
-	if len(g.LaggingMembers) > 0 || len(g.BlockedPartitions) > 0 || !g.Membership.IsQuiescent() {
-		return g.Now
+func (g *group) lagFreeUntil(end sim.Time) sim.Time {
+	if len(g.laggingMembers) > 0 || len(g.blockedPartitions) > 0 || !g.membership.IsQuiescent() {
+		return g.now
 	}
 	if end <= g.keepsUpUntil {
 		return end
 	}
-	if ahead := g.Now.Add(keepUpLookahead); end < ahead && g.canKeepUpUntil(ahead) {
+	if ahead := g.now.Add(keepUpLookahead); end < ahead && g.canKeepUpUntil(ahead) {
 		g.keepsUpUntil = ahead
 		return end
 	}
-	for span := end.Sub(g.Now); ; span /= 4 {
+	for span := end.Sub(g.now); ; span /= 4 {
 		if span < longestGroupStep {
-			span = min(longestGroupStep, end.Sub(g.Now))
+			span = min(longestGroupStep, end.Sub(g.now))
 		}
-		if g.canKeepUpUntil(g.Now.Add(span)) {
-			return g.Now.Add(span)
+		if g.canKeepUpUntil(g.now.Add(span)) {
+			return g.now.Add(span)
 		}
 		if span <= longestGroupStep {
-			return g.Now
+			return g.now
 		}
 	}
 }
 
 // idleUntil returns the time, at most end, until which no records arrive for a group that has no
 // backlog and no active work. It returns the current time if the group is not idle.
-func (g *Group) idleUntil(end sim.Time) sim.Time {
-	if len(g.LaggingMembers) > 0 || !g.Membership.IsQuiescent() || slices.ContainsFunc(g.BlockedPartitions, func(p int32) bool {
-		x := &g.Partitions[p]
-		return x.OwnerIndex != noOwner || len(x.backlog) > 0 || g.arrivedWhileBlocked(p, g.Now) > 0
+func (g *group) idleUntil(end sim.Time) sim.Time {
+	if len(g.laggingMembers) > 0 || !g.membership.IsQuiescent() || slices.ContainsFunc(g.blockedPartitions, func(p int32) bool {
+		x := &g.partitions[p]
+		return x.ownerIndex != noOwner || len(x.backlog) > 0 || g.arrivedWhileBlocked(p, g.now) > 0
 	}) {
-		return g.Now
+		return g.now
 	}
-	for span := end.Sub(g.Now); span > 0; span /= 4 {
-		if !slices.ContainsFunc(g.Streams, func(s ConsumedStream) bool { return s.peakRate(g.Now, g.Now.Add(span)) > 0 }) {
-			return g.Now.Add(span)
+	for span := end.Sub(g.now); span > 0; span /= 4 {
+		if !slices.ContainsFunc(g.streams, func(s consumedStream) bool { return s.peakRate(g.now, g.now.Add(span)) > 0 }) {
+			return g.now.Add(span)
 		}
 	}
-	return g.Now
+	return g.now
 }
 
 // canKeepUpUntil reports whether every member can process its records as they arrive until end.
-func (g *Group) canKeepUpUntil(end sim.Time) bool {
-	for k := range g.Streams {
-		g.arrivalsByStream[k] = g.Streams[k].peakRate(g.Now, end)
+func (g *group) canKeepUpUntil(end sim.Time) bool {
+	for k := range g.streams {
+		g.arrivalsByStream[k] = g.streams[k].peakRate(g.now, end)
 	}
 	isOverloaded := g.hasOverloadedMember
-	if g.Share != nil {
-		isOverloaded = g.Share.isOverloaded
+	if g.share != nil {
+		isOverloaded = g.share.isOverloaded
 	}
 	return !isOverloaded(1) && !g.quota.isExceededBefore(g, end) && !g.fetchLimits.isExceededBefore(g, end)
 }
 
 // hasOverloadedMember reports whether any member that has no lag yet receives more records from
 // g.arrivalsByStream than it can process in the given seconds.
-func (g *Group) hasOverloadedMember(seconds float64) bool {
+func (g *group) hasOverloadedMember(seconds float64) bool {
 	if g.isMaxMemberShareStale {
 		g.isMaxMemberShareStale = false
 		for k := range g.maxMemberShareByStream {
 			g.maxMemberShareByStream[k] = 0
-			for i := range g.Members {
-				if m := &g.Members[i]; !m.isLagging {
+			for i := range g.members {
+				if m := &g.members[i]; !m.isLagging {
 					g.maxMemberShareByStream[k] = max(g.maxMemberShareByStream[k], m.recordFractionByStream[k])
 				}
 			}
@@ -220,8 +220,8 @@ func (g *Group) hasOverloadedMember(seconds float64) bool {
 	if g.slowedMemberCount == 0 && maxArrivals < usual*seconds {
 		return false
 	}
-	for i := range g.Members {
-		m, throughput := &g.Members[i], usual
+	for i := range g.members {
+		m, throughput := &g.members[i], usual
 		if m.slowdownFactor != 1 {
 			throughput = g.maxThroughput(m)
 		}
@@ -233,18 +233,18 @@ func (g *Group) hasOverloadedMember(seconds float64) bool {
 }
 
 // runStep simulates one step, which ends at next.
-func (g *Group) runStep(next sim.Time, slice time.Duration) {
+func (g *group) runStep(next sim.Time, slice time.Duration) {
 	g.keepsUpUntil = 0
-	defer g.sampleForwardBacklog(g.Now)
-	for k := range g.Streams {
-		g.arrivalsByStream[k] = g.Streams[k].UnabortedRecordsBetween(g.Now, next)
+	defer g.sampleForwardBacklog(g.now)
+	for k := range g.streams {
+		g.arrivalsByStream[k] = g.streams[k].unabortedRecordsBetween(g.now, next)
 	}
 	g.drawn.beginStep(g, next)
 	g.retries.beginStep(g, next)
-	seconds := next.Sub(g.Now).Seconds()
+	seconds := next.Sub(g.now).Seconds()
 	if g.hasOverloadedMember(seconds) {
-		for i := range g.Members {
-			if m := &g.Members[i]; g.recordsArrivingFor(m) >= g.maxThroughput(m)*seconds {
+		for i := range g.members {
+			if m := &g.members[i]; g.recordsArrivingFor(m) >= g.maxThroughput(m)*seconds {
 				g.markLagging(int32(i))
 			}
 		}
@@ -254,24 +254,24 @@ func (g *Group) runStep(next sim.Time, slice time.Duration) {
 	g.quota.beginStep(g, next)
 	g.fetchLimits.beginStep(g, next)
 	g.limitRemoteReaders(next)
-	g.Merger.beginStep(g, next)
+	g.merger.beginStep(g, next)
 	got := g.advanceLaggingMembers(next, slice)
 	g.retries.endStep(g, next)
 	g.quota.endStep(g, next)
 	g.fetchLimits.endStep(g)
-	g.Metrics.recordStep(g, next, got, g.oldestRecordAge())
-	g.applyRetention(g.Now, next)
-	g.Now = next
+	g.metrics.recordStep(g, next, got, g.oldestRecordAge())
+	g.applyRetention(g.now, next)
+	g.now = next
 	g.mergeOldBacklog()
 	g.runMembershipUntil(next)
 	g.applyOwnershipChanges()
 	g.unblockPartitions()
-	g.LaggingMembers = slices.DeleteFunc(g.LaggingMembers, func(i int32) bool {
-		m := &g.Members[i]
+	g.laggingMembers = slices.DeleteFunc(g.laggingMembers, func(i int32) bool {
+		m := &g.members[i]
 		hasRecords := m.queuedRecords() > backlog.Epsilon || m.pollRecordCount > 0
 		m.isDrainingWriteStall = m.isDrainingWriteStall && hasRecords
-		if g.drawn.isActive && g.Membership.Members[i].Up || hasRecords ||
-			m.busy.To != 0 || g.Membership.Members[i].Paused || g.isHung(i) || m.commitReturnsAt > g.Now {
+		if g.drawn.isActive && g.membership.Members[i].Up || hasRecords ||
+			m.busy.To != 0 || g.membership.Members[i].Paused || g.isHung(i) || m.commitReturnsAt > g.now {
 			return false
 		}
 		m.isLagging, g.identical.isStale = false, true
@@ -290,16 +290,16 @@ func (g *Group) runStep(next sim.Time, slice time.Duration) {
 const stepsBetweenMerges = 64
 
 // mergeOldBacklog shortens the long backlogs of a group once every stepsBetweenMerges calls.
-func (g *Group) mergeOldBacklog() {
+func (g *group) mergeOldBacklog() {
 	if g.stepCount++; g.stepCount%stepsBetweenMerges != 0 {
 		return
 	}
-	for _, i := range g.LaggingMembers {
-		for _, q := range []*backlog.Queue{&g.Members[i].brokerBacklog, &g.Members[i].fetchBuffer} {
-			q.MergeOld(g.Now)
+	for _, i := range g.laggingMembers {
+		for _, q := range []*backlog.Queue{&g.members[i].brokerBacklog, &g.members[i].fetchBuffer} {
+			q.MergeOld(g.now)
 		}
 	}
-	for _, p := range g.BlockedPartitions {
-		g.Partitions[p].backlog = backlog.MergeOld(g.Partitions[p].backlog, g.Now)
+	for _, p := range g.blockedPartitions {
+		g.partitions[p].backlog = backlog.MergeOld(g.partitions[p].backlog, g.now)
 	}
 }

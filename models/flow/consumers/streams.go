@@ -6,43 +6,43 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A ConsumedStream is a record stream (one producer's records for one topic) as seen by a consumer
+// A consumedStream is a record stream (one producer's records for one topic) as seen by a consumer
 // group that reads it.
-type ConsumedStream struct {
+type consumedStream struct {
 	*recordstream.Stream
-	GroupTopicIndex  int       // index of the topic in the group's list of topics
-	AbortedFraction  float64   // share of records in aborted transactions, which the group skips
+	groupTopicIndex  int       // index of the topic in the group's list of topics
+	abortedFraction  float64   // share of records in aborted transactions, which the group skips
 	currentFractions []float64 // share of each partition at the group's time; nil unless the topic gains partitions
 }
 
-// UnabortedRecordsBetween returns how many records the group receives from the record stream between two
+// unabortedRecordsBetween returns how many records the group receives from the record stream between two
 // times.
-func (s ConsumedStream) UnabortedRecordsBetween(from, to sim.Time) float64 {
-	return (1 - s.AbortedFraction) * s.Stream.RecordsBetween(from, to)
+func (s consumedStream) unabortedRecordsBetween(from, to sim.Time) float64 {
+	return (1 - s.abortedFraction) * s.Stream.RecordsBetween(from, to)
 }
 
-// UnabortedRateAt returns how many records per second the group receives from the record stream.
-func (s ConsumedStream) UnabortedRateAt(at sim.Time) float64 {
-	return (1 - s.AbortedFraction) * s.Stream.RateAt(at)
+// unabortedRateAt returns how many records per second the group receives from the record stream.
+func (s consumedStream) unabortedRateAt(at sim.Time) float64 {
+	return (1 - s.abortedFraction) * s.Stream.RateAt(at)
 }
 
 // peakRate returns an upper bound on the records per second that the group receives from the record
 // stream between two times.
-func (s ConsumedStream) peakRate(from, to sim.Time) float64 {
-	return (1 - s.AbortedFraction) * s.Stream.PeakRate(from, to)
+func (s consumedStream) peakRate(from, to sim.Time) float64 {
+	return (1 - s.abortedFraction) * s.Stream.PeakRate(from, to)
 }
 
 // recordsBetween returns the number of records that arrive for the group between two times.
-func (g *Group) recordsBetween(from, to sim.Time) (sum float64) {
-	for k := range g.Streams {
-		sum += g.Streams[k].UnabortedRecordsBetween(from, to)
+func (g *group) recordsBetween(from, to sim.Time) (sum float64) {
+	for k := range g.streams {
+		sum += g.streams[k].unabortedRecordsBetween(from, to)
 	}
 	return sum
 }
 
-// CurrentFractionOfPartition returns the fraction of the record stream that goes to a partition at
+// currentFractionOfPartition returns the fraction of the record stream that goes to a partition at
 // the group's current time.
-func (s ConsumedStream) CurrentFractionOfPartition(partition int) float64 {
+func (s consumedStream) currentFractionOfPartition(partition int) float64 {
 	if s.currentFractions != nil {
 		return s.currentFractions[partition]
 	}
@@ -51,14 +51,14 @@ func (s ConsumedStream) CurrentFractionOfPartition(partition int) float64 {
 
 // meanRecordSize returns the mean size in bytes of the records that the group receives during the
 // run. The result is exact if all records have the same size.
-func (g *Group) meanRecordSize() float64 {
+func (g *group) meanRecordSize() float64 {
 	size, records, more := 1.0, 0.0, 0.0
-	for k := range g.Streams {
-		s := &g.Streams[k]
+	for k := range g.streams {
+		s := &g.streams[k]
 		if k == 0 {
 			size = max(size, float64(s.MeanRecordBytes))
 		}
-		n := s.UnabortedRecordsBetween(0, s.RateCurve().End())
+		n := s.unabortedRecordsBetween(0, s.RateCurve().End())
 		records += n
 		more += n * (float64(s.MeanRecordBytes) - size)
 	}
@@ -66,10 +66,10 @@ func (g *Group) meanRecordSize() float64 {
 }
 
 // partitionArrivals returns the number of records that arrive in a partition during a period.
-func (g *Group) partitionArrivals(x *GroupPartition, period timespan.Span) (records float64) {
-	for k := 0; k < len(g.Streams) && period.From < period.To; k++ {
-		if s := &g.Streams[k]; s.GroupTopicIndex == x.TopicIndex {
-			records += s.CurrentFractionOfPartition(x.PartitionNumber) * s.UnabortedRecordsBetween(period.From, period.To)
+func (g *group) partitionArrivals(x *groupPartition, period timespan.Span) (records float64) {
+	for k := 0; k < len(g.streams) && period.From < period.To; k++ {
+		if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex {
+			records += s.currentFractionOfPartition(x.partitionNumber) * s.unabortedRecordsBetween(period.From, period.To)
 		}
 	}
 	return records

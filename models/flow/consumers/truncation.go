@@ -13,11 +13,11 @@ import (
 // observeTruncations schedules an observation of the group's backlog just before each truncation,
 // while the incident has not yet blocked any partition. If a mirror reads the topic, only mirrors
 // count, because the records that they have copied survive.
-func (st *Stage) observeTruncations(g *Group) {
+func (st *Stage) observeTruncations(g *group) {
 	for i := range st.Effects.Truncations() {
 		t := &st.Effects.Truncations()[i]
-		k := slices.IndexFunc(g.Streams, func(s ConsumedStream) bool { return s.Stream == t.Stream })
-		if k < 0 || !st.Spec.IsMirror(g.Spec) && st.isMirrored(t.Stream.TopicIndex) {
+		k := slices.IndexFunc(g.streams, func(s consumedStream) bool { return s.Stream == t.Stream })
+		if k < 0 || !st.Spec.IsMirror(g.spec) && st.isMirrored(t.Stream.TopicIndex) {
 			continue
 		}
 		g.scheduleAction(max(0, t.At-1), func() { t.NoteUnfetched(g.unfetchedRecords(k)) })
@@ -25,8 +25,8 @@ func (st *Stage) observeTruncations(g *Group) {
 	// The backlog of a mirror, or of a group whose cluster is destroyed or replaced by a standby, is
 	// needed later to count what the group has missed (CountUnreadLosses).
 	_, last := st.LoadAndRunEnd()
-	if len(st.Effects.Truncations()) == 0 || st.Spec.IsMirror(g.Spec) || st.Faults.IsClusterDestroyed(g.Spec.Cluster, last) ||
-		slices.ContainsFunc(g.Streams, func(s ConsumedStream) bool { return s.IsRerouted }) {
+	if len(st.Effects.Truncations()) == 0 || st.Spec.IsMirror(g.spec) || st.Faults.IsClusterDestroyed(g.spec.Cluster, last) ||
+		slices.ContainsFunc(g.streams, func(s consumedStream) bool { return s.IsRerouted }) {
 		return
 	}
 	for i := range st.Effects.Truncations() {
@@ -38,16 +38,16 @@ func (st *Stage) observeTruncations(g *Group) {
 
 // truncatedByPartition returns the records that the incident at the given time truncates in each of
 // the group's partitions.
-func (g *Group) truncatedByPartition(all []effects.Truncation, at sim.Time) []float64 {
-	truncated := make([]float64, len(g.Partitions))
+func (g *group) truncatedByPartition(all []effects.Truncation, at sim.Time) []float64 {
+	truncated := make([]float64, len(g.partitions))
 	for i := range all {
-		topic := slices.Index(g.Spec.Topics, all[i].Stream.TopicIndex)
+		topic := slices.Index(g.spec.Topics, all[i].Stream.TopicIndex)
 		if all[i].At != at || topic < 0 {
 			continue
 		}
-		for p := range g.Partitions {
-			if x := &g.Partitions[p]; x.TopicIndex == topic {
-				truncated[p] += all[i].ByPartition[x.PartitionNumber]
+		for p := range g.partitions {
+			if x := &g.partitions[p]; x.topicIndex == topic {
+				truncated[p] += all[i].ByPartition[x.partitionNumber]
 			}
 		}
 	}
@@ -56,12 +56,12 @@ func (g *Group) truncatedByPartition(all []effects.Truncation, at sim.Time) []fl
 
 // truncateBacklogs removes the records that the incident at the given time truncates from the
 // backlogs of the group's members. They keep the records that they have already fetched.
-func (g *Group) truncateBacklogs(all []effects.Truncation, at sim.Time) {
+func (g *group) truncateBacklogs(all []effects.Truncation, at sim.Time) {
 	truncated := g.truncatedByPartition(all, at)
-	for _, i := range g.LaggingMembers {
-		m, records, share := &g.Members[i], 0.0, 0.0
-		for p := range g.Partitions {
-			if x := &g.Partitions[p]; x.OwnerIndex == i && truncated[p] > 0 && x.BlockedSince == sim.Never {
+	for _, i := range g.laggingMembers {
+		m, records, share := &g.members[i], 0.0, 0.0
+		for p := range g.partitions {
+			if x := &g.partitions[p]; x.ownerIndex == i && truncated[p] > 0 && x.blockedSince == sim.Never {
 				records, share = records+truncated[p], share+g.partitionFractionOfMember(int32(p), m)
 			}
 		}
@@ -89,14 +89,14 @@ func (st *Stage) isMirrored(topic int) bool {
 
 // unfetchedRecords returns the group's backlog in record stream k, without the records that its
 // members have already fetched. It divides the fetched records among the streams by their backlog.
-func (g *Group) unfetchedRecords(k int) float64 {
+func (g *group) unfetchedRecords(k int) float64 {
 	backlogs, total, fetched := g.unprocessedByStream(), 0.0, 0.0
-	for i, gone := range g.UnprocessedCountsByStream {
+	for i, gone := range g.unprocessedCountsByStream {
 		backlogs[i] = max(0, backlogs[i]-gone.Skipped-gone.Deleted-gone.superseded)
 		total += backlogs[i]
 	}
-	for _, i := range g.LaggingMembers {
-		fetched += g.Members[i].fetchBuffer.Count() + g.Members[i].pollRecordCount
+	for _, i := range g.laggingMembers {
+		fetched += g.members[i].fetchBuffer.Count() + g.members[i].pollRecordCount
 	}
 	if total <= fetched {
 		return 0

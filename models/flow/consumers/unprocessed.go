@@ -21,11 +21,11 @@ func (st *Stage) UnprocessedByProducer() setup.ByProducerTopic[UnprocessedRecord
 	for i := range st.Streams {
 		var all UnprocessedRecords
 		for _, g := range st.groups {
-			for k := range g.Streams {
-				if g.Streams[k].Stream != &st.Streams[i] {
+			for k := range g.streams {
+				if g.streams[k].Stream != &st.Streams[i] {
 					continue
 				}
-				e := &g.UnprocessedCountsByStream[k]
+				e := &g.unprocessedCountsByStream[k]
 				all.Pending, all.Deleted = max(all.Pending, e.Pending), max(all.Deleted, e.Deleted)
 				all.Skipped += e.Skipped
 			}
@@ -45,39 +45,39 @@ func countAsSkipped(e *UnprocessedRecords, amount float64) { e.Skipped += amount
 func countAsDeleted(e *UnprocessedRecords, amount float64) { e.Deleted += amount }
 
 // countRemainingBacklog counts the group's remaining backlog as pending at the end of the run.
-func (g *Group) countRemainingBacklog() {
-	for _, i := range g.LaggingMembers {
-		m := &g.Members[i]
+func (g *group) countRemainingBacklog() {
+	for _, i := range g.laggingMembers {
+		m := &g.members[i]
 		for _, ranges := range [][]backlog.Range{m.currentPollRecords, m.fetchBuffer.Ranges(), m.brokerBacklog.Ranges()} {
 			g.countPendingRanges(ranges, m)
 		}
 	}
-	for _, p := range g.BlockedPartitions {
-		x := &g.Partitions[p]
+	for _, p := range g.blockedPartitions {
+		x := &g.partitions[p]
 		g.countPendingRanges(x.backlog, nil)
-		neverVisible := backlog.Range{Count: x.neverVisibleRecords, To: g.Now, Partition: p}
+		neverVisible := backlog.Range{Count: x.neverVisibleRecords, To: g.now, Partition: p}
 		g.attributeRecordsToStreams(&neverVisible, nil, anyTopic, countAsPending)
-		arrived := backlog.Range{Count: g.arrivedWhileBlocked(p, g.Now), From: x.BlockedSince, To: g.Now, Partition: p}
+		arrived := backlog.Range{Count: g.arrivedWhileBlocked(p, g.now), From: x.blockedSince, To: g.now, Partition: p}
 		g.attributeRecordsToStreams(&arrived, nil, anyTopic, countAsPending)
 	}
 }
 
 // countPendingRanges counts the ranges of a backlog as pending. A forwarding group calls it in most
 // steps, so the case of a single record stream has its own loop.
-func (g *Group) countPendingRanges(ranges []backlog.Range, m *Member) {
-	if len(g.Streams) != 1 {
+func (g *group) countPendingRanges(ranges []backlog.Range, m *member) {
+	if len(g.streams) != 1 {
 		for k := range ranges {
 			g.attributeRecordsToStreams(&ranges[k], m, anyTopic, countAsPending)
 		}
 		return
 	}
-	pending := g.UnprocessedCountsByStream[0].Pending
+	pending := g.unprocessedCountsByStream[0].Pending
 	for k := range ranges {
 		if l := &ranges[k]; !l.Redelivered && l.Count > 0 {
 			pending += l.Count
 		}
 	}
-	g.UnprocessedCountsByStream[0].Pending = pending
+	g.unprocessedCountsByStream[0].Pending = pending
 }
 
 const anyTopic = -1
@@ -86,46 +86,46 @@ const anyTopic = -1
 // topic (or of all topics, for anyTopic) and counts them with add. If the range covers
 // AllPartitions, m is the member that owns them. Redelivered records are ignored because they have
 // already been processed.
-func (g *Group) attributeRecordsToStreams(l *backlog.Range, m *Member, topic int, add func(e *UnprocessedRecords, amount float64)) {
+func (g *group) attributeRecordsToStreams(l *backlog.Range, m *member, topic int, add func(e *UnprocessedRecords, amount float64)) {
 	if l.Redelivered || l.Count <= 0 {
 		return
 	}
 	// Weighing the streams integrates their rate curves, which is slow for a backlog of many ranges.
-	if len(g.Streams) == 1 && topic == anyTopic {
-		add(&g.UnprocessedCountsByStream[0], l.Count)
+	if len(g.streams) == 1 && topic == anyTopic {
+		add(&g.unprocessedCountsByStream[0], l.Count)
 		return
 	}
 	total := g.topicWeightInRange(l, m, topic)
 	if total == 0 { // No record in the range belongs to the topic, so there is nothing to count.
 		return
 	}
-	for k := range g.Streams {
-		if topic == anyTopic || g.Streams[k].GroupTopicIndex == topic {
-			add(&g.UnprocessedCountsByStream[k], l.Count*g.streamWeightInRange(l, m, k)/total)
+	for k := range g.streams {
+		if topic == anyTopic || g.streams[k].groupTopicIndex == topic {
+			add(&g.unprocessedCountsByStream[k], l.Count*g.streamWeightInRange(l, m, k)/total)
 		}
 	}
 }
 
 // divideAmongTopics divides some of a range's records among the group's topics, and counts them with
 // add. If the range covers AllPartitions, m is the member that owns them.
-func (g *Group) divideAmongTopics(l *backlog.Range, m *Member, records float64, add func(topic int, records float64)) {
+func (g *group) divideAmongTopics(l *backlog.Range, m *member, records float64, add func(topic int, records float64)) {
 	switch {
 	case l.Partition != backlog.AllPartitions:
-		add(g.Partitions[l.Partition].TopicIndex, records)
-	case len(g.Spec.Topics) == 1:
+		add(g.partitions[l.Partition].topicIndex, records)
+	case len(g.spec.Topics) == 1:
 		add(0, records)
 	default:
 		total := g.topicWeightInRange(l, m, anyTopic)
-		for k := range g.Streams {
-			add(g.Streams[k].GroupTopicIndex, records*g.streamWeightInRange(l, m, k)/total)
+		for k := range g.streams {
+			add(g.streams[k].groupTopicIndex, records*g.streamWeightInRange(l, m, k)/total)
 		}
 	}
 }
 
 // topicFraction returns the fraction of a range's records that belong to a topic.
-func (g *Group) topicFraction(l *backlog.Range, m *Member, topic int) float64 {
+func (g *group) topicFraction(l *backlog.Range, m *member, topic int) float64 {
 	if l.Partition != backlog.AllPartitions {
-		if g.Partitions[l.Partition].TopicIndex == topic {
+		if g.partitions[l.Partition].topicIndex == topic {
 			return 1
 		}
 		return 0
@@ -133,10 +133,10 @@ func (g *Group) topicFraction(l *backlog.Range, m *Member, topic int) float64 {
 	return g.topicWeightInRange(l, m, topic) / g.topicWeightInRange(l, m, anyTopic)
 }
 
-func (g *Group) topicWeightInRange(l *backlog.Range, m *Member, topic int) float64 {
+func (g *group) topicWeightInRange(l *backlog.Range, m *member, topic int) float64 {
 	sum := 0.0
-	for k := range g.Streams {
-		if topic == anyTopic || g.Streams[k].GroupTopicIndex == topic {
+	for k := range g.streams {
+		if topic == anyTopic || g.streams[k].groupTopicIndex == topic {
 			sum += g.streamWeightInRange(l, m, k)
 		}
 	}
@@ -145,24 +145,24 @@ func (g *Group) topicWeightInRange(l *backlog.Range, m *Member, topic int) float
 
 // streamWeightInRange returns a value proportional to the number of records that record stream k
 // contributed to a range.
-func (g *Group) streamWeightInRange(l *backlog.Range, m *Member, k int) float64 {
-	s := &g.Streams[k]
-	rate := s.UnabortedRecordsBetween(l.From, l.To) + backlog.Epsilon
+func (g *group) streamWeightInRange(l *backlog.Range, m *member, k int) float64 {
+	s := &g.streams[k]
+	rate := s.unabortedRecordsBetween(l.From, l.To) + backlog.Epsilon
 	switch {
 	case l.Partition == backlog.AllPartitions:
 		// Add epsilon, because the member may have no readable partition at the moment.
 		return (m.recordFractionByStream[k] + backlog.Epsilon) * rate
-	case s.GroupTopicIndex == g.Partitions[l.Partition].TopicIndex:
-		return s.CurrentFractionOfPartition(g.Partitions[l.Partition].PartitionNumber) * rate
+	case s.groupTopicIndex == g.partitions[l.Partition].topicIndex:
+		return s.currentFractionOfPartition(g.partitions[l.Partition].partitionNumber) * rate
 	}
 	return 0
 }
 
 // processedByStream returns how many records of each stream the group has attempted to process, and
 // their sum.
-func (g *Group) processedByStream() (counts []float64, total float64) {
-	for k, e := range g.UnprocessedCountsByStream {
-		n := max(0, g.Streams[k].UnabortedRecordsBetween(0, g.Now)-e.Pending-e.Skipped-e.Deleted-e.superseded)
+func (g *group) processedByStream() (counts []float64, total float64) {
+	for k, e := range g.unprocessedCountsByStream {
+		n := max(0, g.streams[k].unabortedRecordsBetween(0, g.now)-e.Pending-e.Skipped-e.Deleted-e.superseded)
 		counts, total = append(counts, n), total+n
 	}
 	return counts, total

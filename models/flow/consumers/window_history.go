@@ -14,8 +14,8 @@ type laggingReplay struct{ processed, written timespan.Span }
 
 // noteLaggingReplay finds the event times of the records that a lagging member processed in a period
 // and did not commit. They directly precede the partition's oldest unprocessed record.
-func (g *Group) noteLaggingReplay(x *GroupPartition, processed timespan.Span, records float64) {
-	if g.Metrics.replayedRecords == nil || processed.To <= processed.From {
+func (g *group) noteLaggingReplay(x *groupPartition, processed timespan.Span, records float64) {
+	if g.metrics.replayedRecords == nil || processed.To <= processed.From {
 		return
 	}
 	to, rate := processed.To, 0.0
@@ -24,9 +24,9 @@ func (g *Group) noteLaggingReplay(x *GroupPartition, processed timespan.Span, re
 			to = min(to, l.From)
 		}
 	}
-	for k := range g.Streams {
-		if s := &g.Streams[k]; s.GroupTopicIndex == x.TopicIndex {
-			rate += float64(s.CurrentFractionOfPartition(x.PartitionNumber) * s.UnabortedRateAt(max(0, to-1)))
+	for k := range g.streams {
+		if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex {
+			rate += float64(s.currentFractionOfPartition(x.partitionNumber) * s.unabortedRateAt(max(0, to-1)))
 		}
 	}
 	if rate > 0 {
@@ -38,10 +38,10 @@ func (g *Group) noteLaggingReplay(x *GroupPartition, processed timespan.Span, re
 
 // noteReplay notes the event times of records that the group processes again. streamTime is that of
 // their output partition if the group merges partitions, and otherwise 0.
-func (g *Group) noteReplay(l *backlog.Range, records float64, streamTime sim.Time) {
+func (g *group) noteReplay(l *backlog.Range, records float64, streamTime sim.Time) {
 	from, to := l.From, l.To
 	if l.Partition != backlog.AllPartitions {
-		if r := g.Partitions[l.Partition].laggingReplay; r.processed.From <= from && to <= r.processed.To &&
+		if r := g.partitions[l.Partition].laggingReplay; r.processed.From <= from && to <= r.processed.To &&
 			r.processed.From < r.processed.To {
 			convert := func(at sim.Time) sim.Time {
 				return r.written.From.Add(timespan.Scale(r.written.To.Sub(r.written.From),
@@ -50,14 +50,14 @@ func (g *Group) noteReplay(l *backlog.Range, records float64, streamTime sim.Tim
 			from, to = convert(from), convert(to)
 		}
 	}
-	g.Metrics.replayedRecords.AddBehind(from, to, records, streamTime)
+	g.metrics.replayedRecords.AddBehind(from, to, records, streamTime)
 }
 
 // dropRecords is attributeRecordsToStreams for records that the group skips or that retention
 // deletes. It also notes when they were written.
-func (g *Group) dropRecords(l *backlog.Range, m *Member, topic int, add func(e *UnprocessedRecords, amount float64)) {
-	if g.Metrics.droppedRecords != nil && !l.Redelivered {
-		g.Metrics.droppedRecords.Add(l.From, l.To, l.Count)
+func (g *group) dropRecords(l *backlog.Range, m *member, topic int, add func(e *UnprocessedRecords, amount float64)) {
+	if g.metrics.droppedRecords != nil && !l.Redelivered {
+		g.metrics.droppedRecords.Add(l.From, l.To, l.Count)
 	}
 	g.attributeRecordsToStreams(l, m, topic, add)
 }

@@ -15,12 +15,12 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// A PartitionMerger finds the records that a forwarding group writes out of order. A keyed record
+// A partitionMerger finds the records that a forwarding group writes out of order. A keyed record
 // keeps its partition number, modulo the number of output partitions, as in the batch model. If an
 // input partition is held up, the others that share its output partition advance stream time there.
 //
-// The methods of a nil PartitionMerger do nothing.
-type PartitionMerger struct {
+// The methods of a nil partitionMerger do nothing.
+type partitionMerger struct {
 	newestByOutput   []sim.Time        // highest event time that each output partition has by the end of the current step
 	overtakenByInput [][]overtakenSpan // in time order
 	resolution       sim.Time          // delays that differ by less are not distinguished
@@ -33,52 +33,52 @@ type overtakenSpan struct {
 }
 
 // newPartitionMerger returns nil unless a group merges partitions on the way to a group with windows.
-func newPartitionMerger(p *setup.Scenario, g *Group) *PartitionMerger {
+func newPartitionMerger(p *setup.Scenario, g *group) *partitionMerger {
 	const maxSpans, finestResolution = 1 << 14, 100 * time.Millisecond
-	if !classify.MergesPartitionsForWindows(p.Spec, g.Spec) {
+	if !classify.MergesPartitionsForWindows(p.Spec, g.spec) {
 		return nil
 	}
-	return &PartitionMerger{
-		newestByOutput: make([]sim.Time, p.Spec.Topics[*g.Spec.Forward].Partitions),
+	return &partitionMerger{
+		newestByOutput: make([]sim.Time, p.Spec.Topics[*g.spec.Forward].Partitions),
 		resolution:     sim.Time(max(finestResolution, p.Spec.Duration/maxSpans)),
 	}
 }
 
-func (pm *PartitionMerger) newest(x *GroupPartition) *sim.Time {
-	return &pm.newestByOutput[x.PartitionNumber%len(pm.newestByOutput)]
+func (pm *partitionMerger) newest(x *groupPartition) *sim.Time {
+	return &pm.newestByOutput[x.partitionNumber%len(pm.newestByOutput)]
 }
 
 // beginStep lets the partitions that are forwarded without lag advance stream time until next.
-func (pm *PartitionMerger) beginStep(g *Group, next sim.Time) {
-	for p := 0; pm != nil && p < len(g.Partitions); p++ {
-		if x := &g.Partitions[p]; x.BlockedSince == sim.Never && x.OwnerIndex != noOwner && !g.Members[x.OwnerIndex].isLagging {
+func (pm *partitionMerger) beginStep(g *group, next sim.Time) {
+	for p := 0; pm != nil && p < len(g.partitions); p++ {
+		if x := &g.partitions[p]; x.blockedSince == sim.Never && x.ownerIndex != noOwner && !g.members[x.ownerIndex].isLagging {
 			*pm.newest(x) = next
 		}
 	}
 }
 
 // streamTime returns the stream time of an input partition's output at a time in the current step.
-func (pm *PartitionMerger) streamTime(g *Group, partition int32, at sim.Time) sim.Time {
+func (pm *partitionMerger) streamTime(g *group, partition int32, at sim.Time) sim.Time {
 	if pm == nil || partition == backlog.AllPartitions {
 		return 0
 	}
-	return min(at, *pm.newest(&g.Partitions[partition]))
+	return min(at, *pm.newest(&g.partitions[partition]))
 }
 
 // forwardPoll writes the records of a lagging member's new poll to their output partitions.
-func (pm *PartitionMerger) forwardPoll(g *Group, member int32) {
+func (pm *partitionMerger) forwardPoll(g *group, member int32) {
 	if pm == nil {
 		return
 	}
-	m := &g.Members[member]
+	m := &g.members[member]
 	for _, l := range m.currentPollRecords {
 		switch {
 		case l.Redelivered:
 		case l.Partition != backlog.AllPartitions:
 			pm.forward(g, l.Partition, timespan.Span{From: l.From, To: l.To}, m.pollStart)
 		default:
-			for _, p := range g.Membership.OwnedPartitions(member) {
-				if g.Partitions[p].BlockedSince == sim.Never && !m.hasBacklogOf(p) {
+			for _, p := range g.membership.OwnedPartitions(member) {
+				if g.partitions[p].blockedSince == sim.Never && !m.hasBacklogOf(p) {
 					pm.forward(g, p, timespan.Span{From: l.From, To: l.To}, m.pollStart)
 				}
 			}
@@ -88,16 +88,16 @@ func (pm *PartitionMerger) forwardPoll(g *Group, member int32) {
 
 // hasBacklogOf reports whether a member has a separate backlog of one partition. That partition's new
 // records wait behind it, although the member's other partitions deliver theirs.
-func (m *Member) hasBacklogOf(p int32) bool {
+func (m *member) hasBacklogOf(p int32) bool {
 	isOfPartition := func(l backlog.Range) bool { return l.Partition == p }
 	return slices.ContainsFunc(m.currentPollRecords, isOfPartition) || slices.ContainsFunc(m.fetchBuffer.Ranges(), isOfPartition) ||
 		slices.ContainsFunc(m.brokerBacklog.Ranges(), isOfPartition)
 }
 
 // forward writes the records of an input partition with the given event times.
-func (pm *PartitionMerger) forward(g *Group, p int32, events timespan.Span, at sim.Time) {
+func (pm *partitionMerger) forward(g *group, p int32, events timespan.Span, at sim.Time) {
 	streamTime := pm.streamTime(g, p, at)
-	newest := pm.newest(&g.Partitions[p])
+	newest := pm.newest(&g.partitions[p])
 	*newest = max(*newest, events.To)
 	if streamTime-events.From < pm.resolution || events.To <= events.From {
 		return
@@ -113,11 +113,11 @@ func (pm *PartitionMerger) forward(g *Group, p int32, events timespan.Span, at s
 	pm.overtakenByInput[p] = append(spans, overtakenSpan{events, streamTime})
 }
 
-// Delays returns one disturbance for each series of overtaken records of a stream that g forwards.
-func (pm *PartitionMerger) Delays(g *Group, input *recordstream.Stream, loadEnd sim.Time) (all []windows.Disturbance) {
+// delays returns one disturbance for each series of overtaken records of a stream that g forwards.
+func (pm *partitionMerger) delays(g *group, input *recordstream.Stream, loadEnd sim.Time) (all []windows.Disturbance) {
 	for p := 0; pm != nil && p < len(pm.overtakenByInput); p++ {
-		x := &g.Partitions[p]
-		if g.Spec.Topics[x.TopicIndex] != input.TopicIndex {
+		x := &g.partitions[p]
+		if g.spec.Topics[x.topicIndex] != input.TopicIndex {
 			continue
 		}
 		spans := pm.overtakenByInput[p]
@@ -129,7 +129,7 @@ func (pm *PartitionMerger) Delays(g *Group, input *recordstream.Stream, loadEnd 
 			series, share := spans[:n], 1/float64(input.PartitionCount())
 			all, spans = append(all, windows.Disturbance{
 				Kind: windows.Delay, From: series[0].From, To: series[n-1].To,
-				FirstPosition: float64(x.PartitionNumber) * share, SessionShare: share, RecordShare: 1,
+				FirstPosition: float64(x.partitionNumber) * share, SessionShare: share, RecordShare: 1,
 				StreamTime: func(at sim.Time, _ *rng.Stream) sim.Time {
 					return min(loadEnd-1, series[sort.Search(n-1, func(i int) bool { return series[i].To > at })].streamTime)
 				},

@@ -13,37 +13,37 @@ import (
 // batchModelFaults returns the faults with which the batch model simulates the incident for the
 // partitions from first to end-1, and the number of failed brokers. A broker counts as down until
 // it has recovered its logs and caught up, because it is out of sync until then.
-func (x *Incident) batchModelFaults(replicaCounts []int, first, end int32) (faults []scenario.Fault, brokers int) {
+func (x *incident) batchModelFaults(replicaCounts []int, first, end int32) (faults []scenario.Fault, brokers int) {
 	// for each broker fault: index into faults of the latest fault on each of its brokers
-	latest := make([][]int, len(x.BrokerFaults))
+	latest := make([][]int, len(x.brokerFaults))
 	var represented []kafka.BrokerID // for each broker of the incident, a real broker that is hit in the same way
 	add := func(i, n int) {
 		for range n {
-			brokers, represented = brokers+1, append(represented, x.BrokerFaults[i].Brokers[0])
+			brokers, represented = brokers+1, append(represented, x.brokerFaults[i].Brokers[0])
 			latest[i] = append(latest[i], len(faults))
 			target := scenario.Target{Kind: scenario.TargetBroker, Node: brokers}
-			faults = append(faults, x.batchModelFault(i, x.BrokerFaults[i].Kind, target, first, end))
+			faults = append(faults, x.batchModelFault(i, x.brokerFaults[i].Kind, target, first, end))
 		}
 	}
-	for i := range x.BrokerFaults {
+	for i := range x.brokerFaults {
 		add(i, replicaCounts[i])
-		for _, v := range x.BrokerFaults[i].FailedControllerIDs {
+		for _, v := range x.brokerFaults[i].FailedControllerIDs {
 			target := scenario.Target{Kind: scenario.TargetController, Node: v}
 			faults = append(faults, x.batchModelFault(i, x.controllerFaultKind(i), target, 0, 0))
 		}
 	}
 	// Add the failed brokers that host no replica of the simulated partitions. They matter to
 	// clients that contact an arbitrary broker and find it down.
-	for i := range x.BrokerFaults {
+	for i := range x.brokerFaults {
 		if x.firstFaultOnSameBrokers(i) == i {
-			add(i, len(x.BrokerFaults[i].Brokers)-replicaCounts[i])
+			add(i, len(x.brokerFaults[i].Brokers)-replicaCounts[i])
 		}
 	}
-	for i := range x.BrokerFaults {
+	for i := range x.brokerFaults {
 		same := x.firstFaultOnSameBrokers(i)
 		for k := 0; same != i && k < len(latest[same]); k++ {
 			before := &faults[latest[same][k]]
-			if again := x.batchModelFault(i, x.BrokerFaults[i].Kind, before.Target, first, end); !mergeFaults(before, &again) {
+			if again := x.batchModelFault(i, x.brokerFaults[i].Kind, before.Target, first, end); !mergeFaults(before, &again) {
 				latest[same][k], faults = len(faults), append(faults, again)
 			}
 		}
@@ -53,15 +53,15 @@ func (x *Incident) batchModelFaults(replicaCounts []int, first, end int32) (faul
 
 // batchModelFault returns the batch model's fault for one node of broker fault i. A rack loss becomes a
 // machine loss.
-func (x *Incident) batchModelFault(i int, kind scenario.FaultKind, target scenario.Target, first, end int32) scenario.Fault {
+func (x *incident) batchModelFault(i int, kind scenario.FaultKind, target scenario.Target, first, end int32) scenario.Fault {
 	if kind == scenario.RackLoss {
 		kind = scenario.MachineLoss
 	}
-	b := &x.BrokerFaults[i]
+	b := &x.brokerFaults[i]
 	f := *b.ScenarioFault
 	f.IsSampled, f.Move = false, nil // Clear the fields that do not affect the fault's impact.
 	f.Kind, f.Target, f.Pause = kind, target, 0
-	f.At, f.Duration = b.At.Sub(x.BrokerFaults[0].At), b.OutOfSyncTimeOfPartitions(first, end)
+	f.At, f.Duration = b.At.Sub(x.brokerFaults[0].At), b.OutOfSyncTimeOfPartitions(first, end)
 	// A controller is down only until its restart, as it does not wait for its broker's logs.
 	if target.Kind == scenario.TargetController {
 		f.Duration = b.Downtime
@@ -76,8 +76,8 @@ func (x *Incident) batchModelFault(i int, kind scenario.FaultKind, target scenar
 
 // controllerFaultKind returns how the controllers of fault i fail. Brokers need longer to give up on a
 // lost machine than on a crashed process, which prolongs the stalls of successive faults.
-func (x *Incident) controllerFaultKind(i int) scenario.FaultKind {
-	if x.isStaggered() && quorum.VoterFaultKind(x.BrokerFaults[i].Kind) == scenario.MachineLoss {
+func (x *incident) controllerFaultKind(i int) scenario.FaultKind {
+	if x.isStaggered() && quorum.VoterFaultKind(x.brokerFaults[i].Kind) == scenario.MachineLoss {
 		return scenario.MachineLoss
 	}
 	return scenario.ControllerCrash
@@ -85,9 +85,9 @@ func (x *Incident) controllerFaultKind(i int) scenario.FaultKind {
 
 // firstFaultOnSameBrokers returns the index of the first fault that hits the same brokers as fault
 // i.
-func (x *Incident) firstFaultOnSameBrokers(i int) int {
-	return slices.IndexFunc(x.BrokerFaults, func(b faults.BrokerFault) bool {
-		return slices.Equal(b.Brokers, x.BrokerFaults[i].Brokers)
+func (x *incident) firstFaultOnSameBrokers(i int) int {
+	return slices.IndexFunc(x.brokerFaults, func(b faults.BrokerFault) bool {
+		return slices.Equal(b.Brokers, x.brokerFaults[i].Brokers)
 	})
 }
 

@@ -26,13 +26,13 @@ type partitionClass struct {
 // placed on the failed brokers. The brokers of one fault are interchangeable, so only the number of
 // replicas on them matters. replicaCounts has one entry per fault: the largest number of replicas
 // that any partition has on the fault's brokers.
-func (x *Incident) classifyPartitions(c *topology.Topology) (classes []partitionClass, replicaCounts []int) {
-	replicaCounts = make([]int, len(x.BrokerFaults))
+func (x *incident) classifyPartitions(c *topology.Topology) (classes []partitionClass, replicaCounts []int) {
+	replicaCounts = make([]int, len(x.brokerFaults))
 	affected := x.affectedPartitions(c)
 	faultNumbers := make([][]int, len(affected)) // for each partition and replica, the number (from 1) of the fault that hits it
 	for i, p := range affected {
-		faultNumbers[i] = x.faultNumberByReplica(c.ReplicasLeaderFirst(p, x.BrokerFaults[0].At))
-		for b := range x.BrokerFaults {
+		faultNumbers[i] = x.faultNumberByReplica(c.ReplicasLeaderFirst(p, x.brokerFaults[0].At))
+		for b := range x.brokerFaults {
 			replicaCounts[b] = max(replicaCounts[b], countOccurrences(faultNumbers[i], b+1))
 		}
 	}
@@ -55,10 +55,10 @@ func (x *Incident) classifyPartitions(c *topology.Topology) (classes []partition
 
 // affectedPartitions returns the partitions that have a replica on a failed broker, in ascending
 // order.
-func (x *Incident) affectedPartitions(c *topology.Topology) []int32 {
+func (x *incident) affectedPartitions(c *topology.Topology) []int32 {
 	var affected []int32
-	for i := range x.BrokerFaults {
-		for _, b := range x.BrokerFaults[i].Brokers {
+	for i := range x.brokerFaults {
+		for _, b := range x.brokerFaults[i].Brokers {
 			affected = append(affected, c.PartitionsOn(b)...)
 		}
 	}
@@ -68,10 +68,10 @@ func (x *Incident) affectedPartitions(c *topology.Topology) []int32 {
 
 // faultNumberByReplica returns, for each replica, the number (from 1) of the first fault that hits its
 // broker, or 0 if none does.
-func (x *Incident) faultNumberByReplica(replicas []kafka.BrokerID) []int {
+func (x *incident) faultNumberByReplica(replicas []kafka.BrokerID) []int {
 	faultNumbers := make([]int, len(replicas))
 	for i, r := range replicas {
-		faultNumbers[i] = 1 + slices.IndexFunc(x.BrokerFaults, func(b faults.BrokerFault) bool {
+		faultNumbers[i] = 1 + slices.IndexFunc(x.brokerFaults, func(b faults.BrokerFault) bool {
 			return slices.Contains(b.Brokers, r)
 		})
 	}
@@ -92,7 +92,7 @@ func countOccurrences(faultNumbers []int, of int) int {
 // of its broker within the incident, and each other replica gets 0. If the brokers fail at
 // different times, the order of the followers is kept, because it determines whether the new leader
 // fails too, or is cut off.
-func (x *Incident) placementClassOf(faultNumbers, first []int) impact.PlacementClass {
+func (x *incident) placementClassOf(faultNumbers, first []int) impact.PlacementClass {
 	class := make([]byte, len(faultNumbers))
 	used := make([]int, len(first))
 	for i, m := range faultNumbers {
@@ -125,7 +125,7 @@ func (st *Stage) affectedPlacementClasses(classes []partitionClass) (affected []
 
 // markSafeStreams marks the record streams whose acknowledged records an incident cannot lose in a
 // set of equally affected partitions.
-func (st *Stage) markSafeStreams(x *Incident, class *partitionClass) {
+func (st *Stage) markSafeStreams(x *incident, class *partitionClass) {
 	topic := &st.Spec.Topics[class.topicIndex]
 	class.ackedRecordsSafeByStream = make([]bool, len(st.Streams))
 	replicaFaults := x.replicaFaultsOf(&st.Cluster, class.partitions[0])
@@ -138,10 +138,10 @@ func (st *Stage) markSafeStreams(x *Incident, class *partitionClass) {
 
 // replicaFaultsOf returns the faults of the incident that affect a partition, in the form that
 // package guarantee uses.
-func (x *Incident) replicaFaultsOf(c *topology.Topology, partition int32) []guarantee.ReplicaFault {
+func (x *incident) replicaFaultsOf(c *topology.Topology, partition int32) []guarantee.ReplicaFault {
 	var all []guarantee.ReplicaFault
-	for i := range x.BrokerFaults {
-		b := &x.BrokerFaults[i]
+	for i := range x.brokerFaults {
+		b := &x.brokerFaults[i]
 		stops := func(r kafka.BrokerID) bool { return slices.Contains(b.Brokers, r) }
 		left := slices.DeleteFunc(slices.Clone(c.Replicas(partition)), stops)
 		if b.Partition != nil { // A network partition stops no replica, but any of them may be deposed or fall behind.

@@ -20,13 +20,13 @@ type ClusterOutage struct {
 }
 
 // recordClusterOutage records a cluster outage if the incident leaves a cluster without any broker.
-func (st *Stage) recordClusterOutage(x *Incident, outcomes []impact.Outcome) {
+func (st *Stage) recordClusterOutage(x *incident, outcomes []impact.Outcome) {
 	longest := time.Duration(0)
 	for i := range outcomes {
 		longest = max(longest, outcomes[i].LeaderlessTime)
 	}
-	for i := range x.BrokerFaults {
-		b := &x.BrokerFaults[i]
+	for i := range x.brokerFaults {
+		b := &x.brokerFaults[i]
 		cluster := st.Cluster.ClusterOf(b.Brokers[0])
 		if !x.allRefuseConnections(st.Cluster.BrokersOf(cluster), b.At) {
 			continue
@@ -43,10 +43,10 @@ func (st *Stage) recordClusterOutage(x *Incident, outcomes []impact.Outcome) {
 
 // allRefuseConnections reports whether all the given brokers are down while their machines still
 // run, so that connection attempts fail immediately.
-func (x *Incident) allRefuseConnections(brokers []kafka.BrokerID, at sim.Time) bool {
+func (x *incident) allRefuseConnections(brokers []kafka.BrokerID, at sim.Time) bool {
 	refusing := []scenario.FaultKind{scenario.BrokerCrash, scenario.BrokerStop, scenario.DiskLoss}
 	return !slices.ContainsFunc(brokers, func(broker kafka.BrokerID) bool {
-		i := faults.ActiveFaultIndex(x.BrokerFaults, broker, at)
-		return i < 0 || !slices.Contains(refusing, x.BrokerFaults[i].Kind)
+		i := faults.ActiveFaultIndex(x.brokerFaults, broker, at)
+		return i < 0 || !slices.Contains(refusing, x.brokerFaults[i].Kind)
 	})
 }

@@ -14,16 +14,16 @@ import (
 // applyTopicHistory adjusts the request for an incident's samples to the topic as it is during the
 // incident: its partition count, its earlier config changes, and those that occur before the
 // brokers are back in sync.
-func (st *Stage) applyTopicHistory(request *impact.Incident, x *Incident) {
+func (st *Stage) applyTopicHistory(request *impact.Incident, x *incident) {
 	if st.Cluster.Topics() == nil {
 		return
 	}
-	topic, start, end := request.TopicIndex, x.BrokerFaults[0].At, sim.Time(0)
+	topic, start, end := request.TopicIndex, x.brokerFaults[0].At, sim.Time(0)
 	growth := float64(st.Spec.Topics[topic].Partitions) / float64(st.TopicAt(topic, start).Partitions)
 	request.RatePerPartition = request.RatePerPartition * unit.Rate(growth)
 	request.AffectedLeaderFraction = request.AffectedLeaderFraction * growth
-	for i := range x.BrokerFaults {
-		end = max(end, x.BrokerFaults[i].InSyncAt().Add(faults.MinRejoinTime))
+	for i := range x.brokerFaults {
+		end = max(end, x.brokerFaults[i].InSyncAt().Add(faults.MinRejoinTime))
 	}
 	_, last := st.LoadAndRunEnd()
 	for _, change := range st.Cluster.Topics().ChangesOf(scenario.ConfigChange, topic) {
@@ -57,13 +57,13 @@ func (st *Stage) keepsUncleanElectionSetting(topic int, name string, from, to si
 // nextUncleanElectionChance returns when a controller first acts on unclean elections that were
 // enabled at the given time. It does so when one of the brokers fails or returns, or in its
 // periodic task (controller.SetTopicConfig), whose phase is random.
-func (st *Stage) nextUncleanElectionChance(x *Incident, topic int, enabledAt sim.Time) sim.Time {
+func (st *Stage) nextUncleanElectionChance(x *incident, topic int, enabledAt sim.Time) sim.Time {
 	clusterIndex := st.Spec.Topics[topic].Cluster
 	interval := max(st.Spec.Clusters[clusterIndex].Config.UncleanElectionInterval, 1)
 	random := rng.New(st.Seed, fmt.Sprint("cluster/", clusterIndex+1), "unclean elections")
 	next := faults.NextPeriodicTime(enabledAt, interval, random)
-	for i := range x.BrokerFaults {
-		for _, at := range []sim.Time{x.BrokerFaults[i].At, x.BrokerFaults[i].InSyncAt()} {
+	for i := range x.brokerFaults {
+		for _, at := range []sim.Time{x.brokerFaults[i].At, x.brokerFaults[i].InSyncAt()} {
 			if at >= enabledAt {
 				next = min(next, at)
 			}

@@ -33,13 +33,13 @@ type incidentContext struct {
 }
 
 // hasNetworkPartition reports whether a network partition is simulated with the incident.
-func (x *Incident) hasNetworkPartition() bool {
+func (x *incident) hasNetworkPartition() bool {
 	return x.context != nil && len(x.context.partitions) > 0
 }
 
 // partitionsPerLeader returns impact.Incident.PartitionsPerLeader for the affected partitions of a topic. It
 // is nil unless a network partition separates brokers without any of them being fenced.
-func (st *Stage) partitionsPerLeader(x *Incident, classes []partitionClass) map[impact.PlacementClass]int {
+func (st *Stage) partitionsPerLeader(x *incident, classes []partitionClass) map[impact.PlacementClass]int {
 	if x.context == nil || !slices.ContainsFunc(x.context.partitions, func(p *faults.NetworkPartition) bool {
 		return len(p.FencedBrokers) == 0 && faults.UnionOfSides(p.BrokerSides) == faults.BothSides
 	}) {
@@ -49,7 +49,7 @@ func (st *Stage) partitionsPerLeader(x *Incident, classes []partitionClass) map[
 	for i := range classes {
 		c, counts := &classes[i], map[kafka.BrokerID]int{}
 		for _, p := range c.partitions {
-			leader := st.Cluster.LeaderAt(p, x.BrokerFaults[0].At)
+			leader := st.Cluster.LeaderAt(p, x.brokerFaults[0].At)
 			counts[leader]++
 			most[c.placement] = max(most[c.placement], counts[leader])
 		}
@@ -60,7 +60,7 @@ func (st *Stage) partitionsPerLeader(x *Incident, classes []partitionClass) map[
 // sparesWritesTo reports whether an incident has network partitions, but they only cut off clients that do not
 // write to a topic. Such partitions count as faults of all brokers that the clients cannot reach. A sample would
 // merge those brokers into one leader, whose blocked connections would stall the whole topic.
-func (st *Stage) sparesWritesTo(x *Incident, topic int) bool {
+func (st *Stage) sparesWritesTo(x *incident, topic int) bool {
 	return x.hasNetworkPartition() && !slices.ContainsFunc(x.context.partitions, func(p *faults.NetworkPartition) bool {
 		return faults.UnionOfSides(p.BrokerSides)|faults.UnionOfSides(p.VoterSides)|p.ClientSides == faults.BothSides ||
 			slices.ContainsFunc(st.StreamIndexesByTopic[topic], func(i int) bool {
@@ -72,8 +72,8 @@ func (st *Stage) sparesWritesTo(x *Incident, topic int) bool {
 
 // addContext adds the network partitions and controller outages that can affect an incident. It adds
 // none if a controller is active throughout and no broker is cut off.
-func (st *Stage) addContext(x *Incident) {
-	start, clusterIndex := x.BrokerFaults[0].At, st.Cluster.ClusterOf(x.BrokerFaults[0].Brokers[0])
+func (st *Stage) addContext(x *incident) {
+	start, clusterIndex := x.brokerFaults[0].At, st.Cluster.ClusterOf(x.brokerFaults[0].Brokers[0])
 	cluster, history := &st.Spec.Clusters[clusterIndex], st.Faults.QuorumOf(clusterIndex)
 	_, runEnd := st.LoadAndRunEnd()
 	c := &incidentContext{runEnd: runEnd, voterCount: cluster.VoterCount()}
@@ -81,8 +81,8 @@ func (st *Stage) addContext(x *Incident) {
 	// then need up to a session to find the new controller.
 	election := cluster.Config.QuorumFetchTimeout + 2*cluster.Config.QuorumElectionTimeout
 	c.window.From = max(0, start.Add(-election-cluster.Config.SessionTimeout))
-	for i := range x.BrokerFaults {
-		b := &x.BrokerFaults[i]
+	for i := range x.brokerFaults {
+		b := &x.brokerFaults[i]
 		b.FailedControllerIDs = nil
 		last := max(b.At, b.CanRejoinAt)
 		if b.Partition != nil {
@@ -112,8 +112,8 @@ func (st *Stage) addContext(x *Incident) {
 
 // withContextFaults returns the faults of an incident's brokers, plus its network partitions and
 // controller outages. represented holds the broker that each broker of the incident stands for.
-func (x *Incident) withContextFaults(faults []scenario.Fault, represented []kafka.BrokerID) []scenario.Fault {
-	c, start := x.context, x.BrokerFaults[0].At
+func (x *incident) withContextFaults(faults []scenario.Fault, represented []kafka.BrokerID) []scenario.Fault {
+	c, start := x.context, x.brokerFaults[0].At
 	if c == nil {
 		return faults
 	}
@@ -199,11 +199,11 @@ func (c *incidentContext) setSides(f *scenario.Fault, i int, represented []kafka
 
 // adjustOutcome adds the catch-up after the incident's network partitions to a sampled outcome, and
 // removes the events that the sample has only because its faults end just after the run.
-func (x *Incident) adjustOutcome(partitions []int32, o *impact.Outcome) {
+func (x *incident) adjustOutcome(partitions []int32, o *impact.Outcome) {
 	if x.context == nil {
 		return
 	}
-	catchUp, remaining := time.Duration(0), x.context.runEnd.Sub(x.BrokerFaults[0].At)
+	catchUp, remaining := time.Duration(0), x.context.runEnd.Sub(x.brokerFaults[0].At)
 	for _, p := range x.context.partitions {
 		catchUp = max(catchUp, p.MeanCatchUpTime(partitions))
 	}

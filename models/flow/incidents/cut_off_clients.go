@@ -15,7 +15,7 @@ import (
 
 // placeClientsOfTopic puts the producers of the reduced scenario on the sides that all producers of a
 // topic share. applyClientPartitions covers the clients that are on further sides.
-func (st *Stage) placeClientsOfTopic(x *Incident, topic int) {
+func (st *Stage) placeClientsOfTopic(x *incident, topic int) {
 	c := x.context
 	if c == nil {
 		return
@@ -38,7 +38,7 @@ func (st *Stage) placeClientsOfTopic(x *Incident, topic int) {
 
 // applyClientPartitions samples an incident again for each producer and consumer that network
 // partitions separate from more brokers than the topic's other clients.
-func (st *Stage) applyClientPartitions(x *Incident, t *topicSample) error {
+func (st *Stage) applyClientPartitions(x *incident, t *topicSample) error {
 	sharedStallCount := len(st.Effects.WriteStalls()) - t.firstWriteStall
 	if x.context == nil {
 		st.avoidStalledPartitions(t.firstWriteStall, sharedStallCount)
@@ -82,7 +82,7 @@ func recordElections(p *faults.NetworkPartition, t *topicSample) {
 
 // resample returns the outcomes of an incident with the clients on the sides that its context holds
 // now, or nil if no fault affects them.
-func (st *Stage) resample(x *Incident, t *topicSample) ([]impact.Outcome, error) {
+func (st *Stage) resample(x *incident, t *topicSample) ([]impact.Outcome, error) {
 	request := t.request
 	first := int32(st.Cluster.FirstPartition(request.TopicIndex))
 	end := first + int32(st.Spec.Topics[request.TopicIndex].Partitions)
@@ -98,7 +98,7 @@ func (st *Stage) resample(x *Incident, t *topicSample) ([]impact.Outcome, error)
 // cutOffStream replaces the write stalls and losses of a record stream if its writer is on other
 // sides than the shared ones. The topic's longest stall does not change, because its partitions keep
 // acknowledging the records of other producers.
-func (st *Stage) cutOffStream(x *Incident, t *topicSample, stream int, shared []faults.SideSet) error {
+func (st *Stage) cutOffStream(x *incident, t *topicSample, stream int, shared []faults.SideSet) error {
 	s, c, cutShare := &st.Streams[stream], x.context, 0.0
 	for i, p := range c.partitions {
 		sides, share := p.SidesOfStream(s)
@@ -120,8 +120,8 @@ func (st *Stage) cutOffStream(x *Incident, t *topicSample, stream int, shared []
 
 // applyCutOffOutcomes records the write stalls and losses of the share of a record stream that is cut
 // off.
-func (st *Stage) applyCutOffOutcomes(x *Incident, t *topicSample, stream int, cutShare float64, outcomes []impact.Outcome) {
-	s, c, at := &st.Streams[stream], x.context, x.BrokerFaults[0].At
+func (st *Stage) applyCutOffOutcomes(x *incident, t *topicSample, stream int, cutShare float64, outcomes []impact.Outcome) {
+	s, c, at := &st.Streams[stream], x.context, x.brokerFaults[0].At
 	for i := range outcomes {
 		o, fraction := &outcomes[i], 0.0
 		limitStallsToRun(o, c.runEnd.Sub(at))
@@ -156,7 +156,7 @@ func (st *Stage) applyCutOffOutcomes(x *Incident, t *topicSample, stream int, cu
 
 // cutOffMembers records when the members of a group cannot fetch the partitions of a topic. The group
 // is the one with the given position among the topic's groups.
-func (st *Stage) cutOffMembers(x *Incident, t *topicSample, group, position int) error {
+func (st *Stage) cutOffMembers(x *incident, t *topicSample, group, position int) error {
 	c, spec := x.context, &st.Spec.Groups[group]
 	sides := make([][]faults.SideSet, spec.MaxMembers())
 	for m := range sides {
@@ -175,7 +175,7 @@ func (st *Stage) cutOffMembers(x *Incident, t *topicSample, group, position int)
 			return err
 		}
 		cut := effects.MemberCut{
-			Draw: t.draw, FetchStalls: st.fetchStallsByPartition(x.BrokerFaults[0].At, spec, t, outcomes, position),
+			Draw: t.draw, FetchStalls: st.fetchStallsByPartition(x.brokerFaults[0].At, spec, t, outcomes, position),
 		}
 		if cut.Unconsumed, err = st.Sampler.UnconsumedRecords(st.Ctx, &t.request, position); err != nil {
 			return err

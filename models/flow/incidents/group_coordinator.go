@@ -15,13 +15,13 @@ import (
 
 // A failover holds how long an incident's brokers take to lose their leaderships.
 type failover struct {
-	incident *Incident
+	incident *incident
 	duration time.Duration
 }
 
 // recordFailover stores the shortest sampled failover of an incident. The partitions of
 // __consumer_offsets are not simulated, but the controller elects their leaders at the same time.
-func (st *Stage) recordFailover(x *Incident, outcomes []impact.Outcome) {
+func (st *Stage) recordFailover(x *incident, outcomes []impact.Outcome) {
 	if n := len(st.failovers); n > 0 && st.failovers[n-1].incident == x {
 		return
 	}
@@ -41,8 +41,8 @@ func (st *Stage) recordFailover(x *Incident, outcomes []impact.Outcome) {
 // (GroupMetadataManager.onLoaded).
 func (st *Stage) SessionEnd(g *scenario.Group, lastContact sim.Time, timeout time.Duration) sim.Time {
 	for _, f := range st.failovers {
-		for i := range f.incident.BrokerFaults {
-			b := &f.incident.BrokerFaults[i]
+		for i := range f.incident.brokerFaults {
+			b := &f.incident.brokerFaults[i]
 			electedAt := b.At.Add(f.duration)
 			if b.Partition == nil && lastContact < electedAt && b.At < lastContact.Add(timeout) &&
 				slices.Contains(b.Brokers, st.CoordinatorAt(g, b.At-1)) {

@@ -14,36 +14,36 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// An Incident is a set of overlapping broker faults. Each fault starts before the replicas affected
+// An incident is a set of overlapping broker faults. Each fault starts before the replicas affected
 // by an earlier fault are back in sync.
-type Incident struct {
-	BrokerFaults []faults.BrokerFault
+type incident struct {
+	brokerFaults []faults.BrokerFault
 	context      *incidentContext // nil if no network partition or controller outage affects the incident
 	// withoutPartitions holds the incidents that the other faults form on their own. They apply to the topics
 	// for which sparesWritesTo holds.
-	withoutPartitions []Incident
+	withoutPartitions []incident
 }
 
 // groupIntoIncidents groups the broker faults that the batch model must simulate together. Two
 // faults belong together if the later one affects one of the same partitions before the earlier one
 // is over. A fault that overlaps several incidents merges them.
-func groupIntoIncidents(all []faults.BrokerFault, c *topology.Topology) []Incident {
-	var list []Incident
+func groupIntoIncidents(all []faults.BrokerFault, c *topology.Topology) []incident {
+	var list []incident
 	for _, b := range all {
 		c.SetPlacementToTime(b.At)
-		i := slices.IndexFunc(list, func(x Incident) bool { return x.overlaps(&b, c) })
+		i := slices.IndexFunc(list, func(x incident) bool { return x.overlaps(&b, c) })
 		if i < 0 {
-			list = append(list, Incident{BrokerFaults: []faults.BrokerFault{b}})
+			list = append(list, incident{brokerFaults: []faults.BrokerFault{b}})
 			continue
 		}
 		for k := len(list) - 1; k > i; k-- {
 			if list[k].overlaps(&b, c) {
-				list[i].BrokerFaults = append(list[i].BrokerFaults, list[k].BrokerFaults...)
-				slices.SortStableFunc(list[i].BrokerFaults, compareFaultTimes)
+				list[i].brokerFaults = append(list[i].brokerFaults, list[k].brokerFaults...)
+				slices.SortStableFunc(list[i].brokerFaults, compareFaultTimes)
 				list = slices.Delete(list, k, k+1)
 			}
 		}
-		list[i].BrokerFaults = append(list[i].BrokerFaults, b)
+		list[i].brokerFaults = append(list[i].brokerFaults, b)
 	}
 	return list
 }
@@ -51,14 +51,14 @@ func groupIntoIncidents(all []faults.BrokerFault, c *topology.Topology) []Incide
 func compareFaultTimes(a, b faults.BrokerFault) int { return cmp.Compare(a.At, b.At) }
 
 // isStaggered reports whether the incident's faults begin at different times.
-func (x *Incident) isStaggered() bool {
-	return x.BrokerFaults[len(x.BrokerFaults)-1].At != x.BrokerFaults[0].At
+func (x *incident) isStaggered() bool {
+	return x.brokerFaults[len(x.brokerFaults)-1].At != x.brokerFaults[0].At
 }
 
 // overlaps reports whether a later fault belongs to the incident.
-func (x *Incident) overlaps(b *faults.BrokerFault, c *topology.Topology) bool {
-	for i := range x.BrokerFaults {
-		earlier := &x.BrokerFaults[i]
+func (x *incident) overlaps(b *faults.BrokerFault, c *topology.Topology) bool {
+	for i := range x.brokerFaults {
+		earlier := &x.brokerFaults[i]
 		if ends := max(earlier.InSyncAt(), earlier.CanRejoinAt); ends != sim.Never && b.At >= ends.Add(faults.MinRejoinTime) {
 			continue
 		}
@@ -80,10 +80,10 @@ func (x *Incident) overlaps(b *faults.BrokerFault, c *topology.Topology) bool {
 
 // brokerCount returns the number of brokers that the incident hits. Brokers that fail repeatedly
 // count once.
-func (x *Incident) brokerCount() (n int) {
-	for i := range x.BrokerFaults {
+func (x *incident) brokerCount() (n int) {
+	for i := range x.brokerFaults {
 		if x.firstFaultOnSameBrokers(i) == i {
-			n += len(x.BrokerFaults[i].Brokers)
+			n += len(x.brokerFaults[i].Brokers)
 		}
 	}
 	return n
@@ -91,9 +91,9 @@ func (x *Incident) brokerCount() (n int) {
 
 // timesInSyncBeforeSlowest returns how much sooner each given partition is back in sync than the slowest of
 // partitions first to end-1. It returns nil if no replica has to catch up.
-func (x *Incident) timesInSyncBeforeSlowest(c *topology.Topology, partitions []int32, first, end int32) []time.Duration {
+func (x *incident) timesInSyncBeforeSlowest(c *topology.Topology, partitions []int32, first, end int32) []time.Duration {
 	var early []time.Duration
-	if !slices.ContainsFunc(x.BrokerFaults, func(b faults.BrokerFault) bool { return len(b.PartitionCatchUps) > 0 }) {
+	if !slices.ContainsFunc(x.brokerFaults, func(b faults.BrokerFault) bool { return len(b.PartitionCatchUps) > 0 }) {
 		return nil
 	}
 	for _, p := range partitions {
@@ -103,9 +103,9 @@ func (x *Incident) timesInSyncBeforeSlowest(c *topology.Topology, partitions []i
 }
 
 // inSyncAt returns the time at which the given brokers have caught up in partitions first to end-1.
-func (x *Incident) inSyncAt(brokers []kafka.BrokerID, first, end int32) (at sim.Time) {
-	for i := range x.BrokerFaults {
-		if b := &x.BrokerFaults[i]; b.AffectsAnyBroker(brokers) {
+func (x *incident) inSyncAt(brokers []kafka.BrokerID, first, end int32) (at sim.Time) {
+	for i := range x.brokerFaults {
+		if b := &x.brokerFaults[i]; b.AffectsAnyBroker(brokers) {
 			at = max(at, b.At.Add(b.OutOfSyncTimeOfPartitions(first, end)))
 		}
 	}
@@ -113,15 +113,15 @@ func (x *Incident) inSyncAt(brokers []kafka.BrokerID, first, end int32) (at sim.
 }
 
 // slowestPartition returns the partition that is back in sync last.
-func (x *Incident) slowestPartition(c *topology.Topology, partitions []int32) int32 {
+func (x *incident) slowestPartition(c *topology.Topology, partitions []int32) int32 {
 	return slices.MaxFunc(partitions, func(p, q int32) int {
 		return cmp.Compare(x.inSyncAt(c.Replicas(p), p, p+1), x.inSyncAt(c.Replicas(q), q, q+1))
 	})
 }
 
 // firstFailedRack returns the rack of the first broker that fails.
-func (x *Incident) firstFailedRack(c *topology.Topology) string {
-	if affected := x.BrokerFaults[0].Brokers; len(affected) > 0 {
+func (x *incident) firstFailedRack(c *topology.Topology) string {
+	if affected := x.brokerFaults[0].Brokers; len(affected) > 0 {
 		return c.Broker(affected[0]).Rack
 	}
 	return ""
@@ -133,20 +133,20 @@ func sharesPartition(c *topology.Topology, a, b kafka.BrokerID) bool {
 }
 
 // incidents returns the incidents of a run, in the order in which they begin.
-func (st *Stage) incidents() []Incident { return st.incidentsOf(st.faultsToSample()) }
+func (st *Stage) incidents() []incident { return st.incidentsOf(st.faultsToSample()) }
 
 // incidentsOf returns the incidents that the given faults form.
-func (st *Stage) incidentsOf(resolved []faults.BrokerFault) []Incident {
+func (st *Stage) incidentsOf(resolved []faults.BrokerFault) []incident {
 	isPartition := func(b faults.BrokerFault) bool { return b.Partition != nil }
 	list := groupIntoIncidents(resolved, &st.Cluster)
 	for i := range list {
-		if all := list[i].BrokerFaults; slices.ContainsFunc(all, isPartition) {
+		if all := list[i].brokerFaults; slices.ContainsFunc(all, isPartition) {
 			list[i].withoutPartitions = st.incidentsOf(slices.DeleteFunc(slices.Clone(all), isPartition))
 		}
 		if st.Faults.HasQuorumFault() {
 			st.addContext(&list[i])
 		}
-		if list[i].context != nil || len(list[i].BrokerFaults) > 1 {
+		if list[i].context != nil || len(list[i].brokerFaults) > 1 {
 			list[i].splitIntoInterchangeableBrokers()
 		}
 	}
@@ -177,10 +177,10 @@ func (st *Stage) faultsToSample() []faults.BrokerFault {
 
 // splitIntoInterchangeableBrokers splits the incident's faults so that the brokers of each are hit by
 // the same faults and are on the same sides of all network partitions.
-func (x *Incident) splitIntoInterchangeableBrokers() {
+func (x *incident) splitIntoInterchangeableBrokers() {
 	keys := map[kafka.BrokerID]string{}
-	for i := range x.BrokerFaults {
-		f := &x.BrokerFaults[i]
+	for i := range x.brokerFaults {
+		f := &x.brokerFaults[i]
 		for _, b := range f.Brokers {
 			if keys[b] += fmt.Sprint(" ", i); f.Partition != nil {
 				keys[b] += fmt.Sprint(":", f.Partition.BrokerSides[b])
@@ -188,13 +188,13 @@ func (x *Incident) splitIntoInterchangeableBrokers() {
 		}
 	}
 	var split []faults.BrokerFault
-	for i := range x.BrokerFaults {
-		for rest := slices.Clone(x.BrokerFaults[i].Brokers); len(rest) > 0; {
-			part, key := x.BrokerFaults[i], keys[rest[0]]
+	for i := range x.brokerFaults {
+		for rest := slices.Clone(x.brokerFaults[i].Brokers); len(rest) > 0; {
+			part, key := x.brokerFaults[i], keys[rest[0]]
 			part.Brokers = slices.DeleteFunc(slices.Clone(rest), func(b kafka.BrokerID) bool { return keys[b] != key })
 			split, rest = append(split, part), slices.DeleteFunc(rest, func(b kafka.BrokerID) bool { return keys[b] == key })
-			x.BrokerFaults[i].FailedControllerIDs = nil // The first part stops the fault's controllers.
+			x.brokerFaults[i].FailedControllerIDs = nil // The first part stops the fault's controllers.
 		}
 	}
-	x.BrokerFaults = split
+	x.brokerFaults = split
 }

@@ -16,9 +16,9 @@ import (
 
 // electInterimLeaders records the new leaders of the partitions in which an incident causes a clean
 // election.
-func (st *Stage) electInterimLeaders(x *Incident, classes []partitionClass, outcomes []impact.Outcome) {
-	for i := range x.BrokerFaults {
-		b := &x.BrokerFaults[i]
+func (st *Stage) electInterimLeaders(x *incident, classes []partitionClass, outcomes []impact.Outcome) {
+	for i := range x.brokerFaults {
+		b := &x.brokerFaults[i]
 		states, restoredAt := st.Faults.BrokerStatesAt(b.At), make([]sim.Time, st.Cluster.BrokerCount()+1)
 		for k := range classes {
 			if classes[k].placement[0] == 0 || outcomes[k].CleanElections == 0 {

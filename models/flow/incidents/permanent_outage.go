@@ -15,7 +15,7 @@ import (
 // when the record is delivered. They matter if the leader still acknowledges records that consumers
 // cannot see, and if a network partition or a group that is cut off would otherwise make unwritten
 // records count as lag.
-func (st *Stage) blockReadsUntilRunEnds(x *Incident, class *partitionClass, writeStall impact.TimeInterval) {
+func (st *Stage) blockReadsUntilRunEnds(x *incident, class *partitionClass, writeStall impact.TimeInterval) {
 	acksEarly := slices.ContainsFunc(st.StreamIndexesByTopic[class.topicIndex], func(i int) bool {
 		return st.Streams[i].Config.Acks != scenario.AcksAll
 	})
@@ -27,7 +27,7 @@ func (st *Stage) blockReadsUntilRunEnds(x *Incident, class *partitionClass, writ
 		return
 	}
 	_, last := st.LoadAndRunEnd()
-	at, end := x.BrokerFaults[0].At, last+1
+	at, end := x.brokerFaults[0].At, last+1
 	writesStopAt := end
 	if at.Add(writeStall.To) >= end {
 		writesStopAt = at.Add(writeStall.From)
@@ -51,13 +51,13 @@ func (st *Stage) addPermanentReadOutage(class *partitionClass, outage effects.Re
 // highWatermarkStopTime returns when the high watermark of a class of partitions stops for the rest of
 // the run, or Never. It stops when a replica is permanently lost and either fewer than min.insync.replicas
 // remain (Partition.maybeIncrementLeaderHW) or no controller removes the replica from the ISR.
-func (st *Stage) highWatermarkStopTime(x *Incident, class *partitionClass) sim.Time {
+func (st *Stage) highWatermarkStopTime(x *incident, class *partitionClass) sim.Time {
 	_, last := st.LoadAndRunEnd()
 	topic := st.TopicAt(class.topicIndex, last)
 	session := st.Spec.Clusters[topic.Cluster].Config.SessionTimeout
 	remaining := slices.Clone(st.Cluster.Replicas(class.partitions[0]))
-	for i := range x.BrokerFaults {
-		b := &x.BrokerFaults[i]
+	for i := range x.brokerFaults {
+		b := &x.brokerFaults[i]
 		if b.Partition != nil || b.InSyncAt() != sim.Never || !b.AffectsAnyBroker(remaining) {
 			continue
 		}

@@ -28,7 +28,7 @@ func (st *Stage) NextLeaseExpiry(g *scenario.Group, member int, after sim.Time) 
 
 // addIncidentReplicaStalls records the sampled delays of consumers that fetch from an incident's brokers.
 // replicaCounts is the result of classifyPartitions.
-func (st *Stage) addIncidentReplicaStalls(x *Incident, class *partitionClass, replicaCounts []int, o *impact.Outcome) {
+func (st *Stage) addIncidentReplicaStalls(x *incident, class *partitionClass, replicaCounts []int, o *impact.Outcome) {
 	if !slices.ContainsFunc(o.ConsumerGroupOutcomes, func(g impact.GroupOutcome) bool { return g.DelaysByReplica != nil }) {
 		return
 	}
@@ -36,7 +36,7 @@ func (st *Stage) addIncidentReplicaStalls(x *Incident, class *partitionClass, re
 	for i, n := range replicaCounts {
 		faultNumberByBroker = append(faultNumberByBroker, slices.Repeat([]int{i + 1}, n)...)
 	}
-	at := x.BrokerFaults[0].At
+	at := x.brokerFaults[0].At
 	stall := effects.ReplicaStall{LeavesISRAt: at.Add(cmp.Or(o.ISRShrinkDelay, scenario.Forever))}
 	for _, p := range class.partitions {
 		stall.Replicas = slices.Clone(st.Cluster.ReplicasLeaderFirst(p, at))

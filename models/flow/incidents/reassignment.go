@@ -42,7 +42,7 @@ func (st *Stage) completeReassignments() error {
 func (st *Stage) changeLeaders(at sim.Time, class *partitionClass) error {
 	st.Cluster.SetPlacementToTime(at - 1)
 	t := &st.Spec.Topics[class.topicIndex]
-	x := Incident{BrokerFaults: []faults.BrokerFault{{
+	x := incident{brokerFaults: []faults.BrokerFault{{
 		At: at, Kind: scenario.BrokerStop, Downtime: faults.MinRejoinTime,
 		Brokers: st.Cluster.Replicas(class.partitions[0])[:1], ScenarioFault: &scenario.Fault{Topic: -1},
 	}}}

@@ -23,7 +23,7 @@ func (st *Stage) FirstIncident() *SampledIncident {
 	}
 	first := *st.firstIncident
 	x := &first.Incident
-	x.FullDiskBrokers = st.FullDiskBrokers(x)
+	x.FullDiskBrokers = st.fullDiskBrokers(x)
 	x.IsObjectStoreDown = st.ClusterLifetime > 0 && len(x.FullDiskBrokers) > 0 // Nothing else fills a disk in the yearly model.
 	return &first
 }
@@ -68,8 +68,8 @@ type SampledIncident struct {
 	SampleIndex int
 }
 
-// FullDiskBrokers returns the brokers of an incident whose crash stands in for a full disk.
-func (st *Stage) FullDiskBrokers(x *impact.Incident) (brokers []int) {
+// fullDiskBrokers returns the brokers of an incident whose crash stands in for a full disk.
+func (st *Stage) fullDiskBrokers(x *impact.Incident) (brokers []int) {
 	for i := range x.Faults {
 		f := &x.Faults[i]
 		isSameCrash := func(b faults.BrokerFault) bool {

@@ -91,7 +91,7 @@ func TestOnlyOverlappingFaultsFormOneIncident(t *testing.T) {
 func TestRackLossIncidentIncludesAllBrokersOfRack(t *testing.T) {
 	t.Parallel()
 	spec := flowtest.ParseSpec(t, flowtest.OneHourScenario, "cluster.brokers", "6", "cluster.racks", "3")
-	x := Incident{BrokerFaults: []faults.BrokerFault{{
+	x := incident{brokerFaults: []faults.BrokerFault{{
 		Kind: scenario.RackLoss, Downtime: time.Minute, Brokers: []kafka.BrokerID{1, 4}, ScenarioFault: new(scenario.Fault),
 	}}}
 	_, replicas := x.classifyPartitions(&flowtest.NewRun(spec).Cluster)

@@ -11,7 +11,7 @@ import (
 
 // applyIncident samples the impact of an incident from the batch model and applies it to each
 // affected topic.
-func (st *Stage) applyIncident(x *Incident) error {
+func (st *Stage) applyIncident(x *incident) error {
 	draw := st.pickIncidentSampleIndex()
 	fencingsCounted, err := st.applyIncidentToTopics(x, draw, false, func(int) bool { return true })
 	if err != nil {
@@ -23,14 +23,14 @@ func (st *Stage) applyIncident(x *Incident) error {
 			return err
 		}
 	}
-	st.Cluster.SetPlacementToTime(x.BrokerFaults[0].At)
+	st.Cluster.SetPlacementToTime(x.brokerFaults[0].At)
 	return st.sampleCoordinatorOutages(x, draw)
 }
 
 // applyIncidentToTopics applies an incident to the selected topics, and reports whether its fenced brokers have
 // been counted.
-func (st *Stage) applyIncidentToTopics(x *Incident, draw int, fencingsCounted bool, isSelected func(topic int) bool) (bool, error) {
-	at := x.BrokerFaults[0].At
+func (st *Stage) applyIncidentToTopics(x *incident, draw int, fencingsCounted bool, isSelected func(topic int) bool) (bool, error) {
+	at := x.brokerFaults[0].At
 	st.Cluster.SetPlacementToTime(at)
 	classes, replicaCounts := x.classifyPartitions(&st.Cluster)
 	classes = slices.DeleteFunc(classes, func(c partitionClass) bool { return !isSelected(c.topicIndex) })
@@ -89,8 +89,8 @@ type pendingRelease struct {
 }
 
 // applyIncidentToTopic samples the impact of an incident on one topic, stores it in t and applies it.
-func (st *Stage) applyIncidentToTopic(x *Incident, t *topicSample, countsFencings bool) error {
-	at, request, classes, draw := x.BrokerFaults[0].At, t.request, t.classes, t.draw
+func (st *Stage) applyIncidentToTopic(x *incident, t *topicSample, countsFencings bool) error {
+	at, request, classes, draw := x.brokerFaults[0].At, t.request, t.classes, t.draw
 	first := int32(st.Cluster.FirstPartition(request.TopicIndex))
 	end := first + int32(st.Spec.Topics[request.TopicIndex].Partitions)
 	if st.firstIncident == nil {
@@ -136,7 +136,7 @@ func (st *Stage) applyIncidentToTopic(x *Incident, t *topicSample, countsFencing
 // slowest partition has caught up. An offline partition, however, has a leader as soon as its own
 // replicas are back.
 func (st *Stage) resampleOfflinePartitions(
-	x *Incident, topic *impact.Incident, replicaCounts []int, classes []partitionClass, outcomes []impact.Outcome, draw int,
+	x *incident, topic *impact.Incident, replicaCounts []int, classes []partitionClass, outcomes []impact.Outcome, draw int,
 ) error {
 	var offline []int
 	var partitions []int32

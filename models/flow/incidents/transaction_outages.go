@@ -45,8 +45,8 @@ func (st *Stage) IsHeldDuringCommits(s *recordstream.Stream) bool {
 
 // recordMarkerOutages stores when an incident keeps the partitions of a topic from committing markers.
 // A partition that is only cut off from its producers still commits them.
-func (st *Stage) recordMarkerOutages(x *Incident, classes []partitionClass, outcomes []impact.Outcome) {
-	at, topic := x.BrokerFaults[0].At, classes[0].topicIndex
+func (st *Stage) recordMarkerOutages(x *incident, classes []partitionClass, outcomes []impact.Outcome) {
+	at, topic := x.brokerFaults[0].At, classes[0].topicIndex
 	if !slices.ContainsFunc(st.StreamIndexesByTopic[topic], func(i int) bool { return st.IsHeldDuringCommits(&st.Streams[i]) }) {
 		return
 	}
@@ -70,8 +70,8 @@ func (st *Stage) recordMarkerOutages(x *Incident, classes []partitionClass, outc
 
 // sampleCoordinatorOutages samples how long an incident stalls the partitions of __transaction_state
 // that the transactional producers use.
-func (st *Stage) sampleCoordinatorOutages(x *Incident, draw int) error {
-	at, clusterIndex := x.BrokerFaults[0].At, st.Cluster.ClusterOf(x.BrokerFaults[0].Brokers[0])
+func (st *Stage) sampleCoordinatorOutages(x *incident, draw int) error {
+	at, clusterIndex := x.brokerFaults[0].At, st.Cluster.ClusterOf(x.brokerFaults[0].Brokers[0])
 	for i := range st.Spec.Producers {
 		p := &st.Spec.Producers[i]
 		if !impact.HoldsRecordsDuringCommits(p) || st.Spec.Topics[p.Topic].Cluster != clusterIndex {
@@ -125,7 +125,7 @@ func (st *Stage) preferForReplay(request *impact.Incident, draw int, stall impac
 
 // placeOnlyProducer puts the producers of the reduced scenario on the same sides of the incident's
 // network partitions as one producer, and takes the consumers off all sides.
-func (x *Incident) placeOnlyProducer(producer int) {
+func (x *incident) placeOnlyProducer(producer int) {
 	if x.context == nil {
 		return
 	}

@@ -16,8 +16,7 @@ func (c *conditions) producerApproximations() []approximation {
 			applies: c.hasKeylessProducer && c.hasWriteStall,
 			metrics: []string{
 				metricname.ProduceStall, metricname.ProduceLatency, metricname.DeliveryLatency, metricname.LagRecords,
-				metricname.LagTime, metricname.LagCommitted,
-				metricname.LagDrain,
+				metricname.LagTime, metricname.LagCommitted, metricname.LagDrain,
 			},
 			reason: "Producers without keys avoid a stalled partition. The records that still reach it are " +
 				"estimated from the partitioner's weights.",
@@ -74,8 +73,8 @@ func (c *conditions) producerApproximations() []approximation {
 			applies: c.HasThrottledProducer,
 			metrics: []string{
 				metricname.ProduceLatency, metricname.DeliveryLatency, metricname.ProduceStall, metricname.LagTime,
-				metricname.LagRecords, metricname.ThrottledTime,
-				metricname.RecordsAcked, metricname.RecordsDelivered, metricname.RecordsInFlightAtEnd, metricname.ConsumersTime,
+				metricname.LagRecords, metricname.ThrottledTime, metricname.RecordsAcked, metricname.RecordsDelivered,
+				metricname.RecordsInFlightAtEnd, metricname.ConsumersTime,
 			},
 			reason: "A producer exceeds its quota. Each broker throttles it in bursts, but the model uses an even " +
 				"rate for the initial brokers.",

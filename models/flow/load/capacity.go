@@ -23,7 +23,7 @@ func SpareCores(h *scenario.Hardware, brokersWithSameHardware int) float64 {
 // request. The fixed cost of fetch requests is left out, because they grow as the broker slows down.
 func ResourceDemand(s *recordstream.Stream, x *BrokerStreamShare, h *scenario.Hardware) [ResourcesPerBroker]float64 {
 	bytes := float64(s.MeanRecordBytes)
-	in, out := bytes*(x.ReceivedAsLeader+x.ReceivedAsFollower), bytes*x.sentToFollowersAndConsumers
+	in, out := bytes*(x.ReceivedAsLeader+x.receivedAsFollower), bytes*x.sentToFollowersAndConsumers
 	requests := x.ReceivedAsLeader / RecordsPerFullRequest(s, x.ReceivedAsLeader)
 	return [ResourcesPerBroker]float64{
 		host.CPU:       float64((in+out)/1e6*h.CPUPerMB.Seconds()) + float64(requests*h.CPUPerRequest.Seconds()),
@@ -64,7 +64,7 @@ func PeakLoadInBrokers(p *setup.Scenario, streams []recordstream.Stream, cluster
 			s, n := &streams[i], float64(len(brokers))
 			followers := float64(p.Spec.Topics[s.TopicIndex].ReplicationFactor - 1)
 			share := BrokerStreamShare{
-				ReceivedAsLeader: 1 / n, ReceivedAsFollower: followers / n,
+				ReceivedAsLeader: 1 / n, receivedAsFollower: followers / n,
 				sentToFollowersAndConsumers: (followers + readers[s.TopicIndex]) / n,
 			}
 			addUploadShare(p, &share, s.TopicIndex, 1/n)

@@ -16,7 +16,7 @@ import (
 type BrokerStreamShare struct {
 	StreamIndex                 int
 	ReceivedAsLeader            float64
-	ReceivedAsFollower          float64
+	receivedAsFollower          float64
 	sentToFollowersAndConsumers float64
 	readFromDisk                float64 // for uploads to the object store
 }
@@ -134,7 +134,7 @@ func (iv *SteadyInterval) AddPartitionTraffic(
 		}
 		x := iv.streamShareOf(int(b)-1, stream)
 		if b != leader {
-			x.ReceivedAsFollower += share
+			x.receivedAsFollower += share
 			continue
 		}
 		x.ReceivedAsLeader += share

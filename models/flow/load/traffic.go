@@ -48,7 +48,7 @@ func (t *Traffic) SetRegular(iv *SteadyInterval, broker int, bytes []float64) {
 	for i := range shares {
 		x := &shares[i]
 		rate := bytes[x.StreamIndex]
-		in += rate * (x.ReceivedAsLeader + x.ReceivedAsFollower)
+		in += rate * (x.ReceivedAsLeader + x.receivedAsFollower)
 		out += rate * x.sentToFollowersAndConsumers
 		read += float64(rate * x.readFromDisk)
 	}

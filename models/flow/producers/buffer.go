@@ -44,7 +44,7 @@ func NewForwardingBuffer(run *setup.Run, log *effects.Log, group int) *Buffer {
 		}
 	}
 	for _, x := range log.ForwardingStallsOf(group) {
-		if all := buf.OfferedRecords(x.From, x.StallsNewRecordsUntil); all > 0 {
+		if all := buf.offeredRecords(x.From, x.StallsNewRecordsUntil); all > 0 {
 			source := &run.Streams[run.Streams[x.StreamIndex].SourceStreamIndex]
 			buf.stalls.Add(&x, source.RecordsBetween(x.From, x.StallsNewRecordsUntil)/all)
 		}
@@ -55,8 +55,8 @@ func NewForwardingBuffer(run *setup.Run, log *effects.Log, group int) *Buffer {
 // Buffer returns the producer's buffer. It has no stalls before Stage.Simulate.
 func (p *Producer) Buffer() *Buffer {
 	buf := &Buffer{client: &p.Client, stalls: p.WriteStalls}
-	if p.CrashEffects != nil {
-		buf.crashes = p.CrashEffects.Crashes
+	if p.crashEffects != nil {
+		buf.crashes = p.crashEffects.crashes
 	}
 	return buf
 }
@@ -71,8 +71,8 @@ func (st *Stage) Buffers() []*Buffer {
 	return all
 }
 
-// OfferedRecords returns how many records the writer offers between two times.
-func (buf *Buffer) OfferedRecords(from, to sim.Time) float64 {
+// offeredRecords returns how many records the writer offers between two times.
+func (buf *Buffer) offeredRecords(from, to sim.Time) float64 {
 	if buf.sources == nil {
 		return buf.client.RateCurve.Integral(to) - buf.client.RateCurve.Integral(from)
 	}
@@ -83,9 +83,9 @@ func (buf *Buffer) OfferedRecords(from, to sim.Time) float64 {
 	return sum
 }
 
-// Capacity returns how many records all instances can buffer at the given time. Instances that are down with
+// capacity returns how many records all instances can buffer at the given time. Instances that are down with
 // their zone do not count, because the others take over their traffic.
-func (buf *Buffer) Capacity(at sim.Time) float64 {
+func (buf *Buffer) capacity(at sim.Time) float64 {
 	withZone := slices.DeleteFunc(slices.Clone(buf.crashes), func(c faults.ProducerCrash) bool { return !c.IsWithZone })
 	return faults.RunningInstances(buf.client.Spec, withZone, at) * buf.client.BufferCapacityRecords()
 }
@@ -93,8 +93,8 @@ func (buf *Buffer) Capacity(at sim.Time) float64 {
 // Stalls returns the writer's stalls.
 func (buf *Buffer) Stalls() WriteStalls { return buf.stalls }
 
-// OverlappingStalls groups the stalls that overlap in time and therefore fill the buffer together.
-func (buf *Buffer) OverlappingStalls() (groups [][]WriteStall) {
+// overlappingStalls groups the stalls that overlap in time and therefore fill the buffer together.
+func (buf *Buffer) overlappingStalls() (groups [][]WriteStall) {
 	left := slices.Clone(buf.stalls)
 	for len(left) > 0 {
 		at := left[0]
@@ -113,8 +113,8 @@ func (buf *Buffer) OverlappingStalls() (groups [][]WriteStall) {
 
 // FullPeriods returns all periods in which the buffer is full.
 func (buf *Buffer) FullPeriods(loadEnd sim.Time) (all []FullPeriod) {
-	for _, stalls := range buf.OverlappingStalls() {
-		all = append(all, buf.FullPeriodsOf(stalls, loadEnd)...)
+	for _, stalls := range buf.overlappingStalls() {
+		all = append(all, buf.fullPeriodsOf(stalls, loadEnd)...)
 	}
 	return all
 }
@@ -181,15 +181,15 @@ func (buf *Buffer) spaceAfterExpiry(x *WriteStall, records float64) float64 {
 	return records + min(records, inFlight)
 }
 
-// FullPeriodsOf returns the periods in which overlapping stalls fill a producer's buffers, in time order.
+// fullPeriodsOf returns the periods in which overlapping stalls fill a producer's buffers, in time order.
 // Each stall that ends frees its space, so the remaining stalls may fill the buffers again.
-func (buf *Buffer) FullPeriodsOf(stalls []WriteStall, loadEnd sim.Time) (all []FullPeriod) {
-	left := slices.DeleteFunc(slices.Clone(stalls), func(x WriteStall) bool { return x.Kind != effects.WaitsInBuffer })
+func (buf *Buffer) fullPeriodsOf(stalls []WriteStall, loadEnd sim.Time) (all []FullPeriod) {
+	left := slices.DeleteFunc(slices.Clone(stalls), func(x WriteStall) bool { return x.kind != effects.WaitsInBuffer })
 	slices.SortStableFunc(left, func(a, b WriteStall) int { return cmp.Compare(a.To, b.To) })
-	capacity := buf.Capacity(earliestStallStart(stalls))
+	capacity := buf.capacity(earliestStallStart(stalls))
 	offered := 0.0
 	for _, x := range left {
-		offered += buf.spaceOf(&x, x.RecordFraction*buf.OfferedRecords(x.From, x.StallsNewRecordsUntil))
+		offered += buf.spaceOf(&x, x.RecordFraction*buf.offeredRecords(x.From, x.StallsNewRecordsUntil))
 	}
 	if offered <= capacity {
 		return nil
@@ -297,7 +297,7 @@ func (buf *Buffer) occupiedSpace(stalls []WriteStall, refused []timespan.Span, p
 		x, records := &stalls[i], 0.0
 		for _, a := range admitted {
 			if from, to := max(a.From, x.From), min(a.To, x.StallsNewRecordsUntil); from < to {
-				records += float64(x.RecordFraction * buf.OfferedRecords(from, to))
+				records += float64(x.RecordFraction * buf.offeredRecords(from, to))
 			}
 		}
 		if x.From >= period.From {
@@ -313,16 +313,16 @@ func (buf *Buffer) occupiedSpace(stalls []WriteStall, refused []timespan.Span, p
 // records that arrive while the buffer is full. last is the latest possible end of the run.
 func (buf *Buffer) Delay(loadEnd, last sim.Time) *stats.Sketch {
 	delay := new(stats.Sketch)
-	for _, stalls := range buf.OverlappingStalls() {
-		full := buf.FullPeriodsOf(stalls, loadEnd)
+	for _, stalls := range buf.overlappingStalls() {
+		full := buf.fullPeriodsOf(stalls, loadEnd)
 		for _, x := range stalls {
 			until := min(x.StallsNewRecordsUntil, loadEnd)
 			if len(full) > 0 {
 				until = min(until, full[0].From)
 			}
 			if end := min(x.To, last); until > x.From {
-				records := x.RecordFraction * buf.OfferedRecords(x.From, until)
-				AddFineUniformDistribution(delay, end.Sub(until), end.Sub(x.From), records)
+				records := x.RecordFraction * buf.offeredRecords(x.From, until)
+				addFineUniformDistribution(delay, end.Sub(until), end.Sub(x.From), records)
 			}
 		}
 	}

@@ -17,11 +17,11 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// CrashEffects holds what producer_crash faults do to one producer client.
-type CrashEffects struct {
-	Crashes       []faults.ProducerCrash // sorted by time
-	GeneratedRate *workload.Curve        // the application's rate, including the records that crashes lose
-	SurvivingRate *workload.Curve        // GeneratedRate without the records that are offered to a dead instance, unsent or aborted
+// crashEffects holds what producer_crash faults do to one producer client.
+type crashEffects struct {
+	crashes       []faults.ProducerCrash // sorted by time
+	generatedRate *workload.Curve        // the application's rate, including the records that crashes lose
+	survivingRate *workload.Curve        // generatedRate without the records that are offered to a dead instance, unsent or aborted
 	stalledLosses []stalledLoss
 }
 
@@ -60,7 +60,7 @@ func (st *Stage) applyCrashes() {
 				continue
 			}
 			w.RateCurve, w.Backlog = surviving, nil
-			w.CrashEffects = &CrashEffects{Crashes: crashes, GeneratedRate: generated, SurvivingRate: surviving}
+			w.crashEffects = &crashEffects{crashes: crashes, generatedRate: generated, survivingRate: surviving}
 			if w.Quota != nil && spec.Arrivals != scenario.SendAfterAck {
 				b := st.newSendQueue(client)
 				b.AdvanceTo(last, nil)
@@ -182,10 +182,10 @@ func (st *Stage) abortOpenTransactions(producer int, c *faults.ProducerCrash, ra
 // splitStallsAtCrashes ends a producer's stalls for the records that crashed instances hold, and
 // continues them for later records. It returns the parts that end in a crash.
 func (p *Producer) splitStallsAtCrashes() (ended []WriteStall) {
-	if p.CrashEffects == nil {
+	if p.crashEffects == nil {
 		return nil
 	}
-	for _, c := range p.CrashEffects.Crashes {
+	for _, c := range p.crashEffects.crashes {
 		resumesAt := c.From
 		if len(c.Instances) == p.Spec.Instances {
 			resumesAt = c.To
@@ -213,26 +213,26 @@ func (p *Producer) splitStallsAtCrashes() (ended []WriteStall) {
 }
 
 // hasCrashAt reports whether instances crash at the given time.
-func (e *CrashEffects) hasCrashAt(at sim.Time) bool {
-	return e != nil && slices.ContainsFunc(e.Crashes, func(c faults.ProducerCrash) bool { return c.From == at })
+func (e *crashEffects) hasCrashAt(at sim.Time) bool {
+	return e != nil && slices.ContainsFunc(e.crashes, func(c faults.ProducerCrash) bool { return c.From == at })
 }
 
 // countStalledCrashLosses counts the records that were neither dropped nor expired when crashes
 // ended the given stalls.
 func (p *Producer) countStalledCrashLosses(ended []WriteStall) {
-	drops := timespan.Union(p.DropPeriods)
+	drops := timespan.Union(p.dropPeriods)
 	for _, x := range ended {
 		records := -p.expiredRecords(&x, drops)
 		for _, admitted := range timespan.Subtract([]timespan.Span{{From: x.From, To: x.StallsNewRecordsUntil}}, drops) {
 			records += float64(x.RecordFraction * p.OfferedRecords(admitted.From, admitted.To))
 		}
-		p.CrashEffects.stalledLosses = append(p.CrashEffects.stalledLosses, stalledLoss{x.To, max(0, records)})
+		p.crashEffects.stalledLosses = append(p.crashEffects.stalledLosses, stalledLoss{x.To, max(0, records)})
 		p.attributeToTopics(&x, sendqueue.TopicOutcome{Crashed: max(0, records)})
 	}
 }
 
-// StalledRecordsLostBy returns how many stalled records crashes have lost by the given time.
-func (e *CrashEffects) StalledRecordsLostBy(now sim.Time) (records float64) {
+// stalledRecordsLostBy returns how many stalled records crashes have lost by the given time.
+func (e *crashEffects) stalledRecordsLostBy(now sim.Time) (records float64) {
 	if e == nil {
 		return 0
 	}
@@ -246,11 +246,11 @@ func (e *CrashEffects) StalledRecordsLostBy(now sim.Time) (records float64) {
 
 // recordsLostToCrashes returns how many of a producer's records crashes lose in the whole run.
 func (p *Producer) recordsLostToCrashes() float64 {
-	e := p.CrashEffects
+	e := p.crashEffects
 	if e == nil {
 		return 0
 	}
-	records := e.GeneratedRate.Integral(sim.Never) - e.SurvivingRate.Integral(sim.Never) + e.StalledRecordsLostBy(sim.Never)
+	records := e.generatedRate.Integral(sim.Never) - e.survivingRate.Integral(sim.Never) + e.stalledRecordsLostBy(sim.Never)
 	if p.Backlog != nil {
 		records += p.Backlog.CrashedRecords
 	}

@@ -76,15 +76,15 @@ type LinkDelay struct {
 // distribution, and one without the records that it drops.
 func (p *Producer) addStallLatency(x *WriteStall, shortest, longest time.Duration, records, expired, unmeasured float64) {
 	if p.Spec.Location == nil {
-		backlog.AddUniformDistribution(&p.Latency, shortest, longest, records-max(expired, unmeasured))
+		backlog.AddUniformDistribution(&p.latency, shortest, longest, records-max(expired, unmeasured))
 		return
 	}
-	AddFineUniformDistribution(&p.Latency, shortest, longest, records-max(expired+p.droppedDuring(x), unmeasured))
+	addFineUniformDistribution(&p.latency, shortest, longest, records-max(expired+p.droppedDuring(x), unmeasured))
 }
 
-// AddFineUniformDistribution is like AddUniformDistribution, whose 8 points put the maximum 6 % of the
+// addFineUniformDistribution is like AddUniformDistribution, whose 8 points put the maximum 6 % of the
 // range too low. With 32 times as many, the error is below the resolution of the sketch.
-func AddFineUniformDistribution(s *stats.Sketch, from, to time.Duration, records float64) {
+func addFineUniformDistribution(s *stats.Sketch, from, to time.Duration, records float64) {
 	const parts = 32
 	for i := 0.0; i < parts && records > 0; i++ {
 		n := math.Round(records*(i+1)/parts) - math.Round(records*i/parts)

@@ -27,7 +27,7 @@ func (st *Stage) Outcome(producer int) Outcome {
 // GeneratedRecords returns how many records the application generates between two times, including those
 // that the brokers do not accept.
 func (o Outcome) GeneratedRecords(from, to sim.Time) float64 {
-	return o.producer.GeneratedRecords(from, to)
+	return o.producer.generatedRecords(from, to)
 }
 
 // GeneratedRateAt returns the rate of the application's records, without those that crashes lose.
@@ -43,19 +43,19 @@ func (o Outcome) OffersUntil() sim.Time { return o.producer.RateCurve.End() }
 
 // UnacknowledgedRecords returns how many of the records offered so far are pending or lost.
 func (o Outcome) UnacknowledgedRecords(now sim.Time) float64 {
-	return o.producer.UnacknowledgedRecords(now)
+	return o.producer.unacknowledgedRecords(now)
 }
 
 // Delays returns the latencies of the records that stalls and backlogs delayed, and the number of those
 // records, which includes the ones that expired. The caller must not change the distribution.
 func (o Outcome) Delays() (latency *stats.Sketch, records float64) {
-	return &o.producer.Latency, o.producer.DelayedRecords
+	return &o.producer.latency, o.producer.delayedRecords
 }
 
 // Counts returns the producer's throttled time, and for each topic the records that it generated and those
 // that its clients did not get acknowledged.
 func (o Outcome) Counts() tally.Producer {
-	counts := tally.Producer{ByTopic: o.producer.ClientCountsByTopic()}
+	counts := tally.Producer{ByTopic: o.producer.clientCountsByTopic()}
 	if b := o.producer.Backlog; b != nil {
 		counts.ThrottledTime = b.ThrottledTime
 	}
@@ -70,13 +70,13 @@ type CrashLoss struct {
 
 // CrashLosses returns the crashes during which the application generated records.
 func (o Outcome) CrashLosses() (all []CrashLoss) {
-	e := o.producer.CrashEffects
+	e := o.producer.crashEffects
 	if e == nil {
 		return nil
 	}
-	for _, c := range e.Crashes {
-		if generated := e.GeneratedRate.Integral(c.To) - e.GeneratedRate.Integral(c.From); generated > 0 {
-			surviving := e.SurvivingRate.Integral(c.To) - e.SurvivingRate.Integral(c.From)
+	for _, c := range e.crashes {
+		if generated := e.generatedRate.Integral(c.To) - e.generatedRate.Integral(c.From); generated > 0 {
+			surviving := e.survivingRate.Integral(c.To) - e.survivingRate.Integral(c.From)
 			all = append(all, CrashLoss{c.Span, 1 - surviving/generated})
 		}
 	}
@@ -84,18 +84,18 @@ func (o Outcome) CrashLosses() (all []CrashLoss) {
 }
 
 // HasCrashes reports whether any instance crashes.
-func (o Outcome) HasCrashes() bool { return o.producer.CrashEffects != nil }
+func (o Outcome) HasCrashes() bool { return o.producer.crashEffects != nil }
 
 // CrashesAt returns how many instances are down at a time, and how many records crashes have lost by then.
 // It requires HasCrashes.
 func (o Outcome) CrashesAt(now sim.Time) (instancesDown int, lostRecords float64) {
-	e := o.producer.CrashEffects
-	for _, x := range e.Crashes {
+	e := o.producer.crashEffects
+	for _, x := range e.crashes {
 		if x.From <= now && now < x.To {
 			instancesDown += len(x.Instances)
 		}
 	}
-	return instancesDown, e.GeneratedRate.Integral(now) - e.SurvivingRate.Integral(now) + e.StalledRecordsLostBy(now)
+	return instancesDown, e.generatedRate.Integral(now) - e.survivingRate.Integral(now) + e.stalledRecordsLostBy(now)
 }
 
 // BufferTurningPoints returns the times, in no particular order, at which the buffers begin or stop to fill.
@@ -106,11 +106,11 @@ func (o Outcome) BufferTurningPoints(noticeable time.Duration) (times []sim.Time
 		expiry := x.From.Add(p.Spec.Config.DeliveryTimeout)
 		times = append(times, x.From.Add(noticeable), min(x.To, expiry.Add(noticeable)), x.To.Add(-time.Millisecond), x.To)
 	}
-	for _, x := range p.DropPeriods {
+	for _, x := range p.dropPeriods {
 		times = append(times, x.From.Add(noticeable), x.To)
 	}
-	if p.CrashEffects != nil {
-		for _, x := range p.CrashEffects.Crashes {
+	if p.crashEffects != nil {
+		for _, x := range p.crashEffects.crashes {
 			times = append(times, x.From, x.To)
 		}
 	}
@@ -129,23 +129,23 @@ type BufferSample struct {
 // SampleBuffers estimates the buffers from the producer's stalls and backlog, at times in ascending order.
 func (o Outcome) SampleBuffers(times []sim.Time) []BufferSample {
 	p, samples := o.producer, make([]BufferSample, len(times))
-	capacity, drops := p.Buffer().Capacity(0), timespan.Union(slices.Clone(p.DropPeriods))
+	capacity, drops := p.Buffer().capacity(0), timespan.Union(slices.Clone(p.dropPeriods))
 	queued, before := 0.0, sim.Time(0)
 	for i, now := range times {
 		oldest := max(0, now-sim.Time(p.Spec.Config.DeliveryTimeout)) // Older records have expired.
-		growth := p.UnacceptedRecords(now) - p.UnacceptedRecords(before)
-		overflow := max(0, queued+growth-min(capacity, p.GeneratedRecords(oldest, now)))
+		growth := p.unacceptedRecords(now) - p.unacceptedRecords(before)
+		overflow := max(0, queued+growth-min(capacity, p.generatedRecords(oldest, now)))
 		if queued = max(0, queued+growth-overflow); growth > -1 && growth < 1 { // The brokers accept exactly what is offered.
 			queued, overflow = 0, 0
 		}
-		stalled, expired := p.StalledRecords(before, now)
+		stalled, expired := p.stalledRecords(before, now)
 		dropped := 0.0
 		for _, x := range timespan.Intersect([]timespan.Span{{From: before, To: now}}, drops) {
 			dropped += p.OfferedRecords(x.From, x.To)
 		}
 		samples[i] = BufferSample{
 			At: now, Buffered: min(capacity, stalled+queued), Capacity: capacity, Dropped: dropped + overflow,
-			Expired: expired + overflow + p.RejectedRecords(now) - p.RejectedRecords(before),
+			Expired: expired + overflow + p.rejectedRecords(now) - p.rejectedRecords(before),
 		}
 		before = now
 	}

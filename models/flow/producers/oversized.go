@@ -80,9 +80,9 @@ func (st *Stage) countOversizedRecords() {
 		}
 		r, random := &w.recordCounts, rng.New(st.Seed, "producer/"+w.Spec.Name, "oversized records")
 		// Records that a stall or a backlog has lost or still holds are already counted.
-		generated := rounding.ToInt(w.GeneratedRecords(0, w.RateCurve.End()))
+		generated := rounding.ToInt(w.generatedRecords(0, w.RateCurve.End()))
 		open := float64(generated - r.LostToFullBuffer - r.LostExpired - r.InFlightAtEnd)
-		fraction := w.RejectedRecords(w.RateCurve.End()) / max(backlog.Epsilon, st.recordsSentBy(i))
+		fraction := w.rejectedRecords(w.RateCurve.End()) / max(backlog.Epsilon, st.recordsSentBy(i))
 		// Round at random, so that rare records count in some runs.
 		r.LostExpired += int64(max(0, min(open, math.Floor(float64(fraction*open)+random.Float64()))))
 	}
@@ -98,8 +98,8 @@ func (st *Stage) recordsSentBy(index int) (n float64) {
 	return n
 }
 
-// RejectedRecords returns how many records the application has seen fail as too large by now.
-func (p *Producer) RejectedRecords(now sim.Time) (n float64) {
+// rejectedRecords returns how many records the application has seen fail as too large by now.
+func (p *Producer) rejectedRecords(now sim.Time) (n float64) {
 	for _, s := range p.oversizedStreams {
 		_, reported := s.OversizedRecords(0, now)
 		n += reported

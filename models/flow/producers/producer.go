@@ -15,15 +15,15 @@ import (
 // identically.
 type Producer struct {
 	setup.Client
-	CrashEffects     *CrashEffects          // nil if no instance crashes
+	crashEffects     *crashEffects          // nil if no instance crashes
 	oversizedStreams []*recordstream.Stream // the record streams in which some records are too large
 	limitedClients   []*Producer            // the merged clients for other clusters that had a backlog
 	WriteStalls      WriteStalls
 	recordCounts     tally.RecordCounts
 	outcomesByTopic  []sendqueue.TopicOutcome // indexed like spec.TopicIndexes; nil until a topic has an outcome
-	Latency          stats.Sketch
-	DelayedRecords   float64         // number of delayed records that the latency sketch already includes
-	DropPeriods      []timespan.Span // periods in which the producer drops new records
+	latency          stats.Sketch
+	delayedRecords   float64         // number of delayed records that the latency sketch already includes
+	dropPeriods      []timespan.Span // periods in which the producer drops new records
 }
 
 // OfferedRecords returns how many records the producer offers between two times.
@@ -31,11 +31,11 @@ func (p *Producer) OfferedRecords(from, to sim.Time) float64 {
 	return p.RateCurve.Integral(to) - p.RateCurve.Integral(from)
 }
 
-// GeneratedRecords returns how many records the application generates between two times, including
+// generatedRecords returns how many records the application generates between two times, including
 // those that the brokers do not accept.
-func (p *Producer) GeneratedRecords(from, to sim.Time) float64 {
-	if e := p.CrashEffects; e != nil {
-		return e.GeneratedRate.Integral(to) - e.GeneratedRate.Integral(from)
+func (p *Producer) generatedRecords(from, to sim.Time) float64 {
+	if e := p.crashEffects; e != nil {
+		return e.generatedRate.Integral(to) - e.generatedRate.Integral(from)
 	}
 	if p.Backlog == nil {
 		return p.OfferedRecords(from, to)
@@ -43,8 +43,8 @@ func (p *Producer) GeneratedRecords(from, to sim.Time) float64 {
 	return p.Backlog.OfferedRate.Integral(to) - p.Backlog.OfferedRate.Integral(from)
 }
 
-// UnacceptedRecords returns how many of the records offered so far quotas and write limits have held back.
-func (p *Producer) UnacceptedRecords(now sim.Time) (records float64) {
+// unacceptedRecords returns how many of the records offered so far quotas and write limits have held back.
+func (p *Producer) unacceptedRecords(now sim.Time) (records float64) {
 	for _, c := range append([]*Producer{p}, p.limitedClients...) {
 		if c.Backlog != nil {
 			records += c.Backlog.OfferedRate.Integral(now) - c.RateCurve.Integral(now)
@@ -53,9 +53,9 @@ func (p *Producer) UnacceptedRecords(now sim.Time) (records float64) {
 	return records
 }
 
-// StalledRecords returns how many records wait for stalled partitions now, and how many have failed since
+// stalledRecords returns how many records wait for stalled partitions now, and how many have failed since
 // before, if the buffer had no limit.
-func (p *Producer) StalledRecords(before, now sim.Time) (waiting, failed float64) {
+func (p *Producer) stalledRecords(before, now sim.Time) (waiting, failed float64) {
 	for _, x := range p.WriteStalls {
 		if now < x.From || before >= x.To {
 			continue
@@ -64,7 +64,7 @@ func (p *Producer) StalledRecords(before, now sim.Time) (waiting, failed float64
 			effects.WaitsInBuffer:      sim.Time(p.Spec.Config.DeliveryTimeout),
 			effects.WaitsForCommit:     sim.Never,
 			effects.FailsInTransaction: 0,
-		}[x.Kind]
+		}[x.kind]
 		joinedBy := func(at sim.Time) float64 {
 			return float64(x.RecordFraction * p.OfferedRecords(x.From, max(x.From, min(at, x.StallsNewRecordsUntil))))
 		}
@@ -75,18 +75,18 @@ func (p *Producer) StalledRecords(before, now sim.Time) (waiting, failed float64
 	return waiting, failed
 }
 
-// UnacknowledgedRecords returns how many of the records offered so far have failed or still wait in a stall.
-func (p *Producer) UnacknowledgedRecords(now sim.Time) float64 {
-	sum := p.CrashEffects.StalledRecordsLostBy(now) + p.RejectedRecords(now)
+// unacknowledgedRecords returns how many of the records offered so far have failed or still wait in a stall.
+func (p *Producer) unacknowledgedRecords(now sim.Time) float64 {
+	sum := p.crashEffects.stalledRecordsLostBy(now) + p.rejectedRecords(now)
 	for _, c := range p.limitedClients {
 		sum += c.Backlog.OfferedRate.Integral(now) - c.RateCurve.Integral(now)
 	}
-	for _, h := range p.DropPeriods {
+	for _, h := range p.dropPeriods {
 		if h.From < now {
 			sum += p.OfferedRecords(h.From, min(h.To, now))
 		}
 	}
-	drops := timespan.Union(p.DropPeriods)
+	drops := timespan.Union(p.dropPeriods)
 	for _, x := range p.WriteStalls {
 		if now >= x.To {
 			sum += p.expiredRecords(&x, drops)

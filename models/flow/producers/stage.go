@@ -51,7 +51,7 @@ func (st *Stage) PrepareRates() error {
 // and may be nil.
 func (st *Stage) Simulate(dropsByClient [][]timespan.Span) error {
 	for client, periods := range dropsByClient {
-		st.producers[client].DropPeriods = periods
+		st.producers[client].dropPeriods = periods
 	}
 	st.addLinkLimits()
 	st.addRequestLimits()

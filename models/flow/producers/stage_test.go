@@ -52,7 +52,7 @@ func counts(t *testing.T, st *Stage, drops ...timespan.Span) tally.RecordCounts 
 	if err := st.Simulate([][]timespan.Span{drops}); err != nil {
 		t.Fatal(err)
 	}
-	return st.All()[0].ClientCountsByTopic()[0].RecordCounts
+	return st.All()[0].clientCountsByTopic()[0].RecordCounts
 }
 
 func TestStalledRecordsExpireAfterDeliveryTimeout(t *testing.T) {

@@ -15,7 +15,7 @@ type WriteStall struct {
 	timespan.Span
 	StallsNewRecordsUntil sim.Time // time until which newly produced records join the stall
 	RecordFraction        float64  // fraction of the producer's records that stall
-	Kind                  effects.StallKind
+	kind                  effects.StallKind
 	topics                topicMix
 	batches               stalledBatches
 }
@@ -23,13 +23,13 @@ type WriteStall struct {
 // newWriteStall returns the stall of a record stream that carries the given share of its writer's records.
 func newWriteStall(x *effects.StreamStall, share float64) WriteStall {
 	return WriteStall{
-		Span: x.Span, StallsNewRecordsUntil: x.StallsNewRecordsUntil, RecordFraction: share * x.RecordFraction, Kind: x.Kind,
+		Span: x.Span, StallsNewRecordsUntil: x.StallsNewRecordsUntil, RecordFraction: share * x.RecordFraction, kind: x.Kind,
 	}
 }
 
 // HasSameTimesAs reports whether two stalls delay their records in the same way.
 func (x WriteStall) HasSameTimesAs(other *WriteStall) bool {
-	return x.Span == other.Span && x.StallsNewRecordsUntil == other.StallsNewRecordsUntil && x.Kind == other.Kind
+	return x.Span == other.Span && x.StallsNewRecordsUntil == other.StallsNewRecordsUntil && x.kind == other.kind
 }
 
 // clampTo returns the part of the stall before end.

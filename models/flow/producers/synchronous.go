@@ -114,8 +114,8 @@ func (st *Stage) simulateSynchronousProducers() (all []*synchronousProducer, err
 		in.quota = quota.NewBudget(w.Quota, st.Scenario.Streams)
 		in.stalls, in.limits = st.takeStallsOf(i), st.takeLimitsOf(i)
 		in.crashes, in.degradedLatencies = st.Faults.CrashesOf(i), st.degradedLatenciesOf(i)
-		if e := w.CrashEffects; e != nil {
-			in.unsentRecords = e.GeneratedRate.Integral(sim.Never) - e.SurvivingRate.Integral(sim.Never)
+		if e := w.crashEffects; e != nil {
+			in.unsentRecords = e.generatedRate.Integral(sim.Never) - e.survivingRate.Integral(sim.Never)
 		}
 		all = append(all, st.runSynchronousProducer(&in))
 	}
@@ -134,8 +134,8 @@ func (st *Stage) runSynchronousProducer(in *synchronousInput) *synchronousProduc
 	sp.finish(last)
 	st.setProducerRateInRun(in.index, curve)
 	w := &st.producers[in.index]
-	if w.Backlog = &sp.outcome; w.CrashEffects != nil {
-		w.CrashEffects = &CrashEffects{GeneratedRate: curve, SurvivingRate: curve}
+	if w.Backlog = &sp.outcome; w.crashEffects != nil {
+		w.crashEffects = &crashEffects{generatedRate: curve, survivingRate: curve}
 	}
 	return sp
 }

@@ -47,9 +47,9 @@ func topicMixOf(p *setup.Scenario, s *recordstream.Stream) topicMix {
 	return topicMix{[]topicWeight{{p.ProducerTopicOf(s), 1}}, 1}
 }
 
-// ClientCountsByTopic divides the records that a producer generates, and those that its clients do not
+// clientCountsByTopic divides the records that a producer generates, and those that its clients do not
 // get acknowledged, among its topics.
-func (p *Producer) ClientCountsByTopic() []tally.TopicRecords {
+func (p *Producer) clientCountsByTopic() []tally.TopicRecords {
 	counts := make([]tally.TopicRecords, len(p.Spec.TopicIndexes()))
 	topics, total := float64(len(counts)), &p.recordCounts
 	var sum sendqueue.TopicOutcome
@@ -64,7 +64,7 @@ func (p *Producer) ClientCountsByTopic() []tally.TopicRecords {
 	offeredWhileDown := max(0, lostToCrashes-sum.Crashed) / topics
 
 	evenly := func(*sendqueue.TopicOutcome) float64 { return 1 }
-	generated := divide(rounding.ToInt(p.GeneratedRecords(0, p.RateCurve.End())), evenly)
+	generated := divide(rounding.ToInt(p.generatedRecords(0, p.RateCurve.End())), evenly)
 	dropped := divide(total.LostToFullBuffer, evenly)
 	expired := divide(total.LostExpired, func(o *sendqueue.TopicOutcome) float64 { return o.Expired })
 	pending := divide(total.InFlightAtEnd, func(o *sendqueue.TopicOutcome) float64 { return o.Pending })

@@ -30,7 +30,7 @@ func (st *Stage) computeOutcomes() {
 		if s := &st.Streams[i]; s.ProducerClientIndex == setup.NoIndex {
 			s.CopyActiveAndDropPeriods(&st.Streams[s.SourceStreamIndex])
 		} else {
-			s.SetDropPeriods(st.producers[s.ProducerClientIndex].DropPeriods)
+			s.SetDropPeriods(st.producers[s.ProducerClientIndex].dropPeriods)
 		}
 	}
 	producerCount := len(st.Spec.Producers)
@@ -46,9 +46,9 @@ func (st *Stage) computeOutcomes() {
 // as in flight. Records of the warm-up have no latency (countAckedBatch in models/batch).
 func (p *Producer) computeStalledRecordOutcomes(warmupEnd, loadEnd, last sim.Time) {
 	buf := p.Buffer()
-	for _, stalls := range buf.OverlappingStalls() {
-		drops, lost, left := dropPeriodsOf(buf.FullPeriodsOf(stalls, loadEnd)), 0.0, 0.0
-		p.DropPeriods = append(p.DropPeriods, drops...)
+	for _, stalls := range buf.overlappingStalls() {
+		drops, lost, left := dropPeriodsOf(buf.fullPeriodsOf(stalls, loadEnd)), 0.0, 0.0
+		p.dropPeriods = append(p.dropPeriods, drops...)
 		for _, x := range stalls {
 			endless := x.To > last
 			if x = x.clampTo(loadEnd); endless {
@@ -59,18 +59,18 @@ func (p *Producer) computeStalledRecordOutcomes(warmupEnd, loadEnd, last sim.Tim
 			p.attributeToTopics(&x, sendqueue.TopicOutcome{Expired: expired})
 			measuredFrom := max(x.From, min(warmupEnd, x.StallsNewRecordsUntil))
 			unmeasured := float64(x.RecordFraction * p.OfferedRecords(x.From, measuredFrom))
-			p.DelayedRecords += n - unmeasured
+			p.delayedRecords += n - unmeasured
 			if endless {
 				pending := max(0, n-p.droppedDuring(&x)-expired)
 				left += pending
 				p.attributeToTopics(&x, sendqueue.TopicOutcome{Pending: pending})
 				continue
 			}
-			if p.CrashEffects.hasCrashAt(x.To) { // The records are never acknowledged, so they have no latency.
+			if p.crashEffects.hasCrashAt(x.To) { // The records are never acknowledged, so they have no latency.
 				continue
 			}
 			longest := x.To.Sub(measuredFrom)
-			if x.Kind == effects.WaitsInBuffer { // Older records have expired.
+			if x.kind == effects.WaitsInBuffer { // Older records have expired.
 				longest = min(longest, p.Spec.Config.DeliveryTimeout)
 			}
 			p.addStallLatency(&x, min(longest, x.To.Sub(x.StallsNewRecordsUntil)), longest, n, expired, unmeasured)
@@ -83,11 +83,11 @@ func (p *Producer) computeStalledRecordOutcomes(warmupEnd, loadEnd, last sim.Tim
 // expiredRecords returns how many records expire during a stall. Records offered in the given drop
 // periods, which are sorted, never enter the buffer.
 func (p *Producer) expiredRecords(x *WriteStall, drops []timespan.Span) float64 {
-	if x.Kind == effects.FailsInTransaction {
+	if x.kind == effects.FailsInTransaction {
 		return float64(x.RecordFraction*p.OfferedRecords(x.From, x.StallsNewRecordsUntil)) - p.droppedDuring(x)
 	}
 	limit := p.Spec.Config.DeliveryTimeout
-	if x.Kind == effects.WaitsForCommit || limit == scenario.Forever || x.To.Sub(x.From) <= limit {
+	if x.kind == effects.WaitsForCommit || limit == scenario.Forever || x.To.Sub(x.From) <= limit {
 		return 0
 	}
 	records, cutoff := 0.0, batching.ExpiryCutoff(p.Spec, x.Span, x.batches.recordGap)
@@ -105,7 +105,7 @@ func (p *Producer) expiredRecords(x *WriteStall, drops []timespan.Span) float64 
 // droppedDuring returns how many of a stall's records are dropped because the buffer is full.
 func (p *Producer) droppedDuring(x *WriteStall) (records float64) {
 	joining := timespan.Span{From: x.From, To: x.StallsNewRecordsUntil}
-	for _, full := range timespan.Intersect([]timespan.Span{joining}, timespan.Union(p.DropPeriods)) {
+	for _, full := range timespan.Intersect([]timespan.Span{joining}, timespan.Union(p.dropPeriods)) {
 		records += float64(x.RecordFraction * p.OfferedRecords(full.From, full.To))
 	}
 	return records
@@ -124,14 +124,14 @@ func (p *Producer) addBacklogEffects() {
 	for position, o := range h.OutcomesByTopic {
 		p.outcomesOfTopic(position).AddScaled(o, 1)
 	}
-	p.Latency.Merge(&h.Latency)
-	p.DelayedRecords += h.DelayedRecords
+	p.latency.Merge(&h.Latency)
+	p.delayedRecords += h.DelayedRecords
 }
 
 // droppedRecords returns how many records a producer client drops because its buffer is full.
 func (st *Stage) droppedRecords(client int) int64 {
 	w, sum := &st.producers[client], int64(0)
-	for _, h := range w.DropPeriods {
+	for _, h := range w.dropPeriods {
 		n, moved := 0.0, false
 		for i := range st.Streams {
 			if s := &st.Streams[i]; s.ProducerClientIndex == client {
@@ -155,8 +155,8 @@ func (p *Producer) merge(other *Producer) {
 	for position, o := range other.outcomesByTopic {
 		p.outcomesOfTopic(position).AddScaled(o, 1)
 	}
-	if p.CrashEffects != nil {
-		p.CrashEffects.stalledLosses = append(p.CrashEffects.stalledLosses, other.CrashEffects.stalledLosses...)
+	if p.crashEffects != nil {
+		p.crashEffects.stalledLosses = append(p.crashEffects.stalledLosses, other.crashEffects.stalledLosses...)
 	}
 	if other.Backlog != nil {
 		merged := sendqueue.Outcome{OfferedRate: p.RateCurve}
@@ -169,11 +169,11 @@ func (p *Producer) merge(other *Producer) {
 			p.limitedClients = append(p.limitedClients, other)
 		}
 	}
-	p.Latency.Merge(&other.Latency)
-	p.DelayedRecords += other.DelayedRecords
+	p.latency.Merge(&other.latency)
+	p.delayedRecords += other.delayedRecords
 	for _, x := range other.WriteStalls {
 		x.topics = x.topics.clone()
 		p.WriteStalls = append(p.WriteStalls, x)
 	}
-	p.DropPeriods = append(p.DropPeriods, other.DropPeriods...)
+	p.dropPeriods = append(p.dropPeriods, other.dropPeriods...)
 }

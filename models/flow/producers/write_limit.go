@@ -84,8 +84,8 @@ func newEmptySendQueue(p *setup.Scenario, w *setup.Client, crashes []faults.Prod
 func (st *Stage) newSendQueue(client int) *sendqueue.Queue {
 	w := &st.producers[client]
 	var crashes []faults.ProducerCrash
-	if w.CrashEffects != nil {
-		crashes = w.CrashEffects.Crashes
+	if w.crashEffects != nil {
+		crashes = w.crashEffects.crashes
 	}
 	b := newEmptySendQueue(st.Scenario, &w.Client, crashes)
 	for i := range st.Streams {
