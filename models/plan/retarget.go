@@ -33,7 +33,7 @@ func formatRacks(names []string) string {
 	quoted := make([]string, len(names))
 	for i, name := range names {
 		numbered = numbered && name == strconv.Itoa(i+1)
-		quoted[i] = rewrite.FormatScalar(&yamltree.Node{Text: name})
+		quoted[i] = rewrite.FormatScalar(&yamltree.Node{Kind: yamltree.Scalar, Text: name})
 	}
 	if numbered {
 		return strconv.Itoa(len(names))
