@@ -49,10 +49,7 @@ func (c *conditions) outageApproximations() []approximation {
 		},
 		{
 			applies: namesProducer && len(c.spec.Producers) > 1,
-			metrics: []string{
-				metricname.DeliveryLatency, metricname.LagRecords,
-				"unavailable.time", // name: a known mistake; the metric is produce.availability
-			},
+			metrics: []string{metricname.DeliveryLatency, metricname.LagRecords, metricname.ProduceAvailability},
 			reason: "If only some producers of a topic are cut off, consumers process their stalled records both " +
 				"on time and after the stall.",
 		},

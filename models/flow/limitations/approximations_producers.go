@@ -99,8 +99,7 @@ func (c *conditions) sourceApproximations() []approximation {
 			applies: hasSynchronous && c.hasBrokerFault,
 			metrics: []string{
 				metricname.ProduceLatency, metricname.DeliveryLatency, metricname.LagTime, metricname.LagRecords,
-				"records.duplicated", // name: a known mistake; the metrics end in .produced and .consumed
-				metricname.RecordsLostAcked,
+				metricname.RecordsDuplicatedProduced, metricname.RecordsDuplicatedConsumed, metricname.RecordsLostAcked,
 			},
 			reason: "A producer with arrivals: after_ack has few records in flight, but faults are timed with a " +
 				"steady flow of records.",
