@@ -1,12 +1,14 @@
 package models_test
 
 import (
+	"context"
 	"math"
 	"testing"
 
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/scrape"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
@@ -170,4 +172,30 @@ func maxOverRuns(t *testing.T, set *result.Set, name string) float64 {
 		t.Fatalf("%s was not observed", name)
 	}
 	return set.EstimateMax(m).Value
+}
+
+// The flow model simulates the live group again when the backfill evicts its backlog. Only that pass may be scraped.
+func TestGroupThatIsSimulatedAgainIsScrapedOnce(t *testing.T) {
+	t.Parallel()
+	spec := loadEmbeddedScenario(t, "backfill", "replications=1")
+	options := models.Options{Plane: "flow", Workers: 1, SamplesPerIncident: minIncidentSamples}
+	scraped := 0
+	options.EvaluateAlerts = func(_ context.Context, run *scrape.Run) ([]result.Alert, error) {
+		for i := range run.Groups {
+			scraped += len(run.Groups[i].Offsets)
+		}
+		return nil, nil
+	}
+	if _, err := models.Simulate(t.Context(), spec, options); err != nil {
+		t.Fatal(err)
+	}
+	want := 0
+	for i := range spec.Groups {
+		for _, topic := range spec.Groups[i].Topics {
+			want += spec.Topics[topic].Partitions
+		}
+	}
+	if scraped != want {
+		t.Errorf("%d series of committed offsets, want one for each of the groups' %d partitions", scraped, want)
+	}
 }

@@ -5,8 +5,6 @@
 // object store. It changes only the following outside itself:
 //
 //   - the record streams that a group forwards, whose rate follows the group's lag (forward.go);
-//   - a group's read outages in the effects, which it extends, corrects for crashed producers and sorts while it
-//     prepares the group;
 //   - the open transactions in the effects (exactly_once.go);
 //   - the backlog that is noted for each truncation (truncation.go) and each outage of a primary cluster
 //     (recovery_objectives.go);
@@ -15,11 +13,11 @@
 //   - the warnings of the run.
 //
 // Only methods of Stage see the Input. They create the groups (prepare.go) and run them (simulate.go). Everything
-// else works on one Group, and can use only those parts of other stages that its own fields hold.
+// else works on one group, and can use only those parts of other stages that its own fields hold.
 //
 // # The core
 //
-// The core of a Group owns the clock, the partitions, the members and their backlogs. While all members keep up,
+// The core of a group owns the clock, the partitions, the members and their backlogs. While all members keep up,
 // it jumps from one event to the next. Otherwise it advances in steps (step.go).
 //
 //   - group.go, streams.go and processing_cost.go: the state, the input and the speed of a group.
@@ -32,7 +30,7 @@
 //
 // # Features
 //
-// A feature is a field of Group that owns its state. It may read the whole group, schedule events and add to the
+// A feature is a field of group that owns its state. It may read the whole group, schedule events and add to the
 // measurements. The list gives the methods through which the core drives it, and what else it may change.
 //
 //   - consumerQuota (quota.go, rate_limits.go) and fetchLimiter (fetch_limit.go): isExceededBefore, beginStep,
@@ -61,9 +59,9 @@
 //   - groupSwitch (group_switch.go): its own events. It restarts members and moves their offsets.
 //   - shareGroup (share_*.go) replaces the steps of the core with its own (advance), and may change whatever the
 //     core may. The core passes it assignments, member events and leader changes. Package sharegroup has the
-//     parts that do not need a Group.
+//     parts that do not need a group.
 //
-// The other features are packages that cannot access a Group. One file here connects each of them and applies
+// The other features are packages that cannot access a group. One file here connects each of them and applies
 // its results to members and partitions: coldreads (cold_reads.go), remotereads (remote_reads.go), retention
 // (retention.go), statestore (state.go) and forwarding (forward.go).
 package consumers

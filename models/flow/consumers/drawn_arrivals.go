@@ -364,7 +364,7 @@ func (d *drawnArrivals) round(records float64) float64 {
 	return records
 }
 
-// advanceMember is Group.advanceMember for a member whose arrivals are drawn.
+// advanceMember is group.advanceMember for a member whose arrivals are drawn.
 func (d *drawnArrivals) advanceMember(g *group, i int32, next sim.Time) {
 	m, c, arrivals := &g.members[i], &g.membership.Members[i], d.rangesByMember[i]
 	receive := func(until sim.Time) {

@@ -233,6 +233,11 @@ type groupTimeline struct {
 	loadEnd, runEnd sim.Time
 }
 
+// addReadOutages adds outages while the group is prepared.
+func (t *groupTimeline) addReadOutages(outages ...effects.ReadOutage) {
+	t.readOutages = append(t.readOutages, outages...)
+}
+
 // nextEventTime returns the time of the group's next event, or Never if the group has finished.
 func (g *group) nextEventTime() sim.Time {
 	c := &g.timeline

@@ -111,18 +111,18 @@ func (o *openTransactions) leaveOpenUntilEvent(g *group, member int32, kind memb
 const maxDrawsPerPartition = 10
 
 // blockOnOpenTransactions adds the read outages that open transactions cause for a group.
-func (st *Stage) blockOnOpenTransactions(group int) {
-	g, first := &st.Spec.Groups[group], 0
-	if !g.Config.ReadCommitted {
+func (st *Stage) blockOnOpenTransactions(g *group) {
+	if !g.spec.Config.ReadCommitted {
 		return
 	}
-	for _, topic := range g.Topics {
+	first := 0
+	for _, topic := range g.spec.Topics {
 		for _, t := range st.Effects.OpenTransactions() {
 			if t.TopicIndex != topic {
 				continue
 			}
 			for _, n := range t.PartitionNumbers {
-				st.Effects.AddReadOutage(group, effects.ReadOutage{
+				g.timeline.addReadOutages(effects.ReadOutage{
 					From: t.From, Partition: int32(first + n), MemberResumeTimes: []effects.ConsumerResumeTime{{At: t.To}},
 					RecordsUnreadAtStart: 1, // The transaction's first record ages even if no other record arrives.
 				})

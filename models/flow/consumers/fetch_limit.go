@@ -61,7 +61,7 @@ func (l *fetchLimit) sourceOf(g *group, x *groupPartition) int {
 // limitedFetches sums up the partitions of one member that have a fetch limit.
 type limitedFetches struct {
 	isLimited                     bool
-	arrivals, maxRecordsPerSecond float64 // arrivals has the unit of Group.arrivalsByStream
+	arrivals, maxRecordsPerSecond float64 // arrivals has the unit of group.arrivalsByStream
 }
 
 // byMember applies the limit to the current owners of the partitions.

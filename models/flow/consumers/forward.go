@@ -60,18 +60,15 @@ func (g *group) sampleForwardBacklog(from sim.Time) {
 
 // applyForwardingBackpressure makes a forwarding group stop consuming while it cannot write to its
 // destination.
-func (st *Stage) applyForwardingBackpressure(group int) {
-	g := &st.Spec.Groups[group]
-	if g.Writer == nil {
+func (st *Stage) applyForwardingBackpressure(g *group) {
+	if g.spec.Writer == nil {
 		return
 	}
-	fullBuffers := forwarding.FullBufferOutages(st.Run, st.Effects, group)
-	failedTasks := forwarding.OversizedRecordOutages(st.Run, group)
-	for _, outage := range slices.Concat(fullBuffers, failedTasks) {
-		st.Effects.AddReadOutage(group, outage)
-	}
+	fullBuffers := forwarding.FullBufferOutages(st.Run, st.Effects, g.index)
+	failedTasks := forwarding.OversizedRecordOutages(st.Run, g.index)
+	g.timeline.addReadOutages(slices.Concat(fullBuffers, failedTasks)...)
 	if len(failedTasks) > 0 {
-		st.Warn(diag.RecordRejected.Warning(st.Spec.RejectedRecordMessage(g)).About(g.Name))
+		st.Warn(diag.RecordRejected.Warning(st.Spec.RejectedRecordMessage(g.spec)).About(g.spec.Name))
 	}
 }
 

@@ -175,7 +175,7 @@ func (st *Stage) blockOnSilentCoordinator(g *group) {
 		from := b.At.Add(session - heartbeat/2)
 		resumes := []effects.ConsumerResumeTime{{At: from.Add(heartbeat + session)}}
 		for p := range g.partitions {
-			st.Effects.AddReadOutage(g.index, effects.ReadOutage{From: from, Partition: int32(p), MemberResumeTimes: resumes})
+			g.timeline.addReadOutages(effects.ReadOutage{From: from, Partition: int32(p), MemberResumeTimes: resumes})
 		}
 		g.scheduleAction(from, func() { g.delayUnownedPartitions(resumes[0].At) })
 	}

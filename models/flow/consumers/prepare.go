@@ -1,6 +1,9 @@
 package consumers
 
 import (
+	"cmp"
+	"slices"
+
 	"github.com/kafkasim/kafkasim/models/flow/effects"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -13,6 +16,7 @@ func (st *Stage) prepareGroup(index int) error {
 		return err
 	}
 	g := newGroup(st.Run, index)
+	g.timeline.addReadOutages(st.Effects.ReadOutagesOf(index)...)
 	if err := st.attachFeatures(g); err != nil {
 		return err
 	}
@@ -61,15 +65,14 @@ func (st *Stage) scheduleObservations(g *group) {
 }
 
 // collectReadOutages adds the outages that depend on the group's own settings to those of the earlier stages,
-// and puts them all on its timeline.
+// and sorts them by their start.
 func (st *Stage) collectReadOutages(g *group) {
 	st.omitCrashedRecordsFromOutages(g)
-	st.applyForwardingBackpressure(g.index)
-	st.blockOnOpenTransactions(g.index)
+	st.applyForwardingBackpressure(g)
+	st.blockOnOpenTransactions(g)
 	st.blockOnSilentCoordinator(g)
 	st.prepareShareGroup(g)
-	st.Effects.SortReadOutages(g.index)
-	g.timeline.readOutages = st.Effects.ReadOutagesOf(g.index)
+	slices.SortStableFunc(g.timeline.readOutages, func(a, b effects.ReadOutage) int { return cmp.Compare(a.From, b.From) })
 }
 
 // scheduleFaults schedules the faults of the members, and the effects of broker and network faults on them.

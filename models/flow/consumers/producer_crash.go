@@ -1,7 +1,6 @@
 package consumers
 
 import (
-	"github.com/kafkasim/kafkasim/models/flow/effects"
 	"github.com/kafkasim/kafkasim/models/flow/producers"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/rounding"
@@ -18,7 +17,8 @@ func (st *Stage) omitCrashedRecordsFromOutages(g *group) {
 	if st.Faults.CrashesByProducer() == nil {
 		return
 	}
-	st.Effects.AmendReadOutages(g.index, func(x effects.ReadOutage) effects.ReadOutage {
+	for k := range g.timeline.readOutages {
+		x := &g.timeline.readOutages[k]
 		start, p := max(x.From, x.ProducerExpiryCutoff), &g.partitions[x.Partition]
 		streams, lost := st.StreamIndexesByTopic[g.spec.Topics[p.topicIndex]], 0.0
 		for _, i := range streams {
@@ -41,8 +41,7 @@ func (st *Stage) omitCrashedRecordsFromOutages(g *group) {
 				return records
 			})
 		}
-		return x
-	})
+	}
 }
 
 // recordsCrashedDuring returns how many records of a stream are lost in crashes if all of them wait

@@ -65,7 +65,7 @@ func (st *Stage) blockGroupOnPublishStalls(g *group) {
 	}
 	for _, x := range timespan.Union(stalled) {
 		for p := range st.GroupPartitionCount(g.index) {
-			st.Effects.AddReadOutage(g.index, effects.ReadOutage{
+			g.timeline.addReadOutages(effects.ReadOutage{
 				From: x.From, Partition: int32(p), MemberResumeTimes: []effects.ConsumerResumeTime{{At: x.To}},
 			})
 		}

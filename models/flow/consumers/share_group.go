@@ -16,7 +16,7 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A shareGroup holds what a share group needs beyond its Group. Its backlog belongs to
+// A shareGroup holds what a share group needs beyond its group. Its backlog belongs to
 // partitions, not to members: a partition with a backlog is listed in BlockedPartitions, where lag,
 // retention and autoscalers find it, and each step drains it with the capacity of its members. No
 // member is ever marked as lagging, and a partition's ownerIndex is any one of its members.
@@ -75,9 +75,7 @@ func (st *Stage) prepareShareGroup(g *group) {
 		return
 	}
 	state := sharegroup.FindStateOutages(st.Run, st.Incidents, st.Faults.BrokerFaults(), g.index, s.utilizationBefore)
-	for _, outage := range state.ReadOutages {
-		st.Effects.AddReadOutage(g.index, outage)
-	}
+	g.timeline.addReadOutages(state.ReadOutages...)
 	sample := sharegroup.NewCollapseSampler(st.Run, g.index, st.Producers.PeakPartitionRate)
 	s.failingWrites, s.collapse = state.FailingWrites, sharegroup.NewCollapseTimer(st.Seed, g.spec.Name, len(g.partitions), sample)
 	st.addStalledBatches(g)

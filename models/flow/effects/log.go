@@ -51,10 +51,5 @@ func (log *Log) Start() {
 	log.partitionReleasesByGroup = map[int][]PartitionRelease{}
 }
 
-// Detach makes the lists that consumer groups change independent of those of the copy's original.
-func (log *Log) Detach() {
-	log.openTransactions, log.readOutagesByGroup = slices.Clone(log.openTransactions), slices.Clone(log.readOutagesByGroup)
-	for g, outages := range log.readOutagesByGroup {
-		log.readOutagesByGroup[g] = slices.Clone(outages)
-	}
-}
+// Detach makes the open transactions, which consumer groups add, independent of those of the copy's original.
+func (log *Log) Detach() { log.openTransactions = slices.Clone(log.openTransactions) }

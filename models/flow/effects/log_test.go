@@ -73,11 +73,12 @@ func TestOpenTransactionBlocksOnlyCommittedReads(t *testing.T) {
 func TestDetachedCopyLeavesItsOriginalUnchanged(t *testing.T) {
 	t.Parallel()
 	log := newLog(t)
-	log.AddReadOutage(0, effects.ReadOutage{From: 1})
+	log.ReplaceOpenTransactions(make([]effects.OpenTransaction, 1, 2)) // Both would append to the same array.
 	trial := *log
 	trial.Detach()
-	trial.AddReadOutage(0, effects.ReadOutage{From: 2})
-	if original, copied := len(log.ReadOutagesOf(0)), len(trial.ReadOutagesOf(0)); original != 1 || copied != 2 {
-		t.Errorf("the original has %d outages and the copy %d, want 1 and 2", original, copied)
+	log.AddOpenTransaction(effects.OpenTransaction{TopicIndex: 1})
+	trial.AddOpenTransaction(effects.OpenTransaction{TopicIndex: 2})
+	if got := log.OpenTransactions(); len(got) != 2 || got[1].TopicIndex != 1 {
+		t.Errorf("the original has the open transactions %+v, want its own second one on topic 1", got)
 	}
 }

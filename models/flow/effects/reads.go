@@ -112,18 +112,6 @@ func (log *Log) HoldBackCommittedReads(topic, partition int, held timespan.Span)
 // ReadOutagesOf returns the periods in which a group cannot read a partition.
 func (log *Log) ReadOutagesOf(group int) []ReadOutage { return log.readOutagesByGroup[group] }
 
-// AmendReadOutages replaces each read outage of a group with the result of amend.
-func (log *Log) AmendReadOutages(group int, amend func(ReadOutage) ReadOutage) {
-	for i, x := range log.readOutagesByGroup[group] {
-		log.readOutagesByGroup[group][i] = amend(x)
-	}
-}
-
-// SortReadOutages sorts the read outages of a group by their start.
-func (log *Log) SortReadOutages(group int) {
-	slices.SortStableFunc(log.readOutagesByGroup[group], func(a, b ReadOutage) int { return int(a.From - b.From) })
-}
-
 // AddMemberCut adds a period in which members of a group cannot reach some brokers.
 func (log *Log) AddMemberCut(group int, cut MemberCut) {
 	if log.memberCutsByGroup == nil {

@@ -23,9 +23,9 @@ type groupSampler struct {
 
 // ObserveGroup returns the observer that records the tracks of a group.
 func (s *SceneRecorder) ObserveGroup(group int, v *consumers.View) consumers.Observer {
-	gs := &s.samplers[group]
-	gs.group, gs.output, gs.interval = v, &s.scene.Groups[group], s.scraper.metrics.ScrapeInterval
-	return gs
+	s.scene.Groups[group] = playback.NewGroup(&s.Spec.Groups[group]) // A group may be simulated again.
+	s.samplers[group] = groupSampler{group: v, output: &s.scene.Groups[group], interval: s.scraper.metrics.ScrapeInterval}
+	return &s.samplers[group]
 }
 
 // ObserveUntil records the group after a step that ends at until. It samples the members' lag at regular

@@ -22,6 +22,7 @@ type groupScraper struct {
 // ObserveGroup returns the observer that records the metrics of a group.
 func (s *Scraper) ObserveGroup(group int, v *consumers.View) consumers.Observer {
 	spec := &s.Spec.Groups[group]
+	s.metrics.Groups[group] = scrape.Group{} // A group may be simulated again.
 	x := &groupScraper{Scraper: s, group: v, output: &s.metrics.Groups[group], nextScrapeIndex: 1}
 	var outages []timespan.Span
 	for _, outage := range s.Incidents.ClusterOutages() {

@@ -33,13 +33,18 @@ func NewScene(spec *scenario.Spec) *Scene {
 		s.Producers = append(s.Producers, Producer{Name: p.Name, Topic: spec.Topics[p.Topic].Name, Instances: p.Instances})
 	}
 	for i := range spec.Groups {
-		g := Group{Name: spec.Groups[i].Name, IsShared: spec.Groups[i].IsShareGroup(), Members: make([]Member, spec.Groups[i].MaxMembers())}
-		for k := range g.Members {
-			g.Members[k].Number = k + 1
-		}
-		s.Groups = append(s.Groups, g)
+		s.Groups = append(s.Groups, NewGroup(&spec.Groups[i]))
 	}
 	return s
+}
+
+// NewGroup returns a group with its members, before anything is recorded.
+func NewGroup(spec *scenario.Group) Group {
+	g := Group{Name: spec.Name, IsShared: spec.IsShareGroup(), Members: make([]Member, spec.MaxMembers())}
+	for k := range g.Members {
+		g.Members[k].Number = k + 1
+	}
+	return g
 }
 
 // NewPartition returns a partition whose replicas are on the brokers with the given IDs.
