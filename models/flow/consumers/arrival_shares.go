@@ -45,7 +45,7 @@ const gainStep = 0.05
 // scheduleGains schedules the periods in which a group's readable partitions receive the records that
 // avoid stalled ones.
 func (a *unevenArrivals) scheduleGains(g *group) {
-	for k := 0; k < len(g.streams) && g.share == nil; k++ {
+	for k := 0; k < len(g.streams) && !g.spec.IsShareGroup(); k++ {
 		for _, x := range g.streams[k].Steerings() {
 			current := 1.0
 			change := func(at sim.Time, gain float64) {

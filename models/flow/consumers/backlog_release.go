@@ -225,12 +225,12 @@ func (a *unevenArrivals) addWithheldRecords(g *group, f *flush) {
 // deliver adds records to the backlog of their partition, and reports whether a member can fetch them now.
 func (g *group) deliver(records backlog.Range) bool {
 	x := &g.partitions[records.Partition]
-	if g.share != nil {
+	if g.spec.IsShareGroup() {
 		g.blockPartition(&effects.ReadOutage{Partition: records.Partition})
 	}
 	if x.blockedSince != sim.Never {
 		x.backlog = append(x.backlog, records)
-		return g.share != nil && g.share.isServed(records.Partition)
+		return g.isServed(records.Partition)
 	}
 	g.markLagging(x.ownerIndex)
 	m := &g.members[x.ownerIndex]

@@ -14,7 +14,7 @@ import (
 // scheduleBlockedCommits stalls a group that commits after each poll while a broker fault delays its commits.
 // A consumer does not poll during a synchronous commit, so its healthy partitions lag too.
 func (st *Stage) scheduleBlockedCommits(g *group) {
-	if g.spec.Commit != scenario.CommitAfterEachPoll || g.spec.Delivery == scenario.ExactlyOnce || g.share != nil ||
+	if g.spec.Commit != scenario.CommitAfterEachPoll || g.spec.Delivery == scenario.ExactlyOnce || g.spec.IsShareGroup() ||
 		len(st.Faults.BrokerFaults()) == 0 {
 		return
 	}

@@ -18,7 +18,7 @@ import (
 // (retry_sleep.go).
 //
 // A partition is held from just before a failure until it has caught up again. A held partition is
-// one of the group's BlockedPartitions, so lag, retention, autoscalers and scrapes see its backlog.
+// one of the group's blockedPartitions, so lag, retention, autoscalers and scrapes see its backlog.
 // Its owner processes that backlog in advanceHeldPartitions.
 type blockingRetries struct {
 	queues           []retryQueue // one per partition, or one per member; nil if no record blocks

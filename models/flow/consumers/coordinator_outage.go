@@ -31,7 +31,7 @@ func (c *groupConnectivity) updateCoordinatorConnection(g *group, member int32) 
 // awaitCommit stops a member that commits after each poll until its first commit in an outage times out.
 // Its later commits fail at once while it looks for the coordinator (commitPositions in models/batch).
 func (g *group) awaitCommit(member int32, outage timespan.Span) {
-	if g.spec.Commit == scenario.CommitAfterEachPoll && g.share == nil && g.membership.Members[member].Up {
+	if g.spec.Commit == scenario.CommitAfterEachPoll && !g.spec.IsShareGroup() && g.membership.Members[member].Up {
 		g.markLagging(member)
 		g.members[member].commitReturnsAt = min(outage.From.Add(g.spec.Config.RequestTimeout), outage.To)
 		g.identical.isStale = true
@@ -75,7 +75,7 @@ func (c *groupConnectivity) redeliverAfterCoordinatorOutage(g *group, v *rebalan
 // progress (AbstractCoordinator.ensureCoordinatorReady).
 func (c *groupConnectivity) processReassignedPartitions(g *group, member int32, outage timespan.Span) {
 	m, client := &g.members[member], &g.membership.Members[member]
-	if !g.rules.FetchesOnlyInPoll || g.share != nil || !client.Up || client.Paused || g.isHung(member) {
+	if !g.rules.FetchesOnlyInPoll || g.spec.IsShareGroup() || !client.Up || client.Paused || g.isHung(member) {
 		return
 	}
 	lost := slices.DeleteFunc(slices.Clone(g.membership.OwnedPartitions(member)), func(p int32) bool {

@@ -1,8 +1,9 @@
 // Package consumers simulates consumer groups and share groups: which member owns each partition, how backlogs grow and
 // drain, and which records are delayed, duplicated or never processed.
 //
-// The stage reads the run and the stages in its Input. It owns the groups, the node pools and the readers of the
-// object store. It changes only the following outside itself:
+// The stage reads the run, the stages in its Input and samples of the batch model. It owns the groups, the node pools
+// and the readers of the object store, and calls the observers of the groups. It changes only the following outside
+// itself:
 //
 //   - the record streams that a group forwards, whose rate follows the group's lag (forward.go);
 //   - the open transactions in the effects (exactly_once.go);
@@ -24,6 +25,7 @@
 //   - events.go, pause.go, rolling_restart.go and blocked_commits.go: the faults of members.
 //   - poll.go, long_polls.go, librdkafka.go and identical_members.go: the polls of lagging members.
 //   - ownership.go and commits.go: partitions that move or are blocked, and uncommitted records.
+//   - share_step.go: the steps of a share group, whose backlog belongs to partitions instead of members.
 //   - producer_crash.go and read_replica.go: outages that depend on crashed producers and on followers.
 //   - metrics.go, delivered.go, unprocessed.go, service_activity.go and window_history.go: measurements.
 //   - observe*.go and outcome*.go: what later stages read, and the results that they complete.
@@ -57,11 +59,9 @@
 //   - metadataRefresher (deposed_leader.go) and staleMetadata (stale_metadata.go): their own events, and
 //     readyTime. They decide when an owner can read a partition.
 //   - groupSwitch (group_switch.go): its own events. It restarts members and moves their offsets.
-//   - shareGroup (share_*.go) replaces the steps of the core with its own (advance), and may change whatever the
-//     core may. The core passes it assignments, member events and leader changes. Package sharegroup has the
-//     parts that do not need a group.
 //
-// The other features are packages that cannot access a group. One file here connects each of them and applies
-// its results to members and partitions: coldreads (cold_reads.go), remotereads (remote_reads.go), retention
-// (retention.go), statestore (state.go) and forwarding (forward.go).
+// The other features are packages that cannot access the fields of a group. One file here connects each of them and
+// applies its results to members and partitions: coldreads (cold_reads.go), remotereads (remote_reads.go), retention
+// (retention.go), statestore (state.go), forwarding (forward.go) and sharegroup (share_group.go). Two of them change
+// a group themselves, through an interface: statestore.Tasks and sharegroup.Operations.
 package consumers

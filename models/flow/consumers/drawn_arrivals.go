@@ -108,7 +108,7 @@ func (d *drawnArrivals) prepare(g *group, spec *scenario.Spec, seed uint64) {
 	if hasQueues {
 		g.queue.prepare(g, sources, peakWait)
 	}
-	if g.share != nil {
+	if g.spec.IsShareGroup() {
 		return
 	}
 	// Each poll of a slowed member is a multiple of the previous one, so chance in the first small polls decides

@@ -154,9 +154,7 @@ func (g *group) applyEvent(f *memberEvent) {
 	}
 	g.keepsUpUntil = 0
 	g.resumeMembershipClock()
-	if g.share != nil {
-		g.share.onMemberEvent(f)
-	}
+	g.notifyShareGroup(f)
 	g.changeMember(f)
 	g.metrics.recordMemberCount(g)
 }
@@ -243,7 +241,7 @@ func (g *group) nextEventTime() sim.Time {
 	c := &g.timeline
 	next := c.loadEnd
 	if g.now >= c.loadEnd {
-		if g.now >= c.runEnd || len(g.laggingMembers) == 0 && len(g.blockedPartitions) == 0 && g.share.holdsNoLocks() {
+		if g.now >= c.runEnd || len(g.laggingMembers) == 0 && len(g.blockedPartitions) == 0 && !g.share.HoldsLocks() {
 			return sim.Never
 		}
 		next = min(g.now.Add(time.Second), c.runEnd)

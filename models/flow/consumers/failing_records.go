@@ -64,13 +64,11 @@ func (f *failingRecords) prepare(g *group, seed uint64) {
 	}
 	f.policy, f.random = policy, rng.New(seed, "group/"+g.spec.Name, "failures")
 	f.attemptTime = g.spec.Processing.Time + 2*g.oneWayNetworkDelay + 1 // The consumer fetches the record again for each attempt.
-	if g.share != nil {
-		f.attemptTime += g.share.redeliveryWait()
-	}
+	f.attemptTime += g.share.RedeliveryWait()
 	f.schedule = retry.ScheduleOf(g.spec, f.attemptTime)
 	// A consumer that sleeps makes its attempts during the blocked time. Retries without a backoff
 	// add only one record to each poll.
-	if len(policy.Pauses) > 0 && !policy.BackoffBlocksConsumer() || g.share != nil {
+	if len(policy.Pauses) > 0 && !policy.BackoffBlocksConsumer() || g.spec.IsShareGroup() {
 		g.processingCost.attemptsPerRecord += float64(policy.Share * f.schedule.Retries)
 	}
 	if classify.BlocksOnFailingRecords(g.spec) {
@@ -172,7 +170,7 @@ func (f *failingRecords) finish(g *group) {
 	if total <= 0 {
 		return
 	}
-	if f.policy.Then != scenario.BlockAndRetry || g.share != nil {
+	if f.policy.Then != scenario.BlockAndRetry || g.spec.IsShareGroup() {
 		f.countNonBlockingFailures(g, total)
 	}
 	for k, n := range processed {

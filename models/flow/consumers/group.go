@@ -12,6 +12,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/remotereads"
 	"github.com/kafkasim/kafkasim/models/flow/retention"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/sharegroup"
 	"github.com/kafkasim/kafkasim/models/flow/statestore"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
@@ -50,12 +51,13 @@ type group struct {
 	arrivalCache
 	identical     identicalMemberSets
 	commitTracker commitTracker
+	shareSteps    shareSteps
 
 	metrics                   groupMetrics
 	unprocessedCountsByStream []UnprocessedRecords // records that the group has not processed, for each producer and topic
 
 	// The remaining fields are the features. The package comment lists what each may change.
-	share            *shareGroup // nil for a consumer group
+	share            *sharegroup.Group // nil for a consumer group
 	quota            consumerQuota
 	fetchLimits      fetchLimiter
 	coldReads        coldreads.Reader
@@ -197,7 +199,8 @@ func newGroup(run *setup.Run, index int) *group {
 	g.state = statestore.New(config, g.membership, groupTasks{g}, len(g.partitions), g.meanRecordBytes)
 	g.retentionByTopic = newRetentionLogs(spec, g, run.Seed)
 	g.autoscaler = newAutoscalerState(config, len(g.streams), len(g.partitions), run.Seed)
-	g.share, g.merger = newShareGroup(spec, g), newPartitionMerger(run.Scenario, g)
+	g.attachShareGroup(run)
+	g.merger = newPartitionMerger(run.Scenario, g)
 	return g
 }
 
@@ -236,8 +239,8 @@ func (g *group) form() {
 		g.failedToForm = !g.membership.FormGroup(g.spec.Members)
 	}
 	for _, m := range g.membership.OwnershipChanges {
-		if g.share != nil {
-			g.share.capacity.Assign(&m)
+		if g.spec.IsShareGroup() {
+			g.share.Assign(&m)
 		}
 		g.partitions[m.Partition].ownerIndex = noOwner
 		if m.IsAssignment {
@@ -316,12 +319,12 @@ func (g *group) oldestRecordAgeUpTo(limit time.Duration) time.Duration {
 		}
 		x := &g.partitions[p]
 		first = min(first, backlog.OldestTimestamp(x.backlog, g.now))
-		if x.recordsVisibleAt <= g.now && !g.share.hasJustResumed(p) {
+		if x.recordsVisibleAt <= g.now && !g.hasJustResumed(p) {
 			first = min(first, max(x.blockedSince, x.earliestAppendTime))
 		}
 	}
-	if g.share != nil {
-		return g.share.oldestAgeWithLocks(g.now.Sub(first))
+	if g.spec.IsShareGroup() {
+		return g.share.OldestAgeWithLocks(g.now.Sub(first))
 	}
 	return max(g.now.Sub(first), g.retries.oldestRecordAge)
 }
@@ -329,7 +332,7 @@ func (g *group) oldestRecordAgeUpTo(limit time.Duration) time.Duration {
 // markLagging starts to track an individual backlog for a member.
 func (g *group) markLagging(i int32) {
 	m := &g.members[i]
-	if m.isLagging || g.share != nil {
+	if m.isLagging || g.spec.IsShareGroup() {
 		return
 	}
 	m.isLagging, g.isMaxMemberShareStale, g.identical.isStale = true, true, true

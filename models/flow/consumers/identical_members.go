@@ -21,7 +21,7 @@ type identicalMembers struct {
 // identicalMemberSets divides the lagging members of the current step into sets of identical ones.
 type identicalMemberSets struct {
 	sets            []identicalMembers
-	setIndexes      []int32 // for each entry of LaggingMembers, its index into sets
+	setIndexes      []int32 // for each entry of laggingMembers, its index into sets
 	representatives []int32 // the one simulated member of each set
 	isStale         bool    // a lagging member has changed since the sets were computed
 }

@@ -42,7 +42,7 @@ type groupMetrics struct {
 	timeSeriesInterval   time.Duration // interval between time series points
 	lagSeries            []LagPoint    // lag and member count at each time series point, starting at time 0
 	committedLags        []float64     // uncommitted records at each time series point, by partition or by topic
-	tracksLagByPartition bool          // CommittedLags has one value per partition
+	tracksLagByPartition bool          // committedLags has one value per partition
 	maxLagSinceLastPoint LagPoint      // highest lag since the previous time series point
 	previousStepLag      LagPoint      // lag at the end of the previous step
 
@@ -207,8 +207,8 @@ func (gm *groupMetrics) recordLagAfterUnblock(g *group, flushTime time.Duration)
 		add(m.unprocessedRecords(), g.maxThroughput(m), m.batchCallEndsAt)
 	}
 	for _, p := range g.blockedPartitions {
-		if g.share != nil && g.share.isServed(p) {
-			add(g.blockedBacklog(p, g.now)-g.arrivedWhileBlocked(p, g.now), g.share.evenThroughput(p), g.now)
+		if g.isServed(p) {
+			add(g.blockedBacklog(p, g.now)-g.arrivedWhileBlocked(p, g.now), g.share.EvenThroughput(p), g.now)
 		}
 	}
 	if ageShare == 0 {

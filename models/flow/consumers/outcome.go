@@ -129,9 +129,7 @@ func (o Outcome) WithDrawnLag(b baseline.Weighted, bucket int) baseline.Weighted
 // CountBaselineRecords adds the records that a share group processed out of order or twice while it kept up.
 // It does nothing for a consumer group.
 func (st *Stage) CountBaselineRecords(group int, baselines []baseline.Weighted) {
-	if s := st.groups[group].share; s != nil {
-		s.countBaselineRecords(baselines)
-	}
+	st.groups[group].share.CountBaselineRecords(baselines)
 }
 
 // LagSeries returns the group's lag and member count at each point of the time grid until the group finished.

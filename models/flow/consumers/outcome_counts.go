@@ -37,9 +37,7 @@ func (o Outcome) Counts(final *LagAndLatencyDistributions, duplicatedWritesByTop
 			SupersededRecords: rounding.ToInt(g.supersededRecords(k)), DeliveryLatency: &final.DeliveryLatencyByTopic[k],
 		})
 	}
-	if g.share != nil {
-		g.share.addResults(&out)
-	}
+	g.addShareResults(&out)
 	g.failing.addResults(g, out.ConsumptionByTopic)
 	return out
 }

@@ -18,8 +18,8 @@ import (
 func (g *group) applyOwnershipChanges() {
 	for k := range g.membership.OwnershipChanges {
 		v := &g.membership.OwnershipChanges[k]
-		if g.share != nil {
-			g.share.applyAssignment(v)
+		if g.spec.IsShareGroup() {
+			g.applyShareAssignment(v)
 			continue
 		}
 		x := &g.partitions[v.Partition]
@@ -190,8 +190,8 @@ func (g *group) blockPartition(t *effects.ReadOutage) {
 		g.blockAllPartitionsOfOwner(t)
 		return
 	}
-	if t.ChangesLeader && g.share != nil {
-		g.share.onLeaderChange(t.Partition)
+	if t.ChangesLeader {
+		g.share.OnLeaderChange(t.Partition)
 	}
 	hidden, wasHidden := t.RecordsVisibleAt, x.recordsVisibleAt > g.now
 	if t.IsForwarded {
@@ -199,7 +199,7 @@ func (g *group) blockPartition(t *effects.ReadOutage) {
 	}
 	if x.ownerIndex != noOwner && len(t.MemberResumeTimes) > 0 {
 		resume := t.MemberResumeTimes[(int(x.ownerIndex)+t.FirstMemberResumeIndex)%len(t.MemberResumeTimes)]
-		if g.share != nil && g.share.hasSeveralMembers(t.Partition) { // One late member does not stall a shared partition.
+		if g.share.HasSeveralMembers(t.Partition) { // One late member does not stall a shared partition.
 			resume = effects.MedianResumeTime(t.MemberResumeTimes)
 		}
 		if x.consumableAt = max(x.consumableAt, resume.At); resume.LagVisibleAt > 0 {
@@ -392,10 +392,7 @@ func (g *group) totalLag(now sim.Time) (all, visible float64) {
 		if all += n + g.partitions[p].neverVisibleRecords; g.partitions[p].recordsVisibleAt > now || g.isReadableAt(p, now) {
 			n -= g.arrivedWhileBlocked(p, now)
 		}
-		if g.share != nil {
-			n += g.share.openPolls[p].processedRecords
-		}
-		visible += n
+		visible += n + g.share.ProcessedInOpenPolls(p)
 	}
 	return all, visible
 }

@@ -86,7 +86,7 @@ func (g *group) hangMember(member int32, until sim.Time) {
 	m.hangsUntil, g.identical.isStale = until, true
 	recordEnd := from.Add(timespan.Scale(time.Second, g.secondsPerRecord(m)*g.processingCost.threadCount))
 	switch {
-	case g.share != nil:
+	case g.spec.IsShareGroup():
 		g.setBusy(m, timespan.Span{From: g.now, To: until})
 		g.membership.StartProcessing(member, g.missedPollTime(m))
 	case m.pollRecordCount > 1 && m.pollEnd > from && (from > g.now || m.pollEnd > recordEnd): // The rest of the poll waits.
@@ -97,7 +97,7 @@ func (g *group) hangMember(member int32, until sim.Time) {
 
 // endHang lets a member of a share group poll again. Other members poll when their stuck poll ends.
 func (g *group) endHang(member int32) {
-	if g.share != nil && !g.isHung(member) {
+	if g.spec.IsShareGroup() && !g.isHung(member) {
 		g.membership.Poll(member)
 	}
 	g.identical.isStale = true

@@ -113,11 +113,11 @@ func (q *randomQueue) resume(g *group, at sim.Time) {
 	}
 	for i := range q.members {
 		m := &q.members[i]
-		if m.partitions = m.partitions[:0]; g.share != nil {
-			m.partitions = append(m.partitions, g.share.partitionsInUse(int32(i))...)
+		if m.partitions = m.partitions[:0]; g.spec.IsShareGroup() {
+			m.partitions = append(m.partitions, g.share.PartitionsInUse(int32(i))...)
 		}
 	}
-	for p := 0; g.share == nil && p < len(g.partitions); p++ {
+	for p := 0; !g.spec.IsShareGroup() && p < len(g.partitions); p++ {
 		if owner := g.partitions[p].ownerIndex; owner != noOwner {
 			q.members[owner].partitions = append(q.members[owner].partitions, int32(p))
 		}
@@ -174,15 +174,15 @@ func (q *randomQueue) poll(g *group, member int, lag *drawnLag) {
 // get. A share consumer acquires up to max.poll.records from each broker, and starts with the first response.
 func (q *randomQueue) fetch(g *group, m *queueMember) (available int) {
 	fetches, limit := len(m.partitions), math.MaxInt
-	if g.share != nil {
-		fetches, limit = g.share.concurrentFetches(), int(g.maxPollRecords())
+	if g.spec.IsShareGroup() {
+		fetches, limit = g.share.ConcurrentFetches(), int(g.maxPollRecords())
 	}
 	for k := 0; k < len(m.partitions) && fetches > 0; k++ {
 		m.nextPartition = (m.nextPartition + 1) % len(m.partitions)
 		waiting := &q.waitingByPartition[m.partitions[m.nextPartition]]
 		if n := min(len(*waiting), limit); n > 0 {
 			m.fetched, *waiting, fetches = append(m.fetched, (*waiting)[:n]...), (*waiting)[n:], fetches-1
-			if available == 0 || g.share == nil {
+			if available == 0 || !g.spec.IsShareGroup() {
 				available += n
 			}
 		}

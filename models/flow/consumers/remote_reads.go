@@ -44,7 +44,7 @@ func (st *Stage) prepareRemoteReads(g *group) {
 // follower serves remote reads too (ReplicaManager.findPreferredReadReplica).
 func (g *group) beginRemoteReads() {
 	r := g.remoteReads
-	if !r.IsEnabled() || !r.BeginStep(g.oldestRecordAge(), g.meanPartitionBytes) || g.share != nil {
+	if !r.IsEnabled() || !r.BeginStep(g.oldestRecordAge(), g.meanPartitionBytes) || g.spec.IsShareGroup() {
 		return
 	}
 	for p := range g.partitions {

@@ -84,7 +84,7 @@ func (g *group) meanPartitionBytes(topic int, from, to sim.Time) float64 {
 // end (kafka.md B.3, position lost).
 func (g *group) deleteUnreadRecordsBefore(topic int, start sim.Time) {
 	resetToLatest := !g.rules.ValidatesPositions && !g.spec.Config.ResetEarliest
-	resetToLatest = resetToLatest && g.share == nil // A share group continues at the log start.
+	resetToLatest = resetToLatest && !g.spec.IsShareGroup() // A share group continues at the log start.
 	g.identical.isStale = true
 	for _, i := range g.laggingMembers {
 		m := &g.members[i]

@@ -35,7 +35,7 @@ func (a *callActivity) record(g *group, lag float64, isLagFree bool) {
 		return
 	}
 	var x timelapse.GroupActivity
-	if g.share != nil {
+	if g.spec.IsShareGroup() {
 		x = shareGroupActivity(g, lag)
 	} else if x = a.consumerGroupActivity(g); isLagFree {
 		x.ArrivalFraction = 1

@@ -45,8 +45,8 @@ func (st *Stage) finishGroups(set ...int) {
 // samplingError returns the error of a share group's sampling, if there was one.
 func (st *Stage) samplingError() error {
 	for _, g := range st.groups {
-		if g != nil && g.share != nil && g.share.collapse.Err() != nil {
-			return g.share.collapse.Err()
+		if g != nil && g.share.Err() != nil {
+			return g.share.Err()
 		}
 	}
 	return nil

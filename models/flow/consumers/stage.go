@@ -42,9 +42,6 @@ type Stage struct {
 	newObserver   func(group int, v *View) Observer // nil if the groups are not observed
 }
 
-// Groups returns the simulated groups, indexed like those of the scenario.
-func (st *Stage) Groups() []*group { return st.groups }
-
 // NodePools returns the nodes on which the groups' pods have run.
 func (st *Stage) NodePools() *nodes.NodePools { return st.nodePools }
 

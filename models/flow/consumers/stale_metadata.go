@@ -33,7 +33,7 @@ type staleMember struct {
 // scheduleStaleMetadata tracks a group's metadata in each zone outage. It skips the Java client, whose
 // connection timeout is short compared with the producers' stall on the same partitions.
 func (st *Stage) scheduleStaleMetadata(g *group) {
-	if g.rules.Metadata == clientrules.MetadataFromLeastLoaded || g.share != nil {
+	if g.rules.Metadata == clientrules.MetadataFromLeastLoaded || g.spec.IsShareGroup() {
 		return
 	}
 	for i := range st.Faults.BrokerFaults() {

@@ -27,8 +27,8 @@ const (
 
 // advanceTo simulates the group up to the given time, or until it must yield to other groups.
 func (g *group) advanceTo(end sim.Time) {
-	if g.share != nil && !g.failedToForm {
-		g.share.advance(end)
+	if g.spec.IsShareGroup() && !g.failedToForm {
+		g.advanceShareGroup(end)
 		return
 	}
 	for g.now < end && !g.remoteReads.MustYield() {
@@ -192,8 +192,8 @@ func (g *group) canKeepUpUntil(end sim.Time) bool {
 		g.arrivalsByStream[k] = g.streams[k].peakRate(g.now, end)
 	}
 	isOverloaded := g.hasOverloadedMember
-	if g.share != nil {
-		isOverloaded = g.share.isOverloaded
+	if g.spec.IsShareGroup() {
+		isOverloaded = g.share.IsOverloaded
 	}
 	return !isOverloaded(1) && !g.quota.isExceededBefore(g, end) && !g.fetchLimits.isExceededBefore(g, end)
 }

@@ -23,7 +23,7 @@ func (st *Stage) observeTruncations(g *group) {
 		g.scheduleAction(max(0, t.At-1), func() { t.NoteUnfetched(g.unfetchedRecords(k)) })
 	}
 	// The backlog of a mirror, or of a group whose cluster is destroyed or replaced by a standby, is
-	// needed later to count what the group has missed (CountUnreadLosses).
+	// needed later to count what the group has missed (countUnreadLosses in package regions).
 	_, last := st.LoadAndRunEnd()
 	if len(st.Effects.Truncations()) == 0 || st.Spec.IsMirror(g.spec) || st.Faults.IsClusterDestroyed(g.spec.Cluster, last) ||
 		slices.ContainsFunc(g.streams, func(s consumedStream) bool { return s.IsRerouted }) {

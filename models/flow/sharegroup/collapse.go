@@ -14,12 +14,12 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// A CollapseTimer gives the partitions of a share group the random backlogs from which they do not
+// A collapseTimer gives the partitions of a share group the random backlogs from which they do not
 // recover (impact.ShareCollapse). Average rates never produce them, so the batch model provides their
 // times. The fluid queue then shows whether and when the partition catches up.
-type CollapseTimer struct {
-	sample      CollapseSampler
-	err         error
+type collapseTimer struct {
+	sample      collapseSampler
+	err         error // has ended the sampling
 	random      rng.Stream
 	nextCheckAt sim.Time
 	partitions  []collapseProgress
@@ -39,12 +39,12 @@ const (
 	lateCollapseCheckRatio  = 1440 // exceeds one minute after a day
 )
 
-// A CollapseSampler returns the collapses of a group at the load of the given time.
-type CollapseSampler func(at sim.Time) (*impact.ShareCollapse, error)
+// A collapseSampler returns the collapses of a group at the load of the given time.
+type collapseSampler func(at sim.Time) (*impact.ShareCollapse, error)
 
-// NewCollapseSampler returns the sampler of a group. A sample has one topic and all of the group's members, so
+// newCollapseSampler returns the sampler of a group. A sample has one topic and all of the group's members, so
 // the busiest topic carries the load of all topics in it. peakRate returns the peak of one partition.
-func NewCollapseSampler(run *setup.Run, group int, peakRate func(topic int) unit.Rate) CollapseSampler {
+func newCollapseSampler(run *setup.Run, group int, peakRate func(topic int) unit.Rate) collapseSampler {
 	g, topics := &run.Spec.Groups[group], run.Spec.Topics
 	load := func(t int) float64 { return float64(peakRate(t)) * float64(topics[t].Partitions) }
 	busiest := slices.MaxFunc(g.Topics, func(a, b int) int {
@@ -63,9 +63,9 @@ func NewCollapseSampler(run *setup.Run, group int, peakRate func(topic int) unit
 	}
 }
 
-// NewCollapseTimer returns the timer of the named group.
-func NewCollapseTimer(seed uint64, group string, partitions int, sample CollapseSampler) CollapseTimer {
-	c := CollapseTimer{sample: sample, random: rng.New(seed, "group/"+group, "collapses")}
+// newCollapseTimer returns the timer of the named group.
+func newCollapseTimer(seed uint64, group string, partitions int, sample collapseSampler) collapseTimer {
+	c := collapseTimer{sample: sample, random: rng.New(seed, "group/"+group, "collapses")}
 	first := c.random.IntN(partitions)
 	for p := range partitions {
 		c.partitions = append(c.partitions, collapseProgress{sampleIndex: first + p, extraTime: c.random.Exp()})
@@ -73,11 +73,8 @@ func NewCollapseTimer(seed uint64, group string, partitions int, sample Collapse
 	return c
 }
 
-// Err returns the error that has ended the sampling, if any.
-func (c *CollapseTimer) Err() error { return c.err }
-
-// NextCheck returns the time of the next check, or Never. If a check is due now, Advance may follow.
-func (c *CollapseTimer) NextCheck(now, loadEnd sim.Time) (next sim.Time, isDue bool) {
+// nextCheck returns the time of the next check, or Never. If a check is due now, advance may follow.
+func (c *collapseTimer) nextCheck(now, loadEnd sim.Time) (next sim.Time, isDue bool) {
 	if c.sample == nil || c.err != nil || now >= loadEnd {
 		return sim.Never, false
 	}
@@ -87,10 +84,10 @@ func (c *CollapseTimer) NextCheck(now, loadEnd sim.Time) (next sim.Time, isDue b
 	return c.nextCheckAt, isDue
 }
 
-// Advance moves the partitions one check interval towards their collapses, at the group's records per second.
+// advance moves the partitions one check interval towards their collapses, at the group's records per second.
 // It returns those that collapse, and how long they must stall to build up their backlog. It skips a partition
 // for which backlogOf returns half of that backlog or more.
-func (c *CollapseTimer) Advance(now sim.Time, rate float64, backlogOf func(p int32) float64) ([]int32, time.Duration) {
+func (c *collapseTimer) advance(now sim.Time, rate float64, backlogOf func(p int32) float64) ([]int32, time.Duration) {
 	var sample *impact.ShareCollapse
 	if sample, c.err = c.sample(now); c.err != nil || sample.Onsets == nil {
 		return nil, 0

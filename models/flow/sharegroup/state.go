@@ -17,19 +17,19 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// StateOutages holds the effects of broker faults on the state of a share group.
-type StateOutages struct {
-	ReadOutages   []effects.ReadOutage
-	FailingWrites [][]timespan.Span // by partition, when the writes of its state use up their attempts
+// stateOutages holds the effects of broker faults on the state of a share group.
+type stateOutages struct {
+	readOutages   []effects.ReadOutage
+	failingWrites [][]timespan.Span // by partition, when the writes of its state use up their attempts
 }
 
-// FindStateOutages stalls the partitions of a share group whose state is on a failed broker. The sampled
+// findStateOutages stalls the partitions of a share group whose state is on a failed broker. The sampled
 // incidents cover only the partitions that have a replica of their own on that broker. busyFraction returns the
 // utilization of the members just before a fault.
-func FindStateOutages(
+func findStateOutages(
 	run *setup.Run, sampled *incidents.Stage, all []faults.BrokerFault, group int, busyFraction func(at sim.Time) float64,
-) StateOutages {
-	g, out := &run.Spec.Groups[group], StateOutages{FailingWrites: make([][]timespan.Span, run.GroupPartitionCount(group))}
+) stateOutages {
+	g, out := &run.Spec.Groups[group], stateOutages{failingWrites: make([][]timespan.Span, run.GroupPartitionCount(group))}
 	if len(all) == 0 {
 		return out
 	}
@@ -53,24 +53,27 @@ func FindStateOutages(
 				continue
 			}
 			outage.AppendedRecords = 0 // The first record is processed, and only its acknowledgement waits.
-			out.ReadOutages = append(out.ReadOutages, outage)
+			out.readOutages = append(out.readOutages, outage)
 			// A new leader cannot load the state, so it delivers no record that could be repeated.
 			keepsLeader := !isStopped(leaderBeforeFault(all, i, own))
-			if failsAt := outage.From.Add(StateRetryTime()); isBelowMinISR && keepsLeader && failsAt < end {
-				out.FailingWrites[p] = append(out.FailingWrites[p], timespan.Span{From: failsAt, To: end})
+			if failsAt := outage.From.Add(stateRetryTime()); isBelowMinISR && keepsLeader && failsAt < end {
+				out.failingWrites[p] = append(out.failingWrites[p], timespan.Span{From: failsAt, To: end})
 			}
 		}
 	}
 	return out
 }
 
-type topicPartition struct{ topic, number int }
+type topicPartition struct {
+	topic, number int
+	topicPosition int // in the group's list of topics
+}
 
 // partitionsOf returns the partitions of a group, in the order of their indexes.
 func partitionsOf(spec *scenario.Spec, g *scenario.Group) (all []topicPartition) {
-	for _, t := range g.Topics {
+	for k, t := range g.Topics {
 		for n := range spec.Topics[t].Partitions {
-			all = append(all, topicPartition{t, n})
+			all = append(all, topicPartition{t, n, k})
 		}
 	}
 	return all
@@ -131,8 +134,8 @@ func stateStall(
 	return share.StateStall(outage, 0), false
 }
 
-// StateRetryTime returns how long a leader retries a write that is rejected at once: the sum of its backoffs.
-func StateRetryTime() (sum time.Duration) {
+// stateRetryTime returns how long a leader retries a write that is rejected at once: the sum of its backoffs.
+func stateRetryTime() (sum time.Duration) {
 	for attempt := 1; attempt < share.StateAttempts; attempt++ {
 		sum += min(share.StateBackoff<<attempt, share.StateBackoffMax)
 	}

@@ -1,0 +1,228 @@
+package consumers
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/effects"
+	"github.com/kafkasim/kafkasim/models/flow/rebalance"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/stats"
+)
+
+// shareSteps holds the state of the steps with which the core advances a share group. Its backlog belongs to
+// partitions, not to members: a partition with a backlog is listed in blockedPartitions, where lag,
+// retention and autoscalers find it, and each step drains it with the capacity of its members. No
+// member is ever marked as lagging, and a partition's ownerIndex is any one of its members.
+type shareSteps struct {
+	shortest  time.Duration
+	latencies latencyRun
+	// firstRecordTime draws when a partition receives its next record. It is the current time unless
+	// records are rare.
+	firstRecordTime func(p int32) sim.Time
+}
+
+// A share group's step is an eighth of the age of its backlog, because a fluid queue changes
+// linearly between events. The shortest step is 1 s in a simulated day.
+const (
+	shareLagAgeToStepRatio = 8
+	maxShareSteps          = 86_400
+)
+
+// advanceShareGroup simulates a share group up to the given time.
+func (g *group) advanceShareGroup(end sim.Time) {
+	for g.now < end {
+		until := min(end, g.share.CheckForCollapses())
+		if deadline := g.membership.NextDeadline(); deadline > g.now { // A session can expire without any lag.
+			until = min(until, deadline)
+		}
+		if at := g.lagFreeUntil(until); at > g.now && !g.share.HoldsLocks() {
+			g.skipLagFreePeriod(at)
+			g.applyOwnershipChanges()
+			continue
+		}
+		g.runShareStep(min(until, g.shareStepEnd()))
+	}
+}
+
+// shareStepEnd returns the end of the next step, which is no later than the end of a stall.
+func (g *group) shareStepEnd() sim.Time {
+	end := g.now.Add(g.shareSteps.shortest)
+	if g.membership.IsQuiescentUntilPoll() {
+		end = max(end, g.now.Add(min(g.oldestRecordAge()/shareLagAgeToStepRatio, longestGroupStep)))
+	}
+	recent := g.now - sim.Time(setup.ShortestGroupStep)
+	stopAt := func(at sim.Time) {
+		if at > recent { // The step after a stall is short too, to observe the peak of the lag.
+			end = min(end, max(at, g.now.Add(setup.ShortestGroupStep)))
+		}
+	}
+	stopAt(g.share.NextLockExpiry(recent))
+	for _, p := range g.blockedPartitions {
+		stopAt(g.partitions[p].consumableAt)
+		stopAt(g.partitions[p].recordsVisibleAt)
+	}
+	return end
+}
+
+func (g *group) runShareStep(next sim.Time) {
+	defer g.sampleForwardBacklog(g.now)
+	for k := range g.streams {
+		g.arrivalsByStream[k] = g.streams[k].unabortedRecordsBetween(g.now, next)
+	}
+	g.keepsUpUntil = 0
+	g.beginRemoteReads()
+	if rate, isQuota := g.quota.maxRate(g.now, next); g.share.Step(next, rate) && isQuota {
+		g.quota.addThrottledTime(next.Sub(g.now))
+	}
+	g.shareSteps.latencies.flush()
+	start := g.now
+	g.now = next
+	age := g.oldestRecordAge()
+	g.now = start
+	g.metrics.recordStep(g, next, 0, age)
+	g.applyRetention(g.now, next)
+	g.blockedPartitions = slices.DeleteFunc(g.blockedPartitions, g.resumeIfDrained)
+	g.now = next
+	g.mergeOldBacklog()
+	g.membership.RunUntil(next)
+	g.applyOwnershipChanges()
+	g.releaseStalledRecords()
+}
+
+// applyShareAssignment applies a change of the assignment, which does not interrupt the partition's other members.
+func (g *group) applyShareAssignment(v *rebalance.OwnershipChange) {
+	x, members := &g.partitions[v.Partition], g.share.Assign(v)
+	if len(members) == 0 {
+		g.stallSharedPartition(v.Partition)
+		x.ownerIndex = noOwner
+		return
+	}
+	if x.blockedSince == sim.Never {
+		g.adjustMemberShares(v.Partition, x.ownerIndex, -1)
+		g.adjustMemberShares(v.Partition, members[0], 1)
+	}
+	x.ownerIndex = members[0]
+	g.applyOffsetReset(v.Partition)
+}
+
+// stallSharedPartition blocks a partition that no member serves. Its lag begins with its next record.
+func (g *group) stallSharedPartition(p int32) {
+	if x := &g.partitions[p]; x.blockedSince == sim.Never {
+		g.blockPartition(&effects.ReadOutage{Partition: p})
+		x.blockedSince = g.shareSteps.firstRecordTime(p)
+	}
+}
+
+// isServed reports whether a partition of a share group has members and a leader that delivers records. It is
+// false in a consumer group.
+func (g *group) isServed(p int32) bool {
+	x := &g.partitions[p]
+	return g.spec.IsShareGroup() && x.ownerIndex != noOwner && max(x.consumableAt, x.recordsVisibleAt) <= g.now
+}
+
+// isRemote reports whether the oldest waiting record of a partition is only in the object store.
+func (g *group) isRemote(p int32) bool {
+	x := &g.partitions[p]
+	return g.remoteReads.IsEnabled() &&
+		g.remoteReads.IsRemote(x.topicIndex, min(x.blockedSince, backlog.OldestTimestamp(x.backlog, g.now)))
+}
+
+// hasJustResumed reports whether a shared partition's write stall has just ended while its members were waiting.
+func (g *group) hasJustResumed(p int32) bool {
+	if !g.isServed(p) {
+		return false
+	}
+	x := &g.partitions[p]
+	return x.blockedSince < x.recordsVisibleAt && g.now.Sub(x.recordsVisibleAt) <= setup.ShortestGroupStep
+}
+
+// releaseStalledRecords moves the records of the write stalls that have just ended to their partitions'
+// backlogs. They count as lag only if the members have not processed them by the next measurement.
+func (g *group) releaseStalledRecords() {
+	hasReleased, flushTime := false, time.Duration(0)
+	for _, p := range g.blockedPartitions {
+		if g.hasJustResumed(p) {
+			arrived := g.moveArrivalsToSharedBacklog(p, g.now)
+			hasReleased = true
+			flushTime = max(flushTime, timespan.Scale(time.Second, arrived*g.partitions[p].flushSecondsPerRecord))
+		}
+	}
+	if hasReleased {
+		g.metrics.recordLagAfterUnblock(g, flushTime)
+	}
+}
+
+// moveArrivalsToSharedBacklog appends the records that a blocked partition has received by the given time to its
+// backlog, and returns their number.
+func (g *group) moveArrivalsToSharedBacklog(p int32, until sim.Time) float64 {
+	x, arrived := &g.partitions[p], g.arrivedWhileBlocked(p, until)
+	x.backlog = backlog.Extend(x.backlog, x.aboveHighWatermark)
+	x.backlog = backlog.Extend(x.backlog, backlog.Range{
+		Count: arrived, From: max(x.blockedSince, x.earliestAppendTime), To: until, Partition: p,
+	})
+	x.blockedSince, x.baselineInFlightRecords, x.aboveHighWatermark = max(x.blockedSince, until), 0, backlog.Range{}
+	return arrived
+}
+
+// drainSharedBacklog adds a step's arrivals to a partition's backlog and removes the delivered records.
+func (g *group) drainSharedBacklog(p int32, next sim.Time, delivered float64) {
+	x := &g.partitions[p]
+	g.moveArrivalsToSharedBacklog(p, next)
+	at, left, ranges := g.now, delivered, x.backlog
+	for len(ranges) > 0 && (left > backlog.Epsilon || ranges[0].Count <= backlog.Epsilon) {
+		done := ranges[0]
+		switch {
+		case g.compacted != nil && done.Count > backlog.Epsilon:
+			done, ranges[0] = g.compacted.read(done, nil, left)
+		case done.Count > left+backlog.Epsilon:
+			done, ranges[0] = done.Split(left)
+		default:
+			ranges = ranges[1:]
+		}
+		end := at.Add(timespan.Scale(next.Sub(g.now), done.Count/max(delivered, backlog.Epsilon)))
+		if work := g.spec.Processing.Time; done.To > g.metrics.warmupEnd {
+			g.shareSteps.latencies.add(&g.metrics.DeliveryLatencyByTopic[x.topicIndex], max(0, at.Sub(done.From))+work,
+				max(0, end.Sub(done.To))+work, done.Count)
+		}
+		at, left = end, left-done.Count
+	}
+	x.backlog = append(x.backlog[:0], ranges...)
+}
+
+// resumeIfDrained unblocks a shared partition that has caught up, and reports whether it did.
+func (g *group) resumeIfDrained(p int32) bool {
+	x := &g.partitions[p]
+	if !g.isServed(p) || len(x.backlog) > 0 || !g.share.EndBacklog(p) {
+		return false
+	}
+	x.blockedSince = sim.Never
+	g.adjustMemberShares(p, x.ownerIndex, 1)
+	return true
+}
+
+// A latencyRun merges consecutive equal latency ranges, which most partitions of a step have, so
+// that they are added to their sketch only once.
+type latencyRun struct {
+	sketch      *stats.Sketch
+	first, last time.Duration
+	records     float64
+}
+
+func (r *latencyRun) add(sketch *stats.Sketch, first, last time.Duration, records float64) {
+	if sketch != r.sketch || (first-r.first).Abs()+(last-r.last).Abs() > first/100 { // 1 % is the precision of a sketch.
+		r.flush()
+		*r = latencyRun{sketch, first, last, 0}
+	}
+	r.records += records
+}
+
+func (r *latencyRun) flush() {
+	if r.records > 0 {
+		backlog.AddUniformDistribution(r.sketch, r.first, r.last, r.records)
+	}
+	r.records = 0
+}
