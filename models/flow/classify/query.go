@@ -22,11 +22,6 @@ func (s Query) HasFaultOfKind(kinds ...scenario.FaultKind) bool {
 	return s.HasFault(func(f *scenario.Fault) bool { return slices.Contains(kinds, f.Kind) })
 }
 
-// HasProducer reports whether any producer matches.
-func (s Query) HasProducer(matches func(*scenario.Producer) bool) bool {
-	return slices.ContainsFunc(s.Producers, func(p scenario.Producer) bool { return matches(&p) })
-}
-
 // HasGroup reports whether any consumer group matches.
 func (s Query) HasGroup(matches func(*scenario.Group) bool) bool {
 	return slices.ContainsFunc(s.Groups, func(g scenario.Group) bool { return matches(&g) })
