@@ -5,7 +5,7 @@
 // There is no global clock. A run is a sequence of stages, and each stage covers the whole run. Every stage
 // is a package below this one with an Input, which lists the earlier stages that it uses, and a Stage, which
 // holds its state. Its package comment says what it reads, owns and changes. ARCHITECTURE.md lists the
-// stages, and which of Kafka's mechanisms exist in both models.
+// stages, the exceptions to this pattern, and which of Kafka's mechanisms exist in both models.
 //
 // This package only connects them:
 //

@@ -27,7 +27,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/impact"
 )
 
-// A simulation holds the stages of one run. Each may use only those that are listed before it.
+// A simulation holds the stages of one run. The Input of each has only those that are listed before it.
 type simulation struct {
 	setup.Run
 	faults       faults.Stage

@@ -16,7 +16,7 @@ import (
 
 // A clusterOperator runs the operator of one cluster inside the catch-up simulation, because its
 // decisions depend on which replicas are in sync. Package operator makes the decisions, as in the
-// batch model. Each broker that it stops or replaces becomes a BrokerFault.
+// batch model. Each broker that it stops or replaces becomes a faults.BrokerFault.
 type clusterOperator struct {
 	*operator.Operator
 	config             *scenario.Cluster

@@ -5,8 +5,8 @@
 // Each such group is therefore modeled as the only reader of the disks. These reads evict the cached pages of a
 // group with a smaller lag, which must then share the disks.
 //
-// A Reader reads the mean load of a broker. It owns its burst credit and the list of its reads, and changes
-// nothing else.
+// A Reader reads the mean load of a broker and the disk reads of other groups. It owns its burst credit and the
+// list of its reads, and changes nothing else.
 package coldreads
 
 import (

@@ -3,10 +3,10 @@
 // model.
 //
 // It reads the outcomes of producers and groups, the contention that catch-up traffic caused, the degraded
-// periods and the record streams. It owns the final distributions and lag series, which are copies of the
-// clients' own. Outside itself, it raises the longest write stalls in the effects log, passes baselines to
-// share groups, which count their duplicates from them, and warns about producers that queue up behind
-// catch-up traffic.
+// periods, the stalls of forwarding groups in the effects log, and the record streams. It owns the final
+// distributions and lag series, which are copies of the clients' own. Outside itself, it raises the longest
+// write stalls in the effects log, passes baselines to share groups, which count their duplicated and
+// reordered records from them, and warns about producers that queue up behind catch-up traffic.
 //
 // Each file adds one source of latency:
 //

@@ -10,7 +10,7 @@ import (
 // A Period is a period in which a cluster's active controller does not change.
 type Period struct {
 	timespan.Span
-	Voter       int  // the active controller, or the last active one if isActive is false
+	Voter       int  // the active controller, or the last active one if IsActive is false
 	IsActive    bool // false during an election and while the quorum is lost
 	HasMajority bool
 }

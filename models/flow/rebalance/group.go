@@ -1,6 +1,9 @@
 // Package rebalance simulates the members of a consumer group and their coordinator for the flow
 // model. It runs Kafka's state machines (models/kafka/groups) only while the membership is
 // changing.
+//
+// A Group reads the group's settings, and calls AssignStreamsTasks and SessionEnd if they are set. It owns the
+// members and the assignment, and changes nothing else. Its caller applies and clears the OwnershipChanges.
 package rebalance
 
 import (

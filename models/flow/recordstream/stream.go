@@ -1,6 +1,6 @@
 // Package recordstream describes the records that one producer writes to one topic in the flow model: how
 // many there are in any period, and which partitions receive them. Streams connect the model's stages.
-// The producer stage changes them, and the consumer groups and the broker load only read them.
+// The comment of package setup lists the stages that change them.
 //
 // The package reads the scenario only in New, and draws no random numbers.
 package recordstream
@@ -104,7 +104,7 @@ func (s *Stream) RecordsBetween(from, to sim.Time) float64 {
 	return s.SentRecords(from, to) - rejected
 }
 
-// SentRecords is like recordsBetween, but includes the records that are rejected as too large.
+// SentRecords is like RecordsBetween, but includes the records that are rejected as too large.
 func (s *Stream) SentRecords(from, to sim.Time) float64 {
 	n := s.OfferedRecords(from, to)
 	for _, h := range s.DropPeriods {

@@ -1,10 +1,10 @@
 // Package results assembles the result of a run: the counts, in the same tally.Counts that the batch model
 // fills, the time series, the warnings and the omissions.
 //
-// It reads the outputs of all stages in its Input. It owns the intervals of steady broker load, and notes
-// whether traffic that package overload does not simulate overloaded a broker. Outside itself, it warns about
-// that overload, moves the topology's time cursor to compute the load, and closes the metrics of the
-// groups (consumers.Outcome.Counts).
+// It runs package windowing and the counts of package regions, and reads the outputs of the other stages in its
+// Input. It owns the intervals of steady broker load, and notes whether traffic that package overload does not
+// simulate overloaded a broker. Outside itself, it warns about that overload, moves the topology's time cursor
+// to compute the load, and closes the metrics of the groups (consumers.Outcome.Counts).
 //
 //   - counts.go: the outcome of every record, and the worst-case loss.
 //   - series.go: the time series of clients and brokers.

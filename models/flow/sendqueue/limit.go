@@ -19,7 +19,7 @@ type Limit struct {
 	StreamIndex                         int
 	RecordFraction, MaxRecordsPerSecond float64
 	// FractionOffset places the part within the stream: it covers the fractions from FractionOffset
-	// to FractionOffset + recordFraction. Where simultaneous limits overlap, the tightest applies.
+	// to FractionOffset + RecordFraction. Where simultaneous limits overlap, the tightest applies.
 	FractionOffset float64
 	BrokerDelay    time.Duration // time that requests wait in the brokers even if the producer has no backlog
 	// the gaps between acknowledgements were sampled, so the backlog does not estimate them

@@ -34,7 +34,7 @@ type Queue struct {
 	runningInstances          func(sim.Time) float64
 	futureCrashes             []Crash // sorted by time
 	activeLimits              []Limit
-	hasExtraLimits            bool       // the lanes include limits that were passed to advanceTo
+	hasExtraLimits            bool       // the lanes include limits that were passed to AdvanceTo
 	rateChanges               []sim.Time // future times at which the offered rate or its destination changes abruptly
 	now, warmupEnd, loadEnd   sim.Time
 	shortestStep, longestStep time.Duration

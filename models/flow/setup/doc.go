@@ -28,8 +28,8 @@
 // Cluster holds the history of replicas, leaders and topics. Package faults records the changes of topics,
 // catchup the reassignments and incidents the interim leaders. It shows that history at one time, its cursor,
 // which also determines the topic settings in Spec and the partition shares of Streams. Packages faults, load,
-// uploads, disks, catchup, incidents, degradation, overload, producers and scraping move the cursor and do not
-// restore it. [Run.TopicAt] and [Run.SpecAt] do not depend on it.
+// uploads, disks, catchup, incidents, degradation, overload, producers, results and scraping move the cursor and do
+// not restore it. [Run.TopicAt] and [Run.SpecAt] do not depend on it.
 //
 // Any stage may add warnings with [Run.Warn].
 //

@@ -5,7 +5,7 @@
 // A Tracker (tracker.go) reads the group's settings, its membership and its Tasks. It owns the location of each
 // task's state and the queued restores. For Kafka Streams (streams_tasks.go), it is also the membership's task
 // assignor, and delays tasks through Tasks.Delay. It changes nothing else. A Changelog (changelog.go) reads the
-// sizes of logs and the load of the brokers, and owns the traffic of the restores.
+// run's placement and write rates, the sizes of logs and the load of the brokers. It owns the traffic of the restores.
 package statestore
 
 import (
