@@ -188,7 +188,7 @@ func (r *parser) findAutoscalerManifest(name string, pos position, source []byte
 	if text := textfile.Decode(source); isTerraform(text) {
 		root, err := convertTerraform(name, text)
 		if err != nil {
-			r.errorf(pos, "from: %s: %v", name, err)
+			r.reportTerraformError(name, pos, err)
 			return nil
 		}
 		setImportPositions(root, name, 0, pos)

@@ -2,6 +2,7 @@ package parse
 
 import (
 	"cmp"
+	"errors"
 	"maps"
 	"regexp"
 	"slices"
@@ -35,6 +36,15 @@ func convertTerraform(name, text string) (*node, error) {
 		c.addBody(addTerraformBlock(root, b.Type, b.Labels, c.positionOf(b.TypeRange)), b.Body)
 	}
 	return root, nil
+}
+
+// reportTerraformError reports why the file that is imported at pos cannot be read.
+func (r *parser) reportTerraformError(name string, pos position, err error) {
+	if syntax, ok := errors.AsType[*configfile.TerraformSyntaxError](err); ok {
+		r.errorf(pos, "%s:%d:%d: %s", name, syntax.Line, syntax.Column, syntax.Message())
+		return
+	}
+	r.errorf(pos, "from: %s: %v", name, err)
 }
 
 type terraformConverter struct{ source string }

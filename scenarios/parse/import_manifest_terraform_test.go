@@ -49,13 +49,23 @@ func TestTerraformCommentsAreNotApplied(t *testing.T) {
 	}
 }
 
+func TestTerraformSyntaxErrorHasPositionButNoTextOfTheFile(t *testing.T) {
+	t.Parallel()
+	duplicateKey := terraformPolicy("hunter2 = 1\n  hunter2 = 2\n  hunter2 = 3")
+	_, problems := parseWithAutoscalerFile("{from: main.tf}", duplicateKey)
+	if len(problems) != 1 || !strings.Contains(problems[0].Message, "main.tf:16:3: ") ||
+		strings.Contains(problems[0].Message, "hunter2") {
+		t.Errorf("got %v, want one problem at main.tf:16:3 that does not quote the key", problems)
+	}
+}
+
 func TestReportsErrorsInTerraformPolicies(t *testing.T) {
 	t.Parallel()
 	deeplyNested := "scale_in_cooldown = " + strings.Repeat("(", 2000) + "1" + strings.Repeat(")", 2000)
 	for source, want := range map[string]string{
 		string(terraformPolicy(`scale_in_cooldown = "soon"`)): `main.tf:15:5: scale_in_cooldown: "soon s" is not a duration`,
-		string(terraformPolicy("scale_in_cooldown = {")):      "main.tf: invalid Terraform syntax",
-		string(terraformPolicy(deeplyNested)):                 "main.tf: invalid Terraform syntax",
+		string(terraformPolicy("scale_in_cooldown = = 1")):    "main.tf:15:25: invalid Terraform syntax",
+		string(terraformPolicy(deeplyNested)):                 "main.tf:15:1023: invalid Terraform syntax",
 		"/*\n" + string(terraformPolicy("")) + "*/\n":         "main.tf contains no KEDA ScaledObject",
 	} {
 		_, problems := parseWithAutoscalerFile("{from: main.tf}", []byte(source))
