@@ -15,7 +15,7 @@ import (
 const (
 	// unavailabilityTimeoutNanos is how long a broker or partition may go without a response before the
 	// partitioner treats it as unavailable. It matches the simulation model
-	// (models/kafka/partitioner.go).
+	// (models/kafka/producer/partitioner.go).
 	unavailabilityTimeoutNanos = int64(500 * time.Millisecond)
 	// metadataCacheUpdateDelay is how long to wait after a metadata response for kgo to cache it.
 	metadataCacheUpdateDelay = 5 * time.Millisecond

@@ -56,7 +56,7 @@ func (p *probeRejectingTopicPartitioner) PartitionByBackup(r *kgo.Record, n int,
 }
 
 // A healthAwarePartitioner behaves like kgo's default partitioner for keyless records, but uses
-// only the healthiest partitions, as in the simulation model (models/kafka/partitioner.go). In
+// only the healthiest partitions, as in the batch model (models/kafka/producer/partitioner.go). In
 // avoid_unavailable mode it prefers partitions that the client expects to respond quickly. In
 // avoid_under_replicated mode it also prefers partitions whose replicas are all in sync and that
 // have no batch waiting.
