@@ -33,18 +33,18 @@ const generatedScenarioFile = "generated.yaml"
 // TestGeneratedPairs generates scenarios that together cover every pair of features and faults. It
 // passes them to run, compare and check with each model, and to plan --cluster. The flow model and
 // the automatic choice must accept every valid scenario.
-// `make test` runs only the first scenarios of the batch model and of plan, and `make long` runs all
-// of them. To repeat one scenario:
+// `make test` runs only a few scenarios, and `make long` runs all of them. To repeat one scenario:
 //
 //	KAFKASIM_LONG=1 go test ./cmd/kafkasim -run 'TestGeneratedPairs/flow/^17$' -v
 func TestGeneratedPairs(t *testing.T) {
 	effort.SkipIfShort(t)
 	t.Parallel()
-	for name, rowLimit := range map[string]int{"batch": 3, "flow": 0, "years": 0, planTarget: 3} {
+	isLong := effort.ByTestMode(false, false, true)
+	// The rows of the flow and yearly models are the cheapest of their first ten; others take up to half
+	// a minute. A new feature reshuffles the rows, so choose again if this test becomes slow.
+	sampleRows := map[string][]int{"batch": {0, 1, 2}, "flow": {9}, "years": {8}, planTarget: {0, 1, 2}}
+	for name, sample := range sampleRows {
 		t.Run(name, func(t *testing.T) {
-			if rowLimit == 0 { // The first scenario alone takes half a minute.
-				effort.SkipUnlessLong(t, "TestGeneratedScenarios")
-			}
 			t.Parallel()
 			tester, row := newScenarioTester(t, name), 0
 			for s := range tester.featureCatalog.PairwiseScenarios(tester.generatorTarget) {
@@ -56,8 +56,10 @@ func TestGeneratedPairs(t *testing.T) {
 				if name == "years" && row%8 != 0 { // Run `compare` for only every eighth scenario, because it repeats the 9 s simulation that `run` does.
 					commands = commands[:2]
 				}
-				t.Run(fmt.Sprint(row), func(t *testing.T) { tester.checkAccepted(t, s, commands) })
-				if row++; row == rowLimit && !effort.ByTestMode(false, false, true) {
+				if isLong || slices.Contains(sample, row) {
+					t.Run(fmt.Sprint(row), func(t *testing.T) { tester.checkAccepted(t, s, commands) })
+				}
+				if row++; !isLong && row > slices.Max(sample) {
 					break
 				}
 			}

@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -20,8 +21,8 @@ import (
 
 // TestEveryFixReducesItsMetric applies each fix that is suggested for the scenarios in testdata and
 // testdata/cures on its own, reruns the scenario with the same seeds, and checks that the explained
-// metric decreases. make test runs every third case. make long runs all of them, and also checks that
-// they cover every call of addFix.
+// metric decreases. It also checks that these scenarios cover every call of addFix. make test explains
+// every case for that check, but applies the fixes of only every third one. make long applies all.
 func TestEveryFixReducesItsMetric(t *testing.T) {
 	var all []fixTestCase
 	for _, file := range globFiles(t, "testdata/*.txt", "testdata/cures/*.yaml") {
@@ -31,17 +32,20 @@ func TestEveryFixReducesItsMetric(t *testing.T) {
 	ran := 0
 	for i, x := range all {
 		t.Run(x.name, func(t *testing.T) {
-			if i%effort.ByTestMode(10, 3, 1) != 0 {
-				t.Skip("make long runs every case")
+			if i%effort.ByTestMode(10, 1, 1) != 0 {
+				t.Skip("make test runs every case")
 			}
 			ran++
 			explanation, runs := findExplanationWithFailureMode(t, &x)
-			before := simulateAndSumMetric(t, &x, runs, nil)
-			for _, c := range explanation.Fixes {
-				if len(c.Overrides) == 0 {
-					continue
-				}
+			fixes := slices.DeleteFunc(explanation.Fixes, func(f explain.Fix) bool { return len(f.Overrides) == 0 })
+			for _, c := range fixes {
 				markCallSiteSuggested(sites, c.Description)
+			}
+			if i%effort.ByTestMode(1, 3, 1) != 0 {
+				return
+			}
+			before := simulateAndSumMetric(t, &x, runs, nil)
+			for _, c := range fixes {
 				after := simulateAndSumMetric(t, &x, runs, c.Overrides)
 				t.Logf("%s = %.4g, with %s %.4g", x.metric, before, c.Description, after)
 				if after >= before {
