@@ -61,7 +61,7 @@ func (s *session) auditInputFromFiles(paths []string, o *auditOptions, overrides
 		return nil, err
 	}
 	in := &auditInput{setup: setup, summary: d.SummaryWith(setup.Spec), assumptions: append(d.Assumptions, processingAssumption)}
-	in.setup.IsTrafficAssumed, in.isMSK = d.IsTrafficAssumed, d.Cluster.Format == "Amazon MSK"
+	in.setup.IsTrafficAssumed, in.isMSK = d.IsTrafficAssumed, d.Cluster.Format == inventory.FormatMSK
 	in.writePatch = func(r *audit.Report, out *outputFile) error { return s.writePatch(r, scan.files, read, out) }
 	if o.scenarioPath != "" {
 		if d, err = generateDraft(scan.files, scan.notes, saved); err != nil {

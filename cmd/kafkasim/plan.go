@@ -377,7 +377,7 @@ func parseObjectives(list []string, groups int) ([]scenario.Objective, error) {
 	if len(problems) > 0 {
 		errs := make([]error, len(problems))
 		for i := range problems {
-			errs[i] = errors.New(strings.TrimPrefix(problems[i].Message, "objective: "))
+			errs[i] = errors.New(problems[i].MessageWithoutKey())
 		}
 		return nil, errors.Join(errs...)
 	}

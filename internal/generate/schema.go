@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
 // A jsonSchema is the subset of a JSON Schema that defines the valid keys and values.
@@ -62,7 +64,7 @@ func (v *schemaVocabulary) addFromSchema(path string, s *jsonSchema) {
 
 // canonicalKeyName returns the key that key is an alias of, or key itself.
 func canonicalKeyName(key string, siblings map[string]*jsonSchema) string {
-	if original, isAlias := strings.CutPrefix(siblings[key].Description, "another name for "); isAlias {
+	if original, isAlias := strings.CutPrefix(siblings[key].Description, parse.AliasDescriptionPrefix); isAlias {
 		return original
 	}
 	for sibling := range siblings {

@@ -23,10 +23,7 @@ func (c *Change) SettingNames() (names []string) {
 		name, _, _ := strings.Cut(setting, "=")
 		names = append(names, name)
 	}
-	if c.Kind == NoDuplicates || c.Kind == OrderedRetries { // Settings has it only if it is 0.
-		names = append(names, "retries")
-	}
-	return names
+	return append(names, unlistedSettingsByKind()[c.Kind]...)
 }
 
 // A Diff is the result of comparing two setups.

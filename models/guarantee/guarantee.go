@@ -35,6 +35,12 @@ func allGuaranteeKinds() []string {
 	return []string{AckedReplicas, RackLossTolerance, BrokerOutageTolerance, RackOutageTolerance, PowerLossSafety, CleanElections, NoDuplicates, OrderedRetries, NoSkippedRecords, OffsetReset}
 }
 
+// unlistedSettingsByKind returns the settings that a kind of guarantee always depends on, although
+// Guarantee.Settings omits them at their usual values. For example, it lists retries only if that is 0.
+func unlistedSettingsByKind() map[string][]string {
+	return map[string][]string{NoDuplicates: {"retries"}, OrderedRetries: {"retries"}}
+}
+
 // ForScenario returns the guarantees of a scenario's initial setup, sorted by kind and with the
 // weakest of each kind first.
 func ForScenario(spec *scenario.Spec) []Guarantee {

@@ -27,7 +27,7 @@ func CollectScalingDecisions(spec *scenario.Spec, histories []autoscale.History)
 			}
 			out = append(out, Decision{
 				At: e.At, Group: spec.Groups[g].Name, From: e.PreviousMembers, To: e.Members, Wanted: e.DesiredMembers,
-				Metric: metric, Saw: e.MetricValue, Each: perMember, Held: e.LimitedBy.String(), Concurrency: spec.Groups[g].Concurrency,
+				Metric: metric, Saw: e.MetricValue, Each: perMember, Held: e.LimitedBy, Concurrency: spec.Groups[g].Concurrency,
 				IsCapped: e.MetricIndex == 0 && config != nil && config.IsLagCapped(e.MetricValue, e.DesiredMembers),
 			})
 		}
@@ -44,7 +44,7 @@ func KEDAStuckWarnings(decisions []Decision, end time.Duration) (warnings []diag
 	var warnedGroups []string
 	for i := range decisions {
 		d, until := &decisions[i], end
-		if d.Held != autoscale.NearPartitionCount.String() || slices.Contains(warnedGroups, d.Group) {
+		if d.Held != autoscale.NearPartitionCount || slices.Contains(warnedGroups, d.Group) {
 			continue
 		}
 		if next := slices.IndexFunc(decisions[i+1:], func(e Decision) bool { return e.Group == d.Group }); next >= 0 {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/scenarios/autoscale"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -19,7 +20,8 @@ type Decision struct {
 	Metric   string  // name of the metric that the autoscaler scales on, such as "lag"; "" if there is none
 	Saw      float64 // value of the scaling metric that the autoscaler observed; NaN if unavailable
 	Each     bool    // whether the observed metric value is per member rather than for the whole group
-	Held     string  // name of the limit that blocked scaling to the desired size, such as "cool-down"; "" if none
+	// Held is the limit that blocked scaling to the desired size.
+	Held autoscale.LimitReason
 	// Concurrency is the number of consumers in each pod; 0 means 1.
 	Concurrency int
 	// IsCapped is true if KEDA capped the lag in Saw at partitions × lagThreshold. Wanted follows
@@ -49,7 +51,8 @@ type scalingDecisionJSON struct {
 	MetricValue       Figure `json:"saw"`
 	IsMetricPerMember bool   `json:"each"`
 	Metric            string `json:"metric"`
-	LimitReason       string `json:"held"`
+
+	LimitReason autoscale.LimitReason `json:"held"`
 
 	ConsumersPerPod int  `json:"concurrency,omitempty"`
 	IsCapped        bool `json:"capped,omitempty"`
@@ -77,7 +80,7 @@ func (f *resultJSON) decodeScalingDecisions(errs *decodeErrors) []Decision {
 // DescribeMetric describes the metric value that the autoscaler observed, with its unit. It returns
 // "" if the autoscaler has no metric or the value was unavailable.
 func (d *Decision) DescribeMetric() string {
-	if math.IsNaN(d.Saw) || d.Held == "no metric" {
+	if math.IsNaN(d.Saw) || d.Held == autoscale.MetricUnavailable {
 		return ""
 	}
 	var text string
@@ -110,28 +113,29 @@ func (d *Decision) DescribeMetric() string {
 // nothing limited it.
 func (d *Decision) DescribeScalingLimit() string {
 	switch d.Held {
-	case "tolerance":
+	case autoscale.WithinTolerance:
 		return "within the tolerance of the target"
-	case "cool-down":
+	case autoscale.CoolingDown:
 		return "cooldown after the last change"
-	case "stabilization":
+	case autoscale.InStabilizationWindow:
 		return "limited by the stabilization window"
-	case "policy":
+	case autoscale.LimitedByPolicy:
 		return "limited by the scaling policy"
-	case "minimum":
+	case autoscale.AtMinimum:
 		return "at the minimum size"
-	case "maximum":
+	case autoscale.AtMaximum:
 		return "at the maximum size"
-	case "partitions":
+	case autoscale.AtPartitionCount:
 		return "limited by the number of partitions"
-	case "tolerance of KEDA's HPA":
+	case autoscale.NearPartitionCount:
 		return "within the HPA's tolerance, because KEDA requests at most one consumer per partition"
-	case "waiting":
+	case autoscale.WaitingForDataOrMembers:
 		return "waiting for more data points, or for consumers to start"
-	case "no metric":
+	case autoscale.MetricUnavailable:
 		return "no metric available"
+	case autoscale.NotLimited:
 	}
-	return d.Held
+	return string(d.Held)
 }
 
 // ConsumerHoursUnit returns the name under which all reports show consumers.time: "pod-hours" if a

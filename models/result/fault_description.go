@@ -53,7 +53,10 @@ func (f *Fault) describe(t tense) string {
 	case scenario.NetworkDelay, scenario.NetworkLoss:
 		return f.describeNetworkDegradation(t)
 	case scenario.ObjectStoreOutage:
-		return strings.TrimSuffix("the object store of "+f.Target, " of ") + t.goesDown
+		if f.Target == "" {
+			return "the object store" + t.goesDown
+		}
+		return "the object store of " + f.Target + t.goesDown
 	case scenario.AddPartitions:
 		return "partitions" + t.are + "added: " + f.Target
 	default:
@@ -98,10 +101,14 @@ func (f *Fault) describeNetworkDegradation(t tense) string {
 	if f.Peers != "" && f.TargetForm != RandomBroker && f.TargetForm != AllBrokers {
 		traffic = "between " + f.subject() + " and " + f.Peers
 	}
-	if f.Kind == scenario.NetworkDelay {
-		return strings.TrimSuffix("messages "+traffic+t.are+"delayed by "+f.Severity, " by ")
+	delay, share := "", ""
+	if f.Severity != "" {
+		delay, share = " by "+f.Severity, f.Severity+" of the "
 	}
-	return strings.TrimPrefix(f.Severity+" of the packets "+traffic+t.are+"lost", " of the ")
+	if f.Kind == scenario.NetworkDelay {
+		return "messages " + traffic + t.are + "delayed" + delay
+	}
+	return share + "packets " + traffic + t.are + "lost"
 }
 
 // describeWithoutTense describes the faults whose description is a noun or has only a past tense.

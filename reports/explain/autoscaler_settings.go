@@ -50,7 +50,7 @@ func (p *lagPeak) describeSlowScaleUp(decisions []result.Decision) string {
 	if behavior == nil {
 		return ""
 	}
-	delayByLimit := map[string]time.Duration{}
+	delayByLimit := map[autoscale.LimitReason]time.Duration{}
 	var largest result.Decision
 	for i, d := range decisions {
 		end := p.peakTime
@@ -65,7 +65,7 @@ func (p *lagPeak) describeSlowScaleUp(decisions []result.Decision) string {
 		}
 	}
 	var text string
-	switch policy, window := delayByLimit["policy"], delayByLimit["stabilization"]; {
+	switch policy, window := delayByLimit[autoscale.LimitedByPolicy], delayByLimit[autoscale.InStabilizationWindow]; {
 	case policy+window < max(time.Minute, p.peakLag/10):
 		return ""
 	case policy < window:

@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/zones"
+	"github.com/kafkasim/kafkasim/scenarios/autoscale"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
@@ -431,7 +432,7 @@ func lastScaleDown(set *result.Set, group string, at time.Duration) (last *resul
 func wasLimitedByTolerance(set *result.Set, group string, at time.Duration) (limited bool) {
 	for i := range set.Decisions {
 		if d := &set.Decisions[i]; d.Group == group && d.At <= at {
-			limited = d.Held == "tolerance of KEDA's HPA"
+			limited = d.Held == autoscale.NearPartitionCount
 		}
 	}
 	return limited

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/autoscale"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -53,7 +54,7 @@ func AutoscalerDecisions(set *result.Set, lag *Explanation) (Explanation, bool) 
 		ex.addKafkaRule("KEDA never reports a lag above partitions × lagThreshold. A higher lag therefore appears as \"more than\" that limit.",
 			"pkg/scalers/kafka_scaler.go, getTotalLag")
 	}
-	if all := slices.Concat(before, after); wasFlapping(all) && slices.ContainsFunc(all, func(d result.Decision) bool { return d.Held == "policy" }) {
+	if all := slices.Concat(before, after); wasFlapping(all) && slices.ContainsFunc(all, func(d result.Decision) bool { return d.Held == autoscale.LimitedByPolicy }) {
 		ex.addKafkaRule("The scaleUp limit is relative to the pod count of periodSeconds ago. After a recent scale-down, the HPA can therefore add more pods in one step.",
 			"pkg/controller/podautoscaler/horizontal.go, calculateScaleUpLimitWithScalingRules")
 	}
@@ -141,17 +142,17 @@ func describeScalingLimit(d *result.Decision) string {
 	if d.Wanted < d.To {
 		direction, extreme = "scale-down", "highest"
 	}
-	return map[string]string{
-		"tolerance":               "the autoscaler ignores such a small deviation from its target",
-		"cool-down":               "the cooldown has not expired",
-		"stabilization":           "the stabilization window applies the " + extreme + " recent recommendation, which is " + format.Int(d.To),
-		"policy":                  "the " + direction + " policy limits each step",
-		"minimum":                 format.Int(d.To) + " is the minimum",
-		"maximum":                 format.Int(d.To) + " is the maximum",
-		"partitions":              "KEDA stops at the partition count",
-		"tolerance of KEDA's HPA": "KEDA stops at the partition count, and the HPA ignores a change this small",
-		"waiting":                 "the autoscaler waits for more data points or for consumers to start",
-		"no metric":               "the metric is unavailable",
+	return map[autoscale.LimitReason]string{
+		autoscale.WithinTolerance:         "the autoscaler ignores such a small deviation from its target",
+		autoscale.CoolingDown:             "the cooldown has not expired",
+		autoscale.InStabilizationWindow:   "the stabilization window applies the " + extreme + " recent recommendation, which is " + format.Int(d.To),
+		autoscale.LimitedByPolicy:         "the " + direction + " policy limits each step",
+		autoscale.AtMinimum:               format.Int(d.To) + " is the minimum",
+		autoscale.AtMaximum:               format.Int(d.To) + " is the maximum",
+		autoscale.AtPartitionCount:        "KEDA stops at the partition count",
+		autoscale.NearPartitionCount:      "KEDA stops at the partition count, and the HPA ignores a change this small",
+		autoscale.WaitingForDataOrMembers: "the autoscaler waits for more data points or for consumers to start",
+		autoscale.MetricUnavailable:       "the metric is unavailable",
 	}[d.Held]
 }
 
@@ -165,19 +166,21 @@ func (ex *explainer) blameAutoscaler(group string, before []result.Decision, lag
 	ex.explanation.RootCause = lag.RootCause
 	switch lag.FailureMode {
 	case failureModeAutoscalerAtMax:
-		ex.addAutoscalerAdvice(group, "maximum", before)
+		ex.addAutoscalerAdvice(group, autoscale.AtMaximum, before)
 	case failureModeAutoscalerTolerance:
-		ex.addAutoscalerAdvice(group, "tolerance of KEDA's HPA", before)
+		ex.addAutoscalerAdvice(group, autoscale.NearPartitionCount, before)
 	case failureModeScaledLate: // Ignore the maximum and partition limits, which the autoscaler reached only after the lag had built up.
-		growing := slices.DeleteFunc(slices.Clone(before), func(d result.Decision) bool { return d.Held == "maximum" || d.Held == "partitions" })
+		growing := slices.DeleteFunc(slices.Clone(before), func(d result.Decision) bool {
+			return d.Held == autoscale.AtMaximum || d.Held == autoscale.AtPartitionCount
+		})
 		ex.addAutoscalerAdvice(group, mostFrequentScaleUpLimit(growing), before)
 	}
 }
 
 // mostFrequentScaleUpLimit returns the limit that most often kept an autoscaler below its desired size, or
 // "".
-func mostFrequentScaleUpLimit(decisions []result.Decision) (limitReason string) {
-	maxCount, counts := 0, map[string]int{}
+func mostFrequentScaleUpLimit(decisions []result.Decision) (limitReason autoscale.LimitReason) {
+	maxCount, counts := 0, map[autoscale.LimitReason]int{}
 	for i := range decisions {
 		if d := &decisions[i]; d.Wanted > d.To {
 			if counts[d.Held]++; counts[d.Held] >= maxCount {
@@ -190,39 +193,40 @@ func mostFrequentScaleUpLimit(decisions []result.Decision) (limitReason string) 
 
 // addAutoscalerAdvice adds to the explanation a description of the autoscaler limit that kept a
 // consumer group from scaling up, and a fix for it.
-func (ex *explainer) addAutoscalerAdvice(group, limitReason string, before []result.Decision) {
+func (ex *explainer) addAutoscalerAdvice(group string, limitReason autoscale.LimitReason, before []result.Decision) {
 	key := "consumers." + group + ".autoscaler"
-	if (limitReason == "" || limitReason == "tolerance" || limitReason == "stabilization") && wasFlapping(before) {
+	isFreeToScale := limitReason == autoscale.NotLimited || limitReason == autoscale.WithinTolerance
+	if (isFreeToScale || limitReason == autoscale.InStabilizationWindow) && wasFlapping(before) {
 		ex.addKafkaRule("The autoscaler is flapping: it scaled down and then up again soon after. Each change causes a rebalance, and the resulting lag triggers the next change.", key)
 		ex.addManualFix("lengthen the scale-down cooldown or stabilization window, or scale on a metric that rebalances do not affect, such as records_per_second",
 			"extra consumers keep running for a while after a peak")
 		return
 	}
 	switch limitReason {
-	case "maximum":
+	case autoscale.AtMaximum:
 		ex.addKafkaRule("The autoscaler needed more consumers than its maximum allows.", key+".max")
 		ex.addManualFix("raise the autoscaler's max", "more consumers to run at peak load")
-	case "partitions":
+	case autoscale.AtPartitionCount:
 		ex.addKafkaRule("Each partition has one consumer in a group, so KEDA never scales beyond the partition count.", "pkg/scalers/kafka_scaler.go, getTotalLag")
 		ex.addManualFix("add partitions, or speed up processing", "the partition count cannot be reduced later, and keys may move to other partitions")
-	case "tolerance of KEDA's HPA":
+	case autoscale.NearPartitionCount:
 		ex.addKafkaRule("KEDA never scales beyond the partition count, and the HPA ignores changes within its tolerance (10 % by "+
 			"default). The group therefore stays a few consumers short, and some consumers get an extra partition.", "pkg/scalers/kafka_scaler.go, getTotalLag")
 		ex.addManualFix("set ensureEvenDistributionOfPartitions in the KEDA trigger, or lower the HPA's scaleUp tolerance: a lower lagThreshold only reaches the same limit sooner",
 			"larger scaling steps")
-	case "cool-down":
+	case autoscale.CoolingDown:
 		ex.addKafkaRule("After each change, the autoscaler does nothing until its cooldown has expired.", key)
 		ex.addManualFix("shorten the scale-up cooldown", "more rebalances, each of which pauses partitions")
-	case "waiting":
+	case autoscale.WaitingForDataOrMembers:
 		ex.addKafkaRule("An alarm needs several consecutive data points above the target, and consumers that are still starting count as running.", key)
 		ex.addManualFix("require fewer data points, shorten the interval, or speed up startup", "brief spikes also start new consumers")
-	case "policy":
+	case autoscale.LimitedByPolicy:
 		ex.addKafkaRule("The HPA's scaleUp policy limits each step. Without a behavior block, a step at most doubles the group or grows it to 4.", "pkg/controller/podautoscaler/horizontal.go, calculateScaleUpLimit")
 		ex.addManualFix("raise the autoscaler's min, or allow larger steps in the scaleUp policy", "brief spikes also start new consumers")
-	case "tolerance":
+	case autoscale.WithinTolerance:
 		ex.addKafkaRule("An autoscaler does nothing while its metric is close to the target. For a HorizontalPodAutoscaler and KEDA, the default tolerance is 10 %.", key)
 		ex.addManualFix("lower the target or lagThreshold to leave more headroom", "more consumers to run, even at low load")
-	case "stabilization":
+	case autoscale.InStabilizationWindow:
 		ex.addKafkaRule("Earlier recommendations limit scaling until they leave the stabilization window.", key)
 		ex.addManualFix("shorten the scale-up stabilization window", "brief spikes also start new consumers")
 	default:

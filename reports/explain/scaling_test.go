@@ -26,7 +26,7 @@ func newLaggingResult(decisions ...result.Decision) *result.Set {
 
 // newScalingDecision returns an autoscaler decision at the given minute for the consumer group
 // named "h".
-func newScalingDecision(minute, from, to, wanted int, limitReason string) result.Decision {
+func newScalingDecision(minute, from, to, wanted int, limitReason autoscale.LimitReason) result.Decision {
 	return result.Decision{At: time.Duration(minute) * time.Minute, Group: "h", From: from, To: to, Wanted: wanted, Metric: "lag", Saw: 5000, Held: limitReason}
 }
 

@@ -90,7 +90,7 @@ func MetricFigure(s *verify.ScenarioResult, rows []verify.MetricRow) *Figure {
 func isWorthPlotting(r *verify.MetricRow) bool {
 	_, labels := result.SplitMetricName(r.Metric)
 	n := len(r.Quantiles)
-	return r.NotCountedReason == "informational" && labels == "" && n > 0 && r.Quantiles[0].Value < r.Quantiles[n-1].Value
+	return r.NotCountedReason == verify.ReasonInformational && labels == "" && n > 0 && r.Quantiles[0].Value < r.Quantiles[n-1].Value
 }
 
 // drawPanelGrid draws four panels in a 2×2 grid with aligned axes.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/autoscale"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -99,7 +100,7 @@ func scalingDecisionBlocks(set *result.Set, group string) []block {
 		shown = selectChangesAround(all, peak)
 		caption = fmt.Sprintf("The table shows the %d changes around the peak lag, out of %d in the first run.", len(shown), changes)
 	}
-	anyLimited := slices.ContainsFunc(shown, func(d result.Decision) bool { return d.Held != "" })
+	anyLimited := slices.ContainsFunc(shown, func(d result.Decision) bool { return d.Held != autoscale.NotLimited })
 	t := &table{title: "time", headers: []columnHeader{{all[0].ScalingUnit() + "s", 0}, {"observed", 0}, {"desired", 0}}}
 	if anyLimited {
 		t.headers = append(t.headers, columnHeader{"limited by", 0})

@@ -62,7 +62,7 @@ func comparisonReport(c *compare.Comparison, resultSections ...section) *documen
 	d.leadWithHardwareGuess(c.HardwareGuess)
 	differences := shownDifferences(c)
 	var inVerdict []string // warnings that the verdict already contains
-	if c.RunsNeeded > 0 && strings.Contains(d.verdict.details, describeRunsToConfirm(c)) {
+	if c.RunsNeeded > 0 && d.verdict.notesTooFewRuns {
 		inVerdict = []string{c.TooFewRunsWarning()}
 	}
 	all := []block{summaryList{

@@ -24,7 +24,7 @@ func sharedObjectives(c *compare.Comparison) (all []sharedObjective) {
 
 // describeObjectiveWinner returns a verdict for two results of which one meets the shared objectives
 // and the other fails one. It returns nil in all other cases.
-func describeObjectiveWinner(c *compare.Comparison) []string {
+func describeObjectiveWinner(c *compare.Comparison) (sentences []string, notesTooFewRuns bool) {
 	var inA, inB []result.Verdict
 	for _, o := range sharedObjectives(c) {
 		inA, inB = append(inA, o.inA), append(inB, o.inB)
@@ -36,7 +36,7 @@ func describeObjectiveWinner(c *compare.Comparison) []string {
 		loser, winner, drawbacks, wins, letter, verdicts = winner, loser, wins, drawbacks, "A", inA
 	}
 	if !isB && !slices.Contains(inB, result.Fail) || slices.ContainsFunc(verdicts, func(v result.Verdict) bool { return v != result.Pass }) {
-		return nil
+		return nil, false
 	}
 	object := "the objective"
 	if len(c.A.Objectives) != len(verdicts) || len(c.B.Objectives) != len(verdicts) {
@@ -44,11 +44,11 @@ func describeObjectiveWinner(c *compare.Comparison) []string {
 	} else if len(verdicts) > 1 {
 		object = "all objectives"
 	}
-	sentences := append([]string{winner + " meets " + object + ", but " + loser + " does not."}, describeGainAndDrawbacks(letter, wins, drawbacks, isB)...)
+	sentences = append([]string{winner + " meets " + object + ", but " + loser + " does not."}, describeGainAndDrawbacks(letter, wins, drawbacks, isB)...)
 	if slices.ContainsFunc(slices.Concat(wins, drawbacks), difference.isUnconfirmed) {
-		sentences = append(sentences, describeRunsToConfirm(c))
+		return append(sentences, describeRunsToConfirm(c)), true
 	}
-	return sentences
+	return sentences, false
 }
 
 // summarizeComparedObjectives returns a line for each shared objective that either result fails.

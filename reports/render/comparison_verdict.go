@@ -226,30 +226,35 @@ func comparisonVerdict(c *compare.Comparison) verdict {
 	if g := c.RegressionCheck; g != nil {
 		v := verdictFromText(g.Message, regressionCheckStyle(g.Verdict))
 		if differences, _ := notableDifferences(c); len(differences) == 0 {
-			v.details = joinNonEmpty(append([]string{v.details}, describeLackOfDifferences(c)...), " ")
+			var sentences []string
+			sentences, v.notesTooFewRuns = describeLackOfDifferences(c)
+			v.details = joinNonEmpty(append([]string{v.details}, sentences...), " ")
 		}
 		v.label, v.details = string(g.Verdict), joinNonEmpty(append([]string{v.details}, losses...), " ")
 		return v
 	}
-	sentences, s := describeObjectiveWinner(c), styleSuccess
+	s := styleSuccess
+	sentences, notesTooFewRuns := describeObjectiveWinner(c)
 	if sentences == nil {
-		sentences, s = describeBetterResult(c), styleNormal
+		s = styleNormal
+		sentences, notesTooFewRuns = describeBetterResult(c)
 	}
 	hasAcksZeroLoss := slices.ContainsFunc(c.Rows, func(r compare.Row) bool {
 		return r.Metric == metricname.RecordsLostUnconfirmed && r.EstimateA.Value+r.EstimateB.Value > 0
 	})
 	if regions := describeCrossRegionComparison(c); regions != nil {
-		sentences = append(sentences[:1], regions...)
+		sentences, notesTooFewRuns = append(sentences[:1], regions...), false
 	} else if !hasAcksZeroLoss && slices.ContainsFunc(shownDifferences(c),
 		func(d difference) bool { return d.Metric == metricname.RecordsLostAcked }) {
 		losses = describeAvailabilityComparison(c) // The sentences already give the whole silent loss.
 	}
-	return verdict{headline: sentences[0], details: strings.Join(slices.Concat(sentences[1:], describeTotalLossEvidence(c), losses), " "), style: s}
+	details := strings.Join(slices.Concat(sentences[1:], describeTotalLossEvidence(c), losses), " ")
+	return verdict{headline: sentences[0], details: details, style: s, notesTooFewRuns: notesTooFewRuns}
 }
 
 // describeBetterResult returns a recommendation, followed by its trade-off if there is one. A result
 // is recommended if it is no worse in any key metric, or if it alone loses fewer records or requests.
-func describeBetterResult(c *compare.Comparison) []string {
+func describeBetterResult(c *compare.Comparison) (sentences []string, notesTooFewRuns bool) {
 	differences, isKey := notableDifferences(c)
 	if hasNotableTotalLoss(c) {
 		differences, isKey = shownDifferences(c), true
@@ -265,26 +270,27 @@ func describeBetterResult(c *compare.Comparison) []string {
 	case len(differences) == 0:
 		return describeLackOfDifferences(c)
 	case !isKey || len(winsOfA)+len(winsOfB) == 0:
-		return []string{"Neither A nor B is significantly better in losses, stalls, lag or latency."}
+		return []string{"Neither A nor B is significantly better in losses, stalls, lag or latency."}, false
 	case len(winsOfA) == 0 || bLosesLess && !aLosesLess:
-		return describeRecommendation(nameB, winsOfB, winsOfA, true)
+		return describeRecommendation(nameB, winsOfB, winsOfA, true), false
 	case len(winsOfB) == 0 || aLosesLess && !bLosesLess:
-		return describeRecommendation(nameA, winsOfA, winsOfB, false)
+		return describeRecommendation(nameA, winsOfA, winsOfB, false), false
 	}
-	return append([]string{"Neither is better in every respect."}, describeGainAndDrawbacks(nameB, winsOfB, winsOfA, true)...)
+	sentences = describeGainAndDrawbacks(nameB, winsOfB, winsOfA, true)
+	return append([]string{"Neither is better in every respect."}, sentences...), false
 }
 
 // describeLackOfDifferences describes a comparison without significant differences. If there is an
 // unconfirmed difference, it gives the observed values and how to confirm them.
-func describeLackOfDifferences(c *compare.Comparison) []string {
+func describeLackOfDifferences(c *compare.Comparison) (sentences []string, notesTooFewRuns bool) {
 	unconfirmed := shownDifferences(c)
 	if len(unconfirmed) == 0 {
-		return []string{fmt.Sprintf("No metric differs significantly by %g %% or more.", 100*minShownRelativeChange)}
+		return []string{fmt.Sprintf("No metric differs significantly by %g %% or more.", 100*minShownRelativeChange)}, false
 	}
 	return []string{
 		"The comparison is inconclusive after " + format.Count(unconfirmed[0].SampleSize, "run") + ".",
 		"In these runs, B " + unconfirmed[0].describeChange(true) + ".", describeRunsToConfirm(c),
-	}
+	}, true
 }
 
 func describeRunsToConfirm(c *compare.Comparison) string {

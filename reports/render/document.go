@@ -32,6 +32,8 @@ type verdict struct {
 	headline string // the answer in one sentence
 	details  string // further sentences; may be empty
 	style    style
+	// notesTooFewRuns is true if the details of a comparison state that more runs are needed.
+	notesTooFewRuns bool
 }
 
 // verdictFromText returns a verdict whose headline is the first sentence of text.

@@ -89,7 +89,7 @@ func describeUnscoredMetrics(s *verify.ScenarioResult) (lines []string) {
 	var same []string
 	for i := range s.Rows {
 		r := &s.Rows[i]
-		if _, labels := result.SplitMetricName(r.Metric); r.NotCountedReason == "certain" && labels == "" {
+		if _, labels := result.SplitMetricName(r.Metric); r.NotCountedReason == verify.ReasonCertain && labels == "" {
 			same = append(same, r.Title()+" "+format.Quantity(float64(r.PredictedMedian), r.Unit))
 		}
 	}

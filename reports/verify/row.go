@@ -232,11 +232,11 @@ func (r *metricRowState) markCountedInVerdict(before []*metricRowState, metric s
 	duplicate := slices.IndexFunc(before, r.isDuplicateOf)
 	switch {
 	case metric.VerificationRole != scenario.RoleDecidesVerdict:
-		r.NotCountedReason = "informational"
+		r.NotCountedReason = ReasonInformational
 	case r.PredictedValueCount < minSimulatedRuns:
 		r.NotCountedReason = "too few runs observed it"
 	case r.matchesConstantPrediction():
-		r.NotCountedReason = "certain"
+		r.NotCountedReason = ReasonCertain
 	case duplicate >= 0:
 		r.NotCountedReason = "the same number as " + before[duplicate].Title()
 	default:

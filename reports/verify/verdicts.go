@@ -106,7 +106,7 @@ func (c *comparison) assignRowVerdicts() {
 // the rows that count towards the verdict, and the rows that were left out only because the
 // measurement matched a constant prediction.
 func (r *metricRowState) isHypothesisTested() bool {
-	return (r.CountsInVerdict || r.NotCountedReason == "certain") && r.MeasuredValueCount >= minRepetitions
+	return (r.CountsInVerdict || r.NotCountedReason == ReasonCertain) && r.MeasuredValueCount >= minRepetitions
 }
 
 // assignScenarioVerdicts returns the result of every scenario with its verdict.

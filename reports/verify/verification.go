@@ -168,6 +168,13 @@ type UnobservedMetric struct {
 	MissingFrom string `json:"side"` // results that lack the metric: "predicted", "measured" or "both"
 }
 
+// The values of MetricRow.NotCountedReason that code inspects. Verifications store them, so they must
+// never change.
+const (
+	ReasonInformational = "informational" // the metric never decides a verdict
+	ReasonCertain       = "certain"       // the prediction is a constant, and the measurement matches it
+)
+
 // A MetricRow compares the prediction and the measurement of one statistic of a metric, such as the
 // p99 of produce latency. The statistic has one value per run.
 type MetricRow struct {

@@ -57,47 +57,23 @@ type Decision struct {
 }
 
 // A LimitReason explains why an autoscaler did not scale to the size that its metric calls for.
-type LimitReason uint8
+// Results store it as decisions[].held, so its values must never change.
+type LimitReason string
 
 // Values of LimitReason.
 const (
-	NotLimited              LimitReason = iota
-	WithinTolerance                     // the metric is close enough to its target
-	CoolingDown                         // the last scaling action is too recent
-	InStabilizationWindow               // an earlier recommended size is still in the stabilization window
-	LimitedByPolicy                     // a scaling policy limits the step size
-	AtMinimum                           // the minimum group size is reached
-	AtMaximum                           // the maximum group size is reached
-	AtPartitionCount                    // the group has one member per partition, so an additional member would be idle
-	NearPartitionCount                  // KEDA caps the desired size at the partition count, and the gap to that cap is within the HPA's tolerance
-	WaitingForDataOrMembers             // the autoscaler is waiting for more metric data points, or for members to finish starting
-	MetricUnavailable                   // the metric has no value
-)
+	NotLimited              LimitReason = ""
+	WithinTolerance         LimitReason = "tolerance"     // the metric is close enough to its target
+	CoolingDown             LimitReason = "cool-down"     // the last scaling action is too recent
+	InStabilizationWindow   LimitReason = "stabilization" // an earlier recommended size still applies
+	LimitedByPolicy         LimitReason = "policy"        // a scaling policy limits the step size
+	AtMinimum               LimitReason = "minimum"       // the minimum group size is reached
+	AtMaximum               LimitReason = "maximum"       // the maximum group size is reached
+	AtPartitionCount        LimitReason = "partitions"    // an additional member would get no partition
+	WaitingForDataOrMembers LimitReason = "waiting"       // more data points are needed, or members are starting
+	MetricUnavailable       LimitReason = "no metric"     // the metric has no value
 
-// String returns the name of the reason, or "" for NotLimited.
-func (r LimitReason) String() string {
-	switch r {
-	case WithinTolerance:
-		return "tolerance"
-	case CoolingDown:
-		return "cool-down"
-	case InStabilizationWindow:
-		return "stabilization"
-	case LimitedByPolicy:
-		return "policy"
-	case AtMinimum:
-		return "minimum"
-	case AtMaximum:
-		return "maximum"
-	case AtPartitionCount:
-		return "partitions"
-	case NearPartitionCount:
-		return "tolerance of KEDA's HPA"
-	case WaitingForDataOrMembers:
-		return "waiting"
-	case MetricUnavailable:
-		return "no metric"
-	case NotLimited:
-	}
-	return ""
-}
+	// NearPartitionCount means that KEDA caps the desired size at the partition count, and that the gap
+	// to that cap is within the HPA's tolerance.
+	NearPartitionCount LimitReason = "tolerance of KEDA's HPA"
+)

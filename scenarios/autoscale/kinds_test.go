@@ -222,7 +222,7 @@ func TestHPAScalesOnEachMetric(t *testing.T) {
 			Parameters: map[string]float64{"tolerance": 0.1},
 		}, 0)
 		if d := s.Evaluate(&c.state); d.Members != c.want || d.LimitedBy != c.limitedBy {
-			t.Errorf("%s: %+v, want %d members, held by %d", name, d, c.want, c.limitedBy)
+			t.Errorf("%s: %+v, want %d members, held by %q", name, d, c.want, c.limitedBy)
 		}
 	}
 }

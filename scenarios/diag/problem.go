@@ -2,7 +2,10 @@
 // types and their kinds, suggestions for misspelled names, and the redaction of secrets.
 package diag
 
-import "fmt"
+import (
+	"fmt"
+	"strings"
+)
 
 // A Problem is an error or a warning about a file, with its position.
 type Problem struct {
@@ -14,6 +17,8 @@ type Problem struct {
 	Doubt        bool     // true for a warning about ambiguous input; reports show such warnings first
 	// Workaround is the setting that turns off a feature that is rejected because it is not modelled.
 	Workaround Setting
+	// Key is the key that Message starts with, before a colon. It is set only for objectives and expectations.
+	Key string
 }
 
 // A Setting is a Kafka setting with its value in YAML syntax.
@@ -30,6 +35,9 @@ func (p Problem) Error() string {
 		return fmt.Sprintf("%s:%d:%d: %s", p.File, p.Line, p.Column, p.Message)
 	}
 }
+
+// MessageWithoutKey returns Message without its leading Key, for callers that name the input themselves.
+func (p Problem) MessageWithoutKey() string { return strings.TrimPrefix(p.Message, p.Key+": ") }
 
 // Warning returns the problem as a warning, without its position.
 func (p Problem) Warning() Warning { return p.Kind.Warning(p.Message) }

@@ -29,6 +29,9 @@ type Inventory struct {
 	Notes        []Note
 }
 
+// FormatMSK is the Format of a cluster in Amazon MSK.
+const FormatMSK = "Amazon MSK"
+
 // A Cluster is one Kafka cluster.
 type Cluster struct {
 	Name, Format string

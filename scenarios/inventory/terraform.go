@@ -120,7 +120,7 @@ func configurationOf(cluster *hclsyntax.Block, configurations []*hclsyntax.Block
 func (r *reader) importMSKCluster(m *terraformModule, b, configuration *hclsyntax.Block) {
 	at := locationOf(b.TypeRange)
 	c := &Cluster{
-		Name: b.Labels[len(b.Labels)-1], Format: "Amazon MSK", Location: at, Controllers: countAt(3, at), RackAwareness: Property{Value: "true", Location: at},
+		Name: b.Labels[len(b.Labels)-1], Format: FormatMSK, Location: at, Controllers: countAt(3, at), RackAwareness: Property{Value: "true", Location: at},
 		Version: m.attribute(b.Body, "kafka_version"), Brokers: m.attribute(b.Body, "number_of_broker_nodes"),
 		RackCount:    m.length(findAttribute(b.Body, "client_subnets", "broker_node_client_subnets", "subnet_ids")),
 		InstanceType: m.attribute(b.Body, "instance_type", "broker_node_instance_type", "broker_instance_type"),

@@ -6,6 +6,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 )
 
+// AliasDescriptionPrefix starts the description of an alias in the JSON Schema. The original key follows.
+const AliasDescriptionPrefix = "another name for "
+
 // A jsonSchema is the subset of JSON Schema that is needed to describe scenario files.
 type jsonSchema struct {
 	Dialect              string                 `json:"$schema,omitempty"`
@@ -62,7 +65,7 @@ func (s mapSchema) toJSONSchema() *jsonSchema {
 	for _, alias := range keyAliases() {
 		if property := out.Properties[alias[2]]; property != nil && alias[0] == s.displayName {
 			aliased := *property
-			aliased.Description = "another name for " + alias[2]
+			aliased.Description = AliasDescriptionPrefix + alias[2]
 			out.Properties[alias[1]] = &aliased
 		}
 	}

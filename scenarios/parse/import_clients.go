@@ -133,7 +133,7 @@ func (f *applicationFile) client(channel string) (c ApplicationClient, exists bo
 	c = ApplicationClient{Channel: channel, Framework: f.classified.framework.name}
 	extracted := f.owner.extractSettings(f.classified)
 	f.linkClient(&c)
-	exists = channel != "" || c.Group.Value != "" || c.Framework == "Kafka Streams" || len(c.Topics) > 0 && c.Topics[0].Name == explicitTopic
+	exists = channel != "" || c.Group.Value != "" || c.Framework == kafkaStreamsName || len(c.Topics) > 0 && c.Topics[0].Name == explicitTopic
 	for _, h := range f.classified.framework.addDefaults(f.owner.scope, extracted.settings) {
 		f.expand(&h.property)
 		isOwn := h.line > 0 && h.kafkaName != membersKey && (h.scope == f.owner.scope && h.precedence >= 0 || f.owner.scope.IsExclusiveSetting(h.kafkaName))
@@ -205,7 +205,7 @@ func (f *applicationFile) linkClient(c *ApplicationClient) {
 	if isConsumer {
 		c.Group = f.findGroup(c)
 	}
-	if c.Channel != "" && c.Framework != "Micronaut" && c.Framework != "MirrorMaker" {
+	if c.Channel != "" && c.Framework != micronautName && c.Framework != mirrorMakerName {
 		h, found := f.channelProperty(c.Channel, channelTopicMarker)
 		if !found { // A channel's topic defaults to its name.
 			h = f.classified.knownProperties[slices.IndexFunc(f.classified.knownProperties, func(h settingMatch) bool { return h.channelName == c.Channel })]
@@ -240,7 +240,7 @@ func (f *applicationFile) findGroup(c *ApplicationClient) (group configfile.Prop
 	}
 	pattern := regexp.MustCompile(`(groupid|consumergroup|consumergroupname|streamsapplicationid|^applicationid)$`)
 	for _, p := range slices.Backward(f.all) {
-		if group.Value == "" && c.Channel == "" && c.Framework != "Kafka Connect" && pattern.MatchString(stripSeparators(p.name)) {
+		if group.Value == "" && c.Channel == "" && c.Framework != kafkaConnectName && pattern.MatchString(stripSeparators(p.name)) {
 			group = p.exported("group")
 		}
 	}

@@ -9,6 +9,14 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
+// The names of the frameworks that the importer treats specially.
+const (
+	kafkaStreamsName = "Kafka Streams"
+	kafkaConnectName = "Kafka Connect"
+	micronautName    = "Micronaut"
+	mirrorMakerName  = "MirrorMaker"
+)
+
 // A clientFramework describes how an application framework, such as Spring Boot, names the settings
 // of Kafka clients and which defaults it changes. The tables are in import_framework_tables.go.
 type clientFramework struct {

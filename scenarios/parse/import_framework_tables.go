@@ -232,7 +232,7 @@ func smallRyeFramework() clientFramework {
 // settings. A client without such settings uses the ones under "default".
 func micronautFramework() clientFramework {
 	return clientFramework{
-		name:                "Micronaut",
+		name:                micronautName,
 		identifyingPatterns: []settingMapping{{"kafka.producers.*", kafkaconfig.ProducerScope, ""}, {"kafka.consumers.*", kafkaconfig.ConsumerScope, ""}, {"micronaut.*", 0, ""}},
 		settingMappings:     []settingMapping{{"kafka.**", 0, ""}, {"kafka.producers.{}.**", kafkaconfig.ProducerScope, ""}, {"kafka.consumers.{}.**", kafkaconfig.ConsumerScope, ""}},
 		ignoredNamePrefixes: "enabled embedded. health topics. streams. metrics default-listener-exception-handler. health-timeout producers. consumers. schema.",
@@ -244,7 +244,7 @@ func micronautFramework() clientFramework {
 // offset.flush.interval.ms.
 func kafkaConnectFramework() clientFramework {
 	f := clientFramework{
-		name: "Kafka Connect",
+		name: kafkaConnectName,
 		defaultSettings: []settingMapping{
 			{"", kafkaconfig.ProducerScope, "enable.idempotence=false"},
 			{"", kafkaconfig.ProducerScope, "max.in.flight.requests.per.connection=1"},
@@ -286,7 +286,7 @@ func kafkaConnectFramework() clientFramework {
 // cluster alias.
 func mirrorMakerFramework() clientFramework {
 	f := kafkaConnectFramework()
-	f.name, f.identifyingPatterns = "MirrorMaker", []settingMapping{{"clusters", 0, ""}}
+	f.name, f.identifyingPatterns = mirrorMakerName, []settingMapping{{"clusters", 0, ""}}
 	f.settingMappings = append(f.settingMappings, settingMapping{"{}.producer.**", kafkaconfig.ProducerScope, ""}, settingMapping{"{}.consumer.**", kafkaconfig.ConsumerScope, ""})
 	return f
 }
@@ -297,7 +297,7 @@ func mirrorMakerFramework() clientFramework {
 // (AssignorConfiguration).
 func kafkaStreamsWithPrefix(prefix string, markers ...string) clientFramework {
 	f := clientFramework{
-		name: "Kafka Streams",
+		name: kafkaStreamsName,
 		settingMappings: append(
 			append([]settingMapping{{prefix + "**", 0, ""}, {prefix + "enable.auto.commit", kafkaconfig.ConsumerScope, noEffectMarker}}, clientPrefixMappings(prefix)...),
 			settingMapping{prefix + "main.consumer.**", kafkaconfig.ConsumerScope, ""},

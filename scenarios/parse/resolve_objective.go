@@ -26,7 +26,7 @@ func (s *resolver) parseObjectiveList(list *yamlValue[[]yamlValue[string]], key 
 		}
 		objective, err := s.parseObjective(v.val)
 		if err != nil {
-			s.errorf(v.node.Position, "%s: %v", key, err)
+			s.errorForKey(v.node.Position, key, err)
 			continue
 		}
 		objectives = append(objectives, objective)

@@ -18,7 +18,7 @@ func (s *resolver) resolveUsers() {
 		if names[i] = &f.name; v.valid && !f.name.isSet() {
 			s.errorf(v.node.Position, "name is missing in a user; add a name, or import KafkaUser resources with from")
 		}
-		q := scenario.Quota{Of: "user " + f.name.val}
+		q := scenario.Quota{Of: userQuotaPrefix + f.name.val}
 		rules := kafkaconfig.QuotaSettingRules(&q)
 		for _, x := range f.config.val {
 			if rule, known := kafkaconfig.FindRule(rules, x.Name); !known {

@@ -5,13 +5,17 @@ import (
 	"strings"
 )
 
+// userQuotaPrefix starts Quota.Of if the quota belongs to a user. Quota.Of is hashed, so the prefix must
+// never change.
+const userQuotaPrefix = "user "
+
 // warnAboutUnusedQuotas warns about quotas that have no effect, because they are set on the wrong
 // type of client or no client uses them.
 func (s *resolver) warnAboutUnusedQuotas() {
 	used := false
 	for i := range s.spec.Producers {
 		p := &s.spec.Producers[i]
-		if q := &p.Config.Quota; strings.HasPrefix(q.Of, "user ") {
+		if q := &p.Config.Quota; strings.HasPrefix(q.Of, userQuotaPrefix) {
 			used = true
 		} else if q.Fetch > 0 {
 			s.warnCaveat("quota_unused", s.file.producers.val[i].node.Position,
@@ -20,7 +24,7 @@ func (s *resolver) warnAboutUnusedQuotas() {
 	}
 	for i := range s.spec.Groups {
 		g := &s.spec.Groups[i]
-		if q := &g.Config.Quota; strings.HasPrefix(q.Of, "user ") {
+		if q := &g.Config.Quota; strings.HasPrefix(q.Of, userQuotaPrefix) {
 			used = true
 		} else if q.Produce > 0 && g.Writer == nil && g.Processing.Failing == nil {
 			s.warnCaveat("quota_unused", s.file.consumers.val[i].node.Position,

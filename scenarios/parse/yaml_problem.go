@@ -172,6 +172,14 @@ func (r *parser) errorf(pos position, format string, args ...any) {
 	r.problems = append(r.problems, p)
 }
 
+// errorForKey records err as a problem whose message starts with key.
+func (r *parser) errorForKey(pos position, key string, err error) {
+	before := len(r.problems)
+	if r.errorf(pos, "%s: %v", key, err); len(r.problems) > before {
+		r.problems[before].Key = key
+	}
+}
+
 // addProblems records the problems that a settings decoder found in the map n.
 func (r *parser) addProblems(n *node, problems []scenario.Problem) {
 	for _, p := range problems {

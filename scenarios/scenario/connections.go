@@ -5,10 +5,10 @@ import (
 	"math"
 	"math/bits"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -288,6 +288,5 @@ func DescribeSettings(overrides []Override) string {
 	for _, o := range overrides {
 		settings = append(settings, Guess{Path: o.Path}.Key()+"="+o.Value)
 	}
-	settings = slices.Compact(settings)
-	return strings.Replace(strings.Join(settings, " and "), " and ", ", ", max(0, len(settings)-2))
+	return format.List(slices.Compact(settings))
 }

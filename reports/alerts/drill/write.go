@@ -114,7 +114,10 @@ func (d *Drill) describeLimitations(all []*fittedRule, q *quality.Quality) (sent
 	}
 	var omitted, late []string
 	for _, x := range all {
-		name := strings.TrimSuffix(x.name+" of"+strings.TrimPrefix(x.ruleGroupName(), "kafka"), " of")
+		name := x.name
+		if scope := strings.TrimPrefix(x.ruleGroupName(), "kafka"); scope != "" {
+			name += " of" + scope
+		}
 		if x.forDurationInScrapes < 0 {
 			omitted = append(omitted, name)
 		} else if x.conditionKind == alertAboveThreshold && d.failsToDetectExpectedFailure(x, q) {

@@ -14,8 +14,11 @@ func (n *narrator) addDecisions() {
 		if d.From == d.To {
 			continue
 		}
-		text := fmt.Sprintf("The autoscaler scaled %s from %d to %s at %s", d.Group, d.From, d.DescribeGroupSize(d.To), d.DescribeMetric())
-		n.addText(playback.MillisOf(d.At), playback.ChangeEvent, strings.TrimSuffix(text, " at ")+".")
+		text := fmt.Sprintf("The autoscaler scaled %s from %d to %s", d.Group, d.From, d.DescribeGroupSize(d.To))
+		if metric := d.DescribeMetric(); metric != "" {
+			text += " at " + metric
+		}
+		n.addText(playback.MillisOf(d.At), playback.ChangeEvent, text+".")
 	}
 }
 

@@ -2,7 +2,6 @@ package scenes
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/playback"
@@ -46,7 +45,10 @@ func (n *narrator) addNode(node *playback.Node) {
 	if node.IsControllerOnly {
 		noun = "controller"
 	}
-	name := strings.TrimSuffix(fmt.Sprintf("%s %d of %s", noun, node.ID, node.Cluster), " of ")
+	name := fmt.Sprintf("%s %d", noun, node.ID)
+	if node.Cluster != "" {
+		name += " of " + node.Cluster
+	}
 	for before, p := range changesOf(node.State) {
 		n.add(p.At, describeServerState(before, p.Value), noun+"s", name)
 	}
