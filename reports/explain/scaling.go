@@ -202,7 +202,7 @@ func (ex *explainer) addAutoscalerAdvice(group string, limitReason autoscale.Lim
 			"extra consumers keep running for a while after a peak")
 		return
 	}
-	switch limitReason {
+	switch limitReason { //nolint:exhaustive // the other reasons get the general advice
 	case autoscale.AtMaximum:
 		ex.addKafkaRule("The autoscaler needed more consumers than its maximum allows.", key+".max")
 		ex.addManualFix("raise the autoscaler's max", "more consumers to run at peak load")
