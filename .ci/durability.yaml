@@ -1403,7 +1403,7 @@ scenarios:
   - "topic main:payments, topic standby:payments: records are retained for 7 days"
   figures:
     records.generated: "94,608,000,000"
-    records.lost.buffer: "462.4"
+    records.lost.buffer: "462.3"
     records.lost.expired: "1,691"
     durability.acked: "100 %"
     durability.end_to_end: "99.9999977 %"
@@ -1707,7 +1707,7 @@ scenarios:
   - "topic playback: records are retained for 7 days"
   figures:
     records.generated: "18,921,600,000,000"
-    records.lost.buffer: "1,974"
+    records.lost.buffer: "1,975"
     records.lost.expired: "31,517"
     durability.acked: "100 %"
     durability.end_to_end: "99.99999982 %"
