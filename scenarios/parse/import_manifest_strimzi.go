@@ -215,10 +215,10 @@ func (m *manifestImport) copyConfig(config *node) {
 	m.setKey("config", &clone)
 }
 
-// handleOptionalMap calls handleKeys unless n is nil.
-func (m *manifestImport) handleOptionalMap(n *node, path string, handlers map[string]keyHandler) {
+// handleSpec calls handleKeys for the spec of a resource, unless it has none.
+func (m *manifestImport) handleSpec(n *node, handlers map[string]keyHandler) {
 	if n != nil {
-		m.handleKeys(n, path, handlers)
+		m.handleKeys(n, "spec.", handlers)
 	}
 }
 
@@ -229,7 +229,7 @@ const ignoredHardwareKeys = " resources jvmOptions "
 // translateKafkaResource translates the versions and settings of a Strimzi Kafka resource.
 func (m *manifestImport) translateKafkaResource(n *node) {
 	version, metadata := n.Use("status", "kafkaVersion"), n.Use("status", "kafkaMetadataVersion") // Start with the versions in status; versions in spec override them below.
-	m.handleOptionalMap(n.Use("spec"), "spec.", addIgnoredKeys(map[string]keyHandler{
+	m.handleSpec(n.Use("spec"), addIgnoredKeys(map[string]keyHandler{
 		"kafka": func(kafka *node) {
 			if config := withTieredStorage(kafka.Use("config"), kafka.Use("tieredStorage")); config != nil {
 				m.copyConfig(config)
@@ -310,7 +310,7 @@ func (m *manifestImport) placeNodePool(pool strimzi.NodePool, kafka *node) place
 		p.nodeCount, _ = strconv.Atoi(pool.Replicas.Text) // An invalid replica count parses as 0 nodes.
 	}
 	handlers := map[string]keyHandler{"storage": m.warnAboutEphemeralStorage}
-	m.handleOptionalMap(pool.Spec, "spec.", addIgnoredKeys(handlers, "replicas roles template"+ignoredHardwareKeys))
+	m.handleSpec(pool.Spec, addIgnoredKeys(handlers, "replicas roles template"+ignoredHardwareKeys))
 	p.assignRacks(kafka)
 	return p
 }

@@ -50,7 +50,7 @@ func (r *parser) importResourceList(root *node, noun, kind string, translate fun
 
 // translateKafkaTopic translates a Strimzi KafkaTopic resource.
 func (m *manifestImport) translateKafkaTopic(n *node) {
-	m.handleOptionalMap(n.Use("spec"), "spec.", map[string]keyHandler{
+	m.handleSpec(n.Use("spec"), map[string]keyHandler{
 		"topicName": nil, "config": m.copyConfig,
 		"partitions": m.copyToKeyHandler("partitions"), "replicas": m.copyToKeyHandler("replication_factor"),
 	})
