@@ -12,6 +12,15 @@ import (
 func (c *conditions) brokerApproximations() []approximation {
 	return []approximation{
 		{
+			applies: c.query.HasFaultOfKind(scenario.BrokerPause) &&
+				slices.ContainsFunc(c.spec.Producers, func(p scenario.Producer) bool {
+					return p.Client == scenario.FranzGo && p.Keys.Count == 0 && p.Config.Acks == scenario.AcksLeader
+				}),
+			metrics: []string{metricname.ProduceStall}, bias: result.TooLow, factor: 7,
+			reason: "Without keys, franz-go writes to one partition at a time. It may reach a paused leader sooner and " +
+				"wait for it longer than in the model.",
+		},
+		{
 			applies: c.hasProducers, bias: result.TooLow,
 			metrics:    []string{metricname.NetworkIn, metricname.NetworkOut, metricname.DiskWrite},
 			statistics: []string{"p99", "max"},

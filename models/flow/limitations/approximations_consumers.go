@@ -223,6 +223,11 @@ func (c *conditions) librdkafkaApproximations() []approximation {
 			metrics: []string{metricname.RecordsLostSkipped},
 			reason:  "A consumer with a backlog crashes at a random point of its batch, whatever the time of the fault.",
 		},
+		{
+			applies: c.query.HasFault(slowsNetwork) && c.query.HasGroup(hasSessionTimer), bias: result.TooLow, factor: 10,
+			metrics: []string{metricname.LagTime, metricname.LagRecords}, statistics: []string{"max"},
+			reason: "On a slow network, a librdkafka consumer may lose its session and its partitions.",
+		},
 	}
 }
 

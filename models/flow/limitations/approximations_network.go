@@ -156,8 +156,8 @@ func (c *conditions) rackApproximations() []approximation {
 			reason:  "The time until a follower receives a new high watermark is estimated from the cluster's mean load.",
 		},
 		{
-			applies: c.spec.HasFollowerFetching() &&
-				c.hasBrokerFault, metrics: []string{metricname.LagCommitted, metricname.LagDrain},
+			applies: c.spec.HasFollowerFetching() && c.hasBrokerFault,
+			metrics: []string{metricname.LagCommitted, metricname.LagDrain},
 			reason: "Consumers that fetch from followers stall at most once per partition in a series of " +
 				"overlapping faults.",
 		},

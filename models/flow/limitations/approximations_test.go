@@ -41,3 +41,29 @@ func TestApproximationsNameTheAffectedMetrics(t *testing.T) {
 		}
 	}
 }
+
+// TestLargeDifferencesHaveFactors covers two situations in which the batch model's figure was several times higher.
+func TestLargeDifferencesHaveFactors(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		metric, fault string
+		settings      []string
+	}{
+		{metricname.LagTime, "network_delay, delay: 100 ms", []string{"consumers.g.client", "librdkafka"}},
+		{metricname.ProduceStall, "broker_pause", []string{
+			"producers", "[{name: p, topic: t, rate: 80/s, record_size: 500 B, client: franz-go, config: {acks: 1}}]",
+		}},
+	} {
+		hasFactor := func(settings ...string) bool {
+			fault := "[{at: 1 min, duration: 20 s, target: broker 1, kind: " + c.fault + "}]"
+			spec := flowtest.ParseSpec(t, oneHourScenario, append(settings, "faults", fault)...)
+			all := Approximations(spec, &Facts{PeakInputRateByGroup: []float64{80}})
+			return slices.ContainsFunc(all, func(a result.Approximation) bool {
+				return a.Factor >= 7 && slices.Contains(a.Metrics, c.metric)
+			})
+		}
+		if with, without := hasFactor(c.settings...), hasFactor(); !with || without {
+			t.Errorf("%s has a factor with %q: %t; with Java clients: %t", c.metric, c.settings, with, without)
+		}
+	}
+}

@@ -146,6 +146,9 @@ func canRetryWithoutIdempotence(p *scenario.Producer) bool {
 	return !p.Config.Idempotence && p.Config.Acks != scenario.AcksNone
 }
 
+// hasSessionTimer reports whether a group's client ends its session by itself when the coordinator does not answer.
+func hasSessionTimer(g *scenario.Group) bool { return clientrules.Of(g.Client).HasSessionTimer }
+
 // slowsNetwork reports whether a fault delays or drops packets without cutting the link.
 func slowsNetwork(f *scenario.Fault) bool {
 	return classify.IsDegradation(f) && f.Kind.Traits().Scope == scenario.AffectsNetwork
@@ -282,10 +285,11 @@ func (s scopeQuery) consumerOmissions() []omission {
 				"them",
 		},
 		{
-			s.HasFaultOfKind(scenario.BrokerPause, scenario.MachineLoss, scenario.RackLoss) &&
-				s.hasGroup(func(g *scenario.Group) bool { return clientrules.Of(g.Client).HasSessionTimer }),
+			(s.HasFaultOfKind(scenario.BrokerPause, scenario.MachineLoss, scenario.RackLoss) || s.HasFault(slowsNetwork)) &&
+				s.hasGroup(hasSessionTimer),
 			[]string{metricname.RecordsDuplicatedConsumed, metricname.Rebalances, metricname.RebalancePause},
-			"the flow model does not simulate that librdkafka gives up its partitions if its coordinator is silent",
+			"the flow model does not simulate that librdkafka gives up its partitions if its coordinator is silent " +
+				"or slow",
 		},
 		{
 			s.hasGroup(func(g *scenario.Group) bool {
