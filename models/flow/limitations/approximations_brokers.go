@@ -93,8 +93,7 @@ func (c *conditions) overloadApproximations() []approximation {
 				"both directions carries 10 to 25 % less.",
 		},
 		{
-			applies: applies ||
-				slices.ContainsFunc(c.spec.Faults, func(f scenario.Fault) bool { return classify.IsDegradation(&f) }),
+			applies: applies || c.query.HasFault(classify.IsDegradation),
 			metrics: []string{metricname.ProduceStall, metricname.RecordsAcked, metricname.RecordsPhantom},
 			reason: "If a backlog reaches delivery.timeout.ms, batches also expire in flight. How many are still " +
 				"acknowledged is an estimate.",
@@ -116,13 +115,8 @@ func (c *conditions) overloadApproximations() []approximation {
 // degradationApproximations lists the limitations of network delay, packet loss, slow disks and
 // slow CPUs.
 func (c *conditions) degradationApproximations() []approximation {
-	has := func(matches func(f *scenario.Fault) bool) bool {
-		return slices.ContainsFunc(c.spec.Faults, func(f scenario.Fault) bool {
-			return classify.IsDegradation(&f) && matches(&f)
-		})
-	}
 	isBusy := c.HasBusyConnections
-	isDegraded := isBusy || has(func(*scenario.Fault) bool { return true })
+	isDegraded := isBusy || c.query.HasFault(classify.IsDegradation)
 	return []approximation{
 		{
 			applies: isBusy, bias: result.TooHigh,
@@ -141,7 +135,7 @@ func (c *conditions) degradationApproximations() []approximation {
 				"from its throughput, and rare long delays are missed.",
 		},
 		{
-			applies: has(func(*scenario.Fault) bool { return true }), metrics: []string{metricname.LagRecords},
+			applies: c.query.HasFault(classify.IsDegradation), metrics: []string{metricname.LagRecords},
 			statistics: []string{"max"}, factor: 4,
 			reason: "A slow broker releases records in bursts, whose size is only estimated.",
 		},
@@ -152,7 +146,7 @@ func (c *conditions) degradationApproximations() []approximation {
 				"instances, even while some are down.",
 		},
 		{
-			applies: has(func(f *scenario.Fault) bool { return f.Kind.Traits().Scope == scenario.AffectsNetwork }),
+			applies: c.query.HasFault(slowsNetwork),
 			bias:    result.TooLow,
 			metrics: []string{
 				metricname.Rebalances, metricname.ISRShrinks, metricname.UnderReplicatedTime,
@@ -177,25 +171,24 @@ func (c *conditions) degradationApproximations() []approximation {
 // operatorApproximations returns the limitations that apply to operators and to logs that start
 // full.
 func (c *conditions) operatorApproximations() []approximation {
-	hasFault := func(is func(f scenario.Fault) bool) bool { return slices.ContainsFunc(c.spec.Faults, is) }
 	hasCluster := func(is func(c scenario.Cluster) bool) bool { return slices.ContainsFunc(c.spec.Clusters, is) }
 	return []approximation{
 		{
-			applies: hasFault(func(f scenario.Fault) bool { return c.spec.IsOperatorRestart(&f) }),
+			applies: c.query.HasFault(c.spec.IsOperatorRestart),
 			metrics: []string{metricname.RestartTime},
 			reason: "Each broker takes the median time to stop and start, and the operator does not wait for " +
 				"Kafka's internal topics.",
 		},
 		{
 			applies: hasCluster(func(c scenario.Cluster) bool { return c.FullLogs }) &&
-				hasFault(func(f scenario.Fault) bool { return f.Kind.Traits().DestroysData }),
+				c.query.HasFault(func(f *scenario.Fault) bool { return f.Kind.Traits().DestroysData }),
 			bias: result.TooLow, metrics: []string{metricname.RecordsLostAcked, metricname.RecordsTruncated},
 			reason: "If a partition loses all replicas, only the records of this run count as lost, although its " +
 				"log started full.",
 		},
 		{
 			applies: c.spec.HasDiskCapacityLimit() &&
-				(hasFault(func(f scenario.Fault) bool { return f.Kind == scenario.ReplaceBroker }) ||
+				(c.query.HasFaultOfKind(scenario.ReplaceBroker) ||
 					hasCluster(func(c scenario.Cluster) bool { return c.HasAutomaticBrokerReplacement() })),
 			bias: result.TooLow, metrics: []string{
 				metricname.UnderReplicatedTime, metricname.UnderMinISRTime,
