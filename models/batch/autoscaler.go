@@ -174,10 +174,9 @@ func (m *memberState) processingTotalsAt(now sim.Time) processingTotals {
 		elapsed := now.Sub(m.processingStart)
 		for k := range m.polledRecords {
 			r := &m.polledRecords[k]
-			// A thread computes first. Whatever a slowdown, a hang or a service adds is a wait.
-			totals.cpuTime += min(r.baseProcessingTime, max(0, elapsed-r.startDelay))
-			if r.finishDelay <= elapsed && r.result != attemptPostponed {
-				totals.recordCount++
+			totals.cpuTime += r.computeTimeUntil(elapsed)
+			if r.result != attemptPostponed {
+				totals.recordCount += int64(r.finishedCount(elapsed))
 			}
 		}
 	}

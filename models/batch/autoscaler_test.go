@@ -170,7 +170,7 @@ func TestInitialRebalanceDelayExtendsWhileMembersJoin(t *testing.T) {
 		}
 		first := sim.Never
 		a.newRunner(t).runWithScriptedScaler(func(w *world, e *sim.Event) {
-			if first == sim.Never && slices.ContainsFunc(w.cluster.records, func(r record) bool { return r.processedByGroupMask != 0 }) {
+			if first == sim.Never && slices.ContainsFunc(w.cluster.records, func(r recordRange) bool { return r.processedByGroupMask != 0 }) {
 				first = min(first, e.At)
 			}
 		}, steps...)

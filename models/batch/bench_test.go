@@ -120,7 +120,7 @@ func BenchmarkTransactionAndKIP848Overhead(b *testing.B) {
 func preallocatedWorld(tb testing.TB, n int) *world {
 	tb.Helper()
 	w := runWorldUntil(tb, steadyScenario, 20*time.Second)
-	w.cluster.records = append(make([]record, 0, len(w.cluster.records)+n), w.cluster.records...)
+	w.cluster.records = append(make([]recordRange, 0, len(w.cluster.records)+n), w.cluster.records...)
 	w.cluster.batches = append(make([]batchState, 0, len(w.cluster.batches)+n), w.cluster.batches...)
 	return w
 }
@@ -154,7 +154,7 @@ func (h *bareEngineBenchmark) step() {
 func TestNoAllocationInSteadyState(t *testing.T) {
 	w := runWorldUntil(t, steadyScenario, 30*time.Second)
 	const events = 200_000
-	w.cluster.records = append(make([]record, 0, len(w.cluster.records)+events), w.cluster.records...)
+	w.cluster.records = append(make([]recordRange, 0, len(w.cluster.records)+events), w.cluster.records...)
 	w.cluster.batches = append(make([]batchState, 0, len(w.cluster.batches)+events), w.cluster.batches...)
 	for i := range w.cluster.replicas {
 		l := &w.cluster.replicas[i].log

@@ -382,8 +382,7 @@ func (s *servers) findOffsetByTimestamp(rep *replica, p *partitionData) {
 	timestamp := sim.Time(p.logPosition)
 	n := len(rep.log.entries)
 	if p.fromOffset == positionAtAgeBeforeNewest && n > 0 {
-		newest := s.cluster.batches[rep.log.entries[n-1].batch].lastRecord
-		timestamp = s.cluster.records[newest].createdAt.Add(-time.Duration(p.logPosition))
+		timestamp = s.cluster.batches[rep.log.entries[n-1].batch].maxTimestamp.Add(-time.Duration(p.logPosition))
 	}
 	p.toOffset, p.highWatermark = 1, rep.leaderState.HW
 	for k := range rep.log.entries {
@@ -392,16 +391,16 @@ func (s *servers) findOffsetByTimestamp(rep *replica, p *partitionData) {
 		if e.baseOffset >= rep.leaderState.HW {
 			break
 		}
-		if b.firstAppendAt < timestamp { // Skip a batch appended before the timestamp, because all its records are too old.
+		if b.lastAppendAt < timestamp { // Skip a batch appended before the timestamp, because all its records are too old.
 			continue
 		}
 		offset := e.baseOffset
 		for r := b.firstRecord; r >= 0; r = s.cluster.records[r].nextInBatch {
-			if s.cluster.records[r].createdAt >= timestamp {
+			created := s.cluster.records[r].evenTimes
+			if offset += kafka.Offset(created.countBefore(timestamp)); created.last >= timestamp {
 				p.fromOffset = offset
 				return
 			}
-			offset++
 		}
 	}
 	if rep.leaderState.HW < rep.leaderState.EpochStartOffset {

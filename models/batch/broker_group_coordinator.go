@@ -306,7 +306,7 @@ func (s *servers) appendToOffsetsTopic(now sim.Time, r replicaID, content commit
 	s.cluster.consumers.offsetsTopicRecords = append(s.cluster.consumers.offsetsTopicRecords, content)
 	id := batchID(len(s.cluster.batches))
 	s.cluster.batches = append(s.cluster.batches, batchState{
-		firstRecord: -1, lastRecord: -1, recordCount: 1, bytes: bytes, producer: -1, partition: s.cluster.replicas[r].partition,
+		firstRecord: -1, recordCount: 1, bytes: bytes, producer: -1, partition: s.cluster.replicas[r].partition,
 		offsetCommitIndex: int32(len(s.cluster.consumers.offsetsTopicRecords) - 1), outcome: batchFromGroupCoordinator,
 	})
 	s.appendAsLeader(now, r, id)

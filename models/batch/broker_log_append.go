@@ -52,9 +52,11 @@ func (s *servers) resetTimestampsOfDelayedForwardedRecords(now sim.Time, batch *
 		return
 	}
 	for r := batch.firstRecord; r >= 0; r = s.cluster.records[r].nextInBatch {
-		if at := &s.cluster.records[r].createdAt; now.Sub(*at) > maxDelay {
-			*at = now
+		created := &s.cluster.records[r].evenTimes
+		if now.Sub(created.first) > maxDelay {
+			*created = singleTime(now)
 		}
+		batch.maxTimestamp = created.last
 	}
 }
 

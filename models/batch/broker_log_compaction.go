@@ -116,7 +116,7 @@ func (s *servers) noteSegmentRoll(log *replicaLog) {
 	c := log.cleaning
 	segment := closedSegment{endOffset: log.endOffset, bytes: c.activeBytes, oldest: log.activeSegmentStartTime}
 	if n := len(log.entries); n > 0 {
-		segment.newest = s.maxTimestamp(&s.cluster.batches[log.entries[n-1].batch])
+		segment.newest = s.cluster.batches[log.entries[n-1].batch].maxTimestamp
 	}
 	c.dirtySegments, c.activeBytes = append(c.dirtySegments, segment), 0
 }

@@ -62,7 +62,7 @@ func (s *servers) deleteOldSegments(now sim.Time, rep *replica, config *scenario
 	}
 	// Check the first batch before measuring its segment. If that batch cannot be deleted, neither
 	// can the segment.
-	for len(rep.log.entries) > 0 && isDeletable(0, s.maxTimestamp(&s.cluster.batches[rep.log.entries[0].batch])) {
+	for len(rep.log.entries) > 0 && isDeletable(0, s.cluster.batches[rep.log.entries[0].batch].maxTimestamp) {
 		n, bytes, newest := s.oldestSegment(rep, config)
 		if n == 0 || !isDeletable(bytes, newest) {
 			return
@@ -111,7 +111,7 @@ func (s *servers) oldestSegment(rep *replica, config *scenario.TopicConfig) (n i
 		if e.baseOffset > rep.highWatermark {
 			return 0, 0, 0
 		}
-		timestamp := s.maxTimestamp(b)
+		timestamp := b.maxTimestamp
 		if i == 0 {
 			segmentStart = timestamp
 		}
@@ -127,15 +127,6 @@ func (s *servers) oldestSegment(rep *replica, config *scenario.TopicConfig) (n i
 	return len(rep.log.entries), bytes, newest
 }
 
-// maxTimestamp returns the creation time of a batch's newest record, or 0 for a batch written by a
-// group coordinator.
-func (s *servers) maxTimestamp(b *batchState) sim.Time {
-	if b.lastRecord < 0 {
-		return 0
-	}
-	return s.cluster.records[b.lastRecord].createdAt
-}
-
 // shouldRollSegment reports whether a segment with the given size and start time must be rolled before
 // appending next, whose newest record has the given timestamp (LogSegment.shouldRoll).
 func shouldRollSegment(config *scenario.TopicConfig, bytes int64, segmentStart sim.Time, next *batchState, timestamp sim.Time) bool {
@@ -148,7 +139,7 @@ func shouldRollSegment(config *scenario.TopicConfig, bytes int64, segmentStart s
 // flushUptoOffsetExclusive).
 func (s *servers) rollSegmentIfDue(now sim.Time, rep *replica, next *batchState) {
 	log := &rep.log
-	timestamp := s.maxTimestamp(next)
+	timestamp := next.maxTimestamp
 	if log.activeSegmentBytes > 0 {
 		if !shouldRollSegment(&s.topicConfig[s.topology.partitions[rep.partition].topicIndex], log.activeSegmentBytes, log.activeSegmentStartTime, next, timestamp) {
 			return

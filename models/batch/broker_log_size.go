@@ -16,14 +16,14 @@ func (s *servers) isBatchTooLarge(b *batchState) bool {
 	return b.recordCount == 0 || unit.Bytes(b.bytes) > s.topicConfig[topic].MaxMessageBytes
 }
 
-// maySplitBatches reports whether a broker could reject a multi-record batch as too large, which
+// maySplitBatches reports whether a broker could reject a multi-record batch of a topic as too large, which
 // makes the client split it. A Java producer fills a batch up to batch.size before compression, or
 // up to max.request.size for a large first record.
-func (p *topology) maySplitBatches() bool {
+func (p *topology) maySplitBatches(topic int) bool {
 	for i := range p.spec.Producers {
 		pr := &p.spec.Producers[i]
 		c := &pr.Config
-		if pr.Client == scenario.Java && max(c.BatchSize, c.MaxRequestSize) > p.lowestMaxMessageBytes(pr.Topic) {
+		if pr.Topic == topic && pr.Client == scenario.Java && max(c.BatchSize, c.MaxRequestSize) > p.lowestMaxMessageBytes(pr.Topic) {
 			return true
 		}
 	}
@@ -47,16 +47,10 @@ func (p *topology) lowestMaxMessageBytes(topic int) unit.Bytes {
 	return least
 }
 
-// storeRecordSize stores the size of a record if the scenario needs it for splitting batches or
-// forwarding records.
-func (s *servers) storeRecordSize(id recordID, size unit.Bytes) {
-	if !s.topology.keepsRecordSizes {
-		return
-	}
-	for len(s.cluster.recordSizes) < int(id) {
-		s.cluster.recordSizes = append(s.cluster.recordSizes, 0) // Pad the list, so that records that no running producer accepted have size 0.
-	}
-	s.cluster.recordSizes = append(s.cluster.recordSizes, size)
+// keepsRecordSizesOf reports whether the sizes of the records of producer instance i are stored, for splitting
+// batches or forwarding records.
+func (c *cluster) keepsRecordSizesOf(i producerID) bool {
+	return c.topology.keepsRecordSizes && c.topology.topics[c.producers[i].topicIndex].tracksRecords
 }
 
 // recordsOf returns the records of a batch, for a client that has to split it.

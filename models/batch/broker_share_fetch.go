@@ -148,9 +148,7 @@ func (s *servers) appendShareRecords(m *message, p *partitionData, rep *replica,
 		count, _ := slices.BinarySearch(offsets, p.toOffset)
 		r, at := batch.firstRecord, e.baseOffset
 		for _, offset := range offsets[:count] {
-			for ; at < offset && r >= 0; at++ {
-				r = s.cluster.records[r].nextInBatch
-			}
+			r, at = s.cluster.isolateRecord(r, int32(offset-at)), offset
 			isRemoved := r >= 0 && s.cluster.isRemoved(e, offset)
 			if isRemoved {
 				s.cluster.countSupersededRecord(member.groupIndex, p.groupPartition, e.batch, r)

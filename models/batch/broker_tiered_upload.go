@@ -156,7 +156,7 @@ func (s *servers) segmentAt(rep *replica, start kafka.Offset) (x tiered.Segment,
 	}
 	for i, e := range rep.log.entriesBetween(start, rep.log.endOffset) {
 		b := &s.cluster.batches[e.batch]
-		timestamp := s.maxTimestamp(b)
+		timestamp := b.maxTimestamp
 		if x.Bytes == 0 {
 			first = timestamp
 		} else if i > 0 && shouldRollSegment(config, x.Bytes, first, b, timestamp) {

@@ -2,9 +2,9 @@ package batch
 
 import (
 	"iter"
-	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
@@ -246,16 +246,15 @@ func (m *memberState) storeFinishedOffsets(now sim.Time) {
 	if !m.isProcessing || m.forwardingProducer >= 0 {
 		return
 	}
-	finished := m.polledRecords
-	if k := slices.IndexFunc(finished, func(r polledRecord) bool {
-		return r.result != attemptSucceeded || m.processingStart.Add(r.finishDelay) > now
-	}); k >= 0 {
-		finished = finished[:k]
-	}
-	for k := range finished {
-		if r := &finished[k]; m.stillOwnsPartitionOf(r) {
+	for k := range m.polledRecords {
+		r := &m.polledRecords[k]
+		finished := r.finishedCount(now.Sub(m.processingStart))
+		if r.result != attemptSucceeded || finished == 0 {
+			return
+		}
+		if m.stillOwnsPartitionOf(r) {
 			o := &m.ownedPartitions[m.ownedIndexByPartition[r.groupPartitionIndex]]
-			o.processedOffset = min(max(o.processedOffset, r.offset+1), o.polledOffset)
+			o.processedOffset = min(max(o.processedOffset, r.offset+kafka.Offset(finished)), o.polledOffset)
 		}
 	}
 }

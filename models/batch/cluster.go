@@ -145,25 +145,25 @@ func (c *cluster) measureLag(now sim.Time, group int) (lag int64, oldest time.Du
 
 // recordAge returns the time since the record at offset was created.
 func (c *cluster) recordAge(now sim.Time, rep *replica, offset kafka.Offset) time.Duration {
-	if r, _, _ := c.recordAt(rep, offset); r >= 0 {
-		return now.Sub(c.records[r].createdAt)
+	if createdAt, batch, _ := c.recordAt(rep, offset); batch != noBatch {
+		return now.Sub(createdAt)
 	}
 	return 0
 }
 
-// recordAt returns the record at offset or, if retention has deleted it, the first one of the log. It
-// also returns that record's batch and offset. The record is -1 if there is none.
-func (c *cluster) recordAt(rep *replica, offset kafka.Offset) (recordID, batchID, kafka.Offset) {
+// recordAt returns the creation time of the record at offset or, if retention has deleted it, of the first one of
+// the log. It also returns that record's batch and offset. The batch is noBatch if there is no such record.
+func (c *cluster) recordAt(rep *replica, offset kafka.Offset) (sim.Time, batchID, kafka.Offset) {
 	offset = max(offset, rep.log.startOffset)
 	if offset >= rep.log.endOffset {
-		return -1, noBatch, offset
+		return 0, noBatch, offset
 	}
 	at := rep.log.positionOf(offset, rep.lastLookupPosition)
 	rep.lastLookupPosition = at
 	e := rep.log.entryAt(at)
-	r := c.batches[e.batch].firstRecord
-	for n := offset - e.baseOffset; n > 0 && r >= 0; n-- {
-		r = c.records[r].nextInBatch
+	r, k := c.findRecord(c.batches[e.batch].firstRecord, int32(offset-e.baseOffset))
+	if r < 0 {
+		return 0, noBatch, offset
 	}
-	return r, e.batch, offset
+	return c.records[r].at(k), e.batch, offset
 }

@@ -107,35 +107,26 @@ type partitionMetrics struct {
 	history                  logHistory
 }
 
-// countGeneratedRecord counts a record that producer instance i has generated.
-func (c *cluster) countGeneratedRecord(i producerID) {
-	c.metrics.producers[c.topology.producers[i].specIndex].generated++
-}
-
-// countDroppedRecord counts a record that was lost before it was added to a batch.
-func (c *cluster) countDroppedRecord(i producerID, id recordID, outcome producer.DeliveryOutcome) {
-	c.records[id].nextInBatch = recordID(droppedRecordMarker)
-	loss := mishap{failureWay(outcome), c.engine.Now()}
+// countDroppedRecords counts a range of records that was lost before it was added to a batch.
+func (c *cluster) countDroppedRecords(i producerID, id recordID, outcome producer.DeliveryOutcome) {
+	n, loss := c.records[id].count, mishap{failureWay(outcome), c.engine.Now()}
 	if c.producers[i].down {
 		loss.way = way.ProducerDown
 	}
-	c.logDroppedRecord(i, id, outcome, loss.way)
+	c.logDroppedRecords(i, id, outcome, loss.way)
 	counts := &c.metrics.producers[c.topology.producers[i].specIndex]
 	switch outcome { //nolint:exhaustive // the only other outcome of an unbatched record is a full buffer
 	case producer.OutcomeCrashed:
-		counts.lostInCrash++
-		counts.droppedWays.LostToClientCrash.Add(loss.countOf(1, ""))
+		counts.lostInCrash += int64(n)
+		counts.droppedWays.LostToClientCrash.Add(loss.countOf(n, ""))
 	case producer.OutcomeTooLarge:
-		counts.tooLarge++
-		counts.droppedWays.LostExpired.Add(loss.countOf(1, ""))
+		counts.tooLarge += int64(n)
+		counts.droppedWays.LostExpired.Add(loss.countOf(n, ""))
 	default:
-		counts.droppedByBuffer++
-		counts.droppedWays.LostToFullBuffer.Add(loss.countOf(1, ""))
+		counts.droppedByBuffer += int64(n)
+		counts.droppedWays.LostToFullBuffer.Add(loss.countOf(n, ""))
 	}
 }
-
-// droppedRecordMarker is stored in record.nextInBatch to mark a record that never entered a batch.
-const droppedRecordMarker int32 = -2
 
 // addUnackedRecords adds n records to those waiting for an acknowledgement from a partition.
 func (c *cluster) addUnackedRecords(now sim.Time, p kafka.PartitionID, n int64) {
@@ -178,85 +169,6 @@ func (c *cluster) closeAckGap(now sim.Time, p kafka.PartitionID, done batchID) {
 		v.longestAckGap, v.longestAckGapStart = gap, from
 	}
 	v.ackGapStart = now
-}
-
-// countAckedBatch counts the records of an acknowledged batch and adds their produce latencies to the
-// metrics.
-func (c *cluster) countAckedBatch(now sim.Time, i producerID, id batchID) {
-	s := &c.metrics.produceLatency[c.topology.producers[i].specIndex]
-	warmupEnd := c.metrics.warmupEnd
-	c.throughputMeter.onAcked(now, id)
-	meters := c.writes.latencyBySpec[c.topology.producers[i].specIndex]
-	if c.topology.producers[i].member < 0 {
-		c.metrics.ackedRecords += int64(c.batches[id].recordCount)
-		c.scraper.onAcked(c.topology.producers[i].specIndex, c.batches[id].recordCount)
-		c.observeSlowWrite(now, c.topology.producers[i].specIndex, &c.batches[id])
-	}
-	for r := c.batches[id].firstRecord; r >= 0; r = c.records[r].nextInBatch {
-		if at := c.records[r].createdAt; at >= warmupEnd {
-			if s.Add(int64(now.Sub(at)), 1); len(meters) > 0 && meters.sample(at, now) {
-				c.observeLatency(meters, &c.batches[id], at)
-			}
-		}
-	}
-}
-
-// countProcessedRecord updates the delivery, duplicate and ordering metrics for a record that a group has
-// processed.
-func (c *cluster) countProcessedRecord(at sim.Time, m *memberState, p *polledRecord) {
-	r, group := &c.records[p.record], m.groupIndex
-	subscribed := &c.topology.groups[group].partitions[p.groupPartitionIndex]
-	counts := &c.metrics.consumptionBySubscription[subscribed.subscriptionIndex]
-	bit := uint32(1) << c.topology.groups[group].processedByBitIndex
-	if c.windows != nil {
-		c.aggregateRecord(at, group, p)
-	}
-	if r.processedByGroupMask&bit != 0 {
-		counts.duplicated++
-		again := c.repetitionOf(at, group, p)
-		counts.duplicateWays.Add(again.countOf(1, c.topology.spec.Groups[group].Name))
-		c.logDuplicateWay(p.record, again.way)
-		return
-	}
-	r.processedByGroupMask |= bit
-	b := &c.batches[p.batch]
-	if mask := c.topology.topics[c.topology.partitions[b.partition].topicIndex].subscriberGroupMask; r.processedByGroupMask&mask == mask {
-		if c.metrics.partitions[b.partition].undeliveredRecords--; c.topology.producers[b.producer].member < 0 {
-			c.metrics.timeSeries.countDeliveredRecord(at)
-		}
-	}
-	if r.createdAt >= c.metrics.warmupEnd {
-		c.metrics.deliveryLatency[subscribed.subscriptionIndex].Add(int64(at.Sub(r.createdAt)), 1)
-		if meters := c.metrics.readWaits.deliveryBySubscription[subscribed.subscriptionIndex]; len(meters) > 0 && meters.sample(r.createdAt, at) {
-			c.observeDelivery(meters, at, m, p)
-		}
-		c.partitionMeter.onDelivered(group, p.groupPartitionIndex, r.createdAt, at)
-		if int(p.record) < len(c.servicePublishedRecords) {
-			if x := &c.servicePublishedRecords[p.record]; x.requestStartedAt > 0 {
-				c.metrics.viewAgeByCaller[x.requestWorkloadIndex].Add(int64(at.Sub(x.requestStartedAt)), 1)
-				c.observeViewAge(x, at, m, p)
-			}
-		}
-	}
-	c.inFlightMeter.onProcessed(group, p.batch, at)
-	c.throughputMeter.onProcessed(at, m, p)
-	done := completion{at, p.record, int32(subscribed.firstProducerPairIndex + c.topology.producers[b.producer].indexInTopic)}
-	if shared := c.consumers.groups[group].sharePartitions; shared != nil {
-		shared[p.groupPartitionIndex].completions = append(shared[p.groupPartitionIndex].completions, done)
-		return
-	}
-	c.checkRecordOrder(group, p.groupPartitionIndex, done)
-}
-
-// checkRecordOrder counts a record as out of order if the group has processed a later record of the
-// same producer and partition.
-func (c *cluster) checkRecordOrder(group int, partition groupPartitionID, done completion) {
-	if last := &c.consumers.groups[group].lastRecordByProducerPartition[done.producerPair]; done.record >= *last {
-		*last = done.record
-		return
-	}
-	c.metrics.consumptionBySubscription[c.topology.groups[group].partitions[partition].subscriptionIndex].outOfOrder++
-	c.partitionMeter.onOutOfOrder(group, partition)
 }
 
 // trackPartitionChange updates the metrics for a newly committed partition change. A failover is

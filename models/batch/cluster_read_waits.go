@@ -96,7 +96,7 @@ func (c *cluster) observeLag(now sim.Time, group int, k groupPartitionID, age ti
 	if age > 0 {
 		leader, _ := c.leaderOf(c.topology.groups[group].partitions[k].partition)
 		oldest := polledRecord{groupPartitionIndex: k}
-		oldest.record, oldest.batch, oldest.offset = c.recordAt(leader, c.processedOffset(g, k))
+		oldest.createdAt, oldest.batch, oldest.offset = c.recordAt(leader, c.processedOffset(g, k))
 		c.addRecordWaits(&o.Parts, readPosition{group: group, partition: k}, &oldest, now)
 		c.setOrigin(meters, o, group, &oldest)
 	}
@@ -129,7 +129,7 @@ func (c *cluster) setOrigin(meters waitMeters, o *wait.Observation, group int, r
 		}
 	}
 	if largest.Side == wait.Producer && largest.Event != wait.OpenTransaction {
-		c.setBrokerOrigin(o, c.recordSpans(r.batch, r.record, b.committedAt()))
+		c.setBrokerOrigin(o, c.recordSpans(r.batch, r.createdAt, b.committedAt()))
 	} else if largest.Side == wait.Consumer {
 		c.setFetchOrigin(o, largest, &c.consumers.groups[group].waits.partitions[r.groupPartitionIndex], b.committedAt())
 	}

@@ -58,7 +58,7 @@ func (c *cluster) observeViewAge(x *publishedRecord, at sim.Time, m *memberState
 	o := c.emptyObservation(at)
 	c.addDeliveryWaits(&o.Parts, m, p, at)
 	w, inConsumer := &r.published[p.record].before, o.Parts.Of(wait.Downstream)
-	c.addRequestWaits(&o.Parts, w, period{x.requestStartedAt, c.records[p.record].createdAt})
+	c.addRequestWaits(&o.Parts, w, period{x.requestStartedAt, c.records[p.record].first})
 	if c.setOrigin(meters, o, m.groupIndex, p); o.Parts.Of(wait.Downstream) > 2*inConsumer {
 		o.Origin.Service = c.topology.spec.Services[w.Service].Name
 	}
@@ -95,7 +95,7 @@ func (c *cluster) addRequestWaits(parts *wait.Parts, w *services.Wait, during pe
 	r := &c.metrics.readWaits
 	trace, behindOthers := &r.published[w.Record], w.Publishing
 	var head wait.Parts
-	if createdAt := c.records[w.Record].createdAt; trace.ackedAt > createdAt && trace.ackedAt.Sub(createdAt) <= w.Publishing {
+	if createdAt := c.records[w.Record].first; trace.ackedAt > createdAt && trace.ackedAt.Sub(createdAt) <= w.Publishing {
 		c.ackedSpans(trace, createdAt).addTo(&head, wait.Producer)
 		parts.AddAll(head, 1)
 		behindOthers -= trace.ackedAt.Sub(createdAt)
@@ -131,7 +131,7 @@ func (c *cluster) setRequestOrigin(o *wait.Observation, w *services.Wait) {
 	if w.Publishing > 0 {
 		trace := &c.metrics.readWaits.published[w.Record]
 		if o.Origin = c.originOfProducer(trace.producer); trace.ackedAt > 0 {
-			spans := c.ackedSpans(trace, c.records[w.Record].createdAt)
+			spans := c.ackedSpans(trace, c.records[w.Record].first)
 			c.setBrokerOrigin(o, spans)
 			c.setWriteFaults(o, spans, trace.producer, c.batches[trace.batch].partition)
 		}

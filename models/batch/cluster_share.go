@@ -26,12 +26,13 @@ type sharePartition struct {
 	lastFailedWriteAt sim.Time // when acknowledgements last could not be stored, or 0
 }
 
-// A completion is the first processing of a record. Members report theirs at the end of each poll,
+// A completion is the first processing of a range of records. Members report theirs at the end of each poll,
 // so the order within a partition is known only when the polls that overlap have ended too.
 type completion struct {
 	at           sim.Time
-	record       recordID
-	producerPair int32 // index into groupState.lastRecordByProducerPartition
+	number       int64 // see recordRange
+	count        int32
+	producerPair int32 // index into groupState.lastNumberByProducerPartition
 }
 
 // newSharePartitions returns nil for a consumer group.
@@ -102,7 +103,7 @@ func (c *cluster) checkShareOrder(hasRunEnded bool) {
 			if !hasRunEnded && (len(x.completions) == 0 || x.completions[0].at >= until) {
 				continue
 			}
-			slices.SortFunc(x.completions, func(a, b completion) int { return cmp.Or(cmp.Compare(a.at, b.at), int(a.record-b.record)) })
+			slices.SortFunc(x.completions, func(a, b completion) int { return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.number, b.number)) })
 			for ; n < len(x.completions) && (hasRunEnded || x.completions[n].at < until); n++ {
 				c.checkRecordOrder(group, x.index, x.completions[n])
 			}

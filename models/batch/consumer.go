@@ -56,7 +56,7 @@ type groupState struct {
 	processedOffsets              []kafka.Offset    // next offset to process, indexed by groupPartitionID
 	ownerByPartition              []memberID        // owning consumer, or -1, indexed by groupPartitionID
 	consumptionStoppedAt          []sim.Time        // when consumption of each partition stopped; Never while it is consumed
-	lastRecordByProducerPartition []recordID        // latest record delivered to the group, for each pair of producer and partition
+	lastNumberByProducerPartition []int64           // number of the latest range delivered to the group, for each pair of producer and partition
 	rebalancesBeforeLoadStart     int               // number of rebalances before the producers started
 	positionHistories             []positionHistory // indexed by groupPartitionID
 	failedRecords                 map[recordID]failedRecordState
@@ -175,7 +175,7 @@ type ownedPartition struct {
 	validationID         int64                      // ID of the pending OffsetForLeaderEpoch request
 	nextFetchAt          sim.Time                   // earliest time of the next fetch
 	positionHint         int64                      // hint for searching the leader's log, or the time argument of a time-based position
-	lastPolledRecord     recordID                   // last record returned by poll
+	polledTimestamp      sim.Time                   // creation time of the last record returned by poll
 	bufferedChunkCount   int32                      // number of this partition's chunks in the fetch buffer
 	pendingFetchBroker   nodeID                     // broker whose fetch response is expected, or -1
 	positionResetReason  eventlog.StartOffsetSource // why the position is being reset
@@ -208,8 +208,8 @@ type fetchedChunk struct {
 	fetchResponseID     msgID
 	partitionDataIndex  int32
 	logEntryIndex       int32
-	nextRecord          recordID // next record to return, or -1 for the first record of the current log entry
-	indexInBatch        int32    // index of nextRecord in its batch
+	nextRecord          recordID // next range to return, or -1 for the first range of the current log entry
+	indexInBatch        int32    // number of records before nextRecord in its batch
 	groupPartitionIndex groupPartitionID
 	assignmentID        int64
 }

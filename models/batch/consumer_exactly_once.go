@@ -69,8 +69,7 @@ func (cl *clients) onConsumerTxnCommitted(now sim.Time, i memberID) {
 func (cl *clients) countCommittedRecords(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	for k := range m.committingRecordCount {
-		cl.logRecordProcessed(now, i, &m.txnRecords[k])
-		cl.cluster.countProcessedRecord(now, m, &m.txnRecords[k])
+		cl.cluster.countProcessedRecords(now, m, &m.txnRecords[k])
 	}
 	m.txnRecords, m.committingRecordCount = slices.Delete(m.txnRecords, 0, m.committingRecordCount), 0
 }

@@ -280,8 +280,8 @@ func (cl *clients) completePoll(now sim.Time, i memberID) {
 // takeBufferedRecords fills the current poll from the fetch buffer.
 func (cl *clients) takeBufferedRecords(m *memberState) {
 	m.polledRecords = m.polledRecords[:0]
-	limit := m.config.Config.MaxPollRecords
-	for m.fetchBufferHead < len(m.fetchBuffer) && int64(len(m.polledRecords)) < limit {
+	room := m.config.Config.MaxPollRecords
+	for m.fetchBufferHead < len(m.fetchBuffer) && room > 0 {
 		c := &m.fetchBuffer[m.fetchBufferHead]
 		at := m.ownedIndexByPartition[c.groupPartitionIndex]
 		if at < 0 || m.ownedPartitions[at].assignmentID != c.assignmentID || m.ownedPartitions[at].isConsumptionStopped {
@@ -289,7 +289,7 @@ func (cl *clients) takeBufferedRecords(m *memberState) {
 			m.fetchBufferHead++
 			continue
 		}
-		if cl.moveChunkRecordsToPoll(m, c, &m.ownedPartitions[at], limit) {
+		if cl.moveChunkRecordsToPoll(m, c, &m.ownedPartitions[at], &room) {
 			m.ownedPartitions[at].bufferedChunkCount--
 			cl.releaseFetchedChunk(*c)
 			m.fetchBufferHead++
@@ -305,8 +305,8 @@ func (cl *clients) takeBufferedRecords(m *memberState) {
 
 // moveChunkRecordsToPoll moves records from a chunk of a fetch response into the current poll, and
 // reports whether the chunk is exhausted. A fetch returns whole batches, so records before the
-// consumer's position are skipped, as in real clients.
-func (cl *clients) moveChunkRecordsToPoll(m *memberState, c *fetchedChunk, o *ownedPartition, limit int64) bool {
+// consumer's position are skipped, as in real clients. room is the number of records that the poll can still take.
+func (cl *clients) moveChunkRecordsToPoll(m *memberState, c *fetchedChunk, o *ownedPartition, room *int64) bool {
 	msg := &cl.net.messages[c.fetchResponseID]
 	p := &msg.partitions[c.partitionDataIndex]
 	for c.logEntryIndex < p.endEntryIndex {
@@ -322,26 +322,41 @@ func (cl *clients) moveChunkRecordsToPoll(m *memberState, c *fetchedChunk, o *ow
 		}
 		for c.indexInBatch < batch.recordCount && c.nextRecord >= 0 {
 			offset := e.baseOffset + kafka.Offset(c.indexInBatch)
+			n := cl.cluster.records[c.nextRecord].count
 			switch {
 			case offset < o.polledOffset:
-			case int64(len(m.polledRecords)) >= limit:
+				n = int32(min(kafka.Offset(n), o.polledOffset-offset))
+			case *room == 0:
 				return false
 			case cl.cluster.isRemoved(e, offset):
 				cl.cluster.countSupersededRecord(m.groupIndex, c.groupPartitionIndex, e.batch, c.nextRecord)
 				cl.servers.skipRecords(m, o, offset+1)
 				o.polledEpoch = e.leaderEpoch
 			default:
-				m.polledRecords = append(m.polledRecords, polledRecord{record: c.nextRecord, groupPartitionIndex: c.groupPartitionIndex, offset: offset, batch: e.batch, assignmentID: o.assignmentID})
-				o.polledOffset, o.polledEpoch, o.lastPolledRecord = offset+1, e.leaderEpoch, c.nextRecord
+				n = m.addToPoll(o, e, c, &cl.cluster.records[c.nextRecord], *room)
+				*room -= int64(n)
 			}
-			c.nextRecord = cl.cluster.records[c.nextRecord].nextInBatch
-			c.indexInBatch++
+			c.nextRecord, c.indexInBatch = cl.cluster.splitRange(c.nextRecord, n), c.indexInBatch+n
 		}
 		o.polledOffset = max(o.polledOffset, e.baseOffset+kafka.Offset(batch.recordCount))
 		c.logEntryIndex++
 		c.nextRecord = -1
 	}
 	return true
+}
+
+// addToPoll adds at most room records of the next range of a chunk to the current poll, and returns their number.
+func (m *memberState) addToPoll(o *ownedPartition, e *logEntry, c *fetchedChunk, r *recordRange, room int64) int32 {
+	n, offset := int32(min(int64(r.count), room)), e.baseOffset+kafka.Offset(c.indexInBatch)
+	if processesSingleRecords(&m.config.Processing) {
+		n = 1
+	}
+	m.polledRecords = append(m.polledRecords, polledRecord{
+		record: c.nextRecord, count: n, groupPartitionIndex: c.groupPartitionIndex, batch: e.batch, offset: offset, createdAt: r.first,
+		assignmentID: o.assignmentID,
+	})
+	o.polledOffset, o.polledEpoch, o.polledTimestamp = offset+kafka.Offset(n), e.leaderEpoch, r.at(n-1)
+	return n
 }
 
 // onPollProcessingDone handles the end of a poll's processing, or of a backoff sleep.
@@ -402,6 +417,7 @@ func (cl *clients) markPolledRecordsProcessed(now sim.Time, i memberID) {
 		return
 	}
 	m.workBeforeCurrentPoll = m.processingTotalsAt(now)
+	cl.cluster.splitPollAt(m, now.Sub(m.processingStart))
 	if m.config.Processing.Failing != nil {
 		cl.resolveFailedPolledRecords(now, i)
 	}
@@ -415,8 +431,7 @@ func (cl *clients) markPolledRecordsProcessed(now sim.Time, i memberID) {
 		r := &m.polledRecords[k]
 		if at := m.processingStart.Add(r.finishDelay); at <= now {
 			if !m.isExactlyOnce() {
-				cl.logRecordProcessed(at, i, r)
-				cl.cluster.countProcessedRecord(at, m, r)
+				cl.cluster.countProcessedRecords(at, m, r)
 			} else if m.stillOwnsPartitionOf(r) {
 				m.txnRecords = append(m.txnRecords, *r)
 				m.txnRecords[len(m.txnRecords)-1].finishDelay = at.Sub(0)

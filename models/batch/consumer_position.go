@@ -62,7 +62,7 @@ func (cl *clients) onOffsetOutOfRange(now sim.Time, i memberID, o *ownedPartitio
 	case p.fromOffset < p.highWatermark: // Retention deleted the position. In an out-of-range response, highWatermark holds the log start offset.
 		o.fetchOffset, o.positionResetReason = positionEarliest, eventlog.FromLogStart
 	case c.ResetRewind > 0:
-		o.fetchOffset, o.positionHint = positionAtTimestamp, int64(cl.cluster.records[o.lastPolledRecord].createdAt.Add(-c.ResetRewind))
+		o.fetchOffset, o.positionHint = positionAtTimestamp, int64(o.polledTimestamp.Add(-c.ResetRewind))
 		o.positionResetReason = eventlog.FromOneMinuteRewind
 	}
 }

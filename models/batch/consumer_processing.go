@@ -10,18 +10,78 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A polledRecord is a record that poll has returned to the application. Its startDelay and
-// finishDelay are measured from the time at which processing of the poll began.
+// A polledRecord is a range of records that poll has returned to the application. One thread processes them in
+// order, and they finish at even intervals. The delays are measured from the time at which processing of the poll began.
 type polledRecord struct {
 	record              recordID
+	count               int32
 	groupPartitionIndex groupPartitionID
-	offset              kafka.Offset
 	batch               batchID
+	offset              kafka.Offset // of the first record
+	createdAt           sim.Time     // of the first record
 	result              attemptResult
-	assignmentID        int64         // ID of the partition assignment under which the record was polled
-	baseProcessingTime  time.Duration // processing time without any slowdown
-	startDelay          time.Duration
-	finishDelay         time.Duration
+	assignmentID        int64         // ID of the partition assignment under which the records were polled
+	baseProcessingTime  time.Duration // processing time of all the records without any slowdown
+	startDelay          time.Duration // of the first record
+	finishDelay         time.Duration // of the last record
+	finishInterval      time.Duration // time from the finish of one record to that of the next
+}
+
+// finishDelayOf returns the finish delay of the record with index k.
+func (r *polledRecord) finishDelayOf(k int32) time.Duration {
+	return r.finishDelay - r.finishInterval*time.Duration(r.count-1-k)
+}
+
+// finishTimes returns when the records finish if the last one does so at the given time.
+func (r *polledRecord) finishTimes(end sim.Time) evenTimes {
+	return evenTimes{end.Add(r.finishDelayOf(0) - r.finishDelay), end, r.count}
+}
+
+// finishedCount returns the number of records whose finish delay is at most elapsed.
+func (r *polledRecord) finishedCount(elapsed time.Duration) int32 {
+	switch {
+	case r.finishDelay <= elapsed:
+		return r.count
+	case r.finishDelayOf(0) > elapsed:
+		return 0
+	}
+	return 1 + int32((elapsed-r.finishDelayOf(0))/r.finishInterval)
+}
+
+// computeTimeUntil returns the CPU time that the records have used after the given delay. A thread computes first.
+// Whatever a slowdown, a hang or a service adds is a wait.
+func (r *polledRecord) computeTimeUntil(elapsed time.Duration) time.Duration {
+	done := min(r.finishedCount(elapsed), r.count-1)
+	if done == 0 {
+		return min(r.baseProcessingTime/time.Duration(r.count), max(0, elapsed-r.startDelay))
+	}
+	perRecord := r.baseProcessingTime / time.Duration(r.count)
+	return perRecord*time.Duration(done) + min(perRecord, elapsed-r.finishDelayOf(done-1))
+}
+
+// takeHead removes the first n records from r, which must have more, and returns them.
+func (c *cluster) takeHead(r *polledRecord, n int32) polledRecord {
+	head := *r
+	head.count, head.finishDelay = n, r.finishDelayOf(n-1)
+	head.baseProcessingTime = r.baseProcessingTime / time.Duration(r.count) * time.Duration(n)
+	next, k := c.findRecord(r.record, n)
+	if k > 0 {
+		next = c.splitRange(next, k)
+	}
+	r.record, r.count, r.offset, r.createdAt = next, r.count-n, r.offset+kafka.Offset(n), c.records[next].first
+	r.startDelay, r.baseProcessingTime = head.finishDelay, r.baseProcessingTime-head.baseProcessingTime
+	return head
+}
+
+// splitPollAt gives the record that a consumer is processing after the given delay an entry of its own in the poll.
+// Every other entry is then either finished or not yet begun.
+func (c *cluster) splitPollAt(m *memberState, elapsed time.Duration) {
+	for k := 0; k < len(m.polledRecords); k++ {
+		if r := &m.polledRecords[k]; r.count > 1 && r.startDelay <= elapsed && elapsed < r.finishDelay {
+			head := c.takeHead(r, max(1, r.finishedCount(elapsed)))
+			m.polledRecords = slices.Insert(m.polledRecords, k, head)
+		}
+	}
 }
 
 // A downstreamDependency is the external system that a consumer's application waits for while it
@@ -92,21 +152,27 @@ func (c threadFreeTimes) firstFreeThread() int {
 	return first
 }
 
-// assignRecordsToThreads assigns each record, in order, to the thread that becomes free first.
+// assignRecordsToThreads assigns each range of records, in order, to the thread that becomes free first.
 func (c threadFreeTimes) assignRecordsToThreads(records []polledRecord, d *downstreamDependency, processingStart sim.Time) {
 	hang := d.hangsUntil.Sub(processingStart)
 	for k := range records {
 		r, t := &records[k], c.firstFreeThread()
 		r.startDelay = c[t]
-		r.finishDelay = min(max(r.startDelay, hang)+d.slowedDuration(r.baseProcessingTime), maxProcessingTime)
+		start := min(max(r.startDelay, hang), maxProcessingTime)
+		if r.finishDelay = min(start+d.slowedDuration(r.baseProcessingTime), maxProcessingTime); r.count > 1 {
+			r.finishInterval = (r.finishDelay - start) / time.Duration(r.count)
+		}
 		c[t] = r.finishDelay
 	}
 }
 
 // clientTimeForPoll returns the time that the client library itself spends on the current poll.
 func (m *memberState) clientTimeForPoll() time.Duration {
-	cost := host.ClientCPUCostOf(m.config.Client)
-	return cost.PerFetch + time.Duration(len(m.polledRecords))*cost.PerConsumedRecord
+	cost, count := host.ClientCPUCostOf(m.config.Client), time.Duration(0)
+	for k := range m.polledRecords {
+		count += time.Duration(m.polledRecords[k].count)
+	}
+	return cost.PerFetch + count*cost.PerConsumedRecord
 }
 
 // startProcessing starts the application's work on the records that a consumer has just polled.
@@ -115,7 +181,8 @@ func (cl *clients) startProcessing(now sim.Time, i memberID) {
 	p := &m.config.Processing
 	cl.cluster.setActivity(now, m, processing)
 	for k := range m.polledRecords {
-		m.polledRecords[k].baseProcessingTime = workload.DrawProcessingTime(&m.processingRandom, p)
+		r := &m.polledRecords[k]
+		r.baseProcessingTime = workload.DrawTotalProcessingTime(&m.processingRandom, p, int(r.count), maxProcessingTime)
 	}
 	if p.Failing != nil {
 		cl.decideAttemptResults(now, i)
@@ -151,6 +218,7 @@ func (cl *clients) rescheduleProcessing(pausedAt, now sim.Time, i memberID) {
 	}
 	from, resumeDelay := pausedAt.Sub(m.processingStart), now.Sub(m.processingStart)
 	threads := cl.processingThreadFreeTimes.reset(m.config.Processing.Threads)
+	cl.cluster.splitPollAt(m, from)
 	begun := 0
 	for ; begun < len(m.polledRecords) && m.polledRecords[begun].startDelay < from; begun++ {
 		r := &m.polledRecords[begun]

@@ -82,7 +82,7 @@ func (cl *clients) originalRecord(r recordID, group int32) recordID {
 // failsOnFirstAttempt reports whether the group's first attempt to process a record fails. The result
 // depends only on the record, not on which consumer reads it or how often.
 func (cl *clients) failsOnFirstAttempt(g *scenario.Group, r recordID) bool {
-	draw := rng.New(rng.DeriveSeed(cl.seed, uint64(cl.cluster.records[cl.originalRecord(r, -1)].createdAt)), "group/"+g.Name, "failures")
+	draw := rng.New(rng.DeriveSeed(cl.seed, uint64(cl.cluster.records[cl.originalRecord(r, -1)].first)), "group/"+g.Name, "failures")
 	return draw.Bernoulli(g.Processing.Failing.Share)
 }
 
@@ -198,7 +198,7 @@ func (cl *clients) retryDueAt(m *memberState, r *polledRecord) sim.Time {
 		return 0
 	}
 	pauses := m.config.Processing.Failing.Pauses
-	return cl.cluster.records[r.record].createdAt.Add(pauses[(int(r.groupPartitionIndex)-gp.nonRetryPartitionCount)/((len(gp.partitions)-gp.nonRetryPartitionCount)/len(pauses))])
+	return r.createdAt.Add(pauses[(int(r.groupPartitionIndex)-gp.nonRetryPartitionCount)/((len(gp.partitions)-gp.nonRetryPartitionCount)/len(pauses))])
 }
 
 // retryPartitionFor returns the partition of the retry topic to which a failed record is written.
@@ -259,8 +259,7 @@ func (cl *clients) countRetryOrDeadLetterOutcome(at sim.Time, i memberID, r *pol
 		cl.countDeadLetter(m, first)
 	}
 	if first != r {
-		cl.logRecordProcessed(at, i, first)
-		cl.cluster.countProcessedRecord(at, m, first)
+		cl.cluster.countProcessedRecords(at, m, first)
 		cl.cluster.consumers.deliveredRetry = deliveredRetry{}
 	}
 }

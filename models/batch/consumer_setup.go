@@ -24,7 +24,7 @@ func (cl *clients) resetConsumers() {
 			coordinator:      -1,
 			offsetsPartition: -1, sharePartitions: p.newSharePartitions(g), positionHistories: make([]positionHistory, n),
 			committedOffsets: make([]kafka.Offset, n), processedOffsets: make([]kafka.Offset, n),
-			ownerByPartition: make([]memberID, n), consumptionStoppedAt: make([]sim.Time, n), lastRecordByProducerPartition: make([]recordID, gp.partitionProducerPairCount),
+			ownerByPartition: make([]memberID, n), consumptionStoppedAt: make([]sim.Time, n), lastNumberByProducerPartition: make([]int64, gp.partitionProducerPairCount),
 		}
 		state.waits = newGroupWaits(&p.spec.Groups[g], n)
 		if p.offsetsTopicIndex >= 0 {
@@ -35,9 +35,6 @@ func (cl *clients) resetConsumers() {
 		}
 		for k := range n {
 			state.committedOffsets[k], state.ownerByPartition[k], state.consumptionStoppedAt[k] = -1, -1, sim.Never
-		}
-		for k := range state.lastRecordByProducerPartition {
-			state.lastRecordByProducerPartition[k] = -1
 		}
 		c.groups = append(c.groups, state)
 		c.scalerByGroup = append(c.scalerByGroup, newGroupScaler(&p.spec.Groups[g], g, cl.seed))

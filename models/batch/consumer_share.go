@@ -160,7 +160,9 @@ func (cl *clients) pollShareRecords(now sim.Time, i memberID) {
 		m.polledRecords = m.polledRecords[:0]
 		for k := 0; k < len(records) && (int64(k) < m.config.Config.MaxPollRecords || records[k].batch == records[k-1].batch); k++ {
 			r := &records[k]
-			m.polledRecords = append(m.polledRecords, polledRecord{record: r.record, groupPartitionIndex: r.partition, offset: r.Offset, batch: r.batch})
+			m.polledRecords = append(m.polledRecords, polledRecord{
+				record: r.record, count: 1, groupPartitionIndex: r.partition, offset: r.Offset, batch: r.batch, createdAt: cl.cluster.records[r.record].first,
+			})
 		}
 		cl.logPolledRecords(now, i)
 		m.isWaitingInPoll, m.isProcessing = false, true
@@ -211,8 +213,7 @@ func (cl *clients) countProcessedShareRecords(now sim.Time, i memberID) {
 			if r.result == attemptDeadLettered {
 				cl.countDeadLetter(m, r)
 			}
-			cl.logRecordProcessed(at, i, r)
-			cl.cluster.countProcessedRecord(at, m, r)
+			cl.cluster.countProcessedRecords(at, m, r)
 			g.sharePartitions[r.groupPartitionIndex].MarkProcessed(r.offset)
 		}
 		if k+1 == len(m.polledRecords) || m.polledRecords[k+1].groupPartitionIndex != r.groupPartitionIndex {

@@ -131,8 +131,8 @@ func (c *cluster) addActivityWaits(parts *wait.Parts, m *memberState, path *fetc
 // addRecordWaits adds the waits of a record from its creation until the given time, at which it has not
 // been processed yet or its processing ends.
 func (c *cluster) addRecordWaits(parts *wait.Parts, at readPosition, r *polledRecord, until sim.Time) {
-	from := min(until, max(c.batches[r.batch].committedAt(), c.records[r.record].createdAt))
-	c.addWriteWaits(parts, r.batch, r.record, from, wait.Producer)
+	from := min(until, max(c.batches[r.batch].committedAt(), r.createdAt))
+	c.addWriteWaits(parts, r.batch, r.createdAt, from, wait.Producer)
 	if c.topology.spec.Groups[at.group].Config.ReadCommitted {
 		held := period{from, max(from, min(until, c.transactions.stableAt(c.batches[r.batch].partition, r.offset)))}
 		others := &c.consumers.partsBuffer

@@ -15,9 +15,9 @@ type outcomeCounts struct {
 	ways                                                                       tally.RecordWays
 }
 
-// add counts a record. loss holds its way if the outcome is a loss.
-func (c *outcomeCounts) add(outcome eventlog.RecordOutcome, loss way.Count) {
-	c.recordsByOutcome[outcome]++
+// add counts n records. loss holds their way if the outcome is a loss.
+func (c *outcomeCounts) add(n int32, outcome eventlog.RecordOutcome, loss way.Count) {
+	c.recordsByOutcome[outcome] += int64(n)
 	switch outcome {
 	case eventlog.LostAcked:
 		c.ways.LostAcked.Add(loss)
@@ -35,17 +35,19 @@ func (c *outcomeCounts) add(outcome eventlog.RecordOutcome, loss way.Count) {
 	}
 }
 
-// setLoss records and counts a lost record, and how it was lost.
-func (w *world) setLoss(c *outcomeCounts, r recordID, outcome eventlog.RecordOutcome, loss way.Count) {
-	c.add(outcome, loss)
+// setLoss records and counts a range of lost records, and how they were lost. where names the group that lost them, if any.
+func (w *world) setLoss(c *outcomeCounts, r recordID, outcome eventlog.RecordOutcome, how mishap, where string) {
+	n := w.cluster.records[r].count
+	loss := how.countOf(n, where)
+	c.add(n, outcome, loss)
 	w.cluster.forwardingLedger.setOutcome(r, outcome)
 	w.cluster.forwardingLedger.setLossOfCopy(r, loss)
 	w.logRecordOutcome(r, outcome, loss.Way)
 }
 
-// setOutcome records and counts a record that is delivered or in flight.
+// setOutcome records and counts a range of records that are delivered or in flight.
 func (w *world) setOutcome(c *outcomeCounts, r recordID, outcome eventlog.RecordOutcome) {
-	c.recordsByOutcome[outcome]++
+	c.recordsByOutcome[outcome] += int64(w.cluster.records[r].count)
 	w.cluster.forwardingLedger.setOutcome(r, outcome)
 	w.logRecordOutcome(r, outcome, way.None)
 	if outcome == eventlog.InFlight && w.cluster.windows != nil {
@@ -53,14 +55,14 @@ func (w *world) setOutcome(c *outcomeCounts, r recordID, outcome eventlog.Record
 	}
 }
 
-// setAbortedRecordOutcome sets the final outcome of a record in an aborted transaction. Either its
+// setAbortedRecordOutcome sets the final outcome of records in an aborted transaction. Either its
 // producer died, or the transaction timed out and the application got an error.
 func (w *world) setAbortedRecordOutcome(c *outcomeCounts, r recordID, b *batchState) {
 	if !b.txnTimedOut {
-		w.setLoss(c, r, eventlog.LostToClientCrash, b.notedLoss().countOf(1, ""))
+		w.setLoss(c, r, eventlog.LostToClientCrash, b.notedLoss(), "")
 		return
 	}
-	w.setLoss(c, r, eventlog.LostExpired, b.notedLoss().countOf(1, ""))
+	w.setLoss(c, r, eventlog.LostExpired, b.notedLoss(), "")
 	if int(r) < len(w.cluster.forwardingLedger.sourceByRecordID) {
 		w.cluster.forwardingLedger.sourceByRecordID[r].txnTimedOut = true
 	}
@@ -169,21 +171,45 @@ func (w *world) determineOutcomesInLog(counts []outcomeCounts, p kafka.Partition
 func (w *world) determineOutcomesInEntry(c *outcomeCounts, p kafka.PartitionID, e *logEntry) {
 	b, mask := &w.cluster.batches[e.batch], w.topology.topics[w.topology.partitions[p].topicIndex].subscriberGroupMask
 	passed := w.maskOfGroupsPastOffset(p, e.baseOffset)
-	k := kafka.Offset(0)
+	offset := e.baseOffset
 	for r := b.firstRecord; r >= 0; r = w.cluster.records[r].nextInBatch {
 		missing := mask &^ w.cluster.records[r].processedByGroupMask
+		if n := w.cluster.records[r].count; missing != 0 && n > 1 {
+			w.cluster.splitRange(r, int32(w.nextPositionBoundary(p, offset, offset+kafka.Offset(n))-offset))
+		}
 		switch {
 		case b.aborted && (missing != 0 || mask == 0):
 			w.setAbortedRecordOutcome(c, r, b)
 		case missing == 0:
 			w.setOutcome(c, r, eventlog.Delivered)
-		case w.isSkippedByAllGroups(p, e.baseOffset+k, missing, passed):
-			w.setLoss(c, r, eventlog.LostSkipped, w.skipOf(r, p, e.baseOffset+k, missing))
+		case w.isSkippedByAllGroups(p, offset, missing, passed):
+			skip, group := w.skipOf(r, p, offset, missing)
+			w.setLoss(c, r, eventlog.LostSkipped, skip, group)
 		default:
 			w.setOutcome(c, r, eventlog.InFlight)
 		}
-		k++
+		offset += kafka.Offset(w.cluster.records[r].count)
 	}
+}
+
+// nextPositionBoundary returns the first offset of a partition after from at which a group's position is, or at which
+// one of its skips begins or ends. It returns limit if there is none before that.
+func (w *world) nextPositionBoundary(p kafka.PartitionID, from, limit kafka.Offset) kafka.Offset {
+	consider := func(offset kafka.Offset) {
+		if offset > from {
+			limit = min(limit, offset)
+		}
+	}
+	at := &w.topology.partitions[p]
+	for _, s := range w.topology.topics[at.topicIndex].subscribers {
+		k := s.firstPartitionIndexInGroup + int32(at.numberInTopic)
+		consider(w.nextOffsetToProcess(s.groupIndex, k))
+		for _, skip := range w.cluster.consumers.groups[s.groupIndex].positionHistories[k].skips {
+			consider(skip.from)
+			consider(skip.to)
+		}
+	}
+	return limit
 }
 
 // maskOfGroupsPastOffset returns a bit mask of the groups whose position in partition p is beyond offset.
@@ -263,17 +289,17 @@ func (w *world) determineBatchOutcomes(c *outcomeCounts, id batchID) {
 			w.setAbortedRecordOutcome(c, r, b)
 		case b.deletedByRetention:
 			group, _ := w.cluster.firstGroupIn(mask&^w.cluster.records[r].processedByGroupMask, b.partition)
-			w.setLoss(c, r, eventlog.LostToRetention, b.notedLoss().countOf(1, w.topology.spec.Groups[group].Name))
+			w.setLoss(c, r, eventlog.LostToRetention, b.notedLoss(), w.topology.spec.Groups[group].Name)
 		case b.outcome == batchPending, b.isInSocket:
 			w.setOutcome(c, r, eventlog.InFlight)
 		case b.outcome == batchFailed:
-			w.setLoss(c, r, eventlog.LostExpired, b.notedLoss().countOf(1, ""))
+			w.setLoss(c, r, eventlog.LostExpired, b.notedLoss(), "")
 		case b.outcome == batchProducerCrashed:
-			w.setLoss(c, r, eventlog.LostToClientCrash, b.notedLoss().countOf(1, ""))
+			w.setLoss(c, r, eventlog.LostToClientCrash, b.notedLoss(), "")
 		case confirmed:
-			w.setLoss(c, r, eventlog.LostAcked, removal.countOf(1, ""))
+			w.setLoss(c, r, eventlog.LostAcked, removal, "")
 		default:
-			w.setLoss(c, r, eventlog.LostUnconfirmed, removal.countOf(1, ""))
+			w.setLoss(c, r, eventlog.LostUnconfirmed, removal, "")
 		}
 	}
 }

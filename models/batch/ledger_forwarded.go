@@ -54,7 +54,7 @@ func (w *world) markRetriedRecordsProcessed() {
 
 // setOutcome stores a record's outcome if any group forwards records.
 func (t *forwardedRecordTracker) setOutcome(r recordID, outcome eventlog.RecordOutcome) {
-	if len(t.outcomeByRecordID) > 0 {
+	if int(r) < len(t.outcomeByRecordID) {
 		t.outcomeByRecordID[r] = outcome
 	}
 }
@@ -93,7 +93,7 @@ func (w *world) applyForwardedCopyOutcomes(counts []outcomeCounts) {
 	outcomes := w.forwardOutcomes(forwarders)
 	for i := range w.cluster.batches {
 		b := &w.cluster.batches[i]
-		if b.outcome == batchFromGroupCoordinator || w.topology.producers[b.producer].member >= 0 {
+		if b.outcome == batchFromGroupCoordinator || w.topology.producers[b.producer].member >= 0 || !w.cluster.keepsRecordSizesOf(b.producer) {
 			continue
 		}
 		c := &counts[w.topology.producers[b.producer].specIndex]
@@ -101,10 +101,10 @@ func (w *world) applyForwardedCopyOutcomes(counts []outcomeCounts) {
 			if oldOutcome, newOutcome := w.cluster.forwardingLedger.outcomeByRecordID[r], outcomes[r].combinedOutcome(w.cluster.forwardingLedger.outcomeByRecordID[r], forwarders[w.topology.partitions[b.partition].topicIndex]); newOutcome != oldOutcome {
 				c.recordsByOutcome[oldOutcome]--
 				loss := *cmp.Or(outcomes[r].loss, &way.Count{})
-				c.add(newOutcome, loss)
+				c.add(1, newOutcome, loss)
 				w.logRecordOutcome(r, newOutcome, loss.Way)
-				if w.recorder != nil {
-					w.recorder.Records[r].LostForwardedCopyID = int32(outcomes[r].lostCopyRecordID)
+				if lost := outcomes[r].lostCopyRecordID; w.recorder != nil && lost > 0 {
+					w.recorder.eventLogRecord(r).LostForwardedCopyID = int32(w.cluster.records[lost].number)
 				}
 			}
 		}

@@ -34,7 +34,7 @@ func (r *Runner) StallBacklogs(partitions []PartitionImpact) []StallBacklog {
 		if b.outcome == batchFromGroupCoordinator || b.occurrencesInFinalLog == 0 || b.firstRecord < 0 || int(b.partition) >= len(partitions) {
 			continue
 		}
-		stall, created := partitions[b.partition].LongestWriteStall, timeSinceScenarioStart(w.cluster.records[b.firstRecord].createdAt)
+		stall, created := partitions[b.partition].LongestWriteStall, timeSinceScenarioStart(w.cluster.records[b.firstRecord].first)
 		if stall.length() <= maxHealthyAckLatency || created < stall.From-maxHealthyAckLatency || created >= stall.To {
 			continue
 		}

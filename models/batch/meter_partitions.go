@@ -3,7 +3,6 @@ package batch
 import (
 	"context"
 	"slices"
-	"sort"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
@@ -252,10 +251,10 @@ func (m *partitionMeter) onFetchResponse(group int, groupPartition groupPartitio
 	*last = now
 }
 
-// onOutOfOrder counts a record that a group has processed after a later one.
-func (m *partitionMeter) onOutOfOrder(group int, groupPartition groupPartitionID) {
+// onOutOfOrder counts n records that a group has processed after a later one.
+func (m *partitionMeter) onOutOfOrder(group int, groupPartition groupPartitionID, n int32) {
 	if m != nil {
-		m.groupImpacts[group][groupPartition].OutOfOrderRecords++
+		m.groupImpacts[group][groupPartition].OutOfOrderRecords += int64(n)
 	}
 }
 
@@ -304,7 +303,7 @@ func (m *partitionMeter) hasFlushedProducers(w *world) bool {
 	last := m.faultBoundaryTimes[len(m.faultBoundaryTimes)-1]
 	for ; m.flushedBatchCount < len(w.cluster.batches); m.flushedBatchCount++ {
 		b := &w.cluster.batches[m.flushedBatchCount]
-		if b.outcome == batchPending && b.firstRecord >= 0 && w.cluster.records[b.firstRecord].createdAt < last &&
+		if b.outcome == batchPending && b.firstRecord >= 0 && w.cluster.records[b.firstRecord].first < last &&
 			!w.cluster.metrics.partitions[b.partition].Unavailable {
 			return false
 		}
@@ -445,8 +444,8 @@ func (m *partitionMeter) partitionImpacts(w *world) []PartitionImpact {
 // windows of PartitionImpact.SteadyStateLosses.
 func (m *partitionMeter) countSteadyStateRecords(w *world, impact *PartitionImpact, b *batchState) {
 	for r := b.firstRecord; r >= 0; r = w.cluster.records[r].nextInBatch {
-		if i := m.steadyStateWindowIndex(w.cluster.records[r].createdAt); i >= 0 {
-			impact.SteadyStateLosses[i].Generated++
+		for i := range impact.SteadyStateLosses {
+			impact.SteadyStateLosses[i].Generated += m.countInSteadyStateWindow(i, w.cluster.records[r].evenTimes)
 		}
 	}
 }
@@ -470,12 +469,12 @@ func (m *partitionMeter) countLosses(w *world, impact *PartitionImpact, id batch
 	mask := w.topology.topics[w.topology.partitions[b.partition].topicIndex].subscriberGroupMask
 	removal := w.cluster.removalOf(id)
 	for r := b.firstRecord; r >= 0; r = w.cluster.records[r].nextInBatch {
-		var lost RecordLossCounts
+		lost, n := RecordLossCounts{}, int64(w.cluster.records[r].count)
 		if b.appendCount > 0 {
-			lost.Truncated = 1
+			lost.Truncated = n
 		}
 		if mask == 0 || w.cluster.records[r].processedByGroupMask&mask != mask {
-			lost.LostAcked = 1
+			lost.LostAcked = n
 		}
 		if w.cluster.producers[b.producer].config.Acks == acksNone {
 			impact.LostUnconfirmed += lost.LostAcked
@@ -486,22 +485,22 @@ func (m *partitionMeter) countLosses(w *world, impact *PartitionImpact, id batch
 		impact.LostAcked += lost.LostAcked
 		impact.Ways.Truncated.Add(removal.countOf(int32(lost.Truncated), ""))
 		impact.Ways.LostAcked.Add(removal.countOf(int32(lost.LostAcked), ""))
-		if i := m.steadyStateWindowIndex(w.cluster.records[r].createdAt); i >= 0 {
-			impact.SteadyStateLosses[i].Truncated += lost.Truncated
-			impact.SteadyStateLosses[i].LostAcked += lost.LostAcked
+		for i := range impact.SteadyStateLosses {
+			inWindow := m.countInSteadyStateWindow(i, w.cluster.records[r].evenTimes)
+			impact.SteadyStateLosses[i].Truncated += min(lost.Truncated, inWindow)
+			impact.SteadyStateLosses[i].LostAcked += min(lost.LostAcked, inWindow)
 		}
 	}
 }
 
-// steadyStateWindowIndex returns the index of the entry in PartitionImpact.SteadyStateLosses whose
-// time window contains at, or -1 if there is none.
-func (m *partitionMeter) steadyStateWindowIndex(at sim.Time) int {
-	if timeSinceScenarioStart(at) < SteadyStateWindow && len(m.faultBoundaryTimes) > 0 {
-		return 0
+// countInSteadyStateWindow returns how many of the times are in the window of entry i of
+// PartitionImpact.SteadyStateLosses. No window overlaps the one before it.
+func (m *partitionMeter) countInSteadyStateWindow(i int, times evenTimes) int64 {
+	firstEnd := sim.Time(prologueDuration + SteadyStateWindow)
+	if i == 0 {
+		return int64(times.countBefore(firstEnd))
 	}
-	i := sort.Search(len(m.faultBoundaryTimes), func(i int) bool { return m.faultBoundaryTimes[i].Sub(at) > SteadyStateWindow })
-	if i == 0 || i == len(m.faultBoundaryTimes) || m.faultBoundaryTimes[i].Sub(at) > 2*SteadyStateWindow {
-		return -1
-	}
-	return i
+	to := m.faultBoundaryTimes[i].Add(-SteadyStateWindow)
+	from := max(to.Add(-SteadyStateWindow), m.faultBoundaryTimes[i-1].Add(-SteadyStateWindow), firstEnd)
+	return int64(max(0, times.countBefore(to)-times.countBefore(from)))
 }

@@ -122,6 +122,20 @@ func (m *throughputMeter) add(p *Progress, at sim.Time, records int64) {
 	}
 }
 
+// addTimes is add for records that passed at different times.
+func (m *throughputMeter) addTimes(p *Progress, times evenTimes) {
+	from, to := times.countBefore(sim.Time(prologueDuration)), times.countBefore(m.world.loadEndTime)
+	if from >= to {
+		return
+	}
+	intervalOf := func(at sim.Time) int {
+		return int(timeSinceScenarioStart(at) * ProgressIntervalCount / m.world.topology.spec.Duration)
+	}
+	for interval, n := range (evenTimes{times.at(from), times.at(to - 1), to - from}).countByBin(intervalOf) {
+		p[interval] += int64(n)
+	}
+}
+
 func (m *throughputMeter) writesOf(b *batchState) *WriteThroughput {
 	writes, producer := m.partitions[b.partition].Writes, m.world.topology.producers[b.producer].specIndex
 	if writes[producer] == nil {
@@ -161,15 +175,12 @@ func (m *throughputMeter) countAcked(now sim.Time, id batchID) {
 		return
 	}
 	m.add(&writes.Acked, now, int64(c.batches[id].recordCount))
-	for r := c.batches[id].firstRecord; r >= 0 && now >= c.metrics.warmupEnd; r = c.records[r].nextInBatch {
-		createdAt := c.records[r].createdAt
-		if writes.Latency.Add(int64(now.Sub(createdAt)), 1); writes.meters.sample(createdAt, now) {
-			c.observeLatency(writes.meters, &c.batches[id], createdAt)
-		}
+	if now >= c.metrics.warmupEnd {
+		c.addProduceLatencies(&writes.Latency, writes.meters, &c.batches[id], 0)
 	}
 }
 
-// onProcessed counts a record that a group has processed for the first time.
+// onProcessed counts a range of records that a group has processed for the first time.
 func (m *throughputMeter) onProcessed(at sim.Time, member *memberState, p *polledRecord) {
 	if m != nil {
 		m.countProcessed(at, member, p)
@@ -179,11 +190,10 @@ func (m *throughputMeter) onProcessed(at sim.Time, member *memberState, p *polle
 func (m *throughputMeter) countProcessed(at sim.Time, member *memberState, p *polledRecord) {
 	c := &m.world.cluster
 	reads := m.readsOf(c.batches[p.batch].partition, member.groupIndex)
-	if m.add(&reads.Processed, at, 1); at >= c.metrics.warmupEnd && at < m.world.loadEndTime {
-		createdAt := c.records[p.record].createdAt
-		if reads.Latency.Add(int64(at.Sub(createdAt)), 1); reads.meters.sample(createdAt, at) {
-			c.observeDelivery(reads.meters, at, member, p)
-		}
+	finished := p.finishTimes(at)
+	m.addTimes(&reads.Processed, finished)
+	if from, to := finished.countBefore(c.metrics.warmupEnd), finished.countBefore(m.world.loadEndTime); from < to {
+		c.addDeliveryLatencies(&reads.Latency, reads.meters, at, member, p, from, to)
 	}
 }
 
@@ -247,7 +257,7 @@ func (m *throughputMeter) finish() {
 		}
 		writes := m.writesOf(b)
 		for r := b.firstRecord; r >= 0; r = w.cluster.records[r].nextInBatch {
-			m.add(&writes.Offered, w.cluster.records[r].createdAt, 1)
+			m.addTimes(&writes.Offered, w.cluster.records[r].evenTimes)
 		}
 	}
 	for p := range m.partitions {

@@ -143,7 +143,7 @@ func (d *lossDater) skipTime(id int32, events *partitionEvents, offset int64) ti
 	}
 	for _, e := range events.positions {
 		bit := d.world.topology.groups[d.Members[e.Member].Group].processedByBitIndex
-		if e.Offset > offset && d.world.cluster.records[id].processedByGroupMask>>bit&1 == 0 {
+		if e.Offset > offset && d.groupMasks[id]>>bit&1 == 0 {
 			return e.At
 		}
 	}

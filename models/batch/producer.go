@@ -52,21 +52,20 @@ func (p *producerState) nextPartition() int32 {
 // produceRecord creates a record and submits it to producer i.
 func (cl *clients) produceRecord(now sim.Time, i producerID, partition int32, size unit.Bytes) {
 	p := &cl.cluster.producers[i]
-	id := recordID(len(cl.cluster.records))
-	cl.cluster.records = append(withRoom(cl.cluster.records, cl.preparedScenario.expectedRecordCount), record{createdAt: now, nextInBatch: -1})
-	if c := cl.cluster.compaction; c != nil {
-		c.keyByRecord = append(c.keyByRecord, p.nextKey)
+	id := cl.cluster.generateRecords(i, singleTime(now))
+	if c := cl.cluster.compaction; c != nil && cl.topology.topics[p.topicIndex].tracksRecords {
+		c.keyByRecord = storeAt(c.keyByRecord, id, p.nextKey)
 	}
 	if cl.cluster.windows != nil {
 		partition = cl.cluster.assignToSession(now, i, id, partition)
 	}
-	cl.cluster.countGeneratedRecord(i)
-	cl.logRecordGenerated(now, i)
 	if p.down {
-		cl.cluster.countDroppedRecord(i, id, producer.OutcomeCrashed)
+		cl.cluster.countDroppedRecords(i, id, producer.OutcomeCrashed)
 		return
 	}
-	cl.servers.storeRecordSize(id, size)
+	if cl.cluster.keepsRecordSizesOf(i) {
+		cl.cluster.recordSizes = storeAt(cl.cluster.recordSizes, id, size)
+	}
 	r := producer.Record{ID: int32(id), Partition: partition, Size: size}
 	if !p.config.Transactional || cl.tryAddRecordToTxn(now, i, r) {
 		cl.passRecordToClientLibrary(now, i, r)
@@ -108,14 +107,16 @@ func (cl *clients) resumeSynchronousProducer(i producerID) {
 	}
 }
 
-// linkRecordToBatch appends a record to the linked list of its batch's records.
+// linkRecordToBatch appends a range of records to the linked list of its batch.
 func (cl *clients) linkRecordToBatch(now sim.Time, i producerID, local producer.BatchID, id recordID, previous recordID) {
 	g := cl.globalBatchID(i, local)
+	b := &cl.cluster.batches[g]
+	b.maxTimestamp = cl.cluster.records[id].last
 	if previous != producer.NoRecord {
 		cl.cluster.records[previous].nextInBatch = id
 	}
 	cl.onRecordBuffered(now, id)
-	cl.cluster.addUnackedRecords(now, cl.cluster.batches[g].partition, 1)
+	cl.cluster.addUnackedRecords(now, b.partition, int64(cl.cluster.records[id].count))
 }
 
 // applyProducerEffects carries out the effects returned by a producer's state machine.
@@ -137,7 +138,7 @@ func (cl *clients) applyProducerEffects(now sim.Time, i producerID, effects []pr
 		case producer.RecordAdmitted:
 			cl.linkRecordToBatch(now, i, e.Batch, recordID(e.RecordID), recordID(e.PreviousRecordID))
 		case producer.RecordDropped:
-			cl.cluster.countDroppedRecord(i, recordID(e.RecordID), e.Outcome)
+			cl.cluster.countDroppedRecords(i, recordID(e.RecordID), e.Outcome)
 			cl.notifyPublisher(now, recordID(e.RecordID), false)
 			cl.notifyForwardingConsumer(now, i, noBatch, e.Outcome)
 			if e.Outcome != producer.OutcomeCrashed {
@@ -227,7 +228,7 @@ func (cl *clients) globalBatchID(i producerID, local producer.BatchID) batchID {
 		p.batchIDs[local], cl.cluster.writes.partitions[g.partition].latestWriter = id, i
 	}
 	g := &cl.cluster.batches[id]
-	g.firstRecord, g.lastRecord, g.recordCount, g.bytes = recordID(b.FirstRecordID), b.LastRecordID, b.RecordCount, int32(b.Bytes)
+	g.firstRecord, g.recordCount, g.bytes = recordID(b.FirstRecordID), b.RecordCount, int32(b.Bytes)
 	g.baseSequence, g.producerEpoch, g.kafkaProducerID = b.BaseSequence, b.ProducerEpoch, b.ProducerID
 	return id
 }
@@ -280,7 +281,7 @@ func (cl *clients) onProduceReply(now sim.Time, id msgID) {
 		if r.Error == producer.ProduceNotLeader {
 			r.CurrentLeader, r.CurrentLeaderEpoch = q.leader, q.leaderEpoch
 		}
-		if b := &cl.cluster.batches[q.batch]; r.Error == producer.ProduceMessageTooLarge && b.recordCount > 1 && cl.topology.keepsRecordSizes {
+		if b := &cl.cluster.batches[q.batch]; r.Error == producer.ProduceMessageTooLarge && b.recordCount > 1 && cl.cluster.keepsRecordSizesOf(i) {
 			r.RecordsToSplit = cl.servers.recordsOf(b)
 		}
 		cl.batchResultBuffer = append(cl.batchResultBuffer, r)
@@ -335,7 +336,7 @@ func (cl *clients) onBatchDone(now sim.Time, i producerID, e *producer.Effect) {
 	cl.notifyBatchPublishers(now, g, e.Outcome)
 	switch e.Outcome { //nolint:exhaustive // other outcomes need no further handling
 	case producer.OutcomeSplit:
-		b.firstRecord, b.lastRecord, b.recordCount = -1, -1, 0 // Empty the original batch, because its records now belong to the smaller batches.
+		b.firstRecord, b.maxTimestamp, b.recordCount = -1, 0, 0 // Empty the original batch, because its records now belong to the smaller batches.
 	case producer.OutcomeCrashed:
 	default:
 		cl.endTxnIfFlushed(now, i)
@@ -533,8 +534,10 @@ func (cl *clients) drawInitialMetadataAge(name string, gainsPartitions bool, max
 
 // onBatchSplit registers one part of a split batch as a separate batch.
 func (cl *clients) onBatchSplit(now sim.Time, i producerID, local producer.BatchID) {
-	b := &cl.cluster.batches[cl.globalBatchID(i, local)]
-	cl.cluster.records[b.lastRecord].nextInBatch = -1
+	g := cl.globalBatchID(i, local)
+	b := &cl.cluster.batches[g]
+	last := &cl.cluster.records[cl.cluster.producers[i].stateMachine.Batch(local).LastRecordID]
+	last.nextInBatch, b.maxTimestamp = -1, last.last
 	cl.cluster.addUnackedRecords(now, b.partition, int64(b.recordCount))
 }
 

@@ -53,7 +53,7 @@ func (cl *clients) tryAddRecordToTxn(now sim.Time, i producerID, r producer.Reco
 func (cl *clients) partitionOfHeldRecord(i producerID, r producer.Record) kafka.PartitionID {
 	topic := &cl.topology.topics[cl.cluster.producers[i].topicIndex]
 	if r.Partition == producer.AnyPartition {
-		return topic.firstPartition + kafka.PartitionID(int(r.ID)%topic.initialPartitionCount)
+		return topic.firstPartition + kafka.PartitionID(cl.cluster.records[r.ID].number%int64(topic.initialPartitionCount))
 	}
 	return topic.firstPartition + kafka.PartitionID(r.Partition)
 }
@@ -224,7 +224,7 @@ func (cl *clients) discardTxnOnCrash(now sim.Time, i producerID) {
 	s := &cl.cluster.producers[i].txnProgress
 	cl.endWaitOfHeldRecords(now, i, s.heldRecords)
 	for _, r := range s.heldRecords {
-		cl.cluster.countDroppedRecord(i, recordID(r.ID), producer.OutcomeCrashed)
+		cl.cluster.countDroppedRecords(i, recordID(r.ID), producer.OutcomeCrashed)
 	}
 	*s = txnProgress{generation: s.generation + 1, producerEpoch: s.producerEpoch, heldRecords: s.heldRecords[:0]}
 }

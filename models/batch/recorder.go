@@ -3,6 +3,7 @@ package batch
 import (
 	"cmp"
 	"context"
+	"iter"
 	"slices"
 	"time"
 
@@ -28,11 +29,13 @@ type eventLogRecorder struct {
 	eventlog.Log
 	world                  *world // the simulation being recorded; the recorder never modifies it
 	remainingEventCapacity int
-	recordedLogPositions   []int64                // by replica, the log position up to which appends are recorded
-	lastHeartbeatAt        []sim.Time             // by broker, when the active controller last received a heartbeat
-	groupSnapshots         []groupSnapshot        // by group, the last recorded coordinator state
-	processingFailureIndex map[groupRecordKey]int // index into the event log's ProcessingFailures, by consumer group and record
-	runEvents              func(context.Context)  // dispatches the run's events in place of the runner; may be nil
+	recordedLogPositions   []int64                    // by replica, the log position up to which appends are recorded
+	lastHeartbeatAt        []sim.Time                 // by broker, when the active controller last received a heartbeat
+	groupSnapshots         []groupSnapshot            // by group, the last recorded coordinator state
+	processingFailureIndex map[groupRecordKey]int     // index into the event log's ProcessingFailures, by consumer group and record
+	latestProcessed        []eventlog.ProcessedRecord // the entries of the range that was processed last
+	groupMasks             []uint32                   // by record, the groups that processed it; set by finish
+	runEvents              func(context.Context)      // dispatches the run's events in place of the runner; may be nil
 }
 
 func newEventLogRecorder() *eventLogRecorder {
@@ -48,7 +51,7 @@ type groupSnapshot struct {
 // A groupRecordKey identifies a record as one consumer group sees it.
 type groupRecordKey struct {
 	groupIndex int
-	record     recordID
+	record     int32 // index into the event log's Records
 }
 
 // Record performs the simulation run with the given index (from 0) and also returns its event log.
@@ -126,10 +129,11 @@ func (r *eventLogRecorder) begin(w *world) {
 // at the end of the run. The records' outcomes were already set by determineRecordOutcomes.
 func (r *eventLogRecorder) finish() {
 	r.EndTime = timeSinceScenarioStart(r.world.engine.Now())
+	r.groupMasks = make([]uint32, len(r.Records))
 	for i := range r.world.cluster.batches {
 		b := &r.world.cluster.batches[i]
 		r.Batches = append(r.Batches, eventlog.Batch{
-			FirstRecordID: int32(b.firstRecord), RecordCount: b.recordCount, Bytes: b.bytes, Producer: int32(b.producer), Partition: int32(b.partition),
+			FirstRecordID: eventlog.NoIndex, RecordCount: b.recordCount, Bytes: b.bytes, Producer: int32(b.producer), Partition: int32(b.partition),
 			AppendCount: int32(b.appendCount), OccurrencesInFinalLog: int32(b.occurrencesInFinalLog), Acked: b.outcome == batchAcked, DeletedByRetention: b.deletedByRetention, Aborted: b.aborted,
 			TransactionTimedOut: b.txnTimedOut, TransactionEpoch: b.txnEpoch, ResendWay: b.resendWay,
 		})
@@ -138,8 +142,13 @@ func (r *eventLogRecorder) finish() {
 		}
 		index := int32(0)
 		for id := b.firstRecord; id >= 0; id = r.world.cluster.records[id].nextInBatch {
-			r.Records[id].Batch, r.Records[id].IndexInBatch = int32(i), index
-			index++
+			for _, number := range r.numbersOf(id) {
+				if index == 0 {
+					r.Batches[i].FirstRecordID = number
+				}
+				r.Records[number].Batch, r.Records[number].IndexInBatch, index = int32(i), index, index+1
+				r.groupMasks[number] = r.world.cluster.records[id].processedByGroupMask
+			}
 		}
 	}
 	for i := range r.world.cluster.metrics.partitions {
@@ -173,7 +182,7 @@ func (r *eventLogRecorder) markDuplicateProcessing() {
 		isRetry := r.world.topology.partitions[x.Partition].topicIndex >= len(r.world.topology.originalSpec.Topics)
 		x.IsDuplicate = done[x.Record]&bit != 0 && !isRetry
 		done[x.Record] |= bit
-		switch key := (groupRecordKey{int(r.Members[x.Member].Group), recordID(x.Record)}); {
+		switch key := (groupRecordKey{int(r.Members[x.Member].Group), x.Record}); {
 		case !x.IsDuplicate && x.Way != way.None:
 			displaced[key], x.Way = x.Way, way.None
 		case x.IsDuplicate && x.Way == way.None:
@@ -285,11 +294,11 @@ func (r *eventLogRecorder) addPolledRecords(now sim.Time, i memberID) {
 		p := &m.polledRecords[k]
 		partition := int32(r.world.cluster.batches[p.batch].partition)
 		if run.ToOffset == int64(p.offset) && run.Partition == partition && run.FromOffset < run.ToOffset {
-			run.ToOffset++
+			run.ToOffset += int64(p.count)
 			continue
 		}
 		r.addPoll(run)
-		run = eventlog.Poll{At: timeSinceScenarioStart(now), Member: int32(i), Partition: partition, FromOffset: int64(p.offset), ToOffset: int64(p.offset) + 1}
+		run = eventlog.Poll{At: timeSinceScenarioStart(now), Member: int32(i), Partition: partition, FromOffset: int64(p.offset), ToOffset: int64(p.offset) + int64(p.count)}
 	}
 	r.addPoll(run)
 }
@@ -300,25 +309,50 @@ func (r *eventLogRecorder) addPoll(run eventlog.Poll) {
 	}
 }
 
-// addProcessedRecord records that a consumer has processed a record.
-func (r *eventLogRecorder) addProcessedRecord(at sim.Time, i memberID, p *polledRecord) {
-	if !r.reserveEventCapacity() {
-		return
+// eventLogRecord returns the entry of the first record of a range.
+func (r *eventLogRecorder) eventLogRecord(id recordID) *eventlog.Record {
+	return &r.Records[r.world.cluster.records[id].number]
+}
+
+// numbersOf iterates over the records of a range. It yields their indexes in the range and in the event log.
+func (r *eventLogRecorder) numbersOf(id recordID) iter.Seq2[int32, int32] {
+	return func(yield func(int32, int32) bool) {
+		x := r.world.cluster.records[id]
+		for k := int32(0); k < x.count && yield(k, int32(x.number)+k); k++ {
+		}
 	}
-	r.ProcessedRecords = append(r.ProcessedRecords, eventlog.ProcessedRecord{
-		At: timeSinceScenarioStart(at), Member: int32(i), Record: int32(p.record), Partition: int32(r.world.cluster.batches[p.batch].partition), Offset: int64(p.offset),
-	})
+}
+
+// setOutcome records the final outcome of a range of records.
+func (r *eventLogRecorder) setOutcome(id recordID, outcome eventlog.RecordOutcome, how way.Way) {
+	for _, number := range r.numbersOf(id) {
+		r.Records[number].Outcome, r.Records[number].Way = outcome, how
+	}
+}
+
+// addProcessedRecords records that a consumer has processed a range of records.
+func (r *eventLogRecorder) addProcessedRecords(times evenTimes, m *memberState, p *polledRecord) {
+	first, member, partition := len(r.ProcessedRecords), int32(r.world.memberOf(m.node)), int32(r.world.cluster.batches[p.batch].partition)
+	for k, number := range r.numbersOf(p.record) {
+		if !r.reserveEventCapacity() {
+			break
+		}
+		r.ProcessedRecords = append(r.ProcessedRecords, eventlog.ProcessedRecord{
+			At: timeSinceScenarioStart(times.at(k)), Member: member, Record: number, Partition: partition, Offset: int64(p.offset) + int64(k),
+		})
+	}
+	r.latestProcessed = r.ProcessedRecords[first:]
 }
 
 // addProcessingFailure records one more failed attempt to process a record.
 func (r *eventLogRecorder) addProcessingFailure(now sim.Time, i memberID, p *polledRecord) {
-	key := groupRecordKey{r.world.cluster.consumers.members[i].groupIndex, p.record}
+	key := groupRecordKey{r.world.cluster.consumers.members[i].groupIndex, int32(r.world.cluster.records[p.record].number)}
 	at, known := r.processingFailureIndex[key]
 	if !known {
 		at = len(r.ProcessingFailures)
 		r.processingFailureIndex[key] = at
 		r.ProcessingFailures = append(r.ProcessingFailures, eventlog.ProcessingFailure{
-			FirstAttemptAt: timeSinceScenarioStart(now), Record: int32(p.record), Partition: int32(r.world.cluster.batches[p.batch].partition), Offset: int64(p.offset),
+			FirstAttemptAt: timeSinceScenarioStart(now), Record: key.record, Partition: int32(r.world.cluster.batches[p.batch].partition), Offset: int64(p.offset),
 		})
 	}
 	f := &r.ProcessingFailures[at]
@@ -360,22 +394,23 @@ func (r *eventLogRecorder) addPositionChange(i memberID, o *ownedPartition, offs
 	})
 }
 
-// addDroppedRecord logs a record that a producer dropped before adding it to a batch.
-func (r *eventLogRecorder) addDroppedRecord(i producerID, id recordID, reason producer.DeliveryOutcome, how way.Way) {
-	rec := &r.Records[id]
-	rec.Way = how
-	switch reason { //nolint:exhaustive // the cases match those of countDroppedRecord
+// addDroppedRecords logs a range of records that a producer dropped before adding it to a batch.
+func (r *eventLogRecorder) addDroppedRecords(i producerID, id recordID, reason producer.DeliveryOutcome, how way.Way) {
+	switch reason { //nolint:exhaustive // the cases match those of countDroppedRecords
 	case producer.OutcomeCrashed:
-		rec.Outcome = eventlog.LostToClientCrash
+		r.setOutcome(id, eventlog.LostToClientCrash, how)
 	case producer.OutcomeTooLarge:
-		rec.Outcome = eventlog.LostExpired
+		r.setOutcome(id, eventlog.LostExpired, how)
 	default:
-		rec.Outcome = eventlog.LostToFullBuffer
+		r.setOutcome(id, eventlog.LostToFullBuffer, how)
 	}
 	held, bytes := r.world.cluster.producers[i].stateMachine.BufferUsage()
-	r.DroppedRecords = append(r.DroppedRecords, eventlog.DroppedRecord{
-		At: timeSinceScenarioStart(r.world.engine.Now()), Producer: int32(i), Record: int32(id), Reason: eventLogOutcome(reason), BufferedRecords: int32(held), BufferedBytes: int64(bytes),
-	})
+	for _, number := range r.numbersOf(id) {
+		r.DroppedRecords = append(r.DroppedRecords, eventlog.DroppedRecord{
+			At: timeSinceScenarioStart(r.world.engine.Now()), Producer: int32(i), Record: number, Reason: eventLogOutcome(reason),
+			BufferedRecords: int32(held), BufferedBytes: int64(bytes),
+		})
+	}
 }
 
 func eventLogOutcome(o producer.DeliveryOutcome) eventlog.ProduceOutcome {

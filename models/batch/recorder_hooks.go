@@ -69,10 +69,10 @@ func (h recorderHooks) logRetentionDeletion(rep *replica, from kafka.Offset) {
 	}
 }
 
-// logRecordGenerated logs that an application has generated a record.
-func (h recorderHooks) logRecordGenerated(now sim.Time, i producerID) {
+// logRecordsGenerated logs that an application has generated records at the given times.
+func (h recorderHooks) logRecordsGenerated(times evenTimes, i producerID) {
 	if h.recorder != nil {
-		h.recorder.addGeneratedRecord(now, i)
+		h.recorder.addGeneratedRecords(times, i)
 	}
 }
 
@@ -112,17 +112,17 @@ func (h recorderHooks) logThrottling(now sim.Time, throttle time.Duration) {
 	}
 }
 
-// logDroppedRecord logs that a producer dropped a record before adding it to a batch.
-func (h recorderHooks) logDroppedRecord(i producerID, id recordID, reason producer.DeliveryOutcome, how way.Way) {
+// logDroppedRecords logs that a producer dropped records before adding them to a batch.
+func (h recorderHooks) logDroppedRecords(i producerID, id recordID, reason producer.DeliveryOutcome, how way.Way) {
 	if h.recorder != nil {
-		h.recorder.addDroppedRecord(i, id, reason, how)
+		h.recorder.addDroppedRecords(i, id, reason, how)
 	}
 }
 
-// logRecordOutcome logs the final outcome of a record.
+// logRecordOutcome logs the final outcome of a range of records.
 func (h recorderHooks) logRecordOutcome(id recordID, outcome eventlog.RecordOutcome, how way.Way) {
 	if h.recorder != nil {
-		h.recorder.Records[id].Outcome, h.recorder.Records[id].Way = outcome, how
+		h.recorder.setOutcome(id, outcome, how)
 	}
 }
 
@@ -154,20 +154,20 @@ func (h recorderHooks) logProcessingFailure(now sim.Time, i memberID, r *polledR
 	}
 }
 
-// logRecordProcessed logs that a consumer has processed a record.
-func (h recorderHooks) logRecordProcessed(at sim.Time, i memberID, p *polledRecord) {
+// logRecordsProcessed logs that a consumer has processed a range of records at the given times.
+func (h recorderHooks) logRecordsProcessed(times evenTimes, m *memberState, p *polledRecord) {
 	if h.recorder != nil {
-		h.recorder.addProcessedRecord(at, i, p)
+		h.recorder.addProcessedRecords(times, m, p)
 	}
 }
 
-// logDuplicateWay logs how the record that logRecordProcessed has just logged came to be processed again.
-func (h recorderHooks) logDuplicateWay(id recordID, how way.Way) {
+// logDuplicateWay logs how the records that logRecordsProcessed has just logged came to be processed again.
+func (h recorderHooks) logDuplicateWay(how way.Way) {
 	if h.recorder == nil {
 		return
 	}
-	if all := h.recorder.ProcessedRecords; len(all) > 0 && all[len(all)-1].Record == int32(id) {
-		all[len(all)-1].Way = how
+	for i := range h.recorder.latestProcessed {
+		h.recorder.latestProcessed[i].Way = how
 	}
 }
 

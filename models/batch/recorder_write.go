@@ -26,8 +26,10 @@ func (r *eventLogRecorder) addFollowerAppend(now sim.Time, rep *replica, from ka
 }
 
 //go:noinline
-func (r *eventLogRecorder) addGeneratedRecord(now sim.Time, i producerID) {
-	r.Records = append(r.Records, eventlog.Record{At: timeSinceScenarioStart(now), Producer: int32(i), Batch: eventlog.NoIndex})
+func (r *eventLogRecorder) addGeneratedRecords(times evenTimes, i producerID) {
+	for k := range times.count {
+		r.Records = append(r.Records, eventlog.Record{At: timeSinceScenarioStart(times.at(k)), Producer: int32(i), Batch: eventlog.NoIndex})
+	}
 }
 
 //go:noinline

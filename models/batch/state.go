@@ -23,7 +23,6 @@ type (
 	producerID  int32 // identifies a producer instance
 	replicaID   int32
 	fetcherID   int32
-	recordID    int32
 	connID      int32 // identifies a connection between a client and a broker
 	groupCallID int32 // identifies the payload of a group coordinator request and its response
 )
@@ -41,13 +40,6 @@ type batchID int32
 
 // noBatch is the batchID that refers to no batch.
 const noBatch batchID = -1
-
-// A record is one application record.
-type record struct {
-	createdAt            sim.Time // time at which the application intended to send the record
-	nextInBatch          recordID // next record in the same batch, or -1
-	processedByGroupMask uint32   // bit mask of the consumer groups that processed the record; see groupInfo.processedByBitIndex
-}
 
 // A batchOutcome is the result of a batch as seen by its producer.
 type batchOutcome uint8
@@ -69,7 +61,6 @@ const prologueDuration = 10 * time.Second
 // A batchState holds the records, the append history and the outcome of one record batch.
 type batchState struct {
 	firstRecord           recordID
-	lastRecord            int32
 	recordCount           int32
 	bytes                 int32
 	producer              producerID // producer instance that sent the batch; -1 if a group coordinator wrote it
@@ -84,6 +75,7 @@ type batchState struct {
 	txnTimedOut           bool                  // the transaction was aborted while the producer was still running
 	lastError             producer.ProduceError // error in the response to the latest attempt, if there was one
 	txnEpoch              int32                 // producer epoch of the transaction in which the batch was sent
+	maxTimestamp          sim.Time              // creation time of the last record; 0 if a group coordinator wrote the batch
 	firstAppendAt         sim.Time              // time of the first append by a leader
 	lastAppendAt          sim.Time              // time of the latest append by a leader
 	newestLeaderAppendAt  sim.Time              // time of the first append by a leader with newestLeaderEpoch

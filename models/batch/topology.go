@@ -36,7 +36,7 @@ type topology struct {
 	nodeCount                int
 	subscriptionCount        int // number of (group, topic) pairs
 	brokerRacks              []string
-	keepsRecordSizes         bool                                    // whether each record's size is stored, which is needed to split batches or forward records
+	keepsRecordSizes         bool                                    // whether each tracked record's size is stored, which is needed to split batches or forward records
 	ticksPerInvariantCheck   int64                                   // sampling ticks between two full invariant checks
 	hasDiskLimits            bool                                    // at least one broker has a disk of limited size
 	reassignments            []scenario.Reassignment[kafka.BrokerID] // reassignments planned for the current run
@@ -46,6 +46,7 @@ type topology struct {
 type topicInfo struct {
 	name                  string
 	internal              bool
+	tracksRecords         bool // see mustTrackRecords
 	firstPartition        kafka.PartitionID
 	partitionCount        int // final number of partitions, including those that an add_partitions fault creates
 	initialPartitionCount int // number of partitions at the start of the run
@@ -99,7 +100,7 @@ type groupInfo struct {
 	maxMembers                 int                   // largest size that the group can reach
 	gainsPartitions            bool                  // a subscribed topic gains partitions during the run
 	protocolMigrationAt        time.Duration         // when the group switches rebalance protocol (Spec.ProtocolMigrationTime)
-	processedByBitIndex        uint                  // the group's bit in record.processedByGroupMask; groups that share a topic have different bits
+	processedByBitIndex        uint                  // the group's bit in recordRange.processedByGroupMask; groups that share a topic have different bits
 	partitions                 []subscribedPartition // all partitions that the group consumes, indexed by groupPartitionID
 	nonRetryPartitionCount     int                   // number of partitions of scenario topics; retry topic partitions follow them
 	offsetsPartitionIndex      int                   // position of the group's __consumer_offsets partition in topicInfo.usedInternalPartitions
@@ -116,7 +117,7 @@ type subscribedPartition struct {
 }
 
 // maxGroupsPerTopic is the largest number of consumer groups that can subscribe to one topic. Each
-// group needs one bit of record.processedByGroupMask.
+// group needs one bit of recordRange.processedByGroupMask.
 const maxGroupsPerTopic = 32
 
 // newTopology numbers the nodes, topics, partitions and clients of spec.
@@ -146,7 +147,10 @@ func newTopology(spec *scenario.Spec) (*topology, error) {
 		}
 	}
 	p.hasDiskLimits = spec.HasDiskCapacityLimit()
-	p.keepsRecordSizes = p.maySplitBatches() || len(p.spec.Producers) > p.scenarioProducerCount
+	p.keepsRecordSizes = len(p.spec.Producers) > p.scenarioProducerCount
+	for t := range p.topics {
+		p.keepsRecordSizes, p.topics[t].tracksRecords = p.keepsRecordSizes || p.maySplitBatches(t), p.mustTrackRecords(t)
+	}
 	if err := p.addClients(); err != nil {
 		return nil, err
 	}
@@ -222,7 +226,7 @@ func (p *topology) addClients() error {
 }
 
 // subscribeGroupToTopics builds a group's list of partitions and assigns the group a bit in
-// record.processedByGroupMask.
+// recordRange.processedByGroupMask.
 func (p *topology) subscribeGroupToTopics(g *scenario.Group, gp *groupInfo) (err error) {
 	if gp.processedByBitIndex, err = freeGroupBit(g, func(topic int) uint32 { return p.topics[topic].subscriberGroupMask }); err != nil {
 		return err

@@ -23,7 +23,7 @@ func CheckGroupLimit(spec *scenario.Spec) error {
 	return nil
 }
 
-// freeGroupBit returns the lowest bit of record.processedByGroupMask that no other group uses in
+// freeGroupBit returns the lowest bit of recordRange.processedByGroupMask that no other group uses in
 // any of the topics of g.
 func freeGroupBit(g *scenario.Group, usedBitsOf func(topic int) uint32) (uint, error) {
 	var used uint32

@@ -106,7 +106,7 @@ func (c *cluster) setRecordFaults(o *wait.Observation, group int, r *polledRecor
 		return
 	}
 	b := &c.batches[r.batch]
-	c.setWriteFaults(o, c.recordSpans(r.batch, r.record, b.committedAt()), b.producer, b.partition)
+	c.setWriteFaults(o, c.recordSpans(r.batch, r.createdAt, b.committedAt()), b.producer, b.partition)
 	status := c.consumers.groups[group].waits.partitions[r.groupPartitionIndex].status
 	if status.blocker != "" {
 		return
@@ -157,17 +157,17 @@ func (t *arrivalTable) fill() {
 		if b.appendCount == 0 || b.producer < 0 || b.firstRecord < 0 {
 			continue
 		}
-		binOf := func(r recordID) int {
-			return int(t.position(timeSinceScenarioStart(max(b.times.createdAt, c.records[r].createdAt))))
-		}
-		first, counts := binOf(b.firstRecord), &t.cumulative[b.partition]
-		if first < arrivalBins && first == binOf(recordID(b.lastRecord)) {
+		binOf := func(at sim.Time) int { return int(t.position(timeSinceScenarioStart(max(b.times.createdAt, at)))) }
+		first, counts := binOf(c.records[b.firstRecord].first), &t.cumulative[b.partition]
+		if first < arrivalBins && first == binOf(b.maxTimestamp) {
 			counts[first+1] += b.recordCount
 			continue
 		}
-		for r, left := b.firstRecord, b.recordCount; r >= 0 && left > 0; r, left = c.records[r].nextInBatch, left-1 {
-			if bin := binOf(r); bin < arrivalBins {
-				counts[bin+1]++
+		for r := b.firstRecord; r >= 0; r = c.records[r].nextInBatch {
+			for bin, n := range c.records[r].countByBin(binOf) {
+				if bin < arrivalBins {
+					counts[bin+1] += n
+				}
 			}
 		}
 	}

@@ -30,9 +30,12 @@ func newDistributionMeter() *waitMeter {
 type waitMeters []*waitMeter
 
 // sample counts a wait, and reports whether a meter has selected it. The caller then passes its parts to observe.
-func (meters waitMeters) sample(from, to sim.Time) (isSelected bool) {
+func (meters waitMeters) sample(from, to sim.Time) bool { return meters.sampleMany(from, to, 1) }
+
+// sampleMany is sample for a wait that represents count similar ones.
+func (meters waitMeters) sampleMany(from, to sim.Time, count int32) (isSelected bool) {
 	for _, m := range meters {
-		weight, ok := m.Sample(timeSinceScenarioStart(to), to.Sub(from))
+		weight, ok := m.SampleMany(timeSinceScenarioStart(to), to.Sub(from), int64(count))
 		if m.weight, isSelected = weight, isSelected || ok; !ok {
 			m.weight = -1
 		}

@@ -178,8 +178,8 @@ func (c *cluster) firstGroupIn(mask uint32, p kafka.PartitionID) (group int, ind
 	panic("batch: the mask contains no subscriber of the partition")
 }
 
-// skipOf returns how the first of the groups in a bit mask came to skip a record.
-func (w *world) skipOf(r recordID, p kafka.PartitionID, offset kafka.Offset, missing uint32) way.Count {
+// skipOf returns how the first of the groups in a bit mask came to skip a record, and the name of that group.
+func (w *world) skipOf(r recordID, p kafka.PartitionID, offset kafka.Offset, missing uint32) (mishap, string) {
 	group, index := w.cluster.firstGroupIn(missing, p)
 	g, spec := &w.cluster.consumers.groups[group], &w.topology.spec.Groups[group]
 	h := &g.positionHistories[index]
@@ -196,7 +196,7 @@ func (w *world) skipOf(r recordID, p kafka.PartitionID, offset kafka.Offset, mis
 	case h.switched.way != way.None: // In this case and the next, no owner has resumed at the committed offset yet.
 		skip = h.switched
 	default:
-		skip = mishap{way.OfEarlyCommit(spec), max(h.handover.at, w.cluster.records[r].createdAt)}
+		skip = mishap{way.OfEarlyCommit(spec), max(h.handover.at, w.cluster.records[r].first)}
 	}
-	return skip.countOf(1, spec.Name)
+	return skip, spec.Name
 }

@@ -101,7 +101,7 @@ func (b *batchState) resend() mishap { return mishap{b.resendWay, b.lastAppendAt
 func (s *servers) retentionWay(rep *replica, n int) way.Way {
 	c := &s.topicConfig[s.topology.partitions[rep.partition].topicIndex]
 	if n == 0 || c.RetentionBytes == scenario.Unbounded ||
-		s.engine.Now().Sub(s.maxTimestamp(&s.cluster.batches[rep.log.entries[n-1].batch])) > c.RetentionTime {
+		s.engine.Now().Sub(s.cluster.batches[rep.log.entries[n-1].batch].maxTimestamp) > c.RetentionTime {
 		return way.RetentionTime
 	}
 	return way.RetentionSize
@@ -203,15 +203,15 @@ func (c *cluster) removalOf(id batchID) mishap {
 	case b.appendCount > 0:
 		m := c.metrics.partitions[b.partition].history.removalOf(id, b)
 		if m.way == way.ZombieLeader { // Records are lost from the start of the pause or isolation, long before the election.
-			m.at = min(m.at, c.records[b.lastRecord].createdAt)
+			m.at = min(m.at, b.maxTimestamp)
 		}
 		return m
 	case b.lossWay != way.None:
 		return b.notedLoss()
 	case c.producers[b.producer].config.Acks == acksNone:
-		return mishap{way.NeverAppended, c.records[b.lastRecord].createdAt}
+		return mishap{way.NeverAppended, b.maxTimestamp}
 	}
-	return mishap{way.FalseDuplicate, c.records[b.lastRecord].createdAt}
+	return mishap{way.FalseDuplicate, b.maxTimestamp}
 }
 
 // removalOf returns the first election of a leader that lacked an appended batch, or the event in which that

@@ -141,15 +141,16 @@ type cluster struct {
 	metadataCache            [][]producer.PartitionMetadata // per broker and topic: cached metadata response; nil if outdated
 	minISRByBrokerAndTopic   []int                          // per broker and topic: min.insync.replicas as seen by the broker
 
-	records          []record
-	recordSizes      []unit.Bytes // size of each record; filled only if topology.keepsRecordSizes is set
-	batches          []batchState
-	forwardingLedger forwardedRecordTracker
-	windows          *windowTracker
-	compaction       *compactionState // nil unless a topic is compacted
-	producers        []producerState
-	transactions     transactionTable
-	consumers        consumers
+	records              []recordRange
+	generatedRecordCount int64
+	recordSizes          []unit.Bytes // size of each record; filled for tracked records if topology.keepsRecordSizes is set
+	batches              []batchState
+	forwardingLedger     forwardedRecordTracker
+	windows              *windowTracker
+	compaction           *compactionState // nil unless a topic is compacted
+	producers            []producerState
+	transactions         transactionTable
+	consumers            consumers
 
 	servicePublishedRecords []publishedRecord // records published by services, indexed by record ID, up to the last such record
 

@@ -70,15 +70,17 @@ func newTimeSeries(grid *timeSeriesGrid, w *world) timeSeries {
 	return s
 }
 
-// countDeliveredRecord counts a record that was processed at time at. Records are counted only when their
-// poll ends, so the time may fall into a data point that has already been sampled.
-func (s *timeSeries) countDeliveredRecord(at sim.Time) {
-	if at > s.lastSampleAt {
-		s.deliveredSinceLastPoint++
+// countDeliveredRecords counts records that were processed at the given times. Records are counted only when their
+// poll ends, so a time may fall into a data point that has already been sampled.
+func (s *timeSeries) countDeliveredRecords(times evenTimes) {
+	sampled := times.countBefore(s.lastSampleAt + 1)
+	if s.deliveredSinceLastPoint += int64(times.count - sampled); sampled == 0 {
 		return
 	}
-	point := max(0, (at.Sub(sim.Time(prologueDuration))+s.grid.step-1)/s.grid.step)
-	s.series[s.layout.DeliveredSeriesIndex()].Values[point] += 1 / s.grid.step.Seconds()
+	pointOf := func(at sim.Time) int { return int(max(0, (timeSinceScenarioStart(at)+s.grid.step-1)/s.grid.step)) }
+	for point, n := range times.head(sampled).countByBin(pointOf) {
+		s.series[s.layout.DeliveredSeriesIndex()].Values[point] += float64(n) / s.grid.step.Seconds()
+	}
 }
 
 // sampleCommittedLag adds the lag of a consumer group's committed offsets to the current data point

@@ -15,10 +15,14 @@ const minMeteredLatency = 100 * time.Millisecond
 // observeSlowWrite records the wait of the oldest record of a batch that has just been acknowledged, if it is a peak.
 func (c *cluster) observeSlowWrite(now sim.Time, producer int, b *batchState) {
 	r := b.firstRecord
-	for r >= 0 && c.records[r].createdAt < c.metrics.warmupEnd {
+	for r >= 0 && c.records[r].last < c.metrics.warmupEnd {
 		r = c.records[r].nextInBatch
 	}
-	if r < 0 || now.Sub(c.records[r].createdAt) < minMeteredLatency {
+	if r < 0 {
+		return
+	}
+	createdAt := c.records[r].at(c.records[r].countBefore(c.metrics.warmupEnd))
+	if now.Sub(createdAt) < minMeteredLatency {
 		return
 	}
 	if c.writes.peakLatencies == nil {
@@ -28,8 +32,8 @@ func (c *cluster) observeSlowWrite(now sim.Time, producer int, b *batchState) {
 	if meters[0] == nil {
 		meters[0] = &waitMeter{}
 	}
-	if at := c.records[r].createdAt; meters.sample(at, now) {
-		c.observeLatency(meters, b, at)
+	if meters.sample(createdAt, now) {
+		c.observeLatency(meters, b, createdAt)
 	}
 }
 

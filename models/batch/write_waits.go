@@ -313,8 +313,8 @@ func (c *cluster) emptySpans() *spanList {
 
 // recordSpans explains the time from the creation of a record in the given batch until a time at which it had
 // not passed the high watermark yet. The result is valid until another wait is explained.
-func (c *cluster) recordSpans(id batchID, r recordID, until sim.Time) spanList {
-	b, out, from := &c.batches[id], c.emptySpans(), c.records[r].createdAt
+func (c *cluster) recordSpans(id batchID, from, until sim.Time) spanList {
+	b, out := &c.batches[id], c.emptySpans()
 	w, delays := appendedPath(b), &c.writes.commitDelays
 	c.appendWriteSpans(out, &w, from, min(until, b.lastAppendAt))
 	from, *delays = max(from, b.lastAppendAt), (*delays)[:0]
@@ -331,8 +331,8 @@ func (c *cluster) recordSpans(id batchID, r recordID, until sim.Time) spanList {
 
 // addWriteWaits adds to parts the time from the creation of a record in the given batch until a time at which it
 // had not passed the high watermark yet. It works at any time after the batch was appended.
-func (c *cluster) addWriteWaits(parts *wait.Parts, id batchID, r recordID, until sim.Time, side wait.Side) {
-	c.recordSpans(id, r, until).addTo(parts, side)
+func (c *cluster) addWriteWaits(parts *wait.Parts, id batchID, from, until sim.Time, side wait.Side) {
+	c.recordSpans(id, from, until).addTo(parts, side)
 }
 
 // addBlockedWaits adds what kept a group's producer instance i from accepting records, or from completing its

@@ -159,10 +159,10 @@ func TestWriteWaitsOfAnOldRecordIncludeItsCommit(t *testing.T) {
 	r.run(0)
 	cluster := &r.runner.world.cluster
 	id := slices.IndexFunc(cluster.batches, func(b batchState) bool { return b.times.createdAt > simTime(4*time.Second) })
-	record, until := cluster.batches[id].firstRecord, simTime(7*time.Second)
+	createdAt, until := cluster.records[cluster.batches[id].firstRecord].first, simTime(7*time.Second)
 	var parts wait.Parts
-	cluster.addWriteWaits(&parts, batchID(id), record, until, wait.Producer)
-	age := until.Sub(cluster.records[record].createdAt).Seconds()
+	cluster.addWriteWaits(&parts, batchID(id), createdAt, until, wait.Producer)
+	age := until.Sub(createdAt).Seconds()
 	assertBetween(t, "the total", parts.Total(), age-1e-6, age+1e-6)
 	assertBetween(t, "linger", parts.Of(wait.Linger), 0.0999, 0.1001)
 	assertBetween(t, "replication", parts.Of(wait.Replication), age-0.11, age-0.1)

@@ -26,6 +26,11 @@ func countIndex(key uint64) int {
 // every wait. If ok is true, the caller passes the wait to Observe with the returned weight. Sample selects
 // each new peak, the first wait of each bucket, and about √n of n similar waits.
 func (r *Recorder) Sample(at, length time.Duration) (weight float64, ok bool) {
+	return r.SampleMany(at, length, 1)
+}
+
+// SampleMany is Sample for a wait that represents count similar ones.
+func (r *Recorder) SampleMany(at, length time.Duration, count int64) (weight float64, ok bool) {
 	seconds := float64(length) * (1 / float64(time.Second))
 	if r.KeepsDistribution {
 		i := countIndex(BucketOf(seconds))
@@ -33,7 +38,7 @@ func (r *Recorder) Sample(at, length time.Duration) (weight float64, ok bool) {
 			r.counts = append(r.counts, make([]bucketCount, i+1-len(r.counts))...)
 		}
 		c := &r.counts[i]
-		if c.all, c.skipped = c.all+1, c.skipped+1; c.all == 1 || c.skipped*c.skipped >= 4*c.all {
+		if c.all, c.skipped = c.all+count, c.skipped+count; c.all == count || c.skipped*c.skipped >= 4*c.all {
 			weight, c.skipped = float64(c.skipped), 0
 			return weight, true
 		}

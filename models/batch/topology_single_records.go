@@ -1,0 +1,47 @@
+package batch
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// needsSingleRecords reports whether every range that producer instance i generates must have one record. A
+// transactional producer holds back single records during a commit.
+func (p *topology) needsSingleRecords(i producerID) bool {
+	spec := &p.spec.Producers[p.producers[i].specIndex]
+	return p.topics[spec.Topic].tracksRecords || spec.Config.Transactional
+}
+
+// mustTrackRecords reports whether the records of a topic have state of their own, in tables that are indexed by
+// recordID: a key, a session, a size, a failure, a service call, or the record of which they are a copy.
+func (p *topology) mustTrackRecords(topic int) bool {
+	spec := p.spec
+	if topic >= len(p.originalSpec.Topics) || spec.IsCleaned(topic) || p.maySplitBatches(topic) || spec.HasWindows() {
+		return true
+	}
+	for i := range spec.Producers {
+		if x := &spec.Producers[i]; x.Sessions != nil || x.Topic == topic && i >= p.scenarioProducerCount {
+			return true
+		}
+	}
+	publishes := func(s scenario.Service) bool {
+		return s.Publishes != nil && spec.Producers[*s.Publishes].Topic == topic
+	}
+	return slices.ContainsFunc(spec.Services, publishes) || slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool {
+		return slices.Contains(g.Topics, topic) && (g.Writer != nil || g.Processing.Failing != nil || len(g.Processing.Calls) > 0)
+	})
+}
+
+// maxRandomTimeInRange is the longest mean of a random processing time that is drawn for a whole range. The
+// records of a range finish at even intervals. For a range of n records, that shifts a latency by up to about √n/2
+// processing times, which is then small beside the time that a batch takes to collect n records.
+const maxRandomTimeInRange = time.Millisecond
+
+// processesSingleRecords reports whether a group's polls split ranges into single records, because the records take
+// different threads, or their processing times cannot be drawn as one sum.
+func processesSingleRecords(p *scenario.Processing) bool {
+	return p.Threads > 1 || p.Distribution == scenario.LognormalDistribution ||
+		p.Distribution == scenario.ExponentialDistribution && p.Time > maxRandomTimeInRange
+}
