@@ -25,17 +25,21 @@ type Event struct {
 // event fire, and discard it using a generation number in Arg. An Engine must not be copied and is
 // not safe for concurrent use.
 type Engine struct {
-	queue       eventQueue
-	now         Time
-	firedCount  uint64
-	fingerprint uint64
+	now          Time
+	firedCount   uint64
+	fingerprint  uint64
+	nextSequence uint64 // sequence number of the next scheduled event
+	// The heap holds the events that the wheel rejects, which are mostly timers. The firing order does
+	// not depend on where an event is stored.
+	heap  eventHeap
+	wheel timingWheel
 }
 
 // Now returns the time of the most recently fired event.
 func (e *Engine) Now() Time { return e.now }
 
 // Len returns the number of pending events.
-func (e *Engine) Len() int { return e.queue.len() }
+func (e *Engine) Len() int { return e.wheel.count + e.heap.len() }
 
 // FiredCount returns the number of events that have fired.
 func (e *Engine) FiredCount() uint64 { return e.firedCount }
@@ -50,7 +54,14 @@ func (e *Engine) Schedule(at Time, kind Kind, entity Entity, arg int64) {
 	if at < e.now || at == Never {
 		e.panicInvalidTime(at, kind, entity)
 	}
-	e.queue.push(e.now, at, eventPayload{arg: arg, entity: entity, kind: kind})
+	if e.nextSequence >= maxEventSequenceNumber {
+		panic("sim: more than 2^40 events scheduled in one run")
+	}
+	key, payload := eventKey{uint64(at), e.nextSequence << payloadIndexBits}, eventPayload{arg, entity, kind}
+	e.nextSequence++
+	if !e.wheel.tryPush(e.now, key, payload) {
+		e.heap.push(key, payload)
+	}
 }
 
 func (e *Engine) panicInvalidTime(at Time, kind Kind, entity Entity) {
@@ -64,9 +75,19 @@ func (e *Engine) panicInvalidTime(at Time, kind Kind, entity Entity) {
 // Next removes the earliest event, advances the clock to its time, and returns it. If no event is
 // pending, it returns false and changes nothing.
 func (e *Engine) Next() (Event, bool) {
-	event, ok := e.queue.pop()
-	if !ok {
+	var event Event
+	var soonest *wheelEvent
+	if e.wheel.count > 0 {
+		soonest = e.wheel.first(e.now)
+	}
+	switch {
+	case e.heap.ensureRoot() && (soonest == nil || firesBefore(e.heap.keys[heapRootIndex], soonest.eventKey) != 0):
+		event = e.heap.pop()
+	case soonest == nil:
 		return Event{}, false
+	default:
+		event = soonest.toEvent()
+		e.wheel.removeFirst(soonest)
 	}
 	e.now = event.At
 	e.firedCount++
@@ -76,21 +97,26 @@ func (e *Engine) Next() (Event, bool) {
 
 // NextEventTime returns the time of the earliest pending event, or Never and false if there is none.
 func (e *Engine) NextEventTime() (Time, bool) {
-	at := e.queue.peek()
+	at := Never
+	if e.wheel.count > 0 {
+		at = Time(e.wheel.first(e.now).at)
+	}
+	if e.heap.ensureRoot() {
+		at = min(at, Time(e.heap.keys[heapRootIndex].at))
+	}
 	return at, at != Never
 }
 
 // PendingEvents yields the events that have not fired yet, in no particular order.
 func (e *Engine) PendingEvents(yield func(Event) bool) {
-	q := &e.queue
-	for _, x := range q.imminentEvents[:q.imminentEventCount] {
-		if !yield(x.toEvent(x.eventKey)) {
+	for event := range e.wheel.all {
+		if !yield(event) {
 			return
 		}
 	}
-	if q.heap.ensureRoot() {
-		for _, k := range q.heap.keys[heapRootIndex:] {
-			if !yield(q.heap.payloads[k.payloadIndex()].toEvent(k)) {
+	if e.heap.ensureRoot() {
+		for _, k := range e.heap.keys[heapRootIndex:] {
+			if !yield(e.heap.payloads[k.payloadIndex()].toEvent(k)) {
 				return
 			}
 		}
@@ -99,8 +125,9 @@ func (e *Engine) PendingEvents(yield func(Event) bool) {
 
 // Reset returns the engine to time 0 with no events, and keeps its allocated memory.
 func (e *Engine) Reset() {
-	e.queue.heap.reset()
-	*e = Engine{queue: eventQueue{heap: e.queue.heap}}
+	e.now, e.firedCount, e.fingerprint, e.nextSequence = 0, 0, 0, 0
+	e.heap.reset()
+	e.wheel.reset()
 }
 
 // mixEventIntoFingerprint mixes an event into the fingerprint h. Each step (addition, xor, multiplication by

@@ -50,8 +50,8 @@ func TestEngineMatchesReferenceEngine(t *testing.T) {
 		var ref referenceEngine
 		spread := 1 + r.IntN(1000) // number of distinct event delays; the fewer there are, the more events share a time
 		// tick is the time unit of the event delays. It varies by seed, so that events go mainly to
-		// the queue's sorted list, to both the list and the heap, or mainly to the heap.
-		tick := time.Duration([]Time{1, imminentEventHorizon / 500, imminentEventHorizon / 4}[seed%3])
+		// one slot of the wheel, to many slots, to both the wheel and the heap, or mainly to the heap.
+		tick := time.Duration([]Time{1, groupDuration / 500, groupDuration / 8, groupDuration * 16}[seed%4])
 		for step := range 4000 {
 			pushProbability := 0.5 + 0.25*float64(1-2*(step/500%2))
 			switch p := r.Float64(); {
@@ -77,6 +77,20 @@ func TestEngineMatchesReferenceEngine(t *testing.T) {
 			if ok != (len(ref.pending) > 0) || ok && due != ref.pending[0].At || !ok && due != Never {
 				t.Fatalf("seed %d, step %d: NextEventTime = %v, %v", seed, step, due, ok)
 			}
+		}
+	}
+}
+
+// Events in descending order all go to the front of their slots, until the wheel has no index left.
+func TestMoreEventsThanTheWheelHoldsFireInOrder(t *testing.T) {
+	var e Engine
+	const n = 1 << 17
+	for i := range n {
+		e.Schedule(Time(n-i), 1, 0, 0)
+	}
+	for i := range n {
+		if got, _ := e.Next(); got.At != Time(i+1) {
+			t.Fatalf("event number %d fired at %d ns", i+1, got.At)
 		}
 	}
 }

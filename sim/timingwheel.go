@@ -1,0 +1,126 @@
+package sim
+
+import (
+	"math"
+	"math/bits"
+)
+
+// A timingWheel holds the events that are due soon, which are most events. It divides time into
+// slots, keeps a sorted list for each, and finds the first occupied slot in two levels of bit sets.
+// Adding and removing an event therefore take constant time (Varghese and Lauck, "Hashed and
+// hierarchical timing wheels", 1987).
+type timingWheel struct {
+	occupiedGroups uint64 // bit g is set if occupiedSlots[g] is not 0
+	events         []wheelEvent
+	count          int
+	firstFree      wheelIndex
+	occupiedSlots  [wheelGroupCount]uint64
+	firstInSlot    [wheelGroupCount * slotsPerGroup]wheelIndex // valid only for occupied slots
+}
+
+// A slot lasts 16 µs, which is about the time between two events of a cluster that serves 15,000
+// requests/s. A group of slots lasts 1 ms, and the wheel reaches 66 ms into the future.
+const (
+	slotDurationBits = 14
+	slotsPerGroup    = 64
+	wheelGroupCount  = 64
+	groupDuration    = slotsPerGroup << slotDurationBits
+	// maxEventsAheadInSlot limits the search for an event's position in a crowded slot.
+	maxEventsAheadInSlot = 8
+)
+
+// A wheelIndex is an index into timingWheel.events. Entry 0 is unused, so that 0 can end a list.
+type wheelIndex uint16
+
+// A wheelEvent repeats the fields of eventPayload, so that next fits into their padding.
+type wheelEvent struct {
+	eventKey
+	arg    int64
+	entity Entity
+	kind   Kind
+	next   wheelIndex // in the same slot, or in the free list
+}
+
+func (x *wheelEvent) toEvent() Event {
+	return Event{At: Time(x.at), Kind: x.kind, Entity: x.entity, Arg: x.arg}
+}
+
+func slotOf(at uint64) uint64 { return at >> slotDurationBits % (wheelGroupCount * slotsPerGroup) }
+
+// tryPush adds an event behind all others that are not later. It returns false if the event is too far
+// in the future or the wheel has no room for it.
+func (w *timingWheel) tryPush(now Time, key eventKey, p eventPayload) bool {
+	if key.at/groupDuration-uint64(now)/groupDuration >= wheelGroupCount || w.firstFree == 0 && !w.grow() {
+		return false
+	}
+	slot, next := slotOf(key.at), wheelIndex(0)
+	link, group, bit := &w.firstInSlot[slot], slot/slotsPerGroup, uint64(1)<<(slot%slotsPerGroup)
+	if w.occupiedSlots[group]&bit != 0 {
+		for ahead := 0; *link != 0 && w.events[*link].at <= key.at; ahead++ {
+			if ahead == maxEventsAheadInSlot {
+				return false
+			}
+			link = &w.events[*link].next
+		}
+		next = *link
+	}
+	x := &w.events[w.firstFree]
+	*link, w.firstFree = w.firstFree, x.next
+	x.eventKey, x.arg, x.entity, x.kind, x.next = key, p.arg, p.entity, p.kind, next
+	w.occupiedSlots[group] |= bit
+	w.occupiedGroups |= 1 << group
+	w.count++
+	return true
+}
+
+// grow adds an entry to the empty free list, and reports whether an index was left for it.
+func (w *timingWheel) grow() bool {
+	index := max(1, len(w.events))
+	if index > math.MaxUint16 {
+		return false
+	}
+	w.events = append(w.events, make([]wheelEvent, index+1-len(w.events))...)
+	w.firstFree = wheelIndex(index)
+	return true
+}
+
+// first returns the earliest event. The wheel must not be empty.
+func (w *timingWheel) first(now Time) *wheelEvent {
+	current := int(uint64(now) / groupDuration % wheelGroupCount)
+	group := uint(current+bits.TrailingZeros64(bits.RotateLeft64(w.occupiedGroups, -current))) % wheelGroupCount
+	return &w.events[w.firstInSlot[group*slotsPerGroup+uint(bits.TrailingZeros64(w.occupiedSlots[group]))%slotsPerGroup]]
+}
+
+// removeFirst removes the event that first has returned.
+func (w *timingWheel) removeFirst(x *wheelEvent) {
+	slot := slotOf(x.at)
+	slots, groups := w.occupiedSlots[slot/slotsPerGroup], w.occupiedGroups
+	if x.next == 0 {
+		slots &= slots - 1
+	}
+	if slots == 0 {
+		groups &^= 1 << (slot / slotsPerGroup)
+	}
+	w.occupiedSlots[slot/slotsPerGroup], w.occupiedGroups = slots, groups
+	w.firstInSlot[slot], x.next, w.firstFree = x.next, w.firstFree, w.firstInSlot[slot]
+	w.count--
+}
+
+// all yields the events in no particular order.
+func (w *timingWheel) all(yield func(Event) bool) {
+	for group, slots := range &w.occupiedSlots {
+		for ; slots != 0; slots &= slots - 1 {
+			for i := w.firstInSlot[group*slotsPerGroup+bits.TrailingZeros64(slots)]; i != 0; i = w.events[i].next {
+				if !yield(w.events[i].toEvent()) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// reset empties the wheel and keeps its allocated memory.
+func (w *timingWheel) reset() {
+	w.occupiedGroups, w.events, w.count, w.firstFree = 0, w.events[:0], 0, 0
+	clear(w.occupiedSlots[:])
+}
