@@ -1,9 +1,13 @@
 package batch
 
 import (
+	"slices"
+	"time"
+
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
 )
 
 // invariantState holds the data that the invariant checks keep between calls.
@@ -15,6 +19,11 @@ type invariantState struct {
 	lastOwnedCheckByPartition []int64               // per partition of a group: the latest ownershipCheckNumber at which a consumer owned it; detects two owners
 	ownershipCheckNumber      int64                 // number of the current partition ownership check
 	referencedMessages        []bool                // per message: whether an event or queue still refers to it at the end of the run
+
+	// These fields describe the latest full check.
+	fullCheckAt        sim.Time
+	metadataOffset     int64
+	changingPartitions []kafka.PartitionID // the partitions that have not been found stable since
 }
 
 // An leaderOfEpoch is a leader epoch and the broker that was leader in it.
@@ -39,15 +48,60 @@ type replicaLossCounter struct {
 	mayEverHaveLostCommittedRecords bool // mayHaveLostCommittedRecords was true at some point in the run
 }
 
-// checkInvariants asserts the invariants that require a scan of the whole state. It runs whenever
-// metrics are sampled, or as rarely as once per simulated second in long runs. Invariants of
+// maxTimeBetweenFullChecks is how long a stable partition may go unchecked. Only appends and commits change
+// it, and checkHWAdvance asserts each commit.
+const maxTimeBetweenFullChecks = time.Second
+
+// checkInvariantsAtTick runs whenever metrics are sampled, or as rarely as once per simulated second in long
+// runs. It checks all partitions after every change of the metadata, and then each one until it is stable.
+func (w *world) checkInvariantsAtTick(now sim.Time) {
+	state := &w.cluster.metrics.invariantCheckState
+	if w.cluster.controlPlane.committedOffset != state.metadataOffset || now.Sub(state.fullCheckAt) >= maxTimeBetweenFullChecks {
+		w.checkInvariants()
+		return
+	}
+	w.checkChangingPartitions()
+	w.checkGroupInvariants()
+}
+
+// checkInvariants asserts the invariants that require a scan of the whole state. Invariants of
 // individual state transitions are asserted where those transitions happen.
 func (w *world) checkInvariants() {
-	w.cluster.metrics.invariantCheckState.fullCheckCount++
+	state := &w.cluster.metrics.invariantCheckState
+	state.fullCheckAt, state.metadataOffset = w.engine.Now(), w.cluster.controlPlane.committedOffset
+	state.fullCheckCount++
+	state.changingPartitions = state.changingPartitions[:0]
 	for p := range w.cluster.controlPlane.committedPartitionStates {
-		w.checkPartitionInvariants(kafka.PartitionID(p))
+		state.changingPartitions = append(state.changingPartitions, kafka.PartitionID(p))
 	}
+	w.checkChangingPartitions()
 	w.checkGroupInvariants()
+}
+
+func (w *world) checkChangingPartitions() {
+	state := &w.cluster.metrics.invariantCheckState
+	state.changingPartitions = slices.DeleteFunc(state.changingPartitions, func(p kafka.PartitionID) bool {
+		w.checkPartitionInvariants(p)
+		return w.isStable(p)
+	})
+}
+
+// isStable reports whether the members of a partition's ISR are serving and have applied its committed state,
+// and its other replicas are down.
+func (w *world) isStable(p kafka.PartitionID) bool {
+	s, base := &w.cluster.controlPlane.committedPartitionStates[p], w.topology.partitions[p].firstReplica
+	for i := range w.cluster.replicaAssignments[p] {
+		switch rep, index := &w.cluster.replicas[base+i], kafka.ReplicaIndex(i); {
+		case s.ISR.Has(index):
+			if !w.cluster.isServingWithRegisteredEpoch(rep.broker) || rep.leaderEpoch != s.LeaderEpoch ||
+				w.cluster.partitionStateOn(rep.broker, p).PartitionEpoch != s.PartitionEpoch {
+				return false
+			}
+		case !s.AbsentReplicas.Has(index) && w.net.processes[rep.broker].up:
+			return false
+		}
+	}
+	return true
 }
 
 // checkPartitionInvariants asserts the metadata and log invariants of one partition.
