@@ -15,6 +15,7 @@ const historyRetention = time.Second
 // variable has its zero value before the first change.
 type history[T comparable] struct {
 	changes []valueChange[T] // in time order; the last ones may be in the future
+	latest  valueChange[T]   // a copy of the last change, whose entry has usually left the CPU cache
 	trimAt  int              // number of changes at which old ones are dropped next
 }
 
@@ -35,11 +36,13 @@ func (p period) overlapSeconds(from, to sim.Time) float64 {
 
 // set gives the variable a value from the given time on. It replaces any later changes.
 func (h *history[T]) set(at sim.Time, value T) {
-	n := len(h.changes)
-	for n > 0 && h.changes[n-1].at >= at {
-		n--
+	for len(h.changes) > 0 && h.latest.at >= at {
+		if h.changes = h.changes[:len(h.changes)-1]; len(h.changes) > 0 {
+			h.latest = h.changes[len(h.changes)-1]
+		}
 	}
-	if h.changes = h.changes[:n]; n == 0 || h.changes[n-1].value != value {
+	if len(h.changes) == 0 || h.latest.value != value {
+		h.latest = valueChange[T]{at, value}
 		h.changes = append(h.changes, valueChange[T]{at, value})
 	}
 }
@@ -60,10 +63,14 @@ func (h *history[T]) dropOldChanges(now sim.Time) {
 
 // countUntil returns the number of changes at or before t.
 func (h *history[T]) countUntil(t sim.Time) int {
-	if n := len(h.changes); n == 0 || h.changes[n-1].at <= t {
+	if n := len(h.changes); n == 0 || h.latest.at <= t {
 		return n
 	}
-	return sort.Search(len(h.changes), func(i int) bool { return h.changes[i].at > t })
+	low, high := len(h.changes)-1, len(h.changes)-1
+	for step := 1; low > 0 && h.changes[low-1].at > t; step *= 2 { // Search from the end, because most times are recent.
+		low, high = max(0, low-step), low-1
+	}
+	return low + sort.Search(high-low, func(i int) bool { return h.changes[low+i].at > t })
 }
 
 // valueAt returns the value of the variable at time t.

@@ -205,14 +205,28 @@ const (
 // the logarithm of the run's length.
 type spanLog struct {
 	spans     spanList
+	end       sim.Time  // a copy of spans.end(), whose span has usually left the CPU cache
 	open      stageSpan // the current state, which has no end yet; its stage is stageNone if there is none
 	coarsenAt int
 }
 
 // add appends the part of a period that follows the last span.
 func (l *spanLog) add(from, to sim.Time, stage waitStage, broker nodeID) {
-	l.spans.add(from, to, stage, broker)
+	switch {
+	case from >= to:
+	case from > l.end:
+		l.spans, l.end = append(l.spans, stageSpan{from, to, broker, stage}), to
+	default:
+		l.spans.add(from, to, stage, broker)
+		l.end = l.spans.end()
+	}
 	l.limitLength()
+}
+
+// extend calls appendSpans to add spans behind the last one.
+func (l *spanLog) extend(appendSpans func(*spanList)) {
+	appendSpans(&l.spans)
+	l.end = l.spans.end()
 }
 
 // enter ends the current state and begins another, which may be stageNone.
@@ -238,7 +252,7 @@ func (l *spanLog) copyBetween(out *spanList, from, to sim.Time, stages stageSet,
 
 // hasSpansAfter reports whether the log has a current state or a span that ends after t.
 func (l *spanLog) hasSpansAfter(t sim.Time) bool {
-	return l.open.stage != stageNone || l.spans.end() > t
+	return l.open.stage != stageNone || l.end > t
 }
 
 func (l *spanLog) limitLength() {
@@ -260,7 +274,7 @@ func addToSums(sums []stageSpan, s *stageSpan) []stageSpan {
 
 // coarsen replaces the spans of each window by one span for each of their stages and brokers.
 func (l *spanLog) coarsen() {
-	old, kept, now := l.spans, l.spans[:0], l.spans.end()
+	old, kept, now := l.spans, l.spans[:0], l.end
 	var buffer [waitStageCount]stageSpan
 	for len(old) > 0 {
 		start, sums := old[0].from, append(buffer[:0], old[0])

@@ -1,6 +1,7 @@
 package batch
 
 import (
+	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -36,16 +37,16 @@ type requestTrace struct {
 // A broker handles the requests of a connection one at a time, so their delays form one history. The delays
 // of a request or response in transit enter it only for the time in which the broker had no other request.
 type connectionTrace struct {
-	delays      spanLog
-	first, last *requestTrace // the unanswered requests
-	answered    *requestTrace // the latest answered request, or nil
-	servedAt    sim.Time      // when the broker finished with that request
+	delays         spanLog
+	first, last    *requestTrace // the unanswered requests
+	servedAt       sim.Time      // when the broker finished with the latest answered request
+	responseDelays spanList      // the delays of that request after servedAt
 }
 
 // addResponseDelays adds the delays of the latest response to the history, up to the given time.
 func (t *connectionTrace) addResponseDelays(until sim.Time) {
-	if t.answered != nil && t.answered.delays.end() > t.servedAt {
-		t.answered.delays.copyBetween(&t.delays.spans, t.servedAt, until, allStages, nil)
+	if len(t.responseDelays) > 0 {
+		t.delays.extend(func(out *spanList) { t.responseDelays.copyBetween(out, t.servedAt, until, allStages, nil) })
 	}
 }
 
@@ -53,8 +54,8 @@ func (t *connectionTrace) addResponseDelays(until sim.Time) {
 func (t *connectionTrace) addRequestDelays(n *network, until sim.Time) {
 	t.addResponseDelays(t.first.sentAt)
 	for _, s := range t.first.delays {
-		s.from, s.to = max(s.from, t.servedAt, t.delays.spans.end()), min(s.to, until)
-		n.appendDelay(&t.delays.spans, s, nil)
+		s.from, s.to = max(s.from, t.servedAt, t.delays.end), min(s.to, until)
+		t.delays.extend(func(out *spanList) { n.appendDelay(out, s, nil) })
 	}
 	t.delays.limitLength()
 }
@@ -85,16 +86,19 @@ func (c *cluster) finishRequest(i producerID, r *requestTrace) {
 	if p.answered = r; t.first != r {
 		return
 	}
-	if len(r.delays) > 0 || t.answered != nil && len(t.answered.delays) > 0 {
+	if len(r.delays) > 0 || len(t.responseDelays) > 0 {
 		t.addRequestDelays(c.net, r.servedAt)
 	}
 	if r.throttledUntil > r.servedAt {
 		t.delays.add(r.servedAt, r.throttledUntil, stageThrottled, r.broker)
 	}
-	if t.answered != nil {
-		t.answered.next, c.writes.freeTraces = c.writes.freeTraces, t.answered
+	if t.responseDelays = t.responseDelays[:0]; r.delays.end() > r.servedAt {
+		r.delays.copyBetween(&t.responseDelays, r.servedAt, sim.Never, allStages, nil)
 	}
-	t.first, t.answered, t.servedAt = r.next, r, r.servedAt
+	if p.finished != nil {
+		p.finished.next, c.writes.freeTraces = c.writes.freeTraces, p.finished
+	}
+	t.first, t.servedAt, p.finished = r.next, r.servedAt, r
 }
 
 // connectionDelays returns the history of producer instance i's connection to broker b. If the history is
@@ -195,8 +199,22 @@ func (c *cluster) traceResponse(now sim.Time, i producerID, m *message) {
 				stage = c.coordinatorStage(i) // The broker could not add the partition to the transaction.
 			}
 		}
-		if r := c.currentRoute(i, q.partition); r.stage != stage {
-			c.changeRoute(i, q.partition, writeRoute{now, r.broker, stage})
+		if stage != stageEarlierRequests || c.writes.producers[i].rejectedRouteCount > 0 {
+			c.setRouteStage(now, i, q.partition, stage)
 		}
 	}
+}
+
+// setRouteStage notes what the batches that producer instance i queues for a partition wait for from now on.
+func (c *cluster) setRouteStage(now sim.Time, i producerID, p kafka.PartitionID, stage waitStage) {
+	r := c.currentRoute(i, p)
+	switch {
+	case r.stage == stage:
+		return
+	case r.stage == stageEarlierRequests:
+		c.writes.producers[i].rejectedRouteCount++
+	case stage == stageEarlierRequests:
+		c.writes.producers[i].rejectedRouteCount--
+	}
+	c.changeRoute(i, p, writeRoute{now, r.broker, stage})
 }

@@ -108,7 +108,7 @@ func (c *cluster) coordinatorStage(i producerID) waitStage {
 // that follower held back the high watermark, the delays of its fetcher become those of the partition.
 func (c *cluster) traceFollowerProgress(now sim.Time, leader, follower *replica, thread *fetcher, offset kafka.Offset) {
 	l := &leader.leaderState
-	if offset <= l.HW || thread.delays.spans.end() <= c.writes.partitions[leader.partition].replicationUntil {
+	if offset <= l.HW || thread.delays.end <= c.writes.partitions[leader.partition].replicationUntil {
 		return
 	}
 	isr := l.ISR.Maximal()
@@ -139,7 +139,7 @@ func (c *cluster) noteFetcherDelays(now sim.Time, leader *replica, thread *fetch
 	t, log := &c.writes.partitions[leader.partition], &leader.log
 	if at := log.positionOf(leader.leaderState.HW, log.endPosition()-1); at >= log.firstPosition && at < log.endPosition() {
 		from := max(t.replicationUntil, c.batches[log.entryAt(at).batch].lastAppendAt)
-		t.replication.add(from, min(now, thread.delays.spans.end()), stageFetcherDelays, nodeID(thread.id))
+		t.replication.add(from, min(now, thread.delays.end), stageFetcherDelays, nodeID(thread.id))
 	}
 	t.replicationUntil = now
 }

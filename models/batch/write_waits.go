@@ -36,6 +36,9 @@ type producerTrace struct {
 	routes      [][]writeRoute    // by partition number, in time order; nil until a route changes
 	blockages   []producerBlockage
 	answered    *requestTrace // the request whose response is being handled
+	finished    *requestTrace // the latest request that has left its connection's queue; it is reused after the next
+
+	rejectedRouteCount int // number of current routes whose stage is not stageEarlierRequests
 }
 
 // A writeRoute is the broker for which a producer instance queues the batches of one partition.
