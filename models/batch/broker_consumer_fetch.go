@@ -172,7 +172,7 @@ func (s *servers) completeConsumerFetches(now sim.Time, r replicaID) {
 			continue
 		}
 		available := int64(0)
-		for k := range msg.partitions {
+		for k := 0; k < len(msg.partitions) && available < int64(m.config.Config.FetchMinBytes); k++ {
 			available += s.readableBytes(&msg.partitions[k], int(rep.broker), &m.config.Config)
 		}
 		if available < int64(m.config.Config.FetchMinBytes) {

@@ -2,6 +2,7 @@ package batch
 
 import (
 	"math"
+	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
@@ -360,6 +361,7 @@ func (s *servers) resetBrokers(previous []replica) {
 	s.net.brokers = make([]broker, p.brokerCount)
 	s.cluster.replicasByBroker = make([][]replicaID, p.brokerCount)
 	s.cluster.replicas = make([]replica, p.replicaCount)
+	s.cluster.replicaByPartitionAndBroker = slices.Repeat([]replicaID{-1}, len(p.partitions)*p.brokerCount)
 	s.cluster.partitionStates = make([]kafka.PartitionState, p.brokerCount*len(p.partitions))
 	s.cluster.metadataCache = make([][]producer.PartitionMetadata, p.brokerCount*len(p.topics))
 	s.cluster.registrationsSeenByBrokers = make([]brokerRegistration, p.brokerCount*p.brokerCount)
@@ -389,6 +391,7 @@ func (s *servers) resetBrokers(previous []replica) {
 			if r < len(previous) {
 				s.cluster.replicas[r].log.entries = previous[r].log.entries[:0]
 			}
+			s.cluster.replicaByPartitionAndBroker[i*p.brokerCount+int(id)-1] = replicaID(r)
 			s.cluster.replicasByBroker[id-1] = append(s.cluster.replicasByBroker[id-1], replicaID(r))
 		}
 	}

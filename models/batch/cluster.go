@@ -12,12 +12,7 @@ import (
 // replicaOnBroker returns the ID of a partition's replica on broker b (counted from 0), or -1 if it has
 // none there.
 func (c *cluster) replicaOnBroker(p kafka.PartitionID, b int) replicaID {
-	for i, id := range c.replicaAssignments[p] {
-		if int(id) == b+1 {
-			return replicaID(c.topology.partitions[p].firstReplica + i)
-		}
-	}
-	return -1
+	return c.replicaByPartitionAndBroker[int(p)*c.topology.brokerCount+b]
 }
 
 // partitionStateOn returns the state of a partition in the metadata of broker b.

@@ -91,8 +91,11 @@ func (w *world) markEventMessages() {
 	for _, id := range w.net.blockedMessages {
 		w.markReferenced(id)
 	}
-	for i := range w.net.machines.runQueues {
-		for _, waiting := range w.net.machines.runQueues[i].waitersByNode {
+	for b, q := range w.net.machines.runQueues {
+		if q == nil || w.net.machines.host.SharedCPUID(b) != b {
+			continue
+		}
+		for _, waiting := range q.waitersByNode {
 			for _, t := range waiting {
 				w.markReferenced(t.message)
 			}

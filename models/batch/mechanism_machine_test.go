@@ -316,7 +316,7 @@ func TestCPUSchedulingIsWorkConservingAndFair(t *testing.T) {
 	waited := [2]time.Duration{} // total wait of messages at brokers and at clients
 	events := 0
 	s.runWithHook(0, func(w *world, e *sim.Event) {
-		q := &w.net.machines.runQueues[0]
+		q := w.net.machines.runQueues[0]
 		if len(q.waitingNodes) > 0 {
 			events++
 			if free := w.net.machines.host.CPUAvailableAt(e.At, 0); q.nextDispatchAt < e.At || q.nextDispatchAt > free {

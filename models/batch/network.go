@@ -44,15 +44,21 @@ const (
 	latencyQuantileCount  = 1 << latencyTableIndexBits
 )
 
-// A latencyQuantileTable approximates a lognormal delay by equally likely values, in nanoseconds.
-type latencyQuantileTable [latencyQuantileCount]int32
+// A latencyQuantileTable approximates a lognormal delay by equally likely values, in nanoseconds. A
+// constant delay has a single value, which leaves more of the CPU cache to the other tables.
+type latencyQuantileTable []int32
 
-func newLatencyTable(latency scenario.Latency, scale float64) *latencyQuantileTable {
-	sigma := 0.0
+// at returns the delay that 64 random bits select.
+func (t latencyQuantileTable) at(bits uint64) time.Duration {
+	return time.Duration(t[int(bits>>(64-latencyTableIndexBits))&(len(t)-1)])
+}
+
+func newLatencyTable(latency scenario.Latency, scale float64) latencyQuantileTable {
+	sigma, count := 0.0, 1
 	if latency.P99 > latency.Median {
-		sigma = math.Log(float64(latency.P99)/float64(latency.Median)) / rng.StdNormalP99
+		sigma, count = math.Log(float64(latency.P99)/float64(latency.Median))/rng.StdNormalP99, latencyQuantileCount
 	}
-	t := new(latencyQuantileTable)
+	t := make(latencyQuantileTable, count)
 	for i := range t {
 		z := distuv.UnitNormal.Quantile((float64(i) + 0.5) / latencyQuantileCount)
 		t[i] = int32(min(math.MaxInt32, scale*float64(latency.Median)*math.Exp(sigma*z)))
@@ -63,7 +69,7 @@ func newLatencyTable(latency scenario.Latency, scale float64) *latencyQuantileTa
 // rttMatrixRow returns a node's row in the round-trip time matrix. Each server has its own row, and all
 // clients share one.
 func (n *network) rttMatrixRow(node nodeID) int {
-	return min(int(node), n.topology.brokerAndControllerCount)
+	return int(min(node, n.serverCount))
 }
 
 // send makes the sending process transmit a message no earlier than ready.
@@ -84,7 +90,7 @@ func (n *network) send(id msgID, ready sim.Time) {
 // sendFromClient charges a client the CPU time for sending a request and then transmits the request.
 func (n *network) sendFromClient(now sim.Time, id msgID) {
 	m := &n.messages[id]
-	if n.enqueueIfCPUBusy(now, int(m.to), id, evClientSend, m.from) {
+	if n.machines.hasSharedCPU(m.to) && n.enqueueIfCPUBusy(now, int(m.to), id, evClientSend, m.from) {
 		return
 	}
 	m.wasGrantedCPUCore = false
@@ -97,7 +103,7 @@ func (n *network) transmit(id msgID, ready sim.Time) {
 	m := &n.messages[id]
 	m.sentAt, m.leftMachineAt = ready, ready
 	n.inFlightMeter.onSend(m)
-	if int(m.from) < n.topology.brokerCount && !m.isControlPlane() {
+	if m.from < n.brokerCount && !m.isControlPlane() {
 		m.leftMachineAt = n.machines.SendOnNIC(int(m.from), ready, m.bytes)
 		n.brokers[m.from].bytesOut += m.bytes
 		n.traceDelay(m, ready, m.leftMachineAt, stageNetwork, m.from)
@@ -155,7 +161,7 @@ func (n *network) scheduleArrival(at sim.Time, id msgID) {
 }
 
 // isClient reports whether a node is a producer or consumer. Clients connect only to brokers.
-func (n *network) isClient(node nodeID) bool { return int(node) >= n.topology.brokerAndControllerCount }
+func (n *network) isClient(node nodeID) bool { return node >= n.serverCount }
 
 // clientCPUTime returns the CPU time that a client spends on one request to broker b and its
 // response.
@@ -194,12 +200,11 @@ func (n *network) drawOneWayDelay(from, to nodeID, stream int32) time.Duration {
 
 // delayFromRandomBits maps 64 random bits to a one-way delay between two nodes.
 func (n *network) delayFromRandomBits(from, to nodeID, bits uint64) time.Duration {
-	rtt := &n.preparedScenario.networkDelayTables[n.rttMatrixRow(from)*(n.topology.brokerAndControllerCount+1)+n.rttMatrixRow(to)]
-	table := rtt.crossRack
+	rtt := &n.preparedScenario.networkDelayTables[n.rttMatrixRow(from)*int(n.serverCount+1)+n.rttMatrixRow(to)]
 	if n.rackIndexByNode[from] == n.rackIndexByNode[to] {
-		table = rtt.sameRack
+		return rtt.sameRack.at(bits)
 	}
-	return time.Duration(table[bits>>(64-latencyTableIndexBits)])
+	return rtt.crossRack.at(bits)
 }
 
 // A retransmitTimer models a kernel's TCP retransmission schedule. It fires after initialTimeout,
@@ -370,7 +375,7 @@ func (n *network) onMessageArrival(now sim.Time, id msgID) {
 		n.handler.dropMessage(now, id)
 		return
 	}
-	if int(m.to) < n.topology.brokerCount && !m.isControlPlane() {
+	if m.to < n.brokerCount && !m.isControlPlane() {
 		b := int(m.to)
 		in := n.machines.ReceiveOnNIC(b, now, m.bytes)
 		n.brokers[b].bytesIn += m.bytes
@@ -405,7 +410,7 @@ func (n *network) onMessageArrival(now sim.Time, id msgID) {
 // handler.
 func (n *network) receiveAtClient(now sim.Time, id msgID) {
 	m := &n.messages[id]
-	if n.enqueueIfCPUBusy(now, int(m.from), id, evClientReceive, m.to) {
+	if n.machines.hasSharedCPU(m.from) && n.enqueueIfCPUBusy(now, int(m.from), id, evClientReceive, m.to) {
 		return
 	}
 	m.wasGrantedCPUCore = false
@@ -426,7 +431,7 @@ func (n *network) receiveAtClient(now sim.Time, id msgID) {
 // SocketServer.enableRequestProcessing). Until then it may still consider itself the leader from
 // its previous incarnation, and must not act as one.
 func (n *network) isPortClosed(m *message) bool {
-	if int(m.to) >= n.topology.brokerCount || n.isServing(m.to) {
+	if m.to >= n.brokerCount || n.isServing(m.to) {
 		return false
 	}
 	switch m.kind { //nolint:exhaustive // other messages are responses, or are for the controller in the same process

@@ -35,6 +35,13 @@ func (n *network) senderDelay(m *message) time.Duration {
 // tlsCPUTime returns the CPU time that broker b needs to encrypt or decrypt a message. The thread that
 // writes or reads the socket spends it.
 func (n *network) tlsCPUTime(b int, m *message) time.Duration {
+	if !n.topology.usesTLS {
+		return 0
+	}
+	return n.encryptionTime(b, m)
+}
+
+func (n *network) encryptionTime(b int, m *message) time.Duration {
 	isEncrypted := false
 	switch m.kind { //nolint:exhaustive // other messages carry no records
 	case msgProduce:

@@ -32,24 +32,28 @@ type cpuRunQueue struct {
 	random         rng.Stream
 }
 
-func newCPURunQueue(nodes int, random rng.Stream) cpuRunQueue {
-	return cpuRunQueue{fairScheduler: host.NewFairScheduler(nodes), waitersByNode: make([][]cpuWaiter, nodes), nextDispatchAt: sim.Never, random: random}
+func newCPURunQueue(nodes int, random rng.Stream) *cpuRunQueue {
+	return &cpuRunQueue{fairScheduler: host.NewFairScheduler(nodes), waitersByNode: make([][]cpuWaiter, nodes), nextDispatchAt: sim.Never, random: random}
 }
+
+// hasSharedCPU reports whether other processes run on the cores of broker b. Dedicated cores serve work in FIFO
+// order and need no run queue.
+func (m *machines) hasSharedCPU(b nodeID) bool { return m.runQueues[b] != nil }
 
 // chargeFairScheduler adds work to the CPU time that a node has used on the cores of broker b, if those
 // cores are shared.
 func (m *machines) chargeFairScheduler(b int, node nodeID, work time.Duration) {
-	if q := &m.runQueues[m.host.SharedCPUID(b)]; q.waitersByNode != nil {
+	if q := m.runQueues[b]; q != nil {
 		q.fairScheduler.ChargeCPUTime(int32(node), work)
 	}
 }
 
 // enqueueIfCPUBusy queues a message if the shared cores of broker b are busy, and reports whether
 // it did. When a core becomes free, an event of the given kind is dispatched for the message in
-// node's process. Dedicated cores serve work in FIFO order and need no queue.
+// node's process.
 func (n *network) enqueueIfCPUBusy(now sim.Time, b int, id msgID, kind sim.Kind, node nodeID) bool {
-	q := &n.machines.runQueues[n.machines.host.SharedCPUID(b)]
-	if q.waitersByNode == nil || n.messages[id].wasGrantedCPUCore || (n.isClient(node) && n.machines.host.Hardware(b).ClientCPU == 0) {
+	q := n.machines.runQueues[b]
+	if n.messages[id].wasGrantedCPUCore || (n.isClient(node) && n.machines.host.Hardware(b).ClientCPU == 0) {
 		return false
 	}
 	freeAt := n.machines.host.CPUAvailableAt(now, b)
@@ -69,7 +73,7 @@ func (n *network) enqueueIfCPUBusy(now sim.Time, b int, id msgID, kind sim.Kind,
 
 // onCPUAvailable hands the free cores of broker b to queued work.
 func (n *network) onCPUAvailable(now sim.Time, b nodeID) {
-	q := &n.machines.runQueues[n.machines.host.SharedCPUID(int(b))]
+	q := n.machines.runQueues[b]
 	if q.nextDispatchAt != now {
 		return
 	}
@@ -123,6 +127,6 @@ func (n *network) popCPUWaiter(q *cpuRunQueue) (node nodeID, next cpuWaiter) {
 // hasResponseWaitingForCPU reports whether a response from broker b is queued for a CPU core in the
 // client's process.
 func (n *network) hasResponseWaitingForCPU(b, client nodeID) bool {
-	q := &n.machines.runQueues[n.machines.host.SharedCPUID(int(b))]
-	return q.waitersByNode != nil && slices.ContainsFunc(q.waitersByNode[client], func(t cpuWaiter) bool { return n.messages[t.message].from == b })
+	q := n.machines.runQueues[b]
+	return q != nil && slices.ContainsFunc(q.waitersByNode[client], func(t cpuWaiter) bool { return n.messages[t.message].from == b })
 }

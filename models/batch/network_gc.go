@@ -57,15 +57,4 @@ func (m *machines) resetHeap(now sim.Time, b int) {
 	}
 }
 
-// deferIfGCPaused reschedules a message's event for the end of the current GC pause of broker b,
-// and reports whether the broker is in such a pause.
-func (n *network) deferIfGCPaused(now sim.Time, b int, id msgID, kind sim.Kind) bool {
-	heap := &n.machines.jvmHeaps[b]
-	if now < heap.pauseStart || now >= heap.pauseEnd {
-		return false
-	}
-	n.messages[id].wasGrantedCPUCore = false // Revoke the CPU core, so that the message queues for one again after the GC pause.
-	n.traceCPUDelay(&n.messages[id], now, heap.pauseEnd, nodeID(b))
-	n.engine.Schedule(heap.pauseEnd, kind, sim.Entity(b), int64(id))
-	return true
-}
+func (h *jvmHeap) isPaused(now sim.Time) bool { return now < h.pauseEnd && now >= h.pauseStart }

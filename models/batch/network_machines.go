@@ -35,7 +35,7 @@ type machines struct {
 	writeStalls       []host.WriteStalls
 	jvmHeaps          []jvmHeap
 	diskReadsByBroker []diskReadHistory // history of each broker's reads from disk
-	runQueues         []cpuRunQueue     // queues of work waiting for shared CPU cores, indexed by host.Machines.SharedCPUID
+	runQueues         []*cpuRunQueue    // per broker: the work waiting for its shared CPU cores; nil if they are dedicated
 	metadataApplyRNGs []rng.Stream      // per broker: random stream for metadata apply times
 	fsyncRNGs         []rng.Stream
 	lifecycleRNGs     []rng.Stream // per broker: random stream for startup and shutdown times
@@ -248,10 +248,11 @@ func newMachines(brokers []scenario.Broker, config *scenario.BrokerConfig, nodes
 		m.metadataApplyRNGs = append(m.metadataApplyRNGs, rng.New(seed, entityName("broker", b+1), "metadata apply"))
 		m.fsyncRNGs = append(m.fsyncRNGs, rng.New(seed, entityName("broker", b+1), "fsync"))
 		m.lifecycleRNGs = append(m.lifecycleRNGs, rng.New(seed, entityName("broker", b+1), "life"))
-		m.runQueues = append(m.runQueues, cpuRunQueue{})
+		m.runQueues = append(m.runQueues, nil)
 		if brokers[b].Hardware.CPUShared && m.host.SharedCPUID(b) == b {
 			m.runQueues[b] = newCPURunQueue(nodes, rng.New(seed, entityName("broker", b+1), "turns"))
 		}
+		m.runQueues[b] = m.runQueues[m.host.SharedCPUID(b)]
 		m.jvmHeaps = append(m.jvmHeaps, newJVMHeap(brokers[b].Hardware, rng.New(seed, entityName("broker", b+1), "garbage")))
 	}
 	return m

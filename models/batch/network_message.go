@@ -42,7 +42,8 @@ const (
 	msgLeaderChange // a task inside a broker that applies one partition's leadership change
 )
 
-// A message is a request or response in flight. Its kind determines which fields are used.
+// A message is a request or response in flight. Its kind determines which fields are used. The fields that
+// every stage reads come first, so that they share two cache lines.
 type message struct {
 	kind                  messageKind
 	requestSubtype        uint8 // request type within msgGroupRequest or msgControllerRequest
@@ -61,29 +62,30 @@ type message struct {
 	bytes                 int64
 	requestNumber         int64 // correlation number that matches a response to its request
 
-	fetcher              fetcherID         // fetcher that sent a replica fetch
-	groupPayloadID       groupCallID       // payload of a group request or offset commit
-	groupIndex           int32             // group that a msgGroupMetadataWrite belongs to
-	groupMetadataVersion int32             // version of the group metadata in a msgGroupMetadataWrite
-	coordinator          nodeID            // coordinator broker that a FindCoordinator response names, or -1
-	brokerEpoch          kafka.BrokerEpoch // epoch of the broker that sends a control request
-	metadataOffset       int64             // metadata offset reported in a broker heartbeat
-	heartbeatFlags       uint8             // flags of a broker heartbeat or its response
+	sentAt        sim.Time
+	leftMachineAt sim.Time
+	fetcher       fetcherID     // fetcher that sent a replica fetch
+	next          msgID         // next message in the same queue or free list
+	trace         *requestTrace // follows a produce request and its response; nil for other messages
+	partitions    []partitionData
+	logEntries    []logEntry
 
-	sentAt                sim.Time
-	leftMachineAt         sim.Time
-	deadline              sim.Time
-	produceTimeout        time.Duration // broker-side timeout of a produce request
-	throttleTime          time.Duration // how long the client must pause after this response
-	appendedAt            sim.Time      // when the leader finished appending, including any required flush
-	purgatoryID           int64         // identifies the request in the purgatory; 0 if it is not delayed
-	pendingPartitionCount int32         // number of partitions of a produce request whose batches are not committed yet
-	connectTimeout        time.Duration // timeout per connection attempt; 0 if the sender is already connected
-	next                  msgID         // next message in the same queue or free list
-	trace                 *requestTrace // follows a produce request and its response; nil for other messages
-	partitions            []partitionData
-	logEntries            []logEntry
-	topicMetadata         [][]producer.PartitionMetadata // metadata response, per requested topic; shared and read-only
+	deadline       sim.Time
+	produceTimeout time.Duration                  // broker-side timeout of a produce request
+	throttleTime   time.Duration                  // how long the client must pause after this response
+	appendedAt     sim.Time                       // when the leader finished appending, including any required flush
+	purgatoryID    int64                          // identifies the request in the purgatory; 0 if it is not delayed
+	connectTimeout time.Duration                  // timeout per connection attempt; 0 if the sender is already connected
+	topicMetadata  [][]producer.PartitionMetadata // metadata response, per requested topic; shared and read-only
+
+	groupPayloadID        groupCallID       // payload of a group request or offset commit
+	groupIndex            int32             // group that a msgGroupMetadataWrite belongs to
+	groupMetadataVersion  int32             // version of the group metadata in a msgGroupMetadataWrite
+	coordinator           nodeID            // coordinator broker that a FindCoordinator response names, or -1
+	brokerEpoch           kafka.BrokerEpoch // epoch of the broker that sends a control request
+	metadataOffset        int64             // metadata offset reported in a broker heartbeat
+	pendingPartitionCount int32             // number of partitions of a produce request whose batches are not committed yet
+	heartbeatFlags        uint8             // flags of a broker heartbeat or its response
 }
 
 // A partitionData is the section of a request or response that concerns one partition.

@@ -34,16 +34,32 @@ func (n *network) receiveAtBroker(now sim.Time, id msgID) {
 // Each thread reserves CPU time only when the message reaches it. Reserving time in advance would
 // leave a core idle that other work could have used.
 
+// mayDelayThreads reports whether anything but their own queues can keep the threads of broker b from starting
+// work now.
+func (m *machines) mayDelayThreads(now sim.Time, b int) bool {
+	return m.hasSharedCPU(nodeID(b)) || m.jvmHeaps[b].isPaused(now)
+}
+
+// deferIfThreadCannotRun postpones a message's event until broker b has finished its GC pause or has a free
+// core, and reports whether it did. It may be called only if mayDelayThreads is true.
+func (n *network) deferIfThreadCannotRun(now sim.Time, b int, id msgID, kind sim.Kind) bool {
+	heap := &n.machines.jvmHeaps[b]
+	if !heap.isPaused(now) {
+		return n.enqueueIfCPUBusy(now, b, id, kind, nodeID(b))
+	}
+	n.messages[id].wasGrantedCPUCore = false // Revoke the CPU core, so that the message queues for one again after the GC pause.
+	n.traceCPUDelay(&n.messages[id], now, heap.pauseEnd, nodeID(b))
+	n.engine.Schedule(heap.pauseEnd, kind, sim.Entity(b), int64(id))
+	return true
+}
+
 // runNetworkThread hands a received message to the thread that reads it. A response is handled
 // entirely by the thread that sent the request, and evHandleMessage follows. A request is read by a
 // network thread, and evPassRequestToIOThread follows.
 func (n *network) runNetworkThread(now sim.Time, id msgID) {
 	m := &n.messages[id]
 	b := int(m.to)
-	if n.deferIfGCPaused(now, b, id, evNetworkThreadRead) {
-		return
-	}
-	if n.enqueueIfCPUBusy(now, b, id, evNetworkThreadRead, m.to) {
+	if n.machines.mayDelayThreads(now, b) && n.deferIfThreadCannotRun(now, b, id, evNetworkThreadRead) {
 		return
 	}
 	wake := n.drawWakeUpDelay(b, m)
@@ -65,10 +81,7 @@ func (n *network) runNetworkThread(now sim.Time, id msgID) {
 func (n *network) runIOThread(now sim.Time, id msgID) {
 	m := &n.messages[id]
 	b := int(m.to)
-	if n.deferIfGCPaused(now, b, id, evPassRequestToIOThread) {
-		return
-	}
-	if n.enqueueIfCPUBusy(now, b, id, evPassRequestToIOThread, m.to) {
+	if n.machines.mayDelayThreads(now, b) && n.deferIfThreadCannotRun(now, b, id, evPassRequestToIOThread) {
 		return
 	}
 	if m.kind == msgLeaderChange {
@@ -92,8 +105,8 @@ func (n *network) drawWakeUpDelay(b int, m *message) time.Duration {
 }
 
 // drawDelayFromTable draws a delay from table, using the given random stream.
-func (n *network) drawDelayFromTable(table *latencyQuantileTable, stream int32) time.Duration {
-	return time.Duration(table[n.latencyRNGs[stream].Uint64()>>(64-latencyTableIndexBits)])
+func (n *network) drawDelayFromTable(table latencyQuantileTable, stream int32) time.Duration {
+	return table.at(n.latencyRNGs[stream].Uint64())
 }
 
 // replyToRequest turns a request into its response and sends it no earlier than ready.
@@ -104,7 +117,7 @@ func (n *network) replyToRequest(id msgID, kind messageKind, bytes int64, ready 
 	m.kind, m.bytes = kind, bytes
 	m.sentAt, m.leftMachineAt = sim.Never, sim.Never
 	switch {
-	case int(m.from) >= n.topology.brokerCount || m.isControlPlane():
+	case m.from >= n.brokerCount || m.isControlPlane():
 		n.transmitResponse(id, ready)
 	case ready > n.engine.Now():
 		n.engine.Schedule(ready, evSendResponse, m.from, int64(id))
@@ -117,10 +130,7 @@ func (n *network) replyToRequest(id msgID, kind messageKind, bytes int64, ready 
 func (n *network) sendResponse(now sim.Time, id msgID) {
 	m := &n.messages[id]
 	b := int(m.from)
-	if n.deferIfGCPaused(now, b, id, evSendResponse) {
-		return
-	}
-	if n.enqueueIfCPUBusy(now, b, id, evSendResponse, m.from) {
+	if n.machines.mayDelayThreads(now, b) && n.deferIfThreadCannotRun(now, b, id, evSendResponse) {
 		return
 	}
 	sent := n.machines.SpendCPUSendingResponse(b, now, m.bytes, n.tlsCPUTime(b, m), n.drawWakeUpDelay(b, m))

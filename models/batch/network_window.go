@@ -62,7 +62,7 @@ func (n *network) flowControlDelay(m *message, window int64) time.Duration {
 		return 0
 	}
 	b := m.to
-	if int(b) >= n.topology.brokerCount {
+	if b >= n.brokerCount {
 		b = m.from
 	}
 	// The round trips are independent, so their mean varies less than a single one.

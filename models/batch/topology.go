@@ -37,7 +37,8 @@ type topology struct {
 	subscriptionCount        int // number of (group, topic) pairs
 	brokerRacks              []string
 	keepsRecordSizes         bool                                    // whether each tracked record's size is stored, which is needed to split batches or forward records
-	ticksPerInvariantCheck   int64                                   // sampling ticks between two full invariant checks
+	ticksPerInvariantCheck   int64                                   // sampling ticks between two invariant checks
+	usesTLS                  bool                                    // at least one client or the replica traffic is encrypted
 	hasDiskLimits            bool                                    // at least one broker has a disk of limited size
 	reassignments            []scenario.Reassignment[kafka.BrokerID] // reassignments planned for the current run
 }
@@ -146,6 +147,8 @@ func newTopology(spec *scenario.Spec) (*topology, error) {
 			}
 		}
 	}
+	p.usesTLS = c.Config.ReplicationTLS || slices.ContainsFunc(p.spec.Producers, func(x scenario.Producer) bool { return x.Config.TLS }) ||
+		slices.ContainsFunc(p.spec.Groups, func(g scenario.Group) bool { return g.Config.TLS })
 	p.hasDiskLimits = spec.HasDiskCapacityLimit()
 	p.keepsRecordSizes = len(p.spec.Producers) > p.scenarioProducerCount
 	for t := range p.topics {

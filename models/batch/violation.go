@@ -40,8 +40,9 @@ func (v *InvariantError) Unwrap() error {
 	return &bug.Error{Summary: summary, Details: details}
 }
 
-// recentEventCount is the number of events that an InvariantError lists.
-const recentEventCount = 24
+// recentEventCount is the number of events that an InvariantError lists. It is a power of two, so that
+// indexing the buffer needs no division.
+const recentEventCount = 32
 
 // failInvariant stops the run with an InvariantError. Only the first violation is kept.
 func (e *env) failInvariant(format string, args ...any) {
@@ -57,7 +58,7 @@ func (e *env) failInvariant(format string, args ...any) {
 // An recentEventBuffer is a ring buffer of the most recent events.
 type recentEventBuffer struct {
 	events     [recentEventCount]sim.Event
-	totalAdded int
+	totalAdded uint
 }
 
 func (r *recentEventBuffer) add(e sim.Event) {
@@ -67,7 +68,7 @@ func (r *recentEventBuffer) add(e sim.Event) {
 
 func (r *recentEventBuffer) list() []sim.Event {
 	var out []sim.Event
-	for i := max(0, r.totalAdded-recentEventCount); i < r.totalAdded; i++ {
+	for i := r.totalAdded - min(r.totalAdded, recentEventCount); i < r.totalAdded; i++ {
 		out = append(out, r.events[i%recentEventCount])
 	}
 	return out

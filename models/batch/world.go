@@ -81,6 +81,9 @@ type network struct {
 
 	handler messageHandler
 
+	// These copy the topology's counts, which every stage of a message compares with.
+	brokerCount, serverCount nodeID
+
 	messages             []message
 	firstFreeMessage     msgID
 	processes            []process
@@ -133,13 +136,14 @@ type cluster struct {
 	isVoterIsolated            []bool
 	controllerOutage           unboundedFollowerLagPeriod // the latest period without an active controller
 
-	replicaAssignments       [][]kafka.BrokerID
-	replicasByBroker         [][]replicaID // the replicas hosted by each broker
-	replicas                 []replica
-	fetcherThreadByPartition []int32                        // per partition: which of the num.replica.fetchers threads fetches it
-	partitionStates          []kafka.PartitionState         // per broker and partition: the state in the broker's metadata
-	metadataCache            [][]producer.PartitionMetadata // per broker and topic: cached metadata response; nil if outdated
-	minISRByBrokerAndTopic   []int                          // per broker and topic: min.insync.replicas as seen by the broker
+	replicaAssignments          [][]kafka.BrokerID
+	replicasByBroker            [][]replicaID // the replicas hosted by each broker
+	replicas                    []replica
+	replicaByPartitionAndBroker []replicaID                    // -1 if the broker has no replica of the partition
+	fetcherThreadByPartition    []int32                        // per partition: which of the num.replica.fetchers threads fetches it
+	partitionStates             []kafka.PartitionState         // per broker and partition: the state in the broker's metadata
+	metadataCache               [][]producer.PartitionMetadata // per broker and topic: cached metadata response; nil if outdated
+	minISRByBrokerAndTopic      []int                          // per broker and topic: min.insync.replicas as seen by the broker
 
 	records              []recordRange
 	generatedRecordCount int64

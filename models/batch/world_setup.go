@@ -16,11 +16,11 @@ import (
 type preparedScenario struct {
 	topology                    *topology
 	eventRules                  *[eventKindCount]eventDispatchRule
-	networkDelayTables          []oneWayDelayTables     // one-way network delays by sender and receiver; all clients count as one machine
-	threadWakeupDelayByBroker   []*latencyQuantileTable // thread wake-up latency, by broker
-	clientDelayByBroker         []*latencyQuantileTable // client-side delay, by the broker that the client talks to
-	replicaFetcherDelayByBroker []*latencyQuantileTable // replica fetcher delay, by broker
-	producerRates               []*workload.Curve       // rate curve of each producer
+	networkDelayTables          []oneWayDelayTables    // one-way network delays by sender and receiver; all clients count as one machine
+	threadWakeupDelayByBroker   []latencyQuantileTable // thread wake-up latency, by broker
+	clientDelayByBroker         []latencyQuantileTable // client-side delay, by the broker that the client talks to
+	replicaFetcherDelayByBroker []latencyQuantileTable // replica fetcher delay, by broker
+	producerRates               []*workload.Curve      // rate curve of each producer
 	serviceRequestRates         []*workload.Curve
 	keySamplers                 map[scenario.KeyDistribution]*workload.KeySampler // record key sampler for each key distribution; nil for records without keys
 	keyShares                   *workload.PartitionFractionCache
@@ -65,8 +65,8 @@ func prepareScenario(spec *scenario.Spec) (*preparedScenario, error) {
 
 // latencyTables returns one latency table per broker for the hardware latency that latencyOf
 // selects. Consecutive brokers with equal latencies share a table.
-func latencyTables(p *topology, latencyOf func(*scenario.Hardware) scenario.Latency) []*latencyQuantileTable {
-	tables := make([]*latencyQuantileTable, p.brokerCount)
+func latencyTables(p *topology, latencyOf func(*scenario.Hardware) scenario.Latency) []latencyQuantileTable {
+	tables := make([]latencyQuantileTable, p.brokerCount)
 	for b := range tables {
 		latency := latencyOf(p.cluster.Brokers[b].Hardware)
 		if b > 0 && latency == latencyOf(p.cluster.Brokers[b-1].Hardware) {
@@ -79,7 +79,7 @@ func latencyTables(p *topology, latencyOf func(*scenario.Hardware) scenario.Late
 }
 
 // oneWayDelayTables holds the one-way delays between two machines, within a rack and across racks.
-type oneWayDelayTables struct{ sameRack, crossRack *latencyQuantileTable }
+type oneWayDelayTables struct{ sameRack, crossRack latencyQuantileTable }
 
 // newOneWayDelayTables builds the network delays between all pairs of machines, with all clients
 // treated as one machine. Each pair uses the slower of the two hardware profiles. Controller and

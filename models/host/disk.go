@@ -65,13 +65,13 @@ type Disk struct {
 	seekSeconds              float64     // seek time before each read
 	pageCacheBytes           float64     // page cache size for all brokers on this disk together
 	brokerCount              int
-	logsByBroker             [MaxBrokersPerDisk]brokerLogDiskState
 	now                      sim.Time
 	nextFlusherWakeup        sim.Time // next time that the kernel flusher runs
 	pendingReadAndFsyncBytes float64  // queued read and fsync work, as the bytes that could be written in the same time
 	bytesBeingFsynced        float64  // bytes of unfinished fsyncs, which Linux counts toward the dirty limit (NR_WRITEBACK)
 	throttledUntil           sim.Time // when the last throttled writer resumes
 	busyTime                 time.Duration
+	logsByBroker             [MaxBrokersPerDisk]brokerLogDiskState
 }
 
 // A brokerLogDiskState tracks all data that one broker appends to a disk, as byte positions in

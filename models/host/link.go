@@ -23,11 +23,11 @@ const maxTrackedLargeMessages = 16
 // so copying it makes an independent snapshot.
 type Link struct {
 	bandwidthBucket         TokenBucket
-	idleAt                  sim.Time                          // time at which all queued messages will have been sent
-	lastSmallMessageSentAt  sim.Time                          // finish time of the latest message no larger than socketBufferSize
+	idleAt                  sim.Time // time at which all queued messages will have been sent
+	lastSmallMessageSentAt  sim.Time // finish time of the latest message no larger than socketBufferSize
+	busyTime                time.Duration
 	largeMessageFinishTimes [maxTrackedLargeMessages]sim.Time // ring buffer of the finish times of recent large messages
 	nextLargeMessageIndex   uint8                             // next index to write in largeMessageFinishTimes
-	busyTime                time.Duration
 }
 
 // NewLink returns an idle network link. It sustains the base rate indefinitely, and can send at the

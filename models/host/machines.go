@@ -12,27 +12,29 @@ import (
 // Machines holds the hardware resources of the brokers of one cluster. Brokers are indexed from 0
 // in cluster order. Brokers with the same hardware profile share the CPU, network or disk if the
 // profile marks it as shared, as for containers on one machine.
-type Machines struct {
-	brokers             []brokerResources
-	serverPools         []ServerPool // CPU core pools and thread pools
-	links               []Link
-	disks               []Disk
-	clientCPUTimeByPool []time.Duration // CPU time used by colocated clients, indexed like serverPools
+type Machines struct{ brokers []brokerResources }
+
+// brokerResources holds the CPU, thread pools, links and disk that one broker uses.
+type brokerResources struct {
+	hardware                             *scenario.Hardware
+	cpu                                  *cpuCores
+	networkThreads, ioThreads            *ServerPool
+	cpuSlowdownFactor                    float64 // backgroundCPUSlowdownFactor times the factor of an injected fault
+	cpuPerByte                           float64 // hardware.CPUPerMB for one byte, in nanoseconds
+	inbound, outbound                    *Link
+	bytesIn, bytesOut                    unit.Bytes
+	disk                                 *Disk
+	logIndexOnDisk                       int
+	firstBrokerSharingCPU                int // index of the first broker that runs on the same cores as this one
+	hasDedicatedCPU, hasDedicatedNetwork bool
+	backgroundCPUSlowdownFactor          float64 // factor by which constant background CPU load slows work
+	baselineCPUFraction                  float64 // fraction of the CPU that brokers use even when idle
 }
 
-// brokerResources identifies the CPU, thread pools, links and disk that one broker uses.
-type brokerResources struct {
-	hardware                                                scenario.Hardware
-	cpuPoolIndex, networkThreadPoolIndex, ioThreadPoolIndex int // indices of this broker's cores and thread pools in Machines.serverPools
-	inboundLinkIndex, outboundLinkIndex                     int // indices of this broker's network links in Machines.links
-	diskIndex, logIndexOnDisk                               int // index of the disk in Machines.disks, and index of this broker's log on that disk
-	firstBrokerSharingCPU                                   int // index of the first broker that runs on the same cores as this one
-	hasDedicatedCPU, hasDedicatedNetwork                    bool
-	backgroundCPUSlowdownFactor                             float64 // factor by which constant background CPU load slows work
-	faultCPUSlowdownFactor                                  float64 // factor by which an injected fault slows this broker's CPU work; normally 1
-	baselineCPUFraction                                     float64 // fraction of the CPU that brokers use even when idle
-	cpuPerByte                                              float64 // hardware.CPUPerMB for one byte, in nanoseconds
-	bytesIn, bytesOut                                       unit.Bytes
+// cpuCores holds the cores of one machine.
+type cpuCores struct {
+	clientTime time.Duration // CPU time used by colocated clients
+	ServerPool
 }
 
 // NewMachines returns idle machines with full burst credit for the given brokers. Until SetThreadCounts
@@ -48,33 +50,29 @@ func NewMachines(brokers []scenario.Broker) Machines {
 func (m *Machines) addBroker(brokers []scenario.Broker, b int) {
 	h := brokers[b].Hardware
 	first, sharers, place := scenario.BrokersWithSameHardware(brokers, b)
-	next := brokerResources{hardware: *h, faultCPUSlowdownFactor: 1, hasDedicatedCPU: !h.CPUShared, hasDedicatedNetwork: !h.NetworkShared}
+	next := brokerResources{hardware: h, hasDedicatedCPU: !h.CPUShared, hasDedicatedNetwork: !h.NetworkShared}
 	next.cpuPerByte = float64(h.CPUPerMB) / float64(unit.MB)
 	switch {
 	case h.CPUShared && first < b:
-		next.cpuPoolIndex, next.firstBrokerSharingCPU = m.brokers[first].cpuPoolIndex, first
+		next.cpu, next.firstBrokerSharingCPU = m.brokers[first].cpu, first
 	default:
-		next.cpuPoolIndex, next.firstBrokerSharingCPU = m.addPool(h.Cores), b
+		next.cpu, next.firstBrokerSharingCPU = &cpuCores{ServerPool: NewServerPool(h.Cores)}, b
 	}
-	next.networkThreadPoolIndex = m.addPool(h.Cores)
-	next.ioThreadPoolIndex = m.addPool(h.Cores)
+	next.networkThreads, next.ioThreads = new(NewServerPool(h.Cores)), new(NewServerPool(h.Cores))
 	switch {
 	case h.NetworkShared && first < b:
-		next.inboundLinkIndex, next.outboundLinkIndex = m.brokers[first].inboundLinkIndex, m.brokers[first].outboundLinkIndex
+		next.inbound, next.outbound = m.brokers[first].inbound, m.brokers[first].outbound
 	default:
 		link := NewLink(h.NetworkBase, h.NetworkBurst, h.NetworkCredit)
-		m.links = append(m.links, link, link)
-		next.inboundLinkIndex, next.outboundLinkIndex = len(m.links)-2, len(m.links)-1
+		next.inbound, next.outbound = new(link), new(link)
 	}
 	switch {
 	case h.DiskShared && first < b:
-		next.diskIndex, next.logIndexOnDisk = m.brokers[first].diskIndex, place
+		next.disk, next.logIndexOnDisk = m.brokers[first].disk, place
 	case h.DiskShared:
-		m.disks = append(m.disks, NewDisk(h, sharers, 0))
-		next.diskIndex = len(m.disks) - 1
+		next.disk = new(NewDisk(h, sharers, 0))
 	default:
-		m.disks = append(m.disks, NewDisk(h, 1, 0))
-		next.diskIndex = len(m.disks) - 1
+		next.disk = new(NewDisk(h, 1, 0))
 	}
 	cores, used := float64(h.Cores), h.BackgroundCPUCores(sharers)
 	if used >= cores {
@@ -82,13 +80,8 @@ func (m *Machines) addBroker(brokers []scenario.Broker, b int) {
 	}
 	next.baselineCPUFraction = (used - h.CPUOther) / cores
 	next.backgroundCPUSlowdownFactor = cores / (cores - used)
+	next.cpuSlowdownFactor = next.backgroundCPUSlowdownFactor
 	m.brokers = append(m.brokers, next)
-}
-
-func (m *Machines) addPool(servers int) int {
-	m.serverPools = append(m.serverPools, NewServerPool(servers))
-	m.clientCPUTimeByPool = append(m.clientCPUTimeByPool, 0)
-	return len(m.serverPools) - 1
 }
 
 // SetThreadCounts sets num.network.threads and num.io.threads for every broker. It must be called before
@@ -97,8 +90,8 @@ func (m *Machines) addPool(servers int) int {
 func (m *Machines) SetThreadCounts(network, io int) {
 	for i := range m.brokers {
 		b := &m.brokers[i]
-		m.serverPools[b.networkThreadPoolIndex] = NewServerPool(min(network, b.hardware.Cores))
-		m.serverPools[b.ioThreadPoolIndex] = NewServerPool(min(io, b.hardware.Cores))
+		*b.networkThreads = NewServerPool(min(network, b.hardware.Cores))
+		*b.ioThreads = NewServerPool(min(io, b.hardware.Cores))
 	}
 }
 
@@ -109,18 +102,18 @@ func (m *Machines) SetFlusherPhase(b int, phase time.Duration) {
 	if phase < 0 || phase >= flusherPeriod {
 		panic(fmt.Sprintf("host: flusher phase %v; it must be 0 to %v", phase, flusherPeriod))
 	}
-	m.disks[m.brokers[b].diskIndex].nextFlusherWakeup = sim.Time(phase)
+	m.brokers[b].disk.nextFlusherWakeup = sim.Time(phase)
 }
 
 // Hardware returns the hardware profile of broker b. The caller must not modify it.
-func (m *Machines) Hardware(b int) *scenario.Hardware { return &m.brokers[b].hardware }
+func (m *Machines) Hardware(b int) *scenario.Hardware { return m.brokers[b].hardware }
 
 // RequestCPUTime returns the CPU time that broker b needs for a request that receives or sends bytes.
 // It is based on the profile's CPUPerRequest and CPUPerMB, and is increased for the CPU taken by
 // the brokers' background work and the rest of the machine.
 func (m *Machines) RequestCPUTime(b int, bytes unit.Bytes) time.Duration {
 	res := &m.brokers[b]
-	return time.Duration(res.faultCPUSlowdownFactor * res.backgroundCPUSlowdownFactor * (float64(res.hardware.CPUPerRequest) + float64(res.cpuPerByte*float64(bytes))))
+	return time.Duration(res.cpuSlowdownFactor * (float64(res.hardware.CPUPerRequest) + float64(res.cpuPerByte*float64(bytes))))
 }
 
 // RequestThreadTime returns how long the network and I/O threads work on a large request on an idle
@@ -132,36 +125,36 @@ func RequestThreadTime(h *scenario.Hardware, bytes unit.Bytes) time.Duration {
 // CPUSlowdown returns the factor, at least 1, by which background load and faults lengthen the
 // RequestCPUTime of broker b.
 func (m *Machines) CPUSlowdown(b int) float64 {
-	return m.brokers[b].faultCPUSlowdownFactor * m.brokers[b].backgroundCPUSlowdownFactor
+	return m.brokers[b].cpuSlowdownFactor
 }
 
 // RunOnNetworkThread runs work on a network thread and a core of broker b.
 func (m *Machines) RunOnNetworkThread(now sim.Time, b int, work time.Duration) (start, end sim.Time) {
 	res := &m.brokers[b]
-	return ServeOnBothPools(&m.serverPools[res.networkThreadPoolIndex], &m.serverPools[res.cpuPoolIndex], now, work)
+	return ServeOnBothPools(res.networkThreads, &res.cpu.ServerPool, now, work)
 }
 
 // RunOnIOThread runs work on an I/O thread (request handler) and a core of broker b.
 func (m *Machines) RunOnIOThread(now sim.Time, b int, work time.Duration) (start, end sim.Time) {
 	res := &m.brokers[b]
-	return ServeOnBothPools(&m.serverPools[res.ioThreadPoolIndex], &m.serverPools[res.cpuPoolIndex], now, work)
+	return ServeOnBothPools(res.ioThreads, &res.cpu.ServerPool, now, work)
 }
 
 // RunOnBackgroundThread runs work on a core of broker b, on behalf of a background thread such as a
 // replica fetcher or log recovery.
 func (m *Machines) RunOnBackgroundThread(now sim.Time, b int, work time.Duration) (start, end sim.Time) {
-	return m.serverPools[m.brokers[b].cpuPoolIndex].Serve(now, work)
+	return m.brokers[b].cpu.Serve(now, work)
 }
 
 // CPUIdleTime returns the idle time of broker b's cores up to now, summed over the cores.
 func (m *Machines) CPUIdleTime(now sim.Time, b int) time.Duration {
-	cpu := &m.serverPools[m.brokers[b].cpuPoolIndex]
+	cpu := m.brokers[b].cpu
 	return time.Duration(cpu.ServerCount())*time.Duration(now) - cpu.BusyTime(now)
 }
 
 // CPUAvailableAt returns when a core of broker b is next idle, or now if one is idle already.
 func (m *Machines) CPUAvailableAt(now sim.Time, b int) sim.Time {
-	return m.serverPools[m.brokers[b].cpuPoolIndex].AvailableAt(now)
+	return m.brokers[b].cpu.AvailableAt(now)
 }
 
 // SharedCPUID identifies the set of cores that broker b runs on. It is the index of the first broker
@@ -171,17 +164,17 @@ func (m *Machines) SharedCPUID(b int) int { return m.brokers[b].firstBrokerShari
 // RunColocatedClientWork runs work for a client that shares the cores of broker b. Background load slows the
 // work as it does a request, but the work does not count towards the broker's utilization.
 func (m *Machines) RunColocatedClientWork(now sim.Time, b int, work time.Duration) (start, end sim.Time) {
-	pool := m.brokers[b].cpuPoolIndex
-	work = time.Duration(m.brokers[b].backgroundCPUSlowdownFactor * float64(work))
-	m.clientCPUTimeByPool[pool] += work
-	return m.serverPools[pool].Serve(now, work)
+	res := &m.brokers[b]
+	work = time.Duration(res.backgroundCPUSlowdownFactor * float64(work))
+	res.cpu.clientTime += work
+	return res.cpu.Serve(now, work)
 }
 
 // SendOverNetwork queues bytes on broker b's outgoing link at now and returns when the last byte has left.
 func (m *Machines) SendOverNetwork(now sim.Time, b int, bytes unit.Bytes) (departure sim.Time) {
 	res := &m.brokers[b]
 	res.bytesOut += bytes
-	return m.links[res.outboundLinkIndex].Send(now, bytes)
+	return res.outbound.Send(now, bytes)
 }
 
 // ReceiveFromNetwork accepts bytes whose last byte reaches broker b's incoming link at now, and returns when
@@ -189,19 +182,19 @@ func (m *Machines) SendOverNetwork(now sim.Time, b int, bytes unit.Bytes) (depar
 func (m *Machines) ReceiveFromNetwork(now sim.Time, b int, bytes unit.Bytes) (arrival sim.Time) {
 	res := &m.brokers[b]
 	res.bytesIn += bytes
-	return m.links[res.inboundLinkIndex].Receive(now, bytes)
+	return res.inbound.Receive(now, bytes)
 }
 
 // AppendToDisk adds bytes to broker b's log. See Disk.Append.
 func (m *Machines) AppendToDisk(now sim.Time, b int, bytes unit.Bytes) (done sim.Time) {
 	res := &m.brokers[b]
-	return m.disks[res.diskIndex].Append(now, res.logIndexOnDisk, bytes)
+	return res.disk.Append(now, res.logIndexOnDisk, bytes)
 }
 
 // FillPageCache adds ThrottledDirtyBytes to the log of a broker, without pausing any writer for them.
 func (m *Machines) FillPageCache(now sim.Time, b int) {
 	res := &m.brokers[b]
-	disk := &m.disks[res.diskIndex]
+	disk := res.disk
 	disk.advanceTo(now)
 	disk.addDirtyBytes(res.logIndexOnDisk, ThrottledDirtyBytes(m.Hardware(b)))
 }
@@ -210,52 +203,52 @@ func (m *Machines) FillPageCache(now sim.Time, b int) {
 // device's response time. See Disk.Fsync.
 func (m *Machines) Fsync(now sim.Time, b int, bytes unit.Bytes, z float64) (done sim.Time) {
 	res := &m.brokers[b]
-	return m.disks[res.diskIndex].Fsync(now, res.logIndexOnDisk, bytes, SampleDelay(res.hardware.Fsync, z))
+	return res.disk.Fsync(now, res.logIndexOnDisk, bytes, SampleDelay(res.hardware.Fsync, z))
 }
 
 // SyncAll forces all dirty bytes of broker b to disk, as a clean shutdown does. z is a standard
 // normal draw for the device's response time.
 func (m *Machines) SyncAll(now sim.Time, b int, z float64) (done sim.Time) {
 	res := &m.brokers[b]
-	return m.Fsync(now, b, m.disks[res.diskIndex].DirtyBytes(now, res.logIndexOnDisk), z)
+	return m.Fsync(now, b, res.disk.DirtyBytes(now, res.logIndexOnDisk), z)
 }
 
 // IsCached reports whether the byte at position, counted as by BytesAppended, is in broker b's page
 // cache. See Disk.IsCached.
 func (m *Machines) IsCached(b int, position unit.Bytes) bool {
 	res := &m.brokers[b]
-	return m.disks[res.diskIndex].IsCached(res.logIndexOnDisk, position)
+	return res.disk.IsCached(res.logIndexOnDisk, position)
 }
 
 // ReadFromDisk reads uncached bytes of broker b's log and returns when they are in memory. See Disk.Read.
 func (m *Machines) ReadFromDisk(now sim.Time, b int, bytes unit.Bytes) (done sim.Time) {
-	return m.disks[m.brokers[b].diskIndex].Read(now, bytes)
+	return m.brokers[b].disk.Read(now, bytes)
 }
 
 // BytesAppended returns the total number of bytes that broker b has appended, which is also the
 // position of its next byte.
 func (m *Machines) BytesAppended(b int) unit.Bytes {
 	res := &m.brokers[b]
-	return m.disks[res.diskIndex].BytesAppended(res.logIndexOnDisk)
+	return res.disk.BytesAppended(res.logIndexOnDisk)
 }
 
 // SyncedUpTo returns the position up to which broker b's bytes would survive a power loss at now.
 // See Disk.SyncedUpTo.
 func (m *Machines) SyncedUpTo(now sim.Time, b int) unit.Bytes {
 	res := &m.brokers[b]
-	return m.disks[res.diskIndex].SyncedUpTo(now, res.logIndexOnDisk)
+	return res.disk.SyncedUpTo(now, res.logIndexOnDisk)
 }
 
 // SetDiskSlowdown makes broker b's disk factor times slower than its profile from now on; 1
 // restores normal speed. It also affects brokers that share the disk.
 func (m *Machines) SetDiskSlowdown(now sim.Time, b int, factor float64) {
-	m.disks[m.brokers[b].diskIndex].SetSlowdown(now, factor)
+	m.brokers[b].disk.SetSlowdown(now, factor)
 }
 
 // SetCPUSlowdown makes all further CPU work of broker b factor times slower; 1 restores normal
 // speed.
 func (m *Machines) SetCPUSlowdown(b int, factor float64) {
-	m.brokers[b].faultCPUSlowdownFactor = factor
+	m.brokers[b].cpuSlowdownFactor = factor * m.brokers[b].backgroundCPUSlowdownFactor
 }
 
 // CrashProcess kills the process of broker b at now and drops the work that its threads were
@@ -263,10 +256,10 @@ func (m *Machines) SetCPUSlowdown(b int, factor float64) {
 // queued.
 func (m *Machines) CrashProcess(now sim.Time, b int) {
 	res := &m.brokers[b]
-	m.serverPools[res.networkThreadPoolIndex].DropQueued(now)
-	m.serverPools[res.ioThreadPoolIndex].DropQueued(now)
+	res.networkThreads.DropQueued(now)
+	res.ioThreads.DropQueued(now)
 	if res.hasDedicatedCPU {
-		m.serverPools[res.cpuPoolIndex].DropQueued(now)
+		res.cpu.DropQueued(now)
 	}
 }
 
@@ -277,8 +270,8 @@ func (m *Machines) LosePower(now sim.Time, b int) (survives unit.Bytes) {
 	m.CrashProcess(now, b)
 	res := &m.brokers[b]
 	if res.hasDedicatedNetwork {
-		m.links[res.inboundLinkIndex].DropQueued(now)
-		m.links[res.outboundLinkIndex].DropQueued(now)
+		res.inbound.DropQueued(now)
+		res.outbound.DropQueued(now)
 	}
-	return m.disks[res.diskIndex].LosePower(now, res.logIndexOnDisk)
+	return res.disk.LosePower(now, res.logIndexOnDisk)
 }

@@ -25,7 +25,7 @@ func (m *Machines) ThreadUsage(now sim.Time, b int) ThreadUsage {
 	work := func(p *ServerPool) ThreadPoolUsage {
 		return ThreadPoolUsage{p.BusyTime(now), p.AvailableAt(now).Sub(now) * time.Duration(p.ServerCount()), p.ServerCount()}
 	}
-	return ThreadUsage{now, work(&m.serverPools[m.brokers[b].ioThreadPoolIndex]), work(&m.serverPools[m.brokers[b].networkThreadPoolIndex])}
+	return ThreadUsage{now, work(m.brokers[b].ioThreads), work(m.brokers[b].networkThreads)}
 }
 
 // IdleFraction returns the fraction of time that a pool with the given number of threads was idle

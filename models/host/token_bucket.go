@@ -40,6 +40,9 @@ func (b *TokenBucket) BurstSeconds() float64 {
 // SecondsToSpend returns how many seconds it takes to spend amount at full speed: at PeakRate while
 // credit lasts, then at BaseRate.
 func (b *TokenBucket) SecondsToSpend(amount float64) float64 {
+	if amount <= b.credit { // The credit alone covers the amount, which saves the division in BurstSeconds.
+		return amount / b.PeakRate
+	}
 	burst := b.BurstSeconds()
 	atPeak := burst * b.PeakRate
 	if amount <= atPeak {

@@ -48,16 +48,16 @@ type Usage struct {
 // Usage returns the resource usage of broker b up to now.
 func (m *Machines) Usage(now sim.Time, b int) Usage {
 	x := &m.brokers[b]
-	cpu := &m.serverPools[x.cpuPoolIndex]
-	busy := float64(max(0, cpu.BusyTime(now)-m.clientCPUTimeByPool[x.cpuPoolIndex])) / float64(cpu.ServerCount())
+	cpu := x.cpu
+	busy := float64(max(0, cpu.BusyTime(now)-cpu.clientTime)) / float64(cpu.ServerCount())
 	// Remove the slowdown that background CPU load caused in the busy time, because the background
 	// load is added as a separate term.
 	busy = busy/x.backgroundCPUSlowdownFactor + float64(x.baselineCPUFraction*float64(now))
-	disk := &m.disks[x.diskIndex]
+	disk := x.disk
 	usage := Usage{At: now, BytesIn: x.bytesIn, BytesOut: x.bytesOut, BytesWritten: disk.BytesWritten(now, x.logIndexOnDisk)}
 	usage.BusyTime[CPU] = time.Duration(busy)
-	usage.BusyTime[NetworkIn] = m.links[x.inboundLinkIndex].BusyTime(now)
-	usage.BusyTime[NetworkOut] = m.links[x.outboundLinkIndex].BusyTime(now)
+	usage.BusyTime[NetworkIn] = x.inbound.BusyTime(now)
+	usage.BusyTime[NetworkOut] = x.outbound.BusyTime(now)
 	usage.BusyTime[DiskBusyTime] = disk.BusyTime(now)
 	return usage
 }

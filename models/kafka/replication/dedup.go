@@ -107,6 +107,7 @@ func (s *ProducerState) Epoch() int16 {
 // producer id (storage/.../ProducerStateManager.java). The zero value is empty and ready to use.
 type ProducerStates struct {
 	producers []producerEntry // state of each producer, sorted by producer id
+	firstID   int64           // id of the first entry, if there is one
 }
 
 // producerEntry is the state of a producer that has written to a partition.
@@ -118,9 +119,14 @@ type producerEntry struct {
 // GetOrCreate returns the state of a producer, adding an empty one if needed. The pointer is valid
 // until the next call.
 func (s *ProducerStates) GetOrCreate(id int64) *ProducerState {
+	// The instances of a producer have consecutive ids, so the position can usually be calculated.
+	if at := uint64(id - s.firstID); at < uint64(len(s.producers)) && s.producers[at].id == id {
+		return &s.producers[at].state
+	}
 	at, known := slices.BinarySearchFunc(s.producers, id, func(p producerEntry, id int64) int { return cmp.Compare(p.id, id) })
 	if !known {
 		s.producers = slices.Insert(s.producers, at, producerEntry{id: id})
+		s.firstID = s.producers[0].id
 	}
 	return &s.producers[at].state
 }
