@@ -95,7 +95,7 @@ func mutations() []mutation {
 		{
 			description: "a diverging follower does not truncate its log",
 			file:        "models/batch/broker_follower_fetch.go",
-			old:         "\t\t\ts.truncateReplica(p.replica, truncateTo, p.logPosition)\n",
+			old:         "\t\t\ts.truncateReplica(p.replica, truncateTo)\n",
 			new:         "\t\t\t_ = truncateTo\n\t\t\ts.backOffReplica(now, p.replica)\n\t\t\trep.log.leaderEpochCache.Assign(p.leaderEpoch, rep.log.endOffset)\n",
 			pkg:         batchTestPackage, testPattern: swarmTestPattern, swarmHours: "4", firstSeed: 5,
 		},

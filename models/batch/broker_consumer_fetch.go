@@ -295,6 +295,7 @@ func (s *servers) fillFetchResponse(m *message, config *scenario.ConsumerConfig,
 			continue
 		}
 		p.highWatermark = rep.leaderState.HW
+		s.cluster.unpackForRead(rep, p.fromOffset, min(int64(config.PartitionFetchMax), limit-total-partialBytes))
 		p.logPosition = rep.log.positionOf(p.fromOffset, p.logPosition)
 		end := s.cluster.readableEndOffset(rep, config)
 		if p.fromOffset < rep.log.tiers.localStart {

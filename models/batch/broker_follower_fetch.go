@@ -94,7 +94,6 @@ func (s *servers) updateFollowerFetchState(now sim.Time, thread *fetcher, p *par
 	switch verdict {
 	case replication.FetchDiverges:
 		p.errorCode, p.lastFetchedEpoch, p.toOffset = fetchDiverging, d.Epoch, d.EndOffset
-		p.logPosition = rep.log.positionOf(max(d.EndOffset, rep.log.startOffset), rep.log.endPosition())
 		return true
 	case replication.FetchOutOfRange:
 		rep.log.setOutOfRangeError(p)
@@ -241,15 +240,11 @@ func (s *servers) partitionFetchLimit(now sim.Time, leader, follower *replica, r
 	return min(int64(s.topology.cluster.Config.ReplicaFetchMaxBytes), room)
 }
 
-// setOutOfRangeError fills p with an OFFSET_OUT_OF_RANGE error, the start and end offsets of the log,
-// and the log position at which the follower should continue.
+// setOutOfRangeError fills p with an OFFSET_OUT_OF_RANGE error and the start and end offsets of the log.
 func (l *replicaLog) setOutOfRangeError(p *partitionData) {
-	p.errorCode, p.logStartOffset, p.toOffset, p.logPosition = fetchOutOfRange, l.startOffset, l.endOffset, l.firstPosition
+	p.errorCode, p.logStartOffset, p.toOffset = fetchOutOfRange, l.startOffset, l.endOffset
 	if l.isMovedToTieredStorage(p.fromOffset) {
 		p.errorCode = fetchMovedToTieredStorage
-	}
-	if p.fromOffset > l.endOffset {
-		p.logPosition = l.endPosition()
 	}
 }
 
@@ -261,6 +256,7 @@ func (s *servers) addBatchesToResponse(m *message, followerID replicaID, leader 
 		partition: leader.partition, replica: followerID, fromOffset: from, toOffset: from, highWatermark: leader.leaderState.HW,
 		leaderEpoch: leader.leaderEpoch, firstEntryIndex: int32(len(m.logEntries)), logStartOffset: log.startOffset,
 	}
+	s.cluster.unpackForRead(leader, from, limit)
 	hint := s.cluster.replicas[followerID].log.endPosition()
 	bytes := int64(0)
 	for at := log.positionOf(from, hint); at < log.endPosition() && limit > 0; at++ {
@@ -273,7 +269,6 @@ func (s *servers) addBatchesToResponse(m *message, followerID replicaID, leader 
 		m.logEntries = append(m.logEntries, *e)
 		p.toOffset = log.offsetAfter(at)
 	}
-	p.logPosition = log.positionOf(from, hint)
 	p.endEntryIndex = int32(len(m.logEntries))
 	m.partitions = append(m.partitions, p)
 	return bytes
@@ -329,7 +324,7 @@ func (s *servers) onReplicaFetchResponse(now sim.Time, id msgID) {
 			done = max(done, s.appendAsFollower(now, p.replica, m, p))
 		case fetchDiverging:
 			truncateTo := rep.log.leaderEpochCache.TruncationOffset(replication.DivergingEpoch{Epoch: p.lastFetchedEpoch, EndOffset: p.toOffset}, rep.log.endOffset)
-			s.truncateReplica(p.replica, truncateTo, p.logPosition)
+			s.truncateReplica(p.replica, truncateTo)
 			if rep.recentlyBackedOff {
 				s.backOffReplica(now, p.replica)
 			} else {
@@ -337,7 +332,7 @@ func (s *servers) onReplicaFetchResponse(now sim.Time, id msgID) {
 			}
 		case fetchOutOfRange:
 			rep.recentlyBackedOff = false
-			s.onFollowerOutOfRange(p.replica, p.logStartOffset, p.toOffset, p.logPosition)
+			s.onFollowerOutOfRange(p.replica, p.logStartOffset, p.toOffset)
 			s.includeInNextFetch(p.replica)
 		case fetchMovedToTieredStorage:
 			done = done.Add(s.skipTieredSegments(now, thread, p.replica))
@@ -369,16 +364,10 @@ func (s *servers) appendAsFollower(now sim.Time, r replicaID, m *message, p *par
 		// truncateFullyAndStartAt).
 		p.fromOffset = min(p.fromOffset, m.logEntries[p.firstEntryIndex].baseOffset)
 		if rep.log.cleaning == nil && rep.log.tiers.prior.Bytes() == 0 || p.fromOffset > 0 { // A log that starts full keeps its older data.
-			rep.log.reset(p.fromOffset, p.logPosition)
+			rep.log.reset(p.fromOffset)
 		}
 	}
-	if p.fromOffset == rep.log.endOffset && (p.fromOffset == p.logStartOffset || rep.log.startOffset == rep.log.endOffset) {
-		// The leader or the follower has deleted all earlier batches, so a divergence among those
-		// batches could not have been detected. The follower adopts the leader's numbering of log
-		// positions.
-		rep.log.firstPosition += p.logPosition - rep.log.endPosition()
-	}
-	if p.fromOffset != rep.log.endOffset || p.logPosition != rep.log.endPosition() {
+	if p.fromOffset != rep.log.endOffset {
 		s.failInvariant("%s: broker %d, whose log ends at %d, was sent what follows %d", s.partitionName(rep.partition), rep.broker+1, rep.log.endOffset, p.fromOffset)
 		return done
 	}

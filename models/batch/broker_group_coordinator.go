@@ -136,14 +136,16 @@ func (s *servers) runCoordinatorStateMachine(now sim.Time, group int, input func
 
 // scheduleGroupTimer schedules a timer that a group's coordinator has requested.
 func (s *servers) scheduleGroupTimer(group int, t groups.GroupTimer) {
-	s.groupTimers = append(s.groupTimers, t)
-	s.engine.Schedule(max(s.engine.Now(), t.At), evGroupTimer, sim.Entity(group), int64(len(s.groupTimers)-1))
+	s.groupTimers[s.groupTimerCount] = t
+	s.engine.Schedule(max(s.engine.Now(), t.At), evGroupTimer, sim.Entity(group), s.groupTimerCount)
+	s.groupTimerCount++
 }
 
 // onGroupTimer passes an expired timer to a group's coordinator. The timer is deferred while the
 // coordinator's broker is paused.
 func (s *servers) onGroupTimer(now sim.Time, group int, timer int64) {
 	t := s.groupTimers[timer]
+	delete(s.groupTimers, timer)
 	s.runCoordinatorStateMachine(now, group, func(g *groups.Group, out []groups.GroupEffect) []groups.GroupEffect {
 		before := g.MemberCount()
 		if out = g.OnTimer(now, t, out); t.Kind == groups.SessionTimer && g.MemberCount() < before {
@@ -303,12 +305,14 @@ func (s *servers) failPendingGroupRequests(now sim.Time, g *groupState, b nodeID
 
 // appendToOffsetsTopic appends one record to replica r of a __consumer_offsets partition.
 func (s *servers) appendToOffsetsTopic(now sim.Time, r replicaID, content commitRecord, bytes int32) {
-	s.cluster.consumers.offsetsTopicRecords = append(s.cluster.consumers.offsetsTopicRecords, content)
-	id := batchID(len(s.cluster.batches))
-	s.cluster.batches = append(s.cluster.batches, batchState{
-		firstRecord: -1, recordCount: 1, bytes: bytes, producer: -1, partition: s.cluster.replicas[r].partition,
-		offsetCommitIndex: int32(len(s.cluster.consumers.offsetsTopicRecords) - 1), outcome: batchFromGroupCoordinator,
-	})
+	c := s.cluster
+	index, id := allocateSlot(&c.consumers.offsetsTopicRecords, &c.consumers.freeOffsetsTopicRecords, 0), c.allocateBatch()
+	c.consumers.offsetsTopicRecords[index] = content
+	c.batches[id] = batchState{
+		firstRecord: -1, recordCount: 1, bytes: bytes, producer: -1, partition: c.replicas[r].partition, offsetCommitIndex: index,
+		outcome: batchFromGroupCoordinator,
+	}
+	s.logBatchCreated(id)
 	s.appendAsLeader(now, r, id)
 }
 

@@ -15,11 +15,10 @@ type logEntry struct {
 	remnant          remnantID // what compaction has left of the batch
 }
 
-// A replicaLog is the log of one partition replica. Each entry has an absolute position, counted
-// from the first batch ever appended, so logs that agree hold the same batch at the same position.
+// A replicaLog is the log of one partition replica. The position of an entry is its index, which changes when
+// older batches are deleted, merged or unpacked. A position that is kept between events is therefore only a hint.
 type replicaLog struct {
-	entries          []logEntry // the log's batches; entries[i] is at the absolute position firstPosition+i
-	firstPosition    int64
+	entries          []logEntry
 	startOffset      kafka.Offset // log start offset
 	endOffset        kafka.Offset // log end offset
 	leaderEpochCache replication.EpochCache
@@ -39,14 +38,14 @@ type replicaLog struct {
 }
 
 // endPosition returns the position at which the next batch will be appended.
-func (l *replicaLog) endPosition() int64 { return l.firstPosition + int64(len(l.entries)) }
+func (l *replicaLog) endPosition() int64 { return int64(len(l.entries)) }
 
 // entryAt returns the entry at a position, which must be within the log.
-func (l *replicaLog) entryAt(position int64) *logEntry { return &l.entries[position-l.firstPosition] }
+func (l *replicaLog) entryAt(position int64) *logEntry { return &l.entries[position] }
 
 // offsetAfter returns the offset that follows the batch at a position.
 func (l *replicaLog) offsetAfter(position int64) kafka.Offset {
-	if i := position - l.firstPosition + 1; i < int64(len(l.entries)) {
+	if i := position + 1; i < int64(len(l.entries)) {
 		return l.entries[i].baseOffset
 	}
 	return l.endOffset
@@ -76,7 +75,7 @@ func (l *replicaLog) subtractBytes(bytes int64) {
 // start and end offsets. For the log end offset it returns endPosition. hint is a likely position,
 // which is checked first.
 func (l *replicaLog) positionOf(offset kafka.Offset, hint int64) int64 {
-	if hint >= l.firstPosition && hint <= l.endPosition() {
+	if hint >= 0 && hint <= l.endPosition() {
 		if hint == l.endPosition() {
 			if offset == l.endOffset {
 				return hint
@@ -100,7 +99,7 @@ func (l *replicaLog) positionOf(offset kafka.Offset, hint int64) int64 {
 			high = mid
 		}
 	}
-	return l.firstPosition + int64(low) - 1
+	return int64(low) - 1
 }
 
 // lastEpoch returns the latest leader epoch in the log's epoch cache.
@@ -126,9 +125,8 @@ func (l *replicaLog) lastBatchEpoch() kafka.LeaderEpoch {
 
 // truncate removes the batches at or above the given offset and returns their entries, which are
 // valid until the next append (UnifiedLog.truncateTo). The caller must subtract their bytes from
-// the log size. An offset below the log start leaves an empty log that starts at that offset and at
-// the given position.
-func (l *replicaLog) truncate(to kafka.Offset, position int64) []logEntry {
+// the log size. An offset below the log start leaves an empty log that starts at that offset.
+func (l *replicaLog) truncate(to kafka.Offset) []logEntry {
 	if to >= l.endOffset {
 		// Truncate the epoch cache anyway, because a leader that appended nothing may have left an
 		// entry at the log end offset.
@@ -137,12 +135,12 @@ func (l *replicaLog) truncate(to kafka.Offset, position int64) []logEntry {
 	}
 	if to < l.startOffset {
 		removed := l.entries
-		l.entries, l.firstPosition = l.entries[:0], position
+		l.entries = l.entries[:0]
 		l.startOffset, l.endOffset, l.flushedOffset = to, to, to
 		l.leaderEpochCache.Entries = l.leaderEpochCache.Entries[:0]
 		return removed
 	}
-	keep := l.positionOf(to, l.firstPosition) - l.firstPosition
+	keep := l.positionOf(to, 0)
 	removed := l.entries[keep:]
 	l.entries = l.entries[:keep]
 	l.endOffset = removed[0].baseOffset
@@ -153,7 +151,6 @@ func (l *replicaLog) truncate(to kafka.Offset, position int64) []logEntry {
 
 // removeOldestBatches removes the oldest n batches, whose total size is bytes.
 func (l *replicaLog) removeOldestBatches(n int, bytes int64) {
-	l.firstPosition += int64(n)
 	l.entries = l.entries[n:]
 	l.sizeBytes -= bytes
 	if len(l.entries) > 0 {
@@ -165,14 +162,12 @@ func (l *replicaLog) removeOldestBatches(n int, bytes int64) {
 	l.leaderEpochCache.TruncateFromStart(l.startOffset)
 }
 
-// reset empties the log and restarts it at the given offset and position
-// (UnifiedLog.truncateFullyAndStartAt).
-func (l *replicaLog) reset(offset kafka.Offset, position int64) {
+// reset empties the log and restarts it at the given offset (UnifiedLog.truncateFullyAndStartAt).
+func (l *replicaLog) reset(offset kafka.Offset) {
 	if c := l.cleaning; c != nil {
 		*c = cleaningState{checkpoint: offset, prior: c.prior, recordBytes: c.recordBytes}
 	}
 	l.entries = l.entries[:0]
-	l.firstPosition = position
 	l.startOffset, l.endOffset, l.flushedOffset = offset, offset, offset
 	l.leaderEpochCache.Entries = l.leaderEpochCache.Entries[:0]
 	l.sizeBytes, l.activeSegmentBytes, l.deletedFiles.obsoleteBytes = 0, 0, 0

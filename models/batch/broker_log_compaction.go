@@ -193,7 +193,7 @@ func (s *servers) planPass(now sim.Time, rep *replica) *cleaningPass {
 		if !s.net.machines.IsInPageCache(b, e.diskBytePosition) {
 			evicted += float64(s.cluster.entryBytes(&e))
 		}
-		if id := s.cluster.filterBatch(&e, log.offsetAfter(log.firstPosition+int64(i)) == p.endOffset); id != e.remnant {
+		if id := s.cluster.filterBatch(&e, log.offsetAfter(int64(i)) == p.endOffset); id != e.remnant {
 			e.remnant = id
 			p.changes = append(p.changes, e)
 		}
@@ -212,7 +212,7 @@ func (s *servers) buildOffsetMap(log *replicaLog, limit kafka.Offset) (end kafka
 	state, maxKeys := s.cluster.compaction, cleaner.MaxKeysPerPass(&s.topology.cluster.Config.Cleaner)
 	clear(state.offsetMap)
 	end = log.cleaning.checkpoint
-	for at := log.positionOf(end, log.firstPosition); end < limit && len(state.offsetMap) < maxKeys; at++ {
+	for at := log.positionOf(end, 0); end < limit && len(state.offsetMap) < maxKeys; at++ {
 		e := log.entryAt(at)
 		for offset, r := range s.cluster.recordsOfEntry(e) {
 			if !s.cluster.batches[e.batch].aborted && !s.cluster.isRemoved(e, offset) {
@@ -251,7 +251,7 @@ func (c *cluster) filterBatch(e *logEntry, isLast bool) remnantID {
 // finishPass swaps in the cleaned segments. The old ones stay on disk for file.delete.delay.ms.
 func (s *servers) finishPass(now sim.Time, p *cleaningPass) {
 	log, c := &p.replica.log, p.replica.log.cleaning
-	position := log.firstPosition
+	position := int64(0)
 	for i := range p.changes {
 		if change := &p.changes[i]; change.baseOffset >= log.startOffset {
 			position = log.positionOf(change.baseOffset, position+1)

@@ -315,16 +315,17 @@ func (s *servers) deleteReplica(now sim.Time, r replicaID, state *kafka.Partitio
 	}
 	rep.log.deletedFiles.obsoleteBytes += rep.log.localBytes()
 	rep.log.deletedFiles.scheduleObsoleteFileRemoval(now, s.topology.cluster.Config.ReplicaDeleteDelay, int64(s.net.processes[rep.broker].incarnation))
-	rep.log.reset(0, 0)
+	rep.log.reset(0)
 	rep.role, rep.leaderEpoch, rep.highWatermark, rep.checkpointedHW = roleNone, state.LeaderEpoch, 0, 0
 }
 
 // truncateReplica truncates a replica's log to an offset and adjusts its size and high watermark.
 // position is the leader's log position for that offset, which is needed if the log becomes empty.
-func (s *servers) truncateReplica(r replicaID, to kafka.Offset, position int64) {
+func (s *servers) truncateReplica(r replicaID, to kafka.Offset) {
 	rep := &s.cluster.replicas[r]
 	end := rep.log.endOffset
-	removed := rep.log.truncate(to, position)
+	s.cluster.unpackForRead(rep, to, 0)
+	removed := rep.log.truncate(to)
 	s.logTruncationEvent(r, end, eventlog.DivergedFromLeader)
 	for _, e := range removed {
 		rep.log.subtractBytes(s.cluster.entryBytes(&e))
@@ -335,16 +336,16 @@ func (s *servers) truncateReplica(r replicaID, to kafka.Offset, position int64) 
 // onFollowerOutOfRange truncates or resets a follower whose fetch offset is outside the leader's
 // log [leaderStart, leaderEnd) (AbstractFetcherThread, fetchOffsetAndTruncate). Kafka requests the
 // two offsets separately. Here they arrive with the error, one or two round trips earlier.
-func (s *servers) onFollowerOutOfRange(r replicaID, leaderStart, leaderEnd kafka.Offset, position int64) {
+func (s *servers) onFollowerOutOfRange(r replicaID, leaderStart, leaderEnd kafka.Offset) {
 	rep := &s.cluster.replicas[r]
 	switch {
 	case leaderEnd < rep.log.endOffset:
-		s.truncateReplica(r, leaderEnd, position)
+		s.truncateReplica(r, leaderEnd)
 	case leaderStart > rep.log.endOffset:
 		rep.log.deletedFiles.obsoleteBytes += rep.log.localBytes()
 		delay := s.topicConfig[s.topology.partitions[rep.partition].topicIndex].FileDeleteDelay // Deleted segment files stay on disk for this long (LocalLog.truncateFullyAndStartAt).
 		rep.log.deletedFiles.scheduleObsoleteFileRemoval(s.engine.Now(), delay, int64(s.net.processes[rep.broker].incarnation))
-		rep.log.reset(leaderStart, position)
+		rep.log.reset(leaderStart)
 		rep.highWatermark = leaderStart
 	}
 }

@@ -93,7 +93,7 @@ func (s *servers) deleteOldestBatches(rep *replica, n int, bytes int64) {
 // (ReplicaFetcherThread.processPartitionData, maybeIncrementLogStartOffset).
 func (s *servers) advanceLogStart(rep *replica, start kafka.Offset) {
 	n, bytes := 0, int64(0)
-	for n < len(rep.log.entries) && rep.log.offsetAfter(rep.log.firstPosition+int64(n)) <= start {
+	for n < len(rep.log.entries) && rep.log.offsetAfter(int64(n)) <= start {
 		bytes += s.cluster.entryBytes(&rep.log.entries[n])
 		n++
 	}
@@ -116,6 +116,10 @@ func (s *servers) oldestSegment(rep *replica, config *scenario.TopicConfig) (n i
 			segmentStart = timestamp
 		}
 		if i > 0 && shouldRollSegment(config, bytes, segmentStart, b, timestamp) {
+			if b.isMerged() { // The segment ends within it, at a place that bisection finds.
+				s.cluster.unpack(rep, e.baseOffset+kafka.Offset(b.recordCount/2), 1)
+				return s.oldestSegment(rep, config)
+			}
 			return i, bytes, newest
 		}
 		bytes += s.cluster.entryBytes(&e)

@@ -57,11 +57,11 @@ func (ref *referenceLog) checkMatches(t *testing.T, l *replicaLog, r *rand.Rand)
 		t.Fatalf("log [%d, %d) of %d batches and %d bytes; naively [%d, %d), %d, %d", l.startOffset, l.endOffset, len(l.entries), l.sizeBytes,
 			ref.startOffset, ref.endOffset, len(ids), ref.sizeBytes)
 	}
-	if l.endPosition() != l.firstPosition+int64(len(ids)) {
-		t.Fatalf("end position %d, first %d, %d batches", l.endPosition(), l.firstPosition, len(ids))
+	if l.endPosition() != int64(len(ids)) {
+		t.Fatalf("end position %d, %d batches", l.endPosition(), len(ids))
 	}
 	for i := range ids {
-		at := l.firstPosition + int64(i)
+		at := int64(i)
 		if e := l.entryAt(at); e.batch != ids[i] || e.baseOffset != bases[i] || e.leaderEpoch != ref.epochByOffset[bases[i]] {
 			t.Fatalf("position %d holds %+v; naively batch %d at %d of epoch %d", at, *e, ids[i], bases[i], ref.epochByOffset[bases[i]])
 		}
@@ -110,7 +110,7 @@ func TestReplicaLogMatchesReferenceLog(t *testing.T) {
 			switch r.IntN(12) {
 			case 0:
 				to := kafka.Offset(r.IntN(int(ref.endOffset) + 3)) // Pick a truncation offset that may be below the log start or beyond the log end.
-				ref.truncate(l, to, int64(r.IntN(30)))
+				ref.truncate(l, to)
 			case 1:
 				if len(l.entries) > 1 {
 					k := r.IntN(len(l.entries)) // Delete fewer than all batches, so that the last one remains like an active segment.
@@ -123,8 +123,8 @@ func TestReplicaLogMatchesReferenceLog(t *testing.T) {
 				}
 			case 2:
 				if r.IntN(8) == 0 {
-					to, position := ref.endOffset+kafka.Offset(r.IntN(9)), l.endPosition()+int64(r.IntN(9))
-					l.reset(to, position)
+					to := ref.endOffset + kafka.Offset(r.IntN(9))
+					l.reset(to)
 					ref.batchByOffset, ref.epochByOffset = make([]batchID, to), make([]kafka.LeaderEpoch, to)
 					ref.startOffset, ref.endOffset, ref.sizeBytes = to, to, 0
 				}
@@ -142,8 +142,8 @@ func TestReplicaLogMatchesReferenceLog(t *testing.T) {
 }
 
 // truncate truncates both l and the reference log.
-func (ref *referenceLog) truncate(l *replicaLog, to kafka.Offset, position int64) {
-	for _, e := range l.truncate(to, position) {
+func (ref *referenceLog) truncate(l *replicaLog, to kafka.Offset) {
+	for _, e := range l.truncate(to) {
 		l.sizeBytes -= testBatchSize(e.batch)
 	}
 	if to >= ref.endOffset {
@@ -170,33 +170,7 @@ func TestTruncationRemovesEpochWithoutRecords(t *testing.T) {
 	if l.lastEpoch() != 4 {
 		t.Fatalf("last epoch %d before", l.lastEpoch())
 	}
-	if removed := l.truncate(5, 0); len(removed) != 0 || l.endOffset != 5 || l.lastEpoch() != 3 {
+	if removed := l.truncate(5); len(removed) != 0 || l.endOffset != 5 || l.lastEpoch() != 3 {
 		t.Errorf("%d batches gone, end %d, last epoch %d", len(removed), l.endOffset, l.lastEpoch())
-	}
-}
-
-// TestFollowerLogResetKeepsLeaderBatchPositions checks that a follower that restarts its log at the
-// leader's log start offset gives its batches the same positions as the leader.
-func TestFollowerLogResetKeepsLeaderBatchPositions(t *testing.T) {
-	leader, follower := &replicaLog{}, &replicaLog{}
-	for id := range batchID(6) {
-		leader.append(0, id, 10, 100, 0)
-	}
-	leader.removeOldestBatches(4, 400)
-	p := partitionData{fromOffset: 0}
-	leader.setOutOfRangeError(&p)
-	if p.errorCode != fetchOutOfRange || p.logStartOffset != 40 || p.toOffset != 60 {
-		t.Fatalf("refused with %+v", p)
-	}
-	follower.reset(p.logStartOffset, p.logPosition)
-	for at := leader.positionOf(p.logStartOffset, 0); at < leader.endPosition(); at++ {
-		e := leader.entryAt(at)
-		follower.append(e.leaderEpoch, e.batch, 10, 100, 0)
-		if got := follower.entryAt(at); *got != *e {
-			t.Errorf("position %d: %+v, at the leader %+v", at, *got, *e)
-		}
-	}
-	if follower.endPosition() != leader.endPosition() || follower.endOffset != leader.endOffset {
-		t.Errorf("ends at %d, position %d; the leader at %d, %d", follower.endOffset, follower.endPosition(), leader.endOffset, leader.endPosition())
 	}
 }

@@ -332,7 +332,7 @@ func (s *servers) discardUnsyncedData(now sim.Time, b nodeID) {
 	for _, r := range s.cluster.replicasByBroker[b] {
 		rep := &s.cluster.replicas[r]
 		n, first := len(rep.log.entries), now
-		for n > 0 && rep.log.entries[n-1].diskBytePosition > durableUpTo && rep.log.offsetAfter(rep.log.firstPosition+int64(n)-1) > rep.log.flushedOffset {
+		for n > 0 && rep.log.entries[n-1].diskBytePosition > durableUpTo && rep.log.offsetAfter(int64(n)-1) > rep.log.flushedOffset {
 			n--
 			first = min(first, s.cluster.batches[rep.log.entries[n].batch].firstAppendAt)
 		}
@@ -340,7 +340,7 @@ func (s *servers) discardUnsyncedData(now sim.Time, b nodeID) {
 			s.cluster.countReplicaLoss(r)
 			s.cluster.trackReplicaDataLoss(rep.partition, first, now)
 			s.cluster.noteDataLoss(r, way.MachineLoss)
-			s.truncateReplica(r, rep.log.entries[n].baseOffset, 0)
+			s.truncateReplica(r, rep.log.entries[n].baseOffset)
 		}
 		rep.checkpointedHW = min(rep.checkpointedHW, rep.log.endOffset)
 	}

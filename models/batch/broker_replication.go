@@ -95,7 +95,7 @@ func (s *servers) maybeSendReplicaFetch(now sim.Time, f fetcherID) {
 		}
 		rep.inNextFetch = false
 		m.partitions = append(m.partitions, partitionData{
-			partition: rep.partition, replica: r, fromOffset: rep.log.endOffset, logPosition: rep.log.endPosition(),
+			partition: rep.partition, replica: r, fromOffset: rep.log.endOffset,
 			leaderEpoch: rep.leaderEpoch, lastFetchedEpoch: rep.log.lastEpoch(),
 		})
 	}

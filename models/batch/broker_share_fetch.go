@@ -123,14 +123,10 @@ func (s *servers) acquireShareRecords(now sim.Time, m *message, p *partitionData
 			return nil
 		}
 	}
-	s.share.offsets = x.Acquire(fetch, &rep.log, s.share.offsets)
+	s.share.log = unpackingLog{s.cluster, rep}
+	s.share.offsets = x.Acquire(fetch, &s.share.log, s.share.offsets)
 	s.scheduleLockExpiry(x, now.Add(config.Share.LockDuration))
 	return s.share.offsets
-}
-
-// BatchEnd implements share.Log.
-func (l *replicaLog) BatchEnd(offset kafka.Offset) kafka.Offset {
-	return l.offsetAfter(l.positionOf(offset, l.firstPosition))
 }
 
 // appendShareRecords adds the records at the given ascending offsets to a response, and returns the
@@ -141,6 +137,7 @@ func (s *servers) appendShareRecords(m *message, p *partitionData, rep *replica,
 	session, g := &member.share.sessions[m.to], &s.cluster.consumers.groups[member.groupIndex]
 	p.firstEntryIndex, p.highWatermark = int32(len(m.logEntries)), rep.leaderState.HW
 	for position := p.logPosition; len(offsets) > 0; position++ {
+		s.cluster.unpackForRead(rep, offsets[0], 0)
 		position = rep.log.positionOf(offsets[0], position)
 		e := rep.log.entryAt(position)
 		batch := &s.cluster.batches[e.batch]

@@ -26,6 +26,7 @@ type shareBrokers struct {
 	stored  []shareStateRequest  // successful writes that applyStoredAcks has yet to apply
 	acks    []share.Acknowledgement
 	offsets []kafka.Offset
+	log     unpackingLog // of the fetch that is being served
 }
 
 // A shareStateRequest writes acknowledgements or, if it has none, reads a partition's state.

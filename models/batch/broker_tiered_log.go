@@ -112,7 +112,7 @@ func (s *servers) isObjectStoreDown() bool {
 // holdsSegment reports whether a segment is part of the log's history. After an unclean election, the
 // object store can have segments that are not (RemoteLogManager.isRemoteSegmentWithinLeaderEpochs).
 func (l *replicaLog) holdsSegment(x *tiered.Segment) bool {
-	return x.End > l.startOffset && x.End <= l.endOffset && l.entryAt(l.positionOf(x.End-1, l.firstPosition)).leaderEpoch == x.LastEpoch
+	return x.End > l.startOffset && x.End <= l.endOffset && l.entryAt(l.positionOf(x.End-1, 0)).leaderEpoch == x.LastEpoch
 }
 
 // uploadedSegments returns the uploaded segments of a replica's log that end at or below limit.
@@ -127,7 +127,7 @@ func (s *servers) uploadedSegments(rep *replica, limit kafka.Offset) tiered.Remo
 // entriesBetween returns the batches with the offsets [from, to), as far as the log has them.
 func (l *replicaLog) entriesBetween(from, to kafka.Offset) []logEntry {
 	index := func(offset kafka.Offset) int64 {
-		return l.positionOf(max(offset, l.startOffset), l.firstPosition) - l.firstPosition
+		return l.positionOf(max(offset, l.startOffset), 0)
 	}
 	return l.entries[index(from):index(max(from, to))]
 }
@@ -184,7 +184,7 @@ func (s *servers) skipTieredSegments(now sim.Time, thread *fetcher, r replicaID)
 	}
 	log.deletedFiles.obsoleteBytes += log.localBytes()
 	log.deletedFiles.scheduleObsoleteFileRemoval(now, s.tieredConfigOf(rep).FileDeleteDelay, int64(s.net.processes[rep.broker].incarnation))
-	log.reset(leader.log.startOffset, leader.log.firstPosition)
+	log.reset(leader.log.startOffset)
 	for _, e := range leader.log.entriesBetween(0, start) {
 		b := &s.cluster.batches[e.batch]
 		log.append(e.leaderEpoch, e.batch, b.recordCount, int64(b.bytes), 0)

@@ -107,7 +107,7 @@ type partitionMetrics struct {
 	history                  logHistory
 }
 
-// countDroppedRecords counts a range of records that was lost before it was added to a batch.
+// countDroppedRecords counts a range of records that was lost before it was added to a batch, and frees it.
 func (c *cluster) countDroppedRecords(i producerID, id recordID, outcome producer.DeliveryOutcome) {
 	n, loss := c.records[id].count, mishap{failureWay(outcome), c.engine.Now()}
 	if c.producers[i].down {
@@ -125,6 +125,9 @@ func (c *cluster) countDroppedRecords(i producerID, id recordID, outcome produce
 	default:
 		counts.droppedByBuffer += int64(n)
 		counts.droppedWays.LostToFullBuffer.Add(loss.countOf(n, ""))
+	}
+	if !c.topology.topics[c.producers[i].topicIndex].tracksRecords {
+		c.freeRecords.add(id)
 	}
 }
 

@@ -80,6 +80,9 @@ func (c *cluster) countProcessedRange(at sim.Time, m *memberState, p *polledReco
 	c.inFlightMeter.onProcessed(group, p.batch, at)
 	c.throughputMeter.onProcessed(at, m, p)
 	done := completion{at, r.number, p.count, int32(subscribed.firstProducerPairIndex + c.topology.producers[b.producer].indexInTopic)}
+	if b.mergedCount > 0 { // The numbers of its other records are not known.
+		done.number = c.records[b.firstRecord].number
+	}
 	if shared := c.consumers.groups[group].sharePartitions; shared != nil {
 		shared[p.groupPartitionIndex].completions = append(shared[p.groupPartitionIndex].completions, done)
 		return

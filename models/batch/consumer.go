@@ -30,18 +30,19 @@ const (
 
 // consumers holds the state of all consumer groups and their members.
 type consumers struct {
-	groups                 []groupState
-	members                []memberState
-	offsetsTopicRecords    []commitRecord
-	commitPartitionsBuffer []partitionData // reusable buffer for building an OffsetCommit
-	coordinatorCalls       []coordinatorCall
-	freeCoordinatorCallIDs []groupCallID // indices of unused entries in coordinatorCalls
-	groupEffectsBuffer     []groups.GroupEffect
-	memberEffectBufferPool [][]groups.MemberEffect
-	scalerByGroup          []groupScaler    // autoscaler state, indexed by group
-	nodePools              *nodes.NodePools // node pools that the consumers run on
-	partsBuffer            wait.Parts
-	deliveredRetry         deliveredRetry // set while a record from a retry topic is counted
+	groups                  []groupState
+	members                 []memberState
+	offsetsTopicRecords     []commitRecord
+	freeOffsetsTopicRecords freeSlots[int32]
+	commitPartitionsBuffer  []partitionData // reusable buffer for building an OffsetCommit
+	coordinatorCalls        []coordinatorCall
+	freeCoordinatorCallIDs  []groupCallID // indices of unused entries in coordinatorCalls
+	groupEffectsBuffer      []groups.GroupEffect
+	memberEffectBufferPool  [][]groups.MemberEffect
+	scalerByGroup           []groupScaler    // autoscaler state, indexed by group
+	nodePools               *nodes.NodePools // node pools that the consumers run on
+	partsBuffer             wait.Parts
+	deliveredRetry          deliveredRetry // set while a record from a retry topic is counted
 }
 
 // A groupState holds one consumer group's coordinator state, and the committed and processed

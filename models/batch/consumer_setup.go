@@ -15,6 +15,7 @@ func (cl *clients) resetConsumers() {
 	p := cl.topology
 	c := &cl.cluster.consumers
 	c.nodePools = nodes.New(p.spec, sim.Time(prologueDuration))
+	cl.servers.groupTimers = map[int64]groups.GroupTimer{}
 	cl.net.fetchPaths = make([]fetchPath, len(p.members)*p.brokerCount)
 	for g := range p.groups {
 		gp := &p.groups[g]

@@ -42,6 +42,7 @@
 //	autoscaler  scaling of consumer groups
 //	operator    the Kubernetes operator that restarts brokers
 //	invariants  conditions that must hold in every run; violation.go reports a failed one
+//	merge       merging of old batches, and unpacking them for a reader
 //	ledger      the final outcome of every record
 //	ways        how records come to be lost or duplicated
 //	meter       optional measurements per partition and of records in flight
@@ -73,6 +74,34 @@
 // Services that use Kafka (package services) run on the same event engine. They pass their records
 // to producers, and consumers call them for each record. Their only interface to this package is
 // services.Environment.
+//
+// # Ranges of records
+//
+// A batch is a list of ranges (state_records.go). A range holds consecutive records of one producer
+// instance, which are evenly spaced in time and have been processed by the same groups. It is split
+// when a poll, a crash or a skip affects only a part of it, so counts are exact. A latency sketch gets
+// a small weighted sample of each range, and a poll draws one processing time for it. Where single
+// records matter, ranges have one record (topology_single_records.go).
+//
+// # Merging
+//
+// Once a run has many batches and ranges, a periodic pass keeps their number nearly constant (merge.go).
+// Batches that retention has deleted, or that never reached a log, are counted by the ledger and freed.
+// In the logs, neighboring old batches become one merged batch for each producer of the scenario, or for
+// each group in __consumer_offsets. It covers at most 1/32 of its age, so a log's entries grow with the
+// logarithm of the run's length. The pass only merges batches that
+//
+//   - were appended once and acknowledged, and are on the disk of every replica that holds them,
+//   - have the same leader epoch, the same replicas and the same groups that processed them, and
+//   - are not referred to by a message, a poll or an open transaction.
+//
+// The offsets at which a log can be truncated therefore stay between batches, and the ledger treats a
+// merged batch like any other. A replica that is down, or a group that lags, is one more such boundary,
+// and merging continues on both sides of it. Before a fetch reads a merged batch, it is unpacked into
+// batches of its mean size, with interpolated times and disk positions (merge_unpack.go).
+//
+// Tiered topics and topics whose records are tracked one by one (topology.mustTrackRecords) are not
+// merged, and neither is anything in a run with a meter. A recorded run merges exactly like the first.
 //
 // # Metrics
 //

@@ -326,7 +326,7 @@ func (inj *injector) wipeDisk(b nodeID) {
 		}
 		inj.cluster.noteDataLoss(r, way.DiskLoss)
 		end := rep.log.endOffset
-		rep.log.reset(0, 0)
+		rep.log.reset(0)
 		inj.logTruncationEvent(r, end, eventlog.DisksLost)
 		rep.highWatermark, rep.checkpointedHW = 0, 0
 	}

@@ -37,7 +37,7 @@ func (inj *injector) applyGroupFailoverOffsets(now sim.Time, f *scenario.Fault, 
 
 // mostAdvancedReplica returns the partition's replica with the highest high watermark.
 func (inj *injector) mostAdvancedReplica(p kafka.PartitionID) *replica {
-	all := inj.cluster.replicas[inj.topology.partitions[p].firstReplica:][:len(inj.cluster.replicaAssignments[p])]
+	all := inj.cluster.replicasOf(p)
 	best := &all[0]
 	for i := range all {
 		if all[i].highWatermark > best.highWatermark {
@@ -70,7 +70,7 @@ func (inj *injector) translatedOffsets(now sim.Time, group int, interval time.Du
 		for partitionIndex := range partitions {
 			log := &inj.mostAdvancedReplica(partitions[partitionIndex].partition).log
 			written := sort.Search(len(log.entries), func(i int) bool { return inj.cluster.batches[log.entries[i].batch].firstAppendAt > at })
-			translated[partitionIndex] = max(translated[partitionIndex], mirror.TranslateOffset(committed[partitionIndex], log.offsetAfter(log.firstPosition+int64(written)-1)))
+			translated[partitionIndex] = max(translated[partitionIndex], mirror.TranslateOffset(committed[partitionIndex], log.offsetAfter(int64(written)-1)))
 		}
 	}
 	return translated

@@ -19,7 +19,7 @@ func TestLeaderRejectsFollowerFetchWithWrongEpoch(t *testing.T) {
 	before := leader.leaderState.Followers[index]
 	for epoch, code := range map[kafka.LeaderEpoch]uint8{leader.leaderEpoch - 1: fetchFencedEpoch, leader.leaderEpoch + 1: fetchUnknownEpoch} {
 		p := partitionData{
-			partition: 0, replica: id, fromOffset: before.LogEnd + 5, logPosition: follower.log.endPosition(),
+			partition: 0, replica: id, fromOffset: before.LogEnd + 5,
 			leaderEpoch: epoch, lastFetchedEpoch: follower.log.lastEpoch(),
 		}
 		if at := w.servers.updateFollowerFetchState(w.engine.Now(), &w.net.fetchers[follower.fetcher], &p); !at || p.errorCode != code {

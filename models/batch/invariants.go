@@ -195,7 +195,7 @@ func (w *world) checkISRMatchesLeader(p kafka.PartitionID, leader *replica) {
 			w.failInvariant("%s: broker %d is in the ISR and ends at %d, below the high watermark %d", w.partitionName(p), other.broker+1, other.log.endOffset, leader.highWatermark)
 			continue
 		}
-		first := max(leader.log.firstPosition, other.log.firstPosition)
+		first := firstSharedPosition(leader, other)
 		if first < hwPosition {
 			w.checkSameBatch(leader, other, hwPosition-1)
 			w.checkSameBatch(leader, other, first+checkCount*7919%(hwPosition-first))
@@ -203,14 +203,23 @@ func (w *world) checkISRMatchesLeader(p kafka.PartitionID, leader *replica) {
 	}
 }
 
-// checkSameBatch asserts that two replicas hold the same batch at a log position.
+// firstSharedPosition returns the first position of a leader's log that another replica has not deleted.
+func firstSharedPosition(leader, other *replica) int64 {
+	if other.log.startOffset <= leader.log.startOffset {
+		return 0
+	}
+	return leader.log.positionOf(other.log.startOffset-1, 0) + 1
+}
+
+// checkSameBatch asserts that replica b holds the batch that replica a has at a log position.
 func (w *world) checkSameBatch(a, b *replica, at int64) {
-	if at >= b.log.endPosition() {
-		w.failInvariant("%s: broker %d has %d batches where broker %d has more in as many records", w.partitionName(a.partition), b.broker+1,
-			b.log.endPosition(), a.broker+1)
+	x := a.log.entryAt(at)
+	if x.baseOffset >= b.log.endOffset {
+		w.failInvariant("%s: the log of broker %d ends at %d, below the high watermark %d", w.partitionName(a.partition), b.broker+1,
+			b.log.endOffset, a.highWatermark)
 		return
 	}
-	x, y := a.log.entryAt(at), b.log.entryAt(at)
+	y := b.log.entryAt(b.log.positionOf(x.baseOffset, at))
 	if x.baseOffset != y.baseOffset || x.batch != y.batch || x.leaderEpoch != y.leaderEpoch {
 		w.failInvariant("%s: the logs of brokers %d and %d differ at %d, below the high watermark %d", w.partitionName(a.partition), a.broker+1, b.broker+1, x.baseOffset, a.highWatermark)
 	}

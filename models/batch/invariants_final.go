@@ -30,7 +30,7 @@ func (w *world) checkAllBatchesMatch(p kafka.PartitionID, leader *replica) {
 		if other == leader || !s.ISR.Has(other.indexInAssignment) || other.leaderEpoch != leader.leaderEpoch || (w.cluster.lostDataByBroker[other.broker] && !w.cluster.isServingWithRegisteredEpoch(other.broker)) {
 			continue
 		}
-		for at := max(leader.log.firstPosition, other.log.firstPosition); at < hwPosition; at++ {
+		for at := firstSharedPosition(leader, other); at < hwPosition; at++ {
 			w.checkSameBatch(leader, other, at)
 		}
 	}

@@ -94,6 +94,7 @@ func (w *world) finalLog(p kafka.PartitionID) *replicaLog {
 // determineRecordOutcomes determines the final outcome of every record and returns the counts by producer.
 func (w *world) determineRecordOutcomes() []outcomeCounts {
 	counts := make([]outcomeCounts, len(w.topology.spec.Producers))
+	copy(counts, w.cluster.merging.settledOutcomes)
 	if len(counts) > w.topology.scenarioProducerCount {
 		w.cluster.forwardingLedger.outcomeByRecordID = make([]eventlog.RecordOutcome, len(w.cluster.records))
 		w.cluster.forwardingLedger.lossByCopyID = map[recordID]*way.Count{}
@@ -118,7 +119,7 @@ func (w *world) determineRecordOutcomes() []outcomeCounts {
 	}
 	for id := range w.cluster.batches {
 		b := &w.cluster.batches[id]
-		if b.outcome != batchFromGroupCoordinator {
+		if b.producer >= 0 {
 			w.determineBatchOutcomes(&counts[w.topology.producers[b.producer].specIndex], batchID(id))
 		}
 	}

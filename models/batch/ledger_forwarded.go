@@ -93,7 +93,7 @@ func (w *world) applyForwardedCopyOutcomes(counts []outcomeCounts) {
 	outcomes := w.forwardOutcomes(forwarders)
 	for i := range w.cluster.batches {
 		b := &w.cluster.batches[i]
-		if b.outcome == batchFromGroupCoordinator || w.topology.producers[b.producer].member >= 0 || !w.cluster.keepsRecordSizesOf(b.producer) {
+		if b.producer < 0 || w.topology.producers[b.producer].member >= 0 || !w.cluster.keepsRecordSizesOf(b.producer) {
 			continue
 		}
 		c := &counts[w.topology.producers[b.producer].specIndex]

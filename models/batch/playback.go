@@ -28,7 +28,7 @@ type sceneRecorder struct {
 	*eventLogRecorder
 	names           *scenario.Spec
 	scene           *playback.Scene
-	batchHistories  []batchHistory                      // by batch ID
+	batchHistories  []batchHistory                      // indexed like Batches
 	lastProcessKind map[int32]eventlog.ProcessEventKind // latest event of each node
 	seenProcesses   int                                 // number of ProcessEvents in lastProcessKind
 }

@@ -16,7 +16,7 @@ type batchHistory struct {
 // compactTraffic updates the batch histories and discards the event log's high-volume events, which
 // would otherwise take hundreds of megabytes.
 func (s *sceneRecorder) compactTraffic() {
-	s.batchHistories = append(s.batchHistories, make([]batchHistory, len(s.world.cluster.batches)-len(s.batchHistories))...)
+	s.batchHistories = append(s.batchHistories, make([]batchHistory, len(s.Batches)-len(s.batchHistories))...)
 	for _, e := range s.LeaderAppends {
 		s.batchHistories[e.Batch].lastAppend = e
 	}

@@ -221,8 +221,8 @@ func (cl *clients) globalBatchID(i producerID, local producer.BatchID) batchID {
 	b := p.stateMachine.Batch(local)
 	id := p.batchIDs[local]
 	if id == noBatch {
-		id = batchID(len(cl.cluster.batches))
-		cl.cluster.batches = append(withRoom(cl.cluster.batches, cl.preparedScenario.expectedBatchCount), batchState{})
+		id = cl.cluster.allocateBatch()
+		cl.logBatchCreated(id)
 		g := &cl.cluster.batches[id]
 		g.producer, g.partition, g.offsetCommitIndex, g.txnEpoch = i, p.firstPartition+kafka.PartitionID(b.Partition), -1, p.txnProgress.producerEpoch
 		p.batchIDs[local], cl.cluster.writes.partitions[g.partition].latestWriter = id, i

@@ -3,7 +3,6 @@ package batch
 import (
 	"cmp"
 	"context"
-	"iter"
 	"slices"
 	"time"
 
@@ -29,17 +28,21 @@ type eventLogRecorder struct {
 	eventlog.Log
 	world                  *world // the simulation being recorded; the recorder never modifies it
 	remainingEventCapacity int
-	recordedLogPositions   []int64                    // by replica, the log position up to which appends are recorded
+	recordedLogEnds        []kafka.Offset             // by replica, the offset up to which appends are recorded
 	lastHeartbeatAt        []sim.Time                 // by broker, when the active controller last received a heartbeat
 	groupSnapshots         []groupSnapshot            // by group, the last recorded coordinator state
 	processingFailureIndex map[groupRecordKey]int     // index into the event log's ProcessingFailures, by consumer group and record
+	batchIndexes           []int32                    // by batchID, the index into the event log's Batches
+	mergedNumbers          map[recordID][]int32       // indexes into the event log's Records of the ranges that come from merged batches
 	latestProcessed        []eventlog.ProcessedRecord // the entries of the range that was processed last
 	groupMasks             []uint32                   // by record, the groups that processed it; set by finish
 	runEvents              func(context.Context)      // dispatches the run's events in place of the runner; may be nil
 }
 
 func newEventLogRecorder() *eventLogRecorder {
-	return &eventLogRecorder{remainingEventCapacity: maxHighVolumeEvents, processingFailureIndex: map[groupRecordKey]int{}}
+	return &eventLogRecorder{
+		remainingEventCapacity: maxHighVolumeEvents, processingFailureIndex: map[groupRecordKey]int{}, mergedNumbers: map[recordID][]int32{},
+	}
 }
 
 // A groupSnapshot is the state and generation of a consumer group as last recorded.
@@ -119,7 +122,7 @@ func (r *eventLogRecorder) begin(w *world) {
 	for i := range p.members {
 		r.Members = append(r.Members, eventlog.Member{Group: int32(p.members[i].groupIndex), IndexInGroup: int32(p.members[i].indexInGroup)})
 	}
-	r.recordedLogPositions = make([]int64, len(w.cluster.replicas))
+	r.recordedLogEnds = make([]kafka.Offset, len(w.cluster.replicas))
 	r.lastHeartbeatAt = make([]sim.Time, p.brokerCount)
 	r.groupSnapshots = make([]groupSnapshot, len(p.groups))
 	r.ControllerChanges = append(r.ControllerChanges, eventlog.ControllerChange{At: -prologueDuration, Node: int32(w.cluster.controlPlane.activeController)})
@@ -130,25 +133,9 @@ func (r *eventLogRecorder) begin(w *world) {
 func (r *eventLogRecorder) finish() {
 	r.EndTime = timeSinceScenarioStart(r.world.engine.Now())
 	r.groupMasks = make([]uint32, len(r.Records))
-	for i := range r.world.cluster.batches {
-		b := &r.world.cluster.batches[i]
-		r.Batches = append(r.Batches, eventlog.Batch{
-			FirstRecordID: eventlog.NoIndex, RecordCount: b.recordCount, Bytes: b.bytes, Producer: int32(b.producer), Partition: int32(b.partition),
-			AppendCount: int32(b.appendCount), OccurrencesInFinalLog: int32(b.occurrencesInFinalLog), Acked: b.outcome == batchAcked, DeletedByRetention: b.deletedByRetention, Aborted: b.aborted,
-			TransactionTimedOut: b.txnTimedOut, TransactionEpoch: b.txnEpoch, ResendWay: b.resendWay,
-		})
-		if b.outcome == batchFromGroupCoordinator {
-			continue
-		}
-		index := int32(0)
-		for id := b.firstRecord; id >= 0; id = r.world.cluster.records[id].nextInBatch {
-			for _, number := range r.numbersOf(id) {
-				if index == 0 {
-					r.Batches[i].FirstRecordID = number
-				}
-				r.Records[number].Batch, r.Records[number].IndexInBatch, index = int32(i), index, index+1
-				r.groupMasks[number] = r.world.cluster.records[id].processedByGroupMask
-			}
+	for id := range r.world.cluster.batches {
+		if r.world.cluster.batches[id].outcome != batchFreed {
+			r.updateBatch(batchID(id))
 		}
 	}
 	for i := range r.world.cluster.metrics.partitions {
@@ -194,22 +181,22 @@ func (r *eventLogRecorder) markDuplicateProcessing() {
 // addLeaderAppends records the batches that a leader has appended since the previous call.
 func (r *eventLogRecorder) addLeaderAppends(now sim.Time, id replicaID) {
 	rep := &r.world.cluster.replicas[id]
-	for at := max(r.recordedLogPositions[id], rep.log.firstPosition); at < rep.log.endPosition(); at++ {
+	for at := rep.log.positionOf(max(r.recordedLogEnds[id], rep.log.startOffset), rep.log.endPosition()-1); at < rep.log.endPosition(); at++ {
 		e := rep.log.entryAt(at)
 		if r.reserveEventCapacity() {
 			r.LeaderAppends = append(r.LeaderAppends, eventlog.LeaderAppend{
-				At: timeSinceScenarioStart(now), Broker: int32(rep.broker), Partition: int32(rep.partition), Batch: int32(e.batch),
+				At: timeSinceScenarioStart(now), Broker: int32(rep.broker), Partition: int32(rep.partition), Batch: r.batchIndexes[e.batch],
 				LeaderEpoch: int32(e.leaderEpoch), BaseOffset: int64(e.baseOffset),
 			})
 		}
 	}
-	r.recordedLogPositions[id] = rep.log.endPosition()
+	r.recordedLogEnds[id] = rep.log.endOffset
 }
 
 // addRoleChange records that a replica has become a leader or a follower.
 func (r *eventLogRecorder) addRoleChange(now sim.Time, id replicaID) {
 	rep := &r.world.cluster.replicas[id]
-	r.recordedLogPositions[id] = rep.log.endPosition()
+	r.recordedLogEnds[id] = rep.log.endOffset
 	r.ReplicaRoleChanges = append(r.ReplicaRoleChanges, eventlog.ReplicaRoleChange{
 		At: timeSinceScenarioStart(now), Broker: int32(rep.broker), Partition: int32(rep.partition), IsLeader: rep.role == roleLeader,
 		LeaderEpoch: int32(rep.leaderEpoch), LogEndOffset: int64(rep.log.endOffset),
@@ -225,7 +212,7 @@ func (r *eventLogRecorder) addTruncation(id replicaID, from, end kafka.Offset, r
 	if reason == eventlog.DivergedFromLeader && !r.world.net.processes[rep.broker].up {
 		reason = eventlog.UnsyncedDataLost
 	}
-	r.recordedLogPositions[id] = min(r.recordedLogPositions[id], rep.log.endPosition())
+	r.recordedLogEnds[id] = min(r.recordedLogEnds[id], rep.log.endOffset)
 	r.Truncations = append(r.Truncations, eventlog.Truncation{
 		At: timeSinceScenarioStart(r.world.engine.Now()), Broker: int32(rep.broker), Partition: int32(rep.partition), Reason: reason, FromOffset: int64(from), ToOffset: int64(end),
 	})
@@ -312,15 +299,6 @@ func (r *eventLogRecorder) addPoll(run eventlog.Poll) {
 // eventLogRecord returns the entry of the first record of a range.
 func (r *eventLogRecorder) eventLogRecord(id recordID) *eventlog.Record {
 	return &r.Records[r.world.cluster.records[id].number]
-}
-
-// numbersOf iterates over the records of a range. It yields their indexes in the range and in the event log.
-func (r *eventLogRecorder) numbersOf(id recordID) iter.Seq2[int32, int32] {
-	return func(yield func(int32, int32) bool) {
-		x := r.world.cluster.records[id]
-		for k := int32(0); k < x.count && yield(k, int32(x.number)+k); k++ {
-		}
-	}
 }
 
 // setOutcome records the final outcome of a range of records.

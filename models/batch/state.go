@@ -34,8 +34,7 @@ type groupPartitionID = int32
 // An incarnation numbers the successive processes of a node. It increases with every restart.
 type incarnation int32
 
-// A batchID is an index into cluster.batches. Batches are never freed, because the ledger examines
-// all of them at the end of the run.
+// A batchID is an index into cluster.batches. It is reused once its batch has been merged into another or settled.
 type batchID int32
 
 // noBatch is the batchID that refers to no batch.
@@ -50,6 +49,7 @@ const (
 	batchFailed                                   // the producer reported the batch to the application as failed
 	batchProducerCrashed                          // the producer crashed before the batch completed
 	batchFromGroupCoordinator                     // the batch holds an offset commit or group metadata, written by a coordinator
+	batchFreed                                    // the batchID is unused
 )
 
 // prologueDuration is the time simulated without load before the scenario's time 0. During the
@@ -81,6 +81,7 @@ type batchState struct {
 	newestLeaderAppendAt  sim.Time              // time of the first append by a leader with newestLeaderEpoch
 	newestLeaderEpoch     kafka.LeaderEpoch     // highest leader epoch in which the batch was appended
 	baseSequence          int32
+	mergedCount           int32 // number of batches that this one represents; 0 unless it results from merging or unpacking
 	producerEpoch         int16
 	lossWay, resendWay    way.Way // see noteLoss and noteResend
 	lossSeconds           float32 // time of lossWay; the small type fits into padding

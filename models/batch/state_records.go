@@ -18,7 +18,7 @@ type recordID int32
 // and a count continue to denote the same records.
 type recordRange struct {
 	evenTimes
-	number               int64    // number of records that the run had generated before the first one
+	number               int64    // number of records that the run had generated before the first one; only orders the ranges of a merged batch
 	nextInBatch          recordID // next range in the same batch, or -1
 	processedByGroupMask uint32   // bit mask of the consumer groups that processed the records; see groupInfo.processedByBitIndex
 }
@@ -26,8 +26,12 @@ type recordRange struct {
 // generateRecords creates a range of records that producer instance i has generated at the given times.
 // The caller must add it to a batch or drop it. The count must be 1 if topology.needsSingleRecords(i).
 func (c *cluster) generateRecords(i producerID, times evenTimes) recordID {
-	id := recordID(len(c.records))
-	c.records = append(withRoom(c.records, c.preparedScenario.expectedRecordCount), recordRange{evenTimes: times, number: c.generatedRecordCount, nextInBatch: -1})
+	free := &c.freeRecords
+	if c.topology.topics[c.producers[i].topicIndex].tracksRecords {
+		free = &freeSlots[recordID]{} // The tables of tracked records rely on ascending IDs.
+	}
+	id := allocateSlot(&c.records, free, c.preparedScenario.expectedRecordCount)
+	c.records[id] = recordRange{evenTimes: times, number: c.generatedRecordCount, nextInBatch: -1}
 	c.generatedRecordCount += int64(times.count)
 	c.metrics.producers[c.topology.producers[i].specIndex].generated += int64(times.count)
 	c.logRecordsGenerated(times, i)
@@ -44,9 +48,10 @@ func (c *cluster) splitRange(id recordID, n int32) recordID {
 }
 
 func (c *cluster) splitOffTail(id recordID, n int32) {
-	c.records = append(c.records, c.records[id])
-	tailID := recordID(len(c.records) - 1)
+	tailID := allocateSlot(&c.records, &c.freeRecords, c.preparedScenario.expectedRecordCount)
 	head, tail := &c.records[id], &c.records[tailID]
+	*tail = *head
+	c.logRangeSplit(id, tailID, n)
 	head.evenTimes, head.nextInBatch = head.head(n), tailID
 	tail.evenTimes, tail.number = tail.tail(n), tail.number+int64(n)
 }

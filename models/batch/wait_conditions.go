@@ -144,32 +144,40 @@ type arrivalTable struct {
 	cumulative [][arrivalBins + 1]int32 // by partition: the records before each bin
 }
 
-// position returns a time as a number of bins.
-func (t *arrivalTable) position(at time.Duration) float64 {
-	return min(arrivalBins, max(0, arrivalBins*float64(at)/float64(t.cluster.topology.originalSpec.Duration)))
+// arrivalPosition returns a time as a number of bins.
+func (c *cluster) arrivalPosition(at time.Duration) float64 {
+	return min(arrivalBins, max(0, arrivalBins*float64(at)/float64(c.topology.originalSpec.Duration)))
+}
+
+// countArrivals adds the records of a batch to the bin after their own, unless the batch was never appended or has
+// been counted when it was merged.
+func (c *cluster) countArrivals(byPartition [][arrivalBins + 1]int32, b *batchState) {
+	if b.appendCount == 0 || b.firstRecord < 0 || b.mergedCount > 0 {
+		return
+	}
+	binOf := func(at sim.Time) int {
+		return int(c.arrivalPosition(timeSinceScenarioStart(max(b.times.createdAt, at))))
+	}
+	first, counts := binOf(c.records[b.firstRecord].first), &byPartition[b.partition]
+	if first < arrivalBins && first == binOf(b.maxTimestamp) {
+		counts[first+1] += b.recordCount
+		return
+	}
+	for r := b.firstRecord; r >= 0; r = c.records[r].nextInBatch {
+		for bin, n := range c.records[r].countByBin(binOf) {
+			if bin < arrivalBins {
+				counts[bin+1] += n
+			}
+		}
+	}
 }
 
 func (t *arrivalTable) fill() {
 	c := t.cluster
 	t.cumulative = make([][arrivalBins + 1]int32, len(c.topology.partitions))
+	copy(t.cumulative, c.merging.arrivals)
 	for i := range c.batches {
-		b := &c.batches[i]
-		if b.appendCount == 0 || b.producer < 0 || b.firstRecord < 0 {
-			continue
-		}
-		binOf := func(at sim.Time) int { return int(t.position(timeSinceScenarioStart(max(b.times.createdAt, at)))) }
-		first, counts := binOf(c.records[b.firstRecord].first), &t.cumulative[b.partition]
-		if first < arrivalBins && first == binOf(b.maxTimestamp) {
-			counts[first+1] += b.recordCount
-			continue
-		}
-		for r := b.firstRecord; r >= 0; r = c.records[r].nextInBatch {
-			for bin, n := range c.records[r].countByBin(binOf) {
-				if bin < arrivalBins {
-					counts[bin+1] += n
-				}
-			}
-		}
+		c.countArrivals(t.cumulative, &c.batches[i])
 	}
 	for p := range t.cumulative {
 		for bin := range arrivalBins {
@@ -183,7 +191,7 @@ func (t *arrivalTable) recordsBefore(p kafka.PartitionID, at time.Duration) floa
 	if t.cumulative == nil {
 		t.fill()
 	}
-	position, counts := t.position(at), &t.cumulative[p]
+	position, counts := t.cluster.arrivalPosition(at), &t.cumulative[p]
 	bin := min(int(position), arrivalBins-1)
 	return float64(counts[bin]) + float64((position-float64(bin))*float64(counts[bin+1]-counts[bin]))
 }

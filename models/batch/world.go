@@ -149,6 +149,9 @@ type cluster struct {
 	generatedRecordCount int64
 	recordSizes          []unit.Bytes // size of each record; filled for tracked records if topology.keepsRecordSizes is set
 	batches              []batchState
+	freeRecords          freeSlots[recordID]
+	freeBatches          freeSlots[batchID]
+	merging              mergeState
 	forwardingLedger     forwardedRecordTracker
 	windows              *windowTracker
 	compaction           *compactionState // nil unless a topic is compacted
@@ -194,8 +197,9 @@ type servers struct {
 	pendingMetadataChanges []kafka.MetadataChange
 	memberEpochs           []kafka.BrokerEpoch
 
-	// Timers requested by group coordinators, indexed by the argument of evGroupTimer.
-	groupTimers []groups.GroupTimer
+	// Timers requested by group coordinators, keyed by the argument of evGroupTimer.
+	groupTimers     map[int64]groups.GroupTimer
+	groupTimerCount int64
 
 	share shareBrokers
 

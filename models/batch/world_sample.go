@@ -56,6 +56,7 @@ func (w *world) onSamplingTick(now sim.Time) {
 		w.runFinished = true
 		return
 	}
+	w.mergeIfDue(now)
 	w.engine.Schedule(now.Add(metricSampleInterval), evSampleMetrics, 0, 0)
 }
 

@@ -25,6 +25,7 @@ type preparedScenario struct {
 	keySamplers                 map[scenario.KeyDistribution]*workload.KeySampler // record key sampler for each key distribution; nil for records without keys
 	keyShares                   *workload.PartitionFractionCache
 	timeSeriesGrid              timeSeriesGrid
+	mergePolicy                 mergePolicy
 
 	expectedRecordCount, expectedBatchCount float64 // in one run; see withRoom
 }
@@ -43,10 +44,13 @@ func prepareScenario(spec *scenario.Spec) (*preparedScenario, error) {
 		topology: p, eventRules: eventDispatchRules(),
 		networkDelayTables: newOneWayDelayTables(p),
 		timeSeriesGrid:     newSeriesGrid(spec),
+		mergePolicy:        defaultMergePolicy(),
 		keyShares:          new(workload.PartitionFractionCache),
 		keySamplers:        map[scenario.KeyDistribution]*workload.KeySampler{{}: nil},
 	}
 	s.expectedRecordCount, s.expectedBatchCount = estimateListLengths(spec)
+	limit := float64(s.mergePolicy.minSlots) // Beyond that, merging frees most of them.
+	s.expectedRecordCount, s.expectedBatchCount = min(s.expectedRecordCount, limit), min(s.expectedBatchCount, limit/2)
 	s.threadWakeupDelayByBroker = latencyTables(p, func(h *scenario.Hardware) scenario.Latency { return h.Wakeup })
 	s.clientDelayByBroker = latencyTables(p, func(h *scenario.Hardware) scenario.Latency { return h.ClientDelay })
 	s.replicaFetcherDelayByBroker = latencyTables(p, func(h *scenario.Hardware) scenario.Latency { return h.ReplicaDelay })

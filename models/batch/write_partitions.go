@@ -137,7 +137,7 @@ func (c *cluster) traceSlowestFollower(now sim.Time, leader *replica) {
 // uncommitted batch.
 func (c *cluster) noteFetcherDelays(now sim.Time, leader *replica, thread *fetcher) {
 	t, log := &c.writes.partitions[leader.partition], &leader.log
-	if at := log.positionOf(leader.leaderState.HW, log.endPosition()-1); at >= log.firstPosition && at < log.endPosition() {
+	if at := log.positionOf(leader.leaderState.HW, log.endPosition()-1); at >= 0 && at < log.endPosition() {
 		from := max(t.replicationUntil, c.batches[log.entryAt(at).batch].lastAppendAt)
 		t.replication.add(from, min(now, thread.delays.end), stageFetcherDelays, nodeID(thread.id))
 	}

@@ -56,7 +56,7 @@ type producerBlockage struct {
 	stage     waitStage         // what is charged while the connection of that partition is healthy
 }
 
-// batchTimes holds the milestones of a batch. All batches are kept, so times are stored compactly, as
+// batchTimes holds the milestones of a batch. Many batches are kept, so times are stored compactly, as
 // nanoseconds since createdAt. Those of the request belong to the latest append.
 type batchTimes struct {
 	createdAt                        sim.Time
@@ -354,7 +354,7 @@ func (c *cluster) blockedSpans(i producerID, during period) spanList {
 // noteCommit stores when the batches of a leader below a new high watermark were first committed.
 func (c *cluster) noteCommit(now sim.Time, leader *replica, highWatermark kafka.Offset) {
 	log := &leader.log
-	for at := log.positionOf(highWatermark-1, log.endPosition()-1); at >= log.firstPosition && at < log.endPosition(); at-- {
+	for at := log.positionOf(highWatermark-1, log.endPosition()-1); at >= 0 && at < log.endPosition(); at-- {
 		e := log.entryAt(at)
 		if t := &c.batches[e.batch].times; t.committed == 0 {
 			t.committed = t.offsetOf(now)

@@ -239,6 +239,12 @@ func (m *Machines) SyncedUpTo(now sim.Time, b int) unit.Bytes {
 	return res.disk.SyncedUpTo(now, res.logIndexOnDisk)
 }
 
+// LastSyncedPosition is like SyncedUpTo at the time when broker b's disk was last used. It changes nothing.
+func (m *Machines) LastSyncedPosition(b int) unit.Bytes {
+	res := &m.brokers[b]
+	return unit.Bytes(res.disk.logsByBroker[res.logIndexOnDisk].syncedUpTo)
+}
+
 // SetDiskSlowdown makes broker b's disk factor times slower than its profile from now on; 1
 // restores normal speed. It also affects brokers that share the disk.
 func (m *Machines) SetDiskSlowdown(now sim.Time, b int, factor float64) {

@@ -1,0 +1,171 @@
+package batch
+
+import (
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/kafka/replication"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// A mergePolicy determines when old batches are merged. The package comment describes the mechanism.
+type mergePolicy struct {
+	minSlots      int           // number of batches and ranges below which a run merges nothing
+	minAge        time.Duration // of a batch that is merged
+	windowsPerAge int64         // a merged batch covers at most 1/windowsPerAge of its age
+}
+
+// defaultMergePolicy begins to merge at about 50 MB, and only what is much older than historyRetention. The
+// time of a merged record is then wrong by at most 3 % of its age, and by far less under a steady load.
+func defaultMergePolicy() mergePolicy {
+	return mergePolicy{minSlots: 1 << 19, minAge: 10 * time.Second, windowsPerAge: 32}
+}
+
+// growthBetweenMerges is the factor by which the number of batches and ranges grows from one pass to the next.
+// It trades memory for the time that is spent on batches that cannot be merged yet.
+const growthBetweenMerges = 1.25
+
+// mergeState holds what merging keeps between its passes.
+type mergeState struct {
+	nextPassAt      int                      // usedSlotCount at which the next pass is due
+	mergedEnds      []kafka.Offset           // by partition: no log has a merged batch at or beyond this offset
+	settledOutcomes []outcomeCounts          // by producer: the records of the batches that settleBatches has freed
+	arrivals        [][arrivalBins + 1]int32 // by partition: the appended batches that no longer exist as such
+
+	// Scratch space of a pass.
+	uses      []batchUse      // by batchID
+	writers   []writerHistory // by producerInfo.indexInTopic
+	canMerge  []bool          // by position in the log that is being merged
+	survivors []batchID       // of the window that is being merged
+}
+
+// A batchUse describes what refers to a batch.
+type batchUse struct {
+	holders  uint32 // a bit for each replica of the partition whose log has the batch
+	isPinned bool   // the batch must keep its ID and its records
+}
+
+// mergeIfDue merges old batches and frees those whose outcome is final, once enough have accumulated. The meters
+// examine every batch after the run, so nothing is merged while one is attached.
+func (w *world) mergeIfDue(now sim.Time) {
+	c, m := &w.cluster, &w.cluster.merging
+	if c.usedSlotCount() < max(m.nextPassAt, w.preparedScenario.mergePolicy.minSlots) ||
+		w.partitionMeter != nil || w.throughputMeter != nil || w.inFlightMeter != nil {
+		return
+	}
+	if m.mergedEnds == nil {
+		partitions := len(w.topology.partitions)
+		m.mergedEnds, m.arrivals = make([]kafka.Offset, partitions), make([][arrivalBins + 1]int32, partitions)
+		m.settledOutcomes = make([]outcomeCounts, len(w.topology.spec.Producers))
+	}
+	m.uses = append(m.uses[:0], make([]batchUse, len(c.batches))...)
+	c.pinBatchesInUse()
+	for r := range c.replicas {
+		c.markLog(&c.replicas[r])
+	}
+	w.settleBatches()
+	for r := range c.replicas {
+		rep := &c.replicas[r]
+		if topic := w.topology.partitions[rep.partition].topicIndex; !w.topology.topics[topic].tracksRecords && !w.topicConfig[topic].IsTiered() {
+			c.mergeLog(now, rep)
+		}
+	}
+	c.transactions.thinReleases(now, w.preparedScenario.mergePolicy.windowsPerAge)
+	m.nextPassAt = int(growthBetweenMerges * float64(c.usedSlotCount()))
+}
+
+func (m *mergeState) pin(id batchID) {
+	if id != noBatch {
+		m.uses[id].isPinned = true
+	}
+}
+
+// pinBatchesInUse pins the batches to which anything but a log or a producer refers.
+func (c *cluster) pinBatchesInUse() {
+	for i := range c.net.messages {
+		c.merging.pinBatchesOfMessage(&c.net.messages[i])
+	}
+	for i := range c.consumers.members {
+		c.merging.pinBatchesOfMember(&c.consumers.members[i])
+	}
+	for p := range c.metrics.partitions {
+		v := &c.metrics.partitions[p]
+		c.merging.pin(v.lastAckedBatch)
+		for _, events := range [...][]logEvent{v.history.elections, v.history.dataLosses} {
+			for i := range events {
+				c.merging.pin(events[i].end.batch)
+			}
+		}
+	}
+}
+
+func (m *mergeState) pinBatchesOfMessage(msg *message) {
+	if msg.kind == msgProduce || msg.kind == msgProduceReply {
+		for k := range msg.partitions {
+			m.pin(msg.partitions[k].batch)
+		}
+	} else if msg.kind != 0 { // The message is not free.
+		for k := range msg.logEntries {
+			m.pin(msg.logEntries[k].batch)
+		}
+	}
+}
+
+func (m *mergeState) pinBatchesOfMember(member *memberState) {
+	for k := range member.polledRecords {
+		m.pin(member.polledRecords[k].batch)
+	}
+	if member.share == nil {
+		return
+	}
+	for _, r := range member.share.records {
+		m.pin(r.batch)
+	}
+	for b := range member.share.sessions {
+		for _, r := range member.share.sessions[b].response {
+			m.pin(r.batch)
+		}
+	}
+}
+
+// markLog notes which batches a replica holds. It pins those that the loss of its machine would discard, and those
+// at which its log starts or a high watermark may come to rest. None of these offsets can then be in a merged batch.
+func (c *cluster) markLog(rep *replica) {
+	log, m := &rep.log, &c.merging
+	durable := c.durableEntryCount(rep)
+	for i := range log.entries {
+		use := &m.uses[log.entries[i].batch]
+		use.holders, use.isPinned = use.holders|1<<rep.indexInAssignment, use.isPinned || i >= durable
+	}
+	pinAt := func(offset kafka.Offset) {
+		if offset != replication.UnknownOffset && offset >= log.startOffset && offset < log.endOffset {
+			m.pin(log.entryAt(log.positionOf(offset, 0)).batch)
+		}
+	}
+	for _, offset := range [...]kafka.Offset{log.startOffset, rep.highWatermark, rep.checkpointedHW, rep.leaderState.HW} {
+		pinAt(offset)
+	}
+	for i := range rep.leaderState.Followers {
+		pinAt(rep.leaderState.Followers[i].LogEnd)
+	}
+}
+
+// settleBatches counts the records of the batches that no leader will append again and no group can read, because
+// retention has deleted them or they never reached a log, and frees the batches.
+func (w *world) settleBatches() {
+	c := &w.cluster
+	for id := range batchID(len(c.batches)) {
+		if c.merging.uses[id] != (batchUse{}) {
+			continue
+		}
+		b := &c.batches[id]
+		if b.producer < 0 || b.outcome == batchPending || b.appendCount > 0 && !b.deletedByRetention ||
+			w.topology.topics[c.producers[b.producer].topicIndex].tracksRecords || c.transactions.containsBatch(b) {
+			continue
+		}
+		w.determineBatchOutcomes(&c.merging.settledOutcomes[w.topology.producers[b.producer].specIndex], id)
+		c.countArrivals(c.merging.arrivals, b)
+		w.logFinalBatchState(id)
+		c.freeBatch(id)
+	}
+}

@@ -1,0 +1,221 @@
+package batch
+
+import (
+	"fmt"
+	"math"
+	"reflect"
+	"runtime"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/kafkasim/kafkasim/internal/effort"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/eventlog"
+)
+
+// newMergingRunners returns a runner that never merges, and one that merges as early and as coarsely as it can.
+func newMergingRunners(t *testing.T, text string) (plain, merging *testRunner) {
+	t.Helper()
+	newRunner := func(policy mergePolicy) *testRunner {
+		model, err := New(mustParse(t, text))
+		if err != nil {
+			t.Fatal(err)
+		}
+		model.prepared.mergePolicy = policy
+		return &testRunner{t, model.NewRunner()}
+	}
+	return newRunner(mergePolicy{minSlots: math.MaxInt}), newRunner(mergePolicy{minAge: 2 * time.Second, windowsPerAge: 4})
+}
+
+// recordCounts returns the values of the metrics that count records, and the numbers of their latencies.
+func recordCounts(r result.Replication) map[string]float64 {
+	counts := map[string]float64{}
+	for _, o := range r.Observations {
+		if strings.HasPrefix(o.Name, "records.") {
+			counts[o.Name] = o.Value
+		} else if strings.Contains(o.Name, ".latency") {
+			counts[o.Name] = float64(o.Distribution.Count())
+		}
+	}
+	return counts
+}
+
+func assertSameCounts(t *testing.T, plain, merged result.Replication) {
+	t.Helper()
+	got := recordCounts(merged)
+	for name, want := range recordCounts(plain) { // order: each metric is compared on its own
+		if got[name] != want {
+			t.Errorf("%s is %v with merging and %v without", name, got[name], want)
+		}
+	}
+}
+
+const (
+	twoProducersYAML = evenRateProducer + "  - {name: q, topic: events, instances: 3, rate: 50/s, record_size: 300 B, client: java}\n"
+	readerYAML       = "  - {group: g, topics: [events], members: 1, processing: {time: 0.1 ms}, config: {auto.offset.reset: earliest}}\n"
+)
+
+// lateFaultScenarios have a fault that affects records long after they were merged. Each is keyed by a metric that the
+// fault makes positive.
+func lateFaultScenarios() map[string]testScenario {
+	const (
+		oneReplica = "  - {name: events, partitions: 1, replication_factor: 1, assignment: [[1]]}\n"
+		unclean    = "  - {name: events, partitions: 1, replication_factor: 2, assignment: [[1, 2]], config: {unclean.leader.election.enable: true}}\n"
+		stopped    = "  - {at: 5 s, kind: consumer_crash, target: member 1 of g, duration: 110 s}\n"
+	)
+	return map[string]testScenario{
+		"records.lost.acked after the loss of the only disk": {
+			topicsYAML: oneReplica, faultsYAML: "  - {at: 100 s, kind: disk_loss, target: broker 1, duration: 5 s}\n",
+		},
+		"records.lost.acked after the loss of unsynced data": {
+			topicsYAML: oneReplica, faultsYAML: "  - {at: 100 s, kind: machine_loss, target: broker 1, duration: 5 s}\n",
+		},
+		"records.lost.acked after an unclean election": {
+			topicsYAML: unclean,
+			faultsYAML: "  - {at: 20 s, kind: broker_stop, target: broker 2, duration: 85 s}\n  - {at: 100 s, kind: broker_crash, target: broker 1}\n",
+		},
+		"records.delivered from a re-replicated log": {
+			consumersYAML: readerYAML,
+			faultsYAML: stopped + "  - {at: 80 s, kind: disk_loss, target: broker 2, duration: 1 s}\n" +
+				"  - {at: 100 s, kind: broker_stop, target: broker 1}\n",
+		},
+		"records.delivered to a share group that was down": {
+			consumersYAML: "  - {group: g, topics: [events], members: 1, protocol: share, processing: {time: 0.1 ms}}\n",
+			faultsYAML:    "  - {at: 5 s, kind: consumer_stop, target: member 1 of g, duration: 110 s}\n",
+		},
+		"records.duplicated.consumed after a reset to the earliest offset": {
+			consumersYAML: readerYAML, faultsYAML: "  - {at: 100 s, kind: group_switch, offsets: earliest, target: members of g, duration: 5 s}\n",
+		},
+		"records.lost.skipped after a reset to the latest offset": {
+			consumersYAML: readerYAML, faultsYAML: "  - {at: 5 s, kind: group_switch, offsets: latest, target: members of g, duration: 100 s}\n",
+		},
+		"records.duplicated.consumed after a new coordinator has loaded merged commits": {
+			consumersYAML: readerYAML,
+			faultsYAML: "  - {at: 32 s, kind: consumer_crash, target: member 1 of g, duration: 85 s}\n" +
+				"  - {at: 90 s, kind: broker_stop, target: broker 1, duration: 3 s}\n  - {at: 98 s, kind: broker_stop, target: broker 2, duration: 3 s}\n" +
+				"  - {at: 106 s, kind: broker_stop, target: broker 3, duration: 3 s}\n",
+		},
+	}
+}
+
+func TestMergingKeepsRecordCountsUnderLateFaults(t *testing.T) {
+	for name, s := range lateFaultScenarios() { // order: the subtests are independent
+		t.Run(name, func(t *testing.T) {
+			s.duration, s.producersYAML = "120 s", twoProducersYAML
+			plain, merging := newMergingRunners(t, s.yaml())
+			want, got := plain.run(0), merging.run(0)
+			if metric, _, _ := strings.Cut(name, " "); want.metricValue(metric) == 0 {
+				t.Errorf("%s is 0", metric)
+			}
+			if merging.runner.world.cluster.merging.mergedEnds[0] < 5000 {
+				t.Error("less than the first 35 s was merged")
+			}
+			assertSameCounts(t, want.result, got.result)
+		})
+	}
+}
+
+// A group that was down for 110 s reads merged records, whose times are interpolated. With even arrivals, that is exact.
+func TestMergedRecordsKeepTheirLatencies(t *testing.T) {
+	s := testScenario{
+		duration: "120 s", producersYAML: evenRateProducer, consumersYAML: readerYAML,
+		faultsYAML: "  - {at: 5 s, kind: consumer_crash, target: member 1 of g, duration: 110 s}\n",
+	}
+	plain, merging := newMergingRunners(t, s.yaml())
+	want, got := plain.run(0), merging.run(0)
+	for _, name := range []string{"delivery.latency", "lag.time"} {
+		for _, q := range []float64{0.25, 0.5, 0.99, 1} {
+			x := want.metricObservation(name).Distribution.Quantile(q)
+			assertBetween(t, fmt.Sprint(name, " at ", q), got.metricObservation(name).Distribution.Quantile(q), 0.995*x, 1.005*x) // a bucket of the sketch
+		}
+	}
+}
+
+// Retention deletes whole segments, whose ends lie within merged batches. All batches have one record of the same size.
+func TestRetentionDeletesTheSameRecordsOfMergedBatches(t *testing.T) {
+	s := testScenario{
+		clusterYAML: defaultCluster + ", config: {log.retention.check.interval.ms: 5000}",
+		topicsYAML:  "  - {name: events, partitions: 1, replication_factor: 3, config: {retention.ms: 70000, segment.ms: 7005}}\n",
+		duration:    "120 s", producersYAML: evenRateProducer, consumersYAML: readerYAML,
+		faultsYAML: "  - {at: 5 s, kind: consumer_crash, target: member 1 of g, duration: 110 s}\n",
+	}
+	plain, merging := newMergingRunners(t, s.yaml())
+	want := plain.run(0)
+	assertBetween(t, "records.lost.retention", want.metricValue("records.lost.retention"), 2500, 4500)
+	assertSameCounts(t, want.result, merging.run(0).result)
+}
+
+// Every run must keep its invariants and bounds. Its events change only if it reads merged batches. Retention may end a
+// segment a few records earlier or later, because the sizes and times within a merged batch are averages.
+func TestMergingInRandomScenarios(t *testing.T) {
+	first, same := flagValue[uint64]("swarm.first"), 0
+	for seed := first; seed < first+max(2, uint64(2*simulatedHoursToTest())); seed++ {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			text, _ := generateRandomScenario(seed)
+			plain, merging := newMergingRunners(t, text)
+			got, err := runWithEventBudget(merging.runner, merging.runner.model.prepared.topology.originalSpec)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if want := plain.run(0); want.result.Fingerprint == got.Fingerprint && recordCounts(got)["records.lost.retention"] == 0 {
+				same++
+				assertSameCounts(t, want.result, got)
+			}
+		})
+	}
+	if same == 0 {
+		t.Error("merging changed the events of every run")
+	}
+}
+
+func TestEventLogOfMergingRunHasTheOriginalRecords(t *testing.T) {
+	s := lateFaultScenarios()["records.lost.acked after an unclean election"]
+	s.duration, s.producersYAML = "120 s", twoProducersYAML
+	plain, merging := newMergingRunners(t, s.yaml())
+	_, want, err := plain.runner.Record(t.Context(), 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	recorded, got, err := merging.runner.Record(t.Context(), 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if first := merging.run(0).result; !reflect.DeepEqual(recorded.Ways, first.Ways) || recorded.Fingerprint != first.Fingerprint {
+		t.Errorf("the recorded run differs from the first: %v and %v", recorded.Ways, first.Ways)
+	}
+	if !slices.ContainsFunc(got.Records, func(r eventlog.Record) bool { return r.Outcome == eventlog.LostAcked }) {
+		t.Error("no record is lost")
+	}
+	if !slices.Equal(got.Records, want.Records) || !slices.Equal(got.Batches, want.Batches) || !slices.Equal(got.LeaderAppends, want.LeaderAppends) {
+		t.Error("the event logs differ")
+	}
+}
+
+// The test is not parallel because it measures the shared heap.
+func TestLiveHeapDoesNotGrowWithTheRun(t *testing.T) {
+	effort.SkipIfShort(t)
+	heapAfter := func(duration string) float64 {
+		s := testScenario{
+			clusterYAML: `brokers: 4, controllers: 1, hardware: container, config: {log.retention.check.interval.ms: 5000}`,
+			topicsYAML:  defaultTopic + "  - {name: brief, partitions: 1, replication_factor: 2, config: {retention.ms: 5000, segment.ms: 1000}}\n",
+			duration:    duration, drainTime: "1 s",
+			producersYAML: twoProducersYAML + "  - {name: r, topic: brief, rate: 50/s, record_size: 100 B, client: java}\n",
+			consumersYAML: readerYAML + "  - {group: stopped, topics: [events], members: 1, processing: {time: 0.1 ms}}\n",
+			faultsYAML:    "  - {at: 5 s, kind: broker_crash, target: broker 3}\n  - {at: 5 s, kind: consumer_crash, target: member 1 of stopped}\n",
+		}
+		_, merging := newMergingRunners(t, s.yaml())
+		merging.run(0)
+		var held, released runtime.MemStats
+		runtime.GC()
+		runtime.ReadMemStats(&held)
+		merging.runner.world = world{}
+		runtime.GC()
+		runtime.ReadMemStats(&released)
+		runtime.KeepAlive(merging)
+		return float64(held.HeapAlloc - released.HeapAlloc)
+	}
+	short := heapAfter("150 s")
+	assertBetween(t, "the heap after a run six times as long", heapAfter("900 s"), 0.75*short, 1.25*short) // one step in the growth of a slice
+}

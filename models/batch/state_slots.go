@@ -1,0 +1,77 @@
+package batch
+
+import "math/bits"
+
+// freeSlots is the set of unused indexes of a slice. The lowest is reused first, so that elements that are
+// created one after another are close together in memory.
+type freeSlots[ID ~int32] struct {
+	words     []uint64 // a bit for each index
+	count     int
+	firstWord int // no earlier word has a bit set
+}
+
+const slotsPerWord = 64
+
+func (f *freeSlots[ID]) add(id ID) {
+	word := int(id) / slotsPerWord
+	for len(f.words) <= word {
+		f.words = append(f.words, 0)
+	}
+	f.words[word] |= 1 << (id % slotsPerWord)
+	f.count, f.firstWord = f.count+1, min(f.firstWord, word)
+}
+
+// take removes the lowest index from the set, which must not be empty.
+func (f *freeSlots[ID]) take() ID {
+	for f.words[f.firstWord] == 0 {
+		f.firstWord++
+	}
+	word := &f.words[f.firstWord]
+	id := ID(f.firstWord*slotsPerWord + bits.TrailingZeros64(*word))
+	*word, f.count = *word&(*word-1), f.count-1
+	return id
+}
+
+// allocateSlot returns the index of an unused element of a slice, which it extends if there is none. The caller
+// must overwrite the element. See withRoom for expectedLength.
+func allocateSlot[T any, ID ~int32](slots *[]T, free *freeSlots[ID], expectedLength float64) ID {
+	if free.count > 0 {
+		return free.take()
+	}
+	var zero T
+	*slots = append(withRoom(*slots, expectedLength), zero)
+	return ID(len(*slots) - 1)
+}
+
+// allocateBatch returns an unused batchID. It invalidates pointers into c.batches.
+func (c *cluster) allocateBatch() batchID {
+	id := allocateSlot(&c.batches, &c.freeBatches, c.preparedScenario.expectedBatchCount)
+	c.batches[id] = batchState{}
+	c.logBatchAllocated(id)
+	return id
+}
+
+// freeBatch frees a batch to which nothing refers, with its ranges or its offset commit.
+func (c *cluster) freeBatch(id batchID) {
+	b := &c.batches[id]
+	c.freeRanges(b.firstRecord)
+	if b.offsetCommitIndex >= 0 {
+		c.consumers.offsetsTopicRecords[b.offsetCommitIndex] = commitRecord{}
+		c.consumers.freeOffsetsTopicRecords.add(b.offsetCommitIndex)
+	}
+	*b = batchState{outcome: batchFreed, producer: -1, firstRecord: -1, offsetCommitIndex: -1}
+	c.freeBatches.add(id)
+}
+
+// freeRanges frees a range and those that follow it in its batch.
+func (c *cluster) freeRanges(first recordID) {
+	for r := first; r >= 0; r = c.records[r].nextInBatch {
+		c.logRangeFreed(r)
+		c.freeRecords.add(r)
+	}
+}
+
+// usedSlotCount returns the number of batches and ranges.
+func (c *cluster) usedSlotCount() int {
+	return len(c.batches) - c.freeBatches.count + len(c.records) - c.freeRecords.count
+}
