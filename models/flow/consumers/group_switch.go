@@ -198,13 +198,20 @@ func (g *group) applySeek(x *groupPartition) {
 	if x.skipsUntil == 0 {
 		return
 	}
-	x.backlog = slices.DeleteFunc(x.backlog, func(l backlog.Range) bool {
+	kept := x.backlog[:0]
+	for _, l := range x.backlog {
 		if l.To <= x.skipsUntil {
 			g.dropRecords(&l, nil, x.topicIndex, way.ClusterSwitch)
+			continue
 		}
-		return l.To <= x.skipsUntil
-	})
-	x.skipsUntil, x.baselineInFlightRecords = 0, 0
+		if l.From < x.skipsUntil { // Later arrivals have extended the range.
+			var skipped backlog.Range
+			skipped, l = l.Split(l.Count * float64(x.skipsUntil-l.From) / float64(l.To-l.From))
+			g.dropRecords(&skipped, nil, x.topicIndex, way.ClusterSwitch)
+		}
+		kept = append(kept, l)
+	}
+	x.backlog, x.skipsUntil, x.baselineInFlightRecords = kept, 0, 0
 }
 
 // rewind moves the position in a blocked partition back to the given offset, so that the records
