@@ -66,7 +66,8 @@ func (g *group) applyDiskReads(next sim.Time) {
 			readers, wanted = readers+1, wanted+g.meanRecordBytes*g.maxThroughput(m)
 		}
 	}
-	if readers == 0 {
+	allowed, _ := g.quota.maxRate(g.now, next)
+	if wanted = min(wanted, g.meanRecordBytes*allowed); readers == 0 {
 		g.coldReads.Pause()
 	} else if capacity := g.coldReads.Read(timespan.Span{From: g.now, To: next}, wanted); wanted > capacity {
 		for _, i := range g.laggingMembers {
