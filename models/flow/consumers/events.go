@@ -193,6 +193,9 @@ func (g *group) changeMember(f *memberEvent) {
 		g.waits.noteSlowdown(g, f.member)
 		m.isNewlySlowed, g.identical.isStale = g.drawn.hasEvictions && !g.drawn.isPerRecord, true
 		g.slowedMemberCount, g.hasBeenSlowed = g.slowedMemberCount+1, true
+		if m.isNewlySlowed { // The phases of the members' batch calls keep them from being evicted together.
+			g.awaitFullBatch(m)
+		}
 	case memberSlowdownEnds:
 		m.slowdownFactor /= f.slowdownFactor
 		g.waits.noteSlowdown(g, f.member)
