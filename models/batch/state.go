@@ -58,6 +58,9 @@ const (
 // rebalance delay and finish a cooperative follow-up rebalance.
 const prologueDuration = 10 * time.Second
 
+// GroupFormationTime is how long consumer groups have to form before the scenario's time 0.
+const GroupFormationTime = prologueDuration
+
 // A batchState holds the records, the append history and the outcome of one record batch.
 type batchState struct {
 	firstRecord           recordID

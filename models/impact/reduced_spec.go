@@ -49,6 +49,8 @@ const (
 	// defaultFetchMaxWait is Kafka's default for how long a broker holds a fetch that finds no
 	// records.
 	defaultFetchMaxWait = 500 * time.Millisecond
+	// defaultInitialRebalanceDelay is Kafka's default for group.initial.rebalance.delay.ms.
+	defaultInitialRebalanceDelay = 3 * time.Second
 	// minReducedBrokers is the minimum number of brokers in a reduced scenario, if the full
 	// scenario has that many. The extra brokers hold no partitions. They exist because clients
 	// request metadata from a random broker, and only a few should pick an unresponsive one.
@@ -215,6 +217,8 @@ func (s *Sampler) reducedCluster(clusterIndex, brokers, utilizationPercent int) 
 	}
 	c.Config.OffsetsReplicationFactor = min(c.Config.OffsetsReplicationFactor, brokers)
 	c.Config.AutoLeaderRebalance = false // Disable preferred leader election here, because the flow model schedules it.
+	// Groups must have formed when the sample begins. The flow model applies a longer delay itself.
+	c.Config.GroupInitialRebalance = min(c.Config.GroupInitialRebalance, defaultInitialRebalanceDelay)
 	c.Config = withLongPollFollowers(c.Config)
 	return c
 }

@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/flow/effects"
 	"github.com/kafkasim/kafkasim/models/result/wait"
+	"github.com/kafkasim/kafkasim/models/result/way"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -24,6 +26,7 @@ func (st *Stage) prepareGroup(index int) error {
 	st.scheduleAddedPartitions(g)
 	g.form()
 	st.attachWaits(g)
+	st.delayFirstAssignment(g)
 	st.scheduleLogChanges(g)
 	st.scheduleObservations(g)
 	st.collectReadOutages(g)
@@ -51,6 +54,27 @@ func (st *Stage) attachFeatures(g *group) (err error) {
 		return err
 	}
 	return st.attachServiceLatency(g)
+}
+
+// delayFirstAssignment blocks the partitions of a group whose initial rebalance delay outlasts the time in which
+// groups form before the run. The coordinator extends the delay once for the members that join after the first.
+func (st *Stage) delayFirstAssignment(g *group) {
+	delay := st.Spec.Clusters[g.spec.Cluster].Config.GroupInitialRebalance
+	if g.spec.Members > 1 {
+		delay = max(delay, min(2*delay, g.spec.Config.RebalanceTimeout))
+	}
+	if delay <= batch.GroupFormationTime || g.spec.IsShareGroup() || g.spec.Protocol.IsBrokerAssigned() {
+		return
+	}
+	for p := range g.partitions {
+		if x := &g.partitions[p]; x.ownerIndex != noOwner {
+			g.blockPartition(&effects.ReadOutage{Partition: int32(p)})
+			g.delayPartition(int32(p), sim.Time(delay-batch.GroupFormationTime), wait.State{})
+			if resetsToLatest(&g.spec.Config) {
+				x.resetToLatest = way.NoCommittedOffset
+			}
+		}
+	}
 }
 
 // scheduleLogChanges schedules what changes the group's logs, or its position in them.
