@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/batching"
 	"github.com/kafkasim/kafkasim/models/flow/effects"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
@@ -118,14 +119,16 @@ func (st *Stage) avoidanceOf(x effects.StreamStall, stalls []effects.StreamStall
 		return a
 	}
 	evenRate := rate / float64(s.PartitionCount())
+	unblockedAt := x.From
 	sentBy := func(seconds float64) float64 { return evenRate * min(seconds, customPartitionerReactionTime.Seconds()) }
 	if p.Partitioner == scenario.DefaultPartitioner {
 		q := newStalledQueues(p, s, rate, stalledFraction)
 		q.blockOthers(stalls, timespan.Span{From: x.From, To: until}, stalledFraction)
+		unblockedAt = x.From.Add(timespan.Scale(time.Second, q.blockedSeconds()))
 		sentBy = q.simulate(seconds, rng.New(st.Seed, "producer/"+p.Name, "stalled partitions"))
 	}
 	growth := queueGrowth{
-		Span: timespan.Span{From: x.From, To: until}, evenRate: evenRate,
+		Span: timespan.Span{From: x.From, To: until}, evenRate: evenRate, unblockedAt: unblockedAt,
 		sentBy: func(at sim.Time) float64 { return sentBy(at.Sub(x.From).Seconds()) },
 	}
 	expiredUntil := batching.ExpiryCutoff(p, x.Span, batching.RecordGap(st.Spec, s, x.PartitionNumber, x.From))
@@ -138,13 +141,14 @@ func (st *Stage) avoidanceOf(x effects.StreamStall, stalls []effects.StreamStall
 type queueGrowth struct {
 	timespan.Span                        // period in which new records join the stall
 	evenRate      float64                // records per second without the stall
+	unblockedAt   sim.Time               // from when the partitioner has more partitions that drain, so that the growth slows
 	sentBy        func(sim.Time) float64 // with an unlimited buffer
 }
 
 // phases divides the period into parts with a constant rate. The records that are sent before expiredUntil
 // expire, beginning at firstExpiry. capacity is the partition's share of the buffer, in records.
 func (q *queueGrowth) phases(expiredUntil, firstExpiry sim.Time, capacity float64) (phases []recordstream.RateMultiple) {
-	from, ends := q.From, []sim.Time{min(expiredUntil, q.To), q.To}
+	from, ends := q.From, []sim.Time{min(expiredUntil, q.To), min(q.unblockedAt, q.To), q.To}
 	// A queue is longest just before its first records expire. If it fills the buffer, the time matters.
 	if peakAt := min(q.To, firstExpiry); q.sentBy(peakAt) > capacity {
 		ends = append(ends, rounding.FirstTimeAbove(from, peakAt, capacity, q.sentBy), peakAt)
@@ -201,6 +205,16 @@ func (q *stalledQueues) blockOthers(stalls []effects.StreamStall, period timespa
 		blocked := (min(1, stalledFractionAt(stalls, times[i])) - stalledFraction) / (1 - stalledFraction)
 		q.blockedPhases = append(q.blockedPhases, blockedPhase{until.Sub(period.From).Seconds(), q.healthyCount * max(0, blocked)})
 	}
+}
+
+// blockedSeconds returns when the last phase ends in which healthy partitions do not drain, or 0 if there is none.
+func (q *stalledQueues) blockedSeconds() (seconds float64) {
+	for _, phase := range q.blockedPhases {
+		if phase.blockedCount > backlog.Epsilon {
+			seconds = phase.untilSeconds
+		}
+	}
+	return seconds
 }
 
 // javaBatchesPerStalledChoice is how many batches the Java client fills before it leaves a partition
