@@ -231,12 +231,12 @@ type Delay struct {
 }
 
 // AddDelays applies delays whose fractions do not overlap. The timeline does not show them, so it is discarded if
-// they affect most waits.
+// they affect most waits and raise the peak noticeably.
 func (d *Distribution) AddDelays(delays []Delay) {
 	if d == nil || len(delays) == 0 {
 		return
 	}
-	undelayed, peak := 1.0, d.peak
+	undelayed, peak, peakSeconds := 1.0, d.peak, d.peakSeconds
 	peak.Parts = slices.Clone(peak.Parts)
 	var delayed wait.Observation
 	add := func(o *wait.Observation, x Delay) {
@@ -260,7 +260,7 @@ func (d *Distribution) AddDelays(delays []Delay) {
 			add(&o, x)
 		}
 	})
-	if 2*undelayed < 1 {
+	if 2*undelayed < 1 && d.peakSeconds > peakSeconds*(1+wait.BucketWidth) {
 		d.timeline = wait.Recorder{}
 	}
 }

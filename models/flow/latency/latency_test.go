@@ -46,10 +46,7 @@ func TestEstimateAddsTheRecordsThatNoStallDelayed(t *testing.T) {
 	flowtest.CheckClose(t, "their mean latency", st.OfProducer(0).Mean(), float64(30*time.Second), rounding)
 }
 
-// A remote producer waits a round trip for its acknowledgement, but its record is readable after half of it.
-func TestLinkAddsItsRoundTripTime(t *testing.T) {
-	t.Parallel()
-	const text = `scenario: remote
+const linkedClusters = `scenario: remote
 duration: 1 h
 clusters: {us: {brokers: 3}, eu: {brokers: 3}}
 links: [{between: [us, eu], rtt: 800 ms}]
@@ -57,8 +54,26 @@ topics: [{name: t, cluster: us, partitions: 3, replication_factor: 3}]
 producers: [{name: p, topic: t, location: us, rate: 100/s, record_size: 1 KB}]
 consumers: [{group: g, topics: [t], members: 1, processing: {time: 1 ms}}]
 `
-	local := estimate(t, stagetest.New(t, text))
-	remote := estimate(t, stagetest.New(t, text, "producers.p.location", "eu"))
+
+// At 20 records/s, 16 records are under way to a remote group. At one record in 10 s, a record is under way for
+// 1 - exp(-0.08) of the time.
+func TestRecordsOnALinkCountAsLag(t *testing.T) {
+	t.Parallel()
+	const tolerance = 0.05 // for the lag without a link
+	lagAt := func(rate string) *Group {
+		return estimate(t, stagetest.New(t, linkedClusters, "consumers.g.location", "eu", "producers.p.rate", rate)).OfGroup(0)
+	}
+	busy, idle := lagAt("20/s"), lagAt("0.1/s")
+	flowtest.CheckClose(t, "the mean lag in records", busy.LagRecords.Mean(), 16, tolerance)
+	flowtest.CheckClose(t, "the mean lag", busy.LagTime.Mean(), float64(800*time.Millisecond), tolerance)
+	flowtest.CheckClose(t, "the mean lag of a rare topic", idle.LagTime.Mean(), 0.077*float64(800*time.Millisecond), tolerance)
+}
+
+// A remote producer waits a round trip for its acknowledgement, but its record is readable after half of it.
+func TestLinkAddsItsRoundTripTime(t *testing.T) {
+	t.Parallel()
+	local := estimate(t, stagetest.New(t, linkedClusters))
+	remote := estimate(t, stagetest.New(t, linkedClusters, "producers.p.location", "eu"))
 	const resolution = 0.01 // of a sketch
 	added := remote.OfProducer(0).Mean() - local.OfProducer(0).Mean()
 	flowtest.CheckClose(t, "the added produce latency", added, float64(800*time.Millisecond), resolution)

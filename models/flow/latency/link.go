@@ -1,6 +1,7 @@
 package latency
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -45,7 +46,7 @@ func (st *Stage) GroupLinkDelay(g *scenario.Group) time.Duration {
 	return delay
 }
 
-// addLinkLatency adds the time on links to the produce and delivery latencies.
+// addLinkLatency adds the time on links to the produce and delivery latencies, and to the lag.
 func (st *Stage) addLinkLatency() {
 	if len(st.Spec.Links) == 0 {
 		return
@@ -75,6 +76,36 @@ func (st *Stage) addLinkLatency() {
 			st.explainLinkDelays(g, k, delays)
 		}
 		g.DeliveryLatencyByTopic = latencies
+		st.addLinkLag(g)
+	}
+}
+
+// addLinkLag adds the records that are on their way to a group across a link to its lag. Each is under way for one
+// round trip on average (see GroupLinkDelay). With Poisson arrivals, their number has a Poisson distribution whose mean
+// is the rate times that time (Little's law).
+func (st *Stage) addLinkLag(g *Group) {
+	rtt := st.Spec.RoundTripTime(g.outcome.Spec.Location, g.outcome.Spec.Cluster)
+	if rtt == 0 {
+		return
+	}
+	var seconds, records, busy float64 // busy counts the seconds in which at least one record is under way
+	for _, b := range g.baselines {
+		if duration := time.Duration(b.DurationNanos).Seconds(); duration > 0 {
+			seconds, records = seconds+duration, records+b.RecordCount
+			busy -= float64(duration * math.Expm1(-b.RecordCount/duration*rtt.Seconds()))
+		}
+	}
+	if records == 0 { // The group never kept up, so its backlog dwarfs these records.
+		return
+	}
+	g.LagTime = withLinkDelays(&g.LagTime, []producers.LinkDelay{{Delay: rtt, Records: busy}, {Records: max(0, seconds-busy)}})
+	g.Waits.LagTime.AddDelays([]breakdown.Delay{
+		{Fraction: busy / seconds, Parts: wait.Parts{{State: wait.RoundTrip.On(wait.Consumer), Seconds: rtt.Seconds()}}},
+	})
+	for _, lag := range []*stats.Sketch{&g.LagRecords, &g.CommittedLag} {
+		var raised stats.Sketch // Several groups may share the old sketch.
+		baseline.MergeWithOffset(&raised, lag, records/seconds*rtt.Seconds())
+		*lag = raised
 	}
 }
 

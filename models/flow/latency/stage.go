@@ -15,7 +15,7 @@
 //   - degradation.go: a slow network, disk or CPU.
 //   - producer_delay.go: the time that records waited in a producer's backlog, as consumers see it.
 //   - backlog_stalls.go: appends that stall while consumers read from disk.
-//   - link.go: links between regions.
+//   - link.go: links between regions, which also add to the lag.
 //
 // Each change of a sketch is also applied to its waits. waits.go divides the sampled values among wait events.
 package latency
