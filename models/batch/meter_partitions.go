@@ -26,7 +26,7 @@ type PartitionImpact struct {
 
 	LongestWriteStall Interval    // longest wait for an acknowledgement; ends at Forever if none ever arrives
 	WriteStalls       []Interval  // all waits longer than maxHealthyAckLatency, in time order
-	StallPhases       []WaitPhase // what all waits of at least wait.MinChartedStall are charged to, in time order
+	StallPhases       []WaitPhase // what LongestWriteStall and all waits of at least wait.MinChartedStall are charged to, in time order
 
 	Leaderless, UnderReplicated, UnderMinISR, Unavailable time.Duration
 
@@ -118,6 +118,7 @@ type partitionMeter struct {
 type partitionChangeStats struct {
 	writeStalls                                                                  []Interval
 	stallPhases                                                                  []WaitPhase
+	hasOnlyShortStall                                                            bool
 	failoverTime, firstISRShrinkAt                                               time.Duration
 	cleanElections, preferredElections, uncleanElections, isrShrinks, isrExpands int64
 }

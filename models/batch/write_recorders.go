@@ -48,7 +48,7 @@ func (c *cluster) resetWriteWaits() {
 // whose completion ends it, or noBatch.
 func (c *cluster) recordStall(now sim.Time, p kafka.PartitionID, from sim.Time, done batchID) {
 	r, gap := &c.writes.stallsByTopic[c.topology.partitions[p].topicIndex], now.Sub(from)
-	if gap <= r.longest && gap < wait.MinChartedStall {
+	if gap <= r.longest && gap < wait.MinChartedStall && c.partitionMeter == nil {
 		return
 	}
 	isPeak := gap > r.longest
@@ -144,12 +144,18 @@ type WaitPhase struct {
 	Event wait.Event
 }
 
-// onStallSpans records the phases of a partition's write stall, unless it is short.
+// onStallSpans records the phases of a partition's write stall. It is called for a short stall only if that is the
+// partition's longest so far, and the next call discards its phases.
 func (m *partitionMeter) onStallSpans(p kafka.PartitionID, spans spanList) {
-	if m == nil || spans.end().Sub(spans[0].from) < wait.MinChartedStall {
+	if m == nil {
 		return
 	}
-	phases := &m.changeStatsByPartition[p].stallPhases
+	stats := &m.changeStatsByPartition[p]
+	phases := &stats.stallPhases
+	if stats.hasOnlyShortStall {
+		*phases = (*phases)[:0]
+	}
+	stats.hasOnlyShortStall = spans.end().Sub(spans[0].from) < wait.MinChartedStall
 	for _, s := range spans {
 		phase := WaitPhase{Interval{timeSinceScenarioStart(s.from), timeSinceScenarioStart(s.to)}, s.stage.event()}
 		if n := len(*phases); n > 0 && (*phases)[n-1].To == phase.From && (*phases)[n-1].Event == phase.Event {

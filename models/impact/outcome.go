@@ -50,7 +50,7 @@ func mergePartitionImpacts(partitions []batch.PartitionImpact, t *compressedTime
 	o.ConsumerGroupOutcomes = make([]GroupOutcome, len(partitions[0].Groups))
 	for i := range partitions {
 		p := &partitions[i]
-		o.ProduceStall = longerInterval(o.ProduceStall, t.toIncidentInterval(p.LongestWriteStall))
+		o.ProduceStall = longerInterval(o.ProduceStall, t.writeStallOf(p))
 		o.LeaderlessTime = max(o.LeaderlessTime, t.stateDuration(p, p.Leaderless, func(s batch.PartitionState) bool { return s.Leaderless }))
 		o.UnderReplicatedTime = max(o.UnderReplicatedTime, t.stateDuration(p, p.UnderReplicated, func(s batch.PartitionState) bool { return s.UnderReplicated }))
 		o.UnderMinISRTime = max(o.UnderMinISRTime, t.stateDuration(p, p.UnderMinISR, func(s batch.PartitionState) bool { return s.UnderMinISR }))
@@ -96,8 +96,8 @@ func longestDeliveryDelay(p *batch.PartitionImpact, read *batch.GroupImpact) bat
 	return batch.Interval{From: stall.From, To: max(stall.To, read.LongestFetchGap.To)}
 }
 
-// minReportedWait is the shortest wait that an Outcome reports. Shorter waits are the normal time
-// to fill, send and replicate a batch.
+// minReportedWait is the shortest wait that an Outcome reports, unless it is known to be due to a fault. Shorter
+// waits are the normal time to fill, send and replicate a batch.
 const minReportedWait = 100 * time.Millisecond
 
 // maxHealthyResponseGap is the longest time between two responses from a healthy partition.
@@ -109,6 +109,21 @@ func (t *compressedTimeline) toIncidentInterval(g batch.Interval) TimeInterval {
 	if g.To-g.From < minReportedWait {
 		return TimeInterval{}
 	}
+	return t.convertInterval(g)
+}
+
+// writeStallOf returns the longest write stall of a partition on the incident's clock. It is empty if the stall is
+// short and was mostly spent on the steps of a healthy write.
+func (t *compressedTimeline) writeStallOf(p *batch.PartitionImpact) TimeInterval {
+	stall := p.LongestWriteStall
+	if 2*timeSpentOnFailures(p.StallPhases) > stall.To-stall.From {
+		return t.convertInterval(stall)
+	}
+	return t.toIncidentInterval(stall)
+}
+
+// convertInterval is toIncidentInterval for a gap of any length.
+func (t *compressedTimeline) convertInterval(g batch.Interval) TimeInterval {
 	// A gap begins at the last response, shortly before the fault that caused it. Convert a
 	// slightly later time, so that the start of the gap is shifted together with that fault.
 	from := max(0, g.From-t.warmup)

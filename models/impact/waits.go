@@ -28,7 +28,7 @@ type StallPhases []StallPhase
 // stallPhases returns the phases of an outcome's stalls on the incident's clock. The longest stall is that of one
 // partition, and the others are those of the first. The time that the simulation skipped extends the phase in progress.
 func (t *compressedTimeline) stallPhases(partitions []batch.PartitionImpact, o *Outcome) (phases StallPhases) {
-	at := slices.IndexFunc(partitions, func(p batch.PartitionImpact) bool { return t.toIncidentInterval(p.LongestWriteStall) == o.ProduceStall })
+	at := slices.IndexFunc(partitions, func(p batch.PartitionImpact) bool { return t.writeStallOf(&p) == o.ProduceStall })
 	if at < 0 || o.ProduceStall == (TimeInterval{}) {
 		return nil
 	}
@@ -50,6 +50,19 @@ func (t *compressedTimeline) stallPhases(partitions []batch.PartitionImpact, o *
 		}
 	}
 	return phases
+}
+
+// timeSpentOnFailures returns how long writes waited for a broker that had failed, or for its replacement. It omits
+// a phase that never ends.
+func timeSpentOnFailures(phases []batch.WaitPhase) (sum time.Duration) {
+	for _, p := range phases {
+		isFailure := p.Event == wait.SilentFollower ||
+			slices.Contains([]wait.Reason{wait.NoLeader, wait.MinISR, wait.DeadConnection}, p.Event.Reason())
+		if isFailure && p.To != scenario.Forever {
+			sum += p.To - p.From
+		}
+	}
+	return sum
 }
 
 // withoutFinalSteps removes the brief phases of the request that ends a stall, because the last phase also stands for
