@@ -1,9 +1,11 @@
 package degradation
 
 import (
+	"math"
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
@@ -11,6 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
 // These utilizations decide only whether a cluster is sampled. They are well below 1, because a
@@ -34,21 +37,23 @@ func EstimateBusyConnections(p *setup.Scenario) []setup.BusyConnections {
 	all := make([]setup.BusyConnections, len(p.Spec.Clusters))
 	for _, l := range p.Spec.ConnectionLoads() {
 		b, brokers := &all[l.Cluster], p.Spec.Clusters[l.Cluster].Brokers
+		limit := l.Limit()
 		if l.IsReplication() {
 			l.BytesPerSecond = max(l.BytesPerSecond, hottestPartitionLoad(p, l.Cluster))
+			limit = min(limit, fetcherLimitOnSharedNetwork(p, l.Cluster))
 		}
 		switch h := brokers[0].Hardware; {
-		case MinPlacedUtilization*l.Limit() > float64(min(h.NetworkBurst, max(h.DiskWrite, h.DiskBurst))):
+		case MinPlacedUtilization*limit > float64(min(h.NetworkBurst, max(h.DiskWrite, h.DiskBurst))):
 		case l.Producer != nil:
 			b.Produce = max(b.Produce, l.Utilization())
 		case l.Group != nil:
 			b.Fetch = max(b.Fetch, l.Utilization())
 		default:
-			b.Replication = l.Utilization()
+			b.Replication = l.BytesPerSecond / limit
 		}
 		if l.IsReplication() {
 			defaults := scenario.Cluster{Brokers: brokers, Config: kafkaconfig.DefaultBrokerConfig()}
-			b.FetcherLimit = l.Limit()
+			b.FetcherLimit = limit
 			l.Window = min(l.Window, defaults.Windows().Replication())
 		}
 		b.AreSlow = b.AreSlow || l.IsSlow() && l.Utilization() > minEstimatedUtilization
@@ -56,16 +61,51 @@ func EstimateBusyConnections(p *setup.Scenario) []setup.BusyConnections {
 	return all
 }
 
+// fetcherLimitOnSharedNetwork returns the most bytes/s that one replica fetcher carries beside a cluster's peak load. A
+// response is transferred at the spare rate of the network (an M/G/1 queue with processor sharing), and is processed by
+// one thread on each broker. The result is +Inf if the network is overloaded, which package overload simulates, or if
+// an explicit assignment may spread the load unevenly.
+func fetcherLimitOnSharedNetwork(p *setup.Scenario, cluster int) float64 {
+	var in, out float64 // bytes/s of all brokers
+	groupCounts, brokers := p.GroupCountsByTopic(), p.Spec.Clusters[cluster].InitialBrokers()
+	for i := range p.Streams {
+		s := &p.Streams[i]
+		if t := &p.Spec.Topics[s.TopicIndex]; t.Cluster == cluster {
+			if t.Assignment != nil {
+				return math.Inf(1)
+			}
+			bytes := peakBytesPerSecond(p, s)
+			in += float64(bytes * float64(t.ReplicationFactor))
+			out += float64(bytes * float64(t.ReplicationFactor-1+groupCounts[s.TopicIndex]))
+		}
+	}
+	h := brokers[0].Hardware
+	spare := float64(h.NetworkBurst) - max(in, out)/float64(len(brokers))
+	if spare <= 0 {
+		return math.Inf(1)
+	}
+	return 1 / (1/spare + 2*h.InlineCPUPerMB().Seconds()/float64(unit.MB))
+}
+
+// peakBytesPerSecond returns the peak load of a record stream without bursts. It returns 0 for a producer that waits
+// for each acknowledgement, whose rate is only an upper bound.
+func peakBytesPerSecond(p *setup.Scenario, s *recordstream.Stream) float64 {
+	producer := &p.Spec.Producers[s.ProducerIndex]
+	if producer.Arrivals == scenario.SendAfterAck {
+		return 0
+	}
+	return producer.Rate.PeakWithoutBursts() * s.FractionOfProducerRate * float64(s.MeanRecordBytes)
+}
+
 // hottestPartitionLoad returns the most bytes/s that the keys of one producer send to a replicated partition.
 func hottestPartitionLoad(p *setup.Scenario, cluster int) (hottest float64) {
 	for i := range p.Streams {
 		s := &p.Streams[i]
 		t, producer := &p.Spec.Topics[s.TopicIndex], &p.Spec.Producers[s.ProducerIndex]
-		if t.Cluster != cluster || t.ReplicationFactor == 1 || producer.Keys.Count == 0 ||
-			producer.Arrivals == scenario.SendAfterAck {
+		if t.Cluster != cluster || t.ReplicationFactor == 1 || producer.Keys.Count == 0 {
 			continue
 		}
-		bytes := producer.Rate.PeakWithoutBursts() * s.FractionOfProducerRate * float64(s.MeanRecordBytes)
+		bytes := peakBytesPerSecond(p, s)
 		for n := range s.PartitionCount() {
 			hottest = max(hottest, bytes*s.RecordFractionOfPartition(n))
 		}
@@ -93,7 +133,9 @@ func (st *Stage) busyConnectionFaults(cluster int) ([]degradingFault, error) {
 	_, last := st.LoadAndRunEnd()
 	wholeRun := []degradingFault{busyConnectionFault(timespan.Span{From: 0, To: last})}
 	x := st.newDegradedPeriod(cluster, wholeRun[0].Span, wholeRun, nil)
-	peak, _, _ := st.requestsAtPeakAndMean(&x)
+	peak, _, isMeanMuchLower := st.requestsAtPeakAndMean(&x)
+	busiest, _ := peak.BusiestFetcherLoad(st.Spec)
+	b.Replication = busiest / b.FetcherLimit
 	if len(peak.Writers) == 0 || !b.AreSlow && !st.shouldSampleConnections(b, &peak) {
 		return nil, nil
 	}
@@ -104,6 +146,9 @@ func (st *Stage) busyConnectionFaults(cluster int) ([]degradingFault, error) {
 	if state.HasLaggingFollower() {
 		return st.faultsAboveLoad(&x, 1-state.LargestFollowerDeficit()), nil
 	}
+	if isMeanMuchLower && !b.AreSlow && !b.HasQueuedRequests { // A sample at the mean load would miss the queues.
+		return st.faultsAboveLoad(&x, MinPlacedUtilization/b.Utilization()), nil
+	}
 	return wholeRun, nil
 }
 
@@ -113,8 +158,7 @@ func (st *Stage) shouldSampleConnections(b setup.BusyConnections, peak *impact.D
 	warning := diag.SocketBuffersIgnored.Warning(
 		"socket buffers may limit the throughput, but the flow model does not apply that limit " +
 			"if partitions move or at millions of records per second; simulate a few seconds of the peak with --plane batch")
-	busiest, _ := peak.BusiestFetcherLoad(st.Spec)
-	if b.Replication = busiest / b.FetcherLimit; b.Utilization() < MinPlacedUtilization && !b.HasQueuedRequests {
+	if b.Utilization() < MinPlacedUtilization && !b.HasQueuedRequests {
 		return false
 	}
 	if len(st.Cluster.Reassignments()) == 0 && st.Sampler.CanAfford(peak) {
@@ -127,7 +171,7 @@ func (st *Stage) shouldSampleConnections(b setup.BusyConnections, peak *impact.D
 }
 
 // faultsAboveLoad returns a busyConnectionFault for each part of x in which its writers exceed a fraction
-// of their peak load. Followers fall behind only then.
+// of their peak load.
 func (st *Stage) faultsAboveLoad(x *Period, fraction float64) (faults []degradingFault) {
 	const maxSteps = 2000
 	load := func(span timespan.Span) (bytes float64) {

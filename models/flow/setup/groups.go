@@ -11,13 +11,13 @@ import (
 )
 
 // GroupCountsByTopic returns the number of groups that consume each topic.
-func (run *Run) GroupCountsByTopic() []int {
-	n := make([]int, len(run.Spec.Topics))
-	for g := range run.Spec.Groups {
-		if !run.Spec.Clusters[run.Spec.Groups[g].Cluster].CanCreateOffsetsTopic() {
+func (p *Scenario) GroupCountsByTopic() []int {
+	n := make([]int, len(p.Spec.Topics))
+	for g := range p.Spec.Groups {
+		if !p.Spec.Clusters[p.Spec.Groups[g].Cluster].CanCreateOffsetsTopic() {
 			continue
 		}
-		for _, t := range run.Spec.Groups[g].Topics {
+		for _, t := range p.Spec.Groups[g].Topics {
 			n[t]++
 		}
 	}

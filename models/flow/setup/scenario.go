@@ -114,7 +114,7 @@ const NoIndex = recordstream.NoIndex
 // BusyConnections describes the busiest connections of a cluster without faults.
 type BusyConnections struct {
 	Produce, Replication, Fetch float64 // estimated utilizations
-	FetcherLimit                float64 // bytes/s
+	FetcherLimit                float64 // bytes/s, by its window or by the spare capacity of the network
 	// AreSlow is set if the cluster is sampled with any placement and at any cost. The baseline's
 	// few partitions do not reproduce the queues of a stretched cluster, whatever its buffers.
 	AreSlow           bool
