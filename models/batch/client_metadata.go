@@ -206,7 +206,7 @@ func (cl *clients) onMetadataReply(now sim.Time, id msgID) {
 	i := cl.producerOf(node)
 	view := m.topicMetadata[0]
 	cl.net.freeMessage(id)
-	cl.cluster.producers[i].knownPartitionCount = len(view)
+	cl.setKnownPartitionCount(now, i, len(view))
 	cl.updateProducerBrokers(i, from)
 	cl.closeUnlistedProducerConns(now, i, from)
 	cl.applyProducerEffects(now, i, cl.cluster.producers[i].stateMachine.OnMetadata(now, view, cl.producerEffectBuffer[:0]))

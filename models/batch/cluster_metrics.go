@@ -107,13 +107,13 @@ type partitionMetrics struct {
 	history                  logHistory
 }
 
-// countDroppedRecords counts a range of records that was lost before it was added to a batch, and frees it.
-func (c *cluster) countDroppedRecords(i producerID, id recordID, outcome producer.DeliveryOutcome) {
-	n, loss := c.records[id].count, mishap{failureWay(outcome), c.engine.Now()}
+// countDroppedRecords counts a range of records that was lost at the given times, before it was added to a batch, and frees it.
+func (c *cluster) countDroppedRecords(i producerID, id recordID, outcome producer.DeliveryOutcome, at evenTimes) {
+	n, loss := c.records[id].count, mishap{failureWay(outcome), at.first}
 	if c.producers[i].down {
 		loss.way = way.ProducerDown
 	}
-	c.logDroppedRecords(i, id, outcome, loss.way)
+	c.logDroppedRecords(i, id, outcome, loss.way, at)
 	counts := &c.metrics.producers[c.topology.producers[i].specIndex]
 	switch outcome { //nolint:exhaustive // the only other outcome of an unbatched record is a full buffer
 	case producer.OutcomeCrashed:

@@ -49,7 +49,10 @@ func estimateRetryEvents(c *scenario.ProducerConfig, seconds float64, drain time
 
 // EstimateEvents returns the approximate number of simulation events in one run of spec in the
 // batch model. It is within a factor of two for ordinary scenarios.
-func EstimateEvents(spec *scenario.Spec) float64 {
+func EstimateEvents(spec *scenario.Spec) float64 { return estimateEvents(spec, recordsPerRange(spec)) }
+
+// estimateEvents implements EstimateEvents, given the records that each producer creates in one event.
+func estimateEvents(spec *scenario.Spec, perRange []float64) float64 {
 	seconds := (spec.Duration + 10*time.Second + spec.Drain).Seconds() // Assume the longest possible run, which lasts to the end of the drain period.
 	brokers := float64(len(spec.Clusters[0].Brokers))
 	config := &spec.Clusters[0].Config
@@ -84,7 +87,7 @@ func EstimateEvents(spec *scenario.Spec) float64 {
 				events += float64(p.Instances) * estimateRetryEvents(&p.Config, seconds, spec.Drain)
 			}
 			eventsEachBatch := float64(eventsPerBatch + eventsPerBatchPerFollower*followers + eventsPerBatchPerConsumerGroup*groupCounts[t])
-			events += records * (1 + eventsEachBatch/perBatch)
+			events += records * (1/perRange[i] + eventsEachBatch/perBatch)
 		}
 	}
 	return events + estimateServiceEvents(spec)
@@ -92,15 +95,21 @@ func EstimateEvents(spec *scenario.Spec) float64 {
 
 // EstimateWork is like EstimateEvents, but closer to the CPU time of a run if records have keys. A
 // producer then has an open batch for each partition, and each batch costs about as much as a request.
+// It also counts each record of a range that a consumer splits into single records.
 func EstimateWork(spec *scenario.Spec) float64 {
-	probe := *spec
+	probe, perRange := *spec, recordsPerRange(spec)
 	probe.Producers = slices.Clone(probe.Producers)
 	for i := range probe.Producers {
 		if p := &probe.Producers[i]; p.Keys.Count > 0 && p.Client != scenario.Librdkafka {
 			p.Config.Linger /= time.Duration(probe.Topics[p.Topic].Partitions * len(p.TopicIndexes()))
 		}
+		if slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool {
+			return slices.Contains(g.Topics, spec.Producers[i].Topic) && (g.IsShareGroup() || processesSingleRecords(&g.Processing))
+		}) {
+			perRange[i] = 1
+		}
 	}
-	return EstimateEvents(&probe)
+	return estimateEvents(&probe, perRange)
 }
 
 // estimateServiceEvents estimates the number of simulation events for the application services. It
@@ -169,14 +178,14 @@ func estimateRecords(spec *scenario.Spec, p *scenario.Producer) (records, perBat
 	return records, perBatch
 }
 
-// estimateListLengths returns about how many records and batches the producers of a scenario create in one run.
-func estimateListLengths(spec *scenario.Spec) (records, batches float64) {
+// estimateListLengths returns about how many ranges and batches the producers of a scenario create in one run.
+func estimateListLengths(spec *scenario.Spec, perRange []float64) (ranges, batches float64) {
 	const margin = 1.02 // for random arrivals
 	for i := range spec.Producers {
 		count, perBatch := estimateRecords(spec, &spec.Producers[i])
-		records, batches = records+float64(margin*count), batches+margin*count/perBatch
+		ranges, batches = ranges+margin*count/perRange[i], batches+margin*count/perBatch
 	}
-	return records, batches
+	return ranges, batches
 }
 
 // withRoom doubles the capacity of a full list that is well below its expected length. On its own, append would copy

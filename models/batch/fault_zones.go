@@ -17,6 +17,8 @@ func (inj *injector) crashClientsInZone(now sim.Time, fault int32) {
 			inj.logInjectedFault(now, fault, inj.producerNode(producerID(i)), true)
 			inj.clients.crashProducer(now, producerID(i))
 			inj.clients.postponeProducerStart(now, producerID(i))
+		} else if o != nil {
+			inj.clients.redirectLoad(now, producerID(i))
 		}
 	}
 	for group := range inj.topology.groups {

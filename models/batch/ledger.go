@@ -107,7 +107,8 @@ func (w *world) determineRecordOutcomes() []outcomeCounts {
 				w.clients.globalBatchID(producerID(i), producer.BatchID(local)) // Called for its side effect: it refreshes the batch's record count from the producer.
 			}
 		}
-		counts[w.topology.producers[i].specIndex].recordsByOutcome[eventlog.InFlight] += int64(p.stateMachine.WaitingRecordCount() + len(p.txnProgress.heldRecords))
+		waiting := int64(p.stateMachine.WaitingRecordCount()+len(p.txnProgress.heldRecords)) + p.load.waitingAtEnd
+		counts[w.topology.producers[i].specIndex].recordsByOutcome[eventlog.InFlight] += waiting
 	}
 	for p := range w.topology.partitions {
 		if !w.topology.topics[w.topology.partitions[p].topicIndex].internal {

@@ -180,8 +180,8 @@ func (s *sceneRecorder) sampleProducers(at playback.Millis) {
 			sum.down++
 			continue
 		}
-		records, bytes := p.stateMachine.BufferUsage()
-		sum.records += int64(records + p.stateMachine.WaitingRecordCount())
+		records, waiting, bytes := p.stateMachine.EstimateBufferUsage(s.world.engine.Now())
+		sum.records += int64(records + waiting)
 		sum.percent = max(sum.percent, 100*int64(records)/max(1, p.config.BufferRecords), 100*int64(bytes)/max(1, p.config.BufferMemory))
 	}
 	for i := range s.scene.Producers {

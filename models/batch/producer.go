@@ -9,7 +9,6 @@ import (
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
-	"github.com/kafkasim/kafkasim/sim/rng"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
@@ -21,6 +20,9 @@ const notConnected incarnation = -1
 func (cl *clients) onGenerateRecord(now sim.Time, i producerID, generation int64) {
 	p := &cl.cluster.producers[i]
 	switch {
+	case p.drawsRanges():
+		cl.onArrivalDue(now, i)
+		return
 	case cl.isSynchronousProducer(i):
 		if p.down || p.generation != generation {
 			return
@@ -60,7 +62,7 @@ func (cl *clients) produceRecord(now sim.Time, i producerID, partition int32, si
 		partition = cl.cluster.assignToSession(now, i, id, partition)
 	}
 	if p.down {
-		cl.cluster.countDroppedRecords(i, id, producer.OutcomeCrashed)
+		cl.cluster.countDroppedRecords(i, id, producer.OutcomeCrashed, singleTime(now))
 		return
 	}
 	if cl.cluster.keepsRecordSizesOf(i) {
@@ -138,7 +140,7 @@ func (cl *clients) applyProducerEffects(now sim.Time, i producerID, effects []pr
 		case producer.RecordAdmitted:
 			cl.linkRecordToBatch(now, i, e.Batch, recordID(e.RecordID), recordID(e.PreviousRecordID))
 		case producer.RecordDropped:
-			cl.cluster.countDroppedRecords(i, recordID(e.RecordID), e.Outcome)
+			cl.cluster.countDroppedRecords(i, recordID(e.RecordID), e.Outcome, singleTime(now))
 			cl.notifyPublisher(now, recordID(e.RecordID), false)
 			cl.notifyForwardingConsumer(now, i, noBatch, e.Outcome)
 			if e.Outcome != producer.OutcomeCrashed {
@@ -150,7 +152,14 @@ func (cl *clients) applyProducerEffects(now sim.Time, i producerID, effects []pr
 		case producer.DisconnectFrom:
 			cl.closeProducerConnection(i, nodeID(e.Broker)-1)
 			cl.logProducerDisconnect(now, i, nodeID(e.Broker)-1, true)
+		case producer.BatchOpened:
+			cl.onBatchOpened(now, i, e.Batch)
+		case producer.RangeCreated:
+			cl.onRangeCreated(now, i, e)
 		}
+	}
+	if cl.cluster.producers[i].drawsRanges() {
+		cl.scheduleArrival(now, i)
 	}
 }
 
@@ -208,6 +217,9 @@ func (cl *clients) onProducerWake(now sim.Time, i producerID, timerSlot int64) {
 	case p.nextWakeUpAt != sim.Never:
 		cl.scheduleProducerWake(now, i, p.nextWakeUpAt)
 	}
+	if p.drawsRanges() {
+		cl.scheduleArrival(now, i)
+	}
 }
 
 // globalBatchID returns the simulation-wide ID of a batch, given its ID within the producer. It
@@ -224,11 +236,15 @@ func (cl *clients) globalBatchID(i producerID, local producer.BatchID) batchID {
 		id = cl.cluster.allocateBatch()
 		cl.logBatchCreated(id)
 		g := &cl.cluster.batches[id]
+		g.firstRecord = -1
 		g.producer, g.partition, g.offsetCommitIndex, g.txnEpoch = i, p.firstPartition+kafka.PartitionID(b.Partition), -1, p.txnProgress.producerEpoch
 		p.batchIDs[local], cl.cluster.writes.partitions[g.partition].latestWriter = id, i
 	}
 	g := &cl.cluster.batches[id]
-	g.firstRecord, g.recordCount, g.bytes = recordID(b.FirstRecordID), b.RecordCount, int32(b.Bytes)
+	if b.FirstRecordID != producer.NoRecord { // The client has no IDs for the ranges that it draws.
+		g.firstRecord = recordID(b.FirstRecordID)
+	}
+	g.recordCount, g.bytes = b.RecordCount, int32(b.Bytes)
 	g.baseSequence, g.producerEpoch, g.kafkaProducerID = b.BaseSequence, b.ProducerEpoch, b.ProducerID
 	return id
 }
@@ -500,6 +516,7 @@ func (cl *clients) crashProducer(now sim.Time, i producerID) {
 		p.connectAttemptByBroker[b]++
 	}
 	cl.metadataRequestNumbers[node]++
+	cl.redirectLoad(now, i)
 }
 
 // restartProducer restarts a crashed producer instance with a new producer ID.
@@ -511,25 +528,14 @@ func (cl *clients) restartProducer(now sim.Time, i producerID) {
 	cl.initTransactions(now, i)
 	cl.net.startProcess(cl.producerNode(i))
 	cl.logProcessEvent(now, cl.producerNode(i), eventlog.Started)
+	cl.reportDroppedRanges(now, i)
 	p.down = false
 	p.generation++
 	p.kgo.reset(cl.topology.brokerCount)
 	id := int64(i) + p.generation*int64(len(cl.cluster.producers))
 	cl.applyProducerEffects(now, i, p.stateMachine.Restart(now, id, cl.producerEffectBuffer[:0]))
 	cl.resumeSynchronousProducer(i)
-}
-
-// drawInitialMetadataAge returns a random age for a client's metadata at the start of the scenario,
-// because real clients start independently and long before. The age matters only when partitions
-// are added: the later a consumer group refreshes its metadata compared with the producers, the
-// more records it misses. If no partitions are added, the age is 0, as it is in the runs measured
-// on real Kafka.
-func (cl *clients) drawInitialMetadataAge(name string, gainsPartitions bool, maxAge time.Duration) time.Duration {
-	if !gainsPartitions || maxAge == scenario.Forever || maxAge <= 0 {
-		return 0
-	}
-	stream := rng.New(cl.seed, name, "metadata age")
-	return stream.UniformDuration(0, maxAge)
+	cl.redirectLoad(now, i)
 }
 
 // onBatchSplit registers one part of a split batch as a separate batch.
@@ -539,50 +545,4 @@ func (cl *clients) onBatchSplit(now sim.Time, i producerID, local producer.Batch
 	last := &cl.cluster.records[cl.cluster.producers[i].stateMachine.Batch(local).LastRecordID]
 	last.nextInBatch, b.maxTimestamp = -1, last.last
 	cl.cluster.addUnackedRecords(now, b.partition, int64(b.recordCount))
-}
-
-// resetProducers creates the producer instances for a new simulation run.
-func (cl *clients) resetProducers() {
-	p := cl.topology
-	cl.metadataRequestNumbers = make([]int64, p.nodeCount)
-	cl.nextBrokerByClient = make([]nodeID, p.nodeCount)
-	for i := range cl.nextBrokerByClient {
-		cl.nextBrokerByClient[i] = nodeID(i % p.brokerCount)
-	}
-	cl.cluster.producers = make([]producerState, len(p.producers))
-	for i := range p.producers {
-		pp := &p.producers[i]
-		spec := &p.spec.Producers[pp.specIndex]
-		name := entityName("producer/"+spec.Name, pp.instanceIndex)
-		topic := &p.topics[spec.Topic]
-		s := &cl.cluster.producers[i]
-		*s = producerState{
-			config: &spec.Config, topicIndex: spec.Topic, firstPartition: topic.firstPartition,
-			keySampler: cl.preparedScenario.keySamplers[spec.Keys], knownPartitionCount: topic.initialPartitionCount,
-			recordSizeSampler: workload.NewSizeSampler(spec.RecordSize),
-			recordSizeRNG:     rng.New(cl.seed, name, "sizes"),
-			keyRNG:            rng.New(cl.seed, name, "keys"),
-			timerJitterRNG:    rng.New(cl.seed, name, "timers"),
-			arrivals: workload.NewArrivalGenerator(cl.preparedScenario.producerRates[pp.specIndex], spec.Arrivals, pp.instanceIndex, spec.Instances,
-				rng.New(cl.seed, name, "arrivals")),
-			stateMachine: producer.New(producer.Options{
-				Client: spec.Client, Partitioner: spec.Partitioner, Config: spec.Config,
-				PartitionCount: topic.partitionCount, InitialPartitionCount: topic.initialPartitionCount, BrokerCount: p.brokerCount, ProducerID: int64(i), RandomStream: rng.New(cl.seed, name, "client"),
-				InitialMetadataAge: cl.drawInitialMetadataAge(name, topic.gainsPartitions(), spec.Config.MetadataMaxAge),
-			}),
-			nextWakeUpAt: sim.Never, pendingWakeTimes: [2]sim.Time{sim.Never, sim.Never},
-			connectedIncarnationByBroker: make([]incarnation, p.brokerCount), connectAttemptByBroker: make([]int32, p.brokerCount),
-		}
-		for b := range s.connectedIncarnationByBroker {
-			s.connectedIncarnationByBroker[b] = notConnected
-		}
-		s.kgo = kgoClient{
-			brokerRotation: brokerRotation{random: rng.New(cl.seed, name, "any broker")}, conns: make([]kgoConn, p.brokerCount),
-			retryBackoff: spec.Config.RetryBackoff, retryBackoffMax: spec.Config.RetryBackoffMax, requestTimeout: spec.Config.RequestOverhead,
-			dialTimeout: spec.Config.ConnectTimeout,
-		}
-		s.kgo.reset(p.brokerCount)
-	}
-	cl.assignProducersToZones()
-	cl.cluster.windows = newWindowTracker(p.spec, cl.seed)
 }

@@ -224,7 +224,7 @@ func (cl *clients) discardTxnOnCrash(now sim.Time, i producerID) {
 	s := &cl.cluster.producers[i].txnProgress
 	cl.endWaitOfHeldRecords(now, i, s.heldRecords)
 	for _, r := range s.heldRecords {
-		cl.cluster.countDroppedRecords(i, recordID(r.ID), producer.OutcomeCrashed)
+		cl.cluster.countDroppedRecords(i, recordID(r.ID), producer.OutcomeCrashed, singleTime(now))
 	}
 	*s = txnProgress{generation: s.generation + 1, producerEpoch: s.producerEpoch, heldRecords: s.heldRecords[:0]}
 }

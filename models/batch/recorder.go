@@ -373,7 +373,7 @@ func (r *eventLogRecorder) addPositionChange(i memberID, o *ownedPartition, offs
 }
 
 // addDroppedRecords logs a range of records that a producer dropped before adding it to a batch.
-func (r *eventLogRecorder) addDroppedRecords(i producerID, id recordID, reason producer.DeliveryOutcome, how way.Way) {
+func (r *eventLogRecorder) addDroppedRecords(i producerID, id recordID, reason producer.DeliveryOutcome, how way.Way, at evenTimes) {
 	switch reason { //nolint:exhaustive // the cases match those of countDroppedRecords
 	case producer.OutcomeCrashed:
 		r.setOutcome(id, eventlog.LostToClientCrash, how)
@@ -383,9 +383,9 @@ func (r *eventLogRecorder) addDroppedRecords(i producerID, id recordID, reason p
 		r.setOutcome(id, eventlog.LostToFullBuffer, how)
 	}
 	held, bytes := r.world.cluster.producers[i].stateMachine.BufferUsage()
-	for _, number := range r.numbersOf(id) {
+	for k, number := range r.numbersOf(id) {
 		r.DroppedRecords = append(r.DroppedRecords, eventlog.DroppedRecord{
-			At: timeSinceScenarioStart(r.world.engine.Now()), Producer: int32(i), Record: number, Reason: eventLogOutcome(reason),
+			At: timeSinceScenarioStart(at.at(k)), Producer: int32(i), Record: number, Reason: eventLogOutcome(reason),
 			BufferedRecords: int32(held), BufferedBytes: int64(bytes),
 		})
 	}

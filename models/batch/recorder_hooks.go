@@ -113,9 +113,9 @@ func (h recorderHooks) logThrottling(now sim.Time, throttle time.Duration) {
 }
 
 // logDroppedRecords logs that a producer dropped records before adding them to a batch.
-func (h recorderHooks) logDroppedRecords(i producerID, id recordID, reason producer.DeliveryOutcome, how way.Way) {
+func (h recorderHooks) logDroppedRecords(i producerID, id recordID, reason producer.DeliveryOutcome, how way.Way, at evenTimes) {
 	if h.recorder != nil {
-		h.recorder.addDroppedRecords(i, id, reason, how)
+		h.recorder.addDroppedRecords(i, id, reason, how, at)
 	}
 }
 

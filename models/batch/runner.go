@@ -157,6 +157,7 @@ func (w *world) recordUnfinishedRebalancePauses(now sim.Time) {
 // checks.
 func (w *world) finishRun() {
 	now := w.engine.Now()
+	w.clients.endLoads(now)
 	w.injector.warnOfUnfinishedRestarts()
 	for p := range w.cluster.metrics.partitions {
 		v := &w.cluster.metrics.partitions[p]

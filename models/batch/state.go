@@ -259,6 +259,7 @@ const (
 type producerState struct {
 	stateMachine                 *producer.Producer
 	arrivals                     workload.ArrivalGenerator
+	load                         loadState
 	recordSizeSampler            workload.SizeSampler
 	recordSizeRNG                rng.Stream
 	nextKey                      int32                // key of the record that is being produced

@@ -24,7 +24,7 @@ type recordRange struct {
 }
 
 // generateRecords creates a range of records that producer instance i has generated at the given times.
-// The caller must add it to a batch or drop it. The count must be 1 if topology.needsSingleRecords(i).
+// The caller must add it to a batch or drop it. The count must be 1 if the producer needsSingleRecords.
 func (c *cluster) generateRecords(i producerID, times evenTimes) recordID {
 	free := &c.freeRecords
 	if c.topology.topics[c.producers[i].topicIndex].tracksRecords {

@@ -7,11 +7,10 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// needsSingleRecords reports whether every range that producer instance i generates must have one record. A
+// needsSingleRecords reports whether every range that a producer generates must have one record. A
 // transactional producer holds back single records during a commit.
-func (p *topology) needsSingleRecords(i producerID) bool {
-	spec := &p.spec.Producers[p.producers[i].specIndex]
-	return p.topics[spec.Topic].tracksRecords || spec.Config.Transactional
+func (p *topology) needsSingleRecords(spec *scenario.Producer) bool {
+	return p.mustTrackRecords(spec.Topic) || spec.Config.Transactional
 }
 
 // mustTrackRecords reports whether the records of a topic have state of their own, in tables that are indexed by

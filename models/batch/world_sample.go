@@ -98,7 +98,8 @@ func (w *world) isDrained() bool {
 		if p.down {
 			continue
 		}
-		if n, _ := p.stateMachine.BufferUsage(); n > 0 || p.stateMachine.WaitingRecordCount()+len(p.txnProgress.heldRecords) > 0 || p.txnProgress.isOpen || w.cluster.transactions.isOpen(producerID(i)) {
+		if n, _ := p.stateMachine.BufferUsage(); n > 0 || p.stateMachine.HasWaitingRecords(w.engine.Now()) ||
+			len(p.txnProgress.heldRecords) > 0 || p.txnProgress.isOpen || w.cluster.transactions.isOpen(producerID(i)) {
 			return false
 		}
 	}

@@ -189,7 +189,7 @@ func (w *world) samplePartitionHealth() {
 // currentRecordAndRequestTotals returns the numbers of records generated and acknowledged, and of service requests
 // made and answered, so far.
 func (w *world) currentRecordAndRequestTotals() recordAndRequestTotals {
-	n := recordAndRequestTotals{ackedRecords: w.cluster.metrics.ackedRecords}
+	n := recordAndRequestTotals{ackedRecords: w.cluster.metrics.ackedRecords, generatedRecords: w.clients.countUnreportedRecords(w.engine.Now())}
 	for i := range w.topology.scenarioProducerCount {
 		n.generatedRecords += w.cluster.metrics.producers[i].generated
 	}

@@ -21,6 +21,7 @@ type preparedScenario struct {
 	clientDelayByBroker         []latencyQuantileTable // client-side delay, by the broker that the client talks to
 	replicaFetcherDelayByBroker []latencyQuantileTable // replica fetcher delay, by broker
 	producerRates               []*workload.Curve      // rate curve of each producer
+	recordsPerRange             []float64              // by producer of the scenario
 	serviceRequestRates         []*workload.Curve
 	keySamplers                 map[scenario.KeyDistribution]*workload.KeySampler // record key sampler for each key distribution; nil for records without keys
 	keyShares                   *workload.PartitionFractionCache
@@ -44,11 +45,12 @@ func prepareScenario(spec *scenario.Spec) (*preparedScenario, error) {
 		topology: p, eventRules: eventDispatchRules(),
 		networkDelayTables: newOneWayDelayTables(p),
 		timeSeriesGrid:     newSeriesGrid(spec),
+		recordsPerRange:    recordsPerRange(spec),
 		mergePolicy:        defaultMergePolicy(),
 		keyShares:          new(workload.PartitionFractionCache),
 		keySamplers:        map[scenario.KeyDistribution]*workload.KeySampler{{}: nil},
 	}
-	s.expectedRecordCount, s.expectedBatchCount = estimateListLengths(spec)
+	s.expectedRecordCount, s.expectedBatchCount = estimateListLengths(spec, s.recordsPerRange)
 	limit := float64(s.mergePolicy.minSlots) // Beyond that, merging frees most of them.
 	s.expectedRecordCount, s.expectedBatchCount = min(s.expectedRecordCount, limit), min(s.expectedBatchCount, limit/2)
 	s.threadWakeupDelayByBroker = latencyTables(p, func(h *scenario.Hardware) scenario.Latency { return h.Wakeup })
@@ -295,6 +297,6 @@ func (w *world) startClients() {
 		node := w.producerNode(producerID(i))
 		at := prologueDuration - time.Second + w.net.latencyRNGs[node].UniformDuration(0, 100*time.Millisecond)
 		w.engine.Schedule(sim.Time(0).Add(at), evProducerStart, sim.Entity(i), 0)
-		w.clients.scheduleNextRecord(producerID(i))
+		w.clients.startLoad(producerID(i))
 	}
 }

@@ -192,7 +192,7 @@ func (c *cluster) traceBlockage(now sim.Time, i producerID) {
 	s, stage := &c.producers[i], stageEarlierRequests
 	if s.txnProgress.stage == txnFlushing {
 		stage = stageTransaction
-	} else if s.stateMachine.WaitingRecordCount() == 0 {
+	} else if !s.stateMachine.HasWaitingRecords(now) {
 		return
 	}
 	oldest := s.stateMachine.OldestBatch(producer.AnyPartition)

@@ -40,8 +40,14 @@ func NewArrivalGenerator(c *Curve, kind scenario.ArrivalProcess, instance, insta
 	}
 	return ArrivalGenerator{
 		curve: c, kind: kind, instanceCount: float64(instances),
-		firstArrivalOffset: (float64(instance) + 0.5) / float64(instances), randomStream: stream,
+		firstArrivalOffset: EvenArrivalPhase(instance, instances), randomStream: stream,
 	}
+}
+
+// EvenArrivalPhase returns when the first of an instance's evenly spaced records arrives, as a fraction of the gap
+// between two. The records of all instances together are then evenly spaced too.
+func EvenArrivalPhase(instance, instances int) float64 {
+	return (float64(instance) + 0.5) / float64(instances)
 }
 
 // Next returns the arrival time of the next record, or sim.Never once the curve has ended.

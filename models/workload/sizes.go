@@ -28,6 +28,17 @@ func NewSizeSampler(r scenario.RecordSize) SizeSampler {
 	return SizeSampler{mu: math.Log(float64(r.Mean)) - sigma*sigma/2, sigma: sigma}
 }
 
+// Mean returns the mean size in bytes.
+func (s *SizeSampler) Mean() float64 {
+	if s.fixedSize > 0 {
+		return float64(s.fixedSize)
+	}
+	return math.Exp(s.mu + s.sigma*s.sigma/2)
+}
+
+// RelativeVariance returns the variance of the sizes divided by their squared mean.
+func (s *SizeSampler) RelativeVariance() float64 { return math.Expm1(s.sigma * s.sigma) }
+
 // PracticalMaxSize returns the size that only one in a billion records exceeds.
 func (s *SizeSampler) PracticalMaxSize() unit.Bytes {
 	if s.fixedSize > 0 {

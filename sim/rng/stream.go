@@ -149,23 +149,3 @@ func (s *Stream) Exp() float64 { return -math.Log(s.Float64InOpenInterval()) }
 // 64-bit word per call. Unlike the Box-Muller method, it caches no second value that copies of the
 // stream would share.
 func (s *Stream) Norm() float64 { return math.Sqrt2 * math.Erfinv(2*s.Float64InOpenInterval()-1) }
-
-// Gamma returns a gamma-distributed number with scale 1 and the given shape, which must be at least 1. For a whole
-// shape, that is the sum of so many results of Exp (Marsaglia and Tsang, "A simple method for generating gamma
-// variables", 2000).
-func (s *Stream) Gamma(shape float64) float64 {
-	const squeeze = 0.0331 // accepts most candidates without a logarithm
-	d := shape - 1.0/3
-	c := 1 / math.Sqrt(9*d)
-	for {
-		x := s.Norm()
-		root := 1 + float64(c*x)
-		if root <= 0 {
-			continue
-		}
-		v, square, u := float64(root*root*root), float64(x*x), s.Float64InOpenInterval()
-		if u < 1-float64(squeeze*square*square) || math.Log(u) < square/2+float64(d*(1-v+math.Log(v))) {
-			return d * v
-		}
-	}
-}

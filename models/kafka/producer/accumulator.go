@@ -37,7 +37,7 @@ type accumulator struct {
 	lingeringBatches  batchList
 
 	isBufferExhausted  bool // true while a record is waiting for buffer memory
-	wasMemoryFreed     bool // true if buffer memory was released since waiting records were last admitted
+	mayAdmitRecords    bool // true if buffer memory was released or metadata arrived since waiting records were last admitted
 	recordCount        int64
 	memoryUsed         unit.Bytes
 	usedPartitionCount int // number of partitions for which the producer has created at least one batch
@@ -111,7 +111,7 @@ func (a *accumulator) reset() {
 	copy(a.leaderlessPartitions, a.allPartitions)
 	a.hasBrokersToDrain = false
 	a.incompleteBatches, a.lingeringBatches = emptyBatchList(), emptyBatchList()
-	a.isBufferExhausted, a.wasMemoryFreed, a.recordCount, a.memoryUsed = false, false, 0, 0
+	a.isBufferExhausted, a.mayAdmitRecords, a.recordCount, a.memoryUsed = false, false, 0, 0
 	a.usedPartitionCount = 0
 }
 
@@ -123,12 +123,17 @@ func (a *accumulator) appendRecord(b BatchID, r Record) (previous int32) {
 		batch.FirstRecordID = r.ID
 	}
 	batch.LastRecordID = r.ID
-	batch.RecordCount++
-	batch.uncompressedBytes += r.Size
-	batch.Bytes = a.wireSize(batch.uncompressedBytes)
-	a.partitions[batch.Partition].bufferedRecordCount++
-	a.recordCount++
+	a.growBatch(batch, 1, r.Size)
 	return previous
+}
+
+// growBatch counts further records, of the given total size, in a batch.
+func (a *accumulator) growBatch(batch *Batch, count int64, size unit.Bytes) {
+	batch.RecordCount += int32(count)
+	batch.uncompressedBytes += size
+	batch.Bytes = a.wireSize(batch.uncompressedBytes)
+	a.partitions[batch.Partition].bufferedRecordCount += count
+	a.recordCount += count
 }
 
 // estimateBatchSize returns the Java client's size estimate for a batch whose records have the

@@ -223,7 +223,7 @@ func (a *accumulator) releaseBatch(b BatchID) {
 	if batch.flags&batchInFlight == 0 || a.client == scenario.FranzGo {
 		a.memoryUsed -= batch.reservedMemory
 		batch.reservedMemory = 0
-		a.wasMemoryFreed = true
+		a.mayAdmitRecords = true
 	}
 	if batch.flags&batchInFlight == 0 {
 		batch.state = batchRecyclable

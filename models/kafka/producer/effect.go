@@ -195,7 +195,28 @@ const (
 	// DisconnectFrom closes the connection to Broker after a request timeout. Bytes already in
 	// transit still arrive.
 	DisconnectFrom
+	// BatchOpened reports that a record of the Load has opened Batch. A later RangeCreated includes that record.
+	BatchOpened
+	// RangeCreated reports Records of the Load, each of them once. They are the next records of Batch, and are
+	// reported before the batch is sent or completed. If Batch is NoBatch, they were dropped with the given Outcome
+	// or, if that is 0, were still waiting at EndLoad.
+	RangeCreated
 )
+
+// A RecordRange is a number of consecutive records, with the times at which the first and the last one arrived.
+type RecordRange struct {
+	Count           int64
+	FirstAt, LastAt sim.Time
+}
+
+// add merges other records into the range.
+func (r *RecordRange) add(other RecordRange) {
+	if r.Count == 0 {
+		*r = other
+	} else if other.Count > 0 {
+		*r = RecordRange{r.Count + other.Count, min(r.FirstAt, other.FirstAt), max(r.LastAt, other.LastAt)}
+	}
+}
 
 // An Effect is an action or notification that a producer passes to its caller. Kind determines
 // which other fields are set.
@@ -213,4 +234,5 @@ type Effect struct {
 	WakeAt           sim.Time
 	RequestBytes     unit.Bytes
 	Timeout          time.Duration
+	Records          RecordRange
 }

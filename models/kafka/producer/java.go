@@ -169,6 +169,7 @@ func (p *Producer) expireBatch(now sim.Time, id BatchID, out []Effect) []Effect 
 	partition := b.Partition
 	q := &p.acc.partitions[partition]
 	if b.state == batchQueued {
+		out = p.endRun(now, id, out)
 		p.acc.dequeue(q, id)
 	}
 	if b.flags&batchHasSequence != 0 && b.flags&batchRetried != 0 {

@@ -35,12 +35,13 @@ func (p *Producer) drainPartitionKgo(now sim.Time, id kafka.BrokerID, partition 
 	if q.awaitingMetadata || q.inFlightRequestCount > 0 && (q.inFlightBroker != id || !q.lastSendSucceeded) {
 		return out
 	}
+	out = p.endRun(now, head, out)
 	if d.count > 0 && d.bytes+p.acc.batches[head].Bytes > p.config.MaxRequestSize {
 		return out
 	}
 	if q.unackedBatches.head == NoBatch {
 		if outcome := p.acc.failureOutcomeKgo(now, head); outcome != 0 {
-			return p.acc.failAllBatchesKgo(now, partition, outcome, ProduceOK, out)
+			return p.failAllBatchesKgo(now, partition, outcome, ProduceOK, out)
 		}
 		if q.needsSequenceReset {
 			q.needsSequenceReset = false
@@ -88,13 +89,15 @@ func (q *producerPartition) oldestBatch() BatchID {
 
 // failAllBatchesKgo fails every batch of a partition, so that its sequence numbers have no gap
 // (recBuf.failAllRecords).
-func (a *accumulator) failAllBatchesKgo(now sim.Time, partition int32, outcome DeliveryOutcome, code ProduceError, out []Effect) []Effect {
+func (p *Producer) failAllBatchesKgo(now sim.Time, partition int32, outcome DeliveryOutcome, code ProduceError, out []Effect) []Effect {
+	a := &p.acc
 	q := &a.partitions[partition]
 	for id := q.unackedBatches.head; id != NoBatch; id = q.unackedBatches.head {
 		a.unlink(&q.unackedBatches, unackedBatchList, id)
 		out = a.completeBatch(id, outcome, code, -1, out)
 	}
 	for id := q.queue.head; id != NoBatch; id = q.queue.head {
+		out = p.endRun(now, id, out)
 		a.dequeue(q, id)
 		out = a.completeBatch(id, outcome, code, -1, out)
 	}
@@ -204,9 +207,9 @@ func (p *Producer) handleBatchResultKgo(now sim.Time, broker kafka.BrokerID, id 
 		p.acc.unlink(&q.unackedBatches, unackedBatchList, id)
 		return p.acc.completeBatch(id, OutcomeAcked, r.Error, r.Offset, out)
 	case r.Error.IsRetriable():
-		return p.acc.failAllBatchesKgo(now, partition, OutcomeRetriesExhausted, r.Error, out)
+		return p.failAllBatchesKgo(now, partition, OutcomeRetriesExhausted, r.Error, out)
 	default:
-		return p.acc.failAllBatchesKgo(now, partition, OutcomeFatal, r.Error, out)
+		return p.failAllBatchesKgo(now, partition, OutcomeFatal, r.Error, out)
 	}
 }
 
@@ -232,7 +235,7 @@ func (p *Producer) retryBatchKgo(now sim.Time, broker kafka.BrokerID, partition 
 		return out
 	}
 	if outcome := p.acc.failureOutcomeKgo(now, first); outcome != 0 {
-		return p.acc.failAllBatchesKgo(now, partition, outcome, r.Error, out)
+		return p.failAllBatchesKgo(now, partition, outcome, r.Error, out)
 	}
 	p.acc.requeueInFlight(now, partition)
 	hint := r.Error == ProduceNotLeader && r.CurrentLeader != kafka.NoBroker
@@ -274,7 +277,7 @@ func (p *Producer) handleLostRequestKgo(now sim.Time, broker kafka.BrokerID, fir
 			continue
 		}
 		if outcome := p.acc.failureOutcomeKgo(now, id); outcome != 0 && !p.config.Idempotence {
-			out = p.acc.failAllBatchesKgo(now, partition, outcome, ProduceNetworkError, out)
+			out = p.failAllBatchesKgo(now, partition, outcome, ProduceNetworkError, out)
 			continue
 		}
 		p.acc.requeueInFlight(now, partition)
@@ -309,7 +312,7 @@ func (p *Producer) handleConnectionRefusedKgo(now sim.Time, id kafka.BrokerID, o
 		first := q.oldestBatch()
 		p.acc.batches[first].failedAttempts++
 		if outcome := p.acc.failureOutcomeKgo(now, first); outcome != 0 && !p.config.Idempotence {
-			out = p.acc.failAllBatchesKgo(now, partition, outcome, ProduceNetworkError, out)
+			out = p.failAllBatchesKgo(now, partition, outcome, ProduceNetworkError, out)
 			continue
 		}
 		q.awaitingMetadata = true
@@ -321,14 +324,14 @@ func (p *Producer) handleConnectionRefusedKgo(now sim.Time, id kafka.BrokerID, o
 
 // handleMetadataLoadErrorKgo counts a failed attempt for a leaderless partition's oldest batch, and fails
 // the partition's batches if a limit is reached (recBuf.bumpRepeatedLoadErr).
-func (a *accumulator) handleMetadataLoadErrorKgo(now sim.Time, partition int32, out []Effect) []Effect {
-	first := a.partitions[partition].oldestBatch()
+func (p *Producer) handleMetadataLoadErrorKgo(now sim.Time, partition int32, out []Effect) []Effect {
+	first := p.acc.partitions[partition].oldestBatch()
 	if first == NoBatch {
 		return out
 	}
-	a.batches[first].failedAttempts++
-	if outcome := a.failureOutcomeKgo(now, first); outcome != 0 {
-		return a.failAllBatchesKgo(now, partition, outcome, ProduceLeaderNotAvailable, out)
+	p.acc.batches[first].failedAttempts++
+	if outcome := p.acc.failureOutcomeKgo(now, first); outcome != 0 {
+		return p.failAllBatchesKgo(now, partition, outcome, ProduceLeaderNotAvailable, out)
 	}
 	return out
 }

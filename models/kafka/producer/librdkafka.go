@@ -35,7 +35,7 @@ func (p *Producer) appendRecordLibrdkafka(now sim.Time, r Record) (BatchID, int3
 		partition = p.newPartitionPicker(now).stickyPartitionLibrdkafka()
 	}
 	id := p.acc.partitions[partition].queue.tail
-	if id == NoBatch || !p.acc.fitsInBatch(id, r) || now.Sub(p.acc.batches[id].CreatedAt) > max(2*c.Linger, c.DeliveryTimeout/batchesPerMessageTimeout) {
+	if id == NoBatch || !p.acc.fitsInBatch(id, r) || now.Sub(p.acc.batches[id].CreatedAt) > maxBatchSpanLibrdkafka(c) {
 		id = p.acc.newBatch(now, partition)
 	}
 	previous := p.acc.appendAndReserve(now, id, r)
@@ -45,6 +45,11 @@ func (p *Producer) appendRecordLibrdkafka(now sim.Time, r Record) (BatchID, int3
 		p.acc.updateReadiness(now, partition)
 	}
 	return id, previous
+}
+
+// maxBatchSpanLibrdkafka returns for how long a queued batch takes further records.
+func maxBatchSpanLibrdkafka(c *scenario.ProducerConfig) time.Duration {
+	return max(2*c.Linger, c.DeliveryTimeout/batchesPerMessageTimeout)
 }
 
 // stickyPartitionLibrdkafka keeps a random partition for sticky.partitioning.linger.ms, however
@@ -79,7 +84,7 @@ func (p *Producer) drainBatchesLibrdkafka(now sim.Time, id kafka.BrokerID, out [
 			if p.config.Idempotence && (q.inFlightRecordCount >= idempotentRecordsInFlight || p.sequenceTracker.shouldStopDrain(&p.acc, q, q.queue.head)) {
 				continue
 			}
-			p.drainPartitionLibrdkafka(now, q, &d)
+			out = p.drainPartitionLibrdkafka(now, q, &d, out)
 			p.acc.updateReadiness(now, partition)
 			b.nextDrainPartition = partition + 1
 			return d, out
@@ -90,18 +95,20 @@ func (p *Producer) drainBatchesLibrdkafka(now sim.Time, id kafka.BrokerID, out [
 
 // drainPartitionLibrdkafka takes as many of a partition's queued records as fit into one real batch.
 // An idempotent producer must resend each batch unchanged, so it takes only one.
-func (p *Producer) drainPartitionLibrdkafka(now sim.Time, q *producerPartition, d *drainedBatches) {
+func (p *Producer) drainPartitionLibrdkafka(now sim.Time, q *producerPartition, d *drainedBatches, out []Effect) []Effect {
 	records, bytes := 0, kgoBatchOverhead
 	for id := q.queue.head; id != NoBatch; id = q.queue.head {
+		out = p.endRun(now, id, out)
 		b := &p.acc.batches[id]
 		records, bytes = records+int(b.RecordCount), bytes+b.uncompressedBytes
 		if d.count > 0 && (p.config.Idempotence || b.retryAt > now || records > p.config.Librdkafka.BatchRecords || bytes > p.config.BatchSize) {
-			return
+			break
 		}
 		p.acc.drainBatch(d, id)
 		p.sequenceTracker.assignSequence(&p.acc, q, id)
 		q.inFlightRecordCount += b.RecordCount
 	}
+	return out
 }
 
 // requestDeadlineLibrdkafka returns the scan at which a request times out: after socket.timeout.ms,

@@ -145,7 +145,7 @@ func (p *Producer) OnMetadata(now sim.Time, partitions []PartitionMetadata, out 
 	m.hasReceivedMetadata, m.inFlight, m.consecutiveFailures = true, false, 0
 	m.lastSuccessAt = now.Add(-m.initialAge)
 	m.initialAge = 0
-	p.knownPartitionCount = len(partitions)
+	p.knownPartitionCount, p.acc.mayAdmitRecords = len(partitions), true
 	return p.runDueActions(now, p.rules.applyMetadata(p, now, partitions, out))
 }
 
@@ -184,7 +184,7 @@ func (p *Producer) applyMetadataKgo(now sim.Time, partitions []PartitionMetadata
 			if v.Leader == kafka.NoBroker {
 				q.hasMetadataLoadError = true
 				q.allReplicasInSync = v.AllReplicasInSync
-				out = p.acc.handleMetadataLoadErrorKgo(now, partition, out)
+				out = p.handleMetadataLoadErrorKgo(now, partition, out)
 			}
 			p.metadata.needsUpdate = true
 			continue

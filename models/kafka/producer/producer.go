@@ -5,6 +5,9 @@
 // requests in flight), sequenceTracker (idempotence) and partitionPicker (the partition of a record
 // without a key). These components only hold state. Producer handles the inputs, emits the requests
 // and applies the rules of its client library (client_rules.go).
+//
+// Records either come one by one through SendRecord, or the producer draws them from a Load, many at a
+// time (load.go).
 package producer
 
 import (
@@ -82,6 +85,7 @@ type Producer struct {
 	knownPartitionCount int         // number of partitions in the latest metadata
 	waitingRecords      recordQueue // records waiting for buffer memory or metadata
 	stickyPartition     stickyPartition
+	load                *load // nil unless the producer draws its records itself
 
 	wakeAt     sim.Time // time of the scheduled wake-up
 	scanTimer  ScanTimer
@@ -141,6 +145,7 @@ func (p *Producer) Crash(now sim.Time, out []Effect) []Effect {
 		return out
 	}
 	p.acc.recycleBatches()
+	out = p.abandonLoad(now, OutcomeCrashed, out)
 	for i := range p.connections.requests {
 		if p.connections.requests[i].inFlight {
 			for b := p.connections.requests[i].firstBatch; b != NoBatch; b = p.acc.batches[b].NextInRequest {
@@ -166,6 +171,7 @@ func (p *Producer) Crash(now sim.Time, out []Effect) []Effect {
 // Restart starts a new process after Crash. The producer id must not have been used before.
 func (p *Producer) Restart(now sim.Time, id int64, out []Effect) []Effect {
 	p.acc.recycleBatches()
+	out = p.unblockStreams(now, out)
 	p.reset(id)
 	return p.Start(now, out)
 }
@@ -175,14 +181,15 @@ func (p *Producer) Restart(now sim.Time, id int64, out []Effect) []Effect {
 // buffer, sends requests, refreshes metadata and schedules the next wake-up.
 func (p *Producer) runDueActions(now sim.Time, out []Effect) []Effect {
 	for {
-		p.acc.wasMemoryFreed = false
 		p.sequenceTracker.resolveAndBumpEpoch(&p.acc, now)
-		out = p.admitWaitingRecords(now, out)
+		out = p.admitArrivals(now, p.admitWaitingRecords(now, out))
+		p.acc.mayAdmitRecords = false
 		out = p.sendReadyBatches(now, out)
-		if !p.acc.wasMemoryFreed || p.waitingRecords.length == 0 {
+		if !p.acc.mayAdmitRecords || p.waitingRecords.length == 0 && !p.load.isBlocked() {
 			break
 		}
 	}
+	p.reviewStickyRun(now)
 	out = p.refreshMetadata(now, out)
 	return p.scheduleWake(p.nextDeadline(now), out)
 }
@@ -288,5 +295,5 @@ func (p *Producer) BufferUsage() (records int, memory unit.Bytes) {
 	return int(p.acc.recordCount), p.acc.memoryUsed
 }
 
-// WaitingRecordCount returns the number of records waiting for buffer memory or metadata.
+// WaitingRecordCount returns the number of records of SendRecord that wait for buffer memory or metadata.
 func (p *Producer) WaitingRecordCount() int { return p.waitingRecords.length }

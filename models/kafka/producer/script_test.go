@@ -407,6 +407,7 @@ func (s *producerScript) printEffects(effects []Effect) {
 			s.logf("connects to broker %d", e.Broker)
 		case DisconnectFrom:
 			s.logf("disconnects from broker %d", e.Broker)
+		case BatchOpened, RangeCreated: // Scripts send single records.
 		}
 	}
 }

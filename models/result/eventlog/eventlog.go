@@ -33,7 +33,7 @@ type Log struct {
 
 	Entities
 
-	Records                 []Record // every generated record, indexed by record ID; IDs are assigned in order of creation
+	Records                 []Record // every generated record, indexed by record ID; a busy producer's records get their IDs a batch at a time
 	Batches                 []Batch
 	LongestStallByPartition []ProduceStall // the longest stall of each partition, indexed by partition
 

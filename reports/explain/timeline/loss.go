@@ -173,7 +173,9 @@ func (tl *builder) pendingRecords(at time.Duration, matches func(*eventlog.Recor
 	}
 	for i := range slices.Backward(tl.Records) {
 		if r := &tl.Records[i]; r.At < at && r.Batch != eventlog.NoIndex && !hasCompleted[r.Batch] && matches(r) {
-			oldest, count = int32(i), count+1
+			if count++; count == 1 || r.At <= tl.Records[oldest].At {
+				oldest = int32(i)
+			}
 		}
 	}
 	return oldest, count

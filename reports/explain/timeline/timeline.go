@@ -160,7 +160,9 @@ func (tl *builder) matchesRecord(id int32) bool {
 func (tl *builder) firstRecord(matches func(*eventlog.Record) bool) (id int32, count int) {
 	for i := range slices.Backward(tl.Records) {
 		if matches(&tl.Records[i]) && tl.matchesRecord(int32(i)) {
-			id, count = int32(i), count+1
+			if count++; count == 1 || tl.Records[i].At <= tl.Records[id].At {
+				id = int32(i)
+			}
 		}
 	}
 	return id, count
@@ -170,8 +172,8 @@ func (tl *builder) firstRecord(matches func(*eventlog.Record) bool) (id int32, c
 // records.
 func (tl *builder) recordName(id int32) string {
 	number := 0
-	for i := range tl.Records[:id+1] {
-		if tl.Records[i].Producer == tl.Records[id].Producer {
+	for i := range tl.Records {
+		if r, named := &tl.Records[i], &tl.Records[id]; r.Producer == named.Producer && (r.At < named.At || r.At == named.At && i <= int(id)) {
 			number++
 		}
 	}
