@@ -67,8 +67,12 @@ func (p *partitionPicker) updateStickyPartition(appended unit.Bytes, complete bo
 // (longest queue + 1 − its own queue), counted in batches. Kafka uses the queue lengths last seen
 // by its sender thread, whereas the model uses the current ones.
 func (p *partitionPicker) pickPartitionJava() int32 {
-	best := p.bestPreferenceRank()
 	adaptive := p.config.AdaptivePartitioner && p.acc.usedPartitionCount >= p.knownPartitionCount && p.acc.usedPartitionCount > 1
+	if p.partitioner == scenario.DefaultPartitioner && p.config.AvailabilityTimeout == scenario.Forever &&
+		!p.acc.leaderlessPartitions.intersects(p.acc.allPartitions) {
+		return p.pickAmongAllPartitions(adaptive)
+	}
+	best := p.bestPreferenceRank()
 	count, longest, queued := p.queueStats(best, adaptive)
 	if count == 0 { // Pick uniformly instead, because every candidate partition exceeds partitioner.availability.timeout.ms.
 		adaptive = false
@@ -92,6 +96,29 @@ func (p *partitionPicker) pickPartitionJava() int32 {
 		}
 	}
 	panic("producer: no partition was picked")
+}
+
+// pickAmongAllPartitions makes the choice of pickPartitionJava if every partition is a candidate. It visits only
+// those that have a queue.
+func (p *partitionPicker) pickAmongAllPartitions(adaptive bool) int32 {
+	if !adaptive {
+		return int32(p.rng.IntN(p.knownPartitionCount))
+	}
+	nonEmpty, fullWeight, queued := p.acc.nonEmptyPartitions, 1, 0
+	for partition := nonEmpty.nextCommonMember(nonEmpty, 0); partition >= 0; partition = nonEmpty.nextCommonMember(nonEmpty, partition+1) {
+		length := int(p.acc.partitions[partition].queuedBatchCount)
+		fullWeight, queued = max(fullWeight, length+1), queued+length
+	}
+	// Each partition has fullWeight consecutive numbers. Skip as many of its last ones as it has batches.
+	drawn := p.rng.IntN(p.knownPartitionCount*fullWeight - queued)
+	for partition := nonEmpty.nextCommonMember(nonEmpty, 0); partition >= 0; partition = nonEmpty.nextCommonMember(nonEmpty, partition+1) {
+		length := int(p.acc.partitions[partition].queuedBatchCount)
+		if drawn < int(partition+1)*fullWeight-length {
+			break
+		}
+		drawn += length
+	}
+	return int32(drawn / fullWeight)
 }
 
 // queueStats returns the number of partitions with the given preference rank, their longest queue
