@@ -53,7 +53,7 @@ func TestAddedPartitionsSkipRecordsWithResetLatest(t *testing.T) {
 		}
 		for i := range log.Records {
 			if log.Records[i].Outcome == eventlog.LostSkipped {
-				skipped++
+				skipped += float64(log.Records[i].Count)
 			}
 		}
 		if delay := firstPosition - firstWrite; delay > 0 {

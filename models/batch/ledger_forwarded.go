@@ -103,8 +103,8 @@ func (w *world) applyForwardedCopyOutcomes(counts []outcomeCounts) {
 				loss := *cmp.Or(outcomes[r].loss, &way.Count{})
 				c.add(1, newOutcome, loss)
 				w.logRecordOutcome(r, newOutcome, loss.Way)
-				if lost := outcomes[r].lostCopyRecordID; w.recorder != nil && lost > 0 {
-					w.recorder.eventLogRecord(r).LostForwardedCopyID = int32(w.cluster.records[lost].number)
+				if lost, rec := outcomes[r].lostCopyRecordID, w.recorder; rec != nil && lost > 0 {
+					rec.Records[rec.entryByRange[r]].LostForwardedCopyID = rec.entryByRange[lost]
 				}
 			}
 		}

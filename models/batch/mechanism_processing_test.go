@@ -18,8 +18,10 @@ func (s *testRunner) recordCompletionTimes() []time.Duration {
 		s.t.Fatal(err)
 	}
 	var at []time.Duration
-	for i := range eventLog.ProcessedRecords {
-		at = append(at, eventLog.ProcessedRecords[i].At)
+	for _, r := range eventLog.ProcessedRecords {
+		for k := range time.Duration(r.Count) {
+			at = append(at, r.At+(r.LastAt-r.At)*k/time.Duration(max(1, r.Count-1)))
+		}
 	}
 	return at
 }

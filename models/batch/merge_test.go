@@ -193,6 +193,33 @@ func TestEventLogOfMergingRunHasTheOriginalRecords(t *testing.T) {
 	}
 }
 
+// A fast producer's records are ranges, which polls and unpacking split after they have been logged.
+func TestEventLogCountsTheRecordsOfSplitRanges(t *testing.T) {
+	s := testScenario{
+		duration:      "70 s",
+		producersYAML: "  - {name: p, topic: events, rate: 10000/s, record_size: 100 B, client: java, config: {linger.ms: 100, batch.size: 131072}}\n",
+		consumersYAML: "  - {group: g, topics: [events], members: 1, processing: {time: 0.01 ms}, config: {max.poll.records: 300}}\n",
+		faultsYAML:    "  - {at: 60 s, kind: group_switch, offsets: earliest, target: members of g, duration: 5 s}\n",
+	}
+	_, merging := newMergingRunners(t, s.yaml())
+	rep, log, err := merging.runner.Record(t.Context(), 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	checkEventLog(t, rep, log)
+	assertBetween(t, "records per entry", runResult{t, rep}.metricValue("records.delivered")/float64(len(log.Records)), 20, 500)
+	for _, x := range log.ProcessedRecords {
+		r := &log.Records[x.Record]
+		if x.Count != r.Count || x.At < r.At || x.Offset != firstOffsetOf(log, r.Batch)+int64(r.IndexInBatch) {
+			t.Fatalf("%+v was processed as %+v", *r, x)
+		}
+	}
+}
+
+func firstOffsetOf(log *eventlog.Log, batch int32) int64 {
+	return log.LeaderAppends[slices.IndexFunc(log.LeaderAppends, func(a eventlog.LeaderAppend) bool { return a.Batch == batch })].BaseOffset
+}
+
 // The test is not parallel because it measures the shared heap.
 func TestLiveHeapDoesNotGrowWithTheRun(t *testing.T) {
 	effort.SkipIfShort(t)

@@ -84,9 +84,9 @@ func (s *sceneRecorder) addLosses() {
 			lostID = r.LostForwardedCopyID
 		}
 		at := playback.MillisOf(min(dater.timeOfLoss(lostID, r.Outcome), s.EndTime))
-		byOutcome[r.Outcome].Add(at, 1)
+		byOutcome[r.Outcome].Add(at, float64(r.Count))
 		if batch := s.Records[lostID].Batch; batch >= 0 {
-			byPartition[s.Batches[batch].Partition].Add(at, 1)
+			byPartition[s.Batches[batch].Partition].Add(at, float64(r.Count))
 		}
 	}
 	for _, outcome := range eventlog.LossOutcomes() {
@@ -102,7 +102,7 @@ func (s *sceneRecorder) addLosses() {
 func (d *lossDater) timeOfLoss(id int32, outcome eventlog.RecordOutcome) time.Duration {
 	r := &d.Records[id]
 	if r.Batch < 0 {
-		return max(r.At, d.droppedAt[id])
+		return max(r.LastAt, d.droppedAt[id])
 	}
 	batch, history := &d.Batches[r.Batch], &d.batchHistories[r.Batch]
 	events, offset := &d.eventsByPartition[batch.Partition], history.lastAppend.BaseOffset+int64(r.IndexInBatch)
@@ -117,7 +117,7 @@ func (d *lossDater) timeOfLoss(id int32, outcome eventlog.RecordOutcome) time.Du
 	case batch.Acked && batch.AppendCount > 0:
 		at = events.removalTime(&history.lastAppend)
 	}
-	return max(at, r.At, history.completedAt)
+	return max(at, r.LastAt, history.completedAt)
 }
 
 // abortTime returns when a record's transaction timed out or its producer died, or 0 if neither happened.

@@ -26,22 +26,21 @@ const maxHighVolumeEvents = 8_000_000
 // numbers, schedules events or changes the simulation state.
 type eventLogRecorder struct {
 	eventlog.Log
+	recordEntries
 	world                  *world // the simulation being recorded; the recorder never modifies it
 	remainingEventCapacity int
-	recordedLogEnds        []kafka.Offset             // by replica, the offset up to which appends are recorded
-	lastHeartbeatAt        []sim.Time                 // by broker, when the active controller last received a heartbeat
-	groupSnapshots         []groupSnapshot            // by group, the last recorded coordinator state
-	processingFailureIndex map[groupRecordKey]int     // index into the event log's ProcessingFailures, by consumer group and record
-	batchIndexes           []int32                    // by batchID, the index into the event log's Batches
-	mergedNumbers          map[recordID][]int32       // indexes into the event log's Records of the ranges that come from merged batches
-	latestProcessed        []eventlog.ProcessedRecord // the entries of the range that was processed last
-	groupMasks             []uint32                   // by record, the groups that processed it; set by finish
-	runEvents              func(context.Context)      // dispatches the run's events in place of the runner; may be nil
+	recordedLogEnds        []kafka.Offset         // by replica, the offset up to which appends are recorded
+	lastHeartbeatAt        []sim.Time             // by broker, when the active controller last received a heartbeat
+	groupSnapshots         []groupSnapshot        // by group, the last recorded coordinator state
+	processingFailureIndex map[groupRecordKey]int // index into the event log's ProcessingFailures, by consumer group and record
+	batchIndexes           []int32                // by batchID, the index into the event log's Batches
+	runEvents              func(context.Context)  // dispatches the run's events in place of the runner; may be nil
 }
 
 func newEventLogRecorder() *eventLogRecorder {
 	return &eventLogRecorder{
-		remainingEventCapacity: maxHighVolumeEvents, processingFailureIndex: map[groupRecordKey]int{}, mergedNumbers: map[recordID][]int32{},
+		remainingEventCapacity: maxHighVolumeEvents, processingFailureIndex: map[groupRecordKey]int{},
+		recordEntries: recordEntries{mergedEntries: map[recordID][]int32{}},
 	}
 }
 
@@ -132,7 +131,6 @@ func (r *eventLogRecorder) begin(w *world) {
 // at the end of the run. The records' outcomes were already set by determineRecordOutcomes.
 func (r *eventLogRecorder) finish() {
 	r.EndTime = timeSinceScenarioStart(r.world.engine.Now())
-	r.groupMasks = make([]uint32, len(r.Records))
 	for id := range r.world.cluster.batches {
 		if r.world.cluster.batches[id].outcome != batchFreed {
 			r.updateBatch(batchID(id))
@@ -151,6 +149,8 @@ func (r *eventLogRecorder) finish() {
 			rec.Outcome = eventlog.InFlight
 		}
 	}
+	r.splitProcessedRecords()
+	r.renumberRecords()
 	r.markDuplicateProcessing()
 }
 
@@ -296,35 +296,9 @@ func (r *eventLogRecorder) addPoll(run eventlog.Poll) {
 	}
 }
 
-// eventLogRecord returns the entry of the first record of a range.
-func (r *eventLogRecorder) eventLogRecord(id recordID) *eventlog.Record {
-	return &r.Records[r.world.cluster.records[id].number]
-}
-
-// setOutcome records the final outcome of a range of records.
-func (r *eventLogRecorder) setOutcome(id recordID, outcome eventlog.RecordOutcome, how way.Way) {
-	for _, number := range r.numbersOf(id) {
-		r.Records[number].Outcome, r.Records[number].Way = outcome, how
-	}
-}
-
-// addProcessedRecords records that a consumer has processed a range of records.
-func (r *eventLogRecorder) addProcessedRecords(times evenTimes, m *memberState, p *polledRecord) {
-	first, member, partition := len(r.ProcessedRecords), int32(r.world.memberOf(m.node)), int32(r.world.cluster.batches[p.batch].partition)
-	for k, number := range r.numbersOf(p.record) {
-		if !r.reserveEventCapacity() {
-			break
-		}
-		r.ProcessedRecords = append(r.ProcessedRecords, eventlog.ProcessedRecord{
-			At: timeSinceScenarioStart(times.at(k)), Member: member, Record: number, Partition: partition, Offset: int64(p.offset) + int64(k),
-		})
-	}
-	r.latestProcessed = r.ProcessedRecords[first:]
-}
-
 // addProcessingFailure records one more failed attempt to process a record.
 func (r *eventLogRecorder) addProcessingFailure(now sim.Time, i memberID, p *polledRecord) {
-	key := groupRecordKey{r.world.cluster.consumers.members[i].groupIndex, int32(r.world.cluster.records[p.record].number)}
+	key := groupRecordKey{r.world.cluster.consumers.members[i].groupIndex, r.entryByRange[p.record]}
 	at, known := r.processingFailureIndex[key]
 	if !known {
 		at = len(r.ProcessingFailures)
@@ -383,12 +357,10 @@ func (r *eventLogRecorder) addDroppedRecords(i producerID, id recordID, reason p
 		r.setOutcome(id, eventlog.LostToFullBuffer, how)
 	}
 	held, bytes := r.world.cluster.producers[i].stateMachine.BufferUsage()
-	for k, number := range r.numbersOf(id) {
-		r.DroppedRecords = append(r.DroppedRecords, eventlog.DroppedRecord{
-			At: timeSinceScenarioStart(at.at(k)), Producer: int32(i), Record: number, Reason: eventLogOutcome(reason),
-			BufferedRecords: int32(held), BufferedBytes: int64(bytes),
-		})
-	}
+	r.DroppedRecords = append(r.DroppedRecords, eventlog.DroppedRecord{
+		At: timeSinceScenarioStart(at.first), Producer: int32(i), Record: r.entryByRange[id], Reason: eventLogOutcome(reason),
+		BufferedRecords: int32(held), BufferedBytes: int64(bytes),
+	})
 }
 
 func eventLogOutcome(o producer.DeliveryOutcome) eventlog.ProduceOutcome {

@@ -69,10 +69,10 @@ func (h recorderHooks) logRetentionDeletion(rep *replica, from kafka.Offset) {
 	}
 }
 
-// logRecordsGenerated logs that an application has generated records at the given times.
-func (h recorderHooks) logRecordsGenerated(times evenTimes, i producerID) {
+// logRecordsGenerated logs that an application has generated a range of records.
+func (h recorderHooks) logRecordsGenerated(id recordID, i producerID) {
 	if h.recorder != nil {
-		h.recorder.addGeneratedRecords(times, i)
+		h.recorder.addGeneratedRecords(id, i)
 	}
 }
 

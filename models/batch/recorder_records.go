@@ -1,14 +1,26 @@
 package batch
 
 import (
-	"iter"
 	"slices"
+	"time"
 
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
+	"github.com/kafkasim/kafkasim/models/result/way"
+	"github.com/kafkasim/kafkasim/sim"
 )
 
 // A recorded run merges and frees batches exactly like any other run. The event log keeps the original batches and
-// records, so the recorder translates the IDs of the simulation.
+// ranges, so the recorder translates the IDs of the simulation. It splits an entry of Records whenever the simulation
+// splits its range, and restores their order at the end.
+
+// recordEntries maps the ranges of the simulation to the entries of the event log's Records.
+type recordEntries struct {
+	entryByRange    []int32                    // by recordID, unless the range is in mergedEntries
+	mergedEntries   map[recordID][]int32       // of the ranges that result from merging
+	nextPart        []int32                    // by entry: the entry that was split off its end, or NoIndex
+	groupMasks      []uint32                   // by entry: the groups that processed its records
+	latestProcessed []eventlog.ProcessedRecord // the entries of the range that was processed last
+}
 
 // logBatchAllocated notes that a batchID no longer refers to the batch that it may have referred to before.
 func (h recorderHooks) logBatchAllocated(id batchID) {
@@ -34,24 +46,21 @@ func (h recorderHooks) logFinalBatchState(id batchID) {
 // logRangesJoined notes that the records of a range are about to be added to another.
 func (h recorderHooks) logRangesJoined(into, id recordID) {
 	if h.recorder != nil {
-		h.recorder.joinNumbers(into, id)
+		h.recorder.joinEntries(into, id)
 	}
 }
 
 // logRangeSplit notes that a range has been split after n records.
 func (h recorderHooks) logRangeSplit(head, tail recordID, n int32) {
-	if h.recorder == nil {
-		return
-	}
-	if numbers, isMerged := h.recorder.mergedNumbers[head]; isMerged {
-		h.recorder.mergedNumbers[head], h.recorder.mergedNumbers[tail] = slices.Clip(numbers[:n]), numbers[n:]
+	if h.recorder != nil {
+		h.recorder.splitEntries(head, tail, n)
 	}
 }
 
 // logRangeFreed notes that a recordID is free.
 func (h recorderHooks) logRangeFreed(id recordID) {
 	if h.recorder != nil {
-		delete(h.recorder.mergedNumbers, id)
+		delete(h.recorder.mergedEntries, id)
 	}
 }
 
@@ -80,50 +89,145 @@ func (r *eventLogRecorder) updateBatch(id batchID) {
 		}
 	}
 	for x := b.firstRecord; x >= 0; x = c.records[x].nextInBatch {
-		for _, number := range r.numbersOf(x) {
-			record := &r.Records[number]
+		for _, entry := range r.entriesOf(x) {
+			record := &r.Records[entry]
 			if b.mergedCount == 0 {
-				record.Batch, record.IndexInBatch, index = r.batchIndexes[id], index, index+1
+				record.Batch, record.IndexInBatch, index = r.batchIndexes[id], index, index+record.Count
 			}
 			original := &r.Batches[record.Batch]
 			if record.IndexInBatch == 0 {
-				original.FirstRecordID = number
+				original.FirstRecordID = entry
 				original.OccurrencesInFinalLog, original.DeletedByRetention = int32(b.occurrencesInFinalLog), b.deletedByRetention
 			}
-			if r.groupMasks != nil {
-				r.groupMasks[number] = c.records[x].processedByGroupMask
-			}
+			r.groupMasks[entry] = c.records[x].processedByGroupMask
 		}
 	}
 }
 
-func (r *eventLogRecorder) joinNumbers(into, id recordID) {
-	numbers, isMerged := r.mergedNumbers[into]
-	if !isMerged {
-		numbers = r.appendNumbers(nil, into)
+// entriesOf returns the entries of a range, in order. Only a range that results from merging has several.
+func (r *eventLogRecorder) entriesOf(id recordID) []int32 {
+	if entries, isMerged := r.mergedEntries[id]; isMerged {
+		return entries
 	}
-	r.mergedNumbers[into] = r.appendNumbers(numbers, id)
+	return r.entryByRange[id : id+1 : id+1]
 }
 
-func (r *eventLogRecorder) appendNumbers(numbers []int32, id recordID) []int32 {
-	for _, number := range r.numbersOf(id) {
-		numbers = append(numbers, number)
+func (r *eventLogRecorder) setEntries(id recordID, entries ...int32) {
+	for int(id) >= len(r.entryByRange) {
+		r.entryByRange = append(r.entryByRange, eventlog.NoIndex)
 	}
-	return numbers
+	if r.entryByRange[id] = entries[0]; len(entries) > 1 {
+		r.mergedEntries[id] = entries
+	} else {
+		delete(r.mergedEntries, id)
+	}
 }
 
-// numbersOf iterates over the records of a range. It yields their indexes in the range and in the event log.
-func (r *eventLogRecorder) numbersOf(id recordID) iter.Seq2[int32, int32] {
-	return func(yield func(int32, int32) bool) {
-		x, merged := r.world.cluster.records[id], r.mergedNumbers[id]
-		for k := range x.count {
-			number := int32(x.number) + k
-			if merged != nil {
-				number = merged[k]
-			}
-			if !yield(k, number) {
-				return
-			}
+func (r *eventLogRecorder) addEntry(x eventlog.Record, nextPart int32) int32 {
+	r.Records, r.nextPart, r.groupMasks = append(r.Records, x), append(r.nextPart, nextPart), append(r.groupMasks, 0)
+	return int32(len(r.Records) - 1)
+}
+
+//go:noinline
+func (r *eventLogRecorder) addGeneratedRecords(id recordID, i producerID) {
+	times := r.world.cluster.records[id].evenTimes
+	r.setEntries(id, r.addEntry(eventlog.Record{Series: seriesOf(times), Producer: int32(i), Batch: eventlog.NoIndex}, eventlog.NoIndex))
+}
+
+func seriesOf(t evenTimes) eventlog.Series {
+	return eventlog.Series{At: timeSinceScenarioStart(t.first), LastAt: timeSinceScenarioStart(t.last), Count: t.count}
+}
+
+// splitSeries returns the first n records of a series, which must have more, and the others.
+func splitSeries(s eventlog.Series, n int32) (head, tail eventlog.Series) {
+	timeOf := func(at time.Duration) sim.Time { return sim.Time(prologueDuration).Add(at) }
+	t := evenTimes{timeOf(s.At), timeOf(s.LastAt), s.Count}
+	return seriesOf(t.head(n)), seriesOf(t.tail(n))
+}
+
+func (r *eventLogRecorder) joinEntries(into, id recordID) {
+	r.setEntries(into, append(r.entriesOf(into), r.entriesOf(id)...)...)
+}
+
+func (r *eventLogRecorder) splitEntries(head, tail recordID, n int32) {
+	entries, k := r.entriesOf(head), 0
+	for ; n >= r.Records[entries[k]].Count; k++ {
+		n -= r.Records[entries[k]].Count
+	}
+	first := slices.Clone(entries[:k])
+	if entry := entries[k]; n > 0 {
+		rest := r.Records[entry]
+		r.Records[entry].Series, rest.Series = splitSeries(rest.Series, n)
+		rest.IndexInBatch += n
+		part := r.addEntry(rest, r.nextPart[entry])
+		r.nextPart[entry], entries[k], first = part, part, append(first, entry)
+	}
+	r.setEntries(tail, entries[k:]...)
+	r.setEntries(head, first...)
+}
+
+// setOutcome records the final outcome of a range of records.
+func (r *eventLogRecorder) setOutcome(id recordID, outcome eventlog.RecordOutcome, how way.Way) {
+	for _, entry := range r.entriesOf(id) {
+		r.Records[entry].Outcome, r.Records[entry].Way = outcome, how
+	}
+}
+
+// addProcessedRecords records that a consumer has processed a range of records.
+func (r *eventLogRecorder) addProcessedRecords(times evenTimes, m *memberState, p *polledRecord) {
+	first, done := len(r.ProcessedRecords), int32(0)
+	x := eventlog.ProcessedRecord{Member: int32(r.world.memberOf(m.node)), Partition: int32(r.world.cluster.batches[p.batch].partition)}
+	for _, entry := range r.entriesOf(p.record) {
+		n := r.Records[entry].Count
+		x.Series, x.Record, x.Offset = seriesOf(times.tail(done).head(n)), entry, int64(p.offset)+int64(done)
+		if done += n; r.reserveEventCapacity() {
+			r.ProcessedRecords = append(r.ProcessedRecords, x)
 		}
+	}
+	r.latestProcessed = r.ProcessedRecords[first:]
+}
+
+// splitProcessedRecords divides the processed records whose entry was split later.
+func (r *eventLogRecorder) splitProcessedRecords() {
+	for i := 0; i < len(r.ProcessedRecords); i++ {
+		x := &r.ProcessedRecords[i]
+		if n := r.Records[x.Record].Count; n < x.Count {
+			rest := *x
+			x.Series, rest.Series = splitSeries(x.Series, n)
+			rest.Record, rest.Offset = r.nextPart[x.Record], x.Offset+int64(n)
+			r.ProcessedRecords = append(r.ProcessedRecords, rest)
+		}
+	}
+}
+
+// renumberRecords moves each part of a split entry behind the part before it, and updates the references.
+func (r *eventLogRecorder) renumberRecords() {
+	newIDs := slices.Repeat([]int32{eventlog.NoIndex}, len(r.Records))
+	records, masks := make([]eventlog.Record, 0, len(r.Records)), make([]uint32, 0, len(r.Records))
+	for first := range int32(len(r.Records)) { // The first part of an entry is older than its other parts.
+		for entry := first; entry != eventlog.NoIndex && newIDs[entry] == eventlog.NoIndex; entry = r.nextPart[entry] {
+			newIDs[entry], records, masks = int32(len(records)), append(records, r.Records[entry]), append(masks, r.groupMasks[entry])
+		}
+	}
+	r.Records, r.groupMasks = records, masks
+	renumber := func(id *int32) {
+		if *id != eventlog.NoIndex {
+			*id = newIDs[*id]
+		}
+	}
+	for i := range r.Records {
+		renumber(&r.Records[i].LostForwardedCopyID)
+	}
+	for i := range r.Batches {
+		renumber(&r.Batches[i].FirstRecordID)
+	}
+	for i := range r.ProcessedRecords {
+		renumber(&r.ProcessedRecords[i].Record)
+	}
+	for i := range r.ProcessingFailures {
+		renumber(&r.ProcessingFailures[i].Record)
+	}
+	for i := range r.DroppedRecords {
+		renumber(&r.DroppedRecords[i].Record)
 	}
 }

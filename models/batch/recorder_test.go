@@ -71,7 +71,7 @@ func checkEventLog(t *testing.T, rep result.Replication, eventLog *eventlog.Log)
 	for i := range eventLog.Records {
 		// Skip forwarded copies, because the run's metrics count only the original record.
 		if r := &eventLog.Records[i]; !eventLog.Producers[r.Producer].IsForwarder {
-			ends[r.Outcome]++
+			ends[r.Outcome] += int(r.Count)
 		}
 	}
 	for _, e := range append(eventlog.LossOutcomes(), eventlog.Delivered, eventlog.InFlight) {
@@ -82,7 +82,7 @@ func checkEventLog(t *testing.T, rep result.Replication, eventLog *eventlog.Log)
 	duplicates := 0
 	for i := range eventLog.ProcessedRecords {
 		if eventLog.ProcessedRecords[i].IsDuplicate {
-			duplicates++
+			duplicates += int(eventLog.ProcessedRecords[i].Count)
 		}
 	}
 	if want := int(o.metricValue("records.duplicated.consumed")); duplicates != want {

@@ -26,13 +26,6 @@ func (r *eventLogRecorder) addFollowerAppend(now sim.Time, rep *replica, from ka
 }
 
 //go:noinline
-func (r *eventLogRecorder) addGeneratedRecords(times evenTimes, i producerID) {
-	for k := range times.count {
-		r.Records = append(r.Records, eventlog.Record{At: timeSinceScenarioStart(times.at(k)), Producer: int32(i), Batch: eventlog.NoIndex})
-	}
-}
-
-//go:noinline
 func (r *eventLogRecorder) addBatchSent(now sim.Time, i producerID, broker nodeID, b batchID) {
 	if r.reserveEventCapacity() {
 		r.BatchSends = append(r.BatchSends, eventlog.BatchSend{At: timeSinceScenarioStart(now), Producer: int32(i), Broker: int32(broker), Batch: r.batchIndexes[b]})

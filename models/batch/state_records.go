@@ -18,7 +18,7 @@ type recordID int32
 // and a count continue to denote the same records.
 type recordRange struct {
 	evenTimes
-	number               int64    // number of records that the run had generated before the first one; only orders the ranges of a merged batch
+	number               int64    // number of records that the run had generated before the first one
 	nextInBatch          recordID // next range in the same batch, or -1
 	processedByGroupMask uint32   // bit mask of the consumer groups that processed the records; see groupInfo.processedByBitIndex
 }
@@ -34,7 +34,7 @@ func (c *cluster) generateRecords(i producerID, times evenTimes) recordID {
 	c.records[id] = recordRange{evenTimes: times, number: c.generatedRecordCount, nextInBatch: -1}
 	c.generatedRecordCount += int64(times.count)
 	c.metrics.producers[c.topology.producers[i].specIndex].generated += int64(times.count)
-	c.logRecordsGenerated(times, i)
+	c.logRecordsGenerated(id, i)
 	return id
 }
 

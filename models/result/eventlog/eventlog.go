@@ -4,6 +4,7 @@
 package eventlog
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -33,7 +34,7 @@ type Log struct {
 
 	Entities
 
-	Records                 []Record // every generated record, indexed by record ID; a busy producer's records get their IDs a batch at a time
+	Records                 []Record // the generated records, indexed by record ID; a busy producer's records get their IDs a batch at a time
 	Batches                 []Batch
 	LongestStallByPartition []ProduceStall // the longest stall of each partition, indexed by partition
 
@@ -100,9 +101,27 @@ type ServiceSaturation struct {
 	BlockedOnKafka    bool  // whether the threads were waiting for Kafka
 }
 
-// A Record is one record that an application generated.
+// A Series is one or more records, to which something happened at evenly spaced times.
+type Series struct {
+	At, LastAt time.Duration // of the first and the last record
+	Count      int32
+}
+
+// CountBefore returns the number of records whose time is earlier than t.
+func (s Series) CountBefore(t time.Duration) int32 {
+	switch {
+	case t <= s.At:
+		return 0
+	case t > s.LastAt:
+		return s.Count
+	}
+	return int32(math.Ceil(float64(s.Count-1) * float64(t-s.At) / float64(s.LastAt-s.At)))
+}
+
+// A Record is one record that an application generated, together with those that followed it in its batch and
+// shared all of its events.
 type Record struct {
-	At                  time.Duration
+	Series
 	Producer            int32 // index into Entities.Producers
 	Batch               int32 // index into Log.Batches of the record's batch; NoIndex if the record was never batched
 	IndexInBatch        int32 // position of the record within its batch
@@ -314,7 +333,7 @@ type PollProcessingEnd struct {
 
 // A ProcessedRecord records that a consumer group's application processed a record.
 type ProcessedRecord struct {
-	At                        time.Duration
+	Series                    // it has as many records as its Record, and Offset is that of the first
 	Member, Record, Partition int32
 	Offset                    int64
 	IsDuplicate               bool    // the group had already processed this record

@@ -70,7 +70,7 @@ func (tl *builder) consumerPositionAt(group, p int32, at time.Duration) int64 {
 	next := int64(0)
 	for i := range tl.ProcessedRecords {
 		if r := &tl.ProcessedRecords[i]; r.At <= at && r.Partition == p && tl.Members[r.Member].Group == group {
-			next = max(next, r.Offset+1)
+			next = max(next, r.Offset+int64(r.CountBefore(at+1)))
 		}
 	}
 	return next
@@ -163,7 +163,7 @@ func (tl *builder) addDuplicateProcessing() bool {
 		r := &tl.ProcessedRecords[i]
 		if r.IsDuplicate && tl.matchesWay(r.Way) && tl.matchesGroup(tl.Members[r.Member].Group) &&
 			tl.matchesPartition(r.Partition) {
-			again, count = r, count+1
+			again, count = r, count+int(r.Count)
 		}
 	}
 	if count == 0 {

@@ -133,7 +133,8 @@ func (tl *builder) longestWaitFor(group int32) (longest eventlog.ProcessedRecord
 			continue
 		}
 		if b := &tl.Batches[r.Batch]; b.AppendCount > 0 && tl.groupReadsPartition(int(group), b.Partition) {
-			consider(eventlog.ProcessedRecord{At: tl.EndTime, Member: eventlog.NoIndex, Record: int32(id), Partition: b.Partition})
+			end := eventlog.Series{At: tl.EndTime, LastAt: tl.EndTime, Count: r.Count}
+			consider(eventlog.ProcessedRecord{Series: end, Member: eventlog.NoIndex, Record: int32(id), Partition: b.Partition})
 		}
 	}
 	return longest, longestAge > 0

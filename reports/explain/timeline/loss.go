@@ -173,9 +173,10 @@ func (tl *builder) pendingRecords(at time.Duration, matches func(*eventlog.Recor
 	}
 	for i := range slices.Backward(tl.Records) {
 		if r := &tl.Records[i]; r.At < at && r.Batch != eventlog.NoIndex && !hasCompleted[r.Batch] && matches(r) {
-			if count++; count == 1 || r.At <= tl.Records[oldest].At {
+			if count == 0 || r.At <= tl.Records[oldest].At {
 				oldest = int32(i)
 			}
+			count += int(r.CountBefore(at))
 		}
 	}
 	return oldest, count

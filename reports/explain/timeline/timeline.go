@@ -159,10 +159,11 @@ func (tl *builder) matchesRecord(id int32) bool {
 // firstRecord returns the first record that matches the query and a predicate, and the number of such records.
 func (tl *builder) firstRecord(matches func(*eventlog.Record) bool) (id int32, count int) {
 	for i := range slices.Backward(tl.Records) {
-		if matches(&tl.Records[i]) && tl.matchesRecord(int32(i)) {
-			if count++; count == 1 || tl.Records[i].At <= tl.Records[id].At {
+		if r := &tl.Records[i]; matches(r) && tl.matchesRecord(int32(i)) {
+			if count == 0 || r.At <= tl.Records[id].At {
 				id = int32(i)
 			}
+			count += int(r.Count)
 		}
 	}
 	return id, count
@@ -171,10 +172,14 @@ func (tl *builder) firstRecord(matches func(*eventlog.Record) bool) (id int32, c
 // recordName describes a record by its producer and its 1-based position among that producer's
 // records.
 func (tl *builder) recordName(id int32) string {
-	number := 0
+	named, number := &tl.Records[id], 1
 	for i := range tl.Records {
-		if r, named := &tl.Records[i], &tl.Records[id]; r.Producer == named.Producer && (r.At < named.At || r.At == named.At && i <= int(id)) {
-			number++
+		switch r := &tl.Records[i]; {
+		case r.Producer != named.Producer:
+		case i < int(id):
+			number += int(r.CountBefore(named.At + 1))
+		default:
+			number += int(r.CountBefore(named.At))
 		}
 	}
 	return fmt.Sprintf("record %s of %s", format.Int(number), tl.ProducerName(tl.Records[id].Producer))
