@@ -103,9 +103,7 @@ func EstimateWork(spec *scenario.Spec) float64 {
 		if p := &probe.Producers[i]; p.Keys.Count > 0 && p.Client != scenario.Librdkafka {
 			p.Config.Linger /= time.Duration(probe.Topics[p.Topic].Partitions * len(p.TopicIndexes()))
 		}
-		if slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool {
-			return slices.Contains(g.Topics, spec.Producers[i].Topic) && (g.IsShareGroup() || processesSingleRecords(&g.Processing))
-		}) {
+		if splitsIntoSingleRecords(spec, spec.Producers[i].Topic) {
 			perRange[i] = 1
 		}
 	}
@@ -211,9 +209,9 @@ func grow[T any](list []T, expected float64) []T {
 // spare slice capacity and histogram sketches.
 const (
 	baseMemoryBytes                   = 2 << 20
-	memoryBytesPerRecord              = 20
-	memoryBytesPerBatch               = 120 // memory per batch, excluding its entry in each replica's log
-	memoryBytesPerLogEntry            = 32
+	memoryBytesPerRange               = 48
+	memoryBytesPerBatch               = 136 // memory per batch, excluding its entry in each replica's log
+	memoryBytesPerLogEntry            = 40
 	memoryBytesPerReplica             = 500
 	memoryBytesPerProducer            = 12 << 10
 	memoryBytesPerConnection          = 200 // the accounting of the waits between one client and one broker
@@ -225,7 +223,7 @@ const (
 // EstimateMemory returns the approximate memory that one simulation run of spec uses. It is within
 // a factor of two for ordinary scenarios.
 func EstimateMemory(spec *scenario.Spec) unit.Bytes {
-	bytes, connectionBytes := float64(baseMemoryBytes), 0
+	bytes, connectionBytes := baseMemoryBytes+estimateBatchMemory(spec), 0
 	for i := range spec.Clusters {
 		connectionBytes += memoryBytesPerConnection * len(spec.Clusters[i].Brokers)
 	}
@@ -233,13 +231,7 @@ func EstimateMemory(spec *scenario.Spec) unit.Bytes {
 		bytes += float64(memoryBytesPerReplica * spec.Topics[i].Partitions * spec.Topics[i].ReplicationFactor)
 	}
 	for i := range spec.Producers {
-		p := &spec.Producers[i]
-		records, perBatch := estimateRecords(spec, p)
-		bytes += float64((memoryBytesPerProducer + connectionBytes) * p.Instances)
-		for _, t := range downstreamTopics(spec, p.Topic) {
-			batch := float64(memoryBytesPerBatch + memoryBytesPerLogEntry*spec.Topics[t].ReplicationFactor)
-			bytes += records * (memoryBytesPerRecord + batch/perBatch)
-		}
+		bytes += float64((memoryBytesPerProducer + connectionBytes) * spec.Producers[i].Instances)
 	}
 	for i := range spec.Groups {
 		g := &spec.Groups[i]
@@ -250,4 +242,33 @@ func EstimateMemory(spec *scenario.Spec) unit.Bytes {
 		bytes += float64(memoryBytesPerConsumerGroup + g.MaxMembers()*(memoryBytesPerConsumer+connectionBytes+partitionBytes))
 	}
 	return unit.Bytes(bytes)
+}
+
+// unmergedTime is about how long a batch stays unmerged: Linux writes it to disk after 30 to 35 s, and the next pass
+// follows within a quarter of that.
+const unmergedTime = 45 * time.Second
+
+// estimateBatchMemory returns the bytes that the batches of a run occupy, with their ranges and log entries.
+func estimateBatchMemory(spec *scenario.Spec) float64 {
+	t, perRange := unnumberedTopology(spec), recordsPerRange(spec)
+	var keptBytes, mergeableBytes, mergeableSlots float64
+	for i := range spec.Producers {
+		p := &spec.Producers[i]
+		records, perBatch := estimateRecords(spec, p)
+		ranges, batches := records/perRange[i], records/perBatch
+		if splitsIntoSingleRecords(spec, p.Topic) {
+			ranges = records
+		}
+		for _, topic := range downstreamTopics(spec, p.Topic) {
+			batchBytes := float64(memoryBytesPerBatch + memoryBytesPerLogEntry*spec.Topics[topic].ReplicationFactor)
+			bytes := float64(ranges*memoryBytesPerRange) + float64(batches*batchBytes)
+			if t.mustTrackRecords(topic) || spec.Topics[topic].Config.IsTiered() {
+				keptBytes += bytes
+			} else {
+				mergeableBytes, mergeableSlots = mergeableBytes+bytes, mergeableSlots+ranges+batches
+			}
+		}
+	}
+	unmerged := max(float64(defaultMergePolicy().minSlots)/max(1, mergeableSlots), unmergedTime.Seconds()/spec.Duration.Seconds())
+	return keptBytes + float64(min(1, unmerged)*mergeableBytes)
 }

@@ -26,7 +26,7 @@ const (
 // recordsPerRange returns, for each producer of a scenario, about how many records it creates at once. That is 1 if
 // the producer has an event for each record.
 func recordsPerRange(spec *scenario.Spec) []float64 {
-	t := &topology{originalSpec: spec, spec: withConsumerGroupProducers(spec), scenarioProducerCount: len(spec.Producers)}
+	t := unnumberedTopology(spec)
 	counts := make([]float64, len(spec.Producers))
 	for i := range spec.Producers {
 		p := &spec.Producers[i]

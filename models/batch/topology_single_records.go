@@ -25,12 +25,20 @@ func (p *topology) mustTrackRecords(topic int) bool {
 			return true
 		}
 	}
-	publishes := func(s scenario.Service) bool {
-		return s.Publishes != nil && spec.Producers[*s.Publishes].Topic == topic
+	for i := range spec.Groups {
+		g := &spec.Groups[i]
+		if (g.Writer != nil || g.Processing.Failing != nil || len(g.Processing.Calls) > 0) && slices.Contains(g.Topics, topic) {
+			return true
+		}
 	}
-	return slices.ContainsFunc(spec.Services, publishes) || slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool {
-		return slices.Contains(g.Topics, topic) && (g.Writer != nil || g.Processing.Failing != nil || len(g.Processing.Calls) > 0)
+	return slices.ContainsFunc(spec.Services, func(s scenario.Service) bool {
+		return s.Publishes != nil && spec.Producers[*s.Publishes].Topic == topic
 	})
+}
+
+// unnumberedTopology returns as much of a topology as the functions in this file need.
+func unnumberedTopology(spec *scenario.Spec) *topology {
+	return &topology{originalSpec: spec, spec: withConsumerGroupProducers(spec), scenarioProducerCount: len(spec.Producers)}
 }
 
 // maxRandomTimeInRange is the longest mean of a random processing time that is drawn for a whole range. The
@@ -43,4 +51,15 @@ const maxRandomTimeInRange = time.Millisecond
 func processesSingleRecords(p *scenario.Processing) bool {
 	return p.Threads > 1 || p.Distribution == scenario.LognormalDistribution ||
 		p.Distribution == scenario.ExponentialDistribution && p.Time > maxRandomTimeInRange
+}
+
+// splitsIntoSingleRecords reports whether a group that reads a topic splits all of its ranges into single records.
+func splitsIntoSingleRecords(spec *scenario.Spec, topic int) bool {
+	for i := range spec.Groups {
+		g := &spec.Groups[i]
+		if (g.IsShareGroup() || g.Config.MaxPollRecords == 1 || processesSingleRecords(&g.Processing)) && slices.Contains(g.Topics, topic) {
+			return true
+		}
+	}
+	return false
 }
