@@ -116,8 +116,7 @@ func (s *servers) oldestSegment(rep *replica, config *scenario.TopicConfig) (n i
 			segmentStart = timestamp
 		}
 		if i > 0 && shouldRollSegment(config, bytes, segmentStart, b, timestamp) {
-			if b.isMerged() { // The segment ends within it, at a place that bisection finds.
-				s.cluster.unpack(rep, e.baseOffset+kafka.Offset(b.recordCount/2), 1)
+			if s.cluster.bisectIfMerged(rep, &e) {
 				return s.oldestSegment(rep, config)
 			}
 			return i, bytes, newest

@@ -331,10 +331,12 @@ func (s *servers) discardUnsyncedData(now sim.Time, b nodeID) {
 	s.cluster.lostDataByBroker[b] = true
 	for _, r := range s.cluster.replicasByBroker[b] {
 		rep := &s.cluster.replicas[r]
-		n, first := len(rep.log.entries), now
-		for n > 0 && rep.log.entries[n-1].diskBytePosition > durableUpTo && rep.log.offsetAfter(int64(n)-1) > rep.log.flushedOffset {
-			n--
-			first = min(first, s.cluster.batches[rep.log.entries[n].batch].firstAppendAt)
+		n, first := rep.log.countOnDisk(durableUpTo), now
+		for n < len(rep.log.entries) && s.cluster.bisectIfMerged(rep, &rep.log.entries[n]) {
+			n = rep.log.countOnDisk(durableUpTo)
+		}
+		for _, e := range rep.log.entries[n:] {
+			first = min(first, s.cluster.batches[e.batch].firstAppendAt)
 		}
 		if n < len(rep.log.entries) {
 			s.cluster.countReplicaLoss(r)

@@ -91,14 +91,15 @@
 // each group in __consumer_offsets. It covers at most 1/32 of its age, so a log's entries grow with the
 // logarithm of the run's length. The pass only merges batches that
 //
-//   - were appended once and acknowledged, and are on the disk of every replica that holds them,
+//   - were appended once and acknowledged, and have reached the disk of every replica that holds them,
 //   - have the same leader epoch, the same replicas and the same groups that processed them, and
 //   - are not referred to by a message, a poll or an open transaction.
 //
 // The offsets at which a log can be truncated therefore stay between batches, and the ledger treats a
 // merged batch like any other. A replica that is down, or a group that lags, is one more such boundary,
 // and merging continues on both sides of it. Before a fetch reads a merged batch, it is unpacked into
-// batches of its mean size, with interpolated times and disk positions (merge_unpack.go).
+// batches of its mean size, with interpolated times and disk positions (merge_unpack.go). The end of a
+// segment, or of the synced data of a replica that has copied merged batches, is found in the same way.
 //
 // Tiered topics and topics whose records are tracked one by one (topology.mustTrackRecords) are not
 // merged, and neither is anything in a run with a meter. A recorded run merges exactly like the first.

@@ -17,21 +17,32 @@ func (c *cluster) replicasOf(p kafka.PartitionID) []replica {
 	return c.replicas[c.topology.partitions[p].firstReplica:][:len(c.replicaAssignments[p])]
 }
 
-// durableEntryCount returns the number of a replica's entries that are known to be on its disk.
-func (c *cluster) durableEntryCount(rep *replica) int {
-	log, synced := &rep.log, int64(c.net.machines.host.LastSyncedPosition(int(rep.broker)))
-	return sort.Search(len(log.entries), func(i int) bool {
-		return log.entries[i].diskBytePosition > synced && log.offsetAfter(int64(i)) > log.flushedOffset
+// countOnDisk returns the number of entries that are on disk if their broker has synced up to the given position.
+func (l *replicaLog) countOnDisk(synced int64) int {
+	return sort.Search(len(l.entries), func(i int) bool {
+		return l.entries[i].diskBytePosition > synced && l.offsetAfter(int64(i)) > l.flushedOffset
 	})
+}
+
+// durableEntryCount returns the number of a replica's entries that need not wait for its disk to be merged. They
+// include those that it has replicated from merged batches, whose exact bounds are lost anyway.
+func (c *cluster) durableEntryCount(rep *replica) int {
+	log := &rep.log
+	onDisk := log.countOnDisk(int64(c.net.machines.host.LastSyncedPosition(int(rep.broker))))
+	return max(onDisk, int(log.positionOf(max(c.merging.mergedEnds[rep.partition], log.startOffset), 0)))
 }
 
 // mergeLog merges the old batches of a replica's log, in all logs that hold them.
 func (c *cluster) mergeLog(now sim.Time, rep *replica) {
-	canMerge, hasMerged := c.findMergeable(now, rep), false
+	old := rep.log.entries[:c.oldEntryCount(now, rep)]
+	if len(old) == 0 || c.merging.uses[old[len(old)-1].batch].holders&(1<<rep.indexInAssignment-1) != 0 {
+		return // An earlier replica of the partition has the same old entries.
+	}
+	canMerge, hasMerged := c.findMergeable(rep, old), false
 	for from := 0; from < len(canMerge); {
 		to := from + 1
 		if canMerge[from] {
-			to = c.windowEnd(now, rep.log.entries[:len(canMerge)], from)
+			to = c.windowEnd(now, old, from)
 		}
 		if to > from+1 {
 			hasMerged = c.mergeWindow(rep, from, to) || hasMerged
@@ -61,8 +72,8 @@ type writerHistory struct {
 // overtaken, or was overtaken by, another of its producer. The other is each producer's last batch before any offset
 // at which a log may be truncated, from which a new leader rebuilds the producer's state. These offsets divide the
 // log into sections.
-func (c *cluster) findMergeable(now sim.Time, rep *replica) []bool {
-	m, entries := &c.merging, rep.log.entries[:c.oldEntryCount(now, rep)]
+func (c *cluster) findMergeable(rep *replica, entries []logEntry) []bool {
+	m := &c.merging
 	m.canMerge = m.canMerge[:0]
 	m.writers = append(m.writers[:0], make([]writerHistory, c.topology.topics[c.topology.partitions[rep.partition].topicIndex].producerCount)...)
 	section := 0

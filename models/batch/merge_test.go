@@ -81,6 +81,11 @@ func lateFaultScenarios() map[string]testScenario {
 			faultsYAML: stopped + "  - {at: 80 s, kind: disk_loss, target: broker 2, duration: 1 s}\n" +
 				"  - {at: 100 s, kind: broker_stop, target: broker 1}\n",
 		},
+		"records.delivered after a machine is lost soon after catching up": {
+			consumersYAML: readerYAML,
+			faultsYAML: "  - {at: 20 s, kind: broker_stop, target: broker 2, duration: 60 s}\n" +
+				"  - {at: 100 s, kind: machine_loss, target: broker 2, duration: 1 s}\n",
+		},
 		"records.delivered to a share group that was down": {
 			consumersYAML: "  - {group: g, topics: [events], members: 1, protocol: share, processing: {time: 0.1 ms}}\n",
 			faultsYAML:    "  - {at: 5 s, kind: consumer_stop, target: member 1 of g, duration: 110 s}\n",

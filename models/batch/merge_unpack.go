@@ -39,6 +39,17 @@ func (c *cluster) unpackFrom(rep *replica, from kafka.Offset, room int64) {
 	}
 }
 
+// bisectIfMerged divides an entry in the middle and returns true, if it is merged. Repeated calls find the batch at
+// which something ends without unpacking all others.
+func (c *cluster) bisectIfMerged(rep *replica, e *logEntry) bool {
+	b := &c.batches[e.batch]
+	if !b.isMerged() {
+		return false
+	}
+	c.unpack(rep, e.baseOffset+kafka.Offset(b.recordCount/2), 1)
+	return true
+}
+
 // unpack divides the merged batch at an offset, in all logs that hold it. The part from that offset onward becomes up
 // to count batches of the mean size. The parts before and after them stay merged.
 func (c *cluster) unpack(rep *replica, offset kafka.Offset, count int64) {
