@@ -139,7 +139,7 @@ linters:
         command:
           list-mode: original
           files: ["**/cmd/**/*.go", "!$test"]
-          allow: [$gostd, github.com/kafkasim/kafkasim, github.com/spf13/cobra, github.com/spf13/pflag, github.com/vbauerster/mpb, golang.org/x/term, github.com/bmatcuk/doublestar]
+          allow: [$gostd, github.com/kafkasim/kafkasim, github.com/spf13/cobra, github.com/spf13/pflag, golang.org/x/term, github.com/bmatcuk/doublestar]
         tidy:
           list-mode: original
           files: ["**/internal/**/*.go"]

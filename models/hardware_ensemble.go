@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/progress"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -18,17 +19,20 @@ type Simulator func(ctx context.Context, spec *scenario.Spec, o Options) (*resul
 // equal share of the runs, rounded up.
 func SimulateOnHardwareProfiles(ctx context.Context, simulate Simulator, machines []scenario.Hardware, spec *scenario.Spec, runs int, o Options) ([]*result.Set, error) {
 	runsPerMachine := (runs + len(machines) - 1) / len(machines)
-	progress := o.Progress
+	report := o.Progress
+	ctx = progress.BeginPhase(ctx, simulationPhase)
 	sets := make([]*result.Set, 0, len(machines))
 	for i := range machines {
 		variant := spec.WithHardware(&machines[i])
 		variant.SHA256 = spec.SHA256 // Keep the original hash, because only the hardware estimate differs.
 		variant.Replications, variant.Seed = runsPerMachine, rng.DeriveSeed(spec.Seed, uint64(i))
 		variant.Precision = nil
-		if progress != nil {
-			o.Progress = func(done, _ int) { progress(i*runsPerMachine+done, runsPerMachine*len(machines)) }
+		if report != nil {
+			o.Progress = func(done, _ int) { report(i*runsPerMachine+done, runsPerMachine*len(machines)) }
 		}
-		set, err := simulate(ctx, variant, o)
+		set, err := simulate(progress.Observe(ctx, func(_ progress.Phase, done float64) {
+			progress.Report(ctx, (float64(i)+done)/float64(len(machines)))
+		}), variant, o)
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", spec.Name, err)
 		}

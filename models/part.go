@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/part"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
+	"github.com/kafkasim/kafkasim/sim/progress"
 )
 
 // SimulateRunRange simulates a range of a scenario's runs, so that the work can be split across
@@ -29,10 +30,10 @@ func SimulateRunRange(ctx context.Context, spec *scenario.Spec, options Options,
 		return nil, err
 	}
 	skipped := span.First - 1
-	if progress := options.Progress; progress != nil {
-		options.Progress = func(done, total int) { progress(done-skipped, total-skipped) }
+	if report := options.Progress; report != nil {
+		options.Progress = func(done, total int) { report(done-skipped, total-skipped) }
 	}
-	err = runInParallel(ctx, prepared, skipped, span.Last, options, recorder.Add)
+	err = runInParallel(progress.BeginPhase(ctx, simulationPhase), prepared, skipped, span.Last, options, recorder.Add)
 	recorder.Incidents = prepared.sampledIncidents()
 	return recorder, err
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/bug"
+	"github.com/kafkasim/kafkasim/sim/progress"
 	"github.com/kafkasim/kafkasim/sim/work"
 )
 
@@ -55,7 +56,7 @@ type Cache = impact.Cache
 
 // Simulate runs every replication of spec. The result does not depend on Options.Workers. If ctx
 // ends early, Simulate returns the replications finished so far, in order and marked as partial,
-// together with the error of ctx.
+// together with the error of ctx. It reports its progress to the progress.Observer of ctx.
 func Simulate(ctx context.Context, spec *scenario.Spec, options Options) (*result.Set, error) {
 	name, err := ChooseModel(spec, options.Plane)
 	if err != nil {
@@ -89,6 +90,9 @@ func Simulate(ctx context.Context, spec *scenario.Spec, options Options) (*resul
 	}
 }
 
+// simulationPhase is the name under which the runs of a scenario report their progress.
+const simulationPhase = "simulating"
+
 // A simulation accumulates the replications of one scenario.
 type simulation struct {
 	spec              *scenario.Spec
@@ -118,7 +122,7 @@ func newHeader(spec *scenario.Spec, model string, options Options, grid result.G
 
 // runUntilCount runs further replications until total are done, and returns the result of all of them.
 func (s *simulation) runUntilCount(ctx context.Context, total int) (*result.Set, error) {
-	err := runInParallel(ctx, s.model, s.completedRunCount, total, s.options, s.builder.Add)
+	err := runInParallel(progress.BeginPhase(ctx, simulationPhase), s.model, s.completedRunCount, total, s.options, s.builder.Add)
 	set := s.builder.BuildWith(ParallelFor)
 	s.completedRunCount = set.Replications
 	set.Partial = set.Replications < total
@@ -131,6 +135,8 @@ func (s *simulation) runUntilCount(ctx context.Context, total int) (*result.Set,
 type preparedModel struct {
 	timeSeriesGrid result.Grid
 	approximations []result.Approximation
+	// sharedWork is the rough fraction of all work that the first runs do for the later ones.
+	sharedWork float64
 	// newRunFunc returns a function that runs a replication by number. Each goroutine needs its
 	// own.
 	newRunFunc func() func(ctx context.Context, number int) (result.Replication, error)
@@ -145,6 +151,18 @@ func (p *preparedModel) resultHeader(spec *scenario.Spec, name string, options O
 	return h
 }
 
+// sharedWorkOfFlowRuns stands for the samples of healthy operation, which all runs of the flow model use.
+const sharedWorkOfFlowRuns = 0.5
+
+// shareOfRun returns the part of the progress of count runs that the one at the given position takes.
+func (p *preparedModel) shareOfRun(position, count, workers int) float64 {
+	share := (1 - p.sharedWork) / float64(count)
+	if position < workers {
+		share += p.sharedWork / float64(workers)
+	}
+	return share
+}
+
 func prepareModel(spec *scenario.Spec, name string, options Options) (preparedModel, error) {
 	if options.Cache == nil {
 		options.Cache = &Cache{} // Create a cache to share with the fault-free runs that detect false alerts.
@@ -154,7 +172,7 @@ func prepareModel(spec *scenario.Spec, name string, options Options) (preparedMo
 		repeats := cmp.Or(options.repeats, &repeatedRun{declared: spec})
 		sampler, flowModel := newSampler(repeats.declared, options), flow.New(spec)
 		return preparedModel{
-			timeSeriesGrid: flowModel.TimeGrid(), approximations: flowModel.Approximations(),
+			timeSeriesGrid: flowModel.TimeGrid(), approximations: flowModel.Approximations(), sharedWork: sharedWorkOfFlowRuns,
 			newRunFunc: func() func(context.Context, int) (result.Replication, error) {
 				runner := flowModel.NewRunner(sampler)
 				runner.RepeatedSamples = repeats.samples
@@ -261,10 +279,12 @@ func runInParallel(ctx context.Context, model preparedModel, first, total int, o
 			run := model.newRunFunc()
 			for i := range numbers {
 				o := runOutcome{runIndex: i}
+				ofRun := progress.Part(ctx, model.shareOfRun(i-first, total-first, workers))
 				o.err = bug.Catch(func() (err error) {
-					o.runResult, err = run(ctx, i)
+					o.runResult, err = run(ofRun, i)
 					return err
 				})
+				progress.Finish(ofRun)
 				outcomes <- o
 			}
 		}()

@@ -15,6 +15,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
+	"github.com/kafkasim/kafkasim/sim/progress"
 )
 
 // defaultSamplesPerIncidentClass is how many incidents of each class the yearly model simulates unless more
@@ -78,7 +79,9 @@ func simulateYearlyModel(ctx context.Context, spec *scenario.Spec, options Optio
 // simulateYearlyModelWithSamples runs the yearly model with sampleCount simulations per kind of
 // incident, and draws each run's result from those simulations.
 func simulateYearlyModelWithSamples(ctx context.Context, spec *scenario.Spec, options Options, sampleCount int) (*result.Set, error) {
-	study, err := newYearlyStudy(ctx, spec, options, sampleCount, nil)
+	const shareOfStudy = 0.9 // The sensitivity analysis reuses most of its incidents.
+	ctx = progress.BeginPhase(ctx, simulationPhase)
+	study, err := newYearlyStudy(progress.Part(ctx, shareOfStudy), spec, options, sampleCount, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -103,7 +106,7 @@ func simulateYearlyModelWithSamples(ctx context.Context, spec *scenario.Spec, op
 	MarkHardwareGuess(set, spec)
 	set.Warnings = append(set.Warnings, study.Warnings()...)
 	set.Warnings = append(set.Warnings, unreportedYearlyMetricWarnings(spec)...)
-	return set, addSensitivityAnalysis(ctx, set.Years, study, spec, options, sampleCount)
+	return set, addSensitivityAnalysis(progress.Part(ctx, 1-shareOfStudy), set.Years, study, spec, options, sampleCount)
 }
 
 // unreportedYearlyMetricWarnings returns a warning for each feature of a scenario whose results the
@@ -144,7 +147,7 @@ func addSensitivityAnalysis(ctx context.Context, y *result.YearlyResult, study *
 			other := study
 			if variant := spec.WithFailureRates(x.rates); variant != spec {
 				var err error
-				if other, err = newYearlyStudy(ctx, variant, options, sampleCount, study); err != nil {
+				if other, err = newYearlyStudy(progress.NextPart(ctx), variant, options, sampleCount, study); err != nil {
 					return err
 				}
 			}

@@ -169,6 +169,7 @@ func (s *session) readOrTakeMeasurements(ctx context.Context, o *calibrateFlags)
 		if o.quiet {
 			log = io.Discard
 		}
+		s.interruptPolicy.Store(awaitCleanup)
 		m, err := s.measureHealthyCluster(ctx, calibrate.HealthyScenario(), realKafkaOptions{
 			image: o.kafkaImage, repetitions: o.repetitions, seed: o.seed, includeJavaClients: true, artifactDir: o.artifactDir, progressLog: log,
 		})
@@ -264,6 +265,7 @@ func (s *session) hardwareForVerify(ctx context.Context, o verifyCalibrationOpti
 	}
 	options := profileFitOptions(base.Hardware, s.simulate, o.seed, o.parallelism, o.kafkaImage)
 	o.reportProgress("measuring a healthy cluster")
+	s.interruptPolicy.Store(awaitCleanup)
 	m, err := s.measureHealthyCluster(ctx, calibrate.HealthyScenario(), realKafkaOptions{
 		image: o.kafkaImage, repetitions: calibrationRepetitions, seed: o.seed, includeJavaClients: o.includeJavaClients, artifactDir: o.artifactDir, progressLog: io.Discard, engineLog: logFuncWriter(o.reportProgress),
 	})

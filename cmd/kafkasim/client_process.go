@@ -13,6 +13,7 @@ func (s *session) clientProcessCommand() *cobra.Command {
 		Hidden: true,
 		Args:   argCountBetween(1, 1),
 		RunE: func(cmd *cobra.Command, args []string) error {
+			s.interruptPolicy.Store(awaitNormalEnd)
 			return runClientProcess(cmd.Context(), args[0], s.stdin, s.stdout, s.stderr)
 		},
 	}

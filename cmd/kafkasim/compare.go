@@ -82,12 +82,10 @@ func (s *session) compareCommand() *cobra.Command {
 			if err := o.measuredDayOptions.validate(args, &o); err != nil {
 				return err
 			}
-			return runInterruptibly(cmd.Context(), func() error {
-				if len(o.measuredDayOptions.measurementFiles) > 0 {
-					return s.compareWithMeasuredDay(cmd.Context(), args[0], &o)
-				}
-				return s.compareResults(cmd.Context(), args, &o)
-			})
+			if len(o.measuredDayOptions.measurementFiles) > 0 {
+				return s.compareWithMeasuredDay(cmd.Context(), args[0], &o)
+			}
+			return s.compareResults(cmd.Context(), args, &o)
 		},
 	}
 	addOverrideFlag(cmd, &o.overrides)
@@ -203,11 +201,13 @@ func (s *session) simulateComparisonInput(ctx context.Context, side *comparisonI
 	displayed := *side.spec
 	displayed.Name = cmp.Or(side.progressLabel, displayed.Name)
 	p := s.newProgressDisplay(&displayed, o.quiet)
+	ctx, stop := p.start(ctx)
+	defer stop()
 	replayer := replay.Replayer{Spec: side.spec, ModelName: o.modelName, IncidentCache: &s.incidentCache}
 	options := s.modelOptions(&runOptions{modelName: o.modelName, parallelism: o.parallelism}, p)
 	options.OnYearlyStudy = replayer.SetYearlyIncidents
 	set, err := s.simulate.WithAlerts(loadAlerts)(ctx, side.spec, options)
-	p.finish()
+	p.endRuns()
 	if err != nil {
 		return wrapIfInterrupted(ctx, fmt.Errorf("%s: %w", side.spec.Name, err))
 	}

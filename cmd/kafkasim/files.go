@@ -220,14 +220,17 @@ func (m *fileManager) openOutput(path string) (*outputFile, error) {
 	if err := m.checkReplaceable(path, path); err != nil {
 		return nil, err
 	}
+	if !info.Mode().IsRegular() {
+		m.mutex.Unlock() // Opening a named pipe waits for its reader, and must not hold up abortAll.
+		defer m.mutex.Lock()
+		opened, err := os.OpenFile(path, os.O_WRONLY, 0)
+		return &outputFile{handle: opened, isWrittenInPlace: true}, wrapWriteError(err)
+	}
 	// Open the file to check its permissions: a file that is not writable must not be replaced
 	// either.
 	existing, err := os.OpenFile(path, os.O_WRONLY, 0)
 	if err != nil {
 		return nil, wrapWriteError(err)
-	}
-	if !info.Mode().IsRegular() {
-		return &outputFile{handle: existing, isWrittenInPlace: true}, nil
 	}
 	// Preserve a symlink by replacing the file that it points to.
 	target, err := filepath.EvalSymlinks(path)

@@ -7,73 +7,92 @@ import (
 	"os/signal"
 	"runtime/debug"
 	"syscall"
-
-	"github.com/spf13/cobra"
-
-	"github.com/kafkasim/kafkasim/sim/bug"
+	"time"
 )
 
-// watchSignals returns a context that is canceled by the first SIGINT, SIGTERM or SIGHUP, and a
-// channel that is closed by the second. The stop function ends the watch and waits for its
-// goroutine.
-//
-// Garbage collection is disabled after the first signal, because scanning a large heap can take as
-// long as writing the partial results and exiting. GOMEMLIMIT still applies.
-func watchSignals(parent context.Context) (ctx context.Context, secondSignal <-chan struct{}, stop func()) {
-	ctx, cancel := context.WithCancel(parent)
+const (
+	// interruptGracePeriod is how long a command may take to report its partial results. Together with
+	// lastMessageTimeout and the release of a large heap, it stays below a second.
+	interruptGracePeriod = 750 * time.Millisecond
+	// lastMessageTimeout limits the wait for a stderr that accepts no output, such as a full pipe.
+	lastMessageTimeout = 100 * time.Millisecond
+)
+
+// An interruptPolicy determines what the first interrupt does besides canceling the command's context.
+type interruptPolicy = int32
+
+const (
+	// abandonAfterGracePeriod ends the program soon, whether or not the command checks its context.
+	abandonAfterGracePeriod interruptPolicy = iota
+	// awaitCleanup lets a command remove its containers and write its measurements, which may have taken hours.
+	awaitCleanup
+	// awaitNormalEnd is for commands that run until they are stopped. They keep their exit code.
+	awaitNormalEnd
+)
+
+// executeUntilInterrupted runs the command line in args and returns the exit code. The first SIGINT, SIGTERM or SIGHUP
+// cancels the command's context, so that it reports its partial results. The second one, or the end of the grace
+// period, abandons the command. No half-written file remains.
+func (s *session) executeUntilInterrupted(ctx context.Context, args []string) int {
 	signals := make(chan os.Signal, 2)
-	watched := []os.Signal{os.Interrupt, syscall.SIGTERM}
-	if !signal.Ignored(syscall.SIGHUP) { // Leave SIGHUP ignored if the program runs under nohup.
-		watched = append(watched, syscall.SIGHUP) // Treat SIGHUP as an interrupt, because it is sent when the terminal is closed.
+	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
+	if !signal.Ignored(syscall.SIGHUP) { // A closed terminal sends SIGHUP, which must stay ignored under nohup.
+		signal.Notify(signals, syscall.SIGHUP)
 	}
-	signal.Notify(signals, watched...)
-	second, quit, exited := make(chan struct{}), make(chan struct{}), make(chan struct{})
-	go func() {
-		defer close(exited)
-		select {
-		case <-signals:
-			cancel()
-			defer debug.SetGCPercent(debug.SetGCPercent(-1))
-		case <-quit:
-			return
-		}
-		select {
-		case <-signals:
-			close(second)
-		case <-quit:
-		}
-	}()
-	return ctx, second, func() {
-		signal.Stop(signals)
-		close(quit)
-		<-exited
-		cancel()
-	}
-}
-
-// runInterruptibly runs work that does not check ctx, such as rendering a report. If ctx is
-// canceled in the meantime, it returns without waiting, because the program is exiting. If ctx was
-// already canceled, work runs to completion, so that partial results are still reported.
-func runInterruptibly(ctx context.Context, work func() error) error {
-	if ctx.Err() != nil {
-		return work()
-	}
-	done := make(chan error, 1)
-	go func() { done <- bug.Catch(work) }()
+	defer signal.Stop(signals)
+	defer s.files.abortAll()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	done := make(chan int, 1)
+	go func() { done <- s.execute(ctx, args) }()
 	select {
-	case err := <-done:
-		return err
-	case <-ctx.Done():
-		return &exitError{exitInterrupted, errors.New("interrupted")}
+	case code := <-done:
+		return code
+	case <-signals:
+	}
+
+	var deadline <-chan time.Time
+	switch policy := s.interruptPolicy.Load(); {
+	case policy == awaitCleanup:
+		s.logWithoutBlocking("kafkasim: interrupted; cleaning up the containers. Press Ctrl-C again to exit at once.")
+	case policy == abandonAfterGracePeriod && s.startGracePeriod != nil:
+		deadline = s.startGracePeriod()
+	}
+	s.files.disableSync()
+	cancel()
+	// Scanning a large heap can take as long as writing the partial results. GOMEMLIMIT still applies.
+	defer debug.SetGCPercent(debug.SetGCPercent(-1))
+	select {
+	case code := <-done:
+		return code
+	case <-signals:
+	case <-deadline:
+	}
+	s.logWithoutBlocking("kafkasim: interrupted; unfinished output was discarded")
+	return exitInterrupted
+}
+
+// logWithoutBlocking writes a line to stderr, unless that takes longer than lastMessageTimeout.
+func (s *session) logWithoutBlocking(line string) {
+	written := make(chan struct{})
+	go func() {
+		defer close(written)
+		s.stderr.status.close()
+		s.logf("%s", line)
+	}()
+	select {
+	case <-written:
+	case <-time.After(lastMessageTimeout):
 	}
 }
 
-// exitOnInterrupt makes cmd return immediately on an interrupt. It is for commands that have no
-// partial result to report.
-func exitOnInterrupt(cmd *cobra.Command) *cobra.Command {
-	run := cmd.RunE
-	cmd.RunE = func(cmd *cobra.Command, args []string) error {
-		return runInterruptibly(cmd.Context(), func() error { return run(cmd, args) })
+// errorAfterInterrupt returns the error with which a command ends if it returns err after an interrupt.
+func errorAfterInterrupt(err error) error {
+	switch {
+	case exitCode(err) == exitInterrupted:
+		return err
+	case err == nil || err.Error() == "" || errors.Is(err, context.Canceled):
+		err = errors.New("interrupted")
 	}
-	return cmd
+	return &exitError{exitInterrupted, err}
 }

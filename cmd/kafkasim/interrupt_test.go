@@ -2,42 +2,15 @@ package main
 
 import (
 	"context"
-	"errors"
 	"io"
+	"path/filepath"
 	"testing"
+	"time"
 
-	"github.com/kafkasim/kafkasim/sim/bug"
+	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
-
-// TestInterruptAbandonsWorkThatIgnoresContext checks that runInterruptibly returns as soon as an
-// interrupt arrives. Work that starts after the interrupt reports partial results, so it must run
-// to completion.
-func TestInterruptAbandonsWorkThatIgnoresContext(t *testing.T) {
-	t.Parallel()
-	ctx, cancel := context.WithCancel(t.Context())
-	release := make(chan struct{})
-	defer close(release)
-	err := runInterruptibly(ctx, func() error {
-		cancel()
-		<-release
-		return nil
-	})
-	if err == nil || exitCode(err) != exitInterrupted {
-		t.Errorf("interrupted work ends with %v", err)
-	}
-	errFinished := errors.New("done to its end")
-	if err := runInterruptibly(ctx, func() error { return errFinished }); !errors.Is(err, errFinished) {
-		t.Errorf("work after the interrupt ends with %v", err)
-	}
-}
-
-func TestPanicInInterruptibleWorkIsReturnedAsBug(t *testing.T) {
-	t.Parallel()
-	err := runInterruptibly(t.Context(), func() error { panic("broken") })
-	if _, isBug := errors.AsType[*bug.Error](err); !isBug {
-		t.Errorf("the panic is lost: %v", err)
-	}
-}
 
 // An interruptingReader sends SIGINT to the process when it is read, and then blocks until it is
 // released.
@@ -52,13 +25,69 @@ func (r interruptingReader) Read([]byte) (int, error) {
 	return 0, io.EOF
 }
 
-// Reading a large scenario takes about a second and does not check the context, but an interrupt
-// must still end the command.
-func TestInterruptWhileReadingScenario(t *testing.T) {
+func expiredGracePeriod() <-chan time.Time {
+	expired := make(chan time.Time)
+	close(expired)
+	return expired
+}
+
+func TestInterruptAbandonsCommandThatIgnoresContext(t *testing.T) {
 	release := make(chan struct{})
 	defer close(release)
-	p := program{getenv: func(string) string { return "" }}
-	if code := p.run(t.Context(), []string{"run", "-"}, interruptingReader{t, release}, io.Discard, io.Discard); code != exitInterrupted {
+	p := fakeProgram()
+	p.startGracePeriod = expiredGracePeriod
+	for _, command := range []string{"run", "validate", "bounds", "alerts", "serve", "measure", "verify"} {
+		code := p.run(t.Context(), []string{command, "-"}, interruptingReader{t, release}, io.Discard, io.Discard)
+		if code != exitInterrupted {
+			t.Errorf("%s: exit code %d, want %d", command, code, exitInterrupted)
+		}
+	}
+}
+
+func TestAbandonedCommandLeavesNoFile(t *testing.T) {
+	dir, release := t.TempDir(), make(chan struct{})
+	defer close(release)
+	p := fakeProgram()
+	p.startGracePeriod = expiredGracePeriod
+	p.simulate = func(context.Context, *scenario.Spec, models.Options) (*result.Set, error) {
+		sendInterrupt(t)
+		<-release
+		return nil, context.Canceled
+	}
+	args := []string{"run", "leader-crash-acks-1", "--json", filepath.Join(dir, "result.json")}
+	if code := p.run(t.Context(), args, nil, io.Discard, io.Discard); code != exitInterrupted || len(listDir(t, dir)) > 0 {
+		t.Errorf("exit code %d, files %v", code, listDir(t, dir))
+	}
+}
+
+func TestCommandThatFinishesAfterInterruptHasItsExitCode(t *testing.T) {
+	got := executeCommand(func(ctx context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
+		sendInterrupt(t)
+		<-ctx.Done()
+		return emptyPartialResult(spec, 2), nil
+	}, "run", "leader-crash-acks-1")
+	if got.exitCode != exitInterrupted {
+		t.Errorf("exit code %d, want %d", got.exitCode, exitInterrupted)
+	}
+}
+
+func TestCleanupOfContainersEndsOnlyWithSecondInterrupt(t *testing.T) {
+	release := make(chan struct{})
+	defer close(release)
+	p := fakeProgram()
+	p.startGracePeriod = func() <-chan time.Time {
+		t.Error("the cleanup has a deadline")
+		return nil
+	}
+	p.measureOnRealKafka = func(ctx context.Context, _ *scenario.Spec, _ realKafkaOptions) (*result.Set, error) {
+		sendInterrupt(t)
+		<-ctx.Done()
+		sendInterrupt(t)
+		<-release
+		return nil, ctx.Err()
+	}
+	args := []string{"measure", "leader-crash-acks-1"}
+	if code := p.run(t.Context(), args, nil, io.Discard, io.Discard); code != exitInterrupted {
 		t.Errorf("exit code %d, want %d", code, exitInterrupted)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"io"
 	"os"
 	"runtime/debug"
+	"time"
 
 	"github.com/kafkasim/kafkasim/models"
 )
@@ -22,5 +23,6 @@ func main() {
 func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	return program{
 		simulate: withMemoryLimit(models.Simulate), simulateRunRange: simulateRunRangeWithMemoryLimit, measureOnRealKafka: measureKafka, checkMeasurable: checkMeasurable, measureHealthyCluster: measureHealthy, getenv: os.Getenv,
+		startGracePeriod: func() <-chan time.Time { return time.After(interruptGracePeriod) },
 	}.run(ctx, args, stdin, stdout, stderr)
 }

@@ -97,6 +97,7 @@ func (s *session) measureScenario(ctx context.Context, name string, o measureOpt
 	if o.quiet {
 		kafka.progressLog = io.Discard
 	}
+	s.interruptPolicy.Store(awaitCleanup)
 	set, runError := s.measureOnRealKafka(ctx, spec, kafka)
 	interrupted := ctx.Err() != nil && errors.Is(runError, ctx.Err())
 	if set == nil || set.Replications == 0 {

@@ -68,11 +68,11 @@ func (s *session) runMerge(ctx context.Context, names []string, o *runOptions) e
 	replayer := replay.Replayer{Spec: spec, Results: set, ModelName: set.Plane, IncidentCache: &s.incidentCache}
 	// A run from a partial result that an earlier kafkasim version wrote may not replay
 	// identically. In that case the results are still merged, but no root cause is reported.
-	if err := replayer.FindRootCause(ctx); err != nil && !errors.Is(err, replay.ErrFingerprintMismatch) {
+	if err := s.showLaterPhases(ctx, spec, o.quiet, replayer.FindRootCause); err != nil && !errors.Is(err, replay.ErrFingerprintMismatch) {
 		return err
 	}
 	if o.needsReplay() {
-		if err := replayer.RecordPlayback(ctx); err != nil {
+		if err := s.showLaterPhases(ctx, spec, o.quiet, replayer.RecordPlayback); err != nil {
 			return err
 		}
 	}

@@ -13,6 +13,7 @@ import (
 // afterwards. The program checks this error before it exits, so a failed write is never missed.
 type stickyErrorWriter struct {
 	dest         io.Writer
+	status       *statusLine // is erased before each write; may be nil
 	mutex        sync.Mutex
 	err          error
 	isDestClosed bool // true once the pipe or terminal that receives the output has been closed
@@ -21,6 +22,7 @@ type stickyErrorWriter struct {
 // Write writes p, or returns the first error that occurred earlier. If the pipe has been closed (as
 // by head) or the terminal is gone, further output is discarded without an error.
 func (w *stickyErrorWriter) Write(p []byte) (int, error) {
+	w.status.clear()
 	w.mutex.Lock()
 	defer w.mutex.Unlock()
 	switch {

@@ -83,8 +83,10 @@ func (s *session) runReplicationRange(ctx context.Context, spec *scenario.Spec, 
 	displayed := *spec
 	displayed.Replications = runRange.Count()
 	p := s.newProgressDisplay(&displayed, o.quiet)
-	recorder, runError := s.simulateRunRange(ctx, spec, s.modelOptions(o, p), runRange)
-	p.finish()
+	observed, stop := p.start(ctx)
+	recorder, runError := s.simulateRunRange(observed, spec, s.modelOptions(o, p), runRange)
+	stop()
+	p.endRuns()
 	interrupted := ctx.Err() != nil && errors.Is(runError, ctx.Err())
 	switch {
 	case runError != nil && !interrupted:

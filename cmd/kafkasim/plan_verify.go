@@ -43,7 +43,7 @@ func (s *session) verifyPlans(ctx context.Context, p *capacityPlanningState, o *
 		if exitCode(exitErr) == exitInconclusive {
 			exitErr = nil // Clear the timeout error, because the best plan was simulated before --max-time expired.
 		}
-		if err := s.rankVerifiedPlans(ctx, p, verifications); err != nil {
+		if err := s.rankVerifiedPlans(ctx, p, verifications, o.quiet); err != nil {
 			return nil, err
 		}
 		if p.SimulationOutcomes[0].FailureReason != "" {
@@ -57,23 +57,23 @@ func (s *session) verifyPlans(ctx context.Context, p *capacityPlanningState, o *
 
 // rankVerifiedPlans moves the first passing plan to the front. If the best plan failed for a reason
 // other than overload, it searches for a fix.
-func (s *session) rankVerifiedPlans(ctx context.Context, p *capacityPlanningState, verifications []proof.PlanVerification) error {
+func (s *session) rankVerifiedPlans(ctx context.Context, p *capacityPlanningState, verifications []proof.PlanVerification, quiet bool) error {
 	p.ApplySimulationOutcomes(verifications)
 	if x := &p.SimulationOutcomes[0]; x.FailureReason != "" && !x.Results.HasOverloadedBrokers() {
-		return s.findFixForFailedPlan(ctx, p, x)
+		return s.findFixForFailedPlan(ctx, p, x, quiet)
 	}
 	return nil
 }
 
 // findFixForFailedPlan replays the worst run of a failed plan to find the root cause and a fix, as `kafkasim
 // run` does.
-func (s *session) findFixForFailedPlan(ctx context.Context, p *capacityPlanningState, x *proof.PlanVerification) error {
+func (s *session) findFixForFailedPlan(ctx context.Context, p *capacityPlanningState, x *proof.PlanVerification, quiet bool) error {
 	spec, err := p.SpecForPlan(&x.Plan)
 	if err != nil || x.Results.Plane == modelname.Yearly {
 		return err
 	}
 	replayer := replay.Replayer{Spec: spec, Results: x.Results, ModelName: x.Results.Plane, IncidentCache: &s.incidentCache}
-	if err := replayer.FindRootCause(ctx); err != nil && ctx.Err() == nil {
+	if err := s.showLaterPhases(ctx, spec, quiet, replayer.FindRootCause); err != nil && ctx.Err() == nil {
 		return err
 	}
 	return nil

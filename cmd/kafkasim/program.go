@@ -8,7 +8,9 @@ import (
 	"io"
 	"os/signal"
 	"strings"
+	"sync/atomic"
 	"syscall"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -31,48 +33,39 @@ type program struct {
 	calibrateHardware     calibrateFunc              // finds the local machine's hardware profile
 	measureHealthyCluster measureHealthyClusterFunc  // measures a healthy cluster for a calibration
 	getenv                func(string) string
+	// startGracePeriod returns a channel that receives when an interrupted command is abandoned. If it is nil, only a
+	// second interrupt abandons the command.
+	startGracePeriod func() <-chan time.Time
 }
 
 // A session holds the streams, files and shared state that subcommands use during one execution of
 // the program.
 type session struct {
 	program
-	stdin          io.Reader
-	stdout         *stickyErrorWriter // standard output, which receives the results
-	stderr         *stickyErrorWriter // standard error, which receives progress and error messages
-	files          *fileManager       // tracks input and output files
-	incidentCache  models.Cache       // simulated incident impacts, reused between runs of the flow model
-	alertRuleFiles []string           // Prometheus alert rule files given with --alerts
-	printAllTables bool               // whether --full was given, which prints all result tables
+	startedAt       time.Time
+	interruptPolicy atomic.Int32 // an interruptPolicy
+	stdin           io.Reader
+	stdout          *stickyErrorWriter // standard output, which receives the results
+	stderr          *stickyErrorWriter // standard error, which receives progress and error messages
+	files           *fileManager       // tracks input and output files
+	incidentCache   models.Cache       // simulated incident impacts, reused between runs of the flow model
+	alertRuleFiles  []string           // Prometheus alert rule files given with --alerts
+	printAllTables  bool               // whether --full was given, which prints all result tables
 }
 
-// run executes the command line in args and returns the exit code. The first interrupt cancels the
-// subcommand's context, so that it reports its partial results. A second interrupt returns
-// immediately and leaves no half-written files.
+// run executes the command line in args and returns the exit code.
 func (p program) run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.Writer) int {
 	// Ignore SIGPIPE, so that writing to a closed pipe returns an error instead of killing the
 	// process.
 	signal.Ignore(syscall.SIGPIPE)
-	ctx, secondSignal, stop := watchSignals(ctx)
-	defer stop()
-
+	status := &statusLine{terminal: stderr}
 	s := &session{
-		program: p, stdin: stdin, files: &fileManager{appendOnlyPath: p.getenv("GITHUB_STEP_SUMMARY")},
-		stdout: &stickyErrorWriter{dest: stdout}, stderr: &stickyErrorWriter{dest: stderr},
+		program: p, startedAt: time.Now(), stdin: stdin, files: &fileManager{appendOnlyPath: p.getenv("GITHUB_STEP_SUMMARY")},
+		stdout: &stickyErrorWriter{dest: stdout, status: status}, stderr: &stickyErrorWriter{dest: stderr, status: status},
 	}
 	s.files.logf = s.logf
 	s.files.protectStdStreams(stdin, stdout, stderr)
-	defer context.AfterFunc(ctx, s.files.disableSync)()
-	done := make(chan int, 1)
-	go func() { done <- s.execute(ctx, args) }()
-	select {
-	case code := <-done:
-		s.files.abortAll()
-		return code
-	case <-secondSignal:
-		s.files.abortAll()
-		return exitInterrupted
-	}
+	return s.executeUntilInterrupted(ctx, args)
 }
 
 // execute runs the subcommand named in args, prints any error to stderr and returns the exit code.
@@ -89,6 +82,9 @@ func (s *session) execute(ctx context.Context, args []string) int {
 	if writeErr := s.stdout.firstError(); writeErr != nil {
 		s.logf("kafkasim: cannot write the output: %v", writeErr)
 		return exitRuntimeError
+	}
+	if ctx.Err() != nil && s.interruptPolicy.Load() != awaitNormalEnd {
+		err = errorAfterInterrupt(err)
 	}
 	if err == nil {
 		return exitOK
@@ -146,8 +142,8 @@ func (s *session) rootCommand() *cobra.Command {
 	root.SetErr(s.stderr)
 	root.SetFlagErrorFunc(rewriteFlagError)
 	root.AddCommand(
-		s.runCommand(), s.auditCommand(), s.serveCommand(), exitOnInterrupt(s.mergeCommand()), s.checkCommand(), s.alertsCommand(), exitOnInterrupt(s.boundsCommand()), s.compareCommand(), exitOnInterrupt(s.reportCommand()), s.measureCommand(), s.verifyCommand(),
-		s.calibrateCommand(), exitOnInterrupt(s.validateCommand()), exitOnInterrupt(s.settingsCommand()), s.listCommand(), s.showCommand(), s.initCommand(), s.planCommand(), s.schemaCommand(), s.metricsCommand(), s.versionCommand(),
+		s.runCommand(), s.auditCommand(), s.serveCommand(), s.mergeCommand(), s.checkCommand(), s.alertsCommand(), s.boundsCommand(), s.compareCommand(), s.reportCommand(), s.measureCommand(), s.verifyCommand(),
+		s.calibrateCommand(), s.validateCommand(), s.settingsCommand(), s.listCommand(), s.showCommand(), s.initCommand(), s.planCommand(), s.schemaCommand(), s.metricsCommand(), s.versionCommand(),
 		s.clientProcessCommand(),
 	)
 	root.SetGlobalNormalizationFunc(normalizeFlagName)

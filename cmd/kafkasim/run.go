@@ -111,11 +111,8 @@ func (s *session) runScenarios(ctx context.Context, names []string, o runOptions
 	if err := errors.Join(o.validate(len(names)), o.replayFlags.validate(names, o.jsonPath)); err != nil {
 		return err
 	}
-	var specs []*scenario.Spec
-	if err := runInterruptibly(ctx, func() (err error) {
-		specs, err = s.readScenarios(names, o.overrides)
-		return err
-	}); err != nil {
+	specs, err := s.readScenarios(names, o.overrides)
+	if err != nil {
 		return err
 	}
 	if err := o.yearsToSimulate.applyToSpecs(specs); err != nil {
@@ -183,14 +180,15 @@ func (s *session) runScenario(ctx context.Context, spec *scenario.Spec, o runOpt
 	if set == nil || set.Replications == 0 {
 		return exitInterrupted, interruptedBeforeFirstRun(spec)
 	}
-	if err := runInterruptibly(ctx, func() error { return s.writeRunOutputs(set, &o, out) }); err != nil {
+	if err := s.writeRunOutputs(set, &o, out); err != nil {
 		return exitRuntimeError, err
 	}
 	if interrupted {
 		return exitInterrupted, interruptedAfterRuns(spec, set.Replications)
 	}
 	if o.replayFlags.isRequested() {
-		if err := runInterruptibly(ctx, func() error { return s.explainAndTrace(ctx, &replayer, &o, out.traceFile) }); err != nil {
+		explain := func(ctx context.Context) error { return s.explainAndTrace(ctx, &replayer, &o, out.traceFile) }
+		if err := s.showLaterPhases(ctx, spec, o.quiet, explain); err != nil {
 			return exitRuntimeError, err
 		}
 	}
@@ -201,7 +199,7 @@ func interruptedBeforeFirstRun(spec *scenario.Spec) error {
 	return &exitError{exitInterrupted, fmt.Errorf("%s: interrupted before the first run finished", spec.Name)}
 }
 
-func (s *session) modelOptions(o *runOptions, p progressDisplay) models.Options {
+func (s *session) modelOptions(o *runOptions, p *progressDisplay) models.Options {
 	return models.Options{Plane: o.modelName, Workers: o.parallelism, Version: version, Progress: p.setRunProgress, SamplingProgress: p.setIncidentProgress, Cache: &s.incidentCache}
 }
 
@@ -209,18 +207,6 @@ func (s *session) modelOptions(o *runOptions, p progressDisplay) models.Options 
 func (s *session) writeRunOutputs(set *result.Set, o *runOptions, out runOutputs) error {
 	s.files.setResultPartial(set.Partial)
 	return errors.Join(s.writeResult(set, o.jsonPath, out.jsonFile), o.openMetricsOutput.write(set), o.report.write(s, o.quiet, resultHTMLWriteFunc(set)))
-}
-
-// newProgressDisplay returns a progress display for stderr: a bar on a terminal, plain lines otherwise,
-// and nothing if quiet is set.
-func (s *session) newProgressDisplay(spec *scenario.Spec, quiet bool) progressDisplay {
-	if quiet {
-		return silentProgress()
-	}
-	if _, ok := terminalWidth(s.stderr.dest); ok {
-		return newProgressBar(s.stderr.dest, spec.Name, spec.Replications)
-	}
-	return s.newPlainTextProgress(spec.Name, spec.Replications)
 }
 
 // renderResult writes the result to w as text for the terminal.

@@ -69,6 +69,7 @@ func (s *session) serve(ctx context.Context, names []string, o serveOptions) err
 		return fmt.Errorf("cannot start the playground: %w; choose another --port, or omit it", err)
 	}
 	defer func() { _ = listener.Close() }() // Serve may have closed it already.
+	s.interruptPolicy.Store(awaitNormalEnd)
 	server := playground.New(config)
 	url := server.URL(listener.Addr())
 	if _, err := fmt.Fprintln(s.stdout, url); err != nil {

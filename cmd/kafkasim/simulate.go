@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"sync"
 
 	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/models"
@@ -11,29 +10,27 @@ import (
 )
 
 // simulateWithProgress calls kafkasim.Run with the session's simulator, incident cache and alert
-// rules. It shows the progress display p during the simulation, but not during the root cause
-// search that follows. If adjust is not nil, it may change the options that the simulator receives.
-func (s *session) simulateWithProgress(ctx context.Context, spec *scenario.Spec, o kafkasim.Options, p progressDisplay, adjust func(*models.Options)) (*result.Set, error) {
-	end := sync.OnceFunc(p.finish)
+// rules. It shows the progress display p during the simulation and the root cause search
+// that follows. If adjust is not nil, it may change the options that the simulator receives.
+func (s *session) simulateWithProgress(ctx context.Context, spec *scenario.Spec, o kafkasim.Options, p *progressDisplay, adjust func(*models.Options)) (*result.Set, error) {
+	ctx, stop := p.start(ctx)
+	defer stop()
 	o.Progress, o.Alerts, o.Cache = p.setRunProgress, loadAlerts, &s.incidentCache
 	o.Simulator = func(ctx context.Context, spec *scenario.Spec, options models.Options) (*result.Set, error) {
 		options.SamplingProgress = p.setIncidentProgress
 		if adjust != nil {
 			adjust(&options)
 		}
-		set, err := s.simulate(ctx, spec, options)
-		end()
-		return set, err
+		defer p.endRuns()
+		return s.simulate(ctx, spec, options)
 	}
-	set, err := kafkasim.Run(ctx, spec, o)
-	end() // Finish the progress display even if the simulator was never called, as with invalid alert rules.
-	return set, err
+	return kafkasim.Run(ctx, spec, o)
 }
 
 // simulateForVerdicts is simulateWithProgress for commands that need only the verdicts and choose
 // the number of runs themselves. It ignores the scenario's precision setting and does not search
 // for the root cause.
-func (s *session) simulateForVerdicts(ctx context.Context, spec *scenario.Spec, o kafkasim.Options, p progressDisplay, adjust func(*models.Options)) (*result.Set, error) {
+func (s *session) simulateForVerdicts(ctx context.Context, spec *scenario.Spec, o kafkasim.Options, p *progressDisplay, adjust func(*models.Options)) (*result.Set, error) {
 	fixed := *spec
 	fixed.Precision, o.SkipCause = nil, true
 	return s.simulateWithProgress(ctx, &fixed, o, p, adjust)

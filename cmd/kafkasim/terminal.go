@@ -1,16 +1,11 @@
 package main
 
 import (
-	"fmt"
 	"io"
 	"os"
 	"strconv"
 	"sync"
-	"sync/atomic"
-	"time"
 
-	"github.com/vbauerster/mpb/v8"
-	"github.com/vbauerster/mpb/v8/decor"
 	"golang.org/x/term"
 )
 
@@ -50,96 +45,41 @@ func (s *session) shouldUseColour() bool {
 	return ok && s.getenv("NO_COLOR") == "" && s.getenv("TERM") != "dumb"
 }
 
-// A progressDisplay shows the progress of a simulation on stderr.
-type progressDisplay struct {
-	setRunProgress      func(done, total int)
-	setIncidentProgress func(incidentName string, done, total int) // updates the progress of the batch model runs that estimate an incident's impact
-	finish              func()                                     // ends the progress display; called after the last update, even if the simulation is incomplete
+// eraseLine returns the cursor to the first column and erases the line (EL in ECMA-48).
+const eraseLine = "\r\x1b[K"
+
+// A statusLine is the last line of a terminal, which is redrawn in place and erased before any other output. It is safe
+// for concurrent use. A nil statusLine can be cleared and closed.
+type statusLine struct {
+	terminal io.Writer
+	mutex    sync.Mutex
+	shown    string
+	isClosed bool
 }
 
-// silentProgress returns a progressDisplay that shows nothing.
-func silentProgress() progressDisplay {
-	return progressDisplay{setRunProgress: func(int, int) {}, setIncidentProgress: func(string, int, int) {}, finish: func() {}}
-}
-
-// newProgressBar returns a progressDisplay that draws a bar on a terminal and removes it at the
-// end.
-func newProgressBar(w io.Writer, name string, total int) progressDisplay {
-	container := mpb.New(mpb.WithOutput(w), mpb.WithWidth(40))
-	var incidents atomic.Value
-	incidents.Store("")
-	bar := container.New(int64(total), mpb.BarStyle(), mpb.BarRemoveOnComplete(),
-		mpb.PrependDecorators(decor.Name(name+" ")),
-		mpb.AppendDecorators(decor.CountersNoUnit("%d of %d runs"), decor.Any(func(decor.Statistics) string {
-			return incidents.Load().(string)
-		})))
-	return progressDisplay{
-		setRunProgress: func(done, total int) {
-			bar.SetTotal(int64(total), false)
-			bar.SetCurrent(int64(done))
-			incidents.Store("")
-		},
-		setIncidentProgress: func(incidentName string, done, total int) {
-			incidents.Store(", " + formatIncidentProgress(incidentName, done, total))
-		},
-		finish: func() {
-			bar.Abort(true)
-			container.Wait()
-		},
+// show replaces the text, which must fit into one line. An empty text erases the line.
+func (l *statusLine) show(text string) {
+	l.mutex.Lock()
+	defer l.mutex.Unlock()
+	if text != l.shown && (text == "" || !l.isClosed) {
+		l.shown = text
+		_, _ = io.WriteString(l.terminal, eraseLine+text) // Progress is not worth an error.
 	}
 }
 
-// progressLineInterval is the minimum time between two progress lines when stderr is not a
-// terminal.
-const progressLineInterval = 10 * time.Second
-
-// newPlainTextProgress returns a progressDisplay that prints plain lines, rarely enough to suit a log
-// file.
-func (s *session) newPlainTextProgress(name string, total int) progressDisplay {
-	start := time.Now()
-	last := start
-	done := 0
-	var mu sync.Mutex // The mutex is needed because incident and run updates come from different goroutines.
-	return progressDisplay{
-		setIncidentProgress: func(incidentName string, done, total int) {
-			mu.Lock()
-			defer mu.Unlock()
-			if now := time.Now(); now.Sub(last) >= progressLineInterval {
-				last = now
-				s.logf("%s: %s", name, formatIncidentProgress(incidentName, done, total))
-			}
-		},
-		setRunProgress: func(d, t int) {
-			mu.Lock()
-			defer mu.Unlock()
-			done, total = d, t
-			if now := time.Now(); now.Sub(last) >= progressLineInterval {
-				last = now
-				s.logf("%s: %s so far", name, formatRunCount(done, total))
-			}
-		},
-		finish: func() {
-			if done == 0 {
-				return // Print nothing if no run finished, because the caller reports the error.
-			}
-			s.logf("%s: %s in %.1f s", name, formatRunCount(done, total), time.Since(start).Seconds())
-		},
+func (l *statusLine) clear() {
+	if l != nil {
+		l.show("")
 	}
 }
 
-// formatIncidentProgress describes the incidents being simulated, and how many are done if the
-// total is known.
-func formatIncidentProgress(incidentName string, done, total int) string {
-	if total == 0 {
-		return "simulating in detail: " + incidentName
+// close erases the line for good.
+func (l *statusLine) close() {
+	if l == nil {
+		return
 	}
-	return fmt.Sprintf("simulating incident %d of %d (%s)", done, total, incidentName)
-}
-
-// formatRunCount returns a phrase such as "3 of 10 runs".
-func formatRunCount(done, total int) string {
-	if total == 1 {
-		return fmt.Sprintf("%d of 1 run", done)
-	}
-	return fmt.Sprintf("%d of %d runs", done, total)
+	l.mutex.Lock()
+	l.isClosed = true
+	l.mutex.Unlock()
+	l.clear()
 }

@@ -323,17 +323,17 @@ func (v *predictionVerifier) measureOrReuse(ctx context.Context, spec *scenario.
 	if v.options.quiet {
 		kafka.progressLog = io.Discard
 	}
+	v.interruptPolicy.Store(awaitCleanup)
 	return v.measureOnRealKafka(ctx, spec, kafka)
 }
 
 // predict simulates a scenario on each hardware configuration that was drawn from the calibrated
 // hardware profile.
 func (v *predictionVerifier) predict(ctx context.Context, spec *scenario.Spec) ([]*result.Set, error) {
-	p := silentProgress()
-	if !v.options.quiet {
-		p = v.newPlainTextProgress(spec.Name, v.options.simulatedRunCount)
-	}
-	defer p.finish()
+	p := v.newProgressDisplay(spec, v.options.quiet)
+	ctx, stop := p.start(ctx)
+	defer stop()
+	defer p.endRuns()
 	return models.SimulateOnHardwareProfiles(ctx, v.simulate.WithAlerts(loadAlerts), v.hardware.hardwareSamples, spec, v.options.simulatedRunCount, models.Options{
 		Plane: modelname.Batch, Workers: v.options.parallelism, Version: version, Progress: p.setRunProgress,
 	})

@@ -56,7 +56,7 @@ func (s *sceneRecorder) runAndSample(ctx context.Context) {
 	s.addPartitions()
 	next, seen, extraSamples := time.Duration(0), 0, 0
 	for n := 0; !w.runFinished && w.dispatchNextEvent(); n++ {
-		if n%eventsPerContextCheck == 0 && ctx.Err() != nil {
+		if n%eventsPerContextCheck == 0 && w.reportProgress(ctx) != nil {
 			return
 		}
 		changes := len(s.ProcessEvents) + len(s.Faults) + len(s.PartitionChanges) + len(s.BrokerRegistrationChanges) +

@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/bug"
+	"github.com/kafkasim/kafkasim/sim/progress"
 	"github.com/kafkasim/kafkasim/sim/work"
 )
 
@@ -77,6 +78,7 @@ func (r *Runner) run(ctx context.Context, index int, rec *eventLogRecorder) (out
 		}
 	}()
 	w.reset(r.model.prepared, index)
+	w.nextProgressAt = 0
 	w.partitionMeter, w.inFlightMeter, w.scraper = r.partitionMeter, r.inFlightMeter, r.scraper
 	w.throughputMeter = r.throughputMeter
 	w.cluster.keepWaits(r.keptWaits)
@@ -94,11 +96,12 @@ func (r *Runner) run(ctx context.Context, index int, rec *eventLogRecorder) (out
 				break
 			}
 		}
-		if err := ctx.Err(); err != nil {
+		if err := w.reportProgress(ctx); err != nil {
 			return result.Replication{}, err
 		}
 	}
 	work.Charge(ctx, work.Units(r.EventCount()))
+	progress.Finish(ctx)
 	w.finishRun()
 	if w.invariantViolation != nil {
 		return result.Replication{}, w.invariantViolation
@@ -123,6 +126,17 @@ func (r *Runner) run(ctx context.Context, index int, rec *eventLogRecorder) (out
 		return result.Replication{}, w.invariantViolation
 	}
 	return out, nil
+}
+
+// reportProgress reports the simulated part of the load, in steps of a thousandth, and returns the error of ctx. The
+// drain is left out, because it usually ends after a few events.
+func (w *world) reportProgress(ctx context.Context) error {
+	const steps = 1000
+	if now := w.engine.Now(); now >= w.nextProgressAt {
+		w.nextProgressAt = now + w.loadEndTime/steps
+		progress.Report(ctx, float64(now)/float64(w.loadEndTime))
+	}
+	return ctx.Err()
 }
 
 // EventCount returns the number of events in the most recent replication.

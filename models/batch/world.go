@@ -66,6 +66,7 @@ type env struct {
 	createdPartitionCountByTopic []int // per topic: the number of partitions created so far
 	topicConfig                  []scenario.TopicConfig
 	loadEndTime                  sim.Time
+	nextProgressAt               sim.Time
 	producerLoadEnded            bool // producers have stopped generating records
 	runFinished                  bool
 	invariantViolation           error

@@ -41,7 +41,7 @@ func (r *Runner) simulatePass(ctx context.Context, p *setup.Scenario, number, fo
 	if err := s.estimateOutputOfPooledGroups(); err != nil {
 		return nil, err
 	}
-	if err := s.consumers.Simulate(); err != nil {
+	if err := s.runStage(groupsBegin, latencyBegins, s.consumers.Simulate); err != nil {
 		return nil, err
 	}
 	if err := s.regions.MeasureMirrorLags(); err != nil {

@@ -39,7 +39,7 @@ func (r *Runner) Run(ctx context.Context, number int) (result.Replication, error
 
 // finish runs the stages that follow the last pass, and returns the complete result.
 func (s *simulation) finish(number int) (result.Replication, error) {
-	if err := s.latency.Estimate(); err != nil {
+	if err := s.runStage(latencyBegins, resultsBegin, s.latency.Estimate); err != nil {
 		return result.Replication{}, err
 	}
 	s.cleaners.DiscardIfOutdated()

@@ -102,20 +102,38 @@ func (s *simulation) connect() {
 	}
 }
 
+// The fractions of a run's progress at which its slow stages begin. They are rough, and give most of it to the stages
+// that sample the batch model.
+const (
+	incidentsBegin    = 0.02
+	degradationBegins = 0.3
+	groupsBegin       = 0.35
+	latencyBegins     = 0.45
+	resultsBegin      = 0.98
+)
+
+// runStage calls a stage that takes the run from one fraction of its progress to another, unless the run is canceled.
+func (s *simulation) runStage(from, to float64, simulate func() error) error {
+	if err := s.BeginStage(from, to); err != nil {
+		return err
+	}
+	return simulate()
+}
+
 // simulateBrokerFaults applies all broker faults and reassignments, and computes their effect on
 // producers.
 func (s *simulation) simulateBrokerFaults() error {
-	if err := s.producers.PrepareRates(); err != nil {
+	if err := s.runStage(0, incidentsBegin, s.producers.PrepareRates); err != nil {
 		return err
 	}
 	s.resolveFaults()
 	s.faults.SimulateQuorums()
-	if err := s.incidents.Simulate(); err != nil {
+	if err := s.runStage(incidentsBegin, degradationBegins, s.incidents.Simulate); err != nil {
 		return err
 	}
 	drops := s.transactions.Simulate()
 	s.standby.Simulate()
-	if err := s.degradation.Simulate(); err != nil {
+	if err := s.runStage(degradationBegins, groupsBegin, s.degradation.Simulate); err != nil {
 		return err
 	}
 	return s.producers.Simulate(drops)
@@ -179,7 +197,7 @@ func (s *simulation) fork() *simulation {
 func (s *simulation) estimateOutputOfPooledGroups() error {
 	for range s.PooledForwardingDepth() {
 		trial := s.fork()
-		if err := trial.consumers.Simulate(); err != nil {
+		if err := trial.runStage(groupsBegin, groupsBegin, trial.consumers.Simulate); err != nil {
 			return err
 		}
 		copy(s.Streams, trial.Streams)

@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/progress"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -168,7 +169,7 @@ func (s *Sampler) simulateDegradation(ctx context.Context, r *reducedDegradation
 		defer s.pool.acquire("a degraded cluster")()
 		runner := s.pool.getRunner(model)
 		defer s.pool.idleRunners.Put(runner)
-		out, partitions, err := runner.MeasureThroughput(ctx, 0, r.throttledBrokerIDs)
+		out, partitions, err := runner.MeasureThroughput(progress.NextPart(ctx), 0, r.throttledBrokerIDs)
 		if err != nil {
 			return nil, err
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/sim/progress"
 )
 
 // SaturationEffects describes what the timeouts of clients and brokers cause while a degraded cluster
@@ -53,7 +54,7 @@ func (s *Sampler) SaturationEffects(ctx context.Context, d *Degradation, draw in
 		defer s.pool.acquire("a saturated cluster")()
 		runner := s.pool.getRunner(model)
 		defer s.pool.idleRunners.Put(runner)
-		out, _, err := runner.MeasureThroughput(ctx, 0, r.throttledBrokerIDs)
+		out, _, err := runner.MeasureThroughput(progress.NextPart(ctx), 0, r.throttledBrokerIDs)
 		out.Series, out.Observations = nil, slices.Clone(out.Observations)
 		return baselineRun{result: out}, err
 	})

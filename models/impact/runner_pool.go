@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/bug"
+	"github.com/kafkasim/kafkasim/sim/progress"
 )
 
 // A runnerPool limits the number of concurrent simulations and reuses their runners.
@@ -33,7 +34,7 @@ func runReplications[T any](ctx context.Context, p *runnerPool, description stri
 		numbers <- i
 	}
 	close(numbers)
-	ctx, cancel := context.WithCancel(ctx)
+	ctx, cancel := context.WithCancel(progress.NextPart(ctx))
 	defer cancel()
 	var wg bug.WaitGroup
 	for range min(total, cap(p.semaphore)) {
@@ -43,7 +44,7 @@ func runReplications[T any](ctx context.Context, p *runnerPool, description stri
 			for i := range numbers {
 				release := p.acquire(description)
 				errs[i] = bug.Catch(func() (err error) {
-					out[i], err = runOne(ctx, runner, i)
+					out[i], err = runOne(progress.Part(ctx, 1/float64(total)), runner, i)
 					return err
 				})
 				release()

@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/services/timelapse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/progress"
 )
 
 // Options configures a Sampler.
@@ -212,7 +213,7 @@ func (s *Sampler) getOrSimulateIncident(ctx context.Context, k *sampleKey, draw 
 		defer s.pool.acquire(DescribeFaults(set.spec.Faults))()
 		runner := s.pool.getRunner(set.model)
 		defer s.pool.idleRunners.Put(runner)
-		measured, err := runner.MeasureImpact(ctx, number)
+		measured, err := runner.MeasureImpact(progress.NextPart(ctx), number)
 		if err != nil {
 			return sample{}, err
 		}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/services/timelapse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/progress"
 	"github.com/kafkasim/kafkasim/sim/work"
 )
 
@@ -17,6 +18,7 @@ func (s *Sampler) SteadyState(ctx context.Context, plan *timelapse.Model, state 
 		defer s.pool.acquire("services at a constant load")()
 		steady := plan.SimulateSteadyState(state, acks)
 		work.Charge(ctx, steady.Work)
+		progress.Finish(progress.NextPart(ctx))
 		return steady, ctx.Err()
 	})
 }

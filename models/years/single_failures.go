@@ -12,6 +12,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/failures"
 	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/progress"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -88,7 +89,7 @@ func (s *Study) resampleUncertainIncidentClasses(ctx context.Context) error {
 		if !s.isLossUncertaintyAbove(&s.incidentClasses[i], toleratedLossErrorFraction) {
 			continue
 		}
-		if err := s.sampleSingleFailures(ctx, s.incidentClasses[i].name, s.incidentClasses[i:i+1], HighPrecisionSampleFactor*s.SamplesPerIncidentClass, true); err != nil {
+		if err := s.sampleSingleFailures(progress.NextPart(ctx), s.incidentClasses[i].name, s.incidentClasses[i:i+1], HighPrecisionSampleFactor*s.SamplesPerIncidentClass, true); err != nil {
 			return err
 		}
 	}

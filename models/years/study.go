@@ -1,6 +1,7 @@
 package years
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync"
@@ -9,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/sim/progress"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
 
@@ -88,20 +90,29 @@ func New(ctx context.Context, spec *scenario.Spec, options Options) (*Study, err
 	for i := range s.layout.replicaPlacementsByRun {
 		s.layout.replicaPlacementsByRun[i] = s.layout.replicaPlacementOfRun(i)
 	}
-	if err := s.simulateBaseline(ctx); err != nil {
-		return nil, err
-	}
-	if s.BaseStudy == nil {
-		if err := s.sampleProduceLatency(ctx); err != nil {
+	// The shares of the progress are rough. Only the number of single failures is known in advance.
+	for _, step := range []struct {
+		run   func(context.Context) error
+		share float64
+	}{
+		{s.simulateBaseline, 0.02}, {s.sampleProduceLatencyOnce, 0.03}, {s.addSingleFailures, 0.45}, {s.addDoubleFailures, 0.1},
+		{s.addAllReplicasLostIncidents, 0.25}, {s.addObjectStoreOutages, 0.05}, {s.resampleUncertainIncidentClasses, 0.1},
+	} {
+		ofStep := progress.Part(ctx, step.share)
+		if err := cmp.Or(step.run(ofStep), ctx.Err()); err != nil {
 			return nil, err
 		}
-	}
-	for _, add := range []func(context.Context) error{s.addSingleFailures, s.addDoubleFailures, s.addAllReplicasLostIncidents, s.addObjectStoreOutages, s.resampleUncertainIncidentClasses} {
-		if err := add(ctx); err != nil {
-			return nil, err
-		}
+		progress.Finish(ofStep)
 	}
 	return s, nil
+}
+
+// sampleProduceLatencyOnce samples the latency without faults, unless the base study has.
+func (s *Study) sampleProduceLatencyOnce(ctx context.Context) error {
+	if s.BaseStudy != nil {
+		return nil
+	}
+	return s.sampleProduceLatency(ctx)
 }
 
 // simulateIncidents measures the impact of each incident, in parallel.
@@ -111,10 +122,15 @@ func (s *Study) simulateIncidents(ctx context.Context, description string, incid
 	defer cancel()
 	reportDone := s.progressCounter(description, len(incidents))
 	s.ParallelFor(len(incidents), func(i int) {
-		if errs[i] = s.measureImpact(ctx, &incidents[i]); errs[i] != nil {
+		ofIncident := progress.Part(ctx, 1/float64(len(incidents)))
+		if errs[i] = ctx.Err(); errs[i] == nil {
+			errs[i] = s.measureImpact(ofIncident, &incidents[i])
+		}
+		if errs[i] != nil {
 			cancel()
 			return
 		}
+		progress.Finish(ofIncident)
 		reportDone()
 	})
 	return impact.FirstError(errs)
@@ -154,7 +170,7 @@ func (s *Study) sampleAndAddIncidentClass(ctx context.Context, k *incidentClass,
 	}
 	for n := initialSampleCount; ; n = min(2*n, s.SamplesPerIncidentClass) {
 		k.simulatedIncidents = drawIncidents(n)
-		if err := s.simulateIncidents(ctx, k.name, k.simulatedIncidents); err != nil {
+		if err := s.simulateIncidents(progress.NextPart(ctx), k.name, k.simulatedIncidents); err != nil {
 			return err
 		}
 		s.incidentClasses[at] = *k

@@ -15,6 +15,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/rerun"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
+	"github.com/kafkasim/kafkasim/sim/progress"
 )
 
 // FindRootCause explains the failed objectives of the result, or else its worst problem. It stores the causes in
@@ -26,7 +27,7 @@ func (r *Replayer) FindRootCause(ctx context.Context) error {
 	case set.Origin != result.Simulated || set.Partial:
 		return nil
 	case set.Plane == modelname.Yearly:
-		return r.findYearlyRootCause(ctx)
+		return r.findYearlyRootCause(progress.BeginPhase(ctx, replayPhase))
 	}
 	if err := r.measureMissingCauses(ctx); err != nil {
 		return err
@@ -57,7 +58,7 @@ func (r *Replayer) measureMissingCauses(ctx context.Context) error {
 		if !set.LacksCausesOfRun(run) {
 			continue
 		}
-		repeated, err := models.Rerun(ctx, r.Spec, models.Options{Plane: set.Plane, Cache: r.IncidentCache}, run-1)
+		repeated, err := models.Rerun(progress.BeginPhase(ctx, replayPhase), r.Spec, models.Options{Plane: set.Plane, Cache: r.IncidentCache}, run-1)
 		if err != nil {
 			return err
 		}
@@ -72,7 +73,7 @@ func (r *Replayer) measureMissingCauses(ctx context.Context) error {
 // findFaultsAndFixes completes the root cause with the faults that matter and with tested fixes.
 func (r *Replayer) findFaultsAndFixes(ctx context.Context, subject *result.Subject) error {
 	cause, rerunner := r.Results.Cause, rerun.New(r.Spec, r.Results, r.IncidentCache)
-	finding, err := leaveout.Find(ctx, rerunner, r.Spec, r.Results, subject)
+	finding, err := leaveout.Find(progress.BeginSearch(ctx, "leaving out faults"), rerunner, r.Spec, r.Results, subject)
 	if err != nil {
 		return err
 	}
@@ -80,7 +81,7 @@ func (r *Replayer) findFaultsAndFixes(ctx context.Context, subject *result.Subje
 	if cause.Without != nil {
 		cause.Without.Scheduled = scheduledIndexes(r.Spec, cause.Faults)
 	}
-	outcome, err := fixes.Search(ctx, rerunner, r.Spec, r.Results, subject)
+	outcome, err := fixes.Search(progress.BeginSearch(ctx, "searching for a fix"), rerunner, r.Spec, r.Results, subject)
 	cause.Cures, cause.NoFix = outcome.Cures, outcome.NoFix
 	for i := range cause.Cures {
 		r.explainRemainingLosses(&cause.Cures[i])

@@ -14,6 +14,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
+	"github.com/kafkasim/kafkasim/sim/progress"
 )
 
 // maxIncidentScenes is the number of incidents that a replay can open. Each takes one run of the
@@ -25,6 +26,7 @@ const maxIncidentScenes = 4
 // does not reproduce.
 func (r *Replayer) RecordPlayback(ctx context.Context) error {
 	set := r.Results
+	ctx = progress.BeginPhase(ctx, "recording the replay")
 	switch {
 	case set.Origin != result.Simulated || set.Partial:
 		return nil
@@ -32,7 +34,11 @@ func (r *Replayer) RecordPlayback(ctx context.Context) error {
 		return r.recordYearlyPlayback(ctx)
 	}
 	n := runToPlay(r.Spec, set)
-	run, err := models.RecordScene(ctx, r.Spec, models.Options{Plane: r.ModelName, Cache: r.IncidentCache}, n)
+	shareOfScene := 1.0
+	if set.Plane == modelname.Flow {
+		shareOfScene /= 1 + maxIncidentScenes
+	}
+	run, err := models.RecordScene(progress.Part(ctx, shareOfScene), r.Spec, models.Options{Plane: r.ModelName, Cache: r.IncidentCache}, n)
 	if err != nil || n < len(set.Fingerprints) && run.Replication.Fingerprint != set.Fingerprints[n] {
 		return err
 	}
@@ -45,7 +51,7 @@ func (r *Replayer) RecordPlayback(ctx context.Context) error {
 	}
 	out := &playback.Replay{Run: n + 1, Main: scenes.Build(run, &set.About, title, note)}
 	for _, record := range run.Incidents[:min(len(run.Incidents), maxIncidentScenes)] {
-		incident, err := record(ctx)
+		incident, err := record(progress.Part(ctx, shareOfScene))
 		if err != nil {
 			return err
 		}

@@ -13,7 +13,11 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/bug"
+	"github.com/kafkasim/kafkasim/sim/progress"
 )
+
+// replayPhase is the name under which the repetition of a run reports its progress.
+const replayPhase = "replaying a run"
 
 // A Replayer replays the runs of one result. It keeps only the latest event log, because logs are
 // large. It is not safe for concurrent use.
@@ -42,6 +46,7 @@ func (r *Replayer) replayRun(ctx context.Context, n int) (*eventlog.Log, error) 
 		return r.lastEventLog, nil
 	}
 	r.lastEventLog = nil
+	ctx = progress.BeginPhase(ctx, replayPhase)
 	log, replication, err := models.RecordEventLog(ctx, r.Spec, models.Options{Plane: r.ModelName, Cache: r.IncidentCache}, n)
 	if err != nil {
 		return nil, err

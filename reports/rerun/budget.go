@@ -114,3 +114,11 @@ func (b *budget) countWithinLimit(cost work.Units) int {
 func (b *budget) CanAffordFullRun() bool {
 	return b.baselineCost <= maxAllowance && b.spent+b.baselineCost <= b.withReserve && b.RunsWithinLimit() > 0
 }
+
+// shareOfRun returns the part of a search's progress that the next run takes, if the search uses its whole budget.
+func (b *budget) shareOfRun() float64 {
+	if b.withReserve <= 0 { // The first runs measure the budget.
+		return 1.0 / reserveRuns
+	}
+	return float64(max(b.runCost, b.changedCost/max(1, b.changedRuns))) / float64(b.withReserve)
+}

@@ -12,6 +12,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
+	"github.com/kafkasim/kafkasim/sim/progress"
 )
 
 // BatchSize is the number of runs that a search starts before it looks at their results. It does not depend on
@@ -108,9 +109,11 @@ func (r *Rerunner) Run(ctx context.Context, jobs []Job) []*result.Set {
 func (r *Rerunner) simulateAll(ctx context.Context, jobs []Job) ([]*result.Set, []error) {
 	sets, errs := make([]*result.Set, len(jobs)), make([]error, len(jobs))
 	r.ParallelFor(len(jobs), func(i int) {
+		ofJob := progress.Part(ctx, r.shareOfRun())
 		if errs[i] = ctx.Err(); errs[i] == nil {
-			sets[i], errs[i] = r.Simulate(ctx, jobs[i])
+			sets[i], errs[i] = r.Simulate(ofJob, jobs[i])
 		}
+		progress.Finish(ofJob)
 		if errs[i] != nil {
 			sets[i] = nil
 		}

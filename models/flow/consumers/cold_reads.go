@@ -35,7 +35,9 @@ func (st *Stage) ApplyCacheEviction() error {
 		}
 		rerun := st.groups[i]
 		rerun.coldReads.ShareDisks(others)
-		runGroups(rerun)
+		if runGroups(rerun); rerun.isCanceled {
+			return st.Ctx.Err()
+		}
 		for _, s := range rerun.coldReads.DiskReadLoads {
 			if !g.coldReads.WasReadingDuring(s.Span) {
 				st.Load.AddExtra(s)

@@ -1,6 +1,7 @@
 package consumers
 
 import (
+	"context"
 	"slices"
 	"time"
 
@@ -30,6 +31,8 @@ import (
 type group struct {
 	groupSettings
 
+	ctx           context.Context // of the run
+	isCanceled    bool            // ctx has ended, so the group no longer advances
 	now           sim.Time
 	timeline      groupTimeline
 	pendingEvents []memberEvent // sorted by time
@@ -182,6 +185,7 @@ func newGroup(run *setup.Run, index int) *group {
 			replicas:           replicaSelector{&run.Cluster, spec.FetchesFromFollowers(config)},
 			oneWayNetworkDelay: delay, minStepLength: spec.Duration / maxGroupSteps,
 		},
+		ctx:            run.Ctx,
 		random:         rng.New(run.Seed, "group/"+config.Name, "phases"),
 		failedToForm:   !cluster.CanCreateOffsetsTopic(),
 		processingCost: newProcessingCost(config, cluster, delay),

@@ -1,6 +1,7 @@
 package consumers
 
 import (
+	"context"
 	"testing"
 	"time"
 
@@ -31,7 +32,7 @@ func simulateGroupWithSeed(spec *scenario.Spec, seed uint64) *group {
 // formGroup returns the first group of a scenario at time 0, without the features that depend on other stages.
 func formGroup(spec *scenario.Spec, seed uint64) *group {
 	p := flowtest.NewScenario(spec)
-	g := newGroup(&setup.Run{Scenario: p, Streams: p.Streams, Seed: seed}, 0)
+	g := newGroup(&setup.Run{Scenario: p, Streams: p.Streams, Seed: seed, Ctx: context.Background()}, 0)
 	g.form()
 	return g
 }

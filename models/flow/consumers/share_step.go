@@ -34,7 +34,7 @@ const (
 
 // advanceShareGroup simulates a share group up to the given time.
 func (g *group) advanceShareGroup(end sim.Time) {
-	for g.now < end {
+	for g.now < end && !g.isCanceled {
 		until := min(end, g.share.CheckForCollapses())
 		if deadline := g.membership.NextDeadline(); deadline > g.now { // A session can expire without any lag.
 			until = min(until, deadline)
@@ -92,7 +92,7 @@ func (g *group) runShareStep(next sim.Time) {
 	g.applyRetention(g.now, next)
 	g.blockedPartitions = slices.DeleteFunc(g.blockedPartitions, g.resumeIfDrained)
 	g.now = next
-	g.mergeOldBacklog()
+	g.countStep()
 	g.membership.RunUntil(next)
 	g.applyOwnershipChanges()
 	g.releaseStalledRecords()

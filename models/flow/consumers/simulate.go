@@ -19,7 +19,10 @@ const integralsPerWorkUnit = 5
 // Simulate simulates all consumer groups, in the order of JointlySimulatedGroups.
 func (st *Stage) Simulate() error {
 	var remoteReaders []int // postponed until it is known which other groups read from the object store
-	for _, set := range st.JointlySimulatedGroups {
+	for k, set := range st.JointlySimulatedGroups {
+		if err := st.BeginStep(k, len(st.JointlySimulatedGroups)); err != nil {
+			return err
+		}
 		for _, i := range set {
 			if err := st.prepareGroup(i); err != nil {
 				return err
@@ -32,7 +35,7 @@ func (st *Stage) Simulate() error {
 		}
 	}
 	st.runRemoteReaders(remoteReaders)
-	return st.samplingError()
+	return cmp.Or(st.Ctx.Err(), st.samplingError())
 }
 
 // finishGroups simulates the given groups together to the end of the run, and applies their results.
@@ -41,7 +44,9 @@ func (st *Stage) finishGroups(set ...int) {
 	for k, i := range set {
 		groups[k] = st.groups[i]
 	}
-	runGroups(groups...)
+	if runGroups(groups...); st.Ctx.Err() != nil {
+		return
+	}
 	for _, i := range set {
 		work.Charge(st.Ctx, workPerStep*work.Units(st.groups[i].stepCount)+work.Units(st.groups[i].integralCount/integralsPerWorkUnit))
 		st.groups[i].remoteReads.Finish()
@@ -63,7 +68,7 @@ func (st *Stage) samplingError() error {
 }
 
 // runGroups simulates groups to the end of the run, always advancing the group with the earliest
-// next event.
+// next event. If the run is canceled, it leaves them unfinished.
 func runGroups(groups ...*group) {
 	for {
 		var first *group
@@ -76,7 +81,9 @@ func runGroups(groups ...*group) {
 		if first == nil {
 			break
 		}
-		first.advanceAndApplyEvents(soonest)
+		if first.advanceAndApplyEvents(soonest); first.isCanceled {
+			return
+		}
 	}
 	for _, g := range groups {
 		g.metrics.recordMemberCount(g)
@@ -92,7 +99,7 @@ func runGroups(groups ...*group) {
 // group reaches the end of the run instead.
 func (g *group) runUntilRemoteRead() bool {
 	g.remoteReads.TakeTurn()
-	for next := g.nextEventTime(); next != sim.Never; next = g.nextEventTime() {
+	for next := g.nextEventTime(); next != sim.Never && !g.isCanceled; next = g.nextEventTime() {
 		if g.advanceAndApplyEvents(next); g.remoteReads.MustYield() {
 			return true
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/progress"
 )
 
 // These constants bound the length of a group's simulation step, together with setup.ShortestGroupStep.
@@ -32,7 +33,7 @@ func (g *group) advanceTo(end sim.Time) {
 		g.advanceShareGroup(end)
 		return
 	}
-	for g.now < end && !g.remoteReads.MustYield() {
+	for g.now < end && !g.remoteReads.MustYield() && !g.isCanceled {
 		even := g.drawn.evenUntil(g, end)
 		if at := g.lagFreeUntil(g.retries.limitToNextFailure(g, even)); at > g.now {
 			g.skipLagFreePeriod(at)
@@ -265,7 +266,7 @@ func (g *group) runStep(next sim.Time, slice time.Duration) {
 	g.metrics.recordStep(g, next, got, g.oldestRecord())
 	g.applyRetention(g.now, next)
 	g.now = next
-	g.mergeOldBacklog()
+	g.countStep()
 	g.runMembershipUntil(next)
 	g.applyOwnershipChanges()
 	g.unblockPartitions()
@@ -292,11 +293,14 @@ func (g *group) runStep(next sim.Time, slice time.Duration) {
 // stuck for hours would take quadratic time unless its old ranges are merged.
 const stepsBetweenMerges = 64
 
-// mergeOldBacklog shortens the long backlogs of a group once every stepsBetweenMerges calls.
-func (g *group) mergeOldBacklog() {
+// countStep counts a step. Once every stepsBetweenMerges steps, it also reports the progress, checks for
+// cancellation and shortens long backlogs.
+func (g *group) countStep() {
 	if g.stepCount++; g.stepCount%stepsBetweenMerges != 0 {
 		return
 	}
+	progress.Report(g.ctx, float64(g.now)/float64(g.timeline.runEnd))
+	g.isCanceled = g.ctx.Err() != nil
 	for _, i := range g.laggingMembers {
 		for _, q := range []*backlog.Queue{&g.members[i].brokerBacklog, &g.members[i].fetchBuffer} {
 			q.MergeOld(g.now)

@@ -45,7 +45,11 @@ func (st *Stage) Start() {
 
 // Simulate samples the impact of each incident and completed reassignment, and records its effects.
 func (st *Stage) Simulate() error {
-	for _, x := range st.incidents() {
+	all := st.incidents()
+	for i, x := range all {
+		if err := st.BeginStep(i, len(all)); err != nil {
+			return err
+		}
 		if err := st.applyIncident(&x); err != nil {
 			return err
 		}

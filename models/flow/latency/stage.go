@@ -99,13 +99,20 @@ func (st *Stage) Estimate() error {
 	st.Collect()
 	st.usersByResource = map[clusterResource][]wait.User{}
 	st.produceWaits = make([]producers.LatencyWaits, len(st.produceLatencies))
+	clientCount := len(st.produceLatencies) + len(st.groups)
 	for i := range st.produceLatencies {
+		if err := st.BeginStep(i, clientCount); err != nil {
+			return err
+		}
 		st.produceWaits[i] = st.Producers.Outcome(i).TakeWaits()
 		if err := st.addSampledProduceLatency(i); err != nil {
 			return err
 		}
 	}
 	for i := range st.groups {
+		if err := st.BeginStep(len(st.produceLatencies)+i, clientCount); err != nil {
+			return err
+		}
 		st.groups[i].Waits = st.groups[i].outcome.TakeWaits()
 		if err := st.addSampledGroupMetrics(&st.groups[i]); err != nil {
 			return err

@@ -34,11 +34,13 @@ type Run struct {
 	// MeasuresWaits makes the stages charge lags and latencies to wait events. It changes no other result.
 	MeasuresWaits bool
 	warnings      []diag.Warning
+	progress      runProgress
 }
 
 // Start prepares the replication with the given number: it draws the random faults and places the replicas.
 func (run *Run) Start(ctx context.Context, p *Scenario, sampler *impact.Sampler, number int) {
 	run.Ctx, run.Sampler, run.Seed = ctx, sampler, rng.DeriveSeed(p.Spec.Seed, uint64(number))
+	run.progress = runProgress{run: ctx, stage: ctx}
 	run.Scenario, run.Streams = new(*p), slices.Clone(p.Streams)
 	run.Spec = failures.SampleRandomFaults(p.Spec, run.Seed)
 	run.Cluster = topology.New(run.Spec, run.Seed)

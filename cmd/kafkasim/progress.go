@@ -1,0 +1,207 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/kafkasim/kafkasim/reports/render"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/bug"
+	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/progress"
+)
+
+const (
+	progressBarDelay     = 500 * time.Millisecond // a command that ends sooner shows no bar
+	progressBarInterval  = 200 * time.Millisecond
+	progressLineInterval = 10 * time.Second // between plain lines, which go to a log
+)
+
+// A progressStyle selects how a progressDisplay writes to stderr.
+type progressStyle int
+
+const (
+	noProgress progressStyle = iota
+	plainProgress
+	barProgress
+)
+
+// A progressDisplay shows the progress of a simulation, and of the phases that follow it, on stderr. Its methods are
+// safe for concurrent use.
+type progressDisplay struct {
+	session   *session
+	style     progressStyle
+	startedAt time.Time
+	mutex     sync.Mutex
+	state     progressState
+}
+
+// progressState holds what a progressDisplay shows.
+type progressState struct {
+	name           string
+	phase          progress.Phase // zero between phases
+	phaseStartedAt time.Time
+	fraction       float64 // of the phase
+	runsDone, runs int     // runs is 0 after the simulation
+	sample         string  // what the batch model simulates for the flow or yearly model; may be empty
+}
+
+// silentProgress returns a progressDisplay that shows nothing.
+func silentProgress() *progressDisplay { return &progressDisplay{} }
+
+// newProgressDisplay returns a display that draws a bar on a terminal, prints plain lines otherwise, and shows nothing
+// if quiet is set.
+func (s *session) newProgressDisplay(spec *scenario.Spec, quiet bool) *progressDisplay {
+	if quiet {
+		return silentProgress()
+	}
+	p := &progressDisplay{session: s, style: plainProgress, startedAt: time.Now()}
+	p.state = progressState{name: spec.Name, phase: progress.Phase{Name: "preparing"}, runs: spec.Replications}
+	if _, ok := terminalWidth(s.stderr.dest); ok && s.getenv("TERM") != "dumb" {
+		p.style = barProgress
+	}
+	return p
+}
+
+// start shows the progress of the work that runs in the returned context, until stop is called.
+func (p *progressDisplay) start(ctx context.Context) (observed context.Context, stop func()) {
+	if p.style == noProgress {
+		return ctx, func() {}
+	}
+	interval := progressLineInterval
+	if p.style == barProgress {
+		interval = progressBarInterval
+	}
+	showing, cancel := context.WithCancel(ctx)
+	var wg bug.WaitGroup
+	wg.Go(func() {
+		ticker := time.NewTicker(interval)
+		defer ticker.Stop()
+		for {
+			select {
+			case now := <-ticker.C:
+				p.show(now)
+			case <-showing.Done():
+				return
+			}
+		}
+	})
+	return progress.Observe(ctx, p.setFraction), func() {
+		cancel()
+		wg.Wait()
+		p.session.stderr.status.clear()
+	}
+}
+
+func (p *progressDisplay) show(now time.Time) {
+	p.mutex.Lock()
+	state := p.state
+	p.mutex.Unlock()
+	switch s := p.session; {
+	case state.phase == progress.Phase{}:
+	case p.style == plainProgress:
+		s.logf("%s: %s, %s", state.name, state.percent(), state.describe(now))
+	case now.Sub(s.startedAt) >= progressBarDelay:
+		columns, _ := terminalWidth(s.stderr.dest)
+		s.stderr.status.show(state.bar(now, columns))
+	}
+}
+
+func (p *progressDisplay) setFraction(phase progress.Phase, fraction float64) {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	if fraction == 0 {
+		p.state.phaseStartedAt, p.state.sample = time.Now(), ""
+	}
+	p.state.phase, p.state.fraction = phase, fraction
+}
+
+func (p *progressDisplay) setRunProgress(done, total int) {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	p.state.runsDone, p.state.runs, p.state.sample = done, total, ""
+}
+
+// setIncidentProgress notes what the batch model is simulating for the flow or yearly model. total is 0 if it is unknown.
+func (p *progressDisplay) setIncidentProgress(description string, done, total int) {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	if p.state.sample = description; total > 0 {
+		p.state.sample = fmt.Sprintf("%s, %d of %d", description, done, total)
+	}
+}
+
+// endRuns notes that the simulation has ended, even if it is incomplete. A plain display prints how long it took,
+// unless no run has finished, in which case the caller reports the error.
+func (p *progressDisplay) endRuns() {
+	p.mutex.Lock()
+	state := p.state
+	p.state.phase, p.state.runs = progress.Phase{}, 0
+	p.mutex.Unlock()
+	if p.style == plainProgress && state.runsDone > 0 {
+		p.session.logf("%s: %s in %.1f s", state.name, formatRunCount(state.runsDone, state.runs), time.Since(p.startedAt).Seconds())
+	}
+}
+
+// showLaterPhases calls work, and shows the progress of its phases, such as the search for a fix.
+func (s *session) showLaterPhases(ctx context.Context, spec *scenario.Spec, quiet bool, work func(context.Context) error) error {
+	p := s.newProgressDisplay(spec, quiet)
+	p.endRuns()
+	ctx, stop := p.start(ctx)
+	defer stop()
+	return work(ctx)
+}
+
+// percent never returns 100 %, because the phase has not ended.
+func (s *progressState) percent() string { return fmt.Sprintf("%d %%", min(99, int(100*s.fraction))) }
+
+// describe returns the phase and the time that is left of it, such as "3 of 20 runs, about 12 s left".
+func (s *progressState) describe(now time.Time) string {
+	const minFraction = 0.001 // The set-up at the start of a phase would dominate the estimate.
+	text, estimate := s.phase.Name, "about"
+	if s.phase.MayEndEarly {
+		estimate = "up to"
+	}
+	if s.runs > 1 && s.runsDone > 0 {
+		text = formatRunCount(s.runsDone, s.runs)
+	}
+	elapsed := now.Sub(s.phaseStartedAt)
+	if elapsed < time.Second || s.fraction < minFraction {
+		return text
+	}
+	if left := time.Duration(float64(elapsed) * (1 - s.fraction) / s.fraction).Round(time.Second); left > 0 {
+		text += fmt.Sprintf(", %s %s left", estimate, format.RoundedDuration(left))
+	}
+	return text
+}
+
+// bar returns a line that is narrower than the given columns, because a terminal may wrap a full line.
+func (s *progressState) bar(now time.Time, columns int) string {
+	const columnsPerNameColumn, columnsPerCell, maxCells = 5, 7, 30
+	cells := min(columns/columnsPerCell, maxCells)
+	filled := strings.Repeat("=", int(s.fraction*float64(cells)))
+	line := fmt.Sprintf("%s [%-*s] %4s  %s", shorten(s.name, columns/columnsPerNameColumn), cells, filled, s.percent(), s.describe(now))
+	if withSample := line + " (" + s.sample + ")"; s.sample != "" && len(withSample) < columns {
+		line = withSample
+	}
+	return shorten(strings.ReplaceAll(render.SanitizeLines(line), "\n", " "), columns-1)
+}
+
+// shorten cuts a text to at most the given number of characters.
+func shorten(text string, length int) string {
+	if runes := []rune(text); len(runes) > length {
+		return string(runes[:max(0, length-1)]) + "…"
+	}
+	return text
+}
+
+// formatRunCount returns a phrase such as "3 of 10 runs".
+func formatRunCount(done, total int) string {
+	if total == 1 {
+		return fmt.Sprintf("%d of 1 run", done)
+	}
+	return fmt.Sprintf("%d of %d runs", done, total)
+}
