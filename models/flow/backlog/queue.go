@@ -36,6 +36,15 @@ func (q *Queue) Add(l Range) {
 			return
 		}
 	}
+	q.push(l)
+}
+
+// push appends a range without counting it.
+func (q *Queue) push(l Range) {
+	const firstCapacity = 8 // Most queues that get one range soon get several.
+	if q.ranges == nil {
+		q.ranges = make([]Range, 0, firstCapacity)
+	}
 	q.ranges = append(q.ranges, l)
 }
 
@@ -151,7 +160,7 @@ func (q *Queue) CopyFrom(other *Queue) {
 
 // Append adds a range to the back of the queue without merging it.
 func (q *Queue) Append(l Range) {
-	q.ranges = append(q.ranges, l)
+	q.push(l)
 	q.recordCount += l.Count
 }
 

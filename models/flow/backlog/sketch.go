@@ -25,18 +25,20 @@ type Point struct {
 // UniformPoints yields the values that AddUniformDistribution adds.
 func UniformPoints(from, to time.Duration, records float64) iter.Seq[Point] {
 	return func(yield func(Point) bool) {
-		points := 8.0
+		points, width := 8, 1.0/8
 		// Use a single value if the interval is narrower than the sketch's resolution.
 		if near := from / 64; from == to || to-from < near && from-to < near {
-			points = 1
+			points, width = 1, 1
 		}
-		for i := 0.0; i < points; i++ {
-			position := (i + 0.5) / points
+		added := uint64(0)
+		for i := range points {
+			position := float64((float64(i) + 0.5) * width)
 			// Round the running total so that the weights add up to records.
-			n := uint64(records*(i+1)/points+0.5) - uint64(records*i/points+0.5)
-			if n > 0 && !yield(Point{position, max(from+time.Duration(position*float64(to-from)), 0), n}) {
+			total := uint64(float64(records*float64(i+1)*width) + 0.5)
+			if total > added && !yield(Point{position, max(from+time.Duration(position*float64(to-from)), 0), total - added}) {
 				return
 			}
+			added = total
 		}
 	}
 }

@@ -24,8 +24,8 @@ func StopsBrokers(f *scenario.Fault) bool {
 
 // IsControllerFault reports whether a fault stops one controller.
 func IsControllerFault(f *scenario.Fault) bool {
-	return f.Kind.Traits().StopsTarget &&
-		(f.Target.Kind == scenario.TargetController || f.Target.Kind == scenario.TargetActiveController)
+	return (f.Target.Kind == scenario.TargetController || f.Target.Kind == scenario.TargetActiveController) &&
+		f.Kind.Traits().StopsTarget
 }
 
 // IsPartitionFault reports whether a fault lets no packets through between two sets of nodes.

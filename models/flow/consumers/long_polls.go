@@ -23,9 +23,9 @@ func (g *group) noteTimeBetweenPolls(m *member) {
 	if policy := g.failing.policy; policy != nil && policy.Backoff == scenario.SleepBetweenPolls && m.pollStart >= m.hangsUntil {
 		return // The consumer keeps polling while it retries.
 	}
-	unthrottled := member{slowdownFactor: m.slowdownFactor}
 	period := timespan.Span{From: m.pollStart, To: m.pollEnd}
-	if own, all := g.secondsPerRecord(&unthrottled), g.secondsPerRecord(m); own < all && m.pollStart >= m.hangsUntil {
+	own := g.processingCost.ownSecondsPerRecord(m.slowdownFactor, g.processingCost.serviceWaitSecondsPerRecord)
+	if all := g.secondsPerRecord(m); own < all && m.pollStart >= m.hangsUntil {
 		// A quota or the broker's disk delays the fetch, so the member waits inside poll at first.
 		period.From = period.To.Add(-timespan.Scale(period.To.Sub(period.From), own/all))
 	}

@@ -18,9 +18,11 @@ import (
 // applyOwnershipChanges applies the partition assignments and revocations that the group protocol
 // has produced since the last call.
 func (g *group) applyOwnershipChanges() {
+	if len(g.membership.OwnershipChanges) > 0 {
+		g.waits.noteReassignment(g)
+	}
 	for k := range g.membership.OwnershipChanges {
 		v := &g.membership.OwnershipChanges[k]
-		g.waits.noteReassignment(g)
 		if g.spec.IsShareGroup() {
 			g.applyShareAssignment(v)
 			continue

@@ -56,14 +56,20 @@ func (g *group) secondsPerRecord(m *member) float64 {
 }
 
 func (g *group) secondsPerRecordWithServiceWait(m *member, serviceWaitSeconds float64) float64 {
-	c, starved := &g.processingCost, 0.0
+	seconds := g.processingCost.ownSecondsPerRecord(m.slowdownFactor, serviceWaitSeconds)
 	if m.isLagging && g.rules.Prefetches {
-		starved = g.starvedSecondsPerRecord(m)
+		seconds = max(seconds, g.starvedSecondsPerRecord(m))
 	}
-	return max(starved,
-		c.attemptsPerRecord*
-			(c.workSecondsPerRecord*m.slowdownFactor/c.threadCount+c.clientOverheadSecondsPerRecord+serviceWaitSeconds),
-		m.diskSecondsPerRecord, m.throttleSecondsPerRecord)
+	if m.diskSecondsPerRecord > seconds || m.throttleSecondsPerRecord > seconds { // This is rare, and faster than max.
+		return max(m.diskSecondsPerRecord, m.throttleSecondsPerRecord)
+	}
+	return seconds
+}
+
+// ownSecondsPerRecord returns the time that a member needs for one record if it never waits for a fetch.
+func (c *processingCost) ownSecondsPerRecord(slowdownFactor, serviceWaitSeconds float64) float64 {
+	return float64(c.attemptsPerRecord *
+		(c.workSecondsPerRecord*slowdownFactor/c.threadCount + c.clientOverheadSecondsPerRecord + serviceWaitSeconds))
 }
 
 // appendTimePerRecord appends the division of 1/maxThroughput in a step. A member waits for a limit on its fetches only
@@ -116,7 +122,10 @@ func (g *group) maxThroughput(m *member) float64 {
 }
 
 // usualThroughput returns the maxThroughput of a member that no fault or limit slows down.
-func (g *group) usualThroughput() float64 { return g.maxThroughput(&member{slowdownFactor: 1}) }
+func (g *group) usualThroughput() float64 {
+	c := &g.processingCost
+	return 1 / (c.ownSecondsPerRecord(1, c.serviceWaitSecondsPerRecord) + c.commitSecondsPerRecord)
+}
 
 // maxPollRecords returns the maximum number of records in one poll.
 func (g *group) maxPollRecords() float64 { return g.processingCost.maxPollRecords }
@@ -129,6 +138,9 @@ func (g *group) commitLatency() time.Duration { return g.processingCost.commitLa
 // remaining work.
 func (g *group) processingTime(m *member, at sim.Time, records float64) time.Duration {
 	took := g.processingTimeAtCurrentSpeed(m, at, records)
+	if len(g.pendingEvents) == 0 || g.pendingEvents[0].at >= at.Add(took) {
+		return took
+	}
 	worker := member{
 		slowdownFactor: m.slowdownFactor, diskSecondsPerRecord: m.diskSecondsPerRecord,
 		throttleSecondsPerRecord: m.throttleSecondsPerRecord,

@@ -28,6 +28,7 @@ type groupWaits struct {
 	commitBlockedUntil sim.Time   // members that hang until this time wait for a commit (blockNextCommits)
 	blockedCommitCause wait.Event
 	restoreCause       func() wait.Parts
+	latestResumeCause  wait.Parts // shared by the partitions that one outage delays
 
 	lag            *breakdown.Sampler[waitingRecord]
 	latencyByTopic []*breakdown.Sampler[waitingRecord] // nil for a topic whose latency no objective limits
@@ -119,7 +120,7 @@ func (w *groupWaits) chargeMembers(g *group, next sim.Time) {
 		if mayPause && w.chargePause(g, i, isCutOff) {
 			continue
 		}
-		if now := g.paceOf(m, m.replayedFraction()); now != clock.pace || clock.current.To != g.now {
+		if now := g.paceOf(m, m.replayedFraction()); clock.current.To != g.now || now != clock.pace && !now.isNear(clock.pace) {
 			w.chargeWork(g, clock, m, now.replayedFraction)
 		}
 		clock.current.To = next
@@ -412,7 +413,10 @@ func (w *groupWaits) noteDelay(p int32, cause wait.State) {
 	case cause.Event == wait.StateRestore && w.restoreCause != nil:
 		w.partitions[p].resumeCause = w.restoreCause()
 	default:
-		w.partitions[p].resumeCause = only(cause)
+		if len(w.latestResumeCause) == 0 || w.latestResumeCause[0].State != cause {
+			w.latestResumeCause = only(cause)
+		}
+		w.partitions[p].resumeCause = w.latestResumeCause
 	}
 }
 

@@ -117,6 +117,12 @@ const (
 func New(config *scenario.Group, cluster *scenario.Cluster, topics []groups.PartitionCount, oneWayDelay time.Duration) *Group {
 	c := &Group{config: config, oneWayNetworkDelay: oneWayDelay, queue: newEventQueue(), coordinator: groups.NewGroup(groups.NewGroupConfig(config, cluster, topics))}
 	c.Members = make([]Member, config.MaxMembers())
+	c.lockstep.memberListBuffer = make([]groups.MemberSubscription, 0, config.Members)
+	partitions := 0
+	for _, count := range topics {
+		partitions += int(count)
+	}
+	c.OwnershipChanges = make([]OwnershipChange, 0, partitions)
 	for i := range c.Members {
 		member := groups.NewMemberConfig(config, i, topics)
 		if config.UsesWarmupReplicas() {
@@ -124,7 +130,8 @@ func New(config *scenario.Group, cluster *scenario.Cluster, topics []groups.Part
 				return c.AssignStreamsTasks(c.now(), roster)
 			}
 		}
-		c.Members[i].stateMachine, c.Members[i].config = *groups.NewMember(member), config
+		c.Members[i].stateMachine.Init(member)
+		c.Members[i].config = config
 	}
 	c.applyGroupEffects(c.coordinator.Load(0, c.groupEffects[:0]))
 	return c
@@ -481,12 +488,13 @@ func (g *Group) changeOwnership(i int32, partitions []int32, assigned bool, comm
 }
 
 func (g *Group) recordOwnership(i int32, partitions []int32, assigned bool, commit sim.Time) {
-	g.OwnershipChanges = slices.Grow(g.OwnershipChanges, len(partitions))
+	change := OwnershipChange{
+		At: g.now(), Member: i, IsAssignment: assigned, CommitAt: commit,
+		HasExceededPollInterval: g.HasExceededPollInterval(i), HasLostCoordinator: g.Members[i].stateMachine.HasLostCoordinator(),
+	}
 	for _, p := range partitions {
-		g.OwnershipChanges = append(g.OwnershipChanges, OwnershipChange{
-			At: g.now(), Partition: p, Member: i, IsAssignment: assigned, CommitAt: commit,
-			HasExceededPollInterval: g.HasExceededPollInterval(i), HasLostCoordinator: g.Members[i].stateMachine.HasLostCoordinator(),
-		})
+		g.OwnershipChanges = append(g.OwnershipChanges, change)
+		g.OwnershipChanges[len(g.OwnershipChanges)-1].Partition = p
 	}
 }
 

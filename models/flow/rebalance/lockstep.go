@@ -169,12 +169,12 @@ func (g *Group) addRepresentedMembersToList(roster *groups.GroupMemberList) *gro
 		if !m.isRepresented {
 			continue
 		}
-		x := representative
+		all = append(all, representative)
+		x := &all[len(all)-1]
 		x.Key = g.representedMemberKey(int32(i), representative.Key)
 		if len(x.OwnedPartitions) > 0 {
 			x.OwnedPartitions = m.assignedPartitions
 		}
-		all = append(all, x)
 	}
 	g.lockstep.memberListBuffer = append(all, rest...)
 	return &groups.GroupMemberList{Members: g.lockstep.memberListBuffer}

@@ -39,8 +39,9 @@ type Stream struct {
 	ActivePeriods []timespan.Span // used only if IsRerouted is set
 
 	rateCurve        *workload.Curve
-	integralCache    [2]cachedIntegral // the two most recently computed integrals of rateCurve
+	integralCache    [2]cachedIntegral // the two most recently used integrals of rateCurve
 	oldestCacheIndex int               // index of the older entry of integralCache
+	rateCache        cachedRate
 	delay            *Delay
 	oversizedPeriods []oversizedPeriod
 
@@ -57,6 +58,13 @@ const NoIndex = -1
 type cachedIntegral struct {
 	at      sim.Time
 	records float64
+}
+
+// A cachedRate is the value of a rate curve at one time.
+type cachedRate struct {
+	curve *workload.Curve
+	at    sim.Time
+	rate  float64
 }
 
 // New returns a stream that spreads a fraction of a producer's records over a topic's partitions, by key
@@ -136,6 +144,7 @@ func (s *Stream) OfferedRecords(from, to sim.Time) float64 {
 func (s *Stream) cumulativeRecords(at sim.Time) float64 {
 	for i := range s.integralCache {
 		if s.integralCache[i].at == at {
+			s.oldestCacheIndex = 1 - i
 			return s.integralCache[i].records
 		}
 	}
@@ -156,7 +165,10 @@ func (s *Stream) RateAt(at sim.Time) float64 {
 	if !s.IsActiveAt(at) {
 		return 0
 	}
-	return s.FractionOfProducerRate * float64(s.rateCurve.Rate(at)) * (1 - s.OversizedFractionAt(at))
+	if s.rateCache.at != at || s.rateCache.curve != s.rateCurve { // A rebalance reads one rate for every partition.
+		s.rateCache = cachedRate{s.rateCurve, at, float64(s.rateCurve.Rate(at))}
+	}
+	return s.FractionOfProducerRate * s.rateCache.rate * (1 - s.OversizedFractionAt(at))
 }
 
 // PeakRate returns an upper bound on the record stream's records per second between two times.

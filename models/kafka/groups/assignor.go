@@ -51,8 +51,8 @@ func compareMembers(a, b MemberSubscription) int {
 // assignment. It panics if the assignor is unknown.
 func Assign(assignor scenario.Assignor, protocol scenario.Protocol, roster *GroupMemberList, topics []PartitionCount) *GroupAssignment {
 	plan := GroupAssignment{Members: make([]MemberKey, len(roster.Members))}
-	for i, m := range roster.Members {
-		plan.Members[i] = m.Key
+	for i := range roster.Members {
+		plan.Members[i] = roster.Members[i].Key
 	}
 	switch assignor {
 	case scenario.RangeAssignor:

@@ -8,7 +8,7 @@ import "slices"
 // Kafka iterates over hash maps, so the order used here is one of its possible orders.
 func assignShared(members []MemberSubscription, topics, known []PartitionCount) *GroupAssignment {
 	partitions, n := existingPartitions(topics, known), len(members)
-	plan := &GroupAssignment{Members: make([]MemberKey, n), partitionsByMember: make([][]int32, n)}
+	plan, lists := &GroupAssignment{Members: make([]MemberKey, n)}, make([][]int32, n)
 	if n == 0 {
 		return plan
 	}
@@ -16,7 +16,7 @@ func assignShared(members []MemberSubscription, topics, known []PartitionCount) 
 	total, memberCounts := sharing*len(partitions), make([]int, partitions[len(partitions)-1]+1)
 	assignIfRoom := func(member int, p int32) {
 		quota := (total*(member+1)+n-1)/n - (total*member+n-1)/n
-		if own := &plan.partitionsByMember[member]; len(*own) < quota && memberCounts[p] < sharing && (sharing == 1 || !slices.Contains(*own, p)) {
+		if own := &lists[member]; len(*own) < quota && memberCounts[p] < sharing && (sharing == 1 || !slices.Contains(*own, p)) {
 			*own = append(*own, p)
 			memberCounts[p]++
 		}
@@ -34,9 +34,10 @@ func assignShared(members []MemberSubscription, topics, known []PartitionCount) 
 			next = (next + 1) % n
 		}
 	}
-	for _, own := range plan.partitionsByMember {
+	for _, own := range lists {
 		slices.Sort(own)
 	}
+	plan.partitionsByMember = newPartitionLists(lists...)
 	return plan
 }
 

@@ -22,7 +22,8 @@ func AssignSticky(members []MemberSubscription, topics []PartitionCount, coopera
 	if s.expectedMembersAtMaxQuota > 0 {
 		s.maxQuota++
 	}
-	s.partitionCountByMember = make([]int, len(members))
+	s.partitionCountByMember = make([]int32, len(members))
+	s.membersAtMinQuota = make([]OwnerIndex, 0, len(members))
 	s.resolvePreviousOwners()
 	s.keepOwnedPartitions(topics)
 	s.assignRemainingPartitions(cooperative)
@@ -30,12 +31,11 @@ func AssignSticky(members []MemberSubscription, topics []PartitionCount, coopera
 }
 
 type stickyAssignment struct {
-	members                   []MemberSubscription
-	ownerByPartition          []OwnerIndex // resulting owner of each partition
-	previousOwnerByPartition  []OwnerIndex // for each partition, the member that owned it before and is entitled to keep it
-	hasMultipleClaimants      []bool       // for each partition, whether several members of one generation claim it, so that none keeps it
-	revokingMemberByPartition []OwnerIndex // for each partition, the member that must revoke it, or NoOwner
-	partitionCountByMember    []int        // number of partitions assigned to each member so far
+	members                  []MemberSubscription
+	ownerByPartition         []OwnerIndex // resulting owner of each partition
+	previousOwnerByPartition []OwnerIndex // for each partition, the member that owned it before and is entitled to keep it
+	hasMultipleClaimants     []bool       // for each partition, whether several members of one generation claim it, so that none keeps it
+	partitionCountByMember   []int32      // number of partitions assigned to each member so far
 
 	minQuota, maxQuota                                  int
 	expectedMembersAtMaxQuota, currentMembersAtMaxQuota int // allowed and actual number of members at maxQuota, if it exceeds minQuota
@@ -47,25 +47,21 @@ type stickyAssignment struct {
 // resolvePreviousOwners determines the previous owner of each partition: the claimant with the highest
 // generation, or none if several claim it in the same generation (KAFKA-12984).
 func (s *stickyAssignment) resolvePreviousOwners() {
-	s.previousOwnerByPartition = slices.Repeat([]OwnerIndex{NoOwner}, len(s.ownerByPartition))
-	s.hasMultipleClaimants = make([]bool, len(s.ownerByPartition))
-	claimant := slices.Repeat([]OwnerIndex{NoOwner}, len(s.ownerByPartition))
-	for i, m := range s.members {
-		for _, p := range m.OwnedPartitions {
-			other := claimant[p]
-			switch {
-			case other == NoOwner || m.Generation > s.members[other].Generation:
-				s.previousOwnerByPartition[p], claimant[p] = OwnerIndex(i), OwnerIndex(i)
-			case m.Generation == s.members[other].Generation:
-				s.previousOwnerByPartition[p], claimant[p] = NoOwner, OwnerIndex(i)
-				s.hasMultipleClaimants[p] = true
+	claimants, contested := slices.Clone(s.ownerByPartition), []int32(nil) // No partition has an owner yet.
+	for i := range s.members {
+		generation := s.members[i].Generation
+		for _, p := range s.members[i].OwnedPartitions {
+			switch other := claimants[p]; {
+			case other == NoOwner || generation > s.members[other].Generation:
+				claimants[p] = OwnerIndex(i)
+			case generation == s.members[other].Generation:
+				contested = append(contested, p)
 			}
 		}
 	}
-	for p, contested := range s.hasMultipleClaimants {
-		if contested {
-			s.previousOwnerByPartition[p] = NoOwner
-		}
+	s.previousOwnerByPartition, s.hasMultipleClaimants = claimants, make([]bool, len(claimants))
+	for _, p := range contested {
+		s.previousOwnerByPartition[p], s.hasMultipleClaimants[p] = NoOwner, true
 	}
 }
 
@@ -96,7 +92,6 @@ func indexesWithinTopic(topics []PartitionCount) []int32 {
 // members in list order. Kafka iterates over a hash map here, so any order is valid.
 func (s *stickyAssignment) keepOwnedPartitions(topics []PartitionCount) {
 	var index []int32 // Maps each partition to its index within its topic. It is built lazily, as few members exceed their quota.
-	s.revokingMemberByPartition = slices.Repeat([]OwnerIndex{NoOwner}, len(s.ownerByPartition))
 	for i := range s.members {
 		member, owned := OwnerIndex(i), s.retainablePartitions(i)
 		quota := s.minQuota
@@ -113,7 +108,7 @@ func (s *stickyAssignment) keepOwnedPartitions(topics []PartitionCount) {
 		case s.currentMembersAtMaxQuota < s.expectedMembersAtMaxQuota:
 			s.membersAtMinQuota = append(s.membersAtMinQuota, member)
 		}
-		if quota < len(owned) { // A member over its quota keeps the partitions with the lowest indexes; ties go to the earlier topic.
+		if quota < len(owned) && len(topics) > 1 { // A member over its quota keeps the partitions with the lowest indexes; ties go to the earlier topic.
 			if index == nil {
 				index = indexesWithinTopic(topics)
 			}
@@ -123,10 +118,7 @@ func (s *stickyAssignment) keepOwnedPartitions(topics []PartitionCount) {
 		for _, p := range owned[:quota] {
 			s.ownerByPartition[p] = member
 		}
-		s.partitionCountByMember[i] = quota
-		for _, p := range owned[quota:] {
-			s.revokingMemberByPartition[p] = member
-		}
+		s.partitionCountByMember[i] = int32(quota)
 	}
 }
 
@@ -147,14 +139,15 @@ func (s *stickyAssignment) assignRemainingPartitions(cooperative bool) {
 		}
 		s.partitionCountByMember[member]++
 		if len(s.membersBelowMinQuota) > 0 {
-			if s.partitionCountByMember[member] == s.minQuota {
+			if int(s.partitionCountByMember[member]) == s.minQuota {
 				s.membersBelowMinQuota = slices.Delete(s.membersBelowMinQuota, turn, turn+1)
 				s.membersAtMinQuota = append(s.membersAtMinQuota, member)
 			} else {
 				turn++
 			}
 		}
-		moves := s.revokingMemberByPartition[p] != NoOwner && s.revokingMemberByPartition[p] != member || s.hasMultipleClaimants[p]
+		previous := s.previousOwnerByPartition[p] // It is over its quota, and must revoke the partition first.
+		moves := previous != NoOwner && previous != member || s.hasMultipleClaimants[p]
 		if cooperative && moves {
 			continue
 		}

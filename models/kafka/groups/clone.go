@@ -85,8 +85,8 @@ func (r GroupResponse) CloneForMember(key MemberKey) GroupResponse {
 // PartitionsOfMemberAt returns the partitions assigned to Members[i], in ascending order. The
 // caller must not modify the slice.
 func (p *GroupAssignment) PartitionsOfMemberAt(i int) []int32 {
-	if p.partitionsByMember == nil {
+	if p.partitionsByMember.isEmpty() {
 		return p.PartitionsOf(p.Members[i])
 	}
-	return p.partitionsByMember[i]
+	return p.partitionsByMember.of(i)
 }

@@ -128,7 +128,7 @@ func (g *Group) onClassicRequest(now sim.Time, r GroupRequest, out []GroupEffect
 	switch {
 	case r.Kind == SyncGroup && (m.epoch == c.targetAssignmentEpoch || len(m.partitionsPendingRevocation) > 0):
 		m.rebalanceDeadline.cancel()
-		response.Response.GroupAssignment = &GroupAssignment{Members: []MemberKey{m.key}, partitionsByMember: [][]int32{m.assignedPartitions}}
+		response.Response.GroupAssignment = &GroupAssignment{Members: []MemberKey{m.key}, partitionsByMember: newPartitionLists(m.assignedPartitions)}
 	case r.Kind == SyncGroup:
 		response.Response.Error = RebalanceInProgress
 	case m.epoch < c.groupEpoch || len(m.partitionsPendingRevocation) > 0 || m.hasUnreleasedPartitions && c.areTargetPartitionsReleased(m):

@@ -130,6 +130,13 @@ type MemberConfig struct {
 // NewMember returns a group member whose process has not started. It panics on an invalid
 // configuration, which scenario validation should already have rejected.
 func NewMember(cfg MemberConfig) *Member {
+	m := new(Member)
+	m.Init(cfg)
+	return m
+}
+
+// Init is NewMember for a zero Member that the caller has allocated.
+func (m *Member) Init(cfg MemberConfig) {
 	switch {
 	case cfg.Client < scenario.Java || cfg.Client > scenario.Librdkafka:
 		panic(fmt.Sprintf("groups: no client %d", cfg.Client))
@@ -143,9 +150,8 @@ func NewMember(cfg MemberConfig) *Member {
 		panic("groups: a group member needs positive timeouts and back-offs")
 	}
 	cfg.rules = clientrules.Of(cfg.Client).Group
-	m := &Member{cfg: cfg}
+	m.cfg = cfg
 	m.Crash()
-	return m
 }
 
 // State returns the member's state.

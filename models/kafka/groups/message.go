@@ -208,28 +208,50 @@ type GroupAssignment struct {
 	Members          []MemberKey
 	OwnerByPartition []OwnerIndex // owner of each partition, as an index into Members, or NoOwner
 
-	partitionsByMember [][]int32 // each member's partitions, ascending; nil until withPartitionsByMember builds it
+	partitionsByMember partitionLists // empty until withPartitionsByMember builds it
 }
+
+// partitionLists holds the partitions of each member in ascending order. It has no slice per member, which would take
+// most of the time of assigning a large group.
+type partitionLists struct {
+	all    []int32
+	starts []int32 // the list of member i is all[starts[i]:starts[i+1]]
+}
+
+func newPartitionLists(lists ...[]int32) partitionLists {
+	l := partitionLists{starts: make([]int32, 1, len(lists)+1)}
+	for _, list := range lists {
+		l.all = append(l.all, list...)
+		l.starts = append(l.starts, int32(len(l.all)))
+	}
+	return l
+}
+
+func (l *partitionLists) isEmpty() bool { return l.starts == nil }
+
+func (l *partitionLists) of(i int) []int32 { return l.all[l.starts[i]:l.starts[i+1]:l.starts[i+1]] }
 
 // withPartitionsByMember returns a copy of the assignment with a precomputed list of each member's
 // partitions, because every member will look up its list.
 func (p GroupAssignment) withPartitionsByMember() *GroupAssignment {
-	counts := make([]int, len(p.Members))
+	// This is a counting sort. Each entry of starts is the end of its list, until the list is filled from the back.
+	starts := make([]int32, len(p.Members)+1)
 	for _, owner := range p.OwnerByPartition {
 		if owner != NoOwner {
-			counts[owner]++
+			starts[owner]++
 		}
 	}
-	p.partitionsByMember = make([][]int32, len(p.Members))
-	all := make([]int32, len(p.OwnerByPartition))
-	for i, n := range counts {
-		p.partitionsByMember[i], all = all[:0:n], all[n:]
+	for i := range p.Members {
+		starts[i+1] += starts[i]
 	}
-	for partition, owner := range p.OwnerByPartition {
+	all := make([]int32, starts[len(p.Members)])
+	for partition, owner := range slices.Backward(p.OwnerByPartition) {
 		if owner != NoOwner {
-			p.partitionsByMember[owner] = append(p.partitionsByMember[owner], int32(partition))
+			starts[owner]--
+			all[starts[owner]] = int32(partition)
 		}
 	}
+	p.partitionsByMember = partitionLists{all, starts}
 	return &p
 }
 
@@ -239,7 +261,7 @@ func (p *GroupAssignment) PartitionsOf(key MemberKey) []int32 {
 	if p == nil {
 		return nil
 	}
-	if p.partitionsByMember != nil {
+	if !p.partitionsByMember.isEmpty() {
 		i, found := slices.BinarySearchFunc(p.Members, key, MemberKey.compare) // Try a binary search first, because Members is usually sorted.
 		if !found {
 			i = slices.Index(p.Members, key)
@@ -247,7 +269,7 @@ func (p *GroupAssignment) PartitionsOf(key MemberKey) []int32 {
 		if i < 0 {
 			return nil
 		}
-		return p.partitionsByMember[i]
+		return p.partitionsByMember.of(i)
 	}
 	var owned []int32
 	for i, owner := range p.OwnerByPartition {

@@ -77,9 +77,12 @@ func (h *GroupHistory) NoteAssignment(at time.Duration, g *scenario.Group, runni
 		}
 	}
 	a := h.slotAt(at)
-	a.running, a.owners = running, a.owners[:0]
-	for p := 0; p < partitions && !g.IsShareGroup(); p++ {
-		a.owners = append(a.owners, ownerOf(p))
+	if a.running = running; g.IsShareGroup() {
+		return
+	}
+	a.owners = slices.Grow(a.owners[:0], partitions)[:partitions]
+	for p := range a.owners {
+		a.owners[p] = ownerOf(p)
 	}
 }
 
@@ -190,13 +193,13 @@ func (h *GroupHistory) loadBefore(w *Wait, consumerRate float64, arrivals *Arriv
 	if w.Seconds < 1 {
 		to = max(to, min(from+minSteadyPeriod, arrivals.Until))
 	}
-	byPartition, length := arrivals.ByPartition(from, to), (to-from)/stepCount
+	loadAt, length := h.loadsOf(arrivals.ByPartition(from, to), arrivals), (to-from)/stepCount
 	var load Load
 	steps, behindByConsumers, backlogSeconds := make([]loadStep, stepCount), map[int]float64{}, 0.0
 	overloadedSteps := 0.0
 	for i := range steps {
 		s, start := &steps[i], from+time.Duration(i)*length
-		s.Load, s.records = h.assignments[h.indexAt(start+length/2)].divide(byPartition, arrivals), arrivals.Total(start, start+length)
+		s.Load, s.records = loadAt(start+length/2), arrivals.Total(start, start+length)
 		if needed := s.records * s.Busiest.Share / consumerRate; needed > length.Seconds() {
 			backlogSeconds += needed - length.Seconds()
 			overloadedSteps++
@@ -206,7 +209,7 @@ func (h *GroupHistory) loadBefore(w *Wait, consumerRate float64, arrivals *Arriv
 		}
 	}
 	_, end := w.Period()
-	last := h.assignments[h.indexAt(end)].divide(byPartition, arrivals)
+	last := loadAt(end)
 	// A consumer serves its partitions unequally, so a lasting overload can delay one by far more than the backlog.
 	peak, _ := peakOf(steps)
 	hasOverloadEnded := overloadedSteps >= minExplainedShare*stepCount && peak*last.Busiest.Share <= consumerRate*length.Seconds()
@@ -221,6 +224,18 @@ func (h *GroupHistory) loadBefore(w *Wait, consumerRate float64, arrivals *Arriv
 	records, isSteady := peakOf(steps)
 	load.Rate, load.IsSteady, load.ConsumerRate = records/length.Seconds(), isSteady, consumerRate
 	return &load
+}
+
+// loadsOf returns a function that divides the records of the partitions by the assignment at a given time. It keeps its
+// last result, because most calls find the same assignment.
+func (h *GroupHistory) loadsOf(records []float64, arrivals *Arrivals) func(at time.Duration) Load {
+	index, load := -1, Load{}
+	return func(at time.Duration) Load {
+		if i := h.indexAt(at); i != index {
+			index, load = i, h.assignments[i].divide(records, arrivals)
+		}
+		return load
+	}
 }
 
 // peakOf returns the mean records of the steps that only chance separates from the busiest, and whether all steps are
@@ -261,23 +276,25 @@ func (a *assignment) divide(records []float64, arrivals *Arrivals) (l Load) {
 		partitions, hottest int
 	}
 	var busiest consumer
-	byOwner := map[int32]consumer{}
+	byOwner := make([]consumer, 1+max(0, slices.Max(a.owners)))
 	for p, owner := range a.owners {
 		if owner < 0 && records[p] > 0 {
 			return Load{}
 		} else if owner < 0 {
 			continue
 		}
-		c := byOwner[owner]
+		c := &byOwner[owner]
+		if c.partitions == 0 {
+			l.Consumers++
+		}
 		if c.partitions == 0 || records[p] > records[c.hottest] {
 			c.hottest = p
 		}
 		c.records, c.partitions, l.Partitions = c.records+records[p], c.partitions+1, l.Partitions+1
-		if byOwner[owner] = c; c.records >= busiest.records {
-			busiest = c
+		if c.records >= busiest.records {
+			busiest = *c
 		}
 	}
-	l.Consumers = len(byOwner)
 	l.Busiest = ConsumerLoad{busiest.records / total, busiest.partitions, arrivals.NameOf(busiest.hottest), records[busiest.hottest] / total}
 	return l
 }
