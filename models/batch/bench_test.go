@@ -52,49 +52,64 @@ func runWorldUntil(tb testing.TB, text string, until time.Duration) *world {
 	return w
 }
 
-// BenchmarkCostPerEvent compares the cost of an event in the batch model with that in the bare engine,
-// with the same number of pending events. The "in turn" case alternates between the two and reports
-// the ratio of their costs.
-func BenchmarkCostPerEvent(b *testing.B) {
-	b.Run("batch plane", func(b *testing.B) {
-		w := preallocatedWorld(b, b.N)
-		b.ReportAllocs()
-		b.ResetTimer()
-		for range b.N {
-			w.dispatchNextEvent()
-		}
-		b.ReportMetric(float64(b.N)/b.Elapsed().Seconds()/1e6, "Mevents/s")
-		b.ReportMetric(float64(w.engine.Len()), "pending")
-	})
-	b.Run("bare engine", func(b *testing.B) {
-		h := newBareEngineBenchmark(b)
-		b.ReportAllocs()
-		b.ResetTimer()
-		for range b.N {
-			h.step()
-		}
-		b.ReportMetric(float64(b.N)/b.Elapsed().Seconds()/1e6, "Mevents/s")
-	})
-	b.Run("in turn", func(b *testing.B) {
-		const chunk = 10_000
-		w, h := preallocatedWorld(b, b.N), newBareEngineBenchmark(b)
-		var model, bare time.Duration
-		b.ResetTimer()
-		for done := 0; done < b.N; done += chunk {
-			n := min(chunk, b.N-done)
-			begin := time.Now()
-			for range n {
-				w.dispatchNextEvent()
+// largeScenario has more state than fits into the caches of a core.
+const largeScenario = `
+scenario: large
+duration: 100 h
+drain: 1 s
+replications: 1
+cluster: {brokers: 9, racks: 3, controllers: 3, hardware: m6i.2xlarge}
+topics:
+  - {name: clicks, partitions: 192, replication_factor: 3, config: {min.insync.replicas: 2}}
+producers:
+  - {name: web, topic: clicks, instances: 40, rate: 50 MB/s, record_size: 1 KiB, config: {linger.ms: 20, batch.size: 131072}}
+consumers:
+  - {group: etl, topics: [clicks], members: 48, processing: {time: 0.3 ms}}
+`
+
+// BenchmarkCostPerRequest reports the cost of a request and of an event in the batch model, and that of an event in
+// the bare engine with the same number of pending events. It alternates between the two, so that their ratio
+// does not depend on the load of the machine.
+func BenchmarkCostPerRequest(b *testing.B) {
+	for _, shape := range []struct{ name, scenario string }{
+		{"three brokers", steadyScenario},
+		{"shared cores", strings.Replace(steadyScenario, "i3en.2xlarge", "container", 1)},
+		{"mostly idle", strings.NewReplacer("partitions: 12", "partitions: 1000", "2000/s", "20/s").Replace(steadyScenario)},
+		{"nine brokers", largeScenario},
+	} {
+		b.Run(shape.name, func(b *testing.B) {
+			const requestsPerTurn = 2000
+			w := runWorldUntil(b, shape.scenario, 2*time.Second)
+			bare := newBareEngineBenchmark(w.engine.Len())
+			var modelTime, bareTime time.Duration
+			events := 0
+			b.ResetTimer()
+			for done := 0; done < b.N; done += requestsPerTurn {
+				begin := time.Now()
+				count := w.serveRequests(min(requestsPerTurn, b.N-done))
+				middle := time.Now()
+				for range count {
+					bare.step()
+				}
+				modelTime, bareTime, events = modelTime+middle.Sub(begin), bareTime+time.Since(middle), events+count
 			}
-			middle := time.Now()
-			for range n {
-				h.step()
-			}
-			model += middle.Sub(begin)
-			bare += time.Since(middle)
+			b.ReportMetric(0, "ns/op") // It would include the bare engine.
+			b.ReportMetric(float64(modelTime)/float64(b.N), "ns/request")
+			b.ReportMetric(float64(modelTime)/float64(events), "ns/event")
+			b.ReportMetric(float64(bareTime)/float64(events), "bare-ns/event")
+		})
+	}
+}
+
+// serveRequests runs until the given number of requests has reached I/O threads, and returns the number of events.
+func (w *world) serveRequests(requests int) (events int) {
+	for ; requests > 0; events++ {
+		e, _ := w.engine.Next()
+		if w.dispatch(e); e.Kind == evPassRequestToIOThread {
+			requests--
 		}
-		b.ReportMetric(float64(model)/float64(bare), "x-bare")
-	})
+	}
+	return events
 }
 
 // BenchmarkTransactionAndKIP848Overhead measures the overhead of transactions and of the KIP-848 group protocol. It
@@ -115,16 +130,6 @@ func BenchmarkTransactionAndKIP848Overhead(b *testing.B) {
 	}
 }
 
-// preallocatedWorld returns a steady-state world with capacity for the records and batches of n
-// more events.
-func preallocatedWorld(tb testing.TB, n int) *world {
-	tb.Helper()
-	w := runWorldUntil(tb, steadyScenario, 20*time.Second)
-	w.cluster.records = append(make([]recordRange, 0, len(w.cluster.records)+n), w.cluster.records...)
-	w.cluster.batches = append(make([]batchState, 0, len(w.cluster.batches)+n), w.cluster.batches...)
-	return w
-}
-
 // A bareEngineBenchmark runs the classic "hold" benchmark for event queues on the simulation engine
 // alone: each event schedules one new event.
 type bareEngineBenchmark struct {
@@ -132,12 +137,9 @@ type bareEngineBenchmark struct {
 	eventDelayRandom rng.Stream
 }
 
-// newBareEngineBenchmark returns an engine benchmark with as many pending events as a simulated
-// cluster in steady state.
-func newBareEngineBenchmark(tb testing.TB) *bareEngineBenchmark {
-	tb.Helper()
+func newBareEngineBenchmark(pendingEvents int) *bareEngineBenchmark {
 	h := &bareEngineBenchmark{eventDelayRandom: rng.New(1, "bench", "gaps")}
-	for range runWorldUntil(tb, steadyScenario, time.Second).engine.Len() {
+	for range pendingEvents {
 		h.engine.Schedule(h.engine.Now().Add(h.eventDelayRandom.ExpDuration(time.Millisecond)), 1, 0, 0)
 	}
 	return h
