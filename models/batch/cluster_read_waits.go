@@ -89,7 +89,7 @@ func (c *cluster) observeLag(now sim.Time, group int, k groupPartitionID, age ti
 	r, g := &c.metrics.readWaits, &c.consumers.groups[group]
 	g.waits.needsScan = g.waits.needsScan || age >= metricSampleInterval
 	meters := r.lagByGroup[group : group+1]
-	if !meters.sample(now.Add(-age), now) {
+	if c.explainsOnlyStalls() || !meters.sample(now.Add(-age), now) {
 		return
 	}
 	o := c.emptyObservation(now)

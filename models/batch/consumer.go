@@ -437,10 +437,7 @@ func (cl *clients) sendFetchRequest(now sim.Time, m *memberState, id msgID) {
 	cl.net.lastRequestID++
 	s.inFlight, s.requestID, s.sentAt = true, cl.net.lastRequestID, now
 	msg.requestNumber = s.requestID
-	path := cl.net.fetchPathOf(m.node, b)
-	path.requestID = s.requestID
-	path.stages.trim(now)
-	path.enter(now, stageRoundTrip)
+	cl.net.beginFetchPath(now, msg)
 	msg.bytes = 100 + 40*int64(len(msg.partitions))
 	to := cl.getOrOpenFetchConn(now, m, b)
 	msg.toIncarnation, msg.connectTimeout = to.incarnation, to.dialTimeout

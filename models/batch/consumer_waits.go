@@ -114,6 +114,9 @@ func (c *cluster) setActivity(now sim.Time, m *memberState, kind activityKind) {
 }
 
 func (c *cluster) changeActivity(now sim.Time, m *memberState, kind activityKind) {
+	if c.explainsOnlyStalls() {
+		return
+	}
 	w := &m.waits
 	if w.current == processing {
 		c.divideWork(now, m)
@@ -223,7 +226,7 @@ func (c *cluster) noteGroupRequest(m *memberState) {
 // and any throttling has ended.
 func (cl *clients) noteFetchResponse(now sim.Time, msg *message) {
 	path := cl.net.pathOfFetch(msg)
-	if msg.throttleTime > 0 {
+	if path != nil && msg.throttleTime > 0 {
 		path.setHeld(now, false)
 		path.enter(now, stageThrottled)
 	}

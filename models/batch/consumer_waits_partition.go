@@ -70,7 +70,7 @@ func (c *cluster) noteRetry(i memberID, o *ownedPartition, offset kafka.Offset, 
 func (cl *clients) scanPartitions(now sim.Time, group int) {
 	c := cl.cluster
 	g, isArchiving := &c.consumers.groups[group], c.metrics.samplingTickCount%ticksPerArchive == 0
-	if !g.waits.needsScan && !isArchiving {
+	if !g.waits.needsScan && !isArchiving || cl.explainsOnlyStalls() {
 		return
 	}
 	g.waits.needsScan = false

@@ -27,6 +27,17 @@ func (n *network) fetchPathOf(member, b nodeID) *fetchPath {
 	return &n.fetchPaths[int(n.memberOf(member))*n.topology.brokerCount+int(b)]
 }
 
+// beginFetchPath makes a consumer's fetch request the one that its path follows.
+func (n *network) beginFetchPath(now sim.Time, m *message) {
+	if n.explainsOnlyStalls() {
+		return
+	}
+	p := n.fetchPathOf(m.from, m.to)
+	p.requestID = m.requestNumber
+	p.stages.trim(now)
+	p.enter(now, stageRoundTrip)
+}
+
 // enter starts a stage at the given time, which may be in the future. A nil path does nothing.
 func (p *fetchPath) enter(at sim.Time, stage waitStage) {
 	switch {
@@ -52,7 +63,7 @@ func (p *fetchPath) setHeld(now sim.Time, isHeld bool) {
 }
 
 // pathOfFetch returns the path of a consumer's fetch request or its response. It returns nil for other
-// messages and for abandoned fetches.
+// messages and for fetches that are abandoned or not followed.
 func (n *network) pathOfFetch(m *message) *fetchPath {
 	if m.kind != msgConsumerFetch && m.kind != msgConsumerFetchReply {
 		return nil

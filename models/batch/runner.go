@@ -114,8 +114,7 @@ func (r *Runner) run(ctx context.Context, index int, rec *eventLogRecorder) (out
 	out.Choices = w.injector.faults.choices
 	out.Observations, out.Ways = w.collectMetricValues()
 	out.Omissions = result.ForwardingOmissions(r.model.prepared.topology.spec, out.Observations)
-	out.Waits = append(w.cluster.explainReads(out.Observations), w.cluster.explainWrites(out.Observations)...)
-	out.Waits = append(out.Waits, w.cluster.explainSlowWrites(out.Observations)...)
+	out.Waits = w.cluster.explainWaits(out.Observations)
 	out.AddWarnings(w.warnings...)
 	out.AddWarnings(result.KEDAStuckWarnings(out.Decisions, w.engine.Now().Sub(0)-prologueDuration)...)
 	if err := result.CheckRecordConservation(out); err != nil {

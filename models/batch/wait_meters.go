@@ -3,6 +3,7 @@ package batch
 import (
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -66,6 +67,18 @@ func (meters waitMeters) observe(o *wait.Observation) {
 func (c *cluster) emptyObservation(at sim.Time) *wait.Observation {
 	c.observation = wait.Observation{At: timeSinceScenarioStart(at), Parts: c.observation.Parts[:0]}
 	return &c.observation
+}
+
+// explainsOnlyStalls reports whether the run is a sample of an incident. Such a run returns the phases of its write
+// stalls and no other waits, so it does not account for reads or slow writes.
+func (e *env) explainsOnlyStalls() bool { return e.partitionMeter != nil }
+
+// explainWaits returns the waits behind the figures of a finished run.
+func (c *cluster) explainWaits(observations []result.Observation) []wait.Wait {
+	if c.explainsOnlyStalls() {
+		return nil
+	}
+	return slices.Concat(c.explainReads(observations), c.explainWrites(observations), c.explainSlowWrites(observations))
 }
 
 // A WaitSelection selects the metrics for which a run keeps the waits of each producer or group. Each one makes

@@ -22,7 +22,7 @@ func (c *cluster) observeSlowWrite(now sim.Time, producer int, b *batchState) {
 		return
 	}
 	createdAt := c.records[r].at(c.records[r].countBefore(c.metrics.warmupEnd))
-	if now.Sub(createdAt) < minMeteredLatency {
+	if now.Sub(createdAt) < minMeteredLatency || c.explainsOnlyStalls() {
 		return
 	}
 	if c.writes.peakLatencies == nil {
