@@ -40,7 +40,9 @@ func (s *servers) onConsumerFetch(now sim.Time, id msgID) {
 			respondNow = true
 			continue
 		}
-		available += s.readableBytes(p, int(m.to), &member.config.Config)
+		if available < int64(member.config.Config.FetchMinBytes) {
+			available += s.readableBytes(p, int(m.to), &member.config.Config)
+		}
 	}
 	if respondNow || available >= int64(member.config.Config.FetchMinBytes) {
 		s.respondToConsumerFetch(now, id)

@@ -65,7 +65,7 @@ func (s *servers) resetTimestampsOfDelayedForwardedRecords(now sim.Time, batch *
 // function applies the latest such fetch afterwards, as replication.Follower.OnFetch at the log
 // end.
 func (s *servers) refreshCaughtUpFollowers(rep *replica) {
-	base := s.topology.partitions[rep.partition].firstReplica
+	base := int(rep.firstReplica)
 	for i := range rep.leaderState.Followers {
 		if kafka.ReplicaIndex(i) == rep.indexInAssignment {
 			continue
@@ -89,7 +89,7 @@ func (s *servers) refreshCaughtUpFollowers(rep *replica) {
 // (UnifiedLog.append, flush; LocalLog.unflushedMessages).
 func (s *servers) flushIfDue(at sim.Time, rep *replica) sim.Time {
 	log := &rep.log
-	flushMessages := s.topicConfig[s.topology.partitions[rep.partition].topicIndex].FlushMessages
+	flushMessages := s.topicConfig[rep.topicIndex].FlushMessages
 	if flushMessages == scenario.Unbounded || log.endOffset-log.flushedOffset < kafka.Offset(flushMessages) {
 		return at
 	}

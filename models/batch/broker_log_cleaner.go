@@ -137,7 +137,7 @@ func (s *servers) startPassOnDirtiestLog(now sim.Time, b nodeID) *cleaningPass {
 }
 
 func (s *servers) configOf(rep *replica) *scenario.TopicConfig {
-	return &s.topicConfig[s.topology.partitions[rep.partition].topicIndex]
+	return &s.topicConfig[rep.topicIndex]
 }
 
 // cleanChunk charges the next chunk of a pass to the broker's machine, and returns when it is done.

@@ -28,7 +28,7 @@ func (s *servers) startFlushChecks(b nodeID, phase float64) {
 func (s *servers) onFlushCheck(now sim.Time, b nodeID) {
 	for _, r := range s.cluster.replicasByBroker[b] {
 		rep := &s.cluster.replicas[r]
-		flushInterval := s.topicConfig[s.topology.partitions[rep.partition].topicIndex].FlushTime
+		flushInterval := s.topicConfig[rep.topicIndex].FlushTime
 		if flushInterval != scenario.Forever && rep.log.flushedOffset < rep.log.endOffset && clockMillis(now)-clockMillis(rep.log.flushedAt) >= flushInterval.Milliseconds() {
 			s.flushLog(now, rep)
 		}

@@ -191,7 +191,7 @@ func (s *servers) onISRProposalResult(now sim.Time, r replicaID, p *partitionDat
 // requestISRRecheck makes the leader reconsider each follower outside the ISR at that follower's
 // next fetch.
 func (s *servers) requestISRRecheck(rep *replica) {
-	base := s.topology.partitions[rep.partition].firstReplica
+	base := int(rep.firstReplica)
 	for i := range rep.leaderState.Followers {
 		if f := s.cluster.replicas[base+i].fetcher; f >= 0 && !rep.leaderState.ISR.Committed.Has(kafka.ReplicaIndex(i)) {
 			s.net.fetchers[f].outOfISRReplicaCount++
@@ -343,7 +343,7 @@ func (s *servers) onFollowerOutOfRange(r replicaID, leaderStart, leaderEnd kafka
 		s.truncateReplica(r, leaderEnd)
 	case leaderStart > rep.log.endOffset:
 		rep.log.deletedFiles.obsoleteBytes += rep.log.localBytes()
-		delay := s.topicConfig[s.topology.partitions[rep.partition].topicIndex].FileDeleteDelay // Deleted segment files stay on disk for this long (LocalLog.truncateFullyAndStartAt).
+		delay := s.topicConfig[rep.topicIndex].FileDeleteDelay // Deleted segment files stay on disk for this long (LocalLog.truncateFullyAndStartAt).
 		rep.log.deletedFiles.scheduleObsoleteFileRemoval(s.engine.Now(), delay, int64(s.net.processes[rep.broker].incarnation))
 		rep.log.reset(leaderStart)
 		rep.highWatermark = leaderStart

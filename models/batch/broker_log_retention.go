@@ -144,7 +144,7 @@ func (s *servers) rollSegmentIfDue(now sim.Time, rep *replica, next *batchState)
 	log := &rep.log
 	timestamp := next.maxTimestamp
 	if log.activeSegmentBytes > 0 {
-		if !shouldRollSegment(&s.topicConfig[s.topology.partitions[rep.partition].topicIndex], log.activeSegmentBytes, log.activeSegmentStartTime, next, timestamp) {
+		if !shouldRollSegment(&s.topicConfig[rep.topicIndex], log.activeSegmentBytes, log.activeSegmentStartTime, next, timestamp) {
 			return
 		}
 		s.flushLog(now, rep)

@@ -387,6 +387,7 @@ func (s *servers) resetBrokers(previous []replica) {
 			r := p.partitions[i].firstReplica + n
 			s.cluster.replicas[r] = replica{
 				partition: kafka.PartitionID(i), broker: nodeID(id) - 1, indexInAssignment: kafka.ReplicaIndex(n),
+				topicIndex: int32(p.partitions[i].topicIndex), firstReplica: replicaID(p.partitions[i].firstReplica),
 				leaderEpoch: -1, fetchSourceBroker: -1, fetcher: -1,
 				leaderState: replication.Leader{Followers: make([]replication.Follower, len(s.cluster.replicaAssignments[i]))},
 			}

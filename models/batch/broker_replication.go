@@ -9,7 +9,7 @@ import (
 // hasData is set, and otherwise only a new high watermark.
 func (s *servers) notifyFollower(r replicaID, i int, hasData bool) {
 	rep := &s.cluster.replicas[r]
-	id := replicaID(s.topology.partitions[rep.partition].firstReplica + i)
+	id := rep.firstReplica + replicaID(i)
 	follower := &s.cluster.replicas[id]
 	if follower.fetcher < 0 || follower.fetchSourceBroker != rep.broker || follower.role != roleFollower {
 		return

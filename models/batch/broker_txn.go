@@ -224,7 +224,7 @@ func (s *servers) txnCoordinator(now sim.Time, i producerID, from nodeID) (*repl
 // paused, cut off or still starting. A restarted broker fetches nothing until it has registered and
 // received its partitions (BrokerServer.startup).
 func (s *servers) hasUnresponsiveFollower(leader *replica) bool {
-	base := s.topology.partitions[leader.partition].firstReplica
+	base := int(leader.firstReplica)
 	for k := range leader.leaderState.Followers {
 		if other := &s.cluster.replicas[base+k]; other != leader && leader.leaderState.ISR.Committed.Has(other.indexInAssignment) && (!s.cluster.isUpAndNotPaused(other.broker) || !s.net.isServing(other.broker) || !s.net.canReach(leader.broker, other.broker)) {
 			return true
@@ -262,7 +262,7 @@ func (s *servers) drawRequestRoundTrip(now sim.Time, from, to nodeID) time.Durat
 // drawReplicationDelay draws the time to commit a small record: until every in-sync follower has
 // received it and sent its next fetch.
 func (s *servers) drawReplicationDelay(leader *replica) time.Duration {
-	longest, base := time.Duration(0), s.topology.partitions[leader.partition].firstReplica
+	longest, base := time.Duration(0), int(leader.firstReplica)
 	for k := range leader.leaderState.Followers {
 		f := &s.cluster.replicas[base+k]
 		if f == leader || !leader.leaderState.ISR.Committed.Has(f.indexInAssignment) {

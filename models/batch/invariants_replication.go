@@ -53,7 +53,7 @@ func (c *cluster) checkHWAdvance(rep *replica, hw kafka.Offset) {
 	if hw > rep.log.endOffset {
 		c.failInvariant("the high watermark %d of %s lies beyond the leader's log end %d", hw, c.partitionName(rep.partition), rep.log.endOffset)
 	}
-	base := c.topology.partitions[rep.partition].firstReplica
+	base := int(rep.firstReplica)
 	maximal := rep.leaderState.ISR.Maximal()
 	for i := range rep.leaderState.Followers {
 		other := &c.replicas[base+i]

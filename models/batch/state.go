@@ -107,6 +107,8 @@ type replica struct {
 	highWatermark     kafka.Offset
 	checkpointedHW    kafka.Offset // high watermark in the last checkpoint
 	partition         kafka.PartitionID
+	topicIndex        int32 // this and firstReplica copy the partitionInfo, which every append needs
+	firstReplica      replicaID
 	broker            nodeID
 	leaderEpoch       kafka.LeaderEpoch
 	indexInAssignment kafka.ReplicaIndex

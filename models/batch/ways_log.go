@@ -99,7 +99,7 @@ func (b *batchState) resend() mishap { return mishap{b.resendWay, b.lastAppendAt
 
 // retentionWay returns which limit deletes the first n batches of a log.
 func (s *servers) retentionWay(rep *replica, n int) way.Way {
-	c := &s.topicConfig[s.topology.partitions[rep.partition].topicIndex]
+	c := &s.topicConfig[rep.topicIndex]
 	if n == 0 || c.RetentionBytes == scenario.Unbounded ||
 		s.engine.Now().Sub(s.cluster.batches[rep.log.entries[n-1].batch].maxTimestamp) > c.RetentionTime {
 		return way.RetentionTime

@@ -123,7 +123,7 @@ func (c *cluster) traceFollowerProgress(now sim.Time, leader, follower *replica,
 
 // traceSlowestFollower adds to a partition's history what has delayed its slowest in-sync follower until now.
 func (c *cluster) traceSlowestFollower(now sim.Time, leader *replica) {
-	l, first := &leader.leaderState, c.topology.partitions[leader.partition].firstReplica
+	l, first := &leader.leaderState, int(leader.firstReplica)
 	for i := range l.Followers {
 		f := &c.replicas[first+i]
 		if f.fetcher >= 0 && l.ISR.Maximal().Has(f.indexInAssignment) && l.Followers[i].LogEnd <= l.HW {
