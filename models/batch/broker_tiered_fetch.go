@@ -25,6 +25,7 @@ func (s *servers) readRemoteSegment(rep *replica, from kafka.Offset, maxBytes in
 	if segments := s.tiered.remoteLogs[rep.partition].From(from); len(segments) > 0 {
 		end = min(end, segments[0].End)
 	}
+	s.cluster.unpackForRead(rep, from, maxBytes)
 	bytes := int64(0)
 	for _, e := range rep.log.entriesBetween(from, end) {
 		if bytes += int64(s.cluster.batches[e.batch].bytes); bytes >= maxBytes {

@@ -156,7 +156,8 @@ func (s *servers) deleteLocalSegments(now sim.Time, rep *replica, config *scenar
 		log.deletedFiles.obsoleteBytes += bytes + t.removePriorData()
 	}
 	if n := len(log.entries); n > 0 && log.endOffset <= rep.highWatermark {
-		if rest := (tiered.Segment{Bytes: log.localBytes(), Newest: s.cluster.batches[log.entries[n-1].batch].maxTimestamp}); rest.Exceeds(now, rest.Bytes, maxAge, maxBytes) {
+		rest := tiered.Segment{Bytes: log.localBytes(), Newest: s.cluster.batches[log.entries[n-1].batch].maxTimestamp}
+		if rest.Exceeds(now, rest.Bytes, maxAge, maxBytes) {
 			t.rolledAt, log.activeSegmentBytes = log.endOffset, 0
 		}
 	}

@@ -160,6 +160,9 @@ func (s *servers) segmentAt(rep *replica, start kafka.Offset) (x tiered.Segment,
 		if x.Bytes == 0 {
 			first = timestamp
 		} else if i > 0 && shouldRollSegment(config, x.Bytes, first, b, timestamp) {
+			if s.cluster.bisectIfMerged(rep, &e) {
+				return s.segmentAt(rep, start)
+			}
 			return x, true
 		}
 		x.End, x.Bytes, x.Newest, x.LastEpoch = e.baseOffset+kafka.Offset(b.recordCount), x.Bytes+int64(b.bytes), max(x.Newest, timestamp), e.leaderEpoch
@@ -173,6 +176,7 @@ func (s *servers) segmentAt(rep *replica, start kafka.Offset) (x tiered.Segment,
 // sendUploadChunk sends part of a segment, at the speed of the connection, the disk or the network.
 func (s *servers) sendUploadChunk(now sim.Time, rep *replica, t *copyTask) {
 	bytes, loadedAt := s.loadPriorChunk(now, rep, t)
+	s.cluster.unpackForRead(rep, t.sentUpTo, uploadChunkBytes)
 	entries, n := rep.log.entriesBetween(t.sentUpTo, t.segment.End), 0
 	for ; n < len(entries) && bytes < uploadChunkBytes; n++ {
 		bytes += int64(s.cluster.batches[entries[n].batch].bytes)

@@ -25,7 +25,8 @@ func (cl *clients) resetConsumers() {
 			coordinator:      -1,
 			offsetsPartition: -1, sharePartitions: p.newSharePartitions(g), positionHistories: make([]positionHistory, n),
 			committedOffsets: make([]kafka.Offset, n), processedOffsets: make([]kafka.Offset, n),
-			ownerByPartition: make([]memberID, n), consumptionStoppedAt: make([]sim.Time, n), lastNumberByProducerPartition: make([]int64, gp.partitionProducerPairCount),
+			ownerByPartition: make([]memberID, n), consumptionStoppedAt: make([]sim.Time, n),
+			lastNumberByProducerPartition: make([]int64, gp.partitionProducerPairCount),
 		}
 		state.waits = newGroupWaits(&p.spec.Groups[g], n)
 		if p.offsetsTopicIndex >= 0 {

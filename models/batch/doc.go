@@ -101,8 +101,8 @@
 // batches of its mean size, with interpolated times and disk positions (merge_unpack.go). The end of a
 // segment, or of the synced data of a replica that has copied merged batches, is found in the same way.
 //
-// Tiered topics and topics whose records are tracked one by one (topology.mustTrackRecords) are not
-// merged, and neither is anything in a run with a meter. A recorded run merges exactly like the first.
+// Topics whose records are tracked one by one (topology.mustTrackRecords) are not merged, and neither
+// is anything in a run with a meter. A recorded run merges exactly like the first.
 //
 // # Metrics
 //

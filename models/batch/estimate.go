@@ -262,7 +262,7 @@ func estimateBatchMemory(spec *scenario.Spec) float64 {
 		for _, topic := range downstreamTopics(spec, p.Topic) {
 			batchBytes := float64(memoryBytesPerBatch + memoryBytesPerLogEntry*spec.Topics[topic].ReplicationFactor)
 			bytes := float64(ranges*memoryBytesPerRange) + float64(batches*batchBytes)
-			if t.mustTrackRecords(topic) || spec.Topics[topic].Config.IsTiered() {
+			if t.mustTrackRecords(topic) {
 				keptBytes += bytes
 			} else {
 				mergeableBytes, mergeableSlots = mergeableBytes+bytes, mergeableSlots+ranges+batches

@@ -4,7 +4,6 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/models/kafka/replication"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -63,10 +62,10 @@ func (w *world) mergeIfDue(now sim.Time) {
 	for r := range c.replicas {
 		c.markLog(&c.replicas[r])
 	}
+	w.servers.pinTieredSegmentEnds()
 	w.settleBatches()
 	for r := range c.replicas {
-		rep := &c.replicas[r]
-		if topic := w.topology.partitions[rep.partition].topicIndex; !w.topology.topics[topic].tracksRecords && !w.topicConfig[topic].IsTiered() {
+		if rep := &c.replicas[r]; !w.topology.topics[w.topology.partitions[rep.partition].topicIndex].tracksRecords {
 			c.mergeLog(now, rep)
 		}
 	}
@@ -129,7 +128,7 @@ func (m *mergeState) pinBatchesOfMember(member *memberState) {
 }
 
 // markLog notes which batches a replica holds. It pins those that the loss of its machine would discard, and those
-// at which its log starts or a high watermark may come to rest. None of these offsets can then be in a merged batch.
+// at which its log or a tier starts, or a high watermark may come to rest. None of these offsets can then be in a merged batch.
 func (c *cluster) markLog(rep *replica) {
 	log, m := &rep.log, &c.merging
 	durable := c.durableEntryCount(rep)
@@ -137,16 +136,36 @@ func (c *cluster) markLog(rep *replica) {
 		use := &m.uses[log.entries[i].batch]
 		use.holders, use.isPinned = use.holders|1<<rep.indexInAssignment, use.isPinned || i >= durable
 	}
-	pinAt := func(offset kafka.Offset) {
-		if offset != replication.UnknownOffset && offset >= log.startOffset && offset < log.endOffset {
+	m.pinAt(log, log.startOffset, rep.highWatermark, rep.checkpointedHW, rep.leaderState.HW, log.tiers.localStart, log.tiers.rolledAt)
+	for i := range rep.leaderState.Followers {
+		m.pinAt(log, rep.leaderState.Followers[i].LogEnd)
+	}
+}
+
+// pinAt pins the batches of a log at the given offsets, as far as it has them.
+func (m *mergeState) pinAt(log *replicaLog, offsets ...kafka.Offset) {
+	for _, offset := range offsets {
+		if offset >= log.startOffset && offset < log.endOffset {
 			m.pin(log.entryAt(log.positionOf(offset, 0)).batch)
 		}
 	}
-	for _, offset := range [...]kafka.Offset{log.startOffset, rep.highWatermark, rep.checkpointedHW, rep.leaderState.HW} {
-		pinAt(offset)
+}
+
+// pinTieredSegmentEnds keeps merged batches within the segments that have been uploaded, or are being uploaded.
+func (s *servers) pinTieredSegmentEnds() {
+	if s.tiered == nil {
+		return
 	}
-	for i := range rep.leaderState.Followers {
-		pinAt(rep.leaderState.Followers[i].LogEnd)
+	c := s.cluster
+	for r := range c.replicas {
+		for _, segment := range s.tiered.remoteLogs[c.replicas[r].partition] {
+			c.merging.pinAt(&c.replicas[r].log, segment.End)
+		}
+	}
+	for b := range s.tiered.brokers {
+		for _, t := range s.tiered.brokers[b].copyTasks {
+			c.merging.pinAt(&c.replicas[t.replica].log, t.sentUpTo, t.segment.End)
+		}
 	}
 }
 

@@ -152,6 +152,26 @@ func TestRetentionDeletesTheSameRecordsOfMergedBatches(t *testing.T) {
 	assertSameCounts(t, want.result, merging.run(0).result)
 }
 
+// Segments are uploaded long after their batches were merged, and read by a group that was down.
+func TestTieredStorageMovesTheSameBytesOfMergedBatches(t *testing.T) {
+	s := testScenario{
+		clusterYAML: defaultCluster + ", config: {remote.log.storage.system.enable: true, " +
+			"log.retention.check.interval.ms: 5000, remote.log.manager.task.interval.ms: 5000}",
+		topicsYAML: "  - {name: events, partitions: 1, replication_factor: 3, " +
+			"config: {remote.storage.enable: true, local.retention.ms: 10000, segment.ms: 7005}}\n",
+		duration: "120 s", producersYAML: evenRateProducer, consumersYAML: readerYAML,
+		faultsYAML: "  - {at: 5 s, kind: consumer_crash, target: member 1 of g, duration: 110 s}\n" +
+			"  - {at: 10 s, kind: object_store_outage, duration: 70 s}\n",
+	}
+	plain, merging := newMergingRunners(t, s.yaml())
+	assertSameCounts(t, plain.run(0).result, merging.run(0).result)
+	want, got := plain.runner.world.servers.tiered.counts, merging.runner.world.servers.tiered.counts
+	if merging.runner.world.cluster.merging.mergedEnds[0] < 5000 || want.ReadBytes == 0 ||
+		got.UploadedBytes != want.UploadedBytes || got.ReadBytes != want.ReadBytes || got.LocalBytes != want.LocalBytes {
+		t.Errorf("the tiers have moved %+v with merging and %+v without", got, want)
+	}
+}
+
 // Every run must keep its invariants and bounds. Its events change only if it reads merged batches. Retention may end a
 // segment a few records earlier or later, because the sizes and times within a merged batch are averages.
 func TestMergingInRandomScenarios(t *testing.T) {
@@ -159,6 +179,9 @@ func TestMergingInRandomScenarios(t *testing.T) {
 	for seed := first; seed < first+max(2, uint64(2*simulatedHoursToTest())); seed++ {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			text, _ := generateRandomScenario(seed)
+			if seed%3 == 0 {
+				text = randomTieredScenario(seed)
+			}
 			plain, merging := newMergingRunners(t, text)
 			got, err := runWithEventBudget(merging.runner, merging.runner.model.prepared.topology.originalSpec)
 			if err != nil {

@@ -285,7 +285,10 @@ func (r *eventLogRecorder) addPolledRecords(now sim.Time, i memberID) {
 			continue
 		}
 		r.addPoll(run)
-		run = eventlog.Poll{At: timeSinceScenarioStart(now), Member: int32(i), Partition: partition, FromOffset: int64(p.offset), ToOffset: int64(p.offset) + int64(p.count)}
+		run = eventlog.Poll{
+			At: timeSinceScenarioStart(now), Member: int32(i), Partition: partition,
+			FromOffset: int64(p.offset), ToOffset: int64(p.offset) + int64(p.count),
+		}
 	}
 	r.addPoll(run)
 }
@@ -304,7 +307,8 @@ func (r *eventLogRecorder) addProcessingFailure(now sim.Time, i memberID, p *pol
 		at = len(r.ProcessingFailures)
 		r.processingFailureIndex[key] = at
 		r.ProcessingFailures = append(r.ProcessingFailures, eventlog.ProcessingFailure{
-			FirstAttemptAt: timeSinceScenarioStart(now), Record: key.record, Partition: int32(r.world.cluster.batches[p.batch].partition), Offset: int64(p.offset),
+			FirstAttemptAt: timeSinceScenarioStart(now), Record: key.record,
+			Partition: int32(r.world.cluster.batches[p.batch].partition), Offset: int64(p.offset),
 		})
 	}
 	f := &r.ProcessingFailures[at]

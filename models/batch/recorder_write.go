@@ -13,7 +13,9 @@ import (
 
 //go:noinline
 func (r *eventLogRecorder) addSequenceGap(now sim.Time, rep *replica, b batchID) {
-	r.SequenceGaps = append(r.SequenceGaps, eventlog.SequenceGap{At: timeSinceScenarioStart(now), Broker: int32(rep.broker), Partition: int32(rep.partition), Batch: r.batchIndexes[b]})
+	r.SequenceGaps = append(r.SequenceGaps, eventlog.SequenceGap{
+		At: timeSinceScenarioStart(now), Broker: int32(rep.broker), Partition: int32(rep.partition), Batch: r.batchIndexes[b],
+	})
 }
 
 //go:noinline
@@ -28,21 +30,27 @@ func (r *eventLogRecorder) addFollowerAppend(now sim.Time, rep *replica, from ka
 //go:noinline
 func (r *eventLogRecorder) addBatchSent(now sim.Time, i producerID, broker nodeID, b batchID) {
 	if r.reserveEventCapacity() {
-		r.BatchSends = append(r.BatchSends, eventlog.BatchSend{At: timeSinceScenarioStart(now), Producer: int32(i), Broker: int32(broker), Batch: r.batchIndexes[b]})
+		r.BatchSends = append(r.BatchSends, eventlog.BatchSend{
+			At: timeSinceScenarioStart(now), Producer: int32(i), Broker: int32(broker), Batch: r.batchIndexes[b],
+		})
 	}
 }
 
 //go:noinline
 func (r *eventLogRecorder) addProduceResponse(now sim.Time, i producerID, broker nodeID, b batchID, code producer.ProduceError) {
 	if r.reserveEventCapacity() {
-		r.ProduceResponses = append(r.ProduceResponses, eventlog.ProduceResponse{At: timeSinceScenarioStart(now), Producer: int32(i), Broker: int32(broker), Batch: r.batchIndexes[b], Error: produceErrorName(code)})
+		r.ProduceResponses = append(r.ProduceResponses, eventlog.ProduceResponse{
+			At: timeSinceScenarioStart(now), Producer: int32(i), Broker: int32(broker), Batch: r.batchIndexes[b], Error: produceErrorName(code),
+		})
 	}
 }
 
 //go:noinline
 func (r *eventLogRecorder) addBatchOutcome(now sim.Time, b batchID, outcome producer.DeliveryOutcome) {
 	if r.reserveEventCapacity() {
-		r.BatchCompletions = append(r.BatchCompletions, eventlog.BatchCompletion{At: timeSinceScenarioStart(now), Batch: r.batchIndexes[b], Outcome: eventLogOutcome(outcome)})
+		r.BatchCompletions = append(r.BatchCompletions, eventlog.BatchCompletion{
+			At: timeSinceScenarioStart(now), Batch: r.batchIndexes[b], Outcome: eventLogOutcome(outcome),
+		})
 	}
 }
 

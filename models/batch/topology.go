@@ -36,7 +36,7 @@ type topology struct {
 	nodeCount                int
 	subscriptionCount        int // number of (group, topic) pairs
 	brokerRacks              []string
-	keepsRecordSizes         bool                                    // whether each tracked record's size is stored, which is needed to split batches or forward records
+	keepsRecordSizes         bool                                    // whether tracked records keep their sizes, for splitting and forwarding
 	ticksPerInvariantCheck   int64                                   // sampling ticks between two invariant checks
 	usesTLS                  bool                                    // at least one client or the replica traffic is encrypted
 	hasDiskLimits            bool                                    // at least one broker has a disk of limited size

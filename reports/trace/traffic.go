@@ -59,7 +59,8 @@ func (t *tracer) traceProducers() {
 		if n := t.Records[d.Record].Count; n > 1 {
 			name = fmt.Sprintf("%d records dropped", n)
 		}
-		t.addInstantEvent(t.firstPIDs.producer+d.Producer, lifecycleThreadID, d.At, name, "loss", eventArg{name: "buffered records", value: int64(d.BufferedRecords)})
+		t.addInstantEvent(t.firstPIDs.producer+d.Producer, lifecycleThreadID, d.At, name, "loss",
+			eventArg{name: "buffered records", value: int64(d.BufferedRecords)})
 	}
 	t.traceClientLifecycles(len(t.Producers), t.ProducerNode(0), func(i int32) (pid, tid int32) { return t.firstPIDs.producer + i, lifecycleThreadID })
 }
