@@ -78,7 +78,12 @@ func (s *RecordStream) CountBy(t sim.Time) int64 { return s.arrivals.countWithin
 
 // ArrivalTime returns when the record with the given number arrives, or sim.Never if the curve ends before that.
 func (s *RecordStream) ArrivalTime(number int64) sim.Time {
-	records, i := s.arrivals.sumOf(number), len(s.shares)-1
+	return s.TimeOfExpectedCount(s.arrivals.sumOf(number))
+}
+
+// TimeOfExpectedCount returns when ExpectedCountBy reaches a positive number of records, or sim.Never.
+func (s *RecordStream) TimeOfExpectedCount(records float64) sim.Time {
+	i := len(s.shares) - 1
 	for i > 0 && s.shares[i].streamRecords >= records {
 		i--
 	}

@@ -44,7 +44,7 @@ type stream struct {
 	isBlocked bool    // its records find no room, or the process is down
 
 	taken  streamPosition // the records that were appended or dropped
-	quota  streamPosition // the records that are sure to fit into the buffer; see divideBuffer
+	quota  int64          // number of the last record that is sure to fit into the buffer; see divideBuffer
 	runEnd int64          // number of the last record of the current run
 	// hasDeadline reports whether the run ends at dueAt because of a timer, and not because of a record.
 	hasDeadline bool
@@ -174,7 +174,7 @@ func (p *Producer) submitNext(now sim.Time, s *stream, at sim.Time, out []Effect
 		s.advanceTo(next.count)
 		return reportRange(NoBatch, reason, arrival, out)
 	}
-	exceedsQuota := next.count > s.quota.count || next.size > s.quota.size
+	exceedsQuota := next.count > s.quota
 	if exceedsQuota {
 		p.interruptRuns(at)
 	}
@@ -196,7 +196,7 @@ func (p *Producer) submitNext(now sim.Time, s *stream, at sim.Time, out []Effect
 	s.unreported.add(arrival)
 	s.advanceTo(next.count)
 	if exceedsQuota {
-		p.divideBuffer(now)
+		p.divideBuffer(now, s, at)
 	}
 	return out
 }

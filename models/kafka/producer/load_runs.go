@@ -61,7 +61,7 @@ func (p *Producer) runLimitOf(now sim.Time, s *stream) runLimit {
 	}
 	b := &p.acc.batches[s.batch]
 	limit := p.rules.runLimit(p, b)
-	limit.count, limit.size = min(limit.count, s.quota.count-s.taken.count), min(limit.size, s.quota.size-s.taken.size)
+	limit.count = min(limit.count, s.quota-s.taken.count)
 	if p.load.HasKeys {
 		return limit
 	}
@@ -173,20 +173,44 @@ func (p *Producer) interruptRuns(until sim.Time) {
 	}
 }
 
-// divideBuffer gives each stream a part of the free buffer as its quota, after interruptRuns. The streams can then
-// fill their runs without regard to each other.
-func (p *Producer) divideBuffer(now sim.Time) {
-	records := float64(min(unlimited, p.config.BufferRecords-p.acc.recordCount))
-	size := float64(min(unlimited, p.config.BufferMemory-int64(p.acc.memoryUsed)))
-	for i := range p.load.streams {
-		s := &p.load.streams[i]
-		if p.rules.reservesMemoryPerBatch { // A run uses the memory of its batch.
-			s.quota = streamPosition{math.MaxInt64, math.MaxInt64}
-			continue
-		}
-		s.quota = streamPosition{s.taken.count + int64(records*s.fraction), s.taken.size + unit.Bytes(size*s.fraction)}
-		if s.quota.count > s.taken.count {
-			p.planRun(now, s)
+// minQuota is the mean number of records per stream below which quotas take more draws than they save.
+const minQuota = 2
+
+// divideBuffer gives each stream a part of the free buffer as its quota, so that the streams can fill their runs without
+// regard to each other. It follows interruptRuns and the record of stream latest that arrived at the given time.
+//
+// The quotas are the records that arrive until a common time, so they all run out together. That time is chosen so that
+// the records are expected to leave two standard deviations of the buffer free.
+func (p *Producer) divideBuffer(now sim.Time, latest *stream, at sim.Time) {
+	l := p.load
+	if p.rules.reservesMemoryPerBatch { // A run uses the memory of its batch.
+		latest.quota = unlimited
+		return
+	}
+	free := streamPosition{p.config.BufferRecords - p.acc.recordCount, unit.Bytes(p.config.BufferMemory) - p.acc.memoryUsed}
+	room := min(float64(free.count), float64(free.size)/l.Records.Sizes.Mean())
+	room -= float64(2 * math.Sqrt(room*(1+l.Records.Sizes.RelativeVariance())))
+	for ; room >= float64(minQuota*len(l.streams)); room /= 2 {
+		until := latest.records.TimeOfExpectedCount(latest.records.ExpectedCountBy(at) + float64(room*latest.fraction))
+		if total := l.setQuotas(until); total.count <= free.count && total.size <= free.size {
+			for i := range l.streams {
+				p.planRun(now, &l.streams[i])
+			}
+			return
 		}
 	}
+	for i := range l.streams {
+		l.streams[i].quota = l.streams[i].taken.count
+	}
+}
+
+// setQuotas lets each stream take the records that arrive until the given time, and returns their total.
+func (l *load) setQuotas(until sim.Time) (total streamPosition) {
+	for i := range l.streams {
+		s := &l.streams[i]
+		s.quota = max(s.taken.count, s.records.CountBy(until))
+		total.count += s.quota - s.taken.count
+		total.size += s.records.TotalSize(s.quota) - s.taken.size
+	}
+	return total
 }

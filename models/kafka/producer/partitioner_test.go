@@ -32,6 +32,9 @@ func newProducerWithQueues(t *testing.T, client scenario.Client, queues []int32)
 		p.acc.partitions[part].bufferedRecordCount = int64(n)
 		p.acc.partitions[part].hasHadBatch = true
 		p.acc.usedPartitionCount++
+		if n > 0 {
+			p.acc.nonEmptyPartitions.add(int32(part))
+		}
 	}
 	return p
 }
