@@ -167,7 +167,7 @@ func (s *session) createRunOutputs(o *runOptions) (out runOutputs, err error) {
 // runScenario simulates one scenario, reports the result and returns the exit code for its
 // objectives. After an interrupt, it reports the finished runs and returns an error.
 func (s *session) runScenario(ctx context.Context, spec *scenario.Spec, o runOptions, out runOutputs) (int, error) {
-	if o.replayFlags.isRequested() {
+	if o.replayFlags.isRequested() || spec.AffordableRuns() < scenario.DefaultRuns {
 		collectGarbageEagerly()
 	}
 	var replayer replay.Replayer

@@ -24,6 +24,6 @@ func (r *Runner) FirstIncidentOfSummarizedRun(ctx context.Context, number int) (
 
 func (r *Runner) firstIncident(ctx context.Context, number, forcedSample int) (*SampledIncident, error) {
 	s := r.startPass(ctx, &r.model.precomputed, number, forcedSample)
-	err := s.simulateBrokerFaults()
+	err := s.simulateIncidents()
 	return s.incidents.FirstIncident(), err
 }

@@ -123,12 +123,7 @@ func (s *simulation) runStage(from, to float64, simulate func() error) error {
 // simulateBrokerFaults applies all broker faults and reassignments, and computes their effect on
 // producers.
 func (s *simulation) simulateBrokerFaults() error {
-	if err := s.runStage(0, incidentsBegin, s.producers.PrepareRates); err != nil {
-		return err
-	}
-	s.resolveFaults()
-	s.faults.SimulateQuorums()
-	if err := s.runStage(incidentsBegin, degradationBegins, s.incidents.Simulate); err != nil {
+	if err := s.simulateIncidents(); err != nil {
 		return err
 	}
 	drops := s.transactions.Simulate()
@@ -137,6 +132,16 @@ func (s *simulation) simulateBrokerFaults() error {
 		return err
 	}
 	return s.producers.Simulate(drops)
+}
+
+// simulateIncidents runs the stages up to the incidents.
+func (s *simulation) simulateIncidents() error {
+	if err := s.runStage(0, incidentsBegin, s.producers.PrepareRates); err != nil {
+		return err
+	}
+	s.resolveFaults()
+	s.faults.SimulateQuorums()
+	return s.runStage(incidentsBegin, degradationBegins, s.incidents.Simulate)
 }
 
 // resolveFaults determines which brokers each fault hits, and simulates their catch-up. It makes up

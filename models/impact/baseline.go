@@ -57,15 +57,22 @@ func (s *Sampler) LatencyDuringReassignment(ctx context.Context, topic int, rate
 }
 
 func (s *Sampler) sampleBaseline(ctx context.Context, topic int, rate unit.Rate, utilization float64, traffic ReassignmentTraffic) (Baseline, error) {
-	clients := &s.topicClientsByIndex[topic]
-	load := clients.log2Rate(rate * unit.Rate(clients.simulatedProducerFraction()))
-	k := sampleKey{topicIndex: topic, warmup: baselineWarmup, unaffectedPartitionCount: min(baselinePartitionCount, s.spec.Topics[topic].Partitions), isRateSensitive: true, utilizationPercent: roundUtilization(utilization), log2Rate: min(int(math.Round(load)), baselineMaxLog2Rate)}
+	sampled := s.representatives.ofBaselines[topic]
+	if traffic.Rate > 0 {
+		sampled = s.representatives.ofContention[topic]
+	}
+	clients := &s.topicClientsByIndex[sampled]
+	load := clients.log2Rate(s.representedRate(topic, sampled, rate) * unit.Rate(clients.simulatedProducerFraction()))
+	k := sampleKey{
+		topicIndex: sampled, warmup: baselineWarmup, unaffectedPartitionCount: min(baselinePartitionCount, s.spec.Topics[sampled].Partitions),
+		isRateSensitive: true, utilizationPercent: roundUtilization(utilization), log2Rate: min(int(math.Round(load)), baselineMaxLog2Rate),
+	}
 	if traffic.Rate == 0 {
 		s.lowerRateToCapacity(&k)
 	}
 	b, err := s.baselinesByRequest.get(ctx, fmt.Sprint(k.encode(), traffic), func(ctx context.Context) (*Baseline, error) {
 		spec := s.reducedSpec(&k)
-		spec.Replications, spec.Duration = baselineRunCount, baselineWarmup+baselineDuration
+		spec.Replications, spec.Duration = s.affordableRunCount(baselineRunCount), baselineWarmup+baselineDuration
 		description := "a healthy cluster"
 		if traffic.Rate > 0 {
 			addFillerTopicReassignment(spec, traffic)
@@ -91,7 +98,7 @@ func (s *Sampler) sampleBaseline(ctx context.Context, topic int, rate unit.Rate,
 	if err != nil {
 		return Baseline{}, err
 	}
-	return b.withEntryPerClient(float64(rate/k.rate()), clients), nil
+	return b.withEntryPerClient(float64(rate/k.rate()), &s.topicClientsByIndex[topic]), nil
 }
 
 // stratifyWriteStalls keeps the tail latency of a baseline from depending on the seed. All runs of the

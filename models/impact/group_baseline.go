@@ -34,6 +34,7 @@ type GroupBaseline struct {
 }
 
 const (
+	baselineGroupName         = "group"
 	groupBaselineRunCount     = 4
 	baselineWarmup            = 2 * time.Second // simulated time before measuring starts, so that clients can reach all partitions
 	groupBaselineDuration     = 6 * time.Second
@@ -55,12 +56,32 @@ const (
 // rounded to steps of a factor of √2 and capped at maxRate, because the members might not keep up
 // with more than the scenario's peak load.
 func (s *Sampler) GroupBaseline(ctx context.Context, topic, group int, rate, maxRate unit.Rate, utilization float64) (*GroupBaseline, error) {
-	lowest := s.lowestGroupRate(topic, group)
-	roundedRate := roundGroupRate(rate, maxRate, lowest)
+	l := s.representGroup(groupLoad{topic, group, rate, maxRate})
+	lowest := s.lowestGroupRate(l.topic, l.group)
+	roundedRate := roundGroupRate(l.rate, l.maxRate, lowest)
 	if s.spec.Groups[group].IsShareGroup() && rate*rate*math.Sqrt2 >= maxRate*maxRate { // The peak is within half a step. A busy share group is sensitive to a few percent of load.
 		roundedRate = max(maxRate, lowest)
 	}
-	return s.groupBaselineAt(ctx, topic, group, roundedRate, utilization)
+	b, err := s.groupBaselineAt(ctx, l.topic, l.group, roundedRate, utilization)
+	if err != nil || l.group == group {
+		return b, err
+	}
+	own := *b
+	_, sampledRate := s.peakMemberLoad(l.group)
+	_, ownRate := s.peakMemberLoad(group)
+	own.MemberCount *= sampledRate / ownRate // A lag in records is proportional to the rate.
+	own.Waits = b.Waits.withNames(s.namesAroundGroup(topic, group))
+	return &own, nil
+}
+
+// namesAroundGroup returns the original names of the clients in the baseline of a group.
+func (s *Sampler) namesAroundGroup(topic, group int) originalNames {
+	clients := &s.topicClientsByIndex[topic]
+	names := originalNames{clients: map[string]string{baselineGroupName: s.spec.Groups[group].Name}}
+	for i := range clients.distinctProducerConfigs {
+		names.clients[reducedProducerName(i)] = clients.names.clients[reducedProducerName(i)]
+	}
+	return names
 }
 
 // groupBaselineAt is GroupBaseline for a rate that is already rounded.
@@ -73,11 +94,8 @@ func (s *Sampler) groupBaselineAt(ctx context.Context, topic, group int, rounded
 		if err != nil {
 			return nil, err
 		}
-		scaled, names := *r, originalNames{clients: map[string]string{spec.Groups[0].Name: s.spec.Groups[group].Name}}
-		for i := range spec.Producers {
-			names.clients[spec.Producers[i].Name] = s.topicClientsByIndex[topic].names.clients[spec.Producers[i].Name]
-		}
-		scaled.Waits = r.Waits.withNames(names)
+		scaled := *r
+		scaled.Waits = r.Waits.withNames(s.namesAroundGroup(topic, group))
 		scaled.MemberCount /= scale
 		return &scaled, nil
 	})
@@ -160,7 +178,7 @@ func (s *Sampler) groupBaselineSpec(topic, group int, rate unit.Rate, utilizatio
 	share := float64(t.Partitions) / active
 	perMember := min(maxPartitionsPerMember, int(math.Ceil(share)))
 	members := min(s.simulatedMemberCount(topic, group, rate, active), int(math.Ceil(active))) // Simulate no more consumers than have work, so that brokers get no extra load.
-	partitions, duration, maxRuns := perMember*members, s.groupBaselineDurationOf(topic, &g), groupBaselineRunCount
+	partitions, duration, maxRuns := perMember*members, s.groupBaselineDurationOf(topic, &g), s.affordableRunCount(groupBaselineRunCount)
 	if share < 1 { // Keep the number of members that share a partition.
 		partitions = min(t.Partitions, groupBaselineMemberCount)
 		if g.FullPollTime() >= g.Config.Share.LockDuration { // The partition with the worst assignment collapses first, so keep as many as possible.
@@ -186,7 +204,7 @@ func (s *Sampler) groupBaselineSpec(topic, group int, rate unit.Rate, utilizatio
 	for i := range spec.Producers {
 		spec.Producers[i].Instances = max(1, int(math.Round(float64(s.topicClientsByIndex[topic].distinctProducerConfigs[i].Instances*members)/active)))
 	}
-	g.Name, g.Cluster, g.Topics, g.Members, g.Settings, g.Autoscaler = "group", 0, []int{0}, members, nil, nil
+	g.Name, g.Cluster, g.Topics, g.Members, g.Settings, g.Autoscaler = baselineGroupName, 0, []int{0}, members, nil, nil
 	writer := g.Writer
 	g.Forward, g.Writer, g.State, g.Nodes, g.Startup, g.Config = nil, nil, nil, nil, 0, withLongPollFetch(g.Config)
 	g.Config.Quota, g.Concurrency, g.MembersAreConsumers, g.Windows = scenario.Quota{}, 0, false, nil

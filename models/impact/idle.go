@@ -16,9 +16,10 @@ import (
 // is waiting for records and its pending fetches will return empty. The rates have the same meaning
 // as in GroupBaseline. A member that receives more records than can be simulated is never idle.
 func (s *Sampler) IdleProbability(ctx context.Context, topic, group int, rate, maxRate unit.Rate) (float64, error) {
-	step := roundGroupRate(rate, maxRate, s.lowestGroupRate(topic, group))
-	return s.idleProbabilitiesByRequest.get(ctx, fmt.Sprint(topic, group, float64(step)), func(ctx context.Context) (float64, error) {
-		spec, scale := s.groupBaselineSpec(topic, group, step, 0)
+	l := s.representGroup(groupLoad{topic, group, rate, maxRate})
+	step := roundGroupRate(l.rate, l.maxRate, s.lowestGroupRate(l.topic, l.group))
+	return s.idleProbabilitiesByRequest.get(ctx, fmt.Sprint(l.topic, l.group, float64(step)), func(ctx context.Context) (float64, error) {
+		spec, scale := s.groupBaselineSpec(l.topic, l.group, step, 0)
 		if scale > 1 {
 			return 0, nil
 		}

@@ -4,7 +4,8 @@
 //
 // Each incident is simulated in a reduced scenario: the affected brokers plus as few others as
 // necessary, one topic, and consumers that process instantly. Samples are cached by everything that
-// they depend on, so topics with the same settings share them.
+// they depend on, so topics with the same settings share them. In a large scenario, similar topics and
+// groups share them too (representatives.go).
 package impact
 
 import (
@@ -35,6 +36,9 @@ type Incident struct {
 	Utilization            float64          // fraction of the brokers' busiest resource (CPU, network or disk) that other load uses
 	PlacementClasses       []PlacementClass // replica placements of the topic's affected partitions
 	AffectedLeaderFraction float64          // fraction of the topic's partitions led by the affected brokers; 0 if unknown
+	// PlacementsOfAllTopics holds the placements of all affected partitions with this replication factor. A large
+	// scenario simulates them together, so that its topics can share the sample. It may be nil.
+	PlacementsOfAllTopics []PlacementClass
 	// PartitionsPerLeader holds the most partitions of each placement that one broker leads. It is set only
 	// if leaders must remove unreachable followers from the ISR themselves.
 	PartitionsPerLeader map[PlacementClass]int

@@ -84,9 +84,7 @@ func (s *Sampler) reducedSpec(k *sampleKey) *scenario.Spec {
 	}
 	topic := *original
 	topic.Name, topic.Cluster, topic.Settings = "topic", 0, nil
-	topic.Config.Compaction.Policy = kafkaconfig.CleanupDelete                                     // The flow model simulates the log cleaner.
-	topic.Config.RetentionTime, topic.Config.RetentionBytes = scenario.Forever, scenario.Unbounded // Disable retention here, because the flow model applies it.
-	topic.Config.Tiered.Enabled = false
+	topic.Config = withoutLogCleanup(topic.Config)
 	topic.Assignment = k.replicaAssignment(topic.ReplicationFactor, healthyBrokers)
 	topic.Partitions = len(topic.Assignment)
 	cluster.OmittedReplicasPerBroker = s.omittedReplicasPerBroker(k)
@@ -115,6 +113,13 @@ func (s *Sampler) reducedSpec(k *sampleKey) *scenario.Spec {
 		spec.Duration = instants[len(instants)-1] + min(maxRecoveryTime, s.spec.Duration+s.spec.Drain)
 	}
 	return spec
+}
+
+// withoutLogCleanup disables compaction, retention and tiered storage, which the flow model simulates itself.
+func withoutLogCleanup(c scenario.TopicConfig) scenario.TopicConfig {
+	c.Compaction.Policy, c.Tiered.Enabled = kafkaconfig.CleanupDelete, false
+	c.RetentionTime, c.RetentionBytes = scenario.Forever, scenario.Unbounded
+	return c
 }
 
 // keepShareStateWritable lets __share_group_state survive the failure of the given number of brokers. In a reduced

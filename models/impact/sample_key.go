@@ -94,10 +94,12 @@ func (s *Sampler) recordRateBracketFor(incident *Incident, t *compressedTimeline
 	if incident.AffectedLeaderFraction > 0.999 { // If all partitions lose their leader (allowing for rounding), simulate only the actual placements.
 		low.placementClasses = sortedUniquePlacements(incident.PlacementClasses)
 	}
-	low.isRateSensitive, low.unaffectedPartitionCount, low.log2Rate = true, low.healthyPartitionCount(incident.AffectedLeaderFraction), min(int(math.Floor(exact)), s.maxLog2Rate-1)
+	low.isRateSensitive, low.unaffectedPartitionCount = true, low.healthyPartitionCount(incident.AffectedLeaderFraction)
+	low.log2Rate = s.sampledLog2RateBelow(min(exact, float64(s.maxLog2Rate-s.log2RateStep())))
 	high := low
-	high.log2Rate++
-	return recordRateBracket{low, high, even, exact - float64(low.log2Rate), float64(incident.RatePerPartition) / math.Exp2(exact)}
+	high.log2Rate += s.log2RateStep()
+	fraction := (exact - float64(low.log2Rate)) / float64(s.log2RateStep())
+	return recordRateBracket{low, high, even, fraction, float64(incident.RatePerPartition) / math.Exp2(exact)}
 }
 
 // log2ConnectionLoad returns the base-2 logarithm of the ratio between the records that a leader receives in

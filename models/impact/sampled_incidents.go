@@ -87,7 +87,7 @@ func (s *Sampler) Replay(ctx context.Context, incident Incident, draw int) (*Rep
 	if err := s.checkSupported(&incident); err != nil {
 		return nil, err
 	}
-	bracket := s.recordRateBracketFor(&incident, s.timelineOf(&incident))
+	bracket, _ := s.bracketAndTimelineOf(&incident)
 	k := &bracket.lowerRateKey
 	if bracket.interpolationFraction >= 0.5 {
 		k = &bracket.higherRateKey

@@ -52,6 +52,7 @@ type Sampler struct {
 	unroundedWaitTimes  map[time.Duration]bool
 	topicClientsByIndex []topicClients      // clients of each topic, indexed like Spec.Topics
 	keptWaits           batch.WaitSelection // of baselines; it is part of their keys in the Cache
+	representatives     representatives
 	pool                runnerPool
 	// These caches are keyed by the arguments of the Sampler's methods. Their values come from the
 	// shared Cache, where topics with the same settings share one simulation.
@@ -92,6 +93,7 @@ func NewSampler(spec *scenario.Spec, options Options) *Sampler {
 		topicClientsByIndex: clientsByTopic(spec), spec: spec, sampleCount: max(minCount, sampleCount), unroundedWaitTimes: configuredFaultIntervals(spec),
 		pool: runnerPool{semaphore: make(chan struct{}, max(1, options.Workers)), onProgress: options.Progress},
 	}
+	s.representatives = s.findRepresentatives()
 	s.transactionState = s.newTransactionStateSampler(options)
 	return s
 }
@@ -111,8 +113,7 @@ func (s *Sampler) Outcomes(ctx context.Context, incident Incident, draw int) ([]
 	if err := s.checkSupported(&incident); err != nil {
 		return nil, err
 	}
-	t := s.timelineOf(&incident)
-	bracket := s.recordRateBracketFor(&incident, t)
+	bracket, t := s.bracketAndTimelineOf(&incident)
 	outcomes, err := s.outcomesAtRecordRate(ctx, &bracket.lowerRateKey, &incident, t, draw)
 	if err != nil {
 		return nil, err
@@ -135,6 +136,15 @@ func (s *Sampler) Outcomes(ctx context.Context, incident Incident, draw int) ([]
 		}
 	}
 	return outcomes, s.addInFlightRecordRisk(ctx, &incident, outcomes)
+}
+
+// bracketAndTimelineOf returns the simulations that provide the outcomes of an incident, and their timeline.
+func (s *Sampler) bracketAndTimelineOf(incident *Incident) (recordRateBracket, *compressedTimeline) {
+	sampled, factor := s.representIncident(incident)
+	t := s.timelineOf(sampled)
+	bracket := s.recordRateBracketFor(sampled, t)
+	bracket.recordCountMultiplier *= factor
+	return bracket, t
 }
 
 // correctDelaysAfterFollowerLoss replaces the consumer delays of partitions that lose only a
@@ -182,7 +192,7 @@ func (s *Sampler) FencedBrokerCount(ctx context.Context, incident Incident, draw
 	if err := s.checkSupported(&incident); err != nil {
 		return 0, err
 	}
-	bracket := s.recordRateBracketFor(&incident, s.timelineOf(&incident))
+	bracket, _ := s.bracketAndTimelineOf(&incident)
 	_, measured, err := s.getOrSimulateIncident(ctx, &bracket.lowerRateKey, draw)
 	if err != nil {
 		return 0, err

@@ -92,7 +92,8 @@ func (s *Sampler) timeToConnect(incident *Incident) (longest time.Duration) {
 	}
 	clients := &s.topicClientsByIndex[incident.TopicIndex]
 	instances := float64(clients.producerInstanceCount) * clients.simulatedProducerFraction()
-	rate := reducedPartitionsPerPlacement * math.Exp2(math.Floor(clients.log2Rate(incident.RatePerPartition*unit.Rate(clients.simulatedProducerFraction())))) / instances
+	log2Rate := s.sampledLog2RateBelow(clients.log2Rate(incident.RatePerPartition * unit.Rate(clients.simulatedProducerFraction())))
+	rate := reducedPartitionsPerPlacement * math.Exp2(float64(log2Rate)) / instances
 	for i := range clients.distinctProducerConfigs {
 		if p := &clients.distinctProducerConfigs[i]; p.Keys.Count == 0 {
 			run := producer.StickyRunAtRate(p.Client, &p.Config, unit.Bytes(compressedRecordBytes(p)), rate)

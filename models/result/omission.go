@@ -36,11 +36,6 @@ func (o *Omission) covers(metric string) bool {
 	return !isScoped || len(o.OnlyFor) == 0 || slices.Contains(o.OnlyFor, label)
 }
 
-func isRecordOutcome(name string) bool {
-	return slices.Contains(append(LostRecordMetricNames(), metricname.RecordsAcked, metricname.RecordsDelivered,
-		metricname.RecordsInFlightAtEnd), name)
-}
-
 // String describes the omission, as in "rebalances: the flow model does not…".
 func (o *Omission) String() string {
 	const maxLabelled = 3 // A scenario can have hundreds of topics.
@@ -91,10 +86,11 @@ func (s *Set) SetOmissions(omissions []Omission) {
 			s.Omissions = append(s.Omissions, o)
 		}
 	}
+	outcomes := append(LostRecordMetricNames(), metricname.RecordsAcked, metricname.RecordsDelivered, metricname.RecordsInFlightAtEnd)
 	for i := range s.Metrics {
 		m := &s.Metrics[i]
 		name, _ := SplitMetricName(m.Name)
-		if m.Mean != 0 || !s.isOmittedTotal(m) || isRecordOutcome(name) {
+		if m.Mean != 0 || slices.Contains(outcomes, name) || !s.isOmittedTotal(m) {
 			continue
 		}
 		m.setConstant(math.NaN(), s.Replications)

@@ -44,6 +44,7 @@ const (
 const (
 	SocketBuffersIgnored     Kind = "socket_buffers_ignored"
 	CatchUpContention        Kind = "catch_up_contention"
+	FewerRuns                Kind = "fewer_runs" // the default number of runs was reduced
 	FaultDuringDegradation   Kind = "fault_during_degradation"
 	StreamsPartitionsAdded   Kind = "streams_partitions_added"
 	RequestQuotaIgnored      Kind = "request_quota_ignored"

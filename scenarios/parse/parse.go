@@ -80,6 +80,7 @@ func (r *parser) parseScenario(source []byte, o Options) (*scenario.Spec, []scen
 	if len(r.problems) > 0 {
 		return nil, r.sortedProblems()
 	}
+	s.reduceDefaultRuns()
 	s.collectOrigins()
 	s.collectUnsupported()
 	s.warnAboutSettings()

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -42,7 +43,7 @@ func (s *resolver) resolve() {
 	spec.Duration = f.duration.val
 	spec.Drain = f.drainTimeout.orDefault(time.Minute)
 	spec.Warmup = f.warmup.orDefault(0)
-	spec.Replications = f.runCount.orDefault(20)
+	spec.Replications = f.runCount.orDefault(scenario.DefaultRuns)
 	spec.Seed = f.seed.orDefault(1)
 	if f.warmup.valid && f.duration.valid && spec.Warmup >= spec.Duration {
 		s.errorf(f.warmup.node.Position, "warmup: %s must be shorter than the duration of %s, or there is nothing to report",
@@ -65,6 +66,18 @@ func (s *resolver) resolve() {
 	s.resolveLinks()
 	s.resolveAlerts()
 	s.resolveObjectives()
+}
+
+// reduceDefaultRuns lowers the number of runs of a large scenario that does not set it.
+func (s *resolver) reduceDefaultRuns() {
+	runs := s.spec.AffordableRuns()
+	if s.file.runCount.isSet() || runs == scenario.DefaultRuns {
+		return
+	}
+	s.spec.Replications, s.spec.ReducedRuns = runs, runs
+	s.warn(diag.FewerRuns, s.file.duration.node.Position,
+		"the scenario is large, so it has %d runs instead of the default %d; for narrower confidence intervals, "+
+			"add runs: %[2]d or pass --runs %[2]d", runs, scenario.DefaultRuns)
 }
 
 func (s *resolver) resolvePrecision() {

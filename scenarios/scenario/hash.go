@@ -17,6 +17,9 @@ import (
 func (s *Spec) ComputeHash() string {
 	canonical := *s
 	canonical.Source, canonical.Description, canonical.SHA256, canonical.Unsupported = "", "", "", nil
+	if s.ReducedRuns > 0 && s.Replications == s.ReducedRuns { // The hash describes the file, which leaves the default.
+		canonical.Replications = DefaultRuns
+	}
 	canonical.Faults = slices.Clone(s.Faults)
 	for i := range canonical.Faults {
 		canonical.Faults[i].Line = 0

@@ -32,8 +32,10 @@ type Spec struct {
 	Drain        time.Duration
 	Warmup       time.Duration
 	Replications int
-	Seed         uint64
-	Precision    *PrecisionTarget // target confidence interval that adds more runs until it is met; nil if there is none
+	// ReducedRuns is the number of runs that was chosen instead of DefaultRuns because of the scenario's size, or 0.
+	ReducedRuns int `json:"-"`
+	Seed        uint64
+	Precision   *PrecisionTarget // target confidence interval that adds more runs until it is met; nil if there is none
 
 	Clusters     []Cluster // the Kafka clusters, at least one; the cluster of the singular YAML key "cluster" is unnamed
 	Links        []Link    `json:",omitempty"`

@@ -14,7 +14,7 @@ func (s *Sketch) CompactCopy() *Sketch {
 	}
 	if s.packedBuckets != nil {
 		c := *s
-		c.packedBuckets, c.bucketRows = slices.Clone(s.packedBuckets), nil
+		c.bucketRows = nil // Packed buckets never change, so the copy can share them.
 		return &c
 	}
 	var scratch [16 << 10]byte // This stack buffer usually holds all packed buckets, so only the final copy is allocated.
@@ -27,6 +27,9 @@ func (s *Sketch) CompactCopy() *Sketch {
 		packedBuckets: slices.Clip(slices.Clone(packed)),
 	}
 }
+
+// Compact replaces the sketch with its CompactCopy.
+func (s *Sketch) Compact() { *s = *s.CompactCopy() }
 
 // appendPackedBucket encodes a non-empty bucket as two varints: the number of empty buckets between
 // the index *next and this bucket, and the bucket's weight. It advances *next past the bucket.

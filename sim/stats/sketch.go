@@ -115,6 +115,10 @@ func (s *Sketch) Merge(other *Sketch) {
 	if other.Count() == 0 {
 		return
 	}
+	if s.Count() == 0 && s.bucketRows == nil && other.packedBuckets != nil {
+		*s = *other.CompactCopy()
+		return
+	}
 	if other == s {
 		other = s.CompactCopy()
 	}

@@ -204,6 +204,9 @@ func (cs *clusterSimulator) assignFetcher(p int32, c *laggingReplica) {
 
 // fetcherOf returns the fetcher in a pool that serves partition p.
 func (cs *clusterSimulator) fetcherOf(p int32, l *fetcherPool) *fetcher {
+	if len(l.fetchers) == 1 {
+		return &l.fetchers[0]
+	}
 	topic, number := cs.Cluster.TopicOf(p)
 	return &l.fetchers[batch.ReplicaFetcherIndex(cs.Spec.Topics[topic].Name, number, len(l.fetchers))]
 }

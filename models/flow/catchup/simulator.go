@@ -64,7 +64,7 @@ func (st *Stage) simulateCluster(clusterIndex int) {
 
 // run simulates all catch-up jobs of the cluster. Each step ends when the next replica catches up.
 // To limit the number of steps, a step lasts at least 1 % of the time since the most recent move
-// started.
+// started, or longer if there are thousands of moves.
 func (cs *clusterSimulator) run() {
 	const steps, shortestStep = 100, 100 * time.Millisecond
 	loadEnd, _ := cs.LoadAndRunEnd()
@@ -84,7 +84,7 @@ func (cs *clusterSimulator) run() {
 		}
 		next, youngest := cs.startDueJobs(cs.regularLoad.validUntil)
 		if cs.jobs = slices.DeleteFunc(cs.jobs, isFinished); slices.ContainsFunc(cs.jobs, hasStarted) {
-			minStep := max(cs.now.Sub(youngest)/steps, shortestStep)
+			minStep := max(cs.now.Sub(youngest)/steps, shortestStep) * cs.stepMultiple()
 			soonest := cs.allocateBandwidth(min(max(minStep, SampleInterval), next.Sub(cs.now)))
 			cs.runStep(cs.pollOperator(min(cs.now.Add(max(soonest, minStep)), next)).Sub(cs.now))
 			cs.jobs = slices.DeleteFunc(cs.jobs, isFinished)
@@ -99,6 +99,19 @@ func (cs *clusterSimulator) run() {
 	cs.applyOperatorAction()
 	cs.recordUnfinishedJobs()
 	cs.recordCatchUpTraffic()
+}
+
+// stepMultiple returns by how much the steps are lengthened, because each visits every move. A replica then catches
+// up late by at most 8 % of its time, or 0.8 s.
+func (cs *clusterSimulator) stepMultiple() time.Duration {
+	const movesPerMultiple, maxMultiple = 2000, 8
+	count := 0
+	for i := range cs.jobs {
+		if cs.jobs[i].isStarted {
+			count += len(cs.jobs[i].moves)
+		}
+	}
+	return time.Duration(min(maxMultiple, max(1, count/movesPerMultiple)))
 }
 
 // recordUnfinishedJobs records the jobs that are still running when the load ends.

@@ -13,7 +13,7 @@ import (
 // newColdReader returns the model of a group's reads from the disks of a cluster.
 func (st *Stage) newColdReader(cluster int) coldreads.Reader {
 	first := kafka.BrokerID(st.Cluster.BrokerIDOffset(cluster) + 1)
-	return coldreads.New(first, st.Cluster.Broker(first).Hardware, st.Load.MeanLoadOf)
+	return coldreads.New(first, st.Cluster.Broker(first).Hardware, st.Load.MeanLoadForGroups)
 }
 
 // ApplyCacheEviction simulates again each consumer group whose backlog was in the page cache while

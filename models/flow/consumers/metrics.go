@@ -66,6 +66,16 @@ type LagAndLatencyDistributions struct {
 	DeliveryLatencyByTopic            []stats.Sketch // delivery latency by topic
 }
 
+// Compact frees most of the memory of the distributions, until they change again.
+func (d *LagAndLatencyDistributions) Compact() {
+	d.LagRecords.Compact()
+	d.LagTime.Compact()
+	d.CommittedLag.Compact()
+	for k := range d.DeliveryLatencyByTopic {
+		d.DeliveryLatencyByTopic[k].Compact()
+	}
+}
+
 // A LagPoint is one point of a consumer group's time series. It holds the maximum lag since the
 // previous point, and the number of members.
 type LagPoint struct {

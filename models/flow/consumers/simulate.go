@@ -54,6 +54,7 @@ func (st *Stage) finishGroups(set ...int) {
 		st.Load.AddExtra(st.groups[i].state.Loads()...)
 		st.updateForwardedStreams(i)
 		st.countUncommittableRecords(st.groups[i])
+		st.groups[i].metrics.Compact()
 	}
 }
 

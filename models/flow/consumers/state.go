@@ -43,7 +43,7 @@ func (t groupTasks) Delay(task int, until, previous sim.Time) {
 // attachChangelog lets a group restore its state from a topic.
 func (st *Stage) attachChangelog(g *group) {
 	if state := g.spec.State; state != nil && state.Changelog != nil {
-		changelog := statestore.NewChangelog(st.Run, *state.Changelog, st.Disks.LogSizesIncludingPriorData, st.Load.MeanLoadOf)
+		changelog := statestore.NewChangelog(st.Run, *state.Changelog, st.Disks.LogSizesIncludingPriorData, st.Load.MeanLoadForGroups)
 		g.state.RestoreFrom(changelog)
 	}
 }

@@ -22,33 +22,32 @@ type RecordLosses struct {
 
 // DistributeLosses divides the records that an incident loses in one partition among the
 // partition's producers. If only some producers have settings that allow acknowledged records to be
-// lost, those losses go to them alone: safe is true for the streams of the others. No stream loses more
-// records than it has written to the partition by last. ways is as in AddLosses.
+// lost, those losses go to them alone: safe has an entry for each stream of the topic, and is true
+// for those of the others. No stream loses more records than it has written to the partition by
+// last. ways is as in AddLosses.
 func (log *Log) DistributeLosses(p int32, safe []bool, at, last sim.Time, o RecordLosses, ways way.Writes) {
 	if o == (RecordLosses{}) {
 		return
 	}
 	topic, number := log.Cluster.TopicOf(p)
 	sum, unsafeRate := 0.0, 0.0
-	for i := range log.Streams {
-		if s := &log.Streams[i]; s.TopicIndex == topic {
-			writes := s.RecordFractionOfPartition(number) * s.RateAt(at)
-			sum += writes
-			if !safe[i] {
-				unsafeRate += writes
-			}
+	for k, i := range log.StreamIndexesByTopic[topic] {
+		writes := log.Streams[i].RecordFractionOfPartition(number) * log.Streams[i].RateAt(at)
+		sum += writes
+		if !safe[k] {
+			unsafeRate += writes
 		}
 	}
-	for i := range log.Streams {
+	if sum == 0 {
+		return
+	}
+	for k, i := range log.StreamIndexesByTopic[topic] {
 		s := &log.Streams[i]
-		if s.TopicIndex != topic || sum == 0 {
-			continue
-		}
 		share := s.RecordFractionOfPartition(number)
 		writes := share * s.RateAt(at)
 		part, lossFraction := writes/sum, writes/sum
 		if unsafeRate > 0 {
-			if lossFraction = writes / unsafeRate; safe[i] {
+			if lossFraction = writes / unsafeRate; safe[k] {
 				lossFraction = 0
 			}
 		}

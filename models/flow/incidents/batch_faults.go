@@ -17,6 +17,7 @@ func (x *incident) batchModelFaults(replicaCounts []int, first, end int32) (faul
 	// for each broker fault: index into faults of the latest fault on each of its brokers
 	latest := make([][]int, len(x.brokerFaults))
 	var represented []kafka.BrokerID // for each broker of the incident, a real broker that is hit in the same way
+	faults = slices.Grow(faults, x.brokerCount()+1)
 	add := func(i, n int) {
 		for range n {
 			brokers, represented = brokers+1, append(represented, x.brokerFaults[i].Brokers[0])

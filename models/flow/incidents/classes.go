@@ -19,7 +19,7 @@ type partitionClass struct {
 	topicIndex int
 	placement  impact.PlacementClass
 	partitions []int32
-	// for each producer and topic, whether the incident cannot lose its acknowledged records
+	// for each record stream of the topic, whether the incident cannot lose its acknowledged records
 	ackedRecordsSafeByStream []bool
 	timesInSyncBeforeSlowest []time.Duration // how much sooner each partition is in sync than the topic's slowest; may be nil
 }
@@ -45,8 +45,11 @@ func (x *incident) classifyPartitions(c *topology.Topology) (classes []partition
 	for i, p := range affected {
 		topic, _ := c.TopicOf(p)
 		class := x.placementClassOf(faultNumbers[i], first)
-		at := slices.IndexFunc(classes, func(k partitionClass) bool { return k.topicIndex == topic && k.placement == class })
-		if at < 0 {
+		at := len(classes) - 1 // The partitions are in order, so the classes of this topic are the last ones.
+		for at >= 0 && classes[at].topicIndex == topic && classes[at].placement != class {
+			at--
+		}
+		if at < 0 || classes[at].topicIndex != topic {
 			at = len(classes)
 			classes = append(classes, partitionClass{topicIndex: topic, placement: class})
 		}
@@ -125,14 +128,25 @@ func (st *Stage) affectedPlacementClasses(classes []partitionClass) (affected []
 	return affected, ledFraction
 }
 
+// placementsByReplicationFactor returns the distinct placements of classes, by their number of replicas.
+func placementsByReplicationFactor(classes []partitionClass) map[int][]impact.PlacementClass {
+	all := map[int][]impact.PlacementClass{}
+	for i := range classes {
+		if c := classes[i].placement; !slices.Contains(all[len(c)], c) {
+			all[len(c)] = append(all[len(c)], c)
+		}
+	}
+	return all
+}
+
 // markSafeStreams marks the record streams whose acknowledged records an incident cannot lose in a
 // set of equally affected partitions.
 func (st *Stage) markSafeStreams(x *incident, class *partitionClass) {
 	topic := &st.Spec.Topics[class.topicIndex]
-	class.ackedRecordsSafeByStream = make([]bool, len(st.Streams))
+	class.ackedRecordsSafeByStream = make([]bool, len(st.StreamIndexesByTopic[class.topicIndex]))
 	replicaFaults := x.replicaFaultsOf(&st.Cluster, class.partitions[0])
-	for _, i := range st.StreamIndexesByTopic[class.topicIndex] {
-		class.ackedRecordsSafeByStream[i] = !slices.ContainsFunc(replicaFaults, func(h guarantee.ReplicaFault) bool {
+	for k, i := range st.StreamIndexesByTopic[class.topicIndex] {
+		class.ackedRecordsSafeByStream[k] = !slices.ContainsFunc(replicaFaults, func(h guarantee.ReplicaFault) bool {
 			return !h.PreservesAcked(st.Streams[i].Config.Acks, topic, &st.Spec.Clusters[topic.Cluster])
 		})
 	}

@@ -55,9 +55,9 @@ func (st *Stage) applyHeadOfLineBlocking(at sim.Time, classes []partitionClass, 
 // stallUnaffectedPartitions stalls the acks=all writes to each unaffected partition of a topic while
 // the connections to its leader are blocked.
 func (st *Stage) stallUnaffectedPartitions(topic int, at sim.Time, leaders []blockedLeader, affected map[int32]bool) {
-	for i := range st.Streams {
+	for _, i := range st.StreamIndexesByTopic[topic] {
 		s := &st.Streams[i]
-		if s.TopicIndex != topic || s.Config.Acks != scenario.AcksAll {
+		if s.Config.Acks != scenario.AcksAll {
 			continue
 		}
 		for n := range s.PartitionCount() {

@@ -114,11 +114,8 @@ func (st *Stage) advanceForShutdown(class *partitionClass, stalledAt, afterSessi
 // without keys switch to other partitions.
 func (st *Stage) stallPartition(p int32, gap timespan.Span, others partitionRerouteTimes, recovery stallRecovery) {
 	topic, number := st.Cluster.TopicOf(p)
-	for i := range st.Streams {
+	for _, i := range st.StreamIndexesByTopic[topic] {
 		s := &st.Streams[i]
-		if s.TopicIndex != topic {
-			continue
-		}
 		until, waited := gap.To, st.Faults.LongestWaitBetweenCrashes(s, gap)
 		if waited.Length() > 0 {
 			// The warm-up or a crash shortens the wait.

@@ -125,7 +125,7 @@ func (st *Stage) avoidanceOf(x effects.StreamStall, stalls []effects.StreamStall
 		q := newStalledQueues(p, s, rate, stalledFraction)
 		q.blockOthers(stalls, timespan.Span{From: x.From, To: until}, stalledFraction)
 		unblockedAt = x.From.Add(timespan.Scale(time.Second, q.blockedSeconds()))
-		sentBy = q.simulate(seconds, rng.New(st.Seed, "producer/"+p.Name, "stalled partitions"))
+		sentBy = q.simulate(seconds, simulatedQueueCount(len(st.Streams)), rng.New(st.Seed, "producer/"+p.Name, "stalled partitions"))
 	}
 	growth := queueGrowth{
 		Span: timespan.Span{From: x.From, To: until}, evenRate: evenRate, unblockedAt: unblockedAt,
@@ -247,14 +247,21 @@ func (q *stalledQueues) weight(choices, longest int) float64 {
 	return 1 / (1 + float64(float64(choices)*q.stalledRecords))
 }
 
+// simulatedQueueCount returns over how many stalled queues each of the given number of record streams is averaged. The
+// errors of many streams cancel out in their totals.
+func simulatedQueueCount(streams int) int {
+	const most, inAllStreams = 128, 128 * 100
+	return min(most, inAllStreams/streams)
+}
+
 // simulate returns a function that gives the mean number of records that one instance has sent to a
 // stalled partition after some seconds. The queues are steady once their first records have expired,
 // so a long stall is extrapolated.
-func (q *stalledQueues) simulate(seconds float64, random rng.Stream) func(seconds float64) float64 {
-	const simulatedQueues, simulatedTimeouts, enoughChoices = 128, 3, 10_000
+func (q *stalledQueues) simulate(seconds float64, queues int, random rng.Stream) func(seconds float64) float64 {
+	const simulatedTimeouts, enoughChoices = 3, 10_000
 	horizon, instances := min(seconds, simulatedTimeouts*q.timeoutSeconds), 0
 	var times []float64
-	for ; instances < simulatedQueues/q.stalledCount && len(times) < enoughChoices; instances++ {
+	for ; instances < max(1, queues/q.stalledCount) && len(times) < enoughChoices; instances++ {
 		times = append(times, q.choiceTimes(horizon, &random)...)
 	}
 	sentBy := func(seconds float64) (records float64) {

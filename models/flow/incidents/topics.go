@@ -35,6 +35,7 @@ func (st *Stage) applyIncidentToTopics(x *incident, draw int, fencingsCounted bo
 	st.Cluster.SetPlacementToTime(at)
 	classes, replicaCounts := x.classifyPartitions(&st.Cluster)
 	classes = slices.DeleteFunc(classes, func(c partitionClass) bool { return !isSelected(c.topicIndex) })
+	placements := placementsByReplicationFactor(classes)
 	for len(classes) > 0 {
 		topic, n := classes[0].topicIndex, 1
 		for n < len(classes) && classes[n].topicIndex == topic {
@@ -51,6 +52,7 @@ func (st *Stage) applyIncidentToTopics(x *incident, draw int, fencingsCounted bo
 			Rack:             x.firstFailedRack(&st.Cluster),
 		}
 		request.PlacementClasses, request.AffectedLeaderFraction = st.affectedPlacementClasses(classes[:n])
+		request.PlacementsOfAllTopics = placements[len(classes[0].placement)]
 		request.PartitionsPerLeader = st.partitionsPerLeader(x, classes[:n])
 		st.applyTopicHistory(&request, x)
 		request.StartsWithFirstController, request.ClientAge = x.context != nil, at.Sub(0)
@@ -142,7 +144,7 @@ func (st *Stage) resampleOfflinePartitions(
 	var offline []int
 	var partitions []int32
 	offlineIncident := *topic
-	offlineIncident.PlacementClasses = nil
+	offlineIncident.PlacementClasses, offlineIncident.PlacementsOfAllTopics = nil, nil
 	for i := range classes {
 		if c := &classes[i]; c.timesInSyncBeforeSlowest != nil && !c.placement.HasUnaffectedReplica() {
 			offline, partitions = append(offline, i), append(partitions, c.partitions...)

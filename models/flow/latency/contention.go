@@ -86,29 +86,37 @@ func (st *Stage) addContendedProduceLatency(producer int) (records float64, err 
 		st.produceLatencies[producer].MergeScaled(latency, 1, n)
 		st.produceWaits[producer].AddSampled(all[i].LatencyWaitsByProducer[st.ProducerIndexInTopic(producer)], n, all[i].period(), nil)
 		if records += n; n >= 1 && all[i].DurationNanos > float64(catchup.SampleInterval) &&
-			latency.Max() > int64(impact.MaxMeasurableProduceLatency) {
-			st.reportQueueBehindCatchUp(producer)
+			latency.Max() > int64(impact.MaxMeasurableProduceLatency) && !slices.Contains(st.producersBehindCatchUp, producer) {
+			st.producersBehindCatchUp = append(st.producersBehindCatchUp, producer)
 		}
 	}
 	return records, err
 }
 
-// reportQueueBehindCatchUp records that a producer queued up, and warns about it. Only reassignments and
-// replacements have a throttle. A broker that returns with its own replicas catches up without one.
-func (st *Stage) reportQueueBehindCatchUp(producer int) {
-	if slices.Contains(st.producersBehindCatchUp, producer) {
+// warnAboutQueuesBehindCatchUp warns about each producer that queued up, or once about all if they are many.
+func (st *Stage) warnAboutQueuesBehindCatchUp() {
+	const maxNamed = 5
+	if all := st.producersBehindCatchUp; len(all) > maxNamed {
+		st.Warn(diag.CatchUpContention.Warning("many producers queue up behind replicas that catch up, so their latency " +
+			"is a lower bound and records may expire; " + st.adviceOnCatchUp(all[0])))
 		return
 	}
-	st.producersBehindCatchUp = append(st.producersBehindCatchUp, producer)
-	p := &st.Spec.Producers[producer]
-	advice := "to measure the effect, simulate a few minutes with a shorter fault and --plane batch"
-	if (classify.Query{Spec: st.Spec}).HasFault(func(f *scenario.Fault) bool { return f.Move != nil }) {
-		advice = "add or lower throttle: on the fault that moves replicas, or simulate a few minutes with --plane batch"
-	} else if st.Spec.Clusters[st.Spec.Topics[p.Topic].Cluster].HasAutomaticBrokerReplacement() {
-		advice = "add or lower throttle: under the cluster's operator, or simulate a few minutes with --plane batch"
+	for _, i := range st.producersBehindCatchUp {
+		st.Warn(diag.CatchUpContention.Warning("producer " + st.Spec.Producers[i].Name + " queues up behind replicas that " +
+			"catch up, so its latency is a lower bound and records may expire; " + st.adviceOnCatchUp(i)))
 	}
-	problem := " queues up behind replicas that catch up, so its latency is a lower bound and records may expire; "
-	st.Warn(diag.CatchUpContention.Warning("producer " + p.Name + problem + advice))
+}
+
+// adviceOnCatchUp returns what to do about a producer that queued up. Only reassignments and replacements have a
+// throttle. A broker that returns with its own replicas catches up without one.
+func (st *Stage) adviceOnCatchUp(producer int) string {
+	switch {
+	case (classify.Query{Spec: st.Spec}).HasFault(func(f *scenario.Fault) bool { return f.Move != nil }):
+		return "add or lower throttle: on the fault that moves replicas, or simulate a few minutes with --plane batch"
+	case st.Spec.Clusters[st.Spec.Topics[st.Spec.Producers[producer].Topic].Cluster].HasAutomaticBrokerReplacement():
+		return "add or lower throttle: under the cluster's operator, or simulate a few minutes with --plane batch"
+	}
+	return "to measure the effect, simulate a few minutes with a shorter fault and --plane batch"
 }
 
 // addContendedGroupMetrics adds the delivery latency and lag of a group while its topics competed with

@@ -108,6 +108,7 @@ func (st *Stage) Estimate() error {
 		if err := st.addSampledProduceLatency(i); err != nil {
 			return err
 		}
+		st.produceLatencies[i].Compact()
 	}
 	for i := range st.groups {
 		if err := st.BeginStep(len(st.produceLatencies)+i, clientCount); err != nil {
@@ -117,10 +118,13 @@ func (st *Stage) Estimate() error {
 		if err := st.addSampledGroupMetrics(&st.groups[i]); err != nil {
 			return err
 		}
+		st.groups[i].Compact()
 	}
 	for i := range st.groups {
 		st.addProducerDelay(&st.groups[i])
+		st.groups[i].Compact()
 	}
+	st.warnAboutQueuesBehindCatchUp()
 	st.addBacklogStalls()
 	st.addLinkLatency()
 	for i := range st.groups {

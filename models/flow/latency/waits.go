@@ -127,6 +127,15 @@ func (st *Stage) addSlowdown(to *stats.Sketch, waits *breakdown.Distribution, x 
 		return
 	}
 	usual, added := baseline.QuantileDelays(x.healthy, x.slow, x.fast)
+	if !waits.KeepsAll() { // Only the longest wait matters.
+		peak := 0
+		for i := range usual {
+			if usual[i]+added[i] > usual[peak]+added[peak] {
+				peak = i
+			}
+		}
+		usual, added = usual[peak:peak+1], added[peak:peak+1]
+	}
 	var longest wait.Parts
 	for i := range usual {
 		o := st.observation(x.sampledSource, new(x.waitOf(time.Duration(usual[i]).Seconds(), time.Duration(added[i]).Seconds())))

@@ -24,7 +24,7 @@ func Approximations(spec *scenario.Spec, facts *Facts) (list []result.Approximat
 		c.tieredApproximations(), c.groupFeatureApproximations(), c.compactionApproximations(),
 		c.outageApproximations(), c.clientAndTopicFaultApproximations(), c.operatorApproximations(),
 		c.linkApproximations(), c.rackApproximations(), c.overloadApproximations(),
-		c.partitionCostApproximations(), c.degradationApproximations(),
+		c.partitionCostApproximations(), c.degradationApproximations(), c.sizeApproximations(),
 	) {
 		if a.applies {
 			list = append(list, result.Approximation{

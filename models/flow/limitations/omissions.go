@@ -27,7 +27,8 @@ func Omissions(spec *scenario.Spec, isOverloaded bool) (list []result.Omission) 
 	if isOverloaded {
 		list = append(list, overloadOmissions(spec)...)
 	}
-	for _, o := range scopedOmissions(spec, scopeQuery.unconfirmedZeros) {
+	allMetrics := result.MetricNamesWithPrefix("")
+	for _, o := range scopedOmissions(spec, func(s scopeQuery) []omission { return s.unconfirmedZeros(allMetrics) }) {
 		o.AppliesOnlyToZero = true
 		list = append(list, o)
 	}

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/classify"
-	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
@@ -88,7 +87,7 @@ func (s scopeQuery) conditionsOfOutage(f *scenario.Fault) conditionSet {
 	isLate := func(c scenario.Cluster) bool { return f.Process == nil && f.At > s.Duration-c.Config.SessionTimeout }
 	hasOneReplica := func(t *scenario.Topic) bool { return t.ReplicationFactor == 1 }
 	return serverOutage | when(slices.ContainsFunc(s.Clusters, isLate), lateOutage) |
-		when(f.Kind.Traits().DestroysData && s.hasTopic(hasOneReplica), onlyReplicaLoss)
+		when(s.hasTopic(hasOneReplica) && f.Kind.Traits().DestroysData, onlyReplicaLoss)
 }
 
 func when(holds bool, c conditionSet) conditionSet {
@@ -113,7 +112,7 @@ func isBasicGroup(g *scenario.Group) bool {
 }
 
 // clusterZeroRules returns the rules for brokers and producers. A metric must satisfy all rules that name it.
-func (s scopeQuery) clusterZeroRules() []zeroRule {
+func (s scopeQuery) clusterZeroRules(allMetrics []string) []zeroRule {
 	hitsController := func(f *scenario.Fault) bool {
 		return f.Target.Kind == scenario.TargetController || f.Target.Kind == scenario.TargetActiveController
 	}
@@ -129,7 +128,7 @@ func (s scopeQuery) clusterZeroRules() []zeroRule {
 	})
 	const withoutOutage = undisturbed | consumerFaults | serverSlowdown
 	return []zeroRule{
-		{"effects", result.MetricNamesWithPrefix(""), anyKnownFault},
+		{"effects", allMetrics, anyKnownFault},
 		{"latencies", []string{metricname.ProduceLatency, metricname.DeliveryLatency}, 0},
 		{
 			"changes of the ISR",
@@ -250,12 +249,12 @@ func hasQuota(g *scenario.Group) bool { return g.Config.Quota.LimitsConsumers() 
 func isShareGroupWithQuota(g *scenario.Group) bool { return g.IsShareGroup() && hasQuota(g) }
 
 // unconfirmedZeros returns an omission for each rule. It applies if the scope exceeds the rule's conditions.
-func (s scopeQuery) unconfirmedZeros() (list []omission) {
+func (s scopeQuery) unconfirmedZeros(allMetrics []string) (list []omission) {
 	conditions := regularLoad
 	for i := range s.Faults {
 		conditions |= s.conditionsOf(&s.Faults[i])
 	}
-	for _, r := range append(s.clusterZeroRules(), s.consumerZeroRules()...) {
+	for _, r := range append(s.clusterZeroRules(allMetrics), s.consumerZeroRules()...) {
 		var o omission
 		if missing := conditions &^ r.computedUnder; missing != 0 {
 			o = omission{

@@ -85,6 +85,9 @@ func (st *Stage) SteadyIntervals(degraded []timespan.Span) []SteadyInterval {
 // interval. If a leader is down, the first available replica leads. The other replicas follow.
 func (st *Stage) divideTrafficAmongBrokers(w *SteadyInterval, states []faults.BrokerState) {
 	w.StreamSharesByBroker = make([][]BrokerStreamShare, st.Cluster.BrokerCount())
+	for b := range w.StreamSharesByBroker { // This is enough unless topics have several streams.
+		w.StreamSharesByBroker[b] = make([]BrokerStreamShare, 0, min(len(st.Streams), len(st.Cluster.PartitionsOn(kafka.BrokerID(b+1)))))
+	}
 	w.LeaderCountsByBroker = make([]int, st.Cluster.BrokerCount())
 	readers := st.ReadersAt(w.From)
 	w.CrossZoneCopiesByStream = make([]tally.CrossZoneTraffic, len(st.Streams))

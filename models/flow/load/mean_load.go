@@ -1,9 +1,13 @@
 package load
 
 import (
+	"time"
+
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -14,6 +18,8 @@ type MeanBrokerLoad struct {
 	Brokers   []kafka.BrokerID
 	streams   []streamLoad
 	DiskReads []Extra // consumers' disk reads, which evict the oldest pages from the page cache as writes do
+	// storedBytes and sentBytes replace the streams if they are not nil. They are the bytes/s of all brokers.
+	storedBytes, sentBytes *workload.Curve
 }
 
 // A streamLoad is the contribution of one producer's records for one topic to the load of a
@@ -40,10 +46,50 @@ func (st *Stage) MeanLoadOf(broker kafka.BrokerID) MeanBrokerLoad {
 	return l
 }
 
+// MeanLoadForGroups is like MeanLoadOf, once the producers have been simulated. Each group reads it at every step, so in
+// a large scenario the streams are summed up once, at LoadSamplesPerRun times.
+func (st *Stage) MeanLoadForGroups(broker kafka.BrokerID) MeanBrokerLoad {
+	if !st.Spec.IsLarge() {
+		return st.MeanLoadOf(broker)
+	}
+	if st.summedLoads == nil {
+		st.summedLoads = make([]*MeanBrokerLoad, len(st.Spec.Clusters))
+	}
+	cluster := st.Cluster.ClusterOf(broker)
+	if st.summedLoads[cluster] == nil {
+		st.summedLoads[cluster] = new(st.MeanLoadOf(broker))
+		st.summedLoads[cluster].sumStreams(st.Spec.Duration)
+	}
+	l := *st.summedLoads[cluster]
+	l.Hardware = st.Cluster.Broker(broker).Hardware
+	return l
+}
+
+// sumStreams replaces the streams with the curves of their totals.
+func (l *MeanBrokerLoad) sumStreams(duration time.Duration) {
+	var stored, sent recordstream.CurveBuilder
+	length := max(time.Second, duration/setup.LoadSamplesPerRun)
+	for at := sim.Time(0); at < sim.Time(duration); at = at.Add(length) {
+		step, in, out := timespan.Span{From: at, To: min(at.Add(length), sim.Time(duration))}, 0.0, 0.0
+		for i := range l.streams {
+			p := &l.streams[i]
+			bytes := float64(p.RecordsBetween(step.From, step.To) * float64(p.MeanRecordBytes))
+			in, out = in+float64(bytes*p.replicationFactor), out+float64(bytes*p.sendsPerByte)
+		}
+		stored.Add(step, in)
+		sent.Add(step, out)
+	}
+	l.streams, l.storedBytes, l.sentBytes = nil, stored.Curve(), sent.Curve()
+}
+
 // TrafficAt returns the traffic of one broker at the given time, if leadership is spread over the
 // given number of brokers.
 func (l *MeanBrokerLoad) TrafficAt(at sim.Time, leaders int) Traffic {
 	var t Traffic
+	if l.storedBytes != nil {
+		t.NetworkIn = float64(l.storedBytes.Rate(at)) / float64(len(l.Brokers))
+		t.NetworkOut = float64(l.sentBytes.Rate(at)) / float64(leaders)
+	}
 	for i := range l.streams {
 		p := &l.streams[i]
 		bytes := p.RateAt(at) * float64(p.MeanRecordBytes)
@@ -58,6 +104,9 @@ func (l *MeanBrokerLoad) TrafficAt(at sim.Time, leaders int) Traffic {
 // run, it assumes the mean rate.
 func (l *MeanBrokerLoad) bytesWritten(from, to sim.Time) float64 {
 	sum := 0.0
+	if c := l.storedBytes; c != nil {
+		sum = c.Integral(to) - c.Integral(max(0, from)) + c.Integral(c.End())*float64(max(0, -from))/float64(c.End())
+	}
 	for i := range l.streams {
 		p := &l.streams[i]
 		records := p.RecordsBetween(max(0, from), to)

@@ -19,6 +19,8 @@ type Input struct {
 type Stage struct {
 	Input
 	extraLoads []Extra
+	// summedLoads holds, by cluster, the result of MeanLoadForGroups in a large scenario. It is nil until that is called.
+	summedLoads []*MeanBrokerLoad
 }
 
 // Extra returns the temporary traffic that has been added so far.
@@ -33,4 +35,4 @@ func (st *Stage) AddExtra(loads ...Extra) {
 func (st *Stage) ClearExtra() { st.extraLoads = nil }
 
 // Detach makes a copy of the stage independent of its original.
-func (st *Stage) Detach() { st.extraLoads = slices.Clone(st.extraLoads) }
+func (st *Stage) Detach() { st.extraLoads, st.summedLoads = slices.Clone(st.extraLoads), nil }

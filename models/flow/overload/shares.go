@@ -116,7 +116,11 @@ func (o *simulator) allocateCapacity() {
 			u.resource.growth += float64(l.recordsPerRound * u.perRecord)
 		}
 	}
-	for rounds := o.roundsUntilNextSettlement(); !math.IsInf(rounds, 1); rounds = o.roundsUntilNextSettlement() {
+	for total := 0.0; ; {
+		rounds := o.roundsUntilNextSettlement(total * o.minGrowth())
+		if total += rounds; math.IsInf(rounds, 1) {
+			return
+		}
 		for _, l := range o.lanes {
 			if !l.isSettled {
 				l.rate += float64(rounds * l.recordsPerRound)
@@ -137,9 +141,19 @@ func (o *simulator) allocateCapacity() {
 	}
 }
 
+// minGrowth returns the fraction by which the rounds per second rise at least, unless a resource is saturated first.
+// Settling each of thousands of lanes on its own would take quadratic time.
+func (o *simulator) minGrowth() float64 {
+	const inLargeScenario = 0.5
+	if o.stage.Spec.IsLarge() {
+		return inLargeScenario
+	}
+	return 0
+}
+
 // roundsUntilNextSettlement returns by how much the rounds per second can rise before another lane
-// is settled, or +Inf if all lanes are settled.
-func (o *simulator) roundsUntilNextSettlement() float64 {
+// is settled, or +Inf if all lanes are settled. Lanes may exceed their demands if that is less than least.
+func (o *simulator) roundsUntilNextSettlement(least float64) float64 {
 	rounds := math.Inf(1)
 	for i := range o.writers {
 		w := &o.writers[i]
@@ -156,6 +170,7 @@ func (o *simulator) roundsUntilNextSettlement() float64 {
 	if math.IsInf(rounds, 1) {
 		return rounds
 	}
+	rounds = max(rounds, least)
 	for i := range o.resources.all {
 		if r := &o.resources.all[i]; r.growth > 0 && !r.isSaturated() {
 			rounds = min(rounds, (r.capacity-r.used)/r.growth)
@@ -177,11 +192,31 @@ func (l *leaderLane) settle() {
 
 // settleSatisfiedLanes settles the lanes whose demand, or whose writer's demand, is met.
 func (w *writer) settleSatisfiedLanes() {
-	isSatisfied := w.allocatedRate() >= w.demand*(1-rounding.SaturationTolerance)
+	growth := 0.0
 	for _, l := range w.lanes {
-		if isSatisfied || l.rate >= l.demand*(1-rounding.SaturationTolerance) {
+		if !l.isSettled {
+			l.lowerRateBy(l.rate - l.demand)
+			growth += l.recordsPerRound
+		}
+	}
+	if growth == 0 {
+		return
+	}
+	allocated := w.allocatedRate()
+	isSatisfied := allocated >= w.demand*(1-rounding.SaturationTolerance)
+	for _, l := range w.lanes {
+		if !l.isSettled && (isSatisfied || l.rate >= l.demand*(1-rounding.SaturationTolerance)) {
+			l.lowerRateBy((allocated - w.demand) * l.recordsPerRound / growth)
 			l.settle()
 		}
+	}
+}
+
+// lowerRateBy returns an excess of the lane's rate to its resources, unless it is only a rounding error.
+func (l *leaderLane) lowerRateBy(excess float64) {
+	if excess = min(excess, l.rate); excess > l.rate*rounding.SaturationTolerance {
+		l.rate -= excess
+		l.addLoad(-excess)
 	}
 }
 

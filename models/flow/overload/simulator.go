@@ -20,8 +20,9 @@ import (
 type simulator struct {
 	stage        *Stage
 	resources    brokerResources
-	backlogs     []*sendqueue.Queue // by producer client
-	writers      []writer           // by record stream
+	backlogs     []*sendqueue.Queue  // by producer client
+	limits       [][]sendqueue.Limit // of the current period, by producer client
+	writers      []writer            // by record stream
 	lanes        []*leaderLane
 	longestDelay time.Duration // longest time that a record waited in a producer in the previous period
 }
@@ -41,14 +42,11 @@ type writer struct {
 	readRate        float64 // records/s that consumers got when their reads were last limited
 }
 
-// maxOverloadWork limits the number of periods times the number of resource uses in a run, so that
-// clusters with thousands of lanes get longer periods.
-const maxOverloadWork = 20_000_000
-
 // newSimulator returns a simulator for the send queues of all producer clients.
 func (st *Stage) newSimulator(backlogs []*sendqueue.Queue) *simulator {
 	o := &simulator{
 		stage: st, resources: st.newBrokerResources(), backlogs: backlogs, writers: make([]writer, len(st.Streams)),
+		limits: make([][]sendqueue.Limit, len(backlogs)),
 	}
 	for client, b := range backlogs {
 		for k := range b.Streams() {
@@ -74,36 +72,20 @@ func (o *simulator) run(intervals []timespan.Span) {
 		rateChanges = append(rateChanges, b.RateChanges()...)
 	}
 	slices.Sort(rateChanges)
+	rateChanges = slices.Compact(rateChanges)
 	st.Cluster.RewindLeaders()
 	for _, x := range intervals {
 		st.Cluster.AdvanceLeadersTo(x.From)
 		st.Cluster.SetPlacementToTime(x.From)
 		o.buildLeaderLanes(x.From)
 		o.resources.reserveForCleaners(st.Load.CleanerTrafficByBroker(st.Faults.BrokerStatesAt(x.From)))
-		length := o.periodLength()
+		periods := o.newSchedule(rateChanges)
 		for at := x.From; at < x.To && (at < sim.Time(st.Spec.Duration) || o.hasBacklog()); {
-			next := min(x.To, at.Add(length))
-			if i, _ := slices.BinarySearch(rateChanges, at.Add(length/periodSubdivisions)); i < len(rateChanges) {
-				next = min(next, rateChanges[i])
-			}
+			next := min(x.To, periods.endOfPeriodFrom(at))
 			o.runPeriod(timespan.Span{From: at, To: next})
 			at = next
 		}
 	}
-}
-
-// periodSubdivisions is the largest number of parts into which changes of the offered rates divide a
-// period.
-const periodSubdivisions = 16
-
-// periodLength returns for how long one division of the brokers' capacity applies.
-func (o *simulator) periodLength() time.Duration {
-	uses := 1
-	for _, l := range o.lanes {
-		uses += len(l.uses)
-	}
-	periods := min(sendqueue.MinSteps, max(setup.LoadSamplesPerRun, maxOverloadWork/uses))
-	return max(time.Second, o.stage.Spec.Duration/time.Duration(periods))
 }
 
 func (o *simulator) hasBacklog() bool {
@@ -133,19 +115,24 @@ func (o *simulator) runPeriod(x timespan.Span) {
 			r.overloadedAt, isContended = min(r.overloadedAt, x.From), true
 		}
 	}
-	limits := make([][]sendqueue.Limit, len(o.backlogs))
+	for client := range o.limits {
+		o.limits[client] = o.limits[client][:0]
+	}
 	if isContended {
 		o.allocateCapacity()
 		for i := range o.writers {
 			if client := o.stage.Streams[i].ProducerClientIndex; o.writers[i].queue != nil {
-				limits[client] = o.appendWriteLimits(limits[client], i, x)
+				o.limits[client] = o.appendWriteLimits(o.limits[client], i, x)
 			} else {
 				o.limitForwarding(i, x)
 			}
 		}
 	}
 	for client, b := range o.backlogs {
-		b.AdvanceTo(x.To, limits[client])
+		if o.stage.Spec.IsLarge() {
+			b.UseCoarseSteps(x.Length())
+		}
+		b.AdvanceTo(x.To, o.limits[client])
 	}
 	o.chargeAcceptedRecords(seconds)
 	o.limitReads(x)

@@ -1,8 +1,12 @@
 package overload
 
 import (
+	"fmt"
 	"math"
+	"slices"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/cleaners"
 	"github.com/kafkasim/kafkasim/models/flow/degradation"
@@ -82,5 +86,40 @@ func TestCapacityIsSharedFairly(t *testing.T) {
 		if got := st.Overloads(); len(queues) != 2 || len(got) != 3 || got[0].Resource != "network" {
 			t.Errorf("%+v: %d queues and the overloads %v, want the networks of all three brokers", c, len(queues), got)
 		}
+	}
+}
+
+// Max-min fairness has a closed form. Of 60 producers that offer 50, 100, … 3,000 records/s, the first ten take
+// 2,750 of the 30,000 records/s, which leaves 545 for each of the others. The tolerance of 1 % covers the buffers.
+func TestCapacityIsSharedFairlyInLongSteps(t *testing.T) {
+	t.Parallel()
+	const count, step, level = 60, 50, 545
+	var producers []string
+	for i := range count {
+		producers = append(producers, fmt.Sprintf("{name: p%d, topic: t, rate: %d/s, record_size: 1 KB}", i, (i+1)*step))
+	}
+	st, queues := simulate(t, "duration", "2 h", "producers", "["+strings.Join(producers, ",")+"]")
+	if !st.Spec.IsLarge() || len(queues) != count {
+		t.Fatalf("%d queues were simulated, and the scenario is large: %v", len(queues), st.Spec.IsLarge())
+	}
+	steady := flowtest.Seconds(1200, 7200)
+	for i, q := range queues {
+		_, accepted := q.Finish(st.ProducerTopicOf)
+		got := (accepted.Integral(steady.To) - accepted.Integral(steady.From)) / steady.Length().Seconds()
+		flowtest.CheckClose(t, fmt.Sprint("the rate of producer ", i), got, float64(min((i+1)*step, level)), 0.01)
+	}
+}
+
+func TestPeriodsOfLargeScenarioResolveBursts(t *testing.T) {
+	t.Parallel()
+	burst, day := flowtest.Seconds(40_000, 40_060), sim.Time(24*time.Hour)
+	s := schedule{rateChanges: []sim.Time{0, burst.From, burst.To}, first: firstCoarsePeriod, longest: time.Hour, subdivisions: time.Hour}
+	var ends []sim.Time
+	for at := sim.Time(0); at < day; ends = append(ends, at) {
+		at = s.endOfPeriodFrom(at)
+	}
+	// Each of the three changes is followed by at most five periods of less than an hour.
+	if !slices.Contains(ends, burst.From) || !slices.Contains(ends, burst.To) || len(ends) > 24+3*(5+1) {
+		t.Errorf("the periods end at %v", ends)
 	}
 }

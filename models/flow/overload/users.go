@@ -33,6 +33,9 @@ func (o *simulator) causeOf(r *brokerResource, now sim.Time) *breakdown.Cause {
 	if now >= r.usage.validUntil {
 		r.usage.cause = breakdown.CauseAt(r.event, wait.Path{Broker: o.stage.BrokerNumber(r.broker), Users: o.usersOf(r)})
 		r.usage.validUntil = now.Add(o.stage.Spec.Duration / userUpdatesPerRun)
+		if o.stage.Spec.IsLarge() { // Each count visits all clients.
+			r.usage.validUntil = sim.Never
+		}
 	}
 	return r.usage.cause
 }

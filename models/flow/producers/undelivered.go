@@ -27,6 +27,7 @@ func (st *Stage) computeOutcomes() {
 		st.producers[i].countStalledCrashLosses(endedByCrashes)
 		st.producers[i].recordCounts.LostToFullBuffer = st.droppedRecords(i)
 		st.producers[i].addBacklogEffects()
+		st.producers[i].latency.Compact()
 	}
 	for i := range st.Streams {
 		if s := &st.Streams[i]; s.ProducerClientIndex == setup.NoIndex {

@@ -27,13 +27,14 @@ func (s *Stream) setSettledQueues(step timespan.Span, records float64) {
 		}
 	}
 	inflowSoFar := healthy * step.To.Sub(since).Seconds() / step.To.Sub(step.From).Seconds()
+	weight := meanSlowPartitionWeight(slowWidth * float64(s.offered.PartitionCount()))
 	for i := range s.lanes {
 		l := &s.lanes[i]
 		if s.weighsByRecords() {
 			l.settled = l.width * s.settledQueueKgo(max(1, healthy/l.capacityPerWidth()), inflowSoFar)
 		} else {
 			l.settled = l.width * s.settledQueueJava(max(1, healthy/slowest), min(1, l.capacityPerWidth()/healthy),
-				slowWidth, inflowSoFar)
+				weight, inflowSoFar)
 		}
 	}
 }
@@ -65,9 +66,9 @@ func (s *Stream) healthyInflow(records float64) float64 {
 // weight is the longest queue + 1 − its own queue, in batches (pickPartitionJava in
 // models/kafka/producer). The longest queue thus settles at ratio batches, where ratio is the rate of a
 // healthy partition divided by that of the slowest. Until then its inflow falls with its length, so it
-// grows with the square root of the inflow so far. speed is the lane's rate relative to a healthy one.
-func (s *Stream) settledQueueJava(ratio, speed, slowWidth, inflowSoFar float64) float64 {
-	weight := meanSlowPartitionWeight(slowWidth * float64(s.offered.PartitionCount()))
+// grows with the square root of the inflow so far. speed is the lane's rate relative to a healthy one, and weight
+// is the meanSlowPartitionWeight.
+func (s *Stream) settledQueueJava(ratio, speed, weight, inflowSoFar float64) float64 {
 	longest := min(weight*ratio, math.Sqrt(2*weight*inflowSoFar/s.recordsPerRound))
 	return (float64(longest*(1-speed)) + float64(s.offered.Config.MaxInFlight)) * s.recordsPerRound
 }

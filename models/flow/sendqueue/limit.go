@@ -44,7 +44,10 @@ func (q *Queue) updateLimits(extra []Limit, rebuild bool) (nextChange sim.Time) 
 		}
 	}
 	if rebuild {
-		all := slices.Concat(q.activeLimits, extra)
+		all := extra
+		if len(q.activeLimits) > 0 {
+			all = slices.Concat(q.activeLimits, extra)
+		}
 		for k := range q.streams {
 			q.streams[k].rebuildLanes(all)
 		}
@@ -67,23 +70,23 @@ const minLaneWidth = 1e-6
 // rebuildLanes divides the stream into lanes at the edges of the limits. Each new lane takes over
 // the queued records of the old lanes that it overlaps.
 func (s *Stream) rebuildLanes(limits []Limit) {
-	var own []Limit
-	edges := []float64{1}
-	for _, l := range limits {
-		if l.StreamIndex == s.index {
+	const usualCount = 32 // These arrays stay on the stack.
+	own, edges := make([]*Limit, 0, usualCount), append(make([]float64, 0, 2*usualCount+1), 1)
+	for i := range limits {
+		if l := &limits[i]; l.StreamIndex == s.index {
 			own, edges = append(own, l),
 				append(edges, min(1, l.FractionOffset), min(1, l.FractionOffset+l.RecordFraction))
 		}
 	}
 	slices.Sort(edges)
-	lanes, start := make([]writeLane, 0, len(own)+1), 0.0
+	lanes, start := slices.Grow(s.spareLanes[:0], len(own)), 0.0
 	for _, end := range edges {
 		if end-start < minLaneWidth {
 			continue
 		}
 		lane := writeLane{start: start, width: end - start, maxRate: math.Inf(1)}
-		for i := range own {
-			if l, middle := &own[i], (start+end)/2; l.FractionOffset < middle &&
+		for _, l := range own {
+			if middle := (start + end) / 2; l.FractionOffset < middle &&
 				middle < l.FractionOffset+l.RecordFraction {
 				lane.apply(l)
 			}
@@ -93,7 +96,7 @@ func (s *Stream) rebuildLanes(limits []Limit) {
 		}
 		lanes, start = append(lanes, lane), end
 	}
-	s.lanes = lanes
+	s.lanes, s.spareLanes = lanes, s.lanes
 }
 
 // AddLimits adds limits for the queue's streams. It must be called before AdvanceTo.

@@ -83,6 +83,7 @@ func (q *Queue) Finish(topicPosition func(*recordstream.Stream) int) (*Outcome, 
 				topics[position].AddScaled(s.outcomes, 1/float64(len(topics)))
 			}
 		}
+		s.delay.Latency.Compact()
 		q.outcome.Latency.Merge(&s.delay.Latency)
 		q.outcome.Delays = append(q.outcome.Delays, &s.delay)
 		q.outcome.DelayedRecords += s.delay.DelayedRecords

@@ -42,6 +42,7 @@ type Queue struct {
 	now, warmupEnd, loadEnd   sim.Time
 	shortestStep, longestStep time.Duration
 	stepLength                time.Duration // length of the next step
+	bisectionSteps            int           // halvings with which the admitted records are found
 	isFull                    bool          // the buffer was full in the last step
 	blockedRecords            float64       // records that wait for space in the buffer
 	blockedSince              sim.Time      // when the oldest blocked record was sent; now if there is none
@@ -85,6 +86,7 @@ func New(c *Config) *Queue {
 		spec: c.Producer, recordsPerBuffer: c.RecordsPerBuffer, recordsPerBatch: c.RecordsPerBatch, quota: c.Quota,
 		runningInstances: c.RunningInstances, futureCrashes: c.Crashes, warmupEnd: sim.Time(c.Warmup),
 		shortestStep: max(minStepLength, c.Duration/MaxSteps), longestStep: max(time.Second, c.Duration/MinSteps),
+		bisectionSteps: exactBisectionSteps,
 	}
 	q.outcome.OfferedRate, q.outcome.Cause, q.throttled = c.OfferedRate, new(breakdown.Cause), breakdown.CauseOf(wait.Throttled)
 	q.stepLength, q.loadEnd = q.shortestStep, c.OfferedRate.End()
@@ -127,6 +129,12 @@ func (q *Queue) AddStream(index int, s *recordstream.Stream) {
 		q.rateChanges = append(q.rateChanges, active.From, active.To)
 	}
 	slices.Sort(q.rateChanges)
+}
+
+// UseCoarseSteps makes the following steps last the given time, unless a rate or a limit changes earlier, and lowers
+// their precision. It saves time in a run with very many queues.
+func (q *Queue) UseCoarseSteps(length time.Duration) {
+	q.shortestStep, q.longestStep, q.stepLength, q.bisectionSteps = length, length, length, coarseBisectionSteps
 }
 
 // AdvanceTo simulates the backlog until end, or until the load has ended and the backlog is empty.

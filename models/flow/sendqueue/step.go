@@ -64,8 +64,9 @@ func (q *Queue) headCause() (head *breakdown.Cause) {
 	return head
 }
 
-// bisectionSteps is the number of halvings with which a Queue solves for a record count.
-const bisectionSteps = 30
+// These are the numbers of halvings with which a Queue solves for a record count. The coarse one leaves an error of
+// 0.02 %.
+const exactBisectionSteps, coarseBisectionSteps = 30, 12
 
 // admitRecords moves as many blocked and new records into the buffer as fit, and drops those that
 // have waited for max.block.ms. It returns when the application sent the admitted records.
@@ -77,7 +78,7 @@ func (q *Queue) admitRecords(step timespan.Span, offered float64) (created times
 		return created
 	}
 	admitted, tooMany := 0.0, waiting
-	for range bisectionSteps {
+	for range q.bisectionSteps {
 		if middle := (admitted + tooMany) / 2; q.tryAdmit(step, middle) {
 			admitted = middle
 		} else {

@@ -112,12 +112,21 @@ func (cl *Client) GeneratedRate() *workload.Curve {
 const MetadataRefreshDelay = time.Second
 
 // ProducerIndexInTopic returns a producer's position among the producers that write to its topic.
-func (run *Run) ProducerIndexInTopic(producer int) int {
-	n := 0
-	for i := range producer {
-		if slices.Contains(run.Spec.Producers[i].TopicIndexes(), run.Spec.Producers[producer].Topic) {
-			n++
+func (run *Run) ProducerIndexInTopic(producer int) int { return run.producerIndexesInTopics[producer] }
+
+// indexClientsByTopic fills the tables that spare a run from searching all producers and groups for those of a topic.
+func (p *Scenario) indexClientsByTopic() {
+	producerCounts := make([]int, len(p.Spec.Topics))
+	for i := range p.Spec.Producers {
+		p.producerIndexesInTopics = append(p.producerIndexesInTopics, producerCounts[p.Spec.Producers[i].Topic])
+		for _, t := range p.Spec.Producers[i].TopicIndexes() {
+			producerCounts[t]++
 		}
 	}
-	return n
+	p.groupIndexesByTopic = make([][]int, len(p.Spec.Topics))
+	for g := range p.Spec.Groups {
+		for _, t := range p.Spec.Groups[g].Topics {
+			p.groupIndexesByTopic[t] = append(p.groupIndexesByTopic[t], g)
+		}
+	}
 }

@@ -36,13 +36,9 @@ func (run *Run) GroupPartitionCount(group int) (n int) {
 // partition among all partitions of that group.
 func (run *Run) GroupsConsuming(topic, partition int) iter.Seq2[int, int32] {
 	return func(yield func(int, int32) bool) {
-		for g := range run.Spec.Groups {
+		for _, g := range run.groupIndexesByTopic[topic] {
 			topics, index := run.Spec.Groups[g].Topics, partition
-			position := slices.Index(topics, topic)
-			if position < 0 {
-				continue
-			}
-			for _, t := range topics[:position] {
+			for _, t := range topics[:slices.Index(topics, topic)] {
 				index += run.Spec.Topics[t].Partitions
 			}
 			if !yield(g, int32(index)) {
@@ -56,12 +52,8 @@ func (run *Run) GroupsConsuming(topic, partition int) iter.Seq2[int, int32] {
 // topic.
 func (run *Run) ReadStallsForAllGroups(topic int, span impact.TimeInterval) []impact.GroupOutcome {
 	var reads []impact.GroupOutcome
-	for g := range run.Spec.Groups {
-		for _, t := range run.Spec.Groups[g].Topics {
-			if t == topic {
-				reads = append(reads, impact.GroupOutcome{DeliveryDelays: []impact.TimeInterval{span}})
-			}
-		}
+	for range run.groupIndexesByTopic[topic] {
+		reads = append(reads, impact.GroupOutcome{DeliveryDelays: []impact.TimeInterval{span}})
 	}
 	return reads
 }

@@ -35,6 +35,9 @@ type Scenario struct {
 	ServiceModel           *timelapse.Model // model of the services around Kafka; nil if the scenario has none
 	Racks                  RackLayout
 
+	groupIndexesByTopic     [][]int // indexes of the groups that consume each topic
+	producerIndexesInTopics []int   // by producer; see Run.ProducerIndexInTopic
+
 	// flow.New fills these fields after New, with the help of later stages.
 
 	PublishingGroups           PublishingGroups
@@ -87,6 +90,7 @@ func New(
 		t := p.Streams[i].TopicIndex
 		p.StreamIndexesByTopic[t] = append(p.StreamIndexesByTopic[t], i)
 	}
+	p.indexClientsByTopic()
 	p.KeysByTopic, p.HasTieredStorage = keysOfCleanedTopics(spec), spec.HasTieredStorage()
 	p.UploadDiskReadShares = uploadDiskReadShares(spec)
 	for i := range spec.Clusters {

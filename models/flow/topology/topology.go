@@ -24,6 +24,7 @@ type Topology struct {
 	brokerIDOffsets       []int
 	brokers               []*scenario.Broker // all brokers of the scenario, indexed by broker ID - 1
 	firstPartitionByTopic []int              // global index of each topic's first partition
+	topicByPartition      []int32
 	replicasByPartition   [][]kafka.BrokerID // brokers that host each partition, with the preferred leader first
 	partitionsByBroker    [][]int32          // sorted partitions of each broker, indexed by broker ID - 1
 	// periods in which a partition is led by a broker other than its preferred leader
@@ -51,6 +52,7 @@ func New(spec *scenario.Spec, seed uint64) Topology {
 // given replicas. It serves for Kafka's internal topics.
 func (c *Topology) WithPlacement(replicasByPartition [][]kafka.BrokerID) Topology {
 	internal := Topology{brokers: c.brokers, firstPartitionByTopic: []int{0}, replicasByPartition: replicasByPartition}
+	internal.topicByPartition = make([]int32, len(replicasByPartition))
 	internal.indexHostedPartitions()
 	return internal
 }
@@ -90,7 +92,7 @@ func (c *Topology) PartitionsOn(id kafka.BrokerID) []int32 { return c.partitions
 // placePartitions places as many partitions of each topic as it has in the final scenario, exactly as
 // the batch model does.
 func (c *Topology) placePartitions(initial, final *scenario.Spec, seed uint64) {
-	c.firstPartitionByTopic, c.replicasByPartition = nil, nil
+	c.firstPartitionByTopic, c.topicByPartition, c.replicasByPartition = nil, nil, nil
 	for t, placed := range placement.Replicas(initial, seed) {
 		c.firstPartitionByTopic = append(c.firstPartitionByTopic, len(c.replicasByPartition))
 		for _, replicas := range placed[:final.Topics[t].Partitions] {
@@ -98,6 +100,7 @@ func (c *Topology) placePartitions(initial, final *scenario.Spec, seed uint64) {
 				replicas[i] += kafka.BrokerID(c.brokerIDOffsets[initial.Topics[t].Cluster])
 			}
 			c.replicasByPartition = append(c.replicasByPartition, replicas)
+			c.topicByPartition = append(c.topicByPartition, int32(t))
 		}
 	}
 	c.indexHostedPartitions()
@@ -118,7 +121,7 @@ func (c *Topology) indexHostedPartitions() {
 
 // TopicOf returns the topic of global partition p and the partition's number within that topic.
 func (c *Topology) TopicOf(p int32) (topic, number int) {
-	topic = sort.SearchInts(c.firstPartitionByTopic, int(p)+1) - 1
+	topic = int(c.topicByPartition[p])
 	return topic, int(p) - c.firstPartitionByTopic[topic]
 }
 

@@ -138,7 +138,7 @@ func RankUsers(resource Reason, amounts []User) (users []User) {
 	}
 	sums := []User{{Resource: resource, Kind: ProducerTraffic}, {Resource: resource, Kind: GroupTraffic}}
 	for _, u := range amounts {
-		if u.Share > 0 && u.Share >= min(MinUserShare*total, largest) {
+		if u.Share > 0 && (u.Share >= MinUserShare*total || u.Share == largest && len(users) == 0) {
 			u.Resource, u.Share = resource, u.Share/total
 			users = append(users, u)
 		} else if i := slices.IndexFunc(sums, func(sum User) bool { return sum.Kind == u.Kind }); i >= 0 && u.Share > 0 {

@@ -1,0 +1,234 @@
+package impact
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/unit"
+)
+
+// In a large scenario (Spec.IsLarge), a few topics and groups are sampled in place of all others. A representative has
+// the same settings, and a similar load and size. Its sample is scaled to the rate of each topic that uses it.
+
+// These limits give each kind of sample a few CPU seconds. An incident is simulated once for each run.
+const (
+	maxIncidentRepresentatives   = 6
+	maxBaselineRepresentatives   = 32
+	maxContentionRepresentatives = 6
+	maxGroupRepresentatives      = 80
+)
+
+// The weights of sizes in a profile. A weight of 1/2 makes the grid twice as coarse.
+const (
+	strongInfluence   = 1.0
+	moderateInfluence = 1.0 / 2
+	weakInfluence     = 1.0 / 4
+)
+
+// largeLog2RateStep is the distance between the record rates at which a large scenario samples an incident. It
+// leaves three of the rates from minLog2Rate to defaultMaxLog2Rate.
+const largeLog2RateStep = 3
+
+// representatives holds, for each topic or group, the index of the one that is sampled in its place.
+type representatives struct {
+	ofIncidents, ofBaselines, ofContention []int // by topic
+	ofGroups                               []int // by group, for its first topic
+}
+
+// findRepresentatives returns the representatives of the scenario. In a small one, each topic and group is its own.
+func (s *Sampler) findRepresentatives() representatives {
+	if !s.spec.IsLarge() {
+		topics := allIndexes(len(s.spec.Topics))
+		return representatives{topics, topics, topics, allIndexes(len(s.spec.Groups))}
+	}
+	writes, groups := make([]profile, len(s.spec.Topics)), make([]profile, len(s.spec.Groups))
+	incidents, baselines := slices.Clone(writes), slices.Clone(writes)
+	members := make([]int, len(s.spec.Topics))
+	for g := range s.spec.Groups {
+		for _, t := range s.spec.Groups[g].Topics {
+			members[t] = max(members[t], s.spec.Groups[g].MaxMembers())
+		}
+	}
+	for t := range s.spec.Topics {
+		writes[t] = s.writeProfile(t)
+		incidents[t], baselines[t] = s.topicProfiles(t, writes[t], members[t])
+	}
+	for g := range groups {
+		groups[g] = s.groupProfile(g, writes[s.spec.Groups[g].Topics[0]])
+	}
+	return representatives{
+		ofIncidents:  chooseRepresentatives(incidents, maxIncidentRepresentatives),
+		ofBaselines:  chooseRepresentatives(baselines, maxBaselineRepresentatives),
+		ofContention: chooseRepresentatives(baselines, maxContentionRepresentatives),
+		ofGroups:     chooseRepresentatives(groups, maxGroupRepresentatives),
+	}
+}
+
+// writeProfile describes the settings of a topic and its producers, without their total rate.
+func (s *Sampler) writeProfile(topic int) (p profile) {
+	t, clients := s.spec.Topics[topic], &s.topicClientsByIndex[topic]
+	t.Name, t.Partitions, t.Assignment, t.Settings, t.Config = "", 0, nil, nil, withoutLogCleanup(t.Config)
+	p.addSettings(&t, clients.isForwardedTo)
+	for _, x := range clients.distinctProducerConfigs {
+		c := &x.Config
+		p.addSize(compressedRecordBytes(&x), moderateInfluence)
+		p.addSize(float64(max(1, x.RecordSize.P99))/float64(max(1, x.RecordSize.Mean)), weakInfluence)
+		p.addSize(float64(min(max(1, x.Instances), maxProducerInstances)), moderateInfluence)
+		p.addSize(float64(x.Rate.Peak)/clients.peakRate(), weakInfluence)
+		p.addSize((c.Linger + time.Millisecond).Seconds(), 2*strongInfluence) // Latency is nearly proportional to it.
+		p.addSize(float64(max(1, c.BatchSize)), weakInfluence)
+		x.RecordSize, x.Instances, x.Rate = scenario.RecordSize{}, 0, scenario.RateCurve{}
+		c.CompressionRatio, c.Linger, c.BatchSize = 0, 0, 0
+		p.addSettings(&x)
+	}
+	return p
+}
+
+// topicProfiles adds the consumers and the load to the profile of a topic's writes. members is the size of its largest
+// group.
+func (s *Sampler) topicProfiles(topic int, writes profile, members int) (incident, baseline profile) {
+	clients, partitions := &s.topicClientsByIndex[topic], s.spec.Topics[topic].Partitions
+	writes.addSettings(clients.distinctConsumerGroups)
+	incident, baseline = profile{writes.settings, slices.Clone(writes.sizes)}, profile{writes.settings, slices.Clone(writes.sizes)}
+	if len(clients.distinctConsumerGroups) > 0 { // See setMemberLayout.
+		incident.addSize(min(defaultHealthyPartitions, max(1, float64(partitions)/float64(max(1, members)))), strongInfluence)
+	}
+	rate := s.peakPartitionRate(topic) * clients.simulatedProducerFraction()
+	baseline.addSize(math.Exp2(min(clients.log2Rate(unit.Rate(rate)), baselineMaxLog2Rate)), strongInfluence)
+	baseline.addSize(float64(min(partitions, baselinePartitionCount)), moderateInfluence)
+	return incident, baseline
+}
+
+// groupProfile adds a group to the profile of the writes to its first topic.
+func (s *Sampler) groupProfile(group int, writes profile) profile {
+	const (
+		// Busier consumers are sensitive to a few percent of load, so their groups share no sample.
+		maxUtilization = 0.9
+		// Below these values, the network and the producers determine the latency.
+		minUtilization, minProcessingTime = 0.01, 500 * time.Microsecond
+	)
+	g := withGenericRack(s.spec, s.spec.Groups[group])
+	topic, p := g.Topics[0], profile{writes.settings, slices.Clone(writes.sizes)}
+	members, rate := s.peakMemberLoad(group)
+	utilization := rate * g.Processing.Time.Seconds() / float64(max(1, g.Processing.Threads))
+	if utilization >= maxUtilization || g.IsShareGroup() {
+		return profile{settings: g.Name}
+	}
+	p.addSize(max(utilization, minUtilization), strongInfluence)
+	p.addSize(1-utilization, 2*strongInfluence)
+	p.addSize((g.Processing.Time + minProcessingTime).Seconds(), strongInfluence)
+	p.addSize(float64(max(1, g.Processing.P99, g.Processing.Time))/float64(max(1, g.Processing.Time)), moderateInfluence)
+	p.addSize(min(members, groupBaselineMemberCount), moderateInfluence)
+	p.addSize(min(float64(s.spec.Topics[topic].Partitions)/members, maxPartitionsPerMember), weakInfluence)
+	// A producer instance fills one partition at a time, so its rate determines the bursts that a consumer receives.
+	burst := utilization * members / float64(max(1, s.topicClientsByIndex[topic].producerInstanceCount))
+	p.addSize(max(burst, 1.0/groupBaselineMemberCount), 2*strongInfluence)
+	g.Name, g.Topics, g.Members, g.Settings, g.Autoscaler, g.Startup = "", nil, 0, nil, nil, 0
+	g.Forward, g.State, g.Nodes, g.Zones, g.Windows, g.Concurrency = nil, nil, nil, nil, nil, 0
+	g.Processing.Time, g.Processing.P99, g.Processing.Failing, g.Config.Quota = 0, 0, nil, scenario.Quota{}
+	if g.Delivery != scenario.ExactlyOnce {
+		g.Writer = nil
+	} else {
+		g.Writer = &scenario.Producer{Client: g.Writer.Client, Config: g.Writer.Config, CommitEvery: g.Writer.CommitEvery}
+	}
+	p.addSettings(&g)
+	return p
+}
+
+// peakRate returns the highest total rate of the topic's producers. It is never 0.
+func (c *topicClients) peakRate() float64 {
+	sum := unit.Rate(0)
+	for i := range c.distinctProducerConfigs {
+		sum += c.distinctProducerConfigs[i].Rate.Peak
+	}
+	return float64(peakRate(&scenario.RateCurve{Peak: sum}))
+}
+
+func (s *Sampler) peakPartitionRate(topic int) float64 {
+	return s.topicClientsByIndex[topic].peakRate() / float64(s.spec.Topics[topic].Partitions)
+}
+
+// peakMemberLoad returns the active members of a group at the peak of its first topic, and the records/s of each.
+func (s *Sampler) peakMemberLoad(group int) (members, rate float64) {
+	topic := s.spec.Groups[group].Topics[0]
+	members = s.activeMemberCount(topic, group, unit.Rate(s.peakPartitionRate(topic)))
+	return members, s.topicClientsByIndex[topic].peakRate() / members
+}
+
+// representedRate converts a topic's rate per partition to the same fraction of its representative's peak.
+func (s *Sampler) representedRate(topic, representative int, rate unit.Rate) unit.Rate {
+	if topic == representative {
+		return rate
+	}
+	return unit.Rate(float64(rate) * (s.peakPartitionRate(representative) / s.peakPartitionRate(topic)))
+}
+
+// A groupLoad selects the baseline of a group on one of its topics. The rates are per partition.
+type groupLoad struct {
+	topic, group  int
+	rate, maxRate unit.Rate
+}
+
+// representGroup returns the load that is sampled in place of l.
+func (s *Sampler) representGroup(l groupLoad) groupLoad {
+	const stepsPerDoubling = 16
+	if g := &s.spec.Groups[l.group]; !s.spec.IsLarge() || g.Topics[0] != l.topic || g.IsShareGroup() {
+		return l
+	}
+	group := s.representatives.ofGroups[l.group]
+	topic := s.spec.Groups[group].Topics[0]
+	// Round the peak, because the groups that share a sample compute it with different rounding errors.
+	doublings := math.Log2(float64(s.representedRate(l.topic, topic, l.maxRate)))
+	maxRate := unit.Rate(math.Exp2(math.Floor(stepsPerDoubling*doublings) / stepsPerDoubling))
+	return groupLoad{topic, group, s.representedRate(l.topic, topic, l.rate), maxRate}
+}
+
+// representIncident returns the incident that is sampled in place of x, and the factor for its record counts.
+func (s *Sampler) representIncident(x *Incident) (sampled *Incident, factor float64) {
+	if !s.spec.IsLarge() {
+		return x, 1
+	}
+	sampled, factor = new(*x), 1
+	sampled.TopicIndex = s.representatives.ofIncidents[x.TopicIndex]
+	sampled.PlacementClasses = sortedUniquePlacements(slices.Concat(x.PlacementClasses, x.PlacementsOfAllTopics))
+	sampled.AffectedLeaderFraction = math.Exp2(math.Round(math.Log2(x.AffectedLeaderFraction)))
+	if x.PartitionsPerLeader != nil {
+		sampled.PartitionsPerLeader = map[PlacementClass]int{}
+		for _, c := range sampled.PlacementClasses {
+			sampled.PartitionsPerLeader[c] = max(1, x.PartitionsPerLeader[c])
+		}
+	}
+	if s.isRateSensitive(x) { // Each producer instance loses about one batch, so keep the rate of an instance.
+		own, other := &s.topicClientsByIndex[x.TopicIndex], &s.topicClientsByIndex[sampled.TopicIndex]
+		factor = float64(own.producerInstanceCount) / float64(other.producerInstanceCount)
+	} else if x.RatePerPartition > 0 {
+		doublings := math.Log2(float64(x.RatePerPartition))
+		factor = math.Exp2(doublings - float64(largeLog2RateStep*math.Round(doublings/largeLog2RateStep)))
+	}
+	sampled.RatePerPartition /= unit.Rate(factor)
+	return sampled, factor
+}
+
+// log2RateStep returns the distance between the sampled record rates of an incident whose outcome depends on them.
+func (s *Sampler) log2RateStep() int {
+	if s.spec.IsLarge() {
+		return largeLog2RateStep
+	}
+	return 1
+}
+
+// sampledLog2RateBelow returns the highest of those rates that does not exceed the given one.
+func (s *Sampler) sampledLog2RateBelow(log2Rate float64) int {
+	return s.log2RateStep() * int(math.Floor(log2Rate/float64(s.log2RateStep())))
+}
+
+// affordableRunCount returns how many of the usual runs of a baseline are simulated. One is enough in a large
+// scenario, whose totals average over many baselines.
+func (s *Sampler) affordableRunCount(usual int) int {
+	if s.spec.IsLarge() {
+		return 1
+	}
+	return usual
+}
