@@ -26,8 +26,7 @@ func RerunWithout(
 	ctx context.Context, spec *scenario.Spec, options Options, original *result.Set, number int, leftOut []int,
 ) (*result.Set, error) {
 	choices := original.ChoicesByRun[number]
-	faults, sources := failures.FaultsOfRun(spec, rng.DeriveSeed(spec.Seed, uint64(number)))
-	pinTargets(faults, choices.Targets)
+	faults, sources := FaultsOfRun(spec, number, choices)
 	declared, run := *spec, *spec
 	declared.Faults, run.Faults = nil, nil
 	for i := range spec.Faults {
@@ -52,6 +51,23 @@ func RerunWithoutFaults(
 	ctx context.Context, spec *scenario.Spec, options Options, original *result.Set, number int,
 ) (*result.Set, error) {
 	return rerunInModelOf(ctx, withoutFaults(spec), options, original, number)
+}
+
+// FaultsOfRun returns the scheduled and random faults of one run with the targets that it chose, and for each
+// the index of the fault in spec that it comes from.
+func FaultsOfRun(spec *scenario.Spec, number int, choices result.Choices) (faults []scenario.Fault, sources []int) {
+	faults, sources = failures.FaultsOfRun(spec, rng.DeriveSeed(spec.Seed, uint64(number)))
+	pinTargets(faults, choices.Targets)
+	return faults, sources
+}
+
+// RerunWithSamples is like Rerun, but the flow model uses the given samples for the incidents that they match.
+// declared is the scenario before its random faults were drawn.
+func RerunWithSamples(
+	ctx context.Context, spec, declared *scenario.Spec, options Options, number int, samples []result.SampleChoice,
+) (*result.Set, error) {
+	options.repeats = &repeatedRun{declared: declared, samples: samples}
+	return Rerun(ctx, spec, options, number)
 }
 
 // A repeatedRun holds what the flow model needs to repeat the samples of an earlier run.

@@ -48,7 +48,7 @@ type Options struct {
 	// has no scrapes.
 	EvaluateAlerts func(context.Context, *scrape.Run) ([]result.Alert, error)
 
-	repeats *repeatedRun // nil except in RerunWithout
+	repeats *repeatedRun // nil except in RerunWithout and RerunWithSamples
 }
 
 // A Cache holds simulated incidents so that several simulations can reuse them.

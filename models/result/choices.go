@@ -2,6 +2,7 @@ package result
 
 import (
 	"slices"
+	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -23,7 +24,8 @@ type ResolvedTarget struct {
 // A SampleChoice is the batch model run from which the flow model took the impact of an incident or of
 // a degraded period.
 type SampleChoice struct {
-	Key   string // identifies the incident or period within the run
+	Key   string        // identifies the incident or period among those that begin at the same time
+	At    time.Duration // when it begins
 	Index int
 }
 

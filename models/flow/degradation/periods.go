@@ -40,7 +40,7 @@ func (st *Stage) sampleDegradedPeriods(
 			shrinkAt = sim.Never
 			continue
 		}
-		draw := st.ChooseSample(fmt.Sprint("degradation", clusterIndex, int64(x.From), len(disks)), random)
+		draw := st.ChooseSample(fmt.Sprint("degradation", clusterIndex, len(disks)), x.From, random)
 		if err := st.sampleDegradedPeriod(&x, draw); err != nil {
 			return nil, err
 		}

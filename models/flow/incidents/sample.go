@@ -87,7 +87,7 @@ func (st *Stage) fullDiskBrokers(x *impact.Incident) (brokers []int) {
 // impact, and returns its index. partition is that of a completed reassignment, and otherwise setup.NoIndex.
 func (st *Stage) pickIncidentSampleIndex(x *incident, partition int32) int {
 	first := &x.brokerFaults[0]
-	n := st.ChooseSample(fmt.Sprint("incident", int64(first.At), first.Kind, first.Brokers, partition), &st.random)
+	n := st.ChooseSample(fmt.Sprint("incident", first.Kind, first.Brokers, partition), first.At, &st.random)
 	if st.forcedSample > 0 {
 		n, st.forcedSample = (st.forcedSample-1)%st.Sampler.SampleCount(), 0
 	}

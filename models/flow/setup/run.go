@@ -47,10 +47,11 @@ func (run *Run) Start(ctx context.Context, p *Scenario, sampler *impact.Sampler,
 }
 
 // ChooseSample returns the index of the batch model run that provides the impact of the incident or period
-// with the given key. It draws one number from random, even if it repeats the sample of an earlier run.
-func (run *Run) ChooseSample(key string, random *rng.Stream) int {
-	choice := result.SampleChoice{Key: key, Index: random.IntN(run.Sampler.SampleCount())}
-	if i := slices.IndexFunc(run.RepeatedSamples, func(c result.SampleChoice) bool { return c.Key == key }); i >= 0 {
+// with the given key and start. It draws one number from random, even if it repeats the sample of an earlier run.
+func (run *Run) ChooseSample(key string, at sim.Time, random *rng.Stream) int {
+	choice := result.SampleChoice{Key: key, At: at.Sub(0), Index: random.IntN(run.Sampler.SampleCount())}
+	isSame := func(c result.SampleChoice) bool { return c.Key == key && c.At == choice.At }
+	if i := slices.IndexFunc(run.RepeatedSamples, isSame); i >= 0 {
 		choice = run.RepeatedSamples[i]
 	}
 	run.Choices.Samples = append(run.Choices.Samples, choice)
