@@ -13,6 +13,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/reports/exact"
 	"github.com/kafkasim/kafkasim/reports/objectives"
 	"github.com/kafkasim/kafkasim/reports/replay"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -42,6 +43,9 @@ type Options struct {
 	SkipCause bool
 	// SkipReplay skips recording the replay for the HTML report, which repeats one run.
 	SkipReplay bool
+	// Exact adds a comparison with the batch model around each scheduled fault, like --exact. It
+	// has no effect unless the flow model runs the scenario. Progress counts its runs from 0 again.
+	Exact bool
 
 	// The remaining fields exist for the kafkasim command and may change in any release.
 
@@ -77,11 +81,16 @@ func Run(ctx context.Context, spec *scenario.Spec, o Options) (*result.Set, erro
 	}
 	o.Replayer.Results = set
 	objectives.Evaluate(set, spec)
-	if err != nil || o.SkipCause {
+	if err != nil {
 		return set, err
 	}
-	if err = o.Replayer.FindRootCause(ctx); err == nil && !o.SkipReplay {
-		err = o.Replayer.RecordPlayback(ctx)
+	if !o.SkipCause {
+		if err = o.Replayer.FindRootCause(ctx); err == nil && !o.SkipReplay {
+			err = o.Replayer.RecordPlayback(ctx)
+		}
+	}
+	if err == nil && o.Exact {
+		set.Exact, err = exact.Compare(ctx, spec, set, models.Options{Workers: o.Workers, Progress: o.Progress, Cache: o.Cache})
 	}
 	if err != nil {
 		return set, cmp.Or(ctx.Err(), err)

@@ -88,3 +88,15 @@ func TestPackageDoesNotImportPrometheusOrNet(t *testing.T) {
 		}
 	}
 }
+
+func TestRunComparesModelsOnRequest(t *testing.T) {
+	t.Parallel()
+	spec := mustLoad(t, ordersScenarioPath, "replications=1", "faults=[{at: 5 s, kind: broker_stop, target: broker 1}]")
+	set, err := kafkasim.Run(t.Context(), spec, kafkasim.Options{Plane: "flow", SkipCause: true, Exact: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(set.Exact) != 1 || set.Exact[0].BatchRuns != 1 {
+		t.Errorf("got %+v, want one window with one run of the batch model", set.Exact)
+	}
+}

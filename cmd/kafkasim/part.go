@@ -48,6 +48,8 @@ func (f *runRangeFlag) validate(o *runOptions) error {
 		return usageError(errors.New("--metrics needs the complete result and cannot be combined with --part; pass --metrics to `kafkasim merge`"))
 	case o.replayFlags.metricsToExplain != "":
 		return usageError(errors.New("--explain needs the complete result and cannot be combined with --part; remove --part and use fewer --runs"))
+	case o.isExact:
+		return usageError(errors.New("--exact needs the complete result and cannot be combined with --part; remove --part and use fewer --runs"))
 	case o.replayFlags.tracePath != "":
 		return usageError(errors.New("--trace needs the complete result and cannot be combined with --part; remove --part and use fewer --runs"))
 	}

@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -37,6 +38,7 @@ type runOptions struct {
 	yearsToSimulate   yearsFlag
 	parallelism       int
 	replayFlags       replayOptions
+	isExact           bool
 }
 
 func (s *session) runCommand() *cobra.Command {
@@ -48,6 +50,8 @@ func (s *session) runCommand() *cobra.Command {
 			"`kafkasim list`.\n\n" +
 			"Results go to stdout. Progress and errors go to stderr. With --json -, stdout contains only the " +
 			"JSON.\n\n" +
+			"Hours or days of traffic are simulated as rates. To check the figures around each fault by simulating " +
+			"every request, add --exact.\n\n" +
 			"To split the runs of a scenario across machines, use --part and see `kafkasim help merge`.",
 		Example: "  kafkasim run leader-crash-acks-1\n" +
 			"  kafkasim run mine.yaml --set producers.playback.config.acks=all",
@@ -78,6 +82,8 @@ func (s *session) runCommand() *cobra.Command {
 	o.yearsToSimulate.addFlags(cmd)
 	flags.IntVar(&o.parallelism, "parallel", runtime.GOMAXPROCS(0), "simulate up to `N` runs at a time, or fewer if memory is low; does not affect the results")
 	o.replayFlags.addFlags(cmd)
+	flags.BoolVar(&o.isExact, "exact", false, "in a long scenario, also simulate every request in the minutes around each scheduled fault, "+
+		"and compare the figures; may take minutes")
 	s.addFullOutputFlag(cmd)
 	return cmd
 }
@@ -180,8 +186,12 @@ func (s *session) runScenario(ctx context.Context, spec *scenario.Spec, o runOpt
 	if set == nil || set.Replications == 0 {
 		return exitInterrupted, interruptedBeforeFirstRun(spec)
 	}
-	if err := s.writeRunOutputs(set, &o, out); err != nil {
-		return exitRuntimeError, err
+	var exactError error // The result is written even if the comparison does not finish.
+	if o.isExact && !interrupted {
+		exactError = s.addExactWindows(ctx, spec, set, &o)
+	}
+	if err := s.writeRunOutputs(set, &o, out); err != nil || exactError != nil {
+		return exitRuntimeError, cmp.Or(err, exactError)
 	}
 	if interrupted {
 		return exitInterrupted, interruptedAfterRuns(spec, set.Replications)

@@ -86,6 +86,8 @@ type (
 		Approximations []Approximation `json:"approximations,omitempty"`
 		Omissions      []Omission      `json:"not_computed,omitempty"`
 
+		Exact []ExactWindow `json:"exact,omitzero"`
+
 		Alerts []Alert `json:"alerts,omitempty"`
 
 		Replay *playback.Replay `json:"replay,omitempty"`
@@ -210,7 +212,7 @@ func (f *resultJSON) decodeResult(errs *decodeErrors) *Set {
 		}
 	}
 	s.Cause, s.Replay = f.decodeCause(s, errs), f.Replay
-	s.Years = f.decodeYearlyResult(errs)
+	s.Years, s.Exact = f.decodeYearlyResult(errs), f.decodeExactWindows(errs)
 	return s
 }
 

@@ -39,6 +39,9 @@ type Set struct {
 	Alerts        []Alert              // outcome of each Prometheus alerting rule, in rule order; empty if there are no rules
 	Incidents     []string             // descriptions of the fault simulations that supplied outage durations to the flow model
 	Replay        *playback.Replay     // one run over time, for the player in the HTML report; nil if it was not recorded
+	// Exact compares the flow model with the batch model around each scheduled fault, in chronological order. It
+	// is nil unless the comparison was requested, and empty if there is no scheduled fault.
+	Exact []ExactWindow
 	// Waits explains each lag, stall or latency that the headline or a failed objective refers to. The
 	// subject of Cause comes first.
 	Waits []wait.Wait

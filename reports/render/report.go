@@ -51,6 +51,7 @@ func resultReport(set *result.Set) *document {
 	}
 	d.sections = slices.Concat([]section{
 		{id: "objectives", title: "Objectives", blocks: objectiveBlocks(set)},
+		exactSection(set),
 		replaySection(set),
 		{id: "waits-over-time", title: "Waits over time", blocks: []block{chartGrid{build: func() []*plot.Figure { return waitCharts(set) }}}},
 		{id: "details", title: "Details", blocks: replaceText(useTerms, buildSummary(set, detailLineBuilders(set)))},

@@ -1,0 +1,228 @@
+// Package exact checks a result of the flow model against the batch model, in the minutes around each scheduled
+// fault. It implements `kafkasim run --exact`.
+//
+// Each window is simulated three times for a run, with that run's seed, random faults and targets:
+//
+//   - The flow model repeats the long run up to the end of the window. These are the flow figures.
+//   - The flow model simulates an excerpt: a short scenario with the whole cluster, and the load, group sizes,
+//     partitions and faults of the window. This is the control. Where it deviates from the long run, the window
+//     depends on history that the excerpt lacks, whatever that history is.
+//   - The batch model simulates the excerpt. These are the batch figures, which are reported only where the control
+//     matches the long run.
+//
+// windows.go chooses the windows, excerpt.go builds their scenarios, state.go compares the state of the long run
+// with that of the control, and figures.go measures and compares the figures.
+package exact
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
+	"github.com/kafkasim/kafkasim/sim/bug"
+	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/progress"
+	"github.com/kafkasim/kafkasim/sim/unit"
+	"github.com/kafkasim/kafkasim/sim/work"
+)
+
+// The limits of a comparison. They are estimates from the scenario, so the result does not depend on the machine.
+const (
+	// usualWork is what each model may spend on repeating the windows. A larger window is shortened if possible.
+	usualWork = 30 * work.PerCPUSecond
+	// maxWork limits one run of all windows together.
+	maxWork = 15 * 60 * work.PerCPUSecond
+	// maxMemory limits the runs of the batch model that are in progress at once.
+	maxMemory unit.Bytes = 4 << 30
+	// maxRuns is the flow model's default number of samples of an incident, which further runs would only repeat.
+	maxRuns = 20
+)
+
+// Compare returns the comparison for set, which is a result of spec. It returns nil unless set comes from the flow
+// model, and an empty list if spec has no scheduled fault. Options.Progress counts the runs of the batch model, and
+// Options.Plane is ignored.
+func Compare(ctx context.Context, spec *scenario.Spec, set *result.Set, options models.Options) ([]result.ExactWindow, error) {
+	if set.Plane != modelname.Flow {
+		return nil, nil
+	}
+	s := &study{spec: spec, options: options}
+	s.options.Progress, s.options.Cache = nil, cmp.Or(options.Cache, &models.Cache{})
+	err := s.chooseWindows(progress.BeginPhase(ctx, "choosing the windows"))
+	if err == nil {
+		err = s.simulateFlowModel(progress.BeginPhase(ctx, "simulating the windows as rates"), set.Replications)
+	}
+	if err == nil {
+		err = s.simulateBatchModel(progress.BeginPhase(ctx, "simulating every request"), options.Progress)
+	}
+	if err != nil {
+		return nil, cmp.Or(ctx.Err(), fmt.Errorf("scenario %s: comparing the flow and batch models: %w", spec.Name, err))
+	}
+	entries := []result.ExactWindow{}
+	for _, w := range s.windows {
+		entries = append(entries, w.entries(spec)...)
+	}
+	return entries, nil
+}
+
+// A study holds the state of one comparison.
+type study struct {
+	spec      *scenario.Spec
+	options   models.Options
+	firstRun  *longRun   // determines the windows
+	windows   []*window  // in chronological order
+	batchWork work.Units // of one run of all windows that are not skipped
+	flowWork  work.Units // of the same in the flow model
+}
+
+// A trial holds the simulations of one window for one run.
+type trial struct {
+	excerpt              *excerpt
+	flow, control, batch figures // batch is nil if the run is beyond the batch model's budget
+}
+
+// optionsFor returns the options for a single run in a model.
+func (s *study) optionsFor(model string) models.Options {
+	options := s.options
+	options.Plane = model
+	return options
+}
+
+// openWindows returns the windows that are not skipped.
+func (s *study) openWindows() []*window {
+	return slices.DeleteFunc(slices.Clone(s.windows), func(w *window) bool { return w.skip != nil })
+}
+
+// simulateFlowModel adds trials with their flow and control figures to the windows, for up to maxCount runs. A later
+// run in which a window cannot be reproduced is left out in both models.
+func (s *study) simulateFlowModel(ctx context.Context, maxCount int) error {
+	windows := s.openWindows()
+	if len(windows) == 0 {
+		return nil
+	}
+	count := max(1, min(maxCount, maxRuns, int(usualWork/(s.firstRun.work+s.flowWork))))
+	for _, w := range windows {
+		w.trials = make([]*trial, count)
+	}
+	err := forEach(ctx, count, s.options.Workers, func(ctx context.Context, number int) (err error) {
+		run := s.firstRun
+		if number > 0 {
+			run, err = s.recordLongRun(ctx, number)
+		}
+		for i := 0; i < len(windows) && err == nil; i++ {
+			windows[i].trials[number], err = s.startTrial(ctx, run, windows[i].span)
+		}
+		return err
+	})
+	for _, w := range windows {
+		w.trials = slices.DeleteFunc(w.trials, func(t *trial) bool { return t == nil })
+	}
+	return err
+}
+
+// startTrial simulates a window of a run in the flow model. It returns nil if the state cannot be reproduced.
+func (s *study) startTrial(ctx context.Context, run *longRun, measured span) (*trial, error) {
+	x, skip, err := s.reproduce(ctx, run, measured)
+	if err != nil || skip != nil {
+		return nil, err
+	}
+	t, options := &trial{excerpt: x}, s.optionsFor(modelname.Flow)
+	t.flow, err = measure(run.spec, measured, func(part *scenario.Spec) (*result.Set, error) {
+		return models.RerunWithSamples(progress.NextPart(ctx), part, s.spec, options, run.number, run.samples)
+	})
+	if err != nil {
+		return nil, err
+	}
+	t.control, err = measure(x.spec, x.measured(), func(part *scenario.Spec) (*result.Set, error) {
+		return models.RerunWithSamples(progress.NextPart(ctx), part, x.spec, options, run.number, x.samples)
+	})
+	return t, err
+}
+
+// simulateBatchModel adds the batch figures to as many trials of each window as the budget allows, and at least one.
+func (s *study) simulateBatchModel(ctx context.Context, onProgress func(done, total int)) error {
+	var trials []*trial
+	workers := s.options.Workers
+	for _, w := range s.openWindows() {
+		trials = append(trials, w.trials[:max(1, min(len(w.trials), int(usualWork/s.batchWork)))]...)
+		workers = min(workers, int(maxMemory/batch.EstimateMemory(w.trials[0].excerpt.spec)))
+	}
+	var mutex sync.Mutex
+	done := 0
+	advance := func(runs int) {
+		mutex.Lock()
+		defer mutex.Unlock()
+		if done += runs; onProgress != nil && len(trials) > 0 {
+			onProgress(done, len(trials))
+		}
+	}
+	advance(0)
+	return forEach(ctx, len(trials), workers, func(ctx context.Context, i int) (err error) {
+		x := trials[i].excerpt
+		trials[i].batch, err = measure(x.spec, x.measured(), func(part *scenario.Spec) (*result.Set, error) {
+			share := part.Duration.Seconds() / (x.spec.Duration + x.spec.Warmup).Seconds() // The warm-up may run twice.
+			return models.Rerun(progress.Part(ctx, share), part, s.optionsFor(modelname.Batch), x.number)
+		})
+		if err == nil {
+			advance(1)
+		}
+		return err
+	})
+}
+
+// forEach calls do for each i from 0 to n-1 on up to the given number of goroutines, and returns the first error in
+// that order.
+func forEach(ctx context.Context, n, workers int, do func(ctx context.Context, i int) error) error {
+	errs := make([]error, n)
+	var next atomic.Int64
+	var group bug.WaitGroup
+	for range max(1, min(workers, n)) {
+		group.Go(func() {
+			for i := int(next.Add(1)) - 1; i < n && ctx.Err() == nil; i = int(next.Add(1)) - 1 {
+				ofCall := progress.Part(ctx, 1/float64(n))
+				errs[i] = do(ofCall, i)
+				progress.Finish(ofCall)
+			}
+		})
+	}
+	group.Wait()
+	return cmp.Or(ctx.Err(), cmp.Or(errs...))
+}
+
+// checkSupport returns the reason why the batch model cannot simulate any part of a scenario, or nil.
+func checkSupport(spec *scenario.Spec) *result.ExactSkip {
+	if problems := spec.UnsupportedBy(scenario.BatchModel); len(problems) > 0 {
+		return &result.ExactSkip{Kind: result.SkipUnsupported, Words: format.Sentence(problems[0].Message)}
+	}
+	if err := models.CheckBatchModelSupport(spec); err != nil {
+		return &result.ExactSkip{Kind: result.SkipUnsupported, Words: format.Sentence(err.Error())}
+	}
+	return nil
+}
+
+// checkSize returns the reason why an excerpt is too large after the windows that were chosen before it, or nil.
+func (s *study) checkSize(x *excerpt) *result.ExactSkip {
+	cpuTime := func(w work.Units) string { return format.RoundedSeconds(float64(w) / float64(work.PerCPUSecond)) }
+	var words string
+	switch memory := batch.EstimateMemory(x.spec); {
+	case x.work > maxWork:
+		words = fmt.Sprintf("One run would take about %s of CPU time, and the limit is %s. Scale the scenario down with --set.",
+			cpuTime(x.work), cpuTime(maxWork))
+	case memory > maxMemory:
+		words = fmt.Sprintf("One run would need about %s of memory, and the limit is %s. Scale the scenario down with --set.",
+			format.RoundedBytes(float64(memory)), format.RoundedBytes(float64(maxMemory)))
+	case s.batchWork+s.flowWork+x.work > maxWork:
+		words = "With the earlier faults, the comparison would exceed its limit of " + cpuTime(maxWork) +
+			" of CPU time. Remove some of the faults."
+	default:
+		return nil
+	}
+	return &result.ExactSkip{Kind: result.SkipTooLarge, Words: words}
+}

@@ -1,0 +1,29 @@
+package exact
+
+import (
+	"math"
+	"testing"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/workload"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// The period contains the start of a weekend, and a burst that began before it and ends abruptly.
+func TestRateOfExcerptFollowsOriginalCurve(t *testing.T) {
+	t.Parallel()
+	const weekend = 5 * scenario.Day
+	rate := scenario.RateCurve{
+		Shape: scenario.DiurnalRate, Peak: 1000, Trough: 100, Period: scenario.Day, Phase: 6 * time.Hour, Weekend: 2,
+		Bursts: []scenario.Burst{{At: weekend - 2*time.Minute, Rise: 93 * time.Second, Hold: time.Minute, Factor: 5}},
+	}
+	period := span{weekend - time.Minute, weekend + time.Minute}
+	original := workload.NewCurve(rate, 7*scenario.Day)
+	part := workload.NewCurve(rateIn(rate, period), period.to-period.from)
+	for at := time.Duration(0); at < period.to-period.from; at += time.Second {
+		if got, want := part.Rate(sim.Time(at)), original.Rate(sim.Time(period.from+at)); !(math.Abs(float64(got/want)-1) <= 1e-3) {
+			t.Errorf("the rate at %v is %v, want %v", at, got, want)
+		}
+	}
+}

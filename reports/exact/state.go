@@ -1,0 +1,237 @@
+package exact
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/playback"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
+	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/progress"
+)
+
+const (
+	// stateInterval is the time between two inspections of a scene.
+	stateInterval = 5 * time.Second
+	// trivialCopySeconds is the difference in the time of copying replicas that does not matter. Each of the two
+	// times can be wrong by one stateInterval.
+	trivialCopySeconds = 10
+)
+
+// A view is a period of a scene.
+type view struct {
+	*playback.Scene
+	span
+}
+
+// atStart returns the value of a track at the start of the period.
+func (v view) atStart(t playback.Track) float64 { return float64(t.At(playback.MillisOf(v.from))) }
+
+// hasValue reports whether a track has one of the values at any time in the period.
+func (v view) hasValue(t playback.Track, values ...int64) bool {
+	return slices.Contains(values, t.At(playback.MillisOf(v.from))) || v.changesTo(t, values...)
+}
+
+// changesTo reports whether a track changes to one of the values in the period.
+func (v view) changesTo(t playback.Track, values ...int64) bool {
+	from, to := playback.MillisOf(v.from), playback.MillisOf(v.to)
+	return slices.ContainsFunc(t, func(p playback.Point) bool { return from < p.At && p.At < to && slices.Contains(values, p.Value) })
+}
+
+// becomesImpaired reports whether a fault or a restart begins to affect a process in the period.
+func (v view) becomesImpaired(state playback.Track) bool {
+	return v.changesTo(state, playback.Down, playback.Paused, playback.CutOff, playback.Slow)
+}
+
+// hasReplicaBehind reports whether a broker in one of the states has a replica that is out of sync at a time.
+func (v view) hasReplicaBehind(at time.Duration, states ...int64) bool {
+	now := playback.MillisOf(at)
+	for i := range v.Partitions {
+		for _, r := range v.Partitions[i].Replicas {
+			if r.State.At(now) == playback.OutOfSync && slices.Contains(states, v.Nodes[r.Broker-1].State.At(now)) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// copySeconds returns for how long in the period a running broker catches up or copies replicas.
+func (v view) copySeconds() (seconds float64) {
+	for at := v.from; at < v.to; at += stateInterval {
+		if v.hasReplicaBehind(at, playback.Running) {
+			seconds += stateInterval.Seconds()
+		}
+	}
+	return seconds
+}
+
+// degradedPartitions returns the number of partitions that are under-replicated at the start.
+func (v view) degradedPartitions() (count float64) {
+	for i := range v.Partitions {
+		if p := &v.Partitions[i]; v.atStart(p.UnderReplicated) > 0 {
+			count++
+		}
+	}
+	return count
+}
+
+// members returns the number of a group's consumers that are running at the start, and the number that a fault or a
+// restart hits in the period.
+func (v view) members(group int) (running, impaired float64) {
+	for _, m := range v.Groups[group].Members {
+		if v.atStart(m.State) == playback.Running {
+			running++
+		}
+		if v.becomesImpaired(m.State) {
+			impaired++
+		}
+	}
+	return running, impaired
+}
+
+// trivialBacklogs returns the backlog of each group and producer that does not matter at a time: one second of its
+// traffic, and at least trivialLagRecords.
+func (r *longRun) trivialBacklogs(at time.Duration) (byGroup, byProducer []float64) {
+	byTopic := make([]float64, len(r.spec.Topics))
+	for i, curve := range r.producerRates {
+		rate := float64(curve.Rate(sim.Time(at)))
+		byTopic[r.spec.Producers[i].Topic] += rate
+		byProducer = append(byProducer, max(rate, trivialLagRecords))
+	}
+	for i := range r.spec.Groups {
+		rate := 0.0
+		for _, t := range r.spec.TopicsReaching(&r.spec.Groups[i]) {
+			rate += byTopic[t]
+		}
+		byGroup = append(byGroup, max(rate, trivialLagRecords))
+	}
+	return byGroup, byProducer
+}
+
+// recoveryAfter returns the time at which the run has been undisturbed for quietTime after a moment, or limit if that
+// is earlier. It also reports whether the run is undisturbed at that time.
+func (r *longRun) recoveryAfter(m moment, limit time.Duration) (at time.Duration, hasRecovered bool) {
+	before := view{r.scene, span{from: max(0, m.fault.At-leadTime)}}
+	lags, buffers := r.trivialBacklogs(m.at)
+	for i := range lags {
+		lags[i] += float64(result.ExactFactor * before.atStart(r.scene.Groups[i].Lag))
+	}
+	for i := range buffers {
+		buffers[i] += float64(result.ExactFactor * before.atStart(r.scene.Producers[i].Buffered))
+	}
+	needed, quiet := quietTime+m.fault.Pause, time.Duration(0) // A rolling restart continues after each pause.
+	// Clients discover new partitions only when they refresh their metadata, by default within 5 min.
+	if m.fault.Kind == scenario.AddPartitions {
+		needed = maxRecoveryTime
+	}
+	for at = m.at; at < limit && quiet < needed; at += stateInterval {
+		if quiet += stateInterval; (view{r.scene, span{at, min(limit, at+stateInterval)}}).isDisturbed(lags, buffers) {
+			quiet = 0
+		}
+	}
+	return min(at, limit), quiet > 0
+}
+
+// isDisturbed reports whether writes stall, a group rebalances, replicas catch up, or a backlog exceeds its normal
+// size.
+func (v view) isDisturbed(normalLags, normalBuffers []float64) bool {
+	for i := range v.Groups {
+		if g := &v.Groups[i]; v.hasValue(g.Rebalancing, 1) || v.atStart(g.Lag) > normalLags[i] {
+			return true
+		}
+	}
+	for i := range v.Producers {
+		if v.atStart(v.Producers[i].Buffered) > normalBuffers[i] {
+			return true
+		}
+	}
+	return slices.ContainsFunc(v.Partitions, func(p playback.Partition) bool { return v.hasValue(p.Stalled, 1) }) ||
+		v.hasReplicaBehind(v.from, playback.Running, playback.Starting)
+}
+
+// reproduce returns the excerpt for a window of a run, and the reason if its state in the flow model differs from
+// that of the long run.
+func (s *study) reproduce(ctx context.Context, run *longRun, measured span) (*excerpt, *result.ExactSkip, error) {
+	x := run.newExcerpt(measured)
+	if x.hasMovingReplicas {
+		return x, skipf(result.SkipReassignment, "A reassignment is in progress"), nil
+	}
+	recording, err := models.RecordScene(progress.NextPart(ctx), x.spec, s.optionsFor(modelname.Flow), run.number)
+	if err != nil {
+		return nil, nil, err
+	}
+	long, control := view{run.scene, measured}, view{recording.Scene, x.measured()}
+	for _, find := range []func(long, control view) *result.ExactSkip{
+		run.findOtherNodes, run.findOtherBacklogs, findOtherReplicas, findOtherMembers,
+	} {
+		if skip := find(long, control); skip != nil {
+			return x, skip, nil
+		}
+	}
+	return x, nil, nil
+}
+
+// skipf returns the reason for a state of the long run that is described by a clause.
+func skipf(kind result.ExactSkipKind, clause string, args ...any) *result.ExactSkip {
+	return &result.ExactSkip{Kind: kind, Words: fmt.Sprintf(clause, args...) + ", which a short run cannot reproduce."}
+}
+
+func (r *longRun) findOtherNodes(long, control view) *result.ExactSkip {
+	for i := range long.Nodes {
+		a, b := long.Nodes[i].State, control.Nodes[i].State
+		switch {
+		case long.atStart(a) == control.atStart(b) && long.becomesImpaired(a) == control.becomesImpaired(b):
+		case r.diskFullAt < long.to:
+			return skipf(result.SkipFullDisk, "A full disk has stopped a broker")
+		default:
+			return skipf(result.SkipClusterState, "The state of node %d follows from an earlier fault or operation", long.Nodes[i].ID)
+		}
+	}
+	return nil
+}
+
+func (r *longRun) findOtherBacklogs(long, control view) *result.ExactSkip {
+	trivialLags, trivialBuffers := r.trivialBacklogs(long.from)
+	records := func(n float64) string { return format.ApproximateQuantity(n, "records") }
+	for i := range long.Producers {
+		p := &long.Producers[i]
+		if n := long.atStart(p.Buffered); isApart(n, control.atStart(control.Producers[i].Buffered), result.ExactFactor, trivialBuffers[i]) {
+			return skipf(result.SkipProducerBacklog, "Producer %s has a backlog of %s records", p.Name, records(n))
+		}
+	}
+	for i := range long.Groups {
+		g := &long.Groups[i]
+		if n := long.atStart(g.Lag); isApart(n, control.atStart(control.Groups[i].Lag), result.ExactFactor, trivialLags[i]) {
+			return skipf(result.SkipConsumerBacklog, "Group %s has a backlog of %s records", g.Name, records(n))
+		}
+	}
+	return nil
+}
+
+func findOtherReplicas(long, control view) *result.ExactSkip {
+	if isApart(long.copySeconds(), control.copySeconds(), result.ExactFactor, trivialCopySeconds) {
+		return skipf(result.SkipReplicaBacklog, "Brokers copy data that was written before this window")
+	}
+	if n := long.degradedPartitions(); isApart(n, control.degradedPartitions(), result.ExactFactor, 0) {
+		return skipf(result.SkipReplicaBacklog, "Earlier events have left %s under-replicated", format.Count(int(n), "partition"))
+	}
+	return nil
+}
+
+func findOtherMembers(long, control view) *result.ExactSkip {
+	for i := range long.Groups {
+		running, impaired := long.members(i)
+		runningInControl, impairedInControl := control.members(i)
+		if isApart(running, runningInControl, result.ExactFactor, 0) || isApart(impaired, impairedInControl, result.ExactFactor, 0) {
+			return skipf(result.SkipGroupState, "Consumers of group %s are starting or restarting because of earlier events", long.Groups[i].Name)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,41 @@
+package render
+
+import (
+	"bytes"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/kafkasim/kafkasim/internal/golden"
+	"github.com/kafkasim/kafkasim/models/result"
+)
+
+// The stored result is artificial. It has every key of an exact window, and every outcome.
+func TestStoredExactWindowsAreRenderedAndWrittenAgain(t *testing.T) {
+	t.Parallel()
+	stored, err := os.ReadFile("testdata/exact.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	set, err := result.Read(bytes.NewReader(stored))
+	if err != nil {
+		t.Fatal(err)
+	}
+	d := &document{sections: []section{exactSection(set)}}
+	var written, terminal, markdown, page strings.Builder
+	for _, err := range []error{
+		set.WriteJSON(&written), d.writeTerminal(&terminal, TerminalOptions{}), d.writeMarkdown(&markdown), WriteHTML(&page, set),
+	} {
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	if written.String() != string(stored) {
+		t.Errorf("the result is written back as:\n%s", &written)
+	}
+	golden.File(t, "testdata/exact.txt", terminal.String())
+	golden.File(t, "testdata/exact.md", markdown.String())
+	if !strings.Contains(page.String(), `id="exact"`) {
+		t.Error("the HTML report has no section for the windows")
+	}
+}
