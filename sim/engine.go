@@ -78,7 +78,7 @@ func (e *Engine) Next() (Event, bool) {
 	var event Event
 	var soonest *wheelEvent
 	if e.wheel.count > 0 {
-		soonest = e.wheel.first(e.now)
+		soonest = e.wheel.first()
 	}
 	switch {
 	case e.heap.ensureRoot() && (soonest == nil || firesBefore(e.heap.keys[heapRootIndex], soonest.eventKey) != 0):
@@ -87,7 +87,7 @@ func (e *Engine) Next() (Event, bool) {
 		return Event{}, false
 	default:
 		event = soonest.toEvent()
-		e.wheel.removeFirst(soonest)
+		e.wheel.removeFirst()
 	}
 	e.now = event.At
 	e.firedCount++
@@ -99,7 +99,7 @@ func (e *Engine) Next() (Event, bool) {
 func (e *Engine) NextEventTime() (Time, bool) {
 	at := Never
 	if e.wheel.count > 0 {
-		at = Time(e.wheel.first(e.now).at)
+		at = Time(e.wheel.first().at)
 	}
 	if e.heap.ensureRoot() {
 		at = min(at, Time(e.heap.keys[heapRootIndex].at))

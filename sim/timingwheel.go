@@ -13,9 +13,12 @@ type timingWheel struct {
 	occupiedGroups uint64 // bit g is set if occupiedSlots[g] is not 0
 	events         []wheelEvent
 	count          int
-	firstFree      wheelIndex
-	occupiedSlots  [wheelGroupCount]uint64
-	firstInSlot    [wheelGroupCount * slotsPerGroup]wheelIndex // valid only for occupied slots
+	// The earliest event is looked up in advance, so that the CPU can overlap the search with a handler.
+	earliestAt    uint64 // valid only if count is not 0
+	earliest      wheelIndex
+	firstFree     wheelIndex
+	occupiedSlots [wheelGroupCount]uint64
+	firstInSlot   [wheelGroupCount * slotsPerGroup]wheelIndex // valid only for occupied slots
 }
 
 // A slot lasts 16 µs, which is about the time between two events of a cluster that serves 15,000
@@ -64,6 +67,14 @@ func (w *timingWheel) tryPush(now Time, key eventKey, p eventPayload) bool {
 		}
 		next = *link
 	}
+	earliest, earliestAt := w.earliest, w.earliestAt
+	if w.count == 0 {
+		earliestAt = math.MaxUint64
+	}
+	if key.at < earliestAt {
+		earliest = w.firstFree
+	}
+	w.earliest, w.earliestAt = earliest, min(earliestAt, key.at)
 	x := &w.events[w.firstFree]
 	*link, w.firstFree = w.firstFree, x.next
 	x.eventKey, x.arg, x.entity, x.kind, x.next = key, p.arg, p.entity, p.kind, next
@@ -85,25 +96,28 @@ func (w *timingWheel) grow() bool {
 }
 
 // first returns the earliest event. The wheel must not be empty.
-func (w *timingWheel) first(now Time) *wheelEvent {
-	current := int(uint64(now) / groupDuration % wheelGroupCount)
-	group := uint(current+bits.TrailingZeros64(bits.RotateLeft64(w.occupiedGroups, -current))) % wheelGroupCount
-	return &w.events[w.firstInSlot[group*slotsPerGroup+uint(bits.TrailingZeros64(w.occupiedSlots[group]))%slotsPerGroup]]
-}
+func (w *timingWheel) first() *wheelEvent { return &w.events[w.earliest] }
 
-// removeFirst removes the event that first has returned.
-func (w *timingWheel) removeFirst(x *wheelEvent) {
+// removeFirst removes the earliest event.
+func (w *timingWheel) removeFirst() {
+	x := w.first()
 	slot := slotOf(x.at)
-	slots, groups := w.occupiedSlots[slot/slotsPerGroup], w.occupiedGroups
+	group := slot / slotsPerGroup
+	slots, groups := w.occupiedSlots[group], w.occupiedGroups
 	if x.next == 0 {
 		slots &= slots - 1
 	}
 	if slots == 0 {
-		groups &^= 1 << (slot / slotsPerGroup)
+		groups &^= 1 << group
 	}
-	w.occupiedSlots[slot/slotsPerGroup], w.occupiedGroups = slots, groups
-	w.firstInSlot[slot], x.next, w.firstFree = x.next, w.firstFree, w.firstInSlot[slot]
-	w.count--
+	w.occupiedSlots[group], w.occupiedGroups = slots, groups
+	w.firstInSlot[slot], x.next, w.firstFree = x.next, w.firstFree, w.earliest
+	if w.count--; w.count == 0 {
+		return
+	}
+	group = (group + uint64(bits.TrailingZeros64(bits.RotateLeft64(groups, -int(group))))) % wheelGroupCount
+	w.earliest = w.firstInSlot[group*slotsPerGroup+uint64(bits.TrailingZeros64(w.occupiedSlots[group]))%slotsPerGroup]
+	w.earliestAt = w.first().at
 }
 
 // all yields the events in no particular order.
