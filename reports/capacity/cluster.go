@@ -30,6 +30,7 @@ func (c *Cluster) hardware() *scenario.Hardware { return c.Spec.Clusters[0].Brok
 // JSON returns the capacity of the cluster in the form that is encoded as JSON.
 func (c *Cluster) JSON() ClusterJSON {
 	j := newClusterJSON(c.Spec, c.PlanningRequest, c.BrokerCapacity)
+	j.InputWarnings = inputWarnings(c.Spec, c.LoadAssumption)
 	cleaner := compaction.SteadyDemand(c.Spec, 0)
 	j.CleanerUtilization = cleaner.Utilization()
 	if l := limitingConnection(c.Spec); l.IsSlow() {

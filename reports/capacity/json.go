@@ -59,7 +59,7 @@ type SimulationJSON struct {
 // RecommendationJSON is the output of `kafkasim plan --json`.
 type RecommendationJSON struct {
 	Headline                       string                     `json:"answer"`
-	InputWarnings                  []string                   `json:"doubts,omitempty"` // ways in which the scenario's files may have been misinterpreted
+	InputWarnings                  []string                   `json:"doubts,omitempty"` // see inputWarnings
 	Currency                       string                     `json:"currency"`
 	Region                         string                     `json:"region"`
 	PriceDate                      string                     `json:"priced"`
@@ -118,8 +118,8 @@ func (p *Planner) JSON() RecommendationJSON {
 		ReplicationFactor: peak.ReplicationFactor, ReplicationFactorReason: p.ReplicationFactorReason, NotSimulatedReason: p.NotSimulatedReason, DurabilityVerdicts: p.durabilityVerdictsJSON(),
 		BrokerCountFromAWSGuide: a.AWSGuideBrokers, BrokerCountFromMSKSizingScript: a.MSKScriptBrokers, MSKExpressBrokerCount: a.MSKExpressBrokers, Plans: []ClusterPlanJSON{}, PlansForOtherInstanceTypes: []ClusterPlanJSON{},
 	}
-	if p.Spec != nil {
-		j.InputWarnings, j.CompressionNote = p.Spec.AmbiguityWarnings(), p.Spec.DescribeCompressionRatios()
+	if j.InputWarnings = inputWarnings(p.Spec, p.LoadAssumption); p.Spec != nil {
+		j.CompressionNote = p.Spec.DescribeCompressionRatios()
 	}
 	for i := range a.PlansByLoad {
 		entry := newClusterPlanJSON(&a.PlansByLoad[i].Plan)
@@ -169,6 +169,7 @@ func (p *Planner) plansJSON() (all []ClusterPlanJSON) {
 
 // A ClusterJSON is the capacity of an existing cluster in the --json output.
 type ClusterJSON struct {
+	InputWarnings          []string              `json:"doubts,omitempty"` // see inputWarnings
 	HardwareGuess          *result.HardwareGuess `json:"hardware_guess,omitempty"`
 	BrokerCount            int                   `json:"brokers"`
 	PeakBytesPerSecond     float64               `json:"load"`

@@ -38,6 +38,11 @@ func checkImportedAutoscaler(t *testing.T, file, extraKeys, equivalent string, a
 	if !slices.EqualFunc(importWarnings, areCaveats, func(w scenario.Problem, isCaveat bool) bool { return w.Doubt == isCaveat }) {
 		t.Errorf("%s: got the warnings %#v, want the caveats %v", file, importWarnings, areCaveats)
 	}
+	for _, w := range importWarnings {
+		if w.Kind == importCaveat && !w.Doubt {
+			t.Errorf("%s: a minor warning has the kind of a caveat: %s", file, w.Message)
+		}
+	}
 	return importWarnings
 }
 

@@ -14,7 +14,7 @@ import (
 // warnAboutAutoscaler warns about autoscaler settings that probably do not behave as intended.
 func (s *resolver) warnAboutAutoscaler(g *scenario.Group, f *rawAutoscaler) {
 	for _, n := range f.importWarnings {
-		s.warn(cmp.Or(n.kind, importCaveat), n.pos, "%s", n.text)
+		s.warn(cmp.Or(n.kind, importNote), n.pos, "%s", n.text)
 	}
 	if g.Autoscaler == nil || !f.kind.valid {
 		return

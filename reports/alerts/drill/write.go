@@ -61,11 +61,15 @@ func yamlComment(text string) string {
 // ruleGroupName returns the name of the Prometheus rule group for this rule, built from its
 // cluster, topic or consumer group labels.
 func (s *ruleTemplate) ruleGroupName() string {
-	parts := []string{"kafka"}
+	return strings.Join(append([]string{"kafka"}, s.scopeWords()...), " ")
+}
+
+// scopeWords returns the name and the value of each of the rule's cluster, topic and group labels.
+func (s *ruleTemplate) scopeWords() (words []string) {
 	for _, l := range s.scopeLabels {
-		parts = append(parts, l.Name, l.Value)
+		words = append(words, l.Name, l.Value)
 	}
-	return strings.Join(parts, " ")
+	return words
 }
 
 // formatRuleGroups formats the rules as YAML, with one rule group per cluster, topic and consumer
@@ -115,8 +119,8 @@ func (d *Drill) describeLimitations(all []*fittedRule, q *quality.Quality) (sent
 	var omitted, late []string
 	for _, x := range all {
 		name := x.name
-		if scope := strings.TrimPrefix(x.ruleGroupName(), "kafka"); scope != "" {
-			name += " of" + scope
+		if scope := x.scopeWords(); len(scope) > 0 {
+			name += " of " + strings.Join(scope, " ")
 		}
 		if x.forDurationInScrapes < 0 {
 			omitted = append(omitted, name)
