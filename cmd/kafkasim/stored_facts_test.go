@@ -10,7 +10,6 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/models/result/part"
 	"github.com/kafkasim/kafkasim/reports/verify"
 )
 
@@ -51,19 +50,7 @@ func TestStoredVerificationKeepsItsFacts(t *testing.T) {
 // renamed, gob silently drops its value, whereas the result still has it.
 func TestStoredPartKeepsItsFacts(t *testing.T) {
 	t.Parallel()
-	p, err := part.Read("part.json", []byte(mustReadFile(t, factsTestdataDir+"part.json")))
-	if err != nil {
-		t.Fatal(err)
-	}
-	got, err := part.Merge([]*part.PartialResult{p}, func(n int, do func(int)) {
-		for i := range n {
-			do(i)
-		}
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
-	want := readResultWithFacts(t)
+	got, want := mergeStoredPart(t, "part.json"), readResultWithFacts(t)
 	for name, pair := range map[string][2]any{
 		"warnings":           {got.Warnings, want.Warnings},
 		"faults":             {got.About.Faults, want.About.Faults},

@@ -5,9 +5,12 @@ import (
 	"reflect"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/part"
+	"github.com/kafkasim/kafkasim/models/result/wait"
+	"github.com/kafkasim/kafkasim/models/result/way"
 )
 
 func readResultWithWaits(t *testing.T) *result.Set {
@@ -44,22 +47,73 @@ func TestStoredCauseDistinguishesNoFaultsFromUntestedFaults(t *testing.T) {
 	}
 }
 
+// mergeStoredPart returns the result of a part in factsTestdataDir.
+func mergeStoredPart(t *testing.T, name string) *result.Set {
+	t.Helper()
+	p, err := part.Read(name, []byte(mustReadFile(t, factsTestdataDir+name)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	set, err := part.Merge([]*part.PartialResult{p}, result.ForEachSequential)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return set
+}
+
 func TestStoredPartKeepsItsWaits(t *testing.T) {
 	t.Parallel()
-	p, err := part.Read("waits-part.json", []byte(mustReadFile(t, factsTestdataDir+"waits-part.json")))
-	if err != nil {
-		t.Fatal(err)
-	}
-	got, err := part.Merge([]*part.PartialResult{p}, func(n int, do func(int)) {
-		for i := range n {
-			do(i)
-		}
-	})
-	if err != nil {
-		t.Fatal(err)
-	}
+	got := mergeStoredPart(t, "waits-part.json")
 	if want := readResultWithWaits(t).Waits; !reflect.DeepEqual(got.MeasuredWaits, want) {
 		t.Errorf("\n got %+v\nwant %+v", got.MeasuredWaits, want)
+	}
+}
+
+// runWithCauses returns the run in causes-part.json. It sets the fields that only gob stores.
+func runWithCauses() result.Replication {
+	link := func(n time.Duration) wait.LinkFault { return wait.LinkFault{Delay: n * time.Millisecond, Loss: 0.25} }
+	origin := wait.Origin{
+		Partition: "events-3",
+		Path: wait.Path{
+			Users: []wait.User{{Resource: wait.BrokerDisk, Kind: wait.GroupTraffic, Share: 0.5, Count: 6}},
+			Faults: &wait.PathFaults{
+				Producer: link(1), Consumer: link(2), Forwarder: link(3), Replicas: link(4), CPUFactor: 2, DiskFactor: 3,
+			},
+		},
+		Load: &wait.Load{
+			Rate: 100, IsSteady: true, ConsumerRate: 40, Consumers: 2, Partitions: 4,
+			Busiest: wait.ConsumerLoad{Share: 0.75, Partitions: 3, HotPartition: "events-3", HotShare: 0.5},
+		},
+		Slowdown: &wait.Slowdown{Factor: 5, Members: []int{2}},
+	}
+	return result.Replication{
+		Waits: []wait.Wait{{
+			Metric: "lag.time{group=readers}", Statistic: wait.Max, Run: 1, Seconds: 7, At: 9, Origin: origin,
+			Parts: wait.Parts{{State: wait.DiskBusy.On(wait.Consumer), Seconds: 7}},
+		}},
+		Ways: []way.Breakdown{{
+			Metric: "records.duplicated.consumed",
+			Counts: way.Counts{{Way: way.RebalanceTimeout, Where: "readers", Records: 2.5, First: 4 * time.Second}},
+		}},
+		Choices: result.Choices{
+			Targets: []result.ResolvedTarget{{Fault: 1, Position: 2, Node: 3}},
+			Samples: []result.SampleChoice{{Key: "text", Index: 4}},
+		},
+	}
+}
+
+func TestStoredPartKeepsItsWaysAndConditions(t *testing.T) {
+	t.Parallel()
+	got, want := mergeStoredPart(t, "causes-part.json"), runWithCauses()
+	wantWays := []result.WaySummary{{Way: way.RebalanceTimeout, Where: "readers", Records: 2.5, Run: 1, At: 4}}
+	for name, pair := range map[string][2]any{
+		"waits":   {got.MeasuredWaits, want.Waits},
+		"ways":    {got.Ways(want.Ways[0].Metric), wantWays},
+		"choices": {got.ChoicesByRun[0], want.Choices},
+	} {
+		if !reflect.DeepEqual(pair[0], pair[1]) {
+			t.Errorf("%s:\n got %+v\nwant %+v", name, pair[0], pair[1])
+		}
 	}
 }
 

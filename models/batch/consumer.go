@@ -152,6 +152,7 @@ type memberState struct {
 	forwardingProducer  producerID        // producer that forwards the consumed records, or -1
 	forwardedRecords    []forwardedRecord // records passed to the forwarding producer, sorted by record ID
 	hasForwardingFailed bool              // whether producing a forwarded record has failed permanently
+	hasOversizedRecord  bool              // whether that record was too large for the topic to which the group forwards
 
 	// The remaining fields are used only for exactly-once processing.
 	isTxnCommitDue        bool              // whether the transaction must be committed once the current poll is processed

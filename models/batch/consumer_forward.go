@@ -92,12 +92,12 @@ func (cl *clients) onForwardAcked(now sim.Time, i memberID, id batchID) {
 // onForwardRejected stops a consumer after a forwarded record has failed permanently. A MirrorMaker
 // 2 task behaves the same way, and keeps its partitions until it is restarted
 // (AbstractWorkerSourceTask.sendRecords, WorkerSourceTask.producerSendFailed).
-func (cl *clients) onForwardRejected(i memberID) {
+func (cl *clients) onForwardRejected(i memberID, isOversized bool) {
 	m := &cl.cluster.consumers.members[i]
 	if m.hasForwardingFailed {
 		return
 	}
-	m.hasForwardingFailed = true
+	m.hasForwardingFailed, m.hasOversizedRecord = true, isOversized && m.config.Forward != nil
 	cl.addWarning(diag.RecordRejected.Warning(cl.topology.spec.RejectedRecordMessage(m.config)).About(m.config.Name))
 	cl.rewindToFirstUnackedOffsets(m)
 }

@@ -122,6 +122,8 @@ func (s *groupCensus) statusOf(k groupPartitionID) partitionStatus {
 		g.waits.partitions[k].follower = status.broker
 	}
 	switch {
+	case m.hasForwardingFailed && m.hasOversizedRecord:
+		status.blocker = wait.OversizedRecord
 	case m.hasForwardingFailed, o.isConsumptionStopped && g.waits.partitions[k].hasNoOffset:
 		status.blocker = wait.StuckMember
 	case s.net.processes[m.node].paused, o.isConsumptionStopped, o.fetchOffset == positionUnknown, !hasRecords && s.isCutOff(m):

@@ -88,7 +88,11 @@ func (c *cluster) addArchivedWaits(parts *wait.Parts, at readPosition, during pe
 // addStatusWaits adds the waits of a recent period in which a partition had one status.
 func (c *cluster) addStatusWaits(parts *wait.Parts, status partitionStatus, during period) {
 	if status.blocker != "" {
-		parts.Add(status.blocker.On(wait.Consumer), during.seconds())
+		side := wait.Consumer
+		if status.blocker == wait.OversizedRecord {
+			side = wait.Forwarder
+		}
+		parts.Add(status.blocker.On(side), during.seconds())
 		return
 	}
 	m := &c.consumers.members[status.member]

@@ -369,7 +369,7 @@ func (cl *clients) notifyForwardingConsumer(now sim.Time, i producerID, id batch
 	case outcome == producer.OutcomeAcked, id != noBatch && cl.cluster.batches[id].txnTimedOut:
 		cl.onForwardAcked(now, member, id)
 	default:
-		cl.onForwardRejected(member)
+		cl.onForwardRejected(member, cl.cluster.isOversized(id, outcome))
 	}
 }
 

@@ -63,18 +63,20 @@ func (cl *clients) noteHandover(now sim.Time, m *memberState, p groupPartitionID
 	if m.share != nil || at < 0 || m.ownedPartitions[at].polledOffset < 0 {
 		return
 	}
-	how := way.SessionExpired
+	g, how := &cl.cluster.consumers.groups[m.groupIndex], way.SessionExpired
 	switch {
 	case m.stateMachine.HasExceededPollInterval():
 		how = way.PollIntervalExceeded
 	case m.down:
 		how = way.ConsumerCrash
+	case g.stateMachine.HasMissedRebalance(m.stateMachine.Key().Member):
+		how = way.RebalanceTimeout
 	case isRevoked:
 		how = way.Rebalance
 	case m.stateMachine.HasLostCoordinator():
 		how = way.CoordinatorLost
 	}
-	h := &cl.cluster.consumers.groups[m.groupIndex].positionHistories[p]
+	h := &g.positionHistories[p]
 	h.handover, h.polledEnd = mishap{how, now}, m.ownedPartitions[at].polledOffset
 }
 

@@ -69,6 +69,11 @@ func failureWay(outcome producer.DeliveryOutcome) way.Way {
 	return way.None
 }
 
+// isOversized reports whether a batch, or a record that has none, failed because of its size.
+func (c *cluster) isOversized(id batchID, outcome producer.DeliveryOutcome) bool {
+	return outcome == producer.OutcomeTooLarge || id != noBatch && c.batches[id].lossWay == way.BatchTooLarge
+}
+
 // noteBatchDone notes how a batch failed, if it did.
 func (b *batchState) noteBatchDone(now sim.Time, e *producer.Effect) {
 	switch {

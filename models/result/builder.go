@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/operator"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -33,7 +34,8 @@ type Builder struct {
 	reassignment          *ReassignmentDetails
 	alerts                alertAggregator
 	choicesByRun          map[int]Choices
-	waits                 waitCollector
+	waits                 []wait.Wait
+	waitIndex             waitIndex
 	ways                  wayCollector
 	runsWithoutCauses     []int
 	scenarioWarnings      []diag.Warning // warnings about the scenario itself, independent of any run
@@ -131,7 +133,7 @@ func (b *Builder) Add(r Replication) error {
 	if len(r.Waits)+len(r.Ways) == 0 {
 		b.runsWithoutCauses = append(b.runsWithoutCauses, b.runCount)
 	}
-	b.waits.add(b.runCount, r.Waits, r.Decisions)
+	b.waits = b.waitIndex.merge(b.waits, b.runCount, r.Waits, r.Decisions)
 	b.ways.add(b.runCount, r.Ways)
 	return nil
 }
@@ -354,8 +356,8 @@ func (b *Builder) BuildWith(forEach ForEachFunc) *Set {
 	s.Warnings = append(s.Warnings, s.tombstoneWarnings()...)
 	s.Ledger, s.Alerts = summarizeRecordCounts(s), b.alerts.aggregatedAlerts()
 	s.SetOmissions(slices.Clone(b.omissions))
-	s.waits, s.runsWithoutCauses = b.waits.clone(), slices.Clone(b.runsWithoutCauses)
-	s.MeasuredWaits = s.waits.waits
+	s.MeasuredWaits, s.waitIndex = slices.Clone(b.waits), b.waitIndex.clone()
+	s.runsWithoutCauses = slices.Clone(b.runsWithoutCauses)
 	s.ChoicesByRun = maps.Clone(b.choicesByRun)
 	if s.waysByMetric = b.ways.means(b.runCount); len(b.runsWithoutCauses) > 0 {
 		s.scaleWaysToMeans()

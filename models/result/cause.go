@@ -32,6 +32,8 @@ type Cause struct {
 	// Kind is the largest reason of a wait, or the way in which records were lost or duplicated.
 	Kind    string
 	Subject string // the explained metric with its labels, such as lag.time{group=billing}
+	// Objective is the number of the explained objective, from 1. It is 0 if Subject is that of none.
+	Objective int
 	// Wait is the metric of the wait that Subject is or follows from, with its labels. It is empty if there is none.
 	Wait string
 	// Faults lists the scenario's faults that matter, numbered from 1. It is empty if the problem also
@@ -58,6 +60,32 @@ type OtherCause struct {
 	Facts  CauseFacts
 	// These are as in Cause. They are empty in the results of earlier releases.
 	Kind, Subject, Wait string
+	Objective           int
+
+	// These are as in Cause, and are set only for an objective. Run is the run that was repeated without faults. Cures
+	// and NoFix are both nil if an earlier fix covers the objective.
+	Run     int
+	Faults  []int
+	Without *FiguresWithoutFaults
+	Cures   []Fix
+	NoFix   *NoFix
+}
+
+// AsCause returns a Cause that has the same fields.
+func (o *OtherCause) AsCause() *Cause {
+	return &Cause{
+		Metric: o.Metric, Why: o.Why, Facts: o.Facts, Kind: o.Kind, Subject: o.Subject, Wait: o.Wait, Objective: o.Objective,
+		Run: o.Run, Faults: o.Faults, Without: o.Without, Cures: o.Cures, NoFix: o.NoFix,
+	}
+}
+
+// WithOthers returns the cause, followed by its other causes.
+func (c *Cause) WithOthers() []*Cause {
+	all := []*Cause{c}
+	for i := range c.Others {
+		all = append(all, c.Others[i].AsCause())
+	}
+	return all
 }
 
 // CauseFacts records what the words of a root cause state, so that reports need not search them. This
@@ -166,6 +194,7 @@ type (
 		ShortReason         string                `json:"why"`
 		Kind                string                `json:"kind,omitempty"`
 		Subject             string                `json:"subject,omitempty"`
+		Objective           int                   `json:"objective,omitempty"`
 		Wait                string                `json:"wait,omitempty"`
 		Faults              []int                 `json:"faults,omitzero"`
 		Ways                []StoredWay           `json:"ways,omitempty"`
@@ -187,6 +216,13 @@ type (
 		Kind    string `json:"kind,omitempty"`
 		Subject string `json:"subject,omitempty"`
 		Wait    string `json:"wait,omitempty"`
+
+		Objective int                   `json:"objective,omitempty"`
+		Run       int                   `json:"run,omitempty"`
+		Faults    []int                 `json:"faults,omitzero"`
+		Without   *FiguresWithoutFaults `json:"without,omitempty"`
+		Cures     []Fix                 `json:"cures,omitempty"`
+		NoFix     *NoFix                `json:"no_fix,omitempty"`
 	}
 	timelineEventJSON struct {
 		AtSeconds   Figure `json:"at"`
@@ -202,10 +238,13 @@ func (c *Cause) toJSON() *causeJSON {
 		ExplainedMetric: c.Metric, RunNumber: c.Run, AtSeconds: Figure(c.At.Seconds()), IncidentDescription: c.Where, Title: c.Title, ShortReason: c.Why, Topics: c.Topics,
 		Machines: nonNilCopy(c.Machines), Timeline: []timelineEventJSON{}, KafkaBehaviors: nonNilCopy(c.Rules),
 		Fixes: nonNilCopy(c.Cures), Facts: &c.Facts, Kind: c.Kind, Subject: c.Subject, Faults: c.Faults, Ways: c.Ways,
-		Wait: c.Wait, Without: c.Without, NoFix: c.NoFix,
+		Wait: c.Wait, Without: c.Without, NoFix: c.NoFix, Objective: c.Objective,
 	}
-	for _, o := range c.Others {
-		f.Others = append(f.Others, otherCauseJSON{o.Metric, o.Why, &o.Facts, o.Kind, o.Subject, o.Wait})
+	for i := range c.Others {
+		o := &c.Others[i]
+		f.Others = append(f.Others, otherCauseJSON{
+			o.Metric, o.Why, &o.Facts, o.Kind, o.Subject, o.Wait, o.Objective, o.Run, o.Faults, o.Without, o.Cures, o.NoFix,
+		})
 	}
 	for _, s := range c.Steps {
 		f.Timeline = append(f.Timeline, timelineEventJSON{Figure(s.At.Seconds()), s.Words})
@@ -229,14 +268,18 @@ func (f *resultJSON) decodeCause(s *Set, errs *decodeErrors) *Cause {
 	c := &Cause{
 		Metric: in.ExplainedMetric, Run: in.RunNumber, At: secondsToDuration(in.AtSeconds), Where: in.IncidentDescription, Title: in.Title, Why: in.ShortReason, Topics: in.Topics,
 		Machines: in.Machines, Rules: in.KafkaBehaviors, Cures: in.Fixes, Kind: in.Kind, Subject: in.Subject, Faults: in.Faults,
-		Wait: in.Wait, Ways: in.Ways, Without: in.Without, NoFix: in.NoFix,
+		Wait: in.Wait, Ways: in.Ways, Without: in.Without, NoFix: in.NoFix, Objective: in.Objective,
 	}
 	for _, e := range in.Timeline {
 		c.Steps = append(c.Steps, TimelineEvent{secondsToDuration(e.AtSeconds), e.Description})
 	}
 	c.Facts = s.storedCauseFacts(in.Facts, c.Why, c.Steps)
-	for _, o := range in.Others {
-		c.Others = append(c.Others, OtherCause{o.Metric, o.Why, s.storedCauseFacts(o.Facts, o.Why, nil), o.Kind, o.Subject, o.Wait})
+	for i := range in.Others {
+		o := &in.Others[i]
+		c.Others = append(c.Others, OtherCause{
+			o.Metric, o.Why, s.storedCauseFacts(o.Facts, o.Why, nil), o.Kind, o.Subject, o.Wait, o.Objective,
+			o.Run, o.Faults, o.Without, o.Cures, o.NoFix,
+		})
 	}
 	return c
 }

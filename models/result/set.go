@@ -53,7 +53,7 @@ type Set struct {
 	// and for a result that was measured, merged or read from a file.
 	Work *work.Account
 
-	waits                 waitCollector           // the index of MeasuredWaits
+	waitIndex             waitIndex               // of MeasuredWaits
 	runsWithoutCauses     []int                   // see LacksCausesOfRun
 	waysByMetric          map[string][]WaySummary // see Ways; JSON does not store them
 	wasStoredWithoutKinds bool                    // whether the Set was read from a file without warning_kinds
@@ -222,6 +222,8 @@ type ObjectiveResult struct {
 	// WorstGroup is the group that decided the verdict, if the objective limits the lag of each of several groups.
 	// JSON does not store it.
 	WorstGroup string
+	// IsMissedByEstimate is true if the verdict is inconclusive although Observed misses the limit. JSON does not store it.
+	IsMissedByEstimate bool
 }
 
 // A VerdictBasis is the type of evidence that decided an objective.
@@ -242,6 +244,18 @@ func verdictBasisNames() []string {
 
 // IsMissed reports whether the figures miss the objective, even if that verdict is withheld.
 func (o *ObjectiveResult) IsMissed() bool { return o.Verdict == Fail || o.Withheld == Fail }
+
+// IsBeyondLimit reports whether the objective is missed, or would be if further runs confirmed its observed value.
+// Such an objective gets a cause.
+func (o *ObjectiveResult) IsBeyondLimit() bool { return o.IsMissed() || o.IsMissedByEstimate }
+
+// ObjectiveOf returns the objective that a cause explains, or nil.
+func (s *Set) ObjectiveOf(c *Cause) *ObjectiveResult {
+	if c.Objective < 1 || c.Objective > len(s.Objectives) {
+		return nil
+	}
+	return &s.Objectives[c.Objective-1]
+}
 
 // Verdict is the outcome of an objective at 95 % confidence.
 type Verdict uint8

@@ -15,34 +15,35 @@ type waitKey struct {
 	statistic wait.Statistic
 }
 
-// A waitCollector keeps, for each figure, the wait of the run in which the figure is largest.
-type waitCollector struct {
-	waits     []wait.Wait
-	decisions [][]Decision // those in the run of each wait
+// A waitIndex accompanies a list that has, for each figure, the wait of the run in which the figure is largest.
+type waitIndex struct {
 	indexOf   map[waitKey]int
+	decisions [][]Decision // those in the run of each wait
 }
 
-// add adds the waits and the autoscaler decisions of the run with the given number, from 1.
-func (c *waitCollector) add(run int, waits []wait.Wait, decisions []Decision) {
-	if c.indexOf == nil {
-		c.indexOf = map[waitKey]int{}
+// merge adds the waits and the autoscaler decisions of the run with the given number, from 1, to the list, and
+// returns the list.
+func (x *waitIndex) merge(list []wait.Wait, run int, waits []wait.Wait, decisions []Decision) []wait.Wait {
+	if x.indexOf == nil {
+		x.indexOf = map[waitKey]int{}
 	}
 	for i := range waits {
 		key := waitKey{waits[i].Metric, waits[i].Statistic}
-		at, found := c.indexOf[key]
+		at, found := x.indexOf[key]
 		if !found {
-			at, c.waits, c.decisions = len(c.waits), append(c.waits, wait.Wait{}), append(c.decisions, nil)
-			c.indexOf[key] = at
+			at, list, x.decisions = len(list), append(list, wait.Wait{}), append(x.decisions, nil)
+			x.indexOf[key] = at
 		}
-		if !found || waits[i].Seconds > c.waits[at].Seconds {
-			c.waits[at], c.decisions[at] = waits[i], decisions
-			c.waits[at].Run = run
+		if !found || waits[i].Seconds > list[at].Seconds {
+			list[at], x.decisions[at] = waits[i], decisions
+			list[at].Run = run
 		}
 	}
+	return list
 }
 
-func (c *waitCollector) clone() waitCollector {
-	return waitCollector{slices.Clone(c.waits), slices.Clone(c.decisions), maps.Clone(c.indexOf)}
+func (x *waitIndex) clone() waitIndex {
+	return waitIndex{maps.Clone(x.indexOf), slices.Clone(x.decisions)}
 }
 
 // MeasuredWait returns the wait behind a statistic of a metric, from the run in which that figure is
@@ -58,7 +59,7 @@ func (s *Set) MeasuredWait(metric string, statistic wait.Statistic) (largest *wa
 			}
 		}
 	}
-	if i, found := s.waits.indexOf[waitKey{metric, statistic}]; largest == nil && found {
+	if i, found := s.waitIndex.indexOf[waitKey{metric, statistic}]; largest == nil && found {
 		return &s.MeasuredWaits[i]
 	}
 	return largest
@@ -66,8 +67,8 @@ func (s *Set) MeasuredWait(metric string, statistic wait.Statistic) (largest *wa
 
 // DecisionsInRunOf returns the decisions of the autoscalers in the run of a measured wait.
 func (s *Set) DecisionsInRunOf(w *wait.Wait) []Decision {
-	if i, found := s.waits.indexOf[waitKey{w.Metric, w.Statistic}]; found && s.MeasuredWaits[i].Run == w.Run {
-		return s.waits.decisions[i]
+	if i, found := s.waitIndex.indexOf[waitKey{w.Metric, w.Statistic}]; found && s.MeasuredWaits[i].Run == w.Run {
+		return s.waitIndex.decisions[i]
 	}
 	return nil
 }
@@ -80,8 +81,7 @@ func (s *Set) LacksCausesOfRun(run int) bool {
 
 // AddCausesOfRun adds the waits of a run that has been simulated again, and its ways for the metrics that have none.
 func (s *Set) AddCausesOfRun(run int, repeated *Set) {
-	s.waits.add(run, repeated.MeasuredWaits, repeated.Decisions)
-	s.MeasuredWaits = s.waits.waits
+	s.MeasuredWaits = s.waitIndex.merge(s.MeasuredWaits, run, repeated.MeasuredWaits, repeated.Decisions)
 	all := map[string][]WaySummary{}
 	for metric := range repeated.waysByMetric { // order: each metric is copied on its own.
 		all[metric] = repeated.Ways(metric)

@@ -131,12 +131,11 @@ func (s situation) describeRemoteReads() string {
 	case tiered.MaxTimelyReads(c, float64(readBytes)) == 0:
 		return text + "a read takes longer than " +
 			setting("remote.fetch.max.wait.ms", duration(c.Config.Tiered.FetchMaxWait))
-	case c.Config.Tiered.FetchBytesPerSecond != scenario.Unbounded:
-		return text + "a broker reads at most " +
-			setting("remote.log.manager.fetch.max.bytes.per.second",
-				format.ByteRateInKBOrMB(float64(c.Config.Tiered.FetchBytesPerSecond)))
 	}
-	return text + "each read returns at most " + s.consumerSetting("max.partition.fetch.bytes", size(readBytes))
+	quota := c.Config.Tiered.FetchBytesPerSecond
+	return text + "each read returns at most " + s.consumerSetting("max.partition.fetch.bytes", size(readBytes)) +
+		textIf(quota != scenario.Unbounded, ". A broker reads at most "+
+			setting("remote.log.manager.fetch.max.bytes.per.second", format.ByteRateInKBOrMB(float64(quota))))
 }
 
 // describeRemoteCatchUp returns a sentence about the backlog that a lagging group read from the object store. It

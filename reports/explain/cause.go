@@ -99,7 +99,7 @@ func (e *Explanation) Cause() *result.Cause {
 	s := &e.situation
 	c := &result.Cause{
 		Metric: s.baseMetric(), Subject: e.Subject.Metric, Wait: e.waitMetric(), Run: e.Subject.Run, At: e.At, Title: e.Title,
-		Why: e.Why, Kind: e.Kind, Facts: e.facts(), Topics: s.topicsWithSameCause(), Rules: toBehaviors(e.rules), Cures: e.Fixes,
+		Objective: e.Subject.Objective + 1, Why: e.Why, Kind: e.Kind, Facts: e.facts(), Topics: s.topicsWithSameCause(), Rules: toBehaviors(e.rules), Cures: e.Fixes,
 	}
 	for _, x := range s.set.Ways(e.Subject.Metric) {
 		c.Ways = append(c.Ways, x.Stored())
@@ -120,7 +120,7 @@ func (e *Explanation) Cause() *result.Cause {
 func (e *Explanation) OtherCause() result.OtherCause {
 	return result.OtherCause{
 		Metric: e.situation.baseMetric(), Why: e.Why, Facts: e.facts(), Kind: e.Kind, Subject: e.Subject.Metric,
-		Wait: e.waitMetric(),
+		Wait: e.waitMetric(), Objective: e.Subject.Objective + 1,
 	}
 }
 

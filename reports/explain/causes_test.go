@@ -195,3 +195,19 @@ func TestLoadOfWaitCountsOnlyRunningConsumers(t *testing.T) {
 		}
 	}
 }
+
+// One run cannot decide a percentile. Only the first and the last objective are beyond their limits.
+func TestInconclusiveObjectiveBeyondItsLimitHasCause(t *testing.T) {
+	t.Parallel()
+	spec, set := simulate(t, "steady", "batch", "duration=10 s", "consumers.g.processing.time=15 ms",
+		"objectives=['p50(delivery.latency) < 1 ms', 'p50(produce.latency) < 1 s', 'rebalances == 7']")
+	var got []int
+	for _, e := range explain.Causes(spec, set) {
+		if e.Subject.Objective >= 0 {
+			got = append(got, e.Cause().Objective)
+		}
+	}
+	if set.Objectives[0].Verdict != result.Inconclusive || !slices.Equal(got, []int{3, 1}) {
+		t.Errorf("the explained objectives are %v, want the failed one and then the first: %+v", got, set.Objectives)
+	}
+}

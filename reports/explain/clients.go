@@ -15,12 +15,12 @@ import (
 // This file has the clauses about producers, and about the path between a client and a broker.
 
 func (s situation) describeOpenTransaction() string {
-	p, reads := s.producer, s.groupNoun+" reads only committed records, and "
-	for i := range s.spec.Producers {
-		if other := &s.spec.Producers[i]; !p.Config.Transactional && slices.Contains(other.TopicIndexes(), s.topicIndex) {
-			p = other
-		}
+	reads := s.groupNoun + " reads only committed records, and "
+	writers := slices.DeleteFunc(s.producersOfTopic(""), func(p *scenario.Producer) bool { return !p.Config.Transactional })
+	if len(writers) != 1 { // The models do not record whose transaction is open.
+		return reads + "a transaction on topic " + s.topic.Name + " is still open"
 	}
+	p := writers[0]
 	if s.wait.Parts.Of(wait.Transaction) <= 2*p.CommitEvery.Seconds() {
 		return reads + p.Name + " keeps each transaction open for " + duration(p.CommitEvery)
 	}
@@ -30,39 +30,32 @@ func (s situation) describeOpenTransaction() string {
 
 func (s situation) describeRequestQueue() string {
 	const text = "a broker handles one request per connection at a time"
-	p := s.producer
 	if s.linkRoundTrip() > 0 {
 		return s.describeRoundTrip()
 	}
-	if s.isConsumerSide() || p.Instances == 0 {
+	if s.isConsumerSide() || s.producer.Instances == 0 {
 		return text
 	}
-	if lingerEndsBatches(p) {
-		return fmt.Sprintf("%s, and with %s %s sends many small ones", text,
-			s.producerSetting("linger.ms", duration(p.Config.Linger)), s.client())
-	}
-	return fmt.Sprintf("%s, and %s fills a request with at most %s per partition", text, s.client(),
-		s.producerSetting("batch.size", size(p.Config.BatchSize)))
+	return text + ", and " + s.describeBatching()
 }
 
-// lingerEndsBatches reports whether linger.ms expires before a batch of the producer is full.
-func lingerEndsBatches(p *scenario.Producer) bool {
-	bytesPerLinger := p.Rate.PeakWithoutBursts() * p.Config.Linger.Seconds() * float64(p.RecordSize.Mean)
-	return bytesPerLinger < float64(p.Config.BatchSize)*float64(p.Instances)
+// describeBatching names the settings that govern the number of a producer's requests. The models do not record which
+// of them ends a batch.
+func (s situation) describeBatching() string {
+	c := &s.producer.Config
+	return fmt.Sprintf("%s and %s determine how many %s sends", s.producerSetting("linger.ms", duration(c.Linger)),
+		s.producerSetting("batch.size", size(c.BatchSize)), s.client())
 }
 
-// describeQueueForReplication returns the end of a clause about a write that has waited for the replication of many
-// earlier requests, or "". Only librdkafka keeps sending small requests then; the batches of other clients fill up.
+// describeQueueForReplication returns the end of a clause about a write that has queued behind earlier requests, and
+// has waited for replication for many round trips. It returns "" for any other wait.
 func (s situation) describeQueueForReplication() string {
 	const manyRoundTrips = 20
-	p := s.producer
 	if s.isConsumerSide() || s.wait.Parts.Of(wait.Connection) == 0 ||
 		s.wait.Parts.Of(wait.Replication) < manyRoundTrips*s.replicaRoundTrip().Seconds() {
 		return ""
 	}
-	return ". The requests of a connection are replicated one at a time" + textIf(
-		p.Client == scenario.Librdkafka && lingerEndsBatches(p),
-		", and queue because each carries few records with "+s.producerSetting("linger.ms", duration(p.Config.Linger)))
+	return ". The requests of a connection are replicated one at a time, and " + s.describeBatching()
 }
 
 // linkRoundTrip returns the round-trip time between the client's region and its cluster, or 0 if they are the same.
@@ -114,23 +107,25 @@ func (s situation) describeRoundTrip() string {
 		format.Count(c.MaxInFlight, "request"), s.producerSetting("batch.size", size(c.BatchSize)))
 }
 
+// describeSocketBuffers names the buffers of the client's connection, of those between brokers, or both. The models
+// charge both to one event, so it names each that is slow.
 func (s situation) describeSocketBuffers() string {
-	name, ownUtilization := s.producer.Client.SettingName(kafkaconfig.ProducerScope, "send.buffer.bytes")+
-		" and socket.receive.buffer.bytes", 0.0
+	name := s.producer.Client.SettingName(kafkaconfig.ProducerScope, "send.buffer.bytes") + " and socket.receive.buffer.bytes"
 	if s.isConsumerSide() {
 		name = s.group.Client.SettingName(kafkaconfig.ConsumerScope, "receive.buffer.bytes") + " and socket.send.buffer.bytes"
 	}
-	for _, l := range s.spec.ConnectionLoads() {
-		if l.Producer == s.producer {
-			ownUtilization = l.Utilization()
-		}
+	ofClient := s.roundTrip() + ", and " + name + " limit the data in flight"
+	replication := s.spec.ReplicationLoad(s.topic.Cluster)
+	areReplicasSlow := replication.IsSlow() || s.pathFaults().Replicas.Delay > 0
+	if s.isConsumerSide() || s.linkRoundTrip() > 0 || !areReplicasSlow {
+		return ofClient + s.describeLinkShortfall()
 	}
-	if l := s.spec.ReplicationLoad(s.topic.Cluster); !s.isConsumerSide() && s.linkRoundTrip() == 0 &&
-		l.Utilization() > ownUtilization {
-		return fmt.Sprintf("a round trip between brokers takes %s, and %s limit the data in flight",
-			format.RoundedDuration(s.replicaRoundTrip()), replicaBuffers)
+	isOwnAndSlow := func(l scenario.ConnectionLoad) bool { return l.Producer == s.producer && l.IsSlow() }
+	if s.linkFault().Delay > 0 || slices.ContainsFunc(s.spec.ConnectionLoads(), isOwnAndSlow) {
+		return ofClient + ", as do " + replicaBuffers + " between brokers"
 	}
-	return s.roundTrip() + ", and " + name + " limit the data in flight" + s.describeLinkShortfall()
+	return fmt.Sprintf("a round trip between brokers takes %s, and %s limit the data in flight",
+		format.RoundedDuration(s.replicaRoundTrip()), replicaBuffers)
 }
 
 // describeLinkShortfall returns the end of a clause about a group whose connections across a link carry less than its

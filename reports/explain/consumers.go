@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result/wait"
@@ -22,7 +21,7 @@ func (s situation) describeLongPoll() string {
 	if poll < g.Config.MaxPollInterval || g.Config.MaxPollRecords == scenario.Unbounded {
 		return "a consumer" + s.ofGroupUnlessNamed() + " does not poll again within " + limit + " and is evicted"
 	}
-	return fmt.Sprintf("a poll%s takes %s × %s = %s, more than %s, so consumers are evicted before they commit",
+	return fmt.Sprintf("a full poll%s takes %s × %s = %s, more than %s, and consumers are evicted",
 		s.ofGroupUnlessNamed(), format.Int(g.Config.MaxPollRecords), duration(perRecord/time.Duration(max(1,
 			g.Processing.Threads))), duration(poll), limit)
 }
@@ -55,19 +54,22 @@ func (s situation) describeMissingMembers() string {
 	case g.Autoscaler != nil && scaling.smallest == 0:
 		return "the autoscaler had scaled the group to zero"
 	case g.CanReassignConnectTasks():
-		return "Kafka Connect restarts a lost task only after " +
-			setting("scheduled.rebalance.max.delay.ms", duration(g.Config.TaskDelay))
+		return "no task is running, and Kafka Connect waits for up to " +
+			setting("scheduled.rebalance.max.delay.ms", duration(g.Config.TaskDelay)) + " before it reassigns a lost one"
 	}
 	return "all consumers of the group have been stopped or have crashed"
 }
 
-// describeUnforwardableRecord returns "" unless the group stops at a record that it can never write.
-func (s situation) describeUnforwardableRecord() string {
-	if record, settings := s.spec.UnforwardableRecordSize(s.group); len(settings) > 0 {
-		return fmt.Sprintf("the group stops at a record of %s, which is too large to write to topic %s", size(record),
-			s.spec.Topics[*s.group.Forward].Name)
+func (s situation) describeMissingCoordinator() string {
+	c := &s.spec.Clusters[s.group.Cluster]
+	switch replicas := c.Config.OffsetsReplicationFactor; {
+	case !c.CanCreateOffsetsTopic():
+		return "the cluster has fewer brokers than " + setting("offsets.topic.replication.factor", format.Int(replicas)) +
+			", so the group has no coordinator"
+	case replicas == 1:
+		return "the group's coordinator is unavailable, and with offsets.topic.replication.factor=1 no other broker can take over"
 	}
-	return ""
+	return "the group has lost its coordinator, and must find and join the next one"
 }
 
 // describeOversizedRecord names the lower of the two limits on the records that a group forwards.
@@ -101,7 +103,8 @@ func (s situation) describeUncleanedChangelog() string {
 	if s.set.IsCleanerBehind() {
 		return "the changelog " + t.Name + " is not compacted in time: " + s.describeCompactedLogs()
 	}
-	return fmt.Sprintf("the active segment of %s is never compacted. Its keys need %s, but it grows up to %s or %s",
+	return fmt.Sprintf("the changelog %s holds records that have not been compacted yet. Its keys need %s, but its "+
+		"active segment is never compacted, and grows up to %s or %s",
 		t.Name, format.RoundedBytes(s.spec.LiveBytes(index)),
 		setting("segment.bytes", size(t.Config.SegmentBytes)), setting("segment.ms", duration(t.Config.SegmentTime)))
 }
@@ -122,8 +125,10 @@ func (s situation) describeCommits() string {
 	if g.Commit == scenario.CommitBeforeProcessing {
 		when = "before"
 	}
-	if n := g.Config.MaxPollRecords; n != scenario.Unbounded {
-		records = strings.TrimPrefix(format.Count(n, "record"), "1 ")
+	if n := g.Config.MaxPollRecords; n == 1 {
+		records = "record"
+	} else if n != scenario.Unbounded {
+		records = "poll of up to " + format.Count(n, "record")
 	}
 	if g.IsShareGroup() {
 		return s.groupNoun + " waits for its acknowledgements to be stored after every " + records
@@ -163,7 +168,7 @@ func (s situation) describeExpiredLocks() string {
 	if poll < g.Config.Share.LockDuration || g.Config.MaxPollRecords == scenario.Unbounded {
 		return "a consumer" + s.ofGroupUnlessNamed() + " did not acknowledge its records within " + lock
 	}
-	return fmt.Sprintf("a poll%s takes %s for %s, more than %s",
+	return fmt.Sprintf("a full poll%s takes %s for %s, more than %s",
 		s.ofGroupUnlessNamed(), duration(poll), format.Count(g.Config.MaxPollRecords, "record"), lock)
 }
 
@@ -184,10 +189,10 @@ func (s situation) resumesAtCommit() string {
 	case g.IsShareGroup():
 		return "its unacknowledged records were delivered again"
 	case g.State != nil:
-		return "the next owner resumed at the last checkpoint, up to " + duration(g.State.Checkpoint) + " earlier"
+		return "the next owner resumed at the last checkpoint, which is due every " + duration(g.State.Checkpoint)
 	case g.Commit == scenario.CommitAfterProcessing && g.Delivery != scenario.ExactlyOnce:
-		return "the next owner resumed at the last committed offset, up to " +
-			s.consumerSetting("auto.commit.interval.ms", duration(g.Config.AutoCommitInterval)) + " earlier"
+		return "the next owner resumed at the last commit, which is due every " +
+			s.consumerSetting("auto.commit.interval.ms", duration(g.Config.AutoCommitInterval))
 	}
 	return "the next owner resumed at the last committed offset"
 }

@@ -99,19 +99,11 @@ func groupEvents() map[wait.Event]eventRow {
 			return "each restarted consumer leaves and rejoins the group" + s.describeRebalanceCost()
 		}, rebalanceRule),
 		wait.RebalanceAfterScaling: event(func(s situation) string { return s.describeResizes() + s.describeRebalanceCost() }, rebalanceRule),
-		wait.CoordinatorFailover: event(func(s situation) string {
-			if s.spec.Clusters[s.group.Cluster].Config.OffsetsReplicationFactor == 1 {
-				return "the group's coordinator is down, and with offsets.topic.replication.factor=1 no other " +
-					"broker can take over"
-			}
-			return "the group has lost its coordinator, and must find and join the next one"
-		}, coordinatorRule),
-		wait.SessionTimeout: event(situation.describeSilentMember, rebalanceRule),
-		wait.StuckMember: event(func(s situation) string {
-			return cmp.Or(s.describeUnforwardableRecord(), s.describeStuckMember())
-		}, pollIntervalRule),
-		wait.MembersDown:     event(situation.describeMissingMembers, rebalanceRule),
-		wait.OversizedRecord: event(situation.describeOversizedRecord, oversizedRecordRule),
+		wait.CoordinatorFailover:   event(situation.describeMissingCoordinator, coordinatorRule),
+		wait.SessionTimeout:        event(situation.describeSilentMember, rebalanceRule),
+		wait.StuckMember:           event(situation.describeStuckMember, pollIntervalRule),
+		wait.MembersDown:           event(situation.describeMissingMembers, rebalanceRule),
+		wait.OversizedRecord:       event(situation.describeOversizedRecord, oversizedRecordRule),
 		wait.MemberStarting: event(func(s situation) string {
 			if s.group.Startup == 0 {
 				return "a new consumer has to start and join the group first"
@@ -157,7 +149,7 @@ func applicationEvents() map[wait.Event]eventRow {
 		wait.FailedRecord:              event(situation.describeRetries, seekRule),
 		wait.ReprocessingAfterEviction: event(situation.describeLongPoll, pollIntervalRule, resumeRule),
 		wait.ReprocessingAfterFailure: event(
-			fixed("after a failure, a partition's new owner resumes at the last committed offset"), resumeRule),
+			fixed("a partition's new owner resumes at the last committed offset"), resumeRule),
 		wait.ReprocessingAfterLockExpiry: event(situation.describeExpiredLocks, lockRule),
 	}
 }

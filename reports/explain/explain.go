@@ -9,9 +9,11 @@
 // Some text is inferred from settings and metrics instead:
 //   - The causes of figures that have neither a wait nor ways, such as reordering, the loss bound, recovery times,
 //     disk usage, wrong results and windows (figures.go and services.go).
-//   - Within the clause of a measured event: which producer holds a transaction open, whether linger.ms or batch.size
-//     limits a request, whose socket buffers are too small, what fills a disk, what limits a remote read, the rate of a
-//     resource's user, and the slowdown of a service.
+//   - Figures within the clause of a measured event: what fills a disk, the duration of a full poll, the size of a
+//     state, the rate of a resource's user, and the slowdown of a service.
+//
+// A clause may state the settings that govern a measured event. It must not claim a mechanism that was not measured,
+// so it names all settings that can be the limit.
 package explain
 
 import (

@@ -92,7 +92,15 @@ func (s situation) at(l labels) situation {
 // producerOfTopic returns the producer of the topic that has the given name, or else its first. It may be that
 // of a forwarding group.
 func (s situation) producerOfTopic(name string) *scenario.Producer {
-	var all []*scenario.Producer
+	all := s.producersOfTopic(name)
+	if len(all) == 0 {
+		return &scenario.Producer{}
+	}
+	return all[max(0, slices.IndexFunc(all, func(p *scenario.Producer) bool { return p.Name == name }))]
+}
+
+// producersOfTopic returns the producers that write to the topic or have the given name.
+func (s situation) producersOfTopic(name string) (all []*scenario.Producer) {
 	for i := range s.spec.Producers {
 		if p := &s.spec.Producers[i]; p.Name == name || slices.Contains(p.TopicIndexes(), s.topicIndex) {
 			all = append(all, p)
@@ -103,10 +111,7 @@ func (s situation) producerOfTopic(name string) *scenario.Producer {
 			all = append(all, writerOf(g))
 		}
 	}
-	if len(all) == 0 {
-		return &scenario.Producer{}
-	}
-	return all[max(0, slices.IndexFunc(all, func(p *scenario.Producer) bool { return p.Name == name }))]
+	return all
 }
 
 // writerOf returns the producer of a forwarding group, with the group's name and location.

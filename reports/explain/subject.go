@@ -55,10 +55,8 @@ func MetricWithLargestMean(set *result.Set, metrics []string) (largest string) {
 // follow. An outage that the cluster does not survive is the subject of the verdict, so its stall precedes the
 // problems of other topics.
 func Subjects(spec *scenario.Spec, set *result.Set) (all []result.Subject) {
-	for i := range set.Objectives {
-		if set.Objectives[i].IsMissed() {
-			all = append(all, subjectOfObjective(spec, set, i))
-		}
+	for _, i := range objectivesBeyondLimit(set) {
+		all = append(all, subjectOfObjective(spec, set, i))
 	}
 	failed := len(all)
 	add := func(metric string) {
@@ -85,6 +83,20 @@ func Subjects(spec *scenario.Spec, set *result.Set) (all []result.Subject) {
 		}
 	}
 	return all
+}
+
+// objectivesBeyondLimit returns the indexes of the objectives to explain: the missed ones, followed by the inconclusive
+// ones whose observed value misses the limit. The rest of this package calls all of them failed.
+func objectivesBeyondLimit(set *result.Set) (indexes []int) {
+	var inconclusive []int
+	for i := range set.Objectives {
+		if o := &set.Objectives[i]; o.IsMissed() {
+			indexes = append(indexes, i)
+		} else if o.IsBeyondLimit() {
+			inconclusive = append(inconclusive, i)
+		}
+	}
+	return append(indexes, inconclusive...)
 }
 
 // minLagToStallRatio is the factor by which the lag must exceed the longest stall to be explained first. A
@@ -296,10 +308,8 @@ func WorstRuns(set *result.Set) (runs []int) {
 			runs = append(runs, run)
 		}
 	}
-	for i := range set.Objectives {
-		if set.Objectives[i].IsMissed() {
-			add(set.Objectives[i].Metric)
-		}
+	for _, i := range objectivesBeyondLimit(set) {
+		add(set.Objectives[i].Metric)
 	}
 	for _, metric := range slices.Concat(ExplainableMetrics(), UnansweredRequestMetrics()) {
 		if set.MaxOrZero(metric) > 0 {

@@ -143,6 +143,9 @@ func logWays() map[way.Way]wayRow {
 		way.NeverAppended: how(withAcks("the producer kept sending to a broker that was down, unreachable or no "+
 			"longer the leader"), acksRule),
 		way.SentAgain: how(func(s situation) string {
+			if s.producer.Config.Idempotence { // Another producer has written the records, such as that of a retry topic.
+				return "a producer got no response, and retried a batch that the leader had already written"
+			}
 			return s.client() + " got no response and, without enable.idempotence, retried a batch that the " +
 				"leader had already written"
 		}, retryRule),
@@ -277,19 +280,24 @@ func redeliveryWays() map[way.Way]wayRow {
 		way.PollIntervalExceeded: how(situation.describeLongPoll, pollIntervalRule, resumeRule).
 			like(wait.RebalanceAfterEviction, wait.ReprocessingAfterEviction),
 		way.SessionExpired: how(func(s situation) string {
-			return fmt.Sprintf("a consumer of %s sent no heartbeat for %s, and %s", s.group.Name,
+			return fmt.Sprintf("a consumer of %s did not reach its coordinator for %s, and %s", s.group.Name,
 				s.consumerSetting("session.timeout.ms", duration(s.group.Config.SessionTimeout)), s.resumesAtCommit())
 		}, resumeRule),
+		way.RebalanceTimeout: how(func(s situation) string {
+			c, name := &s.group.Config, "the rebalance timeout"
+			if c.RebalanceTimeout == c.MaxPollInterval {
+				name = "max.poll.interval.ms"
+			}
+			return fmt.Sprintf("a consumer of %s did not take part in a rebalance within %s, and %s", s.group.Name,
+				setting(name, duration(c.RebalanceTimeout)), s.resumesAtCommit())
+		}, rebalanceRule, resumeRule),
 		way.CoordinatorLost: how(func(s situation) string {
 			return "a consumer of " + s.group.Name + " lost its coordinator and dropped its partitions without a commit, and " +
 				s.resumesAtCommit()
 		}, coordinatorRule, resumeRule),
 		way.Rebalance: how(func(s situation) string {
-			if s.group.Protocol == scenario.Cooperative {
-				return "the cooperative consumers of " + s.group.Name +
-					" keep processing during a rebalance, after their last commit, and the next owner repeats those records"
-			}
-			return "a rebalance moved partitions of " + s.group.Name + ", and " + s.resumesAtCommit()
+			return "a rebalance moved partitions of " + s.group.Name + ", and " + s.resumesAtCommit() +
+				textIf(s.group.Protocol == scenario.Cooperative, ". Cooperative consumers keep processing during a rebalance")
 		}, resumeRule, cooperativeRule),
 		way.RetryRewind: how(ofGroup("to retry a failed record, $group seeks back past records that its other "+
 			"threads have finished"), seekRule),

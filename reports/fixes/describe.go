@@ -32,7 +32,8 @@ func (s *search) describeSeries(series []*step) (all []result.Fix) {
 			fix.Setting = "in addition, " + fix.Setting
 		}
 		fix.Improvement = describeEffect(fix.Effect, m) + describePreventedLoss(st, m)
-		sentences := []string{tradeOff, c.describeFurtherFlags(st.rung, fix.Overrides), describeAckLatency(st), describeDependency(st)}
+		furtherFlags := c.describeFurtherFlags(st.rung, fix.Overrides, setting+tradeOff)
+		sentences := []string{tradeOff, furtherFlags, describeAckLatency(st), describeDependency(st)}
 		if c.class == result.PaidFix {
 			sentences = append(sentences, s.describeConsumerHours(st), describeCost(st))
 		}
@@ -61,22 +62,34 @@ func joinSentences(sentences ...string) string {
 	return strings.Join(slices.DeleteFunc(sentences, func(text string) bool { return text == "" }), ". ")
 }
 
-// describeFurtherFlags returns a sentence about the keys in alsoSets that a change sets, or "". It omits those that
-// were redundant and are not among the fix's flags, and gives a value only if all targets share it.
-func (c *candidate) describeFurtherFlags(rung int, flags []string) string {
-	var items []string
-	added := c.overridesAt(rung)
-	for _, key := range c.alsoSets {
-		var values []string
-		for _, o := range added {
+// describeFurtherFlags returns a sentence about the keys that a change sets besides its main one, or "". It omits those
+// that were redundant and are not among the fix's flags, and does not repeat what the fix's text has. It gives a value
+// only if all targets share it.
+func (c *candidate) describeFurtherFlags(rung int, flags []string, text string) string {
+	described := []string{"replication_factor", "brokers", "racks"} // by candidate.describe
+	var keys, items []string
+	valuesByKey := map[string][]string{}
+	for i := range c.changes {
+		x := &c.changes[i]
+		for k, o := range x.row.overridesFor(x.target, x.valueAt(rung)) {
+			key := x.target.keyOf(o)
 			isKept := func(flag string) bool { return strings.HasSuffix(flag, "."+key+"="+o.Value) }
-			if strings.HasSuffix(o.Path, "."+key) && !slices.Contains(values, o.Value) && slices.ContainsFunc(flags, isKept) {
-				values = append(values, o.Value)
+			switch {
+			case k == 0 && !slices.Contains(described, key):
+				described = append(described, key)
+			case k > 0 && !slices.Contains(valuesByKey[key], o.Value) && slices.ContainsFunc(flags, isKept):
+				if valuesByKey[key] = append(valuesByKey[key], o.Value); len(valuesByKey[key]) == 1 {
+					keys = append(keys, key)
+				}
 			}
 		}
-		if len(values) == 1 {
+	}
+	for _, key := range keys {
+		switch values := valuesByKey[key]; {
+		case slices.Contains(described, key) || strings.Contains(text, key+"="):
+		case len(values) == 1:
 			items = append(items, key+"="+values[0])
-		} else if len(values) > 1 {
+		default:
 			items = append(items, key)
 		}
 	}
@@ -214,6 +227,12 @@ func describeMargin(series []*step) string {
 		}
 	}
 	return ""
+}
+
+// describeNoFix describes a round that has found no change.
+func (r *round) describeNoFix() *result.NoFix {
+	tried, untried := r.describeTried()
+	return &result.NoFix{Tried: tried, Untried: untried, Advice: adviceFor(r.sites[0])}
 }
 
 // describeTried lists the changes that a round has simulated, each at its largest value. It also counts those that
@@ -384,14 +403,14 @@ func (s *search) describeObjectives(series []*step) (text string) {
 		o := &s.set.Objectives[i]
 		switch limit, ok := rerun.LimitOf(&s.spec.Objectives[i]); {
 		case !ok || !canEvaluate(series, &limit):
-			if isComplete = false; o.IsMissed() {
+			if isComplete = false; o.IsBeyondLimit() {
 				untested = append(untested, o.Expression)
 			}
-		case v.shortfall(&limit) <= limit.Bound && o.IsMissed():
+		case v.shortfall(&limit) <= limit.Bound && o.IsBeyondLimit():
 			met = append(met, o.Expression)
 		case v.shortfall(&limit) > limit.Bound && o.Verdict == result.Fail:
 			failing = append(failing, o.Expression)
-		case v.shortfall(&limit) > limit.Bound && (o.IsMissed() || s.original.shortfall(&limit) > limit.Bound):
+		case v.shortfall(&limit) > limit.Bound && (o.IsBeyondLimit() || s.original.shortfall(&limit) > limit.Bound):
 			undecided = append(undecided, o.Expression)
 		case v.shortfall(&limit) > limit.Bound:
 			broken = append(broken, o.Expression)

@@ -65,7 +65,7 @@ func goalWithoutObjective(m rerun.Measure, v *variant) *goal {
 // isAllowed reports whether an objective that is not missed limits a figure.
 func isAllowed(spec *scenario.Spec, set *result.Set, m rerun.Measure) bool {
 	for i := range set.Objectives {
-		if o := &spec.Objectives[i]; (o.Metric == m.Metric || o.Metric == m.Name()) && !set.Objectives[i].IsMissed() {
+		if o := &spec.Objectives[i]; (o.Metric == m.Metric || o.Metric == m.Name()) && !set.Objectives[i].IsBeyondLimit() {
 			return true
 		}
 	}
@@ -160,7 +160,7 @@ func (g *goal) missingMetrics(problem string, run rerun.Run) (names []string) {
 // returns nil if nothing does.
 func (s *search) nextGoal(v *variant, met *goal) *goal {
 	for i := range s.set.Objectives {
-		if limit, ok := rerun.LimitOf(&s.spec.Objectives[i]); ok && s.set.Objectives[i].IsMissed() && v.shortfall(&limit) > limit.Bound {
+		if limit, ok := rerun.LimitOf(&s.spec.Objectives[i]); ok && s.set.Objectives[i].IsBeyondLimit() && v.shortfall(&limit) > limit.Bound {
 			return &goal{Limit: limit, isObjective: true, reported: rerun.MeasureOf(limit.Metric, limit.Statistic)}
 		}
 	}

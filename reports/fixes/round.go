@@ -31,8 +31,8 @@ const (
 type urgency uint8
 
 const (
-	optional  urgency = iota // an alternative, or a step after the goal is met
-	important                // a further step towards the goal
+	optional  urgency = iota // an alternative, or a step after all objectives are met
+	important                // a further step towards the goal, or a step for another objective
 	required                 // the first step or findWaitFix, which get minRequiredProbes even beyond the budget
 )
 
@@ -101,6 +101,7 @@ func (s *search) newRound(from *variant, g *goal, number int, subject *result.Su
 	if narrowed := g.NarrowedTo(r.sites[0].metric, run.Set); narrowed.Shortfall(run) >= g.Shortfall(run) {
 		r.focus = narrowed // The goal's figure is a maximum over sites, and not a sum.
 	}
+	s.rounds = append(s.rounds, r)
 	return r
 }
 
@@ -136,8 +137,8 @@ func (r *round) findSolution(ctx context.Context, class result.FixClass, u urgen
 
 // findLastResort returns a change that weakens a guarantee, and meets the goal or removes most of the problem. It
 // returns nil if there is none.
-func (r *round) findLastResort(ctx context.Context) *step {
-	return r.findStep(ctx, required, majorGain, func(c *candidate) bool { return c.class == result.WeakeningFix })
+func (r *round) findLastResort(ctx context.Context, u urgency) *step {
+	return r.findStep(ctx, u, majorGain, func(c *candidate) bool { return c.class == result.WeakeningFix })
 }
 
 // findWaitFix returns a change of at least the given class that meets the goal completely and shortens the wait behind

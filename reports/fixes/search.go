@@ -9,8 +9,9 @@
 //  3. finds the smallest value that does nearly as well;
 //  4. confirms it in further runs, which give the reported effect.
 //
-// If no single change meets the goal, the next round starts from the best one and its own largest parts. A further
-// failed objective gets a round only after the first is met, because all steps of a fix build on each other.
+// If no single change meets the goal, the next round starts from the best one and its own largest parts. Once the
+// first failed objective is met, further steps address the others. An objective that these steps do not reach gets a
+// fix of its own, which starts from the original scenario and uses the rest of the budget.
 package fixes
 
 import (
@@ -33,6 +34,8 @@ const (
 type Outcome struct {
 	Cures []result.Fix
 	NoFix *result.NoFix // nil if there is a fix, or if no objective fails and there is nothing to report
+	// Others has an entry for each further subject. It is empty if an earlier fix covers that subject.
+	Others []Outcome
 }
 
 type search struct {
@@ -40,6 +43,9 @@ type search struct {
 	spec     *scenario.Spec
 	set      *result.Set
 	original *variant
+
+	rounds []*round  // all that have been started
+	chosen [][]*step // the first fix of each subject that has one
 }
 
 // A step is a confirmed change.
@@ -55,48 +61,91 @@ type step struct {
 func (st *step) isComplete() bool { return st.meetsGoal && st.remainder == "" }
 
 // Search returns a fix of up to three steps, which may be followed by an alternative. Fixes that meet the goal
-// completely come first, in the order of their classes. The objectives of set must have been evaluated.
+// completely come first, in the order of their classes. others holds the subjects of further failed objectives. The
+// objectives of set must have been evaluated.
 func Search(
 	ctx context.Context, rerunner *rerun.Rerunner, spec *scenario.Spec, set *result.Set, subject *result.Subject,
+	others ...*result.Subject,
 ) (Outcome, error) {
-	g := goalOf(spec, set, subject)
+	s := &search{rerunner: rerunner, spec: spec, set: set, original: originalVariant(spec, set)}
+	s.original.rerunner = rerunner
+	outcome, err := s.solve(ctx, subject, s.findAlternatives)
+	for i := 0; i < len(others) && err == nil; i++ {
+		var other Outcome
+		other, err = s.solveOther(ctx, others[i])
+		outcome.Others = append(outcome.Others, other)
+	}
+	return outcome, err
+}
+
+// solve describes the series of steps that find returns for a subject, the best first.
+func (s *search) solve(ctx context.Context, subject *result.Subject, find func(context.Context, *round) [][]*step) (Outcome, error) {
+	g := goalOf(s.spec, s.set, subject)
 	switch {
 	case g == nil && subject.Objective >= 0:
 		return Outcome{NoFix: &result.NoFix{}}, nil
 	case g == nil:
 		return Outcome{}, nil
 	}
-	s := &search{rerunner: rerunner, spec: spec, set: set, original: originalVariant(spec, set)}
-	s.original.rerunner = rerunner
 	first := s.newRound(s.original, g, subject.Run-1, subject)
 	if len(first.candidates) > 0 {
-		if err := rerunner.Start(ctx, subject.Run-1); err != nil {
+		if err := s.rerunner.Start(ctx, subject.Run-1); err != nil {
 			return Outcome{}, err
 		}
 	}
 	var outcome Outcome
-	for _, series := range s.findAlternatives(ctx, first) {
-		outcome.Cures = append(outcome.Cures, s.describeSeries(series)...)
+	for i, series := range find(ctx, first) {
+		if outcome.Cures = append(outcome.Cures, s.describeSeries(series)...); i == 0 && len(series) > 0 {
+			s.chosen = append(s.chosen, series)
+		}
 	}
-	noFix := result.NoFix{Advice: adviceFor(first.sites[0])}
-	noFix.Tried, noFix.Untried = first.describeTried()
-	if len(outcome.Cures) == 0 && (subject.Objective >= 0 || len(noFix.Tried)+noFix.Untried > 0 || noFix.Advice != "") {
-		outcome.NoFix = &noFix
+	none := first.describeNoFix()
+	if len(outcome.Cures) == 0 && (subject.Objective >= 0 || len(none.Tried)+none.Untried > 0 || none.Advice != "") {
+		outcome.NoFix = none
 	}
 	return outcome, ctx.Err()
+}
+
+// solveOther is solve for a further objective, unless an earlier fix meets it or the search has already worked on it.
+func (s *search) solveOther(ctx context.Context, subject *result.Subject) (Outcome, error) {
+	limit, hasLimit := rerun.FailedLimit(s.spec, subject)
+	isForLimit := func(r *round) bool { return r.goal.Limit == limit }
+	covers := func(series []*step) bool {
+		return slices.ContainsFunc(series, func(st *step) bool { return isForLimit(st.round) }) ||
+			canEvaluate(series, &limit) && series[len(series)-1].variant.shortfall(&limit) <= limit.Bound
+	}
+	if hasLimit && slices.ContainsFunc(s.chosen, covers) {
+		return Outcome{}, nil
+	}
+	if i := slices.IndexFunc(s.rounds, isForLimit); i >= 0 {
+		return Outcome{NoFix: s.rounds[i].describeNoFix()}, nil
+	}
+	return s.solve(ctx, subject, s.findFurtherFix)
+}
+
+// findFurtherFix returns one series of steps, and no alternative. It starts no probe beyond the budget.
+func (s *search) findFurtherFix(ctx context.Context, first *round) [][]*step {
+	series := s.findSeries(ctx, first, important)
+	if len(series) > 0 {
+		return [][]*step{series}
+	}
+	if st := first.findLastResort(ctx, important); st != nil {
+		return [][]*step{{st}}
+	}
+	return nil
 }
 
 // findAlternatives returns up to two series of steps that each start from the original scenario. If the first
 // only lets records outlast a wait, the second shortens that wait if possible.
 func (s *search) findAlternatives(ctx context.Context, first *round) [][]*step {
-	series := s.findSeries(ctx, first)
+	series := s.findSeries(ctx, first, required)
 	isComplete := slices.ContainsFunc(series, (*step).isComplete)
 	isInsufficient := !isComplete && (first.goal.isObjective || len(series) == 0 || series[len(series)-1].meetsGoal)
 	var other *step
 	switch class := highestClass(series); {
 	case class == result.WeakeningFix:
 	case isInsufficient:
-		other = first.findLastResort(ctx)
+		other = first.findLastResort(ctx, required)
 	case class == result.FreeFix && isComplete:
 		other = first.findSolution(ctx, result.PaidFix, optional)
 	default:
@@ -122,9 +171,9 @@ func (s *search) findAlternatives(ctx context.Context, first *round) [][]*step {
 }
 
 // findSeries returns changes that build on each other. Only a later one may weaken a guarantee, and only to
-// meet an objective.
-func (s *search) findSeries(ctx context.Context, r *round) (series []*step) {
-	for urgency := required; ; {
+// meet an objective. Only a series whose start is required continues with other goals.
+func (s *search) findSeries(ctx context.Context, r *round, start urgency) (series []*step) {
+	for urgency := start; ; {
 		st := r.findSafeStep(ctx, urgency)
 		if st == nil && len(series) > 0 && r.goal.isObjective {
 			st = r.findSolution(ctx, result.WeakeningFix, optional)
@@ -137,10 +186,10 @@ func (s *search) findSeries(ctx context.Context, r *round) (series []*step) {
 		if st.meetsGoal {
 			next = s.nextGoal(st.variant, r.goal)
 		}
-		if next == nil || len(series) == maxSteps {
+		if next == nil || len(series) == maxSteps || st.meetsGoal && start != required {
 			return series
 		}
-		if urgency = optional; !st.meetsGoal {
+		if urgency = optional; !st.meetsGoal || next.isObjective {
 			urgency = important
 		}
 		var subject *result.Subject
@@ -183,7 +232,7 @@ func Suggest(spec *scenario.Spec, set *result.Set, subject *result.Subject) (all
 			setting, tradeOff := c.describe(rung, spec, v.spec)
 			flags := flagsOf(spec, v)
 			all = append(all, result.Fix{
-				Setting: setting, TradeOff: joinSentences(tradeOff, c.describeFurtherFlags(rung, flags)), Overrides: flags,
+				Setting: setting, TradeOff: joinSentences(tradeOff, c.describeFurtherFlags(rung, flags, setting+tradeOff)), Overrides: flags,
 				Class: c.class, NeedsHardware: c.class == result.PaidFix,
 			})
 		}

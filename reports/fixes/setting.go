@@ -43,10 +43,8 @@ type setting struct {
 	current func(*target) float64 // nil for a Kafka setting
 	ladder  ladder
 	// with returns the overrides that the change needs in addition to that of key. If key is empty, it returns
-	// all of them.
+	// all of them, starting with the one that the action describes.
 	with func(*target, value) overrides
-	// alsoSets holds the keys that with may set although neither the action nor the trade-off mentions them.
-	alsoSets []string
 
 	// action replaces the description "raise {key} from {from} to {to} for {target}". It may use these
 	// placeholders, {name} for the target without its noun, and {members} for the new size of a group.

@@ -59,8 +59,7 @@ func failingRecordSettings() []setting {
 				return overrides{t.set("processing.retries.after", "[10s,1min]"), t.set("processing.retries.then", scenario.DeadLetter.String())}
 			},
 			action: "use a retry topic for {target}", benefit: "failed records wait there without blocking their partition",
-			weakens:  "retried records are processed out of order",
-			alsoSets: []string{"retries.after", "retries.then"},
+			weakens: "retried records are processed out of order",
 		},
 		{
 			ways: ways{way.DeliveryLimit}, scope: ofGroup, when: isShareGroup, ladder: to(scenario.DeadLetter.String()),
@@ -183,7 +182,6 @@ func serviceSettings() []setting {
 				return overrides{t.setNumber("retries", count, max(1, float64(t.service.Retries)))}
 			},
 			action: "set a timeout of {to} for the calls of {name} instead of {from}", benefit: "it tries the next instance sooner", tradeOff: retriesAddLoad,
-			alsoSets: []string{"retries"},
 		},
 		{
 			reasons: reasons{wait.Downstream}, ways: append(slow, way.PublishTimeout), metrics: waiting, scope: ofService,

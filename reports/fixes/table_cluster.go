@@ -124,8 +124,7 @@ func availabilitySettings() []setting {
 				return nil
 			},
 			benefit: "writes no longer wait for followers", losesRecords: true,
-			weakens:  "acknowledged records are lost if the leader dies before they are replicated",
-			alsoSets: []string{"enable.idempotence"},
+			weakens: "acknowledged records are lost if the leader dies before they are replicated",
 		},
 	}
 }

@@ -31,7 +31,7 @@ func pollSettings() []setting {
 			benefit: "each poll then finishes sooner", tradeOff: "more polls and commits",
 		},
 		{
-			events: evictions, ways: ways{way.PollIntervalExceeded}, scope: ofGroup,
+			events: evictions, ways: ways{way.PollIntervalExceeded, way.RebalanceTimeout}, scope: ofGroup,
 			key: "config.max.poll.interval.ms", unit: millis, ladder: times(2, 4, 10), benefit: "a slow poll then finishes in time",
 			tradeOff: "a hung consumer keeps its partitions longer, and rebalances wait longer for busy consumers",
 		},
@@ -46,7 +46,6 @@ func pollSettings() []setting {
 			},
 			benefit:  "the partitions of a hung consumer are reassigned sooner",
 			tradeOff: "a consumer that needs longer for one poll loses its partitions, and its records are processed again",
-			alsoSets: []string{"session.timeout.ms"},
 		},
 		{
 			events: events{wait.SyncCommit}, scope: ofGroup, when: func(t *target) bool { return t.group.Commit == scenario.CommitAfterEachPoll },
@@ -55,7 +54,6 @@ func pollSettings() []setting {
 				return append(storeOffsetsAfterProcessing(t, v), t.set("commit", "after_processing"))
 			},
 			benefit: "offsets are then committed in the background", tradeOff: "a crash repeats the records since the last automatic commit",
-			alsoSets: []string{"enable.auto.offset.store", "commit"},
 		},
 		larger, largerBatch,
 	}
@@ -88,7 +86,6 @@ func brokerSideSetting(governed events, protocol scenario.Protocol, name string,
 			return all
 		},
 		action: "lower the brokers' " + prefix + name + " from {from} to {to}", benefit: benefit, tradeOff: tradeOff,
-		alsoSets: []string{prefix + "min." + name},
 	}
 }
 
@@ -115,7 +112,6 @@ func membershipSettings() []setting {
 				return nil
 			},
 			benefit: sooner, tradeOff: pauses,
-			alsoSets: []string{"heartbeat.interval.ms"},
 		},
 		brokerSideSetting(deadMember, scenario.ConsumerProtocol, "session.timeout.ms", down(30*second, 20*second, 10*second), sooner, pauses),
 		brokerSideSetting(deadMember, scenario.ShareProtocol, "session.timeout.ms", down(30*second, 20*second, 10*second), sooner, pauses),
@@ -228,7 +224,6 @@ func fetchSettings() []setting {
 		{
 			reasons: reasons{wait.DeadConnection, wait.Replication}, scope: ofGroup, when: readsFollowers,
 			key: "config.client.rack", ladder: to(`""`), with: keepZones, action: "let {target} fetch from leaders",
-			alsoSets: []string{"zones"},
 			tradeOff: "more traffic between zones", isPaid: true,
 		},
 	}
@@ -236,7 +231,7 @@ func fetchSettings() []setting {
 
 func commitSettings() []setting {
 	repeats := events{wait.ReprocessingAfterFailure}
-	resumed := ways{way.ConsumerCrash, way.SessionExpired, way.CoordinatorLost, way.Rebalance}
+	resumed := ways{way.ConsumerCrash, way.SessionExpired, way.RebalanceTimeout, way.CoordinatorLost, way.Rebalance}
 	commits := func(mode scenario.CommitMode) func(*target) bool {
 		return func(t *target) bool { return t.group.Commit == mode && t.group.State == nil && !isShareGroup(t) }
 	}
@@ -283,12 +278,11 @@ func offsetSettings() []setting {
 			ways: ways{way.CommittedBeforeProcessing}, scope: ofGroup, ladder: to("after_processing"),
 			with: func(t *target, v value) overrides {
 				if t.group.Delivery == scenario.AtMostOnce {
-					return append(storeOffsetsAfterProcessing(t, v), t.set("delivery", "at_least_once"))
+					return append(overrides{t.set("delivery", "at_least_once")}, storeOffsetsAfterProcessing(t, v)...)
 				}
-				return append(storeOffsetsAfterProcessing(t, v), t.override("commit", count, v))
+				return append(overrides{t.override("commit", count, v)}, storeOffsetsAfterProcessing(t, v)...)
 			},
 			action: "commit offsets after processing instead of before in {target}", tradeOff: repeats,
-			alsoSets: []string{"enable.auto.offset.store"},
 		},
 		{
 			ways: ways{way.StoredBeforeProcessing}, scope: ofGroup, key: "config.enable.auto.offset.store", ladder: to("false"),

@@ -163,7 +163,6 @@ func producerBufferSettings() []setting {
 				return bufferFor(t, v.number*float64(t.producer.RecordSize.Mean))
 			},
 			benefit: "the queue then holds the records of the stall", tradeOff: largerBuffer,
-			alsoSets: []string{"queue.buffering.max.kbytes"},
 		},
 		{
 			ways: ways{way.FullBuffer}, scope: ofProducer, when: isFranzGo,
@@ -178,7 +177,6 @@ func producerBufferSettings() []setting {
 				return bufferForOutage(t, min(v.number, t.spec.Duration.Seconds()))
 			},
 			benefit: "records then outlast the outage", tradeOff: "failures are reported later, and the buffer must hold the records until then",
-			alsoSets: bufferKeys(),
 		},
 		{
 			ways: ways{way.FullBuffer, way.NoMetadata}, scope: ofProducer, when: isJava,
@@ -197,7 +195,6 @@ func producerBufferSettings() []setting {
 				return all
 			},
 			tradeOff: "larger requests delay those behind them",
-			alsoSets: []string{"max.message.bytes"},
 		},
 		{
 			events: events{wait.OversizedRecord}, ways: ways{way.BatchTooLarge}, scope: ofTopic,
@@ -205,11 +202,6 @@ func producerBufferSettings() []setting {
 			tradeOff: "larger batches use more memory in brokers and consumers, and delay other requests",
 		},
 	}
-}
-
-// bufferKeys returns the keys that bufferFor and bufferForOutage may set.
-func bufferKeys() []string {
-	return []string{"buffer.memory", "queue.buffering.max.kbytes", "queue.buffering.max.messages", "max_buffered_bytes", "max_buffered_records"}
 }
 
 // largerRequests is the ladder of max.request.size. For a forwarding group, it starts at the largest batch that the
@@ -269,7 +261,6 @@ func durabilitySettings() []setting {
 			benefit:      "records are replicated before they are acknowledged",
 			tradeOff:     "writes stop while fewer than min.insync.replicas replicas are in sync",
 			acksTradeOff: waitsForReplicas,
-			alsoSets:     append(bufferKeys(), "request.timeout.ms"),
 		},
 		{
 			ways: ways{way.UncleanElection, way.OffsetsReused}, metrics: lossRisk(), scope: ofTopic,
@@ -298,7 +289,6 @@ func durabilitySettings() []setting {
 			benefit:      "the leader recognizes a retried batch and discards it",
 			tradeOff:     "the brokers keep a little state for each producer",
 			acksTradeOff: "it requires acks=all, so " + waitsForReplicas,
-			alsoSets:     []string{"max.in.flight.requests.per.connection"},
 		},
 	}
 }

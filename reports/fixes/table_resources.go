@@ -82,7 +82,6 @@ func brokerLoadSettings() []setting {
 				return overrides{t.brokers().set("config.replica.selector.class", kafkaconfig.RackAwareReplicaSelector)}
 			},
 			action: "let {target} fetch from the replica in its own zone", tradeOff: "records arrive slightly later",
-			alsoSets: []string{"replica.selector.class"},
 		},
 	}
 }
@@ -222,7 +221,6 @@ func cleanerSettings() []setting {
 				return overrides{t.setNumber("config.log.cleaner.threads", count, max(1, float64(t.cluster.Config.Cleaner.Threads)))}
 			},
 			action: "enable the log cleaner of {target}", tradeOff: "more disk traffic",
-			alsoSets: []string{"log.cleaner.threads"},
 		},
 		{
 			events: restoresAndDisks, metrics: backlog, scope: ofCluster, when: compacts,
@@ -243,7 +241,6 @@ func cleanerSettings() []setting {
 				return overrides{t.setNumber("config.log.cleaner.dedupe.buffer.size", bytes, math.Round(float64(c.DedupeBuffer)*v.number/float64(c.Threads)))}
 			},
 			tradeOff: "more CPU time, disk traffic and heap on each broker",
-			alsoSets: []string{"log.cleaner.dedupe.buffer.size"},
 		},
 		{
 			events: fullDisks(), metrics: append(diskMetrics(), metricname.CompactionSize), scope: ofLargeTopic, when: isCompacted,

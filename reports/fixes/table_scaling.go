@@ -127,7 +127,6 @@ func autoscalerSpeedSettings() []setting {
 				return nil
 			},
 			action: "raise {key} of {name} from {from} to {members}", benefit: "fewer have to start when the load rises",
-			alsoSets: []string{"members"},
 			tradeOff: "more consumers to run, even at low load", isPaid: true,
 		},
 	}
@@ -232,7 +231,6 @@ func parallelismSettings() []setting {
 			action: "run {name} as a share group of {members}", benefit: "several consumers can then read each partition",
 			weakens:  "records are processed out of order, even within a key, and a record that keeps failing is skipped",
 			tradeOff: "the application must use KafkaShareConsumer",
-			alsoSets: []string{"max.poll.records"},
 		},
 	}
 }

@@ -193,6 +193,19 @@ func (t *target) override(key string, u valueUnit, v value) scenario.Override {
 	return scenario.Override{Path: t.path + "." + key, Value: u.write(v)}
 }
 
+// keyOf returns the name of the key that an override sets. The override may belong to a related target.
+func (t *target) keyOf(o scenario.Override) string {
+	for _, section := range []string{".config.", ".client_options."} {
+		if _, name, found := strings.Cut(o.Path, section); found {
+			return name
+		}
+	}
+	if key, found := strings.CutPrefix(o.Path, t.path+"."); found {
+		return key
+	}
+	return o.Path[strings.LastIndex(o.Path, ".")+1:]
+}
+
 // set is override for a text.
 func (t *target) set(key, text string) scenario.Override {
 	return t.override(key, count, value{text: text})

@@ -35,6 +35,7 @@ const (
 
 // A Finding holds the values for the fields of result.Cause with the same names.
 type Finding struct {
+	Run     int // 0 if no run was repeated
 	Faults  []int
 	Without *result.FiguresWithoutFaults
 }
@@ -46,6 +47,8 @@ type study struct {
 	set      *result.Set
 	subject  *result.Subject
 	entries  [][]int
+	// The parts of the budget that the study may use; see budgetShare.
+	plannedShare, maxShare float64
 
 	measure  rerun.Measure
 	limit    rerun.Limit // the failed objective, for the subject's own group or topic
@@ -67,36 +70,59 @@ func (t trial) key() string { return fmt.Sprint(t.run, t.leftOut) }
 func Find(
 	ctx context.Context, rerunner *rerun.Rerunner, spec *scenario.Spec, set *result.Set, subject *result.Subject,
 ) (Finding, error) {
-	if len(spec.Faults) == 0 {
-		return Finding{Faults: []int{}}, nil
+	return newStudy(rerunner, spec, set, subject).run(ctx)
+}
+
+// FindForOther is Find for a further objective, once the search for fixes has ended. It may use the rest of the budget.
+// If the objective also fails in firstRun, which Find has tested, it tests that run, whose results the rerunner has kept.
+func FindForOther(
+	ctx context.Context, rerunner *rerun.Rerunner, spec *scenario.Spec, set *result.Set, subject *result.Subject, firstRun int,
+) (Finding, error) {
+	moved := *subject
+	moved.Run = firstRun
+	s := newStudy(rerunner, spec, set, &moved)
+	if !s.hasLimit {
+		s = newStudy(rerunner, spec, set, subject)
 	}
+	s.plannedShare, s.maxShare = 1, 1
+	return s.run(ctx)
+}
+
+func newStudy(rerunner *rerun.Rerunner, spec *scenario.Spec, set *result.Set, subject *result.Subject) *study {
 	s := &study{
 		rerunner: rerunner, spec: spec, set: set, subject: subject, entries: rerun.FaultEntries(spec),
+		plannedShare: budgetShare, maxShare: maxBudgetShare,
 		measure: rerun.MeasureOf(subject.Metric, subject.Statistic), results: map[string]*result.Set{},
 	}
 	if s.limit, s.hasLimit = rerun.FailedLimit(spec, subject); s.hasLimit {
 		s.limit = s.limit.NarrowedTo(subject.Metric, set)
 		s.hasLimit = s.limit.Shortfall(rerun.Run{Set: set, Index: subject.Run - 1}) > s.limit.Bound
 	}
+	return s
+}
+
+func (s *study) run(ctx context.Context) (Finding, error) {
+	if len(s.entries) == 0 {
+		return Finding{Faults: []int{}}, nil
+	}
 	if !(s.severityOf(s.explained(nil)) > 0) {
 		return Finding{}, nil
 	}
-	if err := rerunner.Start(ctx, subject.Run-1); err != nil {
+	if err := s.rerunner.Start(ctx, s.subject.Run-1); err != nil {
 		return Finding{}, err
 	}
 	return s.find(ctx), ctx.Err()
 }
 
 func (s *study) find(ctx context.Context) Finding {
-	affordable := s.rerunner.AffordableRuns(budgetShare)
-	if affordable < min(len(s.entries), 2) {
+	withoutAny, affordable := s.explained(s.allExcept()), s.rerunner.AffordableRuns(s.plannedShare)
+	if _, isKept := s.runOf(withoutAny); !isKept && affordable < min(len(s.entries), 2) {
 		return Finding{}
 	}
 	var tested []int
 	if len(s.entries) > 1 {
-		tested = s.entriesNearProblem(min(maxTestedFaults, max(2, affordable/2)))
+		tested = s.entriesNearProblem(min(maxTestedFaults, max(2, affordable/2, s.countKeptTests())))
 	}
-	withoutAny := s.explained(s.allExcept())
 	trials := []trial{withoutAny}
 	for _, e := range tested {
 		trials = append(trials, s.explained([]int{e}))
@@ -104,7 +130,7 @@ func (s *study) find(ctx context.Context) Finding {
 	if !s.simulate(ctx, trials...) {
 		return Finding{}
 	}
-	finding := Finding{Faults: []int{}}
+	finding := Finding{Run: s.subject.Run, Faults: []int{}}
 	switch {
 	case s.hasProblem(withoutAny):
 	case len(s.entries) == 1:
@@ -126,6 +152,16 @@ func (s *study) find(ctx context.Context) Finding {
 		})
 	}
 	return finding
+}
+
+// countKeptTests returns the number of entries without which the explained run has already been repeated.
+func (s *study) countKeptTests() (count int) {
+	for e := range s.entries {
+		if _, isKept := s.runOf(s.explained([]int{e})); isKept {
+			count++
+		}
+	}
+	return count
 }
 
 // withoutUnrelated returns the numbers of the faults that hit something that the subject uses, or nil. If a figure
@@ -199,7 +235,7 @@ func (s *study) numbersOfSufficientSets(ctx context.Context) (numbers []int) {
 // problem. If there is none, the result depends on whether the fault hits anything that the subject uses.
 func (s *study) doesImprovementRecur(ctx context.Context, entry int) bool {
 	var with, without []trial
-	for i := range min(confirmationRuns, s.rerunner.AffordableRuns(budgetShare)/2) {
+	for i := range min(confirmationRuns, s.rerunner.AffordableRuns(s.plannedShare)/2) {
 		run := (s.subject.Run + i) % max(s.set.Replications, confirmationRuns+1)
 		with, without = append(with, trial{run, nil}), append(without, trial{run, []int{entry}})
 	}
@@ -236,13 +272,9 @@ func (s *study) simulate(ctx context.Context, trials ...trial) bool {
 		if _, isKnown := s.runOf(t); isKnown {
 			continue
 		}
-		job := rerun.Job{Run: t.run}
-		for _, e := range t.leftOut {
-			job.LeftOut = append(job.LeftOut, s.entries[e]...)
-		}
-		keys, jobs = append(keys, t.key()), append(jobs, job)
+		keys, jobs = append(keys, t.key()), append(jobs, *s.jobOf(t))
 	}
-	sets := s.rerunner.Run(ctx, jobs[:min(len(jobs), s.rerunner.AffordableRuns(maxBudgetShare))])
+	sets := s.rerunner.Run(ctx, jobs[:min(len(jobs), s.rerunner.AffordableRuns(s.maxShare))])
 	for i, set := range sets {
 		s.results[keys[i]] = set
 	}
@@ -251,11 +283,19 @@ func (s *study) simulate(ctx context.Context, trials ...trial) bool {
 	return isComplete
 }
 
+func (s *study) jobOf(t trial) *rerun.Job {
+	job := &rerun.Job{Run: t.run}
+	for _, e := range t.leftOut {
+		job.LeftOut = append(job.LeftOut, s.entries[e]...)
+	}
+	return job
+}
+
 func (s *study) runOf(t trial) (run rerun.Run, isKnown bool) {
 	if len(t.leftOut) == 0 && t.run < s.set.Replications {
 		return rerun.Run{Set: s.set, Index: t.run}, true
 	}
-	set := s.results[t.key()]
+	set := cmp.Or(s.results[t.key()], s.rerunner.Kept(s.jobOf(t)))
 	return rerun.Run{Set: set}, set != nil
 }
 

@@ -171,6 +171,8 @@ func (out objectiveOutcome) toResult(o *scenario.Objective, unit string) result.
 	if out.estimate.RunCount == 0 {
 		r.Observed, r.CI95 = unknownValueAndInterval()
 	}
+	r.IsMissedByEstimate = r.Verdict == result.Inconclusive && o.Alert == nil && !math.IsNaN(r.Observed) &&
+		!satisfiesLimit(r.Observed, o.Op, o.Value)
 	return r
 }
 

@@ -39,7 +39,23 @@ func rootCauseBlocks(set *result.Set) []block {
 	for _, r := range c.Rules {
 		rules = append(rules, plainParagraph(r.Description+" Source: "+r.Source))
 	}
-	for _, fix := range reportableFixes(set) {
+	for i, cause := range c.WithOthers() {
+		paragraphs := fixParagraphs(set, cause)
+		if o := set.ObjectiveOf(cause); i > 0 && o != nil && len(paragraphs) > 0 {
+			fixes = append(fixes, plainParagraph("For the objective "+o.Expression+":"))
+		}
+		fixes = append(fixes, paragraphs...)
+	}
+	return []block{
+		plainParagraph(intro), groupMachinesByRack(c.Machines), steps,
+		section{title: "Kafka behaviour behind it", isCollapsed: true, blocks: rules},
+		section{title: "Fixes and their trade-offs", isCollapsed: true, blocks: fixes},
+	}
+}
+
+// fixParagraphs returns a paragraph for each fix of a cause, or one on the changes that did not help.
+func fixParagraphs(set *result.Set, c *result.Cause) (fixes []block) {
+	for _, fix := range reportableFixes(set, c) {
 		text := fix.Setting
 		if fix.Improvement != "" {
 			text += ". Effect: " + fix.Improvement + describePredictionInterval(fix.Effect)
@@ -56,11 +72,7 @@ func rootCauseBlocks(set *result.Set) []block {
 	if c.NoFix != nil {
 		fixes = append(fixes, plainParagraph(format.Sentence(describeNoFix(c.NoFix, len(c.NoFix.Tried)))))
 	}
-	return []block{
-		plainParagraph(intro), groupMachinesByRack(c.Machines), steps,
-		section{title: "Kafka behaviour behind it", isCollapsed: true, blocks: rules},
-		section{title: "Fixes and their trade-offs", isCollapsed: true, blocks: fixes},
-	}
+	return fixes
 }
 
 // describePredictionInterval returns a sentence with the range in which a fix's figure falls with

@@ -19,7 +19,7 @@ const tradeOffLabel = "Trade-off"
 // Pages also leave out the lines on waits, because they show bars or tables instead.
 func causeAndFixBlocks(set *result.Set) []block {
 	all := buildSummary(set, causeLineBuilders())
-	hasSteps := set.Cause != nil && slices.ContainsFunc(reportableFixes(set), func(f result.Fix) bool { return f.StepNumber > 1 })
+	hasSteps := set.Cause != nil && slices.ContainsFunc(reportableFixes(set, set.Cause), func(f result.Fix) bool { return f.StepNumber > 1 })
 	if !hasSteps && len(explainedWaits(set)) == 0 {
 		return []block{all}
 	}
@@ -37,13 +37,13 @@ func causeAndFixBlocks(set *result.Set) []block {
 }
 
 // summarizeFixes returns summary lines for the configuration changes (fixes) that were tested
-// against the root cause. Each fix is shown with its benefit, its trade-off and the command-line
+// against a cause. Each fix is shown with its benefit, its trade-off and the command-line
 // flags that apply it. If a fix consists of several successive changes, the records that are still
 // lost and the flags of all changes are shown after the last one.
-func summarizeFixes(set *result.Set) []summaryLine {
+func summarizeFixes(set *result.Set, c *result.Cause) []summaryLine {
 	var lines []summaryLine
-	fixes := reportableFixes(set)
-	if none := set.Cause.NoFix; len(fixes) == 0 && none != nil {
+	fixes := reportableFixes(set, c)
+	if none := c.NoFix; len(fixes) == 0 && none != nil {
 		const maxTried = 4
 		return []summaryLine{{label: "Fix", text: describeNoFix(none, maxTried)}}
 	}
@@ -122,11 +122,11 @@ func summarizeFlags(flags []string) (lines []summaryLine) {
 // reportableFixes returns the suggested configuration changes (fixes) that a report shows. For the
 // yearly model, it omits fixes without a tested benefit. The reason is that a change that prevents
 // one incident may make other incidents worse.
-func reportableFixes(set *result.Set) []result.Fix {
+func reportableFixes(set *result.Set, c *result.Cause) []result.Fix {
 	if set.Plane != modelname.Yearly {
-		return set.Cause.Cures
+		return c.Cures
 	}
-	return slices.DeleteFunc(slices.Clone(set.Cause.Cures), func(c result.Fix) bool { return c.Improvement == "" })
+	return slices.DeleteFunc(slices.Clone(c.Cures), func(f result.Fix) bool { return f.Improvement == "" })
 }
 
 // describeRemainingLoss describes the records that are still lost after a fix is applied. It

@@ -27,7 +27,7 @@ func TestRemainingLossIsShownAfterLastFixStep(t *testing.T) {
 		}},
 	}
 	var lines []string
-	for _, s := range summarizeFixes(set) {
+	for _, s := range summarizeFixes(set, set.Cause) {
 		if s.label != tradeOffLabel {
 			lines = append(lines, s.label+": "+s.text)
 		}
@@ -42,7 +42,7 @@ func TestFixThatFailsAnObjectiveIsNotHighlighted(t *testing.T) {
 	t.Parallel()
 	for _, fails := range []bool{false, true} {
 		set := &result.Set{Cause: &result.Cause{Cures: []result.Fix{{Setting: "more consumers", StepNumber: 1, Effect: &result.FixEffect{FailsObjective: fails}}}}}
-		if highlighted := summarizeFixes(set)[0].style == styleSuccess; highlighted == fails {
+		if highlighted := summarizeFixes(set, set.Cause)[0].style == styleSuccess; highlighted == fails {
 			t.Errorf("the objective fails: %v, and the fix is highlighted: %v", fails, highlighted)
 		}
 	}
@@ -56,7 +56,7 @@ func TestFixListsItsFlagsOnceAndShortensLongLists(t *testing.T) {
 		{StepNumber: 2, Overrides: strings.Fields("a=1 b=1 c=1 d=1 e=1 f=1 g=1 h=1 i=1 j=1")},
 	}}}
 	var lines []string
-	for _, s := range summarizeFixes(set) {
+	for _, s := range summarizeFixes(set, set.Cause) {
 		if s.text != "" {
 			lines = append(lines, s.text)
 		}
@@ -89,7 +89,7 @@ func TestAllStepsOfSuccessfulFixAreHighlighted(t *testing.T) {
 		{Setting: "first", StepNumber: 1, Effect: &result.FixEffect{FailsObjective: true}},
 		{Setting: "in addition, second", StepNumber: 2, Effect: &result.FixEffect{}},
 	}}}
-	for _, line := range summarizeFixes(set) {
+	for _, line := range summarizeFixes(set, set.Cause) {
 		if line.text != "" && line.style != styleSuccess {
 			t.Errorf("%q is not highlighted", line.text)
 		}

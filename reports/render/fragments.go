@@ -84,7 +84,7 @@ func SuggestedFix(set *result.Set) []result.Fix {
 	if set.Cause == nil {
 		return nil
 	}
-	fixes := reportableFixes(set)
+	fixes := reportableFixes(set, set.Cause)
 	first := slices.IndexFunc(fixes, func(f result.Fix) bool { return len(f.Overrides) > 0 })
 	if first < 0 {
 		return nil

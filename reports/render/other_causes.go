@@ -17,49 +17,57 @@ const otherCauseLabel = "Also"
 func summarizeMainCauses(set *result.Set) []summaryLine {
 	c := set.Cause
 	why := cmp.Or(c.Why, "unknown")
-	if i := slices.IndexFunc(c.Others, func(other result.OtherCause) bool { return isLeadingLoss(set, other) }); i >= 0 {
+	if i := slices.IndexFunc(c.Others, func(other result.OtherCause) bool { return isLeadingLoss(set, &other) }); i >= 0 {
 		return []summaryLine{
-			{label: "Problem", text: describeProblemAndCause(set, c.Others[i])},
-			{text: describeProblemAndCause(set, result.OtherCause{Metric: c.Metric, Why: why, Facts: c.Facts})},
+			{label: "Problem", text: describeProblemAndCause(set, &c.Others[i])},
+			{text: describeProblemAndCause(set, &result.OtherCause{Metric: c.Metric, Why: why, Facts: c.Facts})},
 		}
 	}
-	if why += causeTopicsSuffix(set); len(set.Objectives) > 0 && len(objectivesWithVerdict(set, result.Fail)) == 0 {
+	why += causeTopicsSuffix(set)
+	if o := set.ObjectiveOf(c); o != nil && o.Verdict == result.Inconclusive && o.Withheld != result.Fail {
+		return []summaryLine{{label: "Why", text: "these runs miss the limit of " + o.Expression + ". Cause: " + why}}
+	}
+	if len(set.Objectives) > 0 && len(objectivesWithVerdict(set, result.Fail)) == 0 {
 		if c.Metric == metricname.LagTime && hasObjectiveOnLag(set) {
 			return []summaryLine{{label: "Problem", text: "some lag remains, within the objective. Cause: " + c.Why}}
 		}
-		return []summaryLine{{label: "Problem", text: describeProblemAndCause(set, result.OtherCause{Metric: c.Metric, Why: why, Facts: c.Facts})}}
+		return []summaryLine{{label: "Problem", text: describeProblemAndCause(set, &result.OtherCause{Metric: c.Metric, Why: why, Facts: c.Facts})}}
 	}
 	return []summaryLine{{label: "Why", text: why}}
 }
 
-// summarizeOtherCauses returns a summary line for each problem that summarizeMainCauses leaves out. If the
-// first wait belongs to one of them, its lines follow.
+// summarizeOtherCauses returns a summary line for each problem that summarizeMainCauses leaves out. That of
+// an objective is followed by its faults and fixes. If the first wait belongs to one of them, its lines follow too.
 func summarizeOtherCauses(set *result.Set) (lines []summaryLine) {
 	if set.Cause == nil {
 		return nil
 	}
 	isWaitShown := set.Cause.Subject == "" || isExplainedByFirstWait(set, set.Cause.Subject, set.Cause.Wait)
-	for _, other := range set.Cause.Others {
-		if isLeadingLoss(set, other) || isAboutLessLaggingGroup(set, other) || isPartOfRootCause(set, other) {
+	for i := range set.Cause.Others {
+		other := &set.Cause.Others[i]
+		fixes := summarizeFixes(set, other.AsCause())
+		if isLeadingLoss(set, other) || isAboutLessLaggingGroup(set, other) || isPartOfRootCause(set, other) && len(fixes) == 0 {
 			continue
 		}
 		lines = append(lines, summaryLine{label: otherCauseLabel, text: describeProblemAndCause(set, other)})
+		lines = append(lines, summarizeFaultsLeftOut(set, other.AsCause())...)
 		if !isWaitShown && isExplainedByFirstWait(set, other.Subject, other.Wait) {
 			lines, isWaitShown = append(lines, summarizeFirstWait(set)...), true
 		}
+		lines = append(lines, fixes...)
 	}
 	return lines
 }
 
 // isPartOfRootCause reports whether the root cause ends with another cause, as that of dropped records ends with the
 // cause of their stall.
-func isPartOfRootCause(set *result.Set, other result.OtherCause) bool {
+func isPartOfRootCause(set *result.Set, other *result.OtherCause) bool {
 	return other.Subject != "" && strings.HasSuffix(strings.ToLower(set.Cause.Why), strings.ToLower(other.Why))
 }
 
 // isAboutLessLaggingGroup reports whether a cause names another group than the verdict does. That
 // happens only in the results of earlier releases, whose diagnosed run need not have the highest lag.
-func isAboutLessLaggingGroup(set *result.Set, other result.OtherCause) bool {
+func isAboutLessLaggingGroup(set *result.Set, other *result.OtherCause) bool {
 	group, found := result.LabelValue(reportedLagLabel(set), "group")
 	return found && other.Facts.Form.IsAboutLag() && !slices.Contains(other.Facts.Groups, group)
 }
@@ -69,14 +77,15 @@ func hasObjectiveOnLag(set *result.Set) bool {
 		func(o result.ObjectiveResult) bool { return o.Metric == metricname.LagTime })
 }
 
-func isLeadingLoss(set *result.Set, other result.OtherCause) bool {
+func isLeadingLoss(set *result.Set, other *result.OtherCause) bool {
 	losses := result.LostRecordMetricNames()
-	return slices.Contains(losses, set.Cause.Metric) && slices.Contains(losses, other.Metric) && len(objectivesWithVerdict(set, result.Fail)) == 0
+	return slices.Contains(losses, set.Cause.Metric) && slices.Contains(losses, other.Metric) &&
+		set.Cause.Objective == 0 && len(objectivesWithVerdict(set, result.Fail)) == 0
 }
 
 // describeProblemAndCause names the problem that a metric shows, and then its cause. It returns only the
 // cause if that already names the problem, or if there is no description of the problem.
-func describeProblemAndCause(set *result.Set, c result.OtherCause) string {
+func describeProblemAndCause(set *result.Set, c *result.OtherCause) string {
 	metric, cause := c.Metric, c.Why
 	problem := map[string]string{
 		metricname.ProduceStall:              "writes stall",

@@ -341,7 +341,7 @@ func summarizeRootCause(set *result.Set) []summaryLine {
 		}
 		return nil
 	}
-	return slices.Concat(summarizeMainCauses(set), summarizeFaultsLeftOut(set), summarizeFixes(set))
+	return slices.Concat(summarizeMainCauses(set), summarizeFaultsLeftOut(set, set.Cause), summarizeFixes(set, set.Cause))
 }
 
 // summarizeServiceRequests returns a summary line with the fraction of requests to simulated

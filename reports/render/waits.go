@@ -57,7 +57,7 @@ func summarizeRootCauseWithWait(set *result.Set) []summaryLine {
 		if c.Subject != "" && !isExplainedByFirstWait(set, c.Subject, c.Wait) {
 			return lines
 		}
-		at -= len(summarizeFixes(set))
+		at -= len(summarizeFixes(set, c))
 	}
 	return slices.Insert(lines, at, summarizeFirstWait(set)...)
 }

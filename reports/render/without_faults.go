@@ -10,16 +10,18 @@ import (
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-// summarizeFaultsLeftOut returns a line that continues the root cause with what happens without its faults.
+// summarizeFaultsLeftOut returns a line that continues a cause with what happens without its faults.
 // It names the explained run if the verdict has another figure.
-func summarizeFaultsLeftOut(set *result.Set) []summaryLine {
-	c := set.Cause
+func summarizeFaultsLeftOut(set *result.Set, c *result.Cause) []summaryLine {
+	if c.Objective > 0 && c.Faults == nil && c.Without == nil {
+		return []summaryLine{{text: "Which faults matter was not tested"}}
+	}
 	text := describeFaultsLeftOut(c)
 	if text == "" {
 		return nil
 	}
 	metric := cmp.Or(c.Subject, c.Metric)
-	if set.Replications > 1 && result.FormatFigure(metric, c.Without.WithAll) != result.FormatFigure(metric, figureInVerdict(set, metric)) {
+	if set.Replications > 1 && result.FormatFigure(metric, c.Without.WithAll) != result.FormatFigure(metric, figureInVerdict(set, c, metric)) {
 		text = "In run " + format.Int(c.Run) + ", " + text
 	}
 	return []summaryLine{{text: format.Capitalize(text)}}
@@ -27,14 +29,17 @@ func summarizeFaultsLeftOut(set *result.Set) []summaryLine {
 
 // figureInVerdict returns the figure over all runs that a report shows for the explained metric: that of its failed
 // objective, or else the maximum of a peak and the mean of anything else.
-func figureInVerdict(set *result.Set, metric string) result.Figure {
+func figureInVerdict(set *result.Set, c *result.Cause, metric string) result.Figure {
 	name, _ := result.SplitMetricName(metric)
+	if o := set.ObjectiveOf(c); o != nil && (o.Metric == metric || o.Metric == name) {
+		return result.Figure(o.Observed)
+	}
 	for i := range set.Objectives {
 		if o := &set.Objectives[i]; o.IsMissed() && (o.Metric == metric || o.Metric == name) {
 			return result.Figure(o.Observed)
 		}
 	}
-	if set.Cause.Without.Statistic == "max" {
+	if c.Without.Statistic == "max" {
 		return result.Figure(set.MaxOrZero(metric))
 	}
 	return result.Figure(set.MeanOrZero(metric))

@@ -41,8 +41,32 @@ func TestFigureWithoutFaultsNamesItsRunIfTheVerdictDiffers(t *testing.T) {
 			Cause:      &result.Cause{Subject: metric, Run: 3, Faults: []int{}, Without: &result.FiguresWithoutFaults{Statistic: "mean", WithAll: 16, WithoutAny: 15}},
 		}
 		set.Replications = 6
-		if text := summarizeFaultsLeftOut(set)[0].text; strings.Contains(text, "run 3") != namesRun {
+		if text := summarizeFaultsLeftOut(set, set.Cause)[0].text; strings.Contains(text, "run 3") != namesRun {
 			t.Errorf("with a verdict of %g: %s", observed, text)
 		}
 	}
+}
+
+func TestCausesOfSeveralObjectives(t *testing.T) {
+	t.Parallel()
+	lag := func(group string, objective int) result.OtherCause {
+		return result.OtherCause{
+			Metric: "lag.time", Subject: "lag.time{group=" + group + "}", Kind: "processing", Why: group + " is slow", Objective: objective,
+		}
+	}
+	fixed, untested := lag("a", 2), lag("b", 3)
+	fixed.Faults, fixed.Without = []int{}, &result.FiguresWithoutFaults{Statistic: "max", WithAll: 44, WithoutAny: 42}
+	fixed.Cures = []result.Fix{{Setting: "add a consumer", Improvement: "less lag", TradeOff: "a pod", Overrides: []string{"x=2"}, StepNumber: 1}}
+	untested.NoFix = &result.NoFix{Untried: 3}
+	set := &result.Set{
+		Objectives: []result.ObjectiveResult{{Expression: "p99(produce.latency) < 5 ms", Verdict: result.Inconclusive}, {}, {}},
+		Cause: &result.Cause{
+			Metric: "produce.latency", Why: "writes wait", Objective: 1, Faults: []int{1}, Others: []result.OtherCause{fixed, untested},
+		},
+	}
+	var text strings.Builder
+	for _, line := range append(summarizeRootCause(set), summarizeOtherCauses(set)...) {
+		text.WriteString(line.label + "\t" + line.text + "\n")
+	}
+	golden.File(t, "testdata/several-objectives.txt", text.String())
 }

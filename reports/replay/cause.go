@@ -19,7 +19,7 @@ import (
 )
 
 // FindRootCause explains the failed objectives of the result, or else its worst problem. It stores the causes in
-// r.Results.Cause, with the faults that matter and the changes that fix the first, and their waits in
+// r.Results.Cause, with the faults that matter and the changes that fix them, and their waits in
 // r.Results.Waits. It does nothing if the result was measured on real Kafka or is partial.
 func (r *Replayer) FindRootCause(ctx context.Context) error {
 	set := r.Results
@@ -46,7 +46,10 @@ func (r *Replayer) FindRootCause(ctx context.Context) error {
 	for _, other := range causes[1:] {
 		set.Cause.Others = append(set.Cause.Others, other.OtherCause())
 	}
-	return r.findFaultsAndFixes(ctx, &first.Subject)
+	if r.SkipSearch {
+		return nil
+	}
+	return r.findFaultsAndFixes(ctx, causes)
 }
 
 // measureMissingCauses simulates the worst runs again if they were merged from the parts of an earlier release, which
@@ -70,21 +73,35 @@ func (r *Replayer) measureMissingCauses(ctx context.Context) error {
 	return nil
 }
 
-// findFaultsAndFixes completes the root cause with the faults that matter and with tested fixes.
-func (r *Replayer) findFaultsAndFixes(ctx context.Context, subject *result.Subject) error {
-	cause, rerunner := r.Results.Cause, rerun.New(r.Spec, r.Results, r.IncidentCache)
-	finding, err := leaveout.Find(progress.BeginSearch(ctx, "leaving out faults"), rerunner, r.Spec, r.Results, subject)
+// findFaultsAndFixes completes the root cause, and the causes of the other failed objectives, with the faults that
+// matter and with tested fixes. The root cause has priority in their shared budget.
+func (r *Replayer) findFaultsAndFixes(ctx context.Context, causes []*explain.Explanation) error {
+	cause, first, rerunner := r.Results.Cause, &causes[0].Subject, rerun.New(r.Spec, r.Results, r.IncidentCache)
+	var subjects []*result.Subject
+	var others []*result.OtherCause
+	for i, e := range causes[1:] {
+		if e.Subject.Objective >= 0 {
+			subjects, others = append(subjects, &e.Subject), append(others, &cause.Others[i])
+		}
+	}
+	if len(others) > 0 {
+		rerunner.KeepResults()
+	}
+	finding, err := leaveout.Find(progress.BeginSearch(ctx, "leaving out faults"), rerunner, r.Spec, r.Results, first)
 	if err != nil {
 		return err
 	}
-	cause.Faults, cause.Without = finding.Faults, finding.Without
-	if cause.Without != nil {
+	if cause.Faults, cause.Without = finding.Faults, finding.Without; cause.Without != nil {
 		cause.Without.Scheduled = scheduledIndexes(r.Spec, cause.Faults)
 	}
-	outcome, err := fixes.Search(progress.BeginSearch(ctx, "searching for a fix"), rerunner, r.Spec, r.Results, subject)
-	cause.Cures, cause.NoFix = outcome.Cures, outcome.NoFix
-	for i := range cause.Cures {
-		r.explainRemainingLosses(&cause.Cures[i])
+	ctx = progress.BeginSearch(ctx, "searching for a fix")
+	outcome, err := fixes.Search(ctx, rerunner, r.Spec, r.Results, first, subjects...)
+	cause.Cures, cause.NoFix = r.explainRemainingLosses(outcome.Cures), outcome.NoFix
+	for i := 0; i < len(others) && err == nil; i++ {
+		o := others[i]
+		o.Cures, o.NoFix = r.explainRemainingLosses(outcome.Others[i].Cures), outcome.Others[i].NoFix
+		finding, err = leaveout.FindForOther(ctx, rerunner, r.Spec, r.Results, subjects[i], first.Run)
+		o.Run, o.Faults, o.Without = finding.Run, finding.Faults, finding.Without
 	}
 	return err
 }
@@ -105,18 +122,22 @@ func scheduledIndexes(spec *scenario.Spec, numbers []int) (indexes []int) {
 	return indexes
 }
 
-// explainRemainingLosses describes how records are still lost with a fix, unless the root cause has that way.
-func (r *Replayer) explainRemainingLosses(fix *result.Fix) {
-	if fix.Effect == nil || len(fix.Effect.RemainingLosses) == 0 {
-		return
-	}
-	changed := fixes.Apply(r.Spec, fix)
-	for i := range fix.Effect.RemainingLosses {
-		if loss := &fix.Effect.RemainingLosses[i]; changed != nil && loss.Way != way.None &&
-			loss.Way.String() != r.Results.Cause.Kind {
-			loss.Cause = explain.DescribeLoss(changed, r.Results, loss)
+// explainRemainingLosses describes how records are still lost with each fix, unless the root cause has that way. It
+// returns the fixes.
+func (r *Replayer) explainRemainingLosses(all []result.Fix) []result.Fix {
+	for k := range all {
+		e := all[k].Effect
+		if e == nil || len(e.RemainingLosses) == 0 {
+			continue
+		}
+		changed := fixes.Apply(r.Spec, &all[k])
+		for i := range e.RemainingLosses {
+			if loss := &e.RemainingLosses[i]; changed != nil && loss.Way != way.None && loss.Way.String() != r.Results.Cause.Kind {
+				loss.Cause = explain.DescribeLoss(changed, r.Results, loss)
+			}
 		}
 	}
+	return all
 }
 
 // addTimeline adds the events of the run with the given index to an explanation, if it can have any.

@@ -108,3 +108,28 @@ faults: [{at: 5 s, kind: producer_crash, target: producer p, duration: 2 s}]
 		t.Errorf("the cause of %s is %q, want %q for %s", got.Subject, got.Kind, want.Kind, want.Subject)
 	}
 }
+
+// No setting meets the first objective. One fix meets both of the others, so only the earlier one gets it.
+func TestOtherFailedObjectivesGetFaultsAndFixes(t *testing.T) {
+	effort.SkipIfShort(t)
+	t.Parallel()
+	c := findRootCause(t, `scenario: several
+duration: 60 s
+runs: 1
+cluster: {brokers: 3, config: {offsets.topic.num.partitions: 1}}
+topics: [{name: a, partitions: 4, replication_factor: 3}]
+producers: [{name: p, topic: a, rate: 10/s, record_size: 100 B, keys: {count: 1000}}]
+consumers: [{group: g, topics: [a], members: 1, processing: 200 ms, config: {max.poll.records: 5}}]
+faults: [{at: 5 s, kind: config_change, topic: a, config: {retention.ms: 3600000}}]
+objectives: [max(records.generated) < 5, max(lag.time) < 15 s, p90(lag.time) < 15 s]
+`, "batch").Results.Cause
+	if c.Objective != 1 || c.NoFix == nil || len(c.Others) < 2 {
+		t.Fatalf("got %+v, want no fix for the first objective, and two other causes", c)
+	}
+	if o := &c.Others[0]; o.Objective != 2 || len(o.Cures) == 0 || o.Cures[0].Effect.FailsObjective || o.Faults == nil || len(o.Faults) > 0 {
+		t.Errorf("got %+v, want a fix, and no fault that matters", o)
+	}
+	if o := &c.Others[1]; o.Objective != 3 || o.Cures != nil || o.NoFix != nil || o.Without == nil {
+		t.Errorf("got %+v, want tested faults, and no search for another fix", o)
+	}
+}

@@ -61,12 +61,15 @@ func (r *Replayer) resultOfRun(ctx context.Context, n int) (*result.Set, error) 
 	return models.Rerun(ctx, r.Spec, models.Options{Plane: r.Results.Plane, Cache: r.IncidentCache}, n)
 }
 
-// fixesOf returns the tested fixes if the subject is the root cause, followed by untested suggestions for other
+// fixesOf returns the tested fixes of the subject's cause, followed by untested suggestions for other
 // settings.
 func (r *Replayer) fixesOf(set *result.Set, subject *result.Subject) []result.Fix {
 	var tested []result.Fix
-	if c := r.Results.Cause; c != nil && c.Subject == subject.Metric {
-		tested = c.Cures
+	if r.Results.Cause != nil {
+		all := r.Results.Cause.WithOthers()
+		if i := slices.IndexFunc(all, func(c *result.Cause) bool { return c.Subject == subject.Metric }); i >= 0 {
+			tested = all[i].Cures
+		}
 	}
 	return slices.Concat(tested, slices.DeleteFunc(fixes.Suggest(r.Spec, set, subject), func(f result.Fix) bool {
 		return len(f.Overrides) > 0 && slices.ContainsFunc(tested, func(t result.Fix) bool { return setsSamePath(&t, f.Overrides[0]) })

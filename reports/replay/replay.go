@@ -26,6 +26,7 @@ type Replayer struct {
 	Results       *result.Set   // the result of simulating Spec
 	ModelName     string        // model that produced Results: "auto", "batch", "flow" or "years"
 	IncidentCache *models.Cache // incident simulations that were cached while producing Results
+	SkipSearch    bool          // FindRootCause neither leaves out faults nor searches for fixes
 
 	lastEventLog    *eventlog.Log
 	yearlyIncidents *models.YearlyStudy // incidents that the yearly model simulated; nil for results of other models

@@ -92,7 +92,7 @@ func withFailedObjectivesFirst(set *result.Set, groups [][]string) [][]string {
 
 func failsObjective(set *result.Set, metric string) bool {
 	return slices.ContainsFunc(set.Objectives, func(o result.ObjectiveResult) bool {
-		return o.Verdict == result.Fail && explain.AffectsObjective(metric, o.Metric)
+		return o.IsBeyondLimit() && explain.AffectsObjective(metric, o.Metric)
 	})
 }
 

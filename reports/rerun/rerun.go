@@ -7,6 +7,7 @@ package rerun
 
 import (
 	"context"
+	"fmt"
 
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -31,6 +32,14 @@ type Job struct {
 	IsQuick bool
 }
 
+// key identifies the result of a job.
+func (j *Job) key() string {
+	if j.Changed != nil {
+		return fmt.Sprint(j.Run, j.IsQuick, j.Changed.SHA256)
+	}
+	return fmt.Sprint(j.Run, j.LeftOut)
+}
+
 // A Rerunner simulates extra runs for one result, and keeps track of their work. It is not safe for concurrent use.
 type Rerunner struct {
 	// Simulate returns a result of one run. It is called concurrently.
@@ -41,7 +50,8 @@ type Rerunner struct {
 	set  *result.Set
 
 	budget
-	quickRuns map[int]*result.Set // of the unchanged scenario, by run
+	quickRuns map[int]*result.Set    // of the unchanged scenario, by run
+	kept      map[string]*result.Set // by Job.key; nil unless KeepResults was called
 }
 
 // New returns a Rerunner for a result of the batch or flow model. cache holds the samples of that result.
@@ -63,6 +73,13 @@ func New(spec *scenario.Spec, set *result.Set, cache *models.Cache) *Rerunner {
 	}
 	return &Rerunner{Simulate: simulate, ParallelFor: models.ParallelFor, spec: spec, set: set, budget: budget{limit: maxWork}}
 }
+
+// KeepResults makes the Rerunner keep the results of Run, so that repeating a job is free. Each run measures all
+// objectives, so the searches for several of them can share it.
+func (r *Rerunner) KeepResults() { r.kept = map[string]*result.Set{} }
+
+// Kept returns the kept result of a job, or nil.
+func (r *Rerunner) Kept(job *Job) *result.Set { return r.kept[job.key()] }
 
 // Start sets the budget, unless an earlier call has. It repeats the given run to measure its work, because a
 // result that was merged from parts has no record of its own.
@@ -101,7 +118,12 @@ func (r *Rerunner) Run(ctx context.Context, jobs []Job) []*result.Set {
 	}
 	sets, _ := r.simulateAll(ctx, jobs)
 	for i, set := range sets {
-		r.chargeRun(&jobs[i], set)
+		if r.Kept(&jobs[i]) != nil {
+			continue
+		}
+		if r.chargeRun(&jobs[i], set); r.kept != nil {
+			r.kept[jobs[i].key()] = set
+		}
 	}
 	return sets
 }
@@ -110,7 +132,7 @@ func (r *Rerunner) simulateAll(ctx context.Context, jobs []Job) ([]*result.Set, 
 	sets, errs := make([]*result.Set, len(jobs)), make([]error, len(jobs))
 	r.ParallelFor(len(jobs), func(i int) {
 		ofJob := progress.Part(ctx, r.shareOfRun())
-		if errs[i] = ctx.Err(); errs[i] == nil {
+		if sets[i], errs[i] = r.Kept(&jobs[i]), ctx.Err(); sets[i] == nil && errs[i] == nil {
 			sets[i], errs[i] = r.Simulate(ofJob, jobs[i])
 		}
 		progress.Finish(ofJob)

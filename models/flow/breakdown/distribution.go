@@ -32,6 +32,9 @@ import (
 
 // A Distribution holds the parts of the waits in one distribution metric. The methods of a nil Distribution do
 // nothing, so a run that measures no waits can call them.
+//
+// Unlike a wait.Recorder, which only accumulates, it can be scaled and delayed, and its buckets can hold weight that has
+// no parts yet. Both have the same buckets, and Explain converts it to a Recorder.
 type Distribution struct {
 	keepsAll    bool // otherwise only the peak and the timeline are kept
 	peak        wait.Observation

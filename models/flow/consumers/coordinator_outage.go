@@ -1,6 +1,7 @@
 package consumers
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"time"
@@ -90,11 +91,11 @@ func (c *groupConnectivity) processReassignedPartitions(g *group, member int32, 
 		x := &g.partitions[p]
 		if c.canFetchDuring(member, p, outage) { // The member has consumed it along with the new owner.
 			reassigned := timespan.Span{From: max(outage.From, m.lostPartitionsAt), To: g.now}
-			g.countStaleRecords(x, reassigned.From, g.partitionArrivals(x, reassigned))
+			g.countStaleRecords(x, m.lostPartitionsWay, reassigned.From, g.partitionArrivals(x, reassigned))
 			continue
 		}
 		records := min(g.partitionArrivals(x, outage)*onFirstBroker, limit) / float64(len(lost))
-		g.countStaleRecords(x, outage.From, records)
+		g.countStaleRecords(x, m.lostPartitionsWay, outage.From, records)
 	}
 }
 
@@ -103,9 +104,10 @@ func (g *group) recordsPerStalePoll(partitions float64) float64 {
 	return min(g.maxPollRecords(), partitions*max(1, float64(g.spec.Config.PartitionFetchMax)/g.meanRecordBytes))
 }
 
-// countStaleRecords counts the duplicates that a member processes from a partition that it no longer owns.
-func (g *group) countStaleRecords(x *groupPartition, createdAt sim.Time, records float64) {
-	g.metrics.addDuplicates(x.topicIndex, g.countOf(way.SessionExpired, records, g.now))
+// countStaleRecords counts the duplicates that a member processes from a partition that it no longer owns. how
+// is None if it has not lost any yet.
+func (g *group) countStaleRecords(x *groupPartition, how way.Way, createdAt sim.Time, records float64) {
+	g.metrics.addDuplicates(x.topicIndex, g.countOf(cmp.Or(how, way.SessionExpired), records, g.now))
 	g.metrics.replayedRecords.Add(createdAt, createdAt, records)
 }
 

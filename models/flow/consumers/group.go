@@ -163,6 +163,7 @@ type member struct {
 	batchCallEndsAt          sim.Time   // the member processes no records before this time (awaitFullBatch)
 	commitReturnsAt          sim.Time   // the member starts no poll before this time (awaitCommit)
 	lostPartitionsAt         sim.Time   // when the member last lost a partition because it could not reach the coordinator
+	lostPartitionsWay        way.Way    // how it last lost a partition without a commit
 	slowdownFactor           float64    // factor by which faults multiply the processing time
 	commitPhase              sim.Time   // offset of automatic commits within the commit interval
 	uncommittedRecords       float64    // records processed since the last commit

@@ -34,6 +34,7 @@ func (g *group) applyOwnershipChanges() {
 			g.revokePartition(&rebalance.OwnershipChange{
 				At: v.At, Partition: v.Partition, Member: x.ownerIndex, CommitAt: sim.Never,
 				HasExceededPollInterval: g.membership.HasExceededPollInterval(x.ownerIndex),
+				HasMissedRebalance:      g.membership.HasMissedRebalance(x.ownerIndex),
 			})
 		}
 		switch {
@@ -56,6 +57,9 @@ func (g *group) applyOwnershipChanges() {
 // will be delivered again.
 func (g *group) revokePartition(v *rebalance.OwnershipChange) {
 	x, m := &g.partitions[v.Partition], &g.members[v.Member]
+	if v.CommitAt == sim.Never {
+		m.lostPartitionsWay = g.handoverWay(v)
+	}
 	processedUntil := min(x.blockedSince, v.At)
 	if x.blockedSince == sim.Never { // The partition was being consumed, so move its records from the member to its backlog.
 		g.identical.isStale = true

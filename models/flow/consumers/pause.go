@@ -116,7 +116,7 @@ func (g *group) processStaleFetch(member int32) time.Duration {
 	}
 	x := &g.partitions[owned[0]]
 	records := min(g.partitionArrivals(x, timespan.Span{From: m.pause.since, To: g.now}), g.recordsPerStalePoll(1))
-	g.countStaleRecords(x, m.pause.since, records)
+	g.countStaleRecords(x, m.lostPartitionsWay, m.pause.since, records)
 	return time.Duration(records * g.secondsPerRecord(m) * float64(time.Second))
 }
 

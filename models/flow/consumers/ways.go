@@ -40,6 +40,8 @@ func (g *group) handoverWay(v *rebalance.OwnershipChange) way.Way {
 		return way.Rebalance
 	case !g.membership.Members[v.Member].Up:
 		return way.ConsumerCrash
+	case v.HasMissedRebalance:
+		return way.RebalanceTimeout
 	case v.HasLostCoordinator:
 		return way.CoordinatorLost
 	}

@@ -98,6 +98,7 @@ type OwnershipChange struct {
 	// HasExceededPollInterval is true if the member has left the group because of max.poll.interval.ms.
 	HasExceededPollInterval bool
 	HasLostCoordinator      bool     // see groups.Member.HasLostCoordinator
+	HasMissedRebalance      bool     // see Group.HasMissedRebalance
 	CommitAt                sim.Time // time of the commit before a revocation, or Never if there was none
 }
 
@@ -489,7 +490,7 @@ func (g *Group) changeOwnership(i int32, partitions []int32, assigned bool, comm
 
 func (g *Group) recordOwnership(i int32, partitions []int32, assigned bool, commit sim.Time) {
 	change := OwnershipChange{
-		At: g.now(), Member: i, IsAssignment: assigned, CommitAt: commit,
+		At: g.now(), Member: i, IsAssignment: assigned, CommitAt: commit, HasMissedRebalance: g.HasMissedRebalance(i),
 		HasExceededPollInterval: g.HasExceededPollInterval(i), HasLostCoordinator: g.Members[i].stateMachine.HasLostCoordinator(),
 	}
 	for _, p := range partitions {

@@ -86,6 +86,12 @@ func (g *Group) HasExceededPollInterval(i int32) bool {
 	return m.stateMachine.HasExceededPollInterval() || !m.isSilent() && m.missesPollAt != 0 && m.missesPollAt <= g.now()
 }
 
+// HasMissedRebalance reports whether the coordinator has removed a member because its rebalance timeout expired, and
+// the member has not joined since.
+func (g *Group) HasMissedRebalance(i int32) bool {
+	return g.coordinator.HasMissedRebalance(g.Members[i].stateMachine.Key().Member)
+}
+
 // IsUnresponsive reports whether a member cannot notice that it has lost partitions, because it is
 // paused or disconnected, or exceeds max.poll.interval.ms.
 func (g *Group) IsUnresponsive(i int32) bool {

@@ -153,6 +153,7 @@ func (g *Group) onConsumerHeartbeat(now sim.Time, r GroupRequest, out []GroupEff
 	if err != NoGroupError {
 		return append(out, newResponse(r, err))
 	}
+	g.forgetLateMember(r.Key.Member)
 	m := &c.members[i]
 	before := m.assignedPartitions
 	changed, out := g.updateMemberAssignment(now, i, r.Subscription, out)
@@ -311,6 +312,9 @@ func (g *Group) onConsumerProtocolTimer(now sim.Time, t GroupTimer, out []GroupE
 	reached, nextWake := deadline.onWakeUp(now, t.At)
 	if !reached {
 		return rescheduleTimer(t, nextWake, out)
+	}
+	if t.Kind == RevocationTimer {
+		g.lateMembers = append(g.lateMembers, t.Key.Member)
 	}
 	out = g.fenceMember(i, out)
 	g.updateState()

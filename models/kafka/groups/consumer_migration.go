@@ -91,6 +91,7 @@ func (g *Group) onClassicJoin(now sim.Time, r GroupRequest, out []GroupEffect) [
 			return append(out, newResponse(r, err))
 		}
 	}
+	g.forgetLateMember(r.Key.Member)
 	_, out = g.updateMemberAssignment(now, i, effectiveOwnership(r.Subscription), out)
 	m := &c.members[i]
 	m.subscription = r.Subscription

@@ -60,6 +60,7 @@ type Group struct {
 	lastRecordVersion int32
 
 	completedRebalances int
+	lateMembers         []MemberID // see HasMissedRebalance
 
 	consumerProtocol           consumerGroup // group state under the consumer protocol, used instead of the classic fields
 	upgradedToConsumerProtocol bool          // true if the group was converted from the classic protocol to the consumer protocol

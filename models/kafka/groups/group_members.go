@@ -93,6 +93,7 @@ func (g *Group) newMemberKey(instance MemberID) MemberKey {
 func (g *Group) insertMember(m classicGroupMember) int {
 	i, _ := slices.BinarySearchFunc(g.members, m.key, func(m classicGroupMember, key MemberKey) int { return m.key.compare(key) })
 	g.members = slices.Insert(g.members, i, m)
+	g.forgetLateMember(m.key.Member)
 	if g.leader == NoMember() {
 		g.leader = m.key
 	}
@@ -111,6 +112,22 @@ func (g *Group) removeMember(i int) {
 	if len(g.members) > 0 {
 		g.leader = g.members[0].key
 	}
+}
+
+// HasMissedRebalance reports whether a member was removed because its rebalance timeout expired, and has not
+// joined since. It does not affect the protocol.
+func (g *Group) HasMissedRebalance(member MemberID) bool {
+	return slices.Contains(g.lateMembers, member)
+}
+
+// removeLateMember removes member i, whose rebalance timeout has expired.
+func (g *Group) removeLateMember(i int) {
+	g.lateMembers = append(g.lateMembers, g.members[i].key.Member)
+	g.removeMember(i)
+}
+
+func (g *Group) forgetLateMember(member MemberID) {
+	g.lateMembers = slices.DeleteFunc(g.lateMembers, func(late MemberID) bool { return late == member })
 }
 
 // evictMember fails the member's pending JoinGroup with UNKNOWN_MEMBER_ID and removes the member.

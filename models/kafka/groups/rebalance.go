@@ -103,7 +103,7 @@ func (g *Group) completeJoin(now sim.Time, out []GroupEffect) []GroupEffect {
 	g.isInitialRebalance, g.newMemberAdded = false, false
 	for i, m := range slices.Backward(g.members) {
 		if !m.awaitingJoin && !m.isStatic {
-			g.removeMember(i)
+			g.removeLateMember(i)
 		}
 	}
 	if len(g.members) > 0 && !g.electLeader() {
@@ -210,7 +210,7 @@ func (g *Group) onSyncTimer(now sim.Time, out []GroupEffect) []GroupEffect {
 	dropped := false
 	for i, m := range slices.Backward(g.members) {
 		if m.pendingSync {
-			g.removeMember(i)
+			g.removeLateMember(i)
 			dropped = true
 		}
 	}

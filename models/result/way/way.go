@@ -87,12 +87,13 @@ const (
 	SentAgainToNewLeader        // it retried a batch that the new leader had already replicated
 	SentAgainDespiteIdempotence // the leader did not recognize the retry of an idempotent producer
 
-	// These are the other ways of records.duplicated.consumed. In the first five, a partition's next owner
+	// These are the other ways of records.duplicated.consumed. In the first six, a partition's next owner
 	// resumed at the committed offset or checkpoint.
 
 	ConsumerCrash        // the owner crashed
 	PollIntervalExceeded // the owner exceeded max.poll.interval.ms
 	SessionExpired       // the owner was paused or could not reach its coordinator for a session timeout
+	RebalanceTimeout     // the coordinator removed the owner, because it did not take part in a rebalance in time
 	CoordinatorLost      // a franz-go owner dropped its partitions earlier, because a request to its coordinator failed
 	Rebalance            // the owner gave up the partition in a rebalance or when it closed
 	RetryRewind          // a consumer sought back to a failed record, past records that other threads had finished
@@ -141,8 +142,8 @@ func names() [end]string {
 		SentAgainDespiteIdempotence: "sent_again_despite_idempotence",
 
 		ConsumerCrash: "consumer_crash", PollIntervalExceeded: "poll_interval_exceeded", SessionExpired: "session_expired",
-		CoordinatorLost: "coordinator_lost",
-		Rebalance:       "rebalance", RetryRewind: "retry_rewind", LockExpired: "lock_expired", ShareSessionClosed: "share_session_closed",
+		RebalanceTimeout: "rebalance_timeout", CoordinatorLost: "coordinator_lost",
+		Rebalance: "rebalance", RetryRewind: "retry_rewind", LockExpired: "lock_expired", ShareSessionClosed: "share_session_closed",
 		ShareLeaderChange: "share_leader_change", AcknowledgementLost: "acknowledgement_lost",
 
 		ServiceError: "service_error", ServiceDown: "service_down", ThreadsExhausted: "threads_exhausted",

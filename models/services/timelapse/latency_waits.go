@@ -38,7 +38,8 @@ type LatencyWait struct {
 	Publisher int      // the service that waited for Kafka, if any request did
 }
 
-// latencyWaits holds requests by their latency, in the buckets of wait.BucketOf.
+// latencyWaits holds requests by their latency, in the buckets of wait.BucketOf. It is not a wait.Recorder, because a
+// day adds scaled copies of it for each period, and its parts become events only in the flow model.
 type latencyWaits []LatencyWait
 
 func (all *latencyWaits) bucket(i int) *LatencyWait {

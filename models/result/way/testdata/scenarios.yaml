@@ -450,6 +450,18 @@ consumers: [{group: g, topics: [t], members: 2, processing: 1 ms, config: {sessi
 faults:
   - {at: 7 s, kind: consumer_pause, target: member 1 of g, duration: 15 s}
 ---
+# rebalance_timeout records.duplicated.consumed batch,flow g
+duration: 30 s
+drain: 30 s
+runs: 1
+cluster: {brokers: 3, controllers: 1, hardware: container}
+topics: [{name: t, partitions: 1, replication_factor: 3, assignment: [[1, 2, 3]], config: {min.insync.replicas: 2}}]
+producers: [{name: p, topic: t, rate: 100/s, record_size: 200 B}]
+consumers: [{group: g, topics: [t], members: 3, processing: 1 ms, config: {max.poll.interval.ms: 6000}}]
+faults: # The pause is shorter than the session timeout of 45 s, but the rebalance waits only 6 s.
+  - {at: 7 s, kind: consumer_pause, target: member 1 of g, duration: 15 s}
+  - {at: 8 s, kind: consumer_stop, target: member 3 of g}
+---
 # coordinator_lost records.duplicated.consumed batch,flow g
 duration: 20 s
 drain: 30 s
