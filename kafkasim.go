@@ -49,6 +49,8 @@ type Options struct {
 
 	// The remaining fields exist for the kafkasim command and may change in any release.
 
+	// SkipSearch keeps the root cause, but skips the runs that test its faults and fixes.
+	SkipSearch bool
 	// Cache, if set, lets several calls of Run reuse each other's incident simulations.
 	Cache *models.Cache
 	// Simulator, if set, is called once instead of models.Simulate.
@@ -71,7 +73,7 @@ func Run(ctx context.Context, spec *scenario.Spec, o Options) (*result.Set, erro
 		return nil, errors.New("the scenario is nil or was not parsed; read one with Load")
 	}
 	o = o.withDefaults()
-	*o.Replayer = replay.Replayer{Spec: spec, ModelName: o.Plane, IncidentCache: o.Cache}
+	*o.Replayer = replay.Replayer{Spec: spec, ModelName: o.Plane, IncidentCache: o.Cache, SkipSearch: o.SkipSearch}
 	set, err := simulateUntilPrecisionReached(ctx, o.Simulator.WithAlerts(o.Alerts), spec, models.Options{
 		Plane: o.Plane, Workers: o.Workers, Version: Version, Progress: o.Progress,
 		Cache: o.Cache, OnYearlyStudy: o.Replayer.SetYearlyIncidents,

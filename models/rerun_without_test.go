@@ -46,6 +46,7 @@ func inBothModels(t *testing.T, test func(t *testing.T, f rerunFixture), setArgs
 
 func newRerunFixture(t *testing.T, options models.Options, setArgs ...string) rerunFixture {
 	t.Helper()
+	options.SamplesPerIncident = effort.ByTestMode(3, 3, 0) // A rerun has to choose among several, but not among many.
 	spec := mustParse(t, "small", []byte(smallScenario), setArgs...)
 	original, err := models.Simulate(t.Context(), spec, options)
 	if err != nil {

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/internal/browser"
+	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -216,7 +217,9 @@ func TestReportsRenderInBrowser(t *testing.T) {
 			t.Parallel()
 			page := filepath.Join(dir, c.name+".html")
 			var stdout, stderr strings.Builder
-			code := programWithSimulatedKafka().run(t.Context(), append(c.args, "--report", page, "--quiet"), strings.NewReader(""), &stdout, &stderr)
+			p := programWithSimulatedKafka()
+			p.skipSearch = effort.ByTestMode(true, c.name != "crowded", false) // One page shows the layout of fixes.
+			code := p.run(t.Context(), append(c.args, "--report", page, "--quiet"), strings.NewReader(""), &stdout, &stderr)
 			if code == exitRuntimeError || code == exitUsage || code == exitInvalidInput {
 				t.Fatalf("exit code %d: %s", code, stderr.String())
 			}

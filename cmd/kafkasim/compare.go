@@ -203,7 +203,7 @@ func (s *session) simulateComparisonInput(ctx context.Context, side *comparisonI
 	p := s.newProgressDisplay(&displayed, o.quiet)
 	ctx, stop := p.start(ctx)
 	defer stop()
-	replayer := replay.Replayer{Spec: side.spec, ModelName: o.modelName, IncidentCache: &s.incidentCache}
+	replayer := replay.Replayer{Spec: side.spec, ModelName: o.modelName, IncidentCache: &s.incidentCache, SkipSearch: s.skipSearch}
 	options := s.modelOptions(&runOptions{modelName: o.modelName, parallelism: o.parallelism}, p)
 	options.OnYearlyStudy = replayer.SetYearlyIncidents
 	set, err := s.simulate.WithAlerts(loadAlerts)(ctx, side.spec, options)

@@ -308,17 +308,21 @@ func runInShell(t *testing.T, dir string, commands []*docCommand) {
 }
 
 // mainForDocCommands is the kafkasim entry point for commands from the docs. KAFKASIM_BRIEF is set
-// if the page does not show the command's output. In that case the command uses few runs, and the
-// flow and yearly models return an empty result instead of simulating.
+// if the page does not show the command's output. In that case the command uses few runs and no
+// search, and the flow and yearly models return an empty result instead of simulating.
 func mainForDocCommands() {
 	few := map[string]string{"run": "--runs=2", "compare": "--runs=2", "verify": "--runs=40", "check": "--set=replications=2"}
-	if os.Getenv("KAFKASIM_BRIEF") == "" || len(os.Args) < 2 {
+	switch isBrief := os.Getenv("KAFKASIM_BRIEF") != "" && len(os.Args) >= 2; {
+	case isBrief:
+	case os.Getenv(skipSearchVariable) == "":
 		main()
+	default:
+		os.Exit(subprocessProgram().run(context.Background(), os.Args[1:], os.Stdin, os.Stdout, os.Stderr)) //nolint:forbidigo // as below
 	}
 	if few[os.Args[1]] != "" && !slices.Contains(os.Args, "--runs") {
 		os.Args = append(os.Args, few[os.Args[1]])
 	}
-	p := program{simulateRunRange: simulateRunRangeWithMemoryLimit, checkMeasurable: checkMeasurable, getenv: os.Getenv}
+	p := program{simulateRunRange: simulateRunRangeWithMemoryLimit, checkMeasurable: checkMeasurable, getenv: os.Getenv, skipSearch: true}
 	p.simulate = func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
 		if plane, err := models.ChooseModel(spec, o.Plane); err == nil && plane != "batch" {
 			return &result.Set{Header: result.Header{Version: version, Origin: result.Simulated, Plane: plane, Scenario: spec.Name}, Replications: spec.Replications}, nil

@@ -33,7 +33,8 @@ const generatedScenarioFile = "generated.yaml"
 // TestGeneratedPairs generates scenarios that together cover every pair of features and faults. It
 // passes them to run, compare and check with each model, and to plan --cluster. The flow model and
 // the automatic choice must accept every valid scenario.
-// `make test` runs only a few scenarios, and `make long` runs all of them. To repeat one scenario:
+// `make test` runs only a few scenarios, without the search for faults and fixes. `make long` runs all of them
+// with it. To repeat one scenario:
 //
 //	KAFKASIM_LONG=1 go test ./cmd/kafkasim -run 'TestGeneratedPairs/flow/^17$' -v
 func TestGeneratedPairs(t *testing.T) {
@@ -207,7 +208,7 @@ const processStatusFile = "status.txt"
 // processStatusFile. The parent process cannot use the peak that wait4 reports, because that value
 // starts at the parent's own memory size.
 func mainWithPeakMemory() {
-	code := run(context.Background(), os.Args[1:], os.Stdin, os.Stdout, os.Stderr)
+	code := subprocessProgram().run(context.Background(), os.Args[1:], os.Stdin, os.Stdout, os.Stderr)
 	if status, err := os.ReadFile("/proc/self/status"); err == nil {
 		if err := os.WriteFile(processStatusFile, status, 0o600); err != nil {
 			panic(err)
@@ -230,7 +231,8 @@ func runInSubprocess(t *testing.T, files []scenario.File, text string, args ...s
 	cmd := exec.CommandContext(t.Context(), "sh", append([]string{"-c", `ulimit -v 4000000; ulimit -t 120; exec kafkasim-measured "$@"`, "sh"}, args...)...)
 	cmd.Dir = writeScenario(t, files, text)
 	cmd.Env = append(os.Environ(), "GOGC=") // Restore Go's default GC setting, because the Makefile raises GOGC for the tests themselves.
-	printed, _ := cmd.CombinedOutput()      // Ignore the error, because the exit code is checked below.
+	cmd.Env = append(cmd.Env, skipSearchVariable+"="+effort.ByTestMode("1", "1", ""))
+	printed, _ := cmd.CombinedOutput() // Ignore the error, because the exit code is checked below.
 	output = string(printed)
 	state := cmd.ProcessState
 	status, _ := os.ReadFile(filepath.Join(cmd.Dir, processStatusFile)) // Ignore the error, because the status file is missing after a crash or on a system without /proc.

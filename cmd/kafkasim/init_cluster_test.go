@@ -163,7 +163,7 @@ func TestInitFromPrometheus(t *testing.T) {
 	if got := executeCommand(nil, args...); got.exitCode != exitOK || !strings.Contains(got.stderr, "kafkasim run") || strings.Contains(got.stderr, "hunter2") {
 		t.Fatalf("%+v", got)
 	}
-	got = executeCommand(models.Simulate, "run", path, "--quiet", "--runs", "2", "--json", "-")
+	got = executeWithoutSearch(models.Simulate, "run", path, "--quiet", "--runs", "2", "--json", "-")
 	if got.exitCode != exitOK || !strings.Contains(got.stdout, `"plane": "flow"`) || strings.Contains(got.stdout, "hunter2") {
 		t.Errorf("%+v", got)
 	}

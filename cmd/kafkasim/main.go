@@ -21,8 +21,13 @@ func main() {
 
 // run executes the command line in args with the real dependencies and returns the exit code.
 func run(ctx context.Context, args []string, stdin io.Reader, stdout, stderr io.Writer) int {
+	return newProgram().run(ctx, args, stdin, stdout, stderr)
+}
+
+// newProgram returns the program with its real dependencies.
+func newProgram() program {
 	return program{
 		simulate: withMemoryLimit(models.Simulate), simulateRunRange: simulateRunRangeWithMemoryLimit, measureOnRealKafka: measureKafka, checkMeasurable: checkMeasurable, measureHealthyCluster: measureHealthy, getenv: os.Getenv,
 		startGracePeriod: func() <-chan time.Time { return time.After(interruptGracePeriod) },
-	}.run(ctx, args, stdin, stdout, stderr)
+	}
 }

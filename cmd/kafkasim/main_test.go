@@ -17,6 +17,17 @@ func TestMain(m *testing.M) {
 	testscript.Main(m, map[string]func(){"kafkasim": mainForDocCommands, "kafkasim-fake": fakeMain, "kafkasim-measured": mainWithPeakMemory})
 }
 
+// skipSearchVariable is set for the subprocesses whose output is checked for neither the faults that matter nor the
+// fixes. They skip the search for these, which often takes longer than the simulation.
+const skipSearchVariable = "KAFKASIM_TEST_SKIP_SEARCH"
+
+// subprocessProgram returns the program that the tests start as a subprocess.
+func subprocessProgram() program {
+	p := newProgram()
+	p.skipSearch = os.Getenv(skipSearchVariable) != ""
+	return p
+}
+
 // TestScripts runs the shell-like test scripts in testdata/*.txtar.
 func TestScripts(t *testing.T) {
 	t.Parallel()

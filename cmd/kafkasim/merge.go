@@ -65,7 +65,7 @@ func (s *session) runMerge(ctx context.Context, names []string, o *runOptions) e
 	}
 	models.MarkHardwareGuess(set, spec)
 	objectives.Evaluate(set, spec)
-	replayer := replay.Replayer{Spec: spec, Results: set, ModelName: set.Plane, IncidentCache: &s.incidentCache}
+	replayer := replay.Replayer{Spec: spec, Results: set, ModelName: set.Plane, IncidentCache: &s.incidentCache, SkipSearch: s.skipSearch}
 	// A run from a partial result that an earlier kafkasim version wrote may not replay
 	// identically. In that case the results are still merged, but no root cause is reported.
 	if err := s.showLaterPhases(ctx, spec, o.quiet, replayer.FindRootCause); err != nil && !errors.Is(err, replay.ErrFingerprintMismatch) {

@@ -65,7 +65,7 @@ func TestPlanReadsLoadFromScenario(t *testing.T) {
 			continue
 		}
 		messages.Check(t, c.name, firstSentence(plans.Headline)+"\n"+paragraphWith(got.stdout, "--in "))
-		if got := executeCommand(models.Simulate, "run", planned, "--replications", "1", "--set", "producers.0.rate=10/s", "--quiet"); got.exitCode != exitOK {
+		if got := executeWithoutSearch(models.Simulate, "run", planned, "--replications", "1", "--set", "producers.0.rate=10/s", "--quiet"); got.exitCode != exitOK {
 			t.Errorf("%s: the planned scenario ends with %d:\n%s\n%s", c.name, got.exitCode, got.stderr, mustReadFile(t, planned))
 		}
 	}
@@ -89,7 +89,7 @@ func TestEveryCatalogueMachineCanBeSimulated(t *testing.T) {
 			continue
 		}
 		for _, args := range [][]string{{planned}, append([]string{"frozen-leader", "--set", "cluster.hardware=" + m.Name}, load...)} {
-			if got := executeCommand(models.Simulate, append([]string{"run", "--replications", "1", "--quiet"}, args...)...); got.exitCode != exitOK {
+			if got := executeWithoutSearch(models.Simulate, append([]string{"run", "--replications", "1", "--quiet"}, args...)...); got.exitCode != exitOK {
 				t.Errorf("%s: run %v ends with %d: %s", m.Name, args, got.exitCode, got.stderr)
 			}
 		}

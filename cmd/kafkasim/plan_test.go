@@ -198,7 +198,7 @@ func TestVerifiedPlanPassesWithAnotherSeed(t *testing.T) {
 	if got := executeCommand(models.Simulate, "plan", "--in", "20MB/s", "--record", "400KB", "--machines", "m7g.large", "--quiet", "--write", cluster); got.exitCode != exitOK {
 		t.Fatalf("exit code %d, stdout:\n%s\nstderr: %s", got.exitCode, got.stdout, got.stderr)
 	}
-	if got := executeCommand(models.Simulate, "run", cluster, "--seed", "2", "--quiet"); got.exitCode != exitOK {
+	if got := executeWithoutSearch(models.Simulate, "run", cluster, "--seed", "2", "--quiet"); got.exitCode != exitOK {
 		t.Errorf("exit code %d, stdout:\n%s\nstderr: %s", got.exitCode, got.stdout, got.stderr)
 	}
 }

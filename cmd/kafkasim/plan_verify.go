@@ -72,7 +72,7 @@ func (s *session) findFixForFailedPlan(ctx context.Context, p *capacityPlanningS
 	if err != nil || x.Results.Plane == modelname.Yearly {
 		return err
 	}
-	replayer := replay.Replayer{Spec: spec, Results: x.Results, ModelName: x.Results.Plane, IncidentCache: &s.incidentCache}
+	replayer := replay.Replayer{Spec: spec, Results: x.Results, ModelName: x.Results.Plane, IncidentCache: &s.incidentCache, SkipSearch: s.skipSearch}
 	if err := s.showLaterPhases(ctx, spec, quiet, replayer.FindRootCause); err != nil && ctx.Err() == nil {
 		return err
 	}

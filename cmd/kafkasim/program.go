@@ -33,6 +33,7 @@ type program struct {
 	calibrateHardware     calibrateFunc              // finds the local machine's hardware profile
 	measureHealthyCluster measureHealthyClusterFunc  // measures a healthy cluster for a calibration
 	getenv                func(string) string
+	skipSearch            bool // for tests; see kafkasim.Options.SkipSearch
 	// startGracePeriod returns a channel that receives when an interrupted command is abandoned. If it is nil, only a
 	// second interrupt abandons the command.
 	startGracePeriod func() <-chan time.Time

@@ -32,8 +32,17 @@ type commandResult struct {
 
 // executeCommand runs the program in this process with the given simulator.
 func executeCommand(simulate models.Simulator, args ...string) commandResult {
+	return executeProgram(program{simulate: simulate}, args...)
+}
+
+// executeWithoutSearch is executeCommand for a test that looks at neither the faults that matter nor the fixes.
+func executeWithoutSearch(simulate models.Simulator, args ...string) commandResult {
+	return executeProgram(program{simulate: simulate, skipSearch: true}, args...)
+}
+
+func executeProgram(p program, args ...string) commandResult {
 	var stdout, stderr bytes.Buffer
-	p := program{simulate: simulate, getenv: func(string) string { return "" }}
+	p.getenv = func(string) string { return "" }
 	code := p.run(context.Background(), args, strings.NewReader(""), &stdout, &stderr)
 	return commandResult{code, stdout.String(), stderr.String()}
 }

@@ -37,7 +37,7 @@ func TestSummaryAndExplainGiveSameRootCause(t *testing.T) {
 			if c.isLongTest {
 				effort.SkipUnlessLong(t, "the other scenarios")
 			}
-			out := executeCommand(models.Simulate, "run", "../../reports/explain/testdata/causes/"+c.file+".yaml", "--plane", c.model, "--runs", "1", "--quiet", "--explain")
+			out := executeWithoutSearch(models.Simulate, "run", "../../reports/explain/testdata/causes/"+c.file+".yaml", "--plane", c.model, "--runs", "1", "--quiet", "--explain")
 			why, causes := whyLine.FindStringSubmatch(out.stdout), rootCause.FindAllStringSubmatch(out.stdout, -1)
 			if out.exitCode != 0 || why == nil || len(causes) < c.causes {
 				t.Fatalf("exit code %d:\n%s%s", out.exitCode, out.stdout, out.stderr)

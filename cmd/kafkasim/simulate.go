@@ -15,7 +15,7 @@ import (
 func (s *session) simulateWithProgress(ctx context.Context, spec *scenario.Spec, o kafkasim.Options, p *progressDisplay, adjust func(*models.Options)) (*result.Set, error) {
 	ctx, stop := p.start(ctx)
 	defer stop()
-	o.Progress, o.Alerts, o.Cache = p.setRunProgress, loadAlerts, &s.incidentCache
+	o.Progress, o.Alerts, o.Cache, o.SkipSearch = p.setRunProgress, loadAlerts, &s.incidentCache, s.skipSearch
 	o.Simulator = func(ctx context.Context, spec *scenario.Spec, options models.Options) (*result.Set, error) {
 		options.SamplingProgress = p.setIncidentProgress
 		if adjust != nil {
