@@ -13,7 +13,8 @@ import (
 // summarizeFaultsLeftOut returns a line that continues a cause with what happens without its faults.
 // It names the explained run if the verdict has another figure.
 func summarizeFaultsLeftOut(set *result.Set, c *result.Cause) []summaryLine {
-	if c.Objective > 0 && c.Faults == nil && c.Without == nil {
+	hasFaults := len(set.About.Faults)+len(set.About.RandomKinds) > 0
+	if hasFaults && c.Objective > 0 && c.Faults == nil && c.Without == nil {
 		return []summaryLine{{text: "Which faults matter was not tested"}}
 	}
 	text := describeFaultsLeftOut(c)

@@ -64,6 +64,7 @@ func TestCausesOfSeveralObjectives(t *testing.T) {
 			Metric: "produce.latency", Why: "writes wait", Objective: 1, Faults: []int{1}, Others: []result.OtherCause{fixed, untested},
 		},
 	}
+	set.About.Faults = []result.Fault{{}}
 	var text strings.Builder
 	for _, line := range append(summarizeRootCause(set), summarizeOtherCauses(set)...) {
 		text.WriteString(line.label + "\t" + line.text + "\n")
