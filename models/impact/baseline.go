@@ -72,7 +72,7 @@ func (s *Sampler) sampleBaseline(ctx context.Context, topic int, rate unit.Rate,
 	}
 	b, err := s.baselinesByRequest.get(ctx, fmt.Sprint(k.encode(), traffic), func(ctx context.Context) (*Baseline, error) {
 		spec := s.reducedSpec(&k)
-		spec.Replications, spec.Duration = s.affordableRunCount(baselineRunCount), baselineWarmup+baselineDuration
+		spec.Replications, spec.Duration = s.baselineRuns(), baselineWarmup+baselineDuration
 		description := "a healthy cluster"
 		if traffic.Rate > 0 {
 			addFillerTopicReassignment(spec, traffic)

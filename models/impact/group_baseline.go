@@ -178,7 +178,7 @@ func (s *Sampler) groupBaselineSpec(topic, group int, rate unit.Rate, utilizatio
 	share := float64(t.Partitions) / active
 	perMember := min(maxPartitionsPerMember, int(math.Ceil(share)))
 	members := min(s.simulatedMemberCount(topic, group, rate, active), int(math.Ceil(active))) // Simulate no more consumers than have work, so that brokers get no extra load.
-	partitions, duration, maxRuns := perMember*members, s.groupBaselineDurationOf(topic, &g), s.affordableRunCount(groupBaselineRunCount)
+	partitions, duration, maxRuns := perMember*members, s.groupBaselineDurationOf(topic, &g), groupBaselineRunCount
 	if share < 1 { // Keep the number of members that share a partition.
 		partitions = min(t.Partitions, groupBaselineMemberCount)
 		if g.FullPollTime() >= g.Config.Share.LockDuration { // The partition with the worst assignment collapses first, so keep as many as possible.

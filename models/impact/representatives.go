@@ -17,7 +17,7 @@ const (
 	maxIncidentRepresentatives   = 6
 	maxBaselineRepresentatives   = 32
 	maxContentionRepresentatives = 6
-	maxGroupRepresentatives      = 80
+	maxGroupRepresentatives      = 120
 )
 
 // The weights of sizes in a profile. A weight of 1/2 makes the grid twice as coarse.
@@ -224,11 +224,11 @@ func (s *Sampler) sampledLog2RateBelow(log2Rate float64) int {
 	return s.log2RateStep() * int(math.Floor(log2Rate/float64(s.log2RateStep())))
 }
 
-// affordableRunCount returns how many of the usual runs of a baseline are simulated. One is enough in a large
-// scenario, whose totals average over many baselines.
-func (s *Sampler) affordableRunCount(usual int) int {
+// baselineRuns returns how often the baseline of a topic is simulated. Once is enough in a large scenario, whose totals
+// average over many baselines.
+func (s *Sampler) baselineRuns() int {
 	if s.spec.IsLarge() {
 		return 1
 	}
-	return usual
+	return baselineRunCount
 }
