@@ -8,11 +8,18 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
+	"github.com/kafkasim/kafkasim/sim/unit"
+	"github.com/kafkasim/kafkasim/sim/work"
 )
 
-// maxEventsForBatchModel is the largest number of events per run for which the batch model is
-// chosen automatically (docs/days.md). That many events take a few seconds on one core.
-const maxEventsForBatchModel = 20e6
+// The limits within which the batch model is chosen automatically (docs/days.md).
+const (
+	// maxWorkOfFirstRuns limits the first two runs together. The search for a fix takes about as much again, so
+	// an answer takes about 20 s on two cores. Further runs do not count, because asking for more precision
+	// should not replace the model.
+	maxWorkOfFirstRuns = float64(20 * work.PerCPUSecond)
+	maxMemoryOfRun     = unit.GiB
+)
 
 // ChooseModel returns the name of the model that runs spec, or a user-facing error if none can. If
 // requested is "" or "auto", it picks the yearly model for long scenarios with random faults, and
@@ -58,23 +65,63 @@ func firstProblem(spec *scenario.Spec, problems []scenario.Problem) error {
 	return nil
 }
 
-// isSmallEnoughForBatchModel reports whether the batch model simulates a run of spec in a few
-// seconds.
+// isSmallEnoughForBatchModel reports whether spec is within the limits for choosing the batch model.
 func isSmallEnoughForBatchModel(spec *scenario.Spec) bool {
-	return countPartitions(spec) <= maxPartitionsForBatchModel && batch.EstimateEvents(spec) <= maxEventsForBatchModel
+	firstRuns := 1.0
+	if spec.Replications > 1 || spec.Precision != nil {
+		firstRuns = 2
+	}
+	return firstRuns*batch.EstimateWork(spec) <= maxWorkOfFirstRuns && batch.EstimateMemory(spec) <= maxMemoryOfRun
 }
 
-// maxPartitionsForBatchModel is the most partitions for which the batch model is chosen automatically.
-// Each invariant check visits every partition, which takes a few seconds per replication at this
-// size.
-const maxPartitionsForBatchModel = 20_000
-
-func countPartitions(spec *scenario.Spec) int {
-	n := 0
-	for i := range spec.Topics {
-		n += spec.Topics[i].Partitions
+// DependsOnRunCount reports whether ChooseModel picks the batch model for a single run of spec, but the flow model
+// for several.
+func DependsOnRunCount(spec *scenario.Spec, requested string) bool {
+	modelOf := func(runs int) string {
+		changed := *spec
+		changed.Replications = runs
+		model, _ := ChooseModel(&changed, requested) // An error does not depend on the number of runs.
+		return model
 	}
-	return n
+	return modelOf(2) == modelname.Flow && modelOf(1) == modelname.Batch
+}
+
+// ChooseCommonModel returns the model for scenarios whose results will be compared with each other, and with a
+// stored result of the given model, which may be "". That is the flow model if any of them needs or has it. It
+// returns requested if that names a model, or if a scenario needs the yearly model.
+func ChooseCommonModel(specs []*scenario.Spec, requested, stored string) string {
+	if requested != "" && requested != modelname.Auto {
+		return requested
+	}
+	needsFlow := stored == modelname.Flow
+	for _, spec := range specs {
+		model, err := ChooseModel(spec, requested)
+		if err != nil || model == modelname.Yearly {
+			return requested
+		}
+		needsFlow = needsFlow || model == modelname.Flow
+	}
+	if needsFlow {
+		return modelname.Flow
+	}
+	return modelname.Batch
+}
+
+// ModelOfEarlierReleases returns the model that was chosen for spec before baselines recorded it. Its limits must
+// not change.
+func ModelOfEarlierReleases(spec *scenario.Spec) string {
+	const maxEvents, maxPartitions = 20e6, 20_000
+	partitions := 0
+	for i := range spec.Topics {
+		partitions += spec.Topics[i].Partitions
+	}
+	switch {
+	case spec.NeedsYearlyModel():
+		return modelname.Yearly
+	case CheckBatchModelSupport(spec) == nil && partitions <= maxPartitions && batch.EstimateEventsWithoutRanges(spec) <= maxEvents:
+		return modelname.Batch
+	}
+	return modelname.Flow
 }
 
 // maxBrokersPerSharedDisk is how many brokers can share one machine's disk in models/host.

@@ -88,6 +88,64 @@ faults: [{at: 8 s, kind: add_partitions, topic: t, partitions: 6}]
 	}
 }
 
+// busyScenario returns a scenario with a million records/s in large batches.
+func busyScenario(t *testing.T, duration, runs, threads string) *scenario.Spec {
+	t.Helper()
+	spec, problems := scenarios.Parse("busy.yaml", []byte(`scenario: busy
+duration: `+duration+`
+runs: `+runs+`
+cluster: {brokers: 9, hardware: m6i.2xlarge}
+topics: [{name: t, partitions: 48, replication_factor: 3}]
+producers: [{name: p, topic: t, instances: 20, rate: 1M/s, record_size: 100 B, config: {linger.ms: 10, batch.size: 32768}}]
+consumers: [{group: g, topics: [t], members: 24, processing: {time: 0.005 ms, threads: `+threads+`}}]
+`), nil)
+	if len(problems) > 0 {
+		t.Fatal(problems)
+	}
+	return spec
+}
+
+func TestChoiceFollowsWorkAndMemory(t *testing.T) {
+	for _, c := range []struct {
+		duration, runs, threads, want string
+		dependsOnRuns                 bool
+	}{
+		{"1 min", "1", "1", "batch", false},
+		{"1 min", "500", "1", "batch", false},
+		{"10 min", "1", "1", "batch", true},
+		{"10 min", "2", "1", "flow", true},
+		{"1 h", "1", "1", "flow", false},
+		{"1 min", "1", "2", "flow", false}, // Threads split the ranges into single records.
+		{"30 s", "1", "2", "flow", false},  // The work fits, but the memory does not.
+	} {
+		spec := busyScenario(t, c.duration, c.runs, c.threads)
+		if model, err := ChooseModel(spec, "auto"); err != nil || model != c.want {
+			t.Errorf("%+v: got %q and %v", c, model, err)
+		}
+		if DependsOnRunCount(spec, "auto") != c.dependsOnRuns || DependsOnRunCount(spec, "batch") {
+			t.Errorf("%+v: DependsOnRunCount is wrong", c)
+		}
+	}
+}
+
+func TestComparedScenariosShareAModel(t *testing.T) {
+	short, long := busyScenario(t, "1 min", "12", "1"), busyScenario(t, "1 h", "12", "1")
+	for i, c := range []struct {
+		other                   *scenario.Spec
+		requested, stored, want string
+	}{
+		{short, "auto", "", "batch"},
+		{long, "auto", "", "flow"},
+		{short, "auto", "flow", "flow"},
+		{short, "auto", ModelOfEarlierReleases(short), "flow"},
+		{long, "batch", "flow", "batch"},
+	} {
+		if got := ChooseCommonModel([]*scenario.Spec{short, c.other}, c.requested, c.stored); got != c.want {
+			t.Errorf("case %d: got %q, want %q", i, got, c.want)
+		}
+	}
+}
+
 // TestYearlyModelNamesWhatItCannotAddUp checks that a fault or feature that the yearly model does
 // not support is rejected with the reason, rather than ignored.
 func TestYearlyModelNamesWhatItCannotAddUp(t *testing.T) {

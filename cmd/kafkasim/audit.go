@@ -159,7 +159,7 @@ func (s *session) auditSimulator(quiet bool) audit.Simulator {
 		// An audit simulates many failures, so it leaves the batch model at a fifth of the usual size.
 		const maxBatchEvents = 4e6
 		var o kafkasim.Options
-		if !spec.NeedsYearlyModel() && batch.EstimateEvents(spec) > maxBatchEvents {
+		if !spec.NeedsYearlyModel() && batch.EstimateWork(spec) > maxBatchEvents {
 			o.Plane = modelname.Flow
 		}
 		set, err := s.simulateForVerdicts(ctx, spec, o, silentProgress(), nil)

@@ -37,6 +37,7 @@ type scenarioChecker struct {
 	remainingEvaluationCount int // simulations left that share the time limit (one per scenario or standard fault), including the current one
 	remainingScenarioCount   int // number of scenarios after the one being evaluated
 	reportNotes              []string
+	modelName                string // for both versions of the scenario being evaluated
 }
 
 // evaluateScenario evaluates a scenario and returns its check reports and the entry to store in the
@@ -68,7 +69,11 @@ func (ck *scenarioChecker) evaluateScenario(ctx context.Context, b *checkedScena
 	if in.Current.Set.Partial { // Return no baseline entry, because metrics from a partial set of runs are not reproducible.
 		return []gate.ScenarioReport{c}, gate.BaselineEntry{}, err
 	}
-	return []gate.ScenarioReport{c}, gate.NewEntry(filepath.ToSlash(b.text.name), b.spec, gate.GuaranteeLines(b.spec), in.CurrentKeyMetrics), err
+	entry := gate.NewEntry(filepath.ToSlash(b.text.name), b.spec, gate.GuaranteeLines(b.spec), in.CurrentKeyMetrics)
+	if model := in.Current.Set.Plane; model != models.ModelOfEarlierReleases(b.spec) {
+		entry.Model = model
+	}
+	return []gate.ScenarioReport{c}, entry, err
 }
 
 // simulateCurrentAndBaseline simulates a scenario and stores the results in the in parameter. If
@@ -76,6 +81,7 @@ func (ck *scenarioChecker) evaluateScenario(ctx context.Context, b *checkedScena
 // same number of runs.
 func (ck *scenarioChecker) simulateCurrentAndBaseline(ctx context.Context, b *checkedScenario, in *gate.Input) error {
 	paired := b.baselineSpec != nil && !in.IsUnchanged
+	ck.modelName = ck.chooseModelForCheck(b, paired)
 	set, first, err := ck.simulateUntilConclusive(ctx, b.spec, paired)
 	if err != nil {
 		return err
@@ -182,14 +188,14 @@ func areVerdictsFinal(objectives []result.ObjectiveResult, n int) bool {
 // nextRunCount is not nil, it is called with the results so far and returns the total number of
 // runs wanted.
 func (ck *scenarioChecker) simulateWithDeadline(ctx context.Context, spec *scenario.Spec, displayName string, nextRunCount func(*result.Set) int) (*result.Set, error) {
-	if err := checkModelSupport([]*scenario.Spec{spec}, ck.opts.modelName); err != nil {
+	if err := checkModelSupport([]*scenario.Spec{spec}, ck.modelName); err != nil {
 		return nil, err
 	}
 	limited, cancel := context.WithDeadline(ctx, ck.deadline)
 	defer cancel()
 	displayed := *spec
 	displayed.Name = displayName
-	options := kafkasim.Options{Plane: ck.opts.modelName, Workers: ck.opts.parallelism}
+	options := kafkasim.Options{Plane: ck.modelName, Workers: ck.opts.parallelism}
 	set, err := ck.simulateForVerdicts(limited, spec, options, ck.newProgressDisplay(&displayed, ck.opts.quiet), func(o *models.Options) { o.DesiredRunCount = nextRunCount })
 	switch {
 	case ctx.Err() != nil:

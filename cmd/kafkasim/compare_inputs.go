@@ -57,7 +57,15 @@ func (s *session) readComparisonInputs(names []string, o *compareOptions) ([]com
 			sides[i].Overrides = sides[i].Overrides[len(sides[i].Overrides)-len(o.overrides)-len(sideOverrides[i]):]
 		}
 	}
-	return sides, checkModelSupport(specs, o.modelName)
+	if err := checkModelSupport(specs, o.modelName); err != nil {
+		return nil, err
+	}
+	storedModel := ""
+	if i := slices.IndexFunc(sides, func(side comparisonInput) bool { return side.Set != nil }); i >= 0 {
+		storedModel = sides[i].Set.Plane
+	}
+	s.chooseCommonModel(specs, storedModel, o)
+	return sides, nil
 }
 
 // readComparisonInput reads the named input as a saved result if it is a JSON object with a "metrics" key, and

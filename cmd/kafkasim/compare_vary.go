@@ -125,9 +125,11 @@ func (s *session) compareScenarioVariants(ctx context.Context, names []string, o
 		return err
 	}
 	values := make([][]string, len(variants))
+	specs := make([]*scenario.Spec, len(variants))
 	for i := range variants {
-		values[i] = variants[i].variedValues
+		values[i], specs[i] = variants[i].variedValues, variants[i].spec
 	}
+	s.chooseCommonModel(specs, "", o)
 	runs, interrupted, err := s.simulateScenarioVariants(ctx, variants, vary.VariantNames(keys, values), o)
 	if err != nil {
 		return err

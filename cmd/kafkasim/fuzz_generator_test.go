@@ -138,7 +138,7 @@ func (g *scenarioGenerator) isValid(text string) bool {
 		return false
 	}
 	model, _ := models.ChooseModel(spec, "auto") // Ignore the error, because the check above showed that a model can run the scenario.
-	return model != "batch" || batch.EstimateEvents(spec)*float64(spec.Replications) < maxGeneratedEvents
+	return model != "batch" || batch.EstimateWork(spec)*float64(spec.Replications) < maxGeneratedEvents
 }
 
 // documentedKafkaSettings returns the Kafka settings listed in the scenario reference, by config section.

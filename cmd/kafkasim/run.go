@@ -127,6 +127,7 @@ func (s *session) runScenarios(ctx context.Context, names []string, o runOptions
 	if err := checkModelSupport(specs, o.modelName); err != nil {
 		return err
 	}
+	s.warnIfRunCountChoosesModel(specs, &o)
 	if o.runRange.rawValue != "" {
 		return s.runReplicationRange(ctx, specs[0], names[0], &o)
 	}

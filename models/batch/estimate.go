@@ -47,12 +47,55 @@ func estimateRetryEvents(c *scenario.ProducerConfig, seconds float64, drain time
 	return eventsPerEmptyFetch * drain.Seconds()
 }
 
-// EstimateEvents returns the approximate number of simulation events in one run of spec in the
-// batch model. It is within a factor of two for ordinary scenarios.
-func EstimateEvents(spec *scenario.Spec) float64 { return estimateEvents(spec, recordsPerRange(spec)) }
+// EstimateWork returns the approximate work of one run of spec, in the units of package work. It is within a factor
+// of about two of the CPU time of ordinary scenarios. It assumes that the run lasts to the end of its drain period.
+func EstimateWork(spec *scenario.Spec) float64 {
+	perRange := recordsPerRange(spec)
+	return estimateEvents(spec, estimateTraffic(spec, perRange)) +
+		estimateWorkBesideEvents(spec, perRange, prologueDuration+spec.Duration)
+}
 
-// estimateEvents implements EstimateEvents, given the records that each producer creates in one event.
-func estimateEvents(spec *scenario.Spec, perRange []float64) float64 {
+// EstimateEventsWithoutRanges returns the estimate from which earlier releases chose the model. They had an event for
+// each record, and let only linger.ms fill a batch. It identifies the model of a file that does not record it.
+func EstimateEventsWithoutRanges(spec *scenario.Spec) float64 {
+	all := make([]traffic, len(spec.Producers))
+	for i := range all {
+		p := &spec.Producers[i]
+		records := estimateRecords(spec, p)
+		rate := records / spec.Duration.Seconds() / float64(p.Instances)
+		if p.Client == scenario.Librdkafka {
+			rate /= openBatchCount(spec, p)
+		}
+		all[i] = traffic{records, records, records / limitToBatchSize(p, 1+float64(rate*p.Config.Linger.Seconds()))}
+	}
+	return estimateEvents(spec, all)
+}
+
+// Each sampling tick visits every partition. 6,000 almost idle partitions take about 1 s per simulated minute.
+const (
+	workPerPartitionSecond = 5
+	// partitionsInEventCost is the number of partitions whose ticks are part of the measured cost of an event.
+	partitionsInEventCost = 256
+)
+
+// estimateWorkBesideEvents returns the work of a run of the given length that has no events of its own: the sampling
+// of partitions, and the ranges that consumers split into single records.
+func estimateWorkBesideEvents(spec *scenario.Spec, perRange []float64, length time.Duration) float64 {
+	partitions := 0
+	for i := range spec.Topics {
+		partitions += spec.Topics[i].Partitions
+	}
+	units := float64(float64(workPerPartitionSecond*max(0, partitions-partitionsInEventCost)) * length.Seconds())
+	for i := range spec.Producers {
+		if p := &spec.Producers[i]; perRange[i] > 1 && splitsIntoSingleRecords(spec, p.Topic) {
+			units += estimateRecords(spec, p)
+		}
+	}
+	return units
+}
+
+// estimateEvents returns the approximate number of events in one run, given the traffic of each producer.
+func estimateEvents(spec *scenario.Spec, byProducer []traffic) float64 {
 	seconds := (spec.Duration + 10*time.Second + spec.Drain).Seconds() // Assume the longest possible run, which lasts to the end of the drain period.
 	brokers := float64(len(spec.Clusters[0].Brokers))
 	config := &spec.Clusters[0].Config
@@ -80,34 +123,16 @@ func estimateEvents(spec *scenario.Spec, perRange []float64) float64 {
 	}
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
-		records, perBatch := estimateRecords(spec, p)
 		for _, t := range downstreamTopics(spec, p.Topic) {
 			followers := spec.Topics[t].ReplicationFactor - 1
 			if len(spec.Faults) > 0 {
 				events += float64(p.Instances) * estimateRetryEvents(&p.Config, seconds, spec.Drain)
 			}
 			eventsEachBatch := float64(eventsPerBatch + eventsPerBatchPerFollower*followers + eventsPerBatchPerConsumerGroup*groupCounts[t])
-			events += records * (1/perRange[i] + eventsEachBatch/perBatch)
+			events += byProducer[i].ranges + float64(byProducer[i].batches*eventsEachBatch)
 		}
 	}
 	return events + estimateServiceEvents(spec)
-}
-
-// EstimateWork is like EstimateEvents, but closer to the CPU time of a run if records have keys. A
-// producer then has an open batch for each partition, and each batch costs about as much as a request.
-// It also counts each record of a range that a consumer splits into single records.
-func EstimateWork(spec *scenario.Spec) float64 {
-	probe, perRange := *spec, recordsPerRange(spec)
-	probe.Producers = slices.Clone(probe.Producers)
-	for i := range probe.Producers {
-		if p := &probe.Producers[i]; p.Keys.Count > 0 && p.Client != scenario.Librdkafka {
-			p.Config.Linger /= time.Duration(probe.Topics[p.Topic].Partitions * len(p.TopicIndexes()))
-		}
-		if splitsIntoSingleRecords(spec, spec.Producers[i].Topic) {
-			perRange[i] = 1
-		}
-	}
-	return estimateEvents(&probe, perRange)
 }
 
 // estimateServiceEvents estimates the number of simulation events for the application services. It
@@ -134,7 +159,7 @@ func estimateServiceEvents(spec *scenario.Spec) (events float64) {
 		events += workload.NewCurve(q.Rate, spec.Duration).Integral(sim.Time(spec.Duration)) * perRequest
 	}
 	for i := range spec.Producers {
-		records, _ := estimateRecords(spec, &spec.Producers[i])
+		records := estimateRecords(spec, &spec.Producers[i])
 		for g := range spec.Groups {
 			if calls := spec.Groups[g].Processing.Calls; slices.Contains(spec.Groups[g].Topics, spec.Producers[i].Topic) {
 				for _, to := range calls {
@@ -158,30 +183,50 @@ func downstreamTopics(spec *scenario.Spec, topic int) []int {
 	return all
 }
 
-// estimateRecords returns the number of records that a producer generates and the approximate
-// number of records per batch.
-func estimateRecords(spec *scenario.Spec, p *scenario.Producer) (records, perBatch float64) {
-	records = workload.NewCurve(p.Rate, spec.Duration).Integral(sim.Time(spec.Duration))
+// estimateRecords returns the number of records that a producer generates.
+func estimateRecords(spec *scenario.Spec, p *scenario.Producer) float64 {
+	records := workload.NewCurve(p.Rate, spec.Duration).Integral(sim.Time(spec.Duration))
 	if p.Arrivals == scenario.SendAfterAck {
 		records = min(records, float64(p.Instances)*spec.Duration.Seconds()/(p.Config.Linger+minRequestInterval).Seconds())
 	}
-	rate := records / spec.Duration.Seconds() / float64(p.Instances)
-	if p.Client == scenario.Librdkafka && p.Keys.Count > 0 { // Each partition has its own requests.
-		rate /= float64(min(p.Keys.Count, spec.Topics[p.Topic].Partitions))
+	return records
+}
+
+// traffic holds about how many records, ranges and batches a producer creates in one run.
+type traffic struct{ records, ranges, batches float64 }
+
+// estimateTraffic returns the traffic of each producer. A batch collects records for linger.ms, and at a high rate
+// also while it waits for the previous request.
+func estimateTraffic(spec *scenario.Spec, perRange []float64) []traffic {
+	all := make([]traffic, len(spec.Producers))
+	for i := range all {
+		p := &spec.Producers[i]
+		records := estimateRecords(spec, p)
+		rate := records / spec.Duration.Seconds() / float64(p.Instances) / openBatchCount(spec, p)
+		perBatch := max(1+float64(rate*p.Config.Linger.Seconds()), rate*minRequestInterval.Seconds())
+		all[i] = traffic{records, records / perRange[i], records / limitToBatchSize(p, perBatch)}
 	}
-	perBatch = 1 + rate*p.Config.Linger.Seconds()
-	if size := float64(p.RecordSize.Mean); perBatch*size > float64(p.Config.BatchSize) {
-		perBatch = max(1, float64(p.Config.BatchSize)/size)
+	return all
+}
+
+// openBatchCount returns how many batches a producer instance fills at a time. With keys, it has one for each partition.
+func openBatchCount(spec *scenario.Spec, p *scenario.Producer) float64 {
+	if p.Keys.Count == 0 {
+		return 1
 	}
-	return records, perBatch
+	return float64(min(p.Keys.Count, spec.Topics[p.Topic].Partitions) * len(p.TopicIndexes()))
+}
+
+// limitToBatchSize returns how many of the given records fit into one batch.
+func limitToBatchSize(p *scenario.Producer, records float64) float64 {
+	return min(records, max(1, float64(p.Config.BatchSize)/float64(max(1, p.RecordSize.Mean))))
 }
 
 // estimateListLengths returns about how many ranges and batches the producers of a scenario create in one run.
 func estimateListLengths(spec *scenario.Spec, perRange []float64) (ranges, batches float64) {
 	const margin = 1.02 // for random arrivals
-	for i := range spec.Producers {
-		count, perBatch := estimateRecords(spec, &spec.Producers[i])
-		ranges, batches = ranges+margin*count/perRange[i], batches+margin*count/perBatch
+	for _, t := range estimateTraffic(spec, perRange) {
+		ranges, batches = ranges+float64(margin*t.ranges), batches+float64(margin*t.batches)
 	}
 	return ranges, batches
 }
@@ -213,6 +258,7 @@ const (
 	memoryBytesPerBatch               = 136 // memory per batch, excluding its entry in each replica's log
 	memoryBytesPerLogEntry            = 40
 	memoryBytesPerReplica             = 500
+	memoryBytesPerPartition           = 4 << 10 // its metrics and the history of its waits
 	memoryBytesPerProducer            = 12 << 10
 	memoryBytesPerConnection          = 200 // the accounting of the waits between one client and one broker
 	memoryBytesPerConsumerGroup       = 20 << 10
@@ -228,7 +274,7 @@ func EstimateMemory(spec *scenario.Spec) unit.Bytes {
 		connectionBytes += memoryBytesPerConnection * len(spec.Clusters[i].Brokers)
 	}
 	for i := range spec.Topics {
-		bytes += float64(memoryBytesPerReplica * spec.Topics[i].Partitions * spec.Topics[i].ReplicationFactor)
+		bytes += float64(spec.Topics[i].Partitions * (memoryBytesPerPartition + memoryBytesPerReplica*spec.Topics[i].ReplicationFactor))
 	}
 	for i := range spec.Producers {
 		bytes += float64((memoryBytesPerProducer + connectionBytes) * spec.Producers[i].Instances)
@@ -250,14 +296,13 @@ const unmergedTime = 45 * time.Second
 
 // estimateBatchMemory returns the bytes that the batches of a run occupy, with their ranges and log entries.
 func estimateBatchMemory(spec *scenario.Spec) float64 {
-	t, perRange := unnumberedTopology(spec), recordsPerRange(spec)
+	t, byProducer := unnumberedTopology(spec), estimateTraffic(spec, recordsPerRange(spec))
 	var keptBytes, mergeableBytes, mergeableSlots float64
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
-		records, perBatch := estimateRecords(spec, p)
-		ranges, batches := records/perRange[i], records/perBatch
+		ranges, batches := byProducer[i].ranges, byProducer[i].batches
 		if splitsIntoSingleRecords(spec, p.Topic) {
-			ranges = records
+			ranges = byProducer[i].records
 		}
 		for _, topic := range downstreamTopics(spec, p.Topic) {
 			batchBytes := float64(memoryBytesPerBatch + memoryBytesPerLogEntry*spec.Topics[topic].ReplicationFactor)
@@ -270,5 +315,5 @@ func estimateBatchMemory(spec *scenario.Spec) float64 {
 		}
 	}
 	unmerged := max(float64(defaultMergePolicy().minSlots)/max(1, mergeableSlots), unmergedTime.Seconds()/spec.Duration.Seconds())
-	return keptBytes + float64(min(1, unmerged)*mergeableBytes)
+	return keptBytes + float64(min(1, growthBetweenMerges*unmerged)*mergeableBytes)
 }

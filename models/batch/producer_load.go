@@ -37,6 +37,15 @@ func recordsPerRange(spec *scenario.Spec) []float64 {
 	return counts
 }
 
+// DrawsRanges reports, for each producer of a scenario, whether its cost follows its batches instead of its records.
+func DrawsRanges(spec *scenario.Spec) []bool {
+	draws := make([]bool, len(spec.Producers))
+	for i, count := range recordsPerRange(spec) {
+		draws[i] = count > 1
+	}
+	return draws
+}
+
 // possibleRecordsPerRange estimates how many consecutive records a producer instance adds to one batch at its mean
 // rate. It returns 0 below minRateForRanges, and if the records cannot be drawn as a workload.RecordStream.
 func possibleRecordsPerRange(spec *scenario.Spec, p *scenario.Producer) float64 {
@@ -49,7 +58,7 @@ func possibleRecordsPerRange(spec *scenario.Spec, p *scenario.Producer) float64 
 		producer.JavaBatchOverhead+largest > spec.Topics[p.Topic].Config.MaxMessageBytes {
 		return 0 // A stream has the mean and the variance of the sizes, but not their tail.
 	}
-	records, _ := estimateRecords(spec, p)
+	records := estimateRecords(spec, p)
 	if records < minRateForRanges*spec.Duration.Seconds() {
 		return 0
 	}

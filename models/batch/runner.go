@@ -100,7 +100,8 @@ func (r *Runner) run(ctx context.Context, index int, rec *eventLogRecorder) (out
 			return result.Replication{}, err
 		}
 	}
-	work.Charge(ctx, work.Units(r.EventCount()))
+	besideEvents := estimateWorkBesideEvents(w.topology.originalSpec, w.preparedScenario.recordsPerRange, w.engine.Now().Sub(0))
+	work.Charge(ctx, work.Units(r.EventCount())+work.Units(besideEvents))
 	progress.Finish(ctx)
 	w.finishRun()
 	if w.invariantViolation != nil {

@@ -59,7 +59,7 @@ func loadFractionWithinEventBudget(spec *scenario.Spec) float64 {
 	scaled, share := *spec, 1.0
 	for ; share > minReplayLoadFraction; share /= 2 {
 		scaled.Producers = scaleLoad(spec.Producers, share)
-		if batch.EstimateEvents(&scaled) < maxReplayEvents {
+		if batch.EstimateWork(&scaled) < maxReplayEvents {
 			return share
 		}
 	}

@@ -83,7 +83,7 @@ func (p *Planner) newBudgetedSimulator(evaluate ScenarioEvaluator) func(*plan.Pl
 		}
 		if model, _ := models.ChooseModel(spec, modelname.Auto); model == modelname.Batch {
 			before := events
-			if events += batch.EstimateEvents(spec) * float64(spec.Replications); before > 0 && events > maxTotalSimulationEvents {
+			if events += batch.EstimateWork(spec) * float64(spec.Replications); before > 0 && events > maxTotalSimulationEvents {
 				return nil, errEventBudgetExceeded
 			}
 		}
@@ -156,7 +156,7 @@ func (p *Planner) SpecForPlan(best *plan.Plan) (*scenario.Spec, error) {
 	}
 	spec.Guesses = p.inheritedGuesses()
 	if model, err := models.ChooseModel(spec, modelname.Auto); err == nil && model == modelname.Batch {
-		spec.Replications = min(spec.Replications, max(1, int(maxSimulationEventsPerPlan/batch.EstimateEvents(spec))))
+		spec.Replications = min(spec.Replications, max(1, int(maxSimulationEventsPerPlan/batch.EstimateWork(spec))))
 	}
 	return spec, nil
 }

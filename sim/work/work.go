@@ -12,7 +12,7 @@ import (
 	"sync"
 )
 
-// Units is an amount of work. One unit is one event of the batch model.
+// Units is an amount of work. One unit is one event of the batch model, or other work that takes as long.
 type Units int64
 
 // PerCPUSecond is the approximate work that one core does in a second. Single runs of 14 scenarios in both

@@ -32,6 +32,7 @@ type BaselineEntry struct {
 	Name             string            `yaml:"scenario"`
 	ScenarioPath     string            `yaml:"source"`
 	Guarantees       []string          `yaml:"guarantees"`
+	Model            string            `yaml:"model,omitempty"` // of the key metrics; "" if it is models.ModelOfEarlierReleases
 	KeyMetricsByName map[string]string `yaml:"figures"`
 	Overrides        []string          `yaml:"set"` // the scenario's --set overrides, each as PATH=VALUE
 	ScenarioText     string            `yaml:"text"`
@@ -148,6 +149,9 @@ func (b *Baseline) Write(w io.Writer) error {
 func (e *BaselineEntry) write(out *strings.Builder) {
 	fmt.Fprintf(out, "\n- scenario: %s\n  source: %s\n", quoteYAML(e.Name), quoteYAML(e.ScenarioPath))
 	writeYAMLList(out, "guarantees", e.Guarantees)
+	if e.Model != "" {
+		fmt.Fprintf(out, "  model: %s\n", quoteYAML(e.Model))
+	}
 	if len(e.KeyMetricsByName) > 0 {
 		out.WriteString("  figures:\n")
 		for _, f := range keyMetricStatistics() {

@@ -1,0 +1,47 @@
+package main
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
+)
+
+// warnIfRunCountChoosesModel warns of each scenario that would get another model with another number of runs.
+func (s *session) warnIfRunCountChoosesModel(specs []*scenario.Spec, o *runOptions) {
+	for _, spec := range specs {
+		if !o.quiet && models.DependsOnRunCount(spec, o.modelName) {
+			s.logf("note: %s gets the batch model for one run and the flow model for more; use --plane to keep one of them", spec.Name)
+		}
+	}
+}
+
+// chooseCommonModel sets the model for all scenarios of a comparison. stored is the model of a saved result, or "".
+func (s *session) chooseCommonModel(specs []*scenario.Spec, stored string, o *compareOptions) {
+	common := models.ChooseCommonModel(specs, o.modelName, stored)
+	hasOtherModelAlone := func(spec *scenario.Spec) bool {
+		model, _ := models.ChooseModel(spec, o.modelName) // The caller has reported any error.
+		return model != common
+	}
+	if !o.quiet && common == modelname.Flow && slices.ContainsFunc(specs, hasOtherModelAlone) {
+		s.logf("note: using the flow model throughout, because part of the comparison uses it; --plane batch overrides this")
+	}
+	o.modelName = common
+}
+
+// chooseModelForCheck returns the model for a scenario and its version in the baseline. A baseline of the flow model
+// is checked against the flow model until it is updated.
+func (ck *scenarioChecker) chooseModelForCheck(b *checkedScenario, isPaired bool) string {
+	current, stored := *b.spec, ""
+	specs := []*scenario.Spec{&current}
+	if b.baselineSpec != nil && !ck.opts.updateBaseline {
+		stored = cmp.Or(b.changeFromBaseline.Entry.Model, models.ModelOfEarlierReleases(b.baselineSpec))
+	}
+	if isPaired {
+		current.Replications = max(current.Replications, minPairedRuns)
+		specs = append(specs, b.baselineSpec)
+	}
+	return models.ChooseCommonModel(specs, ck.opts.modelName, stored)
+}
