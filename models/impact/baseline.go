@@ -14,6 +14,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/stats"
 	"github.com/kafkasim/kafkasim/sim/unit"
+	"github.com/kafkasim/kafkasim/sim/work"
 )
 
 // A Baseline holds the latency and lag of a topic's clients when there is no fault. It is shared,
@@ -38,9 +39,8 @@ const (
 	baselineRunCount       = 4
 	baselineDuration       = 15 * time.Second
 	baselinePartitionCount = 4
-	// baselineMaxLog2Rate caps the load at which a baseline (a run without faults) is simulated, at
-	// 2^baselineMaxLog2Rate records/s per partition. Higher rates fill producer batches in the same
-	// way.
+	// baselineMaxLog2Rate caps the load of a baseline with single records (see withRealLoad), at
+	// 2^baselineMaxLog2Rate records/s per partition.
 	baselineMaxLog2Rate = 12
 )
 
@@ -69,11 +69,10 @@ func (s *Sampler) sampleBaseline(ctx context.Context, topic int, rate unit.Rate,
 	}
 	if traffic.Rate == 0 {
 		s.lowerRateToCapacity(&k)
+		k = s.withRealLoad(k, s.representedRate(topic, sampled, rate))
 	}
 	b, err := s.baselinesByRequest.get(ctx, fmt.Sprint(k.encode(), traffic), func(ctx context.Context) (*Baseline, error) {
-		spec := s.reducedSpec(&k)
-		spec.Replications, spec.Duration = s.baselineRuns(), baselineWarmup+baselineDuration
-		description := "a healthy cluster"
+		spec, description := s.baselineSpec(&k), "a healthy cluster"
 		if traffic.Rate > 0 {
 			addFillerTopicReassignment(spec, traffic)
 			description = "writes while replicas catch up"
@@ -99,6 +98,36 @@ func (s *Sampler) sampleBaseline(ctx context.Context, topic int, rate unit.Rate,
 		return Baseline{}, err
 	}
 	return b.withEntryPerClient(float64(rate/k.rate()), &s.topicClientsByIndex[topic]), nil
+}
+
+// baselineSpec returns the scaled-down scenario of a baseline.
+func (s *Sampler) baselineSpec(k *sampleKey) *scenario.Spec {
+	spec := s.reducedSpec(k)
+	spec.Replications, spec.Duration = s.baselineRuns(), baselineWarmup+baselineDuration
+	return spec
+}
+
+// maxWorkAtRealLoad is the work that one run of a baseline may do at the real load, even if the reduced load is
+// cheaper. All runs of a baseline then take at most half a CPU second.
+const maxWorkAtRealLoad = float64(work.PerCPUSecond / 2 / baselineRunCount)
+
+// withRealLoad returns the key of a baseline in which each producer instance has about its real rate, which determines
+// how fast batches fill and so how long records linger. The partitions get as much of their real rate as the budget
+// allows. It returns k if that is less than in k, or if the producers' batches are too small to be drawn as ranges.
+func (s *Sampler) withRealLoad(k sampleKey, rate unit.Rate) sampleKey {
+	clients := &s.topicClientsByIndex[k.topicIndex]
+	if !clients.drawsRanges || rate <= 0 {
+		return k
+	}
+	budget, busier := max(maxWorkAtRealLoad, batch.EstimateWork(s.baselineSpec(&k))), k
+	busier.log2Rate = int(math.Round(clients.log2Rate(rate)))
+	for s.lowerRateToCapacity(&busier); busier.log2Rate >= k.log2Rate; busier.log2Rate-- {
+		busier.realRateFraction = min(math.Sqrt2, roundToPowerOfSqrt2(float64(busier.rate()/rate)))
+		if batch.EstimateWork(s.baselineSpec(&busier)) <= budget {
+			return busier
+		}
+	}
+	return k
 }
 
 // stratifyWriteStalls keeps the tail latency of a baseline from depending on the seed. All runs of the

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -18,6 +19,7 @@ type topicClients struct {
 	configIndexByProducer   []int               // for each producer of the topic, an index into distinctProducerConfigs
 	producerInstanceCount   int                 // total number of instances of the topic's producers
 	isForwardedTo           bool                // the producers stand for a forwarding group
+	drawsRanges             bool                // the batch model would draw the records of all producers as ranges
 	distinctConsumerGroups  []scenario.Group
 	configIndexByGroup      []int         // for each group of the topic, an index into distinctConsumerGroups
 	names                   originalNames // of the first client with each configuration
@@ -35,7 +37,9 @@ func clientsByTopic(spec *scenario.Spec) []topicClients {
 			forwarders[w.Topic] = w
 		}
 	}
+	drawsRanges := batch.DrawsRanges(spec)
 	for t, producers := range producersByTopic(spec) {
+		topics[t].drawsRanges = len(producers) > 0 && !slices.ContainsFunc(producers, func(i int) bool { return !drawsRanges[i] })
 		for _, i := range producers {
 			p := spec.Producers[i]
 			if w := forwarders[t]; w != nil && !slices.Contains(p.TopicIndexes(), t) {

@@ -43,7 +43,7 @@ const (
 	minBaselineJobCount       = 10        // number of processing times that it covers in any case
 	baselineFetchCount        = 4         // number of waits for fetch.min.bytes that a baseline covers
 	baselineFullPollCount     = 3         // number of full polls that the baseline of a share group covers
-	groupBaselineRecordBudget = 1_000_000 // limit on the records simulated over all runs; the number of runs is reduced to fit
+	groupBaselineBudget       = 1_000_000 // limit on the records of all runs, or else on the work of a single run
 	shareBaselineRecordBudget = 200_000   // limit on the records of a share group whose locks can expire
 	groupBaselineMemberCount  = 3         // usual limit on the number of simulated consumers in a group
 	maxPartitionsPerMember    = 4         // limit on the number of partitions that carry one simulated consumer's load
@@ -190,14 +190,12 @@ func (s *Sampler) groupBaselineSpec(topic, group int, rate unit.Rate, utilizatio
 	t.Name, t.Cluster, t.Settings, t.Assignment, t.Partitions = "topic", 0, nil, nil, partitions
 	k := sampleKey{topicIndex: topic, utilizationPercent: utilization, isRateSensitive: true}
 	totalRate := rate * unit.Rate(share*float64(members))
-	runs := groupBaselineRecordBudget / (float64(totalRate) * (baselineWarmup + duration).Seconds())
-	scale = max(1, 1/runs)
 	spec := &scenario.Spec{
-		Name: "rest", Source: "slice", Warmup: baselineWarmup, Duration: baselineWarmup + duration, Drain: time.Minute, Replications: min(max(1, int(runs)), maxRuns),
+		Name: "rest", Source: "slice", Warmup: baselineWarmup, Duration: baselineWarmup + duration, Drain: time.Minute,
 		Seed:      rng.DeriveSeed(s.spec.Seed, k.faultHash()),
 		Clusters:  []scenario.Cluster{s.reducedCluster(s.spec.Topics[topic].Cluster, brokers, utilization)},
 		Topics:    []scenario.Topic{t},
-		Producers: s.reducedProducers(&k, totalRate/unit.Rate(scale)),
+		Producers: s.reducedProducers(&k, totalRate),
 	}
 	// Producers fill a batch for one partition and then move on to another, so the size of the
 	// bursts that reach a member depends on the rate of each producer instance.
@@ -215,7 +213,22 @@ func (s *Sampler) groupBaselineSpec(topic, group int, rate unit.Rate, utilizatio
 	}
 	spec.Groups, spec.Services = []scenario.Group{g}, s.servicesCalledBy(&g)
 	s.placeFollowerReaders(spec, &k)
-	return spec, scale
+	return spec, fitToBudget(spec, totalRate, maxRuns)
+}
+
+// fitToBudget sets the number of runs of a group's baseline. If one run exceeds groupBaselineBudget, it divides the
+// record rate by the returned scale.
+func fitToBudget(spec *scenario.Spec, rate unit.Rate, maxRuns int) (scale float64) {
+	records := float64(rate) * spec.Duration.Seconds()
+	runs := groupBaselineBudget / records
+	if runs < 1 && batch.EstimateWork(spec) <= groupBaselineBudget { // The records are drawn as ranges.
+		runs = 1
+	}
+	spec.Replications, scale = min(max(1, int(runs)), maxRuns), max(1, 1/runs)
+	for i := range spec.Producers {
+		spec.Producers[i].Rate.Peak /= unit.Rate(scale)
+	}
+	return scale
 }
 
 // addOutputTopic makes a group of a scaled-down scenario forward its records to a second topic. An

@@ -332,11 +332,11 @@ func (k *sampleKey) partitionCountForPlacement(c PlacementClass) int {
 // full scenario within a factor of √2.
 func (s *Sampler) reducedProducers(k *sampleKey, rate unit.Rate) []scenario.Producer {
 	clients := &s.topicClientsByIndex[k.topicIndex]
-	producers, share, total := slices.Clone(clients.distinctProducerConfigs), clients.simulatedProducerFraction(), unit.Rate(0)
+	producers, total := slices.Clone(clients.distinctProducerConfigs), unit.Rate(0)
 	for i := range producers {
 		p := &producers[i]
 		p.Name = reducedProducerName(i)
-		p.Instances = max(1, int(math.Round(float64(p.Instances)*share)))
+		p.Instances = max(1, int(math.Round(float64(p.Instances)*s.simulatedInstanceFraction(k, p))))
 		p.Rate.Peak = unit.Rate(math.Exp2(math.Round(math.Log2(float64(p.Rate.Peak / producers[0].Rate.Peak)))))
 		if !k.isRateSensitive { // Normalize the producer, so that more topics share cached runs. Keys spread records evenly.
 			p.Rate.Peak, p.Keys = 1, scenario.KeyDistribution{Count: evenSpreadKeyCount}
@@ -360,6 +360,17 @@ func (s *Sampler) reducedProducers(k *sampleKey, rate unit.Rate) []scenario.Prod
 		producers[i].Rate.Peak *= rate / total
 	}
 	return producers
+}
+
+// simulatedInstanceFraction returns the fraction of a producer's instances that a scaled-down scenario has.
+func (s *Sampler) simulatedInstanceFraction(k *sampleKey, p *scenario.Producer) float64 {
+	switch {
+	case k.realRateFraction == 0:
+		return s.topicClientsByIndex[k.topicIndex].simulatedProducerFraction()
+	case p.Keys.Count > 0: // Each instance fills a batch for each partition.
+		return k.realRateFraction
+	}
+	return k.realRateFraction * float64(k.unaffectedPartitionCount) / float64(s.spec.Topics[k.topicIndex].Partitions)
 }
 
 // reducedGroups returns the consumer groups of a topic, each with one member per partition.

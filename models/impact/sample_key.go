@@ -23,6 +23,7 @@ type sampleKey struct {
 	unaffectedPartitionCount  int           // number of partitions without a replica on an affected broker
 	sharingMemberCount        int           // consumers per group; 0 if each partition has its own
 	isRateSensitive           bool          // whether the record rate and the partitioner affect the outcome
+	realRateFraction          float64       // simulated over real rate per partition, if instances keep their real rate; otherwise 0
 	log2Rate                  int           // base-2 logarithm of the rate in records/s per partition
 	log2ConnectionLoad        int           // base-2 logarithm of the real load on a connection over the simulated one
 	utilizationPercent        int           // percentage of broker capacity used by other load
