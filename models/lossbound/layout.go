@@ -29,14 +29,29 @@ type assignment struct {
 
 func newLayout(spec *scenario.Spec, seed uint64) *layout {
 	l := &layout{spec: spec, partitions: make([][]partition, len(spec.Topics))}
+	for t, placed := range placement.Replicas(spec, seed) {
+		l.partitions[t] = make([]partition, len(placed))
+		first := make([]assignment, len(placed))
+		for p, replicas := range placed {
+			first[p].replicas, l.partitions[t][p].assignments = replicas, first[p:p+1:p+1]
+		}
+	}
+	if spec.HasReplicaMoves() {
+		l.addReassignments()
+	}
+	return l
+}
+
+// addReassignments adds the replicas that the scenario's faults request for each partition.
+func (l *layout) addReassignments() {
+	spec := l.spec
 	var all []*partition
 	var initial [][]kafka.BrokerID
 	var topics []int
-	for t, placed := range placement.Replicas(spec, seed) {
-		l.partitions[t] = make([]partition, len(placed))
-		for p, replicas := range placed {
-			l.partitions[t][p].assignments = []assignment{{0, replicas}}
-			all, initial, topics = append(all, &l.partitions[t][p]), append(initial, replicas), append(topics, t)
+	for t := range l.partitions {
+		for i := range l.partitions[t] {
+			p := &l.partitions[t][i]
+			all, initial, topics = append(all, p), append(initial, p.assignments[0].replicas), append(topics, t)
 		}
 	}
 	for c := range spec.Clusters {
@@ -48,7 +63,6 @@ func newLayout(spec *scenario.Spec, seed uint64) *layout {
 			}
 		}
 	}
-	return l
 }
 
 // replicasAt returns the brokers that may host the partition at the given time, and those of them

@@ -51,6 +51,7 @@ func (l *layout) casesAffecting(topic int, cases [][]disruption) [][]disruption 
 func (l *layout) topicRiskOf(topic int, disruptions []disruption) *topicRisk {
 	t := guarantee.LeastSafeTopic(l.spec, topic)
 	r := &topicRisk{topic: t, cluster: &l.spec.Clusters[t.Cluster], offlinePartitions: map[guarantee.TimeWindow]int{}}
+	r.episodesByPartition = make([][]episode, 0, len(l.partitions[topic]))
 	for i := range l.partitions[topic] {
 		episodes := r.episodesOf(&l.partitions[topic][i], disruptions)
 		for k := range episodes {

@@ -44,8 +44,10 @@ func (cs *clusterSimulator) partitionsToCatchUp(j *job) (moves []partitionMove) 
 		hosted = append(hosted, cs.bandwidthByBroker[x].hostedPartitions...)
 	}
 	slices.Sort(hosted)
+	hosted = slices.Compact(hosted)
+	moves = slices.Grow(moves, len(hosted))
 	estimatedSeconds := 0.0 // time to fetch the backlog at the brokers' spare bandwidth
-	for _, p := range slices.Compact(hosted) {
+	for _, p := range hosted {
 		if cs.allReplicasLost(p, before) {
 			cs.logEmptiedAtByPartition[p] = cs.now
 		}

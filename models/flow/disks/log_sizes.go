@@ -1,6 +1,7 @@
 package disks
 
 import (
+	"math"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
@@ -30,9 +31,14 @@ func (st *Stage) logSizes(at sim.Time, excess float64) []float64 {
 		if st.IsCleaned(t) {
 			continue
 		}
-		for p := st.Cluster.FirstPartition(t); p < st.Cluster.FirstPartition(t)+st.Spec.Topics[t].Partitions; p++ {
-			retained := st.SpecAt(at).RetainedBytes(t, all[p], st.ClusterLifetime+at.Sub(0), excess)
-			all[p] = st.LimitByEarlierRetention(retained, t, all[p], at, excess)
+		rate, size := math.NaN(), 0.0
+		for p := range st.PartitionsOfTopic(t) {
+			if all[p] != rate { // Without keys, all partitions have the same rate.
+				rate = all[p]
+				retained := st.SpecAt(at).RetainedBytes(t, rate, st.ClusterLifetime+at.Sub(0), excess)
+				size = st.LimitByEarlierRetention(retained, t, rate, at, excess)
+			}
+			all[p] = size
 		}
 	}
 	st.Cleaners.CleanedLogs().ReplaceSizes(all, at)

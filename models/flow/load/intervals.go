@@ -37,7 +37,8 @@ type SteadyInterval struct {
 }
 
 // SteadyIntervals splits the load period wherever a broker fails or returns, leadership moves, or
-// an extra load or a degraded period starts or ends. It moves the topology's cursor.
+// an extra load or a degraded period starts or ends. It moves the topology's cursor. The broker faults,
+// leaders and reassignments must be final, because later calls reuse their effect on the traffic.
 func (st *Stage) SteadyIntervals(degraded []timespan.Span) []SteadyInterval {
 	loadEnd, _ := st.LoadAndRunEnd()
 	boundaries := []sim.Time{0, loadEnd}
@@ -67,9 +68,8 @@ func (st *Stage) SteadyIntervals(degraded []timespan.Span) []SteadyInterval {
 		w := SteadyInterval{From: boundaries[i-1], To: boundaries[i]}
 		w.ExtraTrafficByBroker, w.UsesSpareCapacity = st.extraTrafficAt(w.From)
 		if i > 1 && slices.Equal(states, before) && !slices.Contains(leaderChanges, w.From) {
-			w.StreamSharesByBroker, w.LeaderCountsByBroker = list[i-2].StreamSharesByBroker, list[i-2].LeaderCountsByBroker
+			w.copyDivisionFrom(&list[i-2])
 			w.CleanerTraffic = list[i-2].CleanerTraffic
-			w.CrossZoneCopiesByStream = list[i-2].CrossZoneCopiesByStream
 		} else {
 			st.Cluster.AdvanceLeadersTo(w.From)
 			st.Cluster.SetPlacementToTime(w.From)
@@ -78,12 +78,23 @@ func (st *Stage) SteadyIntervals(degraded []timespan.Span) []SteadyInterval {
 		}
 		list, before = append(list, w), states
 	}
+	st.latestIntervals = list
 	return list
+}
+
+// copyDivisionFrom gives the interval the same division of the regular traffic as another one.
+func (iv *SteadyInterval) copyDivisionFrom(other *SteadyInterval) {
+	iv.StreamSharesByBroker, iv.LeaderCountsByBroker = other.StreamSharesByBroker, other.LeaderCountsByBroker
+	iv.CrossZoneCopiesByStream = other.CrossZoneCopiesByStream
 }
 
 // divideTrafficAmongBrokers divides the traffic of each producer and topic among the brokers for one
 // interval. If a leader is down, the first available replica leads. The other replicas follow.
 func (st *Stage) divideTrafficAmongBrokers(w *SteadyInterval, states []faults.BrokerState) {
+	if i := slices.IndexFunc(st.latestIntervals, func(x SteadyInterval) bool { return x.From == w.From }); i >= 0 {
+		w.copyDivisionFrom(&st.latestIntervals[i])
+		return
+	}
 	w.StreamSharesByBroker = make([][]BrokerStreamShare, st.Cluster.BrokerCount())
 	for b := range w.StreamSharesByBroker { // This is enough unless topics have several streams.
 		w.StreamSharesByBroker[b] = make([]BrokerStreamShare, 0, min(len(st.Streams), len(st.Cluster.PartitionsOn(kafka.BrokerID(b+1)))))

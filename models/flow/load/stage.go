@@ -21,6 +21,8 @@ type Stage struct {
 	extraLoads []Extra
 	// summedLoads holds, by cluster, the result of MeanLoadForGroups in a large scenario. It is nil until that is called.
 	summedLoads []*MeanBrokerLoad
+	// latestIntervals is the previous result of SteadyIntervals, whose divisions of the traffic the next call reuses.
+	latestIntervals []SteadyInterval
 }
 
 // Extra returns the temporary traffic that has been added so far.
