@@ -36,32 +36,31 @@ func (q *Queue) Add(l Range) {
 			return
 		}
 	}
-	q.push(l)
+	*q.push() = l
 }
 
-// push appends a range without counting it.
-func (q *Queue) push(l Range) {
+// push appends an entry, which the caller must overwrite and count.
+func (q *Queue) push() *Range {
 	const firstCapacity = 8 // Most queues that get one range soon get several.
-	if q.ranges == nil {
-		q.ranges = make([]Range, 0, firstCapacity)
+	n := len(q.ranges)
+	if n == cap(q.ranges) {
+		q.ranges = append(make([]Range, 0, max(firstCapacity, 2*n)), q.ranges...)
 	}
-	q.ranges = append(q.ranges, l)
+	q.ranges = q.ranges[:n+1]
+	return &q.ranges[n]
 }
 
 // Take removes up to count records from the front of the queue and appends them to out.
 func (q *Queue) Take(count float64, out []Range) []Range {
 	for count > Epsilon && q.headIndex < len(q.ranges) {
 		l := &q.ranges[q.headIndex]
-		if l.Count <= count {
+		if out = append(out, *l); l.Count <= count {
 			count -= l.Count
 			q.recordCount -= l.Count
-			out = append(out, *l)
 			q.headIndex++
 			continue
 		}
-		first, rest := l.Split(count)
-		out = append(out, first)
-		*l = rest
+		l.splitOff(&out[len(out)-1], count)
 		q.recordCount -= count
 		count = 0
 	}
@@ -69,9 +68,9 @@ func (q *Queue) Take(count float64, out []Range) []Range {
 	return out
 }
 
-// KeepFirstPartition keeps only the ranges of the partition at the front of the queue, and returns
-// the other ranges.
-func (q *Queue) KeepFirstPartition() (others []Range) {
+// KeepFirstPartition keeps only the ranges of the partition at the front of the queue, and appends
+// the other ranges to others.
+func (q *Queue) KeepFirstPartition(others []Range) []Range {
 	first := q.ranges[q.headIndex].Partition
 	kept := q.ranges[:0]
 	q.recordCount = 0
@@ -100,7 +99,8 @@ func (q *Queue) FetchInto(
 	q.recordCount, q.headIndex = 0, 0
 	var few [8]fetchAllowance
 	allowances := few[:0]
-	for _, l := range ranges {
+	for i := range ranges {
+		l := &ranges[i]
 		k := slices.IndexFunc(allowances, func(r fetchAllowance) bool { return r.partition == l.Partition })
 		if k < 0 {
 			k = len(allowances)
@@ -113,17 +113,18 @@ func (q *Queue) FetchInto(
 			}
 		}
 		if part := min(l.Count, allowances[k].remainingRecords); part > 0 {
-			first, rest := l.Split(part)
-			if read != nil {
-				first, rest = read(l, part)
+			first := buffer.push()
+			if *first = *l; read == nil {
+				l.splitOff(first, part)
+			} else {
+				*first, *l = read(*l, part)
 			}
-			buffer.Append(first)
+			buffer.recordCount += first.Count
 			allowances[k].remainingRecords -= first.Count
-			l = rest
 		}
 		if l.Count > Epsilon {
-			kept = append(kept, l)
 			q.recordCount += l.Count
+			kept = append(kept, *l)
 		}
 	}
 	q.ranges = kept
@@ -160,7 +161,7 @@ func (q *Queue) CopyFrom(other *Queue) {
 
 // Append adds a range to the back of the queue without merging it.
 func (q *Queue) Append(l Range) {
-	q.push(l)
+	*q.push() = l
 	q.recordCount += l.Count
 }
 

@@ -32,11 +32,17 @@ const Epsilon = 1e-6
 
 // Split divides a range into its first count records and the rest.
 func (r Range) Split(count float64) (first, rest Range) {
-	at := r.From.Add(time.Duration(float64(r.To.Sub(r.From)) * min(1, count/r.Count)))
-	first, rest = r, r
-	first.Count, first.To = count, at
-	rest.Count, rest.From = r.Count-count, at
-	return first, rest
+	first = r
+	r.splitOff(&first, count)
+	return first, r
+}
+
+// splitOff removes the first count records from r, and reduces first, which is a copy of r, to these records.
+func (r *Range) splitOff(first *Range, count float64) {
+	if count < r.Count {
+		first.To = r.From.Add(time.Duration(float64(r.To.Sub(r.From)) * (count / r.Count)))
+	}
+	first.Count, r.Count, r.From = count, r.Count-count, first.To
 }
 
 // haveSimilarRate reports whether the rates of two ranges are close enough to merge them.

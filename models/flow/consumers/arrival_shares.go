@@ -17,9 +17,9 @@ type unevenArrivals struct {
 	gainByStream   []float64 // factor by which avoided partitions raise the others' share; nil if none ever did
 }
 
-// avoidedRecords returns by how many records the stream's total since a partition was blocked must be
+// avoidedRecords returns by how many records total, the stream's records since a partition was blocked, must be
 // reduced, so that the partition's current share of the rest is what it has received.
-func (g *group) avoidedRecords(s *consumedStream, x *groupPartition, now sim.Time) float64 {
+func (g *group) avoidedRecords(s *consumedStream, x *groupPartition, now sim.Time, total float64) float64 {
 	blocked, extra := timespan.Span{From: x.blockedSince, To: now}, 0.0
 	for i := range s.Steerings() {
 		if s.Steerings()[i].Overlaps(blocked) {
@@ -30,7 +30,7 @@ func (g *group) avoidedRecords(s *consumedStream, x *groupPartition, now sim.Tim
 	if extra == 0 && (s.currentFractions == nil || s.Partitioning() != nil) {
 		return 0
 	}
-	total, scale := s.unabortedRecordsBetween(blocked.From, blocked.To), 1.0
+	scale := 1.0
 	if current := s.currentFractionOfPartition(x.partitionNumber); s.Partitioning() == nil && current > 0 {
 		scale = s.Stream.RecordFractionOfPartition(x.partitionNumber) / current
 	}

@@ -327,8 +327,10 @@ func (g *group) markLagging(i int32) {
 // arrivalsBetween returns the number of records that arrive for a member between two times.
 func (g *group) arrivalsBetween(m *member, from, to sim.Time) float64 {
 	sum := 0.0
-	for k := range g.streams {
-		sum += m.recordFractionByStream[k] * g.streams[k].unabortedRecordsBetween(max(from, 0), to)
+	for k, fraction := range m.recordFractionByStream {
+		if fraction > 0 { // Integrating the rate is slow, and a member has no partitions during an eager rebalance.
+			sum += fraction * g.streams[k].unabortedRecordsBetween(max(from, 0), to)
+		}
 	}
 	return sum
 }

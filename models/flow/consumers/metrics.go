@@ -23,7 +23,8 @@ type groupMetrics struct {
 	warmupEnd            sim.Time // end of the warm-up; latency and lag before this time are not measured
 	lagFreeLoadHistogram baseline.LoadHistogram
 	LagAndLatencyDistributions
-	backlogSizesByLagFreeFraction [5]stats.Sketch // backlog sizes, by the fraction of the load read without lag: 0, 1/4, ..., 1
+	pendingLatencies              backlog.UniformBuffer // reach DeliveryLatencyByTopic at the end of the run
+	backlogSizesByLagFreeFraction [5]stats.Sketch       // backlog sizes, by the fraction of the load read without lag: 0, 1/4, ..., 1
 	lagPeak                       tally.LagPeakTracker
 	duplicatesByTopic             []float64 // records processed twice, by topic
 	duplicateWaysByTopic          []way.Counts
@@ -314,7 +315,7 @@ func (gm *groupMetrics) addDeliveryLatency(
 		if part < records { // Round the running total, so that parts of less than one record still add up.
 			sum, part = sum+part, float64(rounding.ToInt(sum+part)-rounding.ToInt(sum))
 		}
-		backlog.AddUniformDistribution(&gm.DeliveryLatencyByTopic[topic], first, last, part)
+		gm.pendingLatencies.Add(&gm.DeliveryLatencyByTopic[topic], first, last, part)
 		g.waits.recordDelivery(topic, waitingRecord{member: member, partition: l.Partition}, processed, first, last, part)
 	})
 }

@@ -99,6 +99,9 @@ func (g *group) revokePartition(v *rebalance.OwnershipChange) {
 func (g *group) returnInFlightRecords(
 	v *rebalance.OwnershipChange, m *member, share float64, returned []backlog.Range,
 ) []backlog.Range {
+	if len(m.currentPollRecords) == 0 {
+		return returned
+	}
 	alive := g.membership.Members[v.Member].Up
 	done := 1.0
 	if !alive && m.pollEnd > m.pollStart {
@@ -387,7 +390,8 @@ func (g *group) arrivedWhileBlocked(p int32, now sim.Time) float64 {
 	sum := 0.0
 	for k := range g.streams {
 		if s := &g.streams[k]; s.groupTopicIndex == x.topicIndex {
-			sum += s.currentFractionOfPartition(x.partitionNumber) * (g.blockedArrivalsByStream[k] - g.avoidedRecords(s, x, now))
+			total := g.blockedArrivalsByStream[k]
+			sum += s.currentFractionOfPartition(x.partitionNumber) * (total - g.avoidedRecords(s, x, now, total))
 		}
 	}
 	return sum
@@ -395,11 +399,15 @@ func (g *group) arrivedWhileBlocked(p int32, now sim.Time) float64 {
 
 // blockedBacklog returns how many records a blocked partition holds for its next consumer.
 func (g *group) blockedBacklog(p int32, now sim.Time) float64 {
-	sum := g.arrivedWhileBlocked(p, now)
-	for _, l := range g.partitions[p].backlog {
-		sum += l.Count
+	return g.partitions[p].backlogWith(g.arrivedWhileBlocked(p, now))
+}
+
+// backlogWith returns the sum of the given records and those in the partition's backlog.
+func (x *groupPartition) backlogWith(records float64) float64 {
+	for i := range x.backlog {
+		records += x.backlog[i].Count
 	}
-	return sum
+	return records
 }
 
 // totalLag returns the number of records that the group has not processed, and how many of them
@@ -411,9 +419,10 @@ func (g *group) totalLag(now sim.Time) (all, visible float64) {
 	}
 	visible = all
 	for _, p := range g.blockedPartitions {
-		n := max(0, g.blockedBacklog(p, now)-g.partitions[p].baselineInFlightRecords)
-		if all += n + g.partitions[p].neverVisibleRecords; g.partitions[p].recordsVisibleAt > now || g.isReadableAt(p, now) {
-			n -= g.arrivedWhileBlocked(p, now)
+		x, arrived := &g.partitions[p], g.arrivedWhileBlocked(p, now)
+		n := max(0, x.backlogWith(arrived)-x.baselineInFlightRecords)
+		if all += n + x.neverVisibleRecords; x.recordsVisibleAt > now || g.isReadableAt(p, now) {
+			n -= arrived
 		}
 		visible += n + g.share.ProcessedInOpenPolls(p)
 	}

@@ -132,7 +132,8 @@ func (g *group) startPoll(member int32, at sim.Time, polls float64) bool {
 	if startsWithFirstResponse {
 		// The buffer is empty, so fetch only the first partition's records. The member is waiting
 		// and processes the first response at once.
-		others := m.brokerBacklog.KeepFirstPartition()
+		var few [4]backlog.Range
+		others := m.brokerBacklog.KeepFirstPartition(few[:0])
 		if p := m.brokerBacklog.Ranges()[0].Partition; p != backlog.AllPartitions {
 			g.partitions[p].fetchesToSkip = 0
 		}

@@ -88,6 +88,7 @@ func runGroups(groups ...*group) {
 	}
 	for _, g := range groups {
 		g.metrics.recordMemberCount(g)
+		g.metrics.pendingLatencies.Flush()
 		// Append the final record counts, which also apply to all later points.
 		g.metrics.deliveryProgress.appendTimeSeriesPoint(g, g.now, g.now)
 		g.countRemainingBacklog()

@@ -203,23 +203,8 @@ func (g *group) canKeepUpUntil(end sim.Time) bool {
 // hasOverloadedMember reports whether any member that has no lag yet receives more records from
 // g.arrivalsByStream than it can process in the given seconds.
 func (g *group) hasOverloadedMember(seconds float64) bool {
-	if g.isMaxMemberShareStale {
-		g.isMaxMemberShareStale = false
-		for k := range g.maxMemberShareByStream {
-			g.maxMemberShareByStream[k] = 0
-			for i := range g.members {
-				if m := &g.members[i]; !m.isLagging {
-					g.maxMemberShareByStream[k] = max(g.maxMemberShareByStream[k], m.recordFractionByStream[k])
-				}
-			}
-		}
-	}
-	maxArrivals := 0.0 // upper bound on the records that any one member receives
-	for k, n := range g.arrivalsByStream {
-		maxArrivals += g.maxMemberShareByStream[k] * n
-	}
 	usual := g.usualThroughput()
-	if g.slowedMemberCount == 0 && maxArrivals < usual*seconds {
+	if g.slowedMemberCount == 0 && g.areAllArrivalsBelow(usual*seconds) {
 		return false
 	}
 	for i := range g.members {
@@ -232,6 +217,28 @@ func (g *group) hasOverloadedMember(seconds float64) bool {
 		}
 	}
 	return false
+}
+
+// areAllArrivalsBelow reports whether the bound on the members' shares shows that each member without lag receives
+// fewer than the given records from g.arrivalsByStream. It visits the members only if a stale bound is too high.
+func (g *group) areAllArrivalsBelow(records float64) bool {
+	most := 0.0
+	for k, n := range g.arrivalsByStream {
+		most += g.maxMemberShareByStream[k] * n
+	}
+	if most < records || !g.isMaxMemberShareStale {
+		return most < records
+	}
+	g.isMaxMemberShareStale = false
+	for k := range g.maxMemberShareByStream {
+		g.maxMemberShareByStream[k] = 0
+		for i := range g.members {
+			if m := &g.members[i]; !m.isLagging {
+				g.maxMemberShareByStream[k] = max(g.maxMemberShareByStream[k], m.recordFractionByStream[k])
+			}
+		}
+	}
+	return g.areAllArrivalsBelow(records)
 }
 
 // runStep simulates one step, which ends at next.

@@ -42,7 +42,7 @@ func (g *group) recordsBetween(from, to sim.Time) (sum float64) {
 
 // currentFractionOfPartition returns the fraction of the record stream that goes to a partition at
 // the group's current time.
-func (s consumedStream) currentFractionOfPartition(partition int) float64 {
+func (s *consumedStream) currentFractionOfPartition(partition int) float64 {
 	if s.currentFractions != nil {
 		return s.currentFractions[partition]
 	}
