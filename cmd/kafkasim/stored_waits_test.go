@@ -71,7 +71,9 @@ func TestStoredPartKeepsItsWaits(t *testing.T) {
 
 // runWithCauses returns the run in causes-part.json. It sets the fields that only gob stores.
 func runWithCauses() result.Replication {
-	link := func(n time.Duration) wait.LinkFault { return wait.LinkFault{Delay: n * time.Millisecond, Loss: 0.25} }
+	link := func(ms int) wait.LinkFault {
+		return wait.LinkFault{Delay: time.Duration(ms) * time.Millisecond, Loss: 0.25}
+	}
 	origin := wait.Origin{
 		Partition: "events-3",
 		Path: wait.Path{

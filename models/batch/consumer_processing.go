@@ -168,11 +168,11 @@ func (c threadFreeTimes) assignRecordsToThreads(records []polledRecord, d *downs
 
 // clientTimeForPoll returns the time that the client library itself spends on the current poll.
 func (m *memberState) clientTimeForPoll() time.Duration {
-	cost, count := host.ClientCPUCostOf(m.config.Client), time.Duration(0)
+	cost, count := host.ClientCPUCostOf(m.config.Client), 0
 	for k := range m.polledRecords {
-		count += time.Duration(m.polledRecords[k].count)
+		count += int(m.polledRecords[k].count)
 	}
-	return cost.PerFetch + count*cost.PerConsumedRecord
+	return cost.PerFetch + time.Duration(count)*cost.PerConsumedRecord
 }
 
 // startProcessing starts the application's work on the records that a consumer has just polled.

@@ -82,14 +82,7 @@ func (w *world) applyForwardedCopyOutcomes(counts []outcomeCounts) {
 	if len(w.cluster.forwardingLedger.outcomeByRecordID) == 0 {
 		return
 	}
-	forwarders := make([]uint32, len(w.topology.topics)) // for each topic, a bit mask of the consumer groups that forward its records
-	for g := range w.topology.spec.Groups {
-		if spec := &w.topology.spec.Groups[g]; spec.Writer != nil {
-			for _, t := range spec.Topics {
-				forwarders[t] |= 1 << w.topology.groups[g].processedByBitIndex
-			}
-		}
-	}
+	forwarders := w.forwardersByTopic()
 	outcomes := w.forwardOutcomes(forwarders)
 	for i := range w.cluster.batches {
 		b := &w.cluster.batches[i]
@@ -109,6 +102,19 @@ func (w *world) applyForwardedCopyOutcomes(counts []outcomeCounts) {
 			}
 		}
 	}
+}
+
+// forwardersByTopic returns, for each topic, a bit mask of the consumer groups that forward its records.
+func (w *world) forwardersByTopic() []uint32 {
+	forwarders := make([]uint32, len(w.topology.topics))
+	for g := range w.topology.spec.Groups {
+		if spec := &w.topology.spec.Groups[g]; spec.Writer != nil {
+			for _, t := range spec.Topics {
+				forwarders[t] |= 1 << w.topology.groups[g].processedByBitIndex
+			}
+		}
+	}
+	return forwarders
 }
 
 // forwardOutcomes returns the outcome of each record's forwarded copies, indexed by record ID.

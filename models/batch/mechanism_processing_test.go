@@ -19,8 +19,8 @@ func (s *testRunner) recordCompletionTimes() []time.Duration {
 	}
 	var at []time.Duration
 	for _, r := range eventLog.ProcessedRecords {
-		for k := range time.Duration(r.Count) {
-			at = append(at, r.At+(r.LastAt-r.At)*k/time.Duration(max(1, r.Count-1)))
+		for k := range r.Count {
+			at = append(at, r.At+(r.LastAt-r.At)*time.Duration(k)/time.Duration(max(1, r.Count-1)))
 		}
 	}
 	return at

@@ -95,8 +95,13 @@ func New(ctx context.Context, spec *scenario.Spec, options Options) (*Study, err
 		run   func(context.Context) error
 		share float64
 	}{
-		{s.simulateBaseline, 0.02}, {s.sampleProduceLatencyOnce, 0.03}, {s.addSingleFailures, 0.45}, {s.addDoubleFailures, 0.1},
-		{s.addAllReplicasLostIncidents, 0.25}, {s.addObjectStoreOutages, 0.05}, {s.resampleUncertainIncidentClasses, 0.1},
+		{s.simulateBaseline, 0.02},
+		{s.sampleProduceLatencyOnce, 0.03},
+		{s.addSingleFailures, 0.45},
+		{s.addDoubleFailures, 0.1},
+		{s.addAllReplicasLostIncidents, 0.25},
+		{s.addObjectStoreOutages, 0.05},
+		{s.resampleUncertainIncidentClasses, 0.1},
 	} {
 		ofStep := progress.Part(ctx, step.share)
 		if err := cmp.Or(step.run(ofStep), ctx.Err()); err != nil {

@@ -198,11 +198,16 @@ func (s *search) findSeries(ctx context.Context, r *round, start urgency) (serie
 		}
 		r = s.newRound(st.variant, next, st.variant.worstRun(&next.Limit), subject)
 		r.candidates = slices.DeleteFunc(r.candidates, func(c *candidate) bool {
-			return next.isResidue && c.class != result.FreeFix || slices.ContainsFunc(series, func(st *step) bool {
-				return st.candidate.row == c.row && st.candidate.changes[0].target.path == c.changes[0].target.path
-			})
+			return next.isResidue && c.class != result.FreeFix || c.isInSeries(series)
 		})
 	}
+}
+
+// isInSeries reports whether a step of the series already changes the candidate's setting.
+func (c *candidate) isInSeries(series []*step) bool {
+	return slices.ContainsFunc(series, func(st *step) bool {
+		return st.candidate.row == c.row && st.candidate.changes[0].target.path == c.changes[0].target.path
+	})
 }
 
 func highestClass(series []*step) result.FixClass {

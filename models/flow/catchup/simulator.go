@@ -84,7 +84,7 @@ func (cs *clusterSimulator) run() {
 		}
 		next, youngest := cs.startDueJobs(cs.regularLoad.validUntil)
 		if cs.jobs = slices.DeleteFunc(cs.jobs, isFinished); slices.ContainsFunc(cs.jobs, hasStarted) {
-			minStep := max(cs.now.Sub(youngest)/steps, shortestStep) * cs.stepMultiple()
+			minStep := max(cs.now.Sub(youngest)/steps, shortestStep) * time.Duration(cs.stepMultiple())
 			soonest := cs.allocateBandwidth(min(max(minStep, SampleInterval), next.Sub(cs.now)))
 			cs.runStep(cs.pollOperator(min(cs.now.Add(max(soonest, minStep)), next)).Sub(cs.now))
 			cs.jobs = slices.DeleteFunc(cs.jobs, isFinished)
@@ -103,7 +103,7 @@ func (cs *clusterSimulator) run() {
 
 // stepMultiple returns by how much the steps are lengthened, because each visits every move. A replica then catches
 // up late by at most 8 % of its time, or 0.8 s.
-func (cs *clusterSimulator) stepMultiple() time.Duration {
+func (cs *clusterSimulator) stepMultiple() int {
 	const movesPerMultiple, maxMultiple = 2000, 8
 	count := 0
 	for i := range cs.jobs {
@@ -111,7 +111,7 @@ func (cs *clusterSimulator) stepMultiple() time.Duration {
 			count += len(cs.jobs[i].moves)
 		}
 	}
-	return time.Duration(min(maxMultiple, max(1, count/movesPerMultiple)))
+	return min(maxMultiple, max(1, count/movesPerMultiple))
 }
 
 // recordUnfinishedJobs records the jobs that are still running when the load ends.

@@ -107,15 +107,7 @@ func (o *simulator) addLeaderLane(
 // in rounds. The function raises the number of rounds per second, and settles each lane when its
 // demand is met or one of its resources is saturated.
 func (o *simulator) allocateCapacity() {
-	for i := range o.resources.all {
-		o.resources.all[i].used, o.resources.all[i].growth, o.resources.all[i].roundDuration = 0, 0, 0
-	}
-	for _, l := range o.lanes {
-		l.rate, l.isSettled = 0, false
-		for _, u := range l.uses {
-			u.resource.growth += float64(l.recordsPerRound * u.perRecord)
-		}
-	}
+	o.resetAllocation()
 	for total := 0.0; ; {
 		rounds := o.roundsUntilNextSettlement(total * o.minGrowth())
 		if total += rounds; math.IsInf(rounds, 1) {
@@ -137,6 +129,19 @@ func (o *simulator) allocateCapacity() {
 			if r := &o.resources.all[i]; r.growth > 0 && r.isSaturated() {
 				r.settleLimitedLanes()
 			}
+		}
+	}
+}
+
+// resetAllocation unsettles all lanes, and sets the use of each resource to 0.
+func (o *simulator) resetAllocation() {
+	for i := range o.resources.all {
+		o.resources.all[i].used, o.resources.all[i].growth, o.resources.all[i].roundDuration = 0, 0, 0
+	}
+	for _, l := range o.lanes {
+		l.rate, l.isSettled = 0, false
+		for _, u := range l.uses {
+			u.resource.growth += float64(l.recordsPerRound * u.perRecord)
 		}
 	}
 }
