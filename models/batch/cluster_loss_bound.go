@@ -178,11 +178,12 @@ func (c *cluster) closeElectionLossWindows(now sim.Time, r replicaID, knownEpoch
 	}
 }
 
-// trackOutage notes a broker outage that the scenario's faults may not explain, for loss.bound.acked.
-func (c *cluster) trackOutage(b nodeID, from, to sim.Time) {
-	o := lossbound.Outage{Broker: kafka.BrokerID(b + 1), StartAt: timeSinceScenarioStart(from), RestartAt: scenario.Forever}
-	if to != sim.Never {
-		o.RestartAt = timeSinceScenarioStart(to)
+// trackOutage notes a broker outage that the scenario's faults may not explain, for loss.bound.acked. The broker
+// either is fenced for a moment while it is running, or stops for good.
+func (c *cluster) trackOutage(now sim.Time, b nodeID, isRunning bool) {
+	o := lossbound.Outage{Broker: kafka.BrokerID(b + 1), StartAt: timeSinceScenarioStart(now), RestartAt: scenario.Forever, IsRunning: isRunning}
+	if isRunning {
+		o.RestartAt = o.StartAt
 	}
 	c.metrics.outages = append(c.metrics.outages, o)
 }

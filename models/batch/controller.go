@@ -347,7 +347,7 @@ func (s *servers) onStaleBrokerCheck(now sim.Time, term int64) {
 		s.cluster.metrics.brokerFencingCount++
 		s.logBrokerFencing(now, fenced)
 		if b := nodeID(fenced) - 1; s.cluster.isUpAndNotPaused(b) {
-			s.cluster.trackOutage(b, now, now)
+			s.cluster.trackOutage(now, b, true)
 		}
 	}
 	s.appendToMetadataLog(now, noMessage)

@@ -273,7 +273,7 @@ func (inj *injector) stopBrokersWithFullDisks(now sim.Time) {
 			if r := inj.recorder; r != nil {
 				r.DiskFullEvents = append(r.DiskFullEvents, eventlog.DiskFullEvent{At: timeSinceScenarioStart(now), Broker: int32(b)})
 			}
-			inj.cluster.trackOutage(nodeID(b), now, sim.Never)
+			inj.cluster.trackOutage(now, nodeID(b), false)
 			inj.net.brokers[b].hasFullDisk = true
 			inj.crashServer(now, nodeID(b), false)
 		}

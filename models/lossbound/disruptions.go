@@ -113,6 +113,9 @@ func addOutages(cases [][]disruption, cluster int, outages []Outage) {
 		}
 		d := newDisruption(scenario.BrokerCrash, stops, []node{o.Broker}, o.StartAt, 0)
 		d.RestartAt, d.InSyncAt = o.RestartAt, max(o.InSyncAt, addTimes(o.RestartAt, rejoinTime))
+		if o.IsRunning {
+			d.effect = cutsOff
+		}
 		for i := range cases {
 			cases[i] = append(cases[i], d)
 		}

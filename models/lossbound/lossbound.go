@@ -38,6 +38,7 @@ type Outage struct {
 	Cluster                      int
 	Broker                       kafka.BrokerID // numbered from 1 in its cluster
 	StartAt, RestartAt, InSyncAt time.Duration
+	IsRunning                    bool // the broker was fenced, but its process did not stop
 }
 
 // Fill sets the bound of each producer in counts. The bound is at most the number of generated

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
@@ -48,6 +49,12 @@ func TestBoundByFault(t *testing.T) {
 	crash := func(at int, target string) string {
 		return fault(at, "kind: broker_crash, duration: 100 s, target: "+target)
 	}
+	isolate := func(brokers ...int) (faults string) {
+		for _, b := range brokers {
+			faults += fault(600, fmt.Sprintf("kind: network_loss, loss: 100 %%, duration: 100 s, target: broker %d", b))
+		}
+		return faults
+	}
 	const single = lag + 2 + lag // the election, its propagation and the return of the leadership
 	for _, c := range []struct {
 		name, topic, acks, faults string
@@ -67,6 +74,13 @@ func TestBoundByFault(t *testing.T) {
 		{
 			"leader crash while a follower is slow", threeReplicas, "1",
 			fault(300, "kind: slow_disk, factor: 10, target: broker 3") + crash(600, "broker 1"), single + 300 + 100,
+		},
+		{"all replicas isolated with acks=all", threeReplicas, "all", isolate(1, 2, 3), 0},
+		{"lost machine and an isolated follower with acks=all", threeReplicas, "all", isolate(2) + fault(610, "kind: machine_loss, target: broker 1"), 0},
+		{"crash and two isolated followers with acks=all", threeReplicas, "all", isolate(2, 3) + crash(610, "broker 1"), 0},
+		{
+			"all replicas isolated with unclean elections", "replication_factor: 2, assignment: [[1, 2], [3, 4], [4, 3]], " +
+				"config: {unclean.leader.election.enable: true}", "all", isolate(1, 2), single + 100,
 		},
 		{"rolling restart with acks=all", threeReplicas, "all", fault(600, "kind: rolling_restart"), 0},
 		{"one lost machine with acks=all", threeReplicas, "all", fault(600, "kind: machine_loss, target: broker 1"), 0},
@@ -90,6 +104,16 @@ func TestBoundUsesWhatOnlyTheRunShows(t *testing.T) {
 	fullDisk := Run{Outages: []Outage{{Broker: 1, StartAt: 10 * time.Minute, RestartAt: scenario.Forever}}}
 	if got := boundOf(testSpec(t, threeReplicas, "1", ""), fullDisk, counts); got != 59 {
 		t.Errorf("an outage without a fault gives %d, want 59", got)
+	}
+
+	for _, isRunning := range []bool{false, true} {
+		var run Run
+		for b := range kafka.BrokerID(3) {
+			run.Outages = append(run.Outages, Outage{Broker: b + 1, StartAt: time.Minute, RestartAt: time.Minute, IsRunning: isRunning})
+		}
+		if got := boundOf(testSpec(t, threeReplicas, "all", ""), run, counts); (got == 0) != isRunning {
+			t.Errorf("outages of all replicas give %d with acks=all if IsRunning is %t", got, isRunning)
+		}
 	}
 
 	// The disks of brokers 1 and 2 fail 30 min apart, so they overlap only if the first catch-up is slow.

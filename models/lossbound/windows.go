@@ -17,6 +17,8 @@ type episode struct {
 	lastElectionAt time.Duration        // last time at which a disruption can change the leader, or a deposed leader accepts writes
 	offline        guarantee.TimeWindow // period in which all replicas may be down; empty if there is none
 	wipesDisk      bool
+	// stoppedProcessCount is StoppedReplicaCount without the replicas that are only cut off.
+	stoppedProcessCount int
 }
 
 // A topicRisk holds the episodes of each partition of a topic.
@@ -104,6 +106,7 @@ func (r *topicRisk) episodesOf(p *partition, disruptions []disruption) (episodes
 type replicaOutage struct {
 	broker              node
 	restartAt, inSyncAt time.Duration
+	isStopped           bool // false if the replica is only cut off
 }
 
 // add adds a disruption that stops or cuts off some of the replicas. down holds the replicas that
@@ -111,7 +114,7 @@ type replicaOutage struct {
 func (e *episode) add(d *disruption, replicas []node, down []replicaOutage, replicationFactor int) []replicaOutage {
 	down = slices.DeleteFunc(down, func(o replicaOutage) bool { return o.inSyncAt <= d.StartAt })
 	for range min(d.unknownNodeCount, countIn(replicas, d.nodes)) { // Assume replicas that no other disruption affects.
-		down = append(down, replicaOutage{kafka.NoBroker, d.RestartAt, d.InSyncAt})
+		down = append(down, replicaOutage{kafka.NoBroker, d.RestartAt, d.InSyncAt, d.effect == stops})
 	}
 	for _, b := range replicas {
 		if d.unknownNodeCount > 0 || !slices.Contains(d.nodes, b) {
@@ -119,8 +122,9 @@ func (e *episode) add(d *disruption, replicas []node, down []replicaOutage, repl
 		}
 		if i := slices.IndexFunc(down, func(o replicaOutage) bool { return o.broker == b }); i >= 0 {
 			down[i].restartAt, down[i].inSyncAt = max(down[i].restartAt, d.RestartAt), max(down[i].inSyncAt, d.InSyncAt)
+			down[i].isStopped = down[i].isStopped || d.effect == stops
 		} else {
-			down = append(down, replicaOutage{b, d.RestartAt, d.InSyncAt})
+			down = append(down, replicaOutage{b, d.RestartAt, d.InSyncAt, d.effect == stops})
 		}
 	}
 	if len(down) >= replicationFactor {
@@ -130,8 +134,30 @@ func (e *episode) add(d *disruption, replicas []node, down []replicaOutage, repl
 		e.offline.To = slices.MaxFunc(down, func(a, b replicaOutage) int { return cmp.Compare(a.restartAt, b.restartAt) }).restartAt
 	}
 	e.StoppedReplicaCount, e.lastFaultAt = max(e.StoppedReplicaCount, len(down)), d.StartAt
+	e.stoppedProcessCount = max(e.stoppedProcessCount, countStopped(down))
 	e.DestroysData, e.wipesDisk = e.DestroysData || d.DestroysData, e.wipesDisk || d.wipesDisk
 	return down
+}
+
+func countStopped(down []replicaOutage) (n int) {
+	for _, o := range down {
+		if o.isStopped {
+			n++
+		}
+	}
+	return n
+}
+
+// preservesAcked is PreservesAcked for an episode in which some replicas may only be cut off. Such a replica keeps
+// its log and, if it was the last in sync or is in the ELR (KIP-966), its right to be elected. With acks=all it
+// therefore counts as a survivor, as it does in package guarantee. It does not if a broker is replaced meanwhile,
+// because the replacement then discards a log that the others may not have caught up with.
+func (e *episode) preservesAcked(acks scenario.Acks, t *scenario.Topic, c *scenario.Cluster) bool {
+	fault := e.ReplicaFault
+	if isReplaced := e.wipesDisk && !e.DestroysData; acks == scenario.AcksAll && !isReplaced {
+		fault.StoppedReplicaCount = e.stoppedProcessCount
+	}
+	return fault.PreservesAcked(acks, t, c)
 }
 
 // noteLeaderFault extends the time in which the episode can change the leader by a disruption that
@@ -188,7 +214,7 @@ func (r *topicRisk) riskWindows(e *episode, acks scenario.Acks) []guarantee.Time
 	config, replicas := &r.cluster.Config, r.topic.ReplicationFactor
 	maxLag, losesData := guarantee.MaxFollowerLag(config), e.DestroysData || e.wipesDisk
 	switch {
-	case replicas == 1 && !losesData, e.PreservesAcked(acks, &r.topic, r.cluster): // A single replica never truncates its log.
+	case replicas == 1 && !losesData, e.preservesAcked(acks, &r.topic, r.cluster): // A single replica never truncates its log.
 		return nil
 	case e.Kind == scenario.Reassign:
 		return []guarantee.TimeWindow{{From: e.StartAt, To: e.StartAt + maxLag + guarantee.PropagationTime}}
