@@ -43,9 +43,11 @@ type stream struct {
 	fraction  float64 // of the application's records
 	isBlocked bool    // its records find no room, or the process is down
 
-	taken  streamPosition // the records that were appended or dropped
-	quota  int64          // number of the last record that is sure to fit into the buffer; see divideBuffer
-	runEnd int64          // number of the last record of the current run
+	taken   streamPosition // the records that were appended or dropped
+	quota   int64          // number of the last record that is sure to fit into the buffer; see divideBuffer
+	runEnd  int64          // number of the last record of the current run
+	nextAt  sim.Time       // arrival time of the first record that is not taken, or 0 until nextArrival has drawn it
+	horizon streamPosition // the records that fitted into the latest batch for which they were drawn; see lastRecordWithin
 	// hasDeadline reports whether the run ends at dueAt because of a timer, and not because of a record.
 	hasDeadline bool
 
@@ -78,7 +80,7 @@ func (p *Producer) SetLoad(source Load) {
 func (p *Producer) SetLoadShare(now sim.Time, share float64, fractions []float64) {
 	for i, fraction := range fractions {
 		s := &p.load.streams[i]
-		s.fraction = fraction
+		s.fraction, s.nextAt = fraction, 0
 		s.records.SetShare(now, share*fraction)
 		p.appendArrived(s, p.admittedUntil(now))
 		p.planRun(now, s)
@@ -183,7 +185,7 @@ func (p *Producer) submitNext(now sim.Time, s *stream, at sim.Time, out []Effect
 		batch, _ = p.rules.appendRecord(p, now, r)
 	}
 	if batch == NoBatch {
-		p.blockStream(s, at)
+		p.blockStream(now, s, at)
 		return out
 	}
 	if batch != s.batch {
@@ -203,8 +205,16 @@ func (p *Producer) submitNext(now sim.Time, s *stream, at sim.Time, out []Effect
 
 // advanceTo marks the first count records as taken, and ends the run.
 func (s *stream) advanceTo(count int64) {
-	s.taken, s.runEnd = streamPosition{count, s.records.TotalSize(count)}, count
+	s.taken, s.runEnd, s.nextAt = streamPosition{count, s.records.TotalSize(count)}, count, 0
 	s.records.ForgetBefore(count)
+}
+
+// nextArrival returns when the first record that is not taken arrives, or Never.
+func (s *stream) nextArrival() sim.Time {
+	if s.nextAt == 0 {
+		s.nextAt = s.records.ArrivalTime(s.taken.count + 1)
+	}
+	return s.nextAt
 }
 
 // report emits the records that the stream has added to its batch.
@@ -223,11 +233,19 @@ func reportRange(batch BatchID, outcome DeliveryOutcome, r RecordRange, out []Ef
 
 // blockStream notes that a stream's record, which arrived at the given time, found no room. Its later records would
 // find none either. Unless memory is reserved per batch, neither would those of other streams.
-func (p *Producer) blockStream(s *stream, at sim.Time) {
+func (p *Producer) blockStream(now sim.Time, s *stream, at sim.Time) {
 	l := p.load
 	l.blockedAt, l.dropOutcome, s.isBlocked = min(l.blockedAt, at), p.maxBlockTimeoutOutcome(), true
-	if !p.rules.reservesMemoryPerBatch {
+	switch {
+	case !p.rules.reservesMemoryPerBatch:
 		l.blockAllStreams()
+	case at <= p.expiredUntil(now) && int64(p.acc.memoryUsed+p.config.BatchSize) > p.config.BufferMemory:
+		// Records are being dropped, so every stream that needs a new batch would soon take an event to become blocked.
+		for i := range l.streams {
+			if other := &l.streams[i]; !other.isBlocked && !p.acc.nonEmptyPartitions.has(int32(i)) {
+				other.isBlocked, l.dueAt[i] = true, sim.Never
+			}
+		}
 	}
 }
 
@@ -267,11 +285,11 @@ func (p *Producer) discardBlockedRecords(until sim.Time, out []Effect) []Effect 
 	var discarded RecordRange
 	for i := range p.load.streams {
 		s := &p.load.streams[i]
-		if !s.isBlocked {
+		if !s.isBlocked || s.nextArrival() > until {
 			continue
 		}
 		if last := s.records.CountBy(until); last > s.taken.count {
-			discarded.add(RecordRange{last - s.taken.count, min(until, s.records.ArrivalTime(s.taken.count+1)), min(until, s.records.ArrivalTime(last))})
+			discarded.add(RecordRange{last - s.taken.count, s.nextArrival(), min(until, s.records.ArrivalTime(last))})
 			s.advanceTo(last)
 			out = s.report(out) // The records of a range have no gap between them.
 		}

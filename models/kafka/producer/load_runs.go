@@ -83,17 +83,27 @@ func (p *Producer) planRun(now sim.Time, s *stream) {
 		p.awaitNextRecord(s)
 		return
 	}
-	s.runEnd = min(s.taken.count+limit.count, s.records.CountWithin(s.taken.size+limit.size))
+	s.runEnd = min(s.taken.count+limit.count, s.lastRecordWithin(limit.size))
 	at := s.records.ArrivalTime(s.runEnd + 1)
 	s.hasDeadline = limit.until < at
 	p.load.setDue(s, min(at, limit.until))
+}
+
+// lastRecordWithin returns the number of a record up to which a run has at most the given size. Most batches are
+// sent long before they are full, so the record that was drawn for an earlier batch serves until it is half as far.
+func (s *stream) lastRecordWithin(size unit.Bytes) int64 {
+	if ahead := s.horizon.size - s.taken.size; ahead > size || ahead <= size/2 {
+		count := s.records.CountWithin(s.taken.size + size)
+		s.horizon = streamPosition{count, s.records.TotalSize(count)}
+	}
+	return s.horizon.count
 }
 
 // awaitNextRecord makes a stream that has no run submit its next record when that arrives.
 func (p *Producer) awaitNextRecord(s *stream) {
 	at := sim.Never
 	if !s.isBlocked {
-		at = s.records.ArrivalTime(s.taken.count + 1)
+		at = s.nextArrival()
 	}
 	s.hasDeadline = false
 	p.load.setDue(s, at)
@@ -116,7 +126,7 @@ func (p *Producer) appendRun(s *stream, last int64, until sim.Time) {
 	lastAt := min(until, s.records.ArrivalTime(last))
 	firstAt := lastAt
 	if s.unreported.Count == 0 {
-		firstAt = min(lastAt, s.records.ArrivalTime(before.count+1))
+		firstAt = min(lastAt, s.nextArrival())
 	}
 	s.unreported.add(RecordRange{last - before.count, firstAt, lastAt})
 	s.advanceTo(last)
