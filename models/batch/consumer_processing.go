@@ -7,11 +7,13 @@ import (
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/workload"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
 // A polledRecord is a range of records that poll has returned to the application. One thread processes them in
-// order, and they finish at even intervals. The delays are measured from the time at which processing of the poll began.
+// order, and they finish at even intervals, unless the range isParallel. The delays are measured from the time at which
+// processing of the poll began.
 type polledRecord struct {
 	record              recordID
 	count               int32
@@ -20,11 +22,20 @@ type polledRecord struct {
 	offset              kafka.Offset // of the first record
 	createdAt           sim.Time     // of the first record
 	result              attemptResult
+	isParallel          bool          // each record has a thread of its own, and all start and finish together
 	assignmentID        int64         // ID of the partition assignment under which the records were polled
-	baseProcessingTime  time.Duration // processing time of all the records without any slowdown
+	baseProcessingTime  time.Duration // time that a thread spends on the records without any slowdown
 	startDelay          time.Duration // of the first record
 	finishDelay         time.Duration // of the last record
 	finishInterval      time.Duration // time from the finish of one record to that of the next
+}
+
+// threadCount returns the number of threads that process the records.
+func (r *polledRecord) threadCount() int {
+	if r.isParallel {
+		return int(r.count)
+	}
+	return 1
 }
 
 // finishDelayOf returns the finish delay of the record with index k.
@@ -51,11 +62,13 @@ func (r *polledRecord) finishedCount(elapsed time.Duration) int32 {
 // computeTimeUntil returns the CPU time that the records have used after the given delay. A thread computes first.
 // Whatever a slowdown, a hang or a service adds is a wait.
 func (r *polledRecord) computeTimeUntil(elapsed time.Duration) time.Duration {
-	done := min(r.finishedCount(elapsed), r.count-1)
-	if done == 0 {
-		return min(r.baseProcessingTime/time.Duration(r.count), max(0, elapsed-r.startDelay))
+	if r.count == 1 || r.isParallel {
+		return time.Duration(r.count) * min(r.baseProcessingTime, max(0, elapsed-r.startDelay))
 	}
-	perRecord := r.baseProcessingTime / time.Duration(r.count)
+	done, perRecord := min(r.finishedCount(elapsed), r.count-1), r.baseProcessingTime/time.Duration(r.count)
+	if done == 0 {
+		return min(perRecord, max(0, elapsed-r.startDelay))
+	}
 	return perRecord*time.Duration(done) + min(perRecord, elapsed-r.finishDelayOf(done-1))
 }
 
@@ -63,21 +76,23 @@ func (r *polledRecord) computeTimeUntil(elapsed time.Duration) time.Duration {
 func (c *cluster) takeHead(r *polledRecord, n int32) polledRecord {
 	head := *r
 	head.count, head.finishDelay = n, r.finishDelayOf(n-1)
-	head.baseProcessingTime = r.baseProcessingTime / time.Duration(r.count) * time.Duration(n)
+	if !r.isParallel {
+		head.baseProcessingTime = r.baseProcessingTime / time.Duration(r.count) * time.Duration(n)
+		r.startDelay, r.baseProcessingTime = head.finishDelay, r.baseProcessingTime-head.baseProcessingTime
+	}
 	next, k := c.findRecord(r.record, n)
 	if k > 0 {
 		next = c.splitRange(next, k)
 	}
 	r.record, r.count, r.offset, r.createdAt = next, r.count-n, r.offset+kafka.Offset(n), c.records[next].first
-	r.startDelay, r.baseProcessingTime = head.finishDelay, r.baseProcessingTime-head.baseProcessingTime
 	return head
 }
 
 // splitPollAt gives the record that a consumer is processing after the given delay an entry of its own in the poll.
-// Every other entry is then either finished or not yet begun.
+// The records of every entry are then all finished, all in progress or all not yet begun.
 func (c *cluster) splitPollAt(m *memberState, elapsed time.Duration) {
 	for k := 0; k < len(m.polledRecords); k++ {
-		if r := &m.polledRecords[k]; r.count > 1 && r.startDelay <= elapsed && elapsed < r.finishDelay {
+		if r := &m.polledRecords[k]; r.count > 1 && !r.isParallel && r.startDelay <= elapsed && elapsed < r.finishDelay {
 			head := c.takeHead(r, max(1, r.finishedCount(elapsed)))
 			m.polledRecords = slices.Insert(m.polledRecords, k, head)
 		}
@@ -152,6 +167,14 @@ func (c threadFreeTimes) firstFreeThread() int {
 	return first
 }
 
+// occupy makes the threads of a range busy until it is finished, given the first of them. Threads that take
+// parallel ranges become free together, and take the ranges in the order of their indexes.
+func (c threadFreeTimes) occupy(first int, r *polledRecord) {
+	for t := range r.threadCount() {
+		c[first+t] = r.finishDelay
+	}
+}
+
 // assignRecordsToThreads assigns each range of records, in order, to the thread that becomes free first.
 func (c threadFreeTimes) assignRecordsToThreads(records []polledRecord, d *downstreamDependency, processingStart sim.Time) {
 	hang := d.hangsUntil.Sub(processingStart)
@@ -159,10 +182,10 @@ func (c threadFreeTimes) assignRecordsToThreads(records []polledRecord, d *downs
 		r, t := &records[k], c.firstFreeThread()
 		r.startDelay = c[t]
 		start := min(max(r.startDelay, hang), maxProcessingTime)
-		if r.finishDelay = min(start+d.slowedDuration(r.baseProcessingTime), maxProcessingTime); r.count > 1 {
+		if r.finishDelay = min(start+d.slowedDuration(r.baseProcessingTime), maxProcessingTime); r.count > 1 && !r.isParallel {
 			r.finishInterval = (r.finishDelay - start) / time.Duration(r.count)
 		}
-		c[t] = r.finishDelay
+		c.occupy(t, r)
 	}
 }
 
@@ -175,15 +198,42 @@ func (m *memberState) clientTimeForPoll() time.Duration {
 	return cost.PerFetch + time.Duration(count)*cost.PerConsumedRecord
 }
 
+// drawProcessingTimes sets the baseProcessingTime of each range of a poll. It first divides a range around a slow
+// record, or into the parts that several threads with a fixed time per record process at once.
+func (cl *clients) drawProcessingTimes(m *memberState) {
+	p := &m.config.Processing
+	sampler := workload.ProcessingSampler{Processing: p, Random: &m.processingRandom, Limit: maxProcessingTime}
+	if p.Threads <= 1 && p.Distribution != scenario.LognormalDistribution {
+		for k := range m.polledRecords {
+			_, m.polledRecords[k].baseProcessingTime = sampler.Next(m.polledRecords[k].count)
+		}
+		return
+	}
+	cl.undividedPoll, m.polledRecords = append(cl.undividedPoll[:0], m.polledRecords...), m.polledRecords[:0]
+	threads, assigned := int32(p.Threads), int32(0)
+	for k := 0; k < len(cl.undividedPoll); {
+		r := &cl.undividedPoll[k]
+		n, base := min(r.count, threads-assigned), p.Time
+		if r.isParallel = threads > 1 && r.count > 1; !r.isParallel {
+			n, base = sampler.Next(r.count)
+		}
+		part := *r
+		if n < r.count {
+			part = cl.cluster.takeHead(r, n)
+		} else {
+			k++
+		}
+		part.baseProcessingTime, assigned = base, (assigned+n)%max(1, threads)
+		m.polledRecords = append(m.polledRecords, part)
+	}
+}
+
 // startProcessing starts the application's work on the records that a consumer has just polled.
 func (cl *clients) startProcessing(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	p := &m.config.Processing
 	cl.cluster.setActivity(now, m, processing)
-	for k := range m.polledRecords {
-		r := &m.polledRecords[k]
-		r.baseProcessingTime = workload.DrawTotalProcessingTime(&m.processingRandom, p, int(r.count), maxProcessingTime)
-	}
+	cl.drawProcessingTimes(m)
 	if p.Failing != nil {
 		cl.decideAttemptResults(now, i)
 	}
@@ -225,7 +275,7 @@ func (cl *clients) rescheduleProcessing(pausedAt, now sim.Time, i memberID) {
 		if r.finishDelay > from {
 			r.finishDelay = max(r.finishDelay, resumeDelay)
 		}
-		threads[threads.firstFreeThread()] = r.finishDelay
+		threads.occupy(threads.firstFreeThread(), r)
 	}
 	for t := range threads {
 		threads[t] = max(threads[t], resumeDelay)

@@ -154,21 +154,22 @@ func (c *cluster) measureWork(m *memberState, p period) workMix {
 		if start >= p.to || end <= p.from {
 			continue
 		}
+		threadSeconds := func(from, to sim.Time) float64 { return float64(float64(r.threadCount()) * p.overlapSeconds(from, to)) }
 		if start < hangsUntil && hangsUntil <= end {
-			mix.stuck += p.overlapSeconds(start, hangsUntil)
+			mix.stuck += threadSeconds(start, hangsUntil)
 			start = hangsUntil
 		}
 		computedAt := min(end, start.Add(r.baseProcessingTime))
 		switch {
 		case c.isRepeated(m, r):
-			mix.repeated += p.overlapSeconds(start, end)
+			mix.repeated += threadSeconds(start, end)
 			continue
 		case r.result == attemptRetryInPlace:
-			mix.failed += p.overlapSeconds(start, computedAt)
+			mix.failed += threadSeconds(start, computedAt)
 		default:
-			mix.processing += p.overlapSeconds(start, computedAt)
+			mix.processing += threadSeconds(start, computedAt)
 		}
-		mix.downstream += p.overlapSeconds(computedAt, end)
+		mix.downstream += threadSeconds(computedAt, end)
 	}
 	return mix
 }

@@ -3,6 +3,7 @@ package batch
 import (
 	"fmt"
 	"math"
+	"slices"
 	"testing"
 	"time"
 
@@ -78,6 +79,30 @@ func TestProcessingRateTracksDownstreamSlowdowns(t *testing.T) {
 				assertBetween(t, fmt.Sprintf("records from %v to %v", from, to), float64(n), want-tolerance, want+tolerance)
 			}
 		})
+	}
+}
+
+// Threads with a fixed time leave nothing to chance, so ranges must finish exactly when single records do. The
+// consumer has a backlog, so that its polls are full.
+func TestThreadsFinishRangesLikeSingleRecords(t *testing.T) {
+	t.Parallel()
+	r := testScenario{
+		duration: "3 s", drainTime: "100 ms",
+		producersYAML: "  - {name: p, topic: events, rate: 10000/s, arrivals: even, record_size: 100 B, client: java, config: {linger.ms: 20}}\n",
+		consumersYAML: "  - {group: g, topics: [events], members: 1, processing: {time: 5 ms, distribution: fixed, threads: 7}}\n",
+		faultsYAML: `  - {at: 500 ms, kind: slow_downstream, target: member 1 of g, factor: 3, duration: 600 ms}
+  - {at: 1500 ms, kind: consumer_pause, target: member 1 of g, duration: 300 ms}
+  - {at: 2500 ms, kind: consumer_crash, target: member 1 of g}
+`,
+	}.newRunner(t)
+	ranges, rangeCount := r.recordCompletionTimes(), len(r.runner.world.cluster.records)
+	r.runner.model.prepared.recordsPerRange[0] = 1
+	singles := r.recordCompletionTimes()
+	if len(singles) < 2000 || !slices.Equal(ranges, singles) {
+		t.Errorf("%d records finish in ranges, and %d singly or at other times", len(ranges), len(singles))
+	}
+	if rangeCount > len(singles)/2 {
+		t.Errorf("%d processed records took %d ranges", len(singles), rangeCount)
 	}
 }
 

@@ -33,6 +33,13 @@ func busyScenarios() map[string]testScenario {
 		"crash and new partitions": busy("config: {linger.ms: 30, metadata.max.age.ms: 300, compression.type: lz4}"+keys,
 			"  - {at: 500 ms, kind: add_partitions, topic: events, partitions: 6}\n  - {at: 2 s, kind: producer_crash, target: producer p, duration: 500 ms}\n"),
 	}
+	for name, processing := range map[string]string{ // order: each has its own entry
+		"slow exponential": "time: 1.5 ms, distribution: exponential", "lognormal": "time: 0.03 ms, distribution: lognormal, p99: 0.4 ms",
+	} {
+		s := busy("config: {linger.ms: 20}", "")
+		s.consumersYAML = strings.Replace(s.consumersYAML, "time: 0.01 ms", processing, 1)
+		all[name] = s
+	}
 	for name, client := range map[string]string{ // order: each has its own entries
 		"java":       java,
 		"franz-go":   "client: franz-go, config: {acks: 1, linger.ms: 20}, client_options: {max_buffered_records: 1500}",

@@ -2,7 +2,6 @@ package batch
 
 import (
 	"slices"
-	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -41,23 +40,18 @@ func unnumberedTopology(spec *scenario.Spec) *topology {
 	return &topology{originalSpec: spec, spec: withConsumerGroupProducers(spec), scenarioProducerCount: len(spec.Producers)}
 }
 
-// maxRandomTimeInRange is the longest mean of a random processing time that is drawn for a whole range. The
-// records of a range finish at even intervals. For a range of n records, that shifts a latency by up to about √n/2
-// processing times, which is then small beside the time that a batch takes to collect n records.
-const maxRandomTimeInRange = time.Millisecond
-
-// processesSingleRecords reports whether a group's polls split ranges into single records, because the records take
-// different threads, or their processing times cannot be drawn as one sum.
+// processesSingleRecords reports whether a group's polls split ranges into single records. With several threads
+// and random times, the thread and the finish of each record depend on the times of all earlier ones.
 func processesSingleRecords(p *scenario.Processing) bool {
-	return p.Threads > 1 || p.Distribution == scenario.LognormalDistribution ||
-		p.Distribution == scenario.ExponentialDistribution && p.Time > maxRandomTimeInRange
+	return p.Threads > 1 && (p.Distribution == scenario.LognormalDistribution || p.Distribution == scenario.ExponentialDistribution)
 }
 
-// splitsIntoSingleRecords reports whether a group that reads a topic splits all of its ranges into single records.
+// splitsIntoSingleRecords reports whether a group that reads a topic splits all of its ranges into single records, or
+// into as few as it has threads.
 func splitsIntoSingleRecords(spec *scenario.Spec, topic int) bool {
 	for i := range spec.Groups {
 		g := &spec.Groups[i]
-		if (g.IsShareGroup() || g.Config.MaxPollRecords == 1 || processesSingleRecords(&g.Processing)) && slices.Contains(g.Topics, topic) {
+		if (g.IsShareGroup() || g.Config.MaxPollRecords == 1 || g.Processing.Threads > 1) && slices.Contains(g.Topics, topic) {
 			return true
 		}
 	}

@@ -242,6 +242,7 @@ type clients struct {
 
 	// These fields are used while a consumer processes the records of a poll.
 	processingThreadFreeTimes threadFreeTimes
+	undividedPoll             []polledRecord     // scratch space of drawProcessingTimes
 	waitingPartitions         []groupPartitionID // scratch space for processing a poll
 }
 
