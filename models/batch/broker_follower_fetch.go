@@ -251,11 +251,9 @@ func (l *replicaLog) setOutOfRangeError(p *partitionData) {
 // addBatchesToResponse adds whole batches of one partition to a fetch response and returns their
 // size. It adds at least one batch if limit is positive.
 func (s *servers) addBatchesToResponse(m *message, followerID replicaID, leader *replica, from kafka.Offset, limit int64) int64 {
-	log := &leader.log
-	p := partitionData{
-		partition: leader.partition, replica: followerID, fromOffset: from, toOffset: from, highWatermark: leader.leaderState.HW,
-		leaderEpoch: leader.leaderEpoch, firstEntryIndex: int32(len(m.logEntries)), logStartOffset: log.startOffset,
-	}
+	log, p := &leader.log, appendZero(&m.partitions)
+	p.partition, p.replica, p.fromOffset, p.toOffset, p.highWatermark = leader.partition, followerID, from, from, leader.leaderState.HW
+	p.leaderEpoch, p.firstEntryIndex, p.logStartOffset = leader.leaderEpoch, int32(len(m.logEntries)), log.startOffset
 	s.cluster.unpackForRead(leader, from, limit)
 	hint := s.cluster.replicas[followerID].log.endPosition()
 	bytes := int64(0)
@@ -270,7 +268,6 @@ func (s *servers) addBatchesToResponse(m *message, followerID replicaID, leader 
 		p.toOffset = log.offsetAfter(at)
 	}
 	p.endEntryIndex = int32(len(m.logEntries))
-	m.partitions = append(m.partitions, p)
 	return bytes
 }
 
@@ -373,8 +370,9 @@ func (s *servers) appendAsFollower(now sim.Time, r replicaID, m *message, p *par
 	}
 	if p.firstEntryIndex < p.endEntryIndex {
 		bytes := int64(0)
-		for _, e := range m.logEntries[p.firstEntryIndex:p.endEntryIndex] {
-			b, size := &s.cluster.batches[e.batch], s.cluster.entryBytes(&e)
+		for k := p.firstEntryIndex; k < p.endEntryIndex; k++ {
+			e := &m.logEntries[k]
+			b, size := &s.cluster.batches[e.batch], s.cluster.entryBytes(e)
 			s.rollSegmentIfDue(now, rep, b)
 			s.net.brokers[rep.broker].appendedBytes += size
 			rep.log.append(e.leaderEpoch, e.batch, b.recordCount, size, s.net.brokers[rep.broker].appendedBytes)

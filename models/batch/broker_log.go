@@ -54,7 +54,8 @@ func (l *replicaLog) offsetAfter(position int64) kafka.Offset {
 // append adds a batch of count records to the end of the log.
 func (l *replicaLog) append(epoch kafka.LeaderEpoch, id batchID, count int32, bytes, disk int64) {
 	l.leaderEpochCache.Assign(epoch, l.endOffset)
-	l.entries = append(l.entries, logEntry{l.endOffset, epoch, id, disk, wholeBatch})
+	e := appendZero(&l.entries)
+	e.baseOffset, e.leaderEpoch, e.batch, e.diskBytePosition, e.remnant = l.endOffset, epoch, id, disk, wholeBatch
 	l.endOffset += kafka.Offset(count)
 	l.sizeBytes += bytes
 	l.activeSegmentBytes += bytes
@@ -75,17 +76,11 @@ func (l *replicaLog) subtractBytes(bytes int64) {
 // start and end offsets. For the log end offset it returns endPosition. hint is a likely position,
 // which is checked first.
 func (l *replicaLog) positionOf(offset kafka.Offset, hint int64) int64 {
-	if hint >= 0 && hint <= l.endPosition() {
-		if hint == l.endPosition() {
-			if offset == l.endOffset {
-				return hint
-			}
-		} else if l.entryAt(hint).baseOffset <= offset && offset < l.offsetAfter(hint) {
-			return hint
-		}
-	}
 	if offset >= l.endOffset {
 		return l.endPosition()
+	}
+	if hint >= 0 && hint < l.endPosition() && l.entryAt(hint).baseOffset <= offset && offset < l.offsetAfter(hint) {
+		return hint
 	}
 	low, high := max(0, len(l.entries)-1), len(l.entries)
 	for back := 4; low > 0 && l.entries[low].baseOffset > offset; back *= 4 { // Search backward from the end of the log in growing steps, because most lookups are near the end.

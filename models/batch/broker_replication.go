@@ -94,10 +94,9 @@ func (s *servers) maybeSendReplicaFetch(now sim.Time, f fetcherID) {
 			continue
 		}
 		rep.inNextFetch = false
-		m.partitions = append(m.partitions, partitionData{
-			partition: rep.partition, replica: r, fromOffset: rep.log.endOffset,
-			leaderEpoch: rep.leaderEpoch, lastFetchedEpoch: rep.log.lastEpoch(),
-		})
+		p := appendZero(&m.partitions)
+		p.partition, p.replica, p.fromOffset = rep.partition, r, rep.log.endOffset
+		p.leaderEpoch, p.lastFetchedEpoch = rep.leaderEpoch, rep.log.lastEpoch()
 	}
 	thread.replicasToRequest = rest
 	m.bytes = 120 + 40*int64(len(m.partitions))

@@ -75,7 +75,7 @@ func (c *cluster) countProcessedRange(at sim.Time, m *memberState, p *polledReco
 		}
 	}
 	if r.last >= c.metrics.warmupEnd {
-		c.countDeliveryLatencies(at, m, p)
+		c.countDeliveryLatencies(finished, m, p)
 	}
 	c.inFlightMeter.onProcessed(group, p.batch, at)
 	c.throughputMeter.onProcessed(at, m, p)
@@ -92,8 +92,8 @@ func (c *cluster) countProcessedRange(at sim.Time, m *memberState, p *polledReco
 
 // countDeliveryLatencies adds the latencies of a range that a group has processed for the first time, and that ends
 // after the warm-up, to the metrics.
-func (c *cluster) countDeliveryLatencies(at sim.Time, m *memberState, p *polledRecord) {
-	created, finished := c.records[p.record].evenTimes, p.finishTimes(at)
+func (c *cluster) countDeliveryLatencies(finished evenTimes, m *memberState, p *polledRecord) {
+	created, at := c.records[p.record].evenTimes, finished.last
 	subscription := c.topology.groups[m.groupIndex].partitions[p.groupPartitionIndex].subscriptionIndex
 	from := created.countBefore(c.metrics.warmupEnd)
 	c.addDeliveryLatencies(&c.metrics.deliveryLatency[subscription], c.metrics.readWaits.deliveryBySubscription[subscription], at, m, p, from, p.count)

@@ -108,7 +108,8 @@ type memberState struct {
 	leaderEpochs          []kafka.LeaderEpoch
 	fetchStateByBroker    []brokerFetchState
 	fetchBuffer           []fetchedChunk
-	fetchBufferHead       int // index of the first unconsumed chunk in fetchBuffer
+	fetchBufferHead       int   // index of the first unconsumed chunk in fetchBuffer
+	fetchCheckCount       int64 // number of calls of markBrokersWithBufferedData
 
 	isWaitingInPoll                              bool // whether the application is blocked in poll, waiting for records
 	isProcessing                                 bool
@@ -196,7 +197,7 @@ type brokerFetchState struct {
 	nextFetchAt         sim.Time
 	consecutiveFailures int32         // number of consecutive failed fetches
 	timeoutAt           sim.Time      // time of the scheduled fetch timeout event, or Never
-	hasBufferedData     bool          // whether the fetch buffer holds data of a partition that this broker leads
+	bufferedInCheck     int64         // the latest memberState.fetchCheckCount at which a partition of this broker had buffered data
 	requestTimeout      time.Duration // timeout of the fetch in flight
 	conn                kgoConn       // franz-go's fetch connection
 
@@ -331,7 +332,7 @@ func (cl *clients) dropBufferedData(i memberID, groupPartition groupPartitionID)
 	kept := m.fetchBuffer[:m.fetchBufferHead]
 	for _, c := range m.fetchBuffer[m.fetchBufferHead:] {
 		if c.groupPartitionIndex == groupPartition {
-			cl.releaseFetchedChunk(c)
+			cl.releaseFetchResponse(c.fetchResponseID)
 			continue
 		}
 		kept = append(kept, c)
@@ -339,12 +340,12 @@ func (cl *clients) dropBufferedData(i memberID, groupPartition groupPartitionID)
 	m.fetchBuffer = kept
 }
 
-// releaseFetchedChunk releases a chunk, and frees its fetch response if no other chunk refers to it.
-func (cl *clients) releaseFetchedChunk(c fetchedChunk) {
-	msg := &cl.net.messages[c.fetchResponseID]
+// releaseFetchResponse drops a reference to a fetch response, such as that of a chunk, and frees it after the last.
+func (cl *clients) releaseFetchResponse(id msgID) {
+	msg := &cl.net.messages[id]
 	msg.pendingPartitionCount--
 	if msg.pendingPartitionCount == 0 {
-		cl.net.freeMessage(c.fetchResponseID)
+		cl.net.freeMessage(id)
 	}
 }
 
@@ -384,7 +385,7 @@ func (cl *clients) maybeFetch(now sim.Time, i memberID) {
 			missingLeader = true
 			continue
 		}
-		if s := &m.fetchStateByBroker[b]; !s.inFlight && !s.hasBufferedData && s.nextFetchAt <= now {
+		if s := &m.fetchStateByBroker[b]; !s.inFlight && s.bufferedInCheck != m.fetchCheckCount && s.nextFetchAt <= now {
 			cl.sendConsumerFetch(now, i, b)
 			m = &cl.cluster.consumers.members[i]
 		}
@@ -395,12 +396,10 @@ func (cl *clients) maybeFetch(now sim.Time, i memberID) {
 }
 
 func (m *memberState) markBrokersWithBufferedData() {
-	for b := range m.fetchStateByBroker {
-		m.fetchStateByBroker[b].hasBufferedData = false
-	}
+	m.fetchCheckCount++
 	for k := range m.ownedPartitions {
 		if o := &m.ownedPartitions[k]; o.bufferedChunkCount > 0 && m.fetchSource(o) >= 0 {
-			m.fetchStateByBroker[m.fetchSource(o)].hasBufferedData = true
+			m.fetchStateByBroker[m.fetchSource(o)].bufferedInCheck = m.fetchCheckCount
 		}
 	}
 }
@@ -421,11 +420,10 @@ func (cl *clients) sendConsumerFetch(now sim.Time, i memberID, b nodeID) {
 			continue
 		}
 		o.pendingFetchBroker = b
-		msg.partitions = append(msg.partitions, partitionData{
-			partition: o.partition, groupPartition: o.groupPartitionIndex, fromOffset: o.fetchOffset, logPosition: o.positionHint,
-			leaderEpoch: m.leaderEpochs[o.groupPartitionIndex], lastFetchedEpoch: o.fetchedEpoch, kafkaProducerID: o.assignmentID,
-			isFollowerRead: b != m.leaderByPartition[o.groupPartitionIndex],
-		})
+		p := appendZero(&msg.partitions)
+		p.partition, p.groupPartition, p.fromOffset, p.logPosition = o.partition, o.groupPartitionIndex, o.fetchOffset, o.positionHint
+		p.leaderEpoch, p.lastFetchedEpoch, p.kafkaProducerID = m.leaderEpochs[o.groupPartitionIndex], o.fetchedEpoch, o.assignmentID
+		p.isFollowerRead = b != m.leaderByPartition[o.groupPartitionIndex]
 	}
 	cl.sendFetchRequest(now, m, id)
 }

@@ -117,7 +117,7 @@ func (cl *clients) terminateMemberProcess(now sim.Time, i memberID) {
 		cl.releasePartition(now, i, m.ownedPartitions[len(m.ownedPartitions)-1].groupPartitionIndex, false)
 	}
 	for _, c := range m.fetchBuffer[m.fetchBufferHead:] {
-		cl.releaseFetchedChunk(c)
+		cl.releaseFetchResponse(c.fetchResponseID)
 	}
 	m.fetchBuffer, m.fetchBufferHead = m.fetchBuffer[:0], 0
 	for b := range m.fetchStateByBroker {

@@ -49,7 +49,7 @@ func (cl *clients) onConsumerFetchReply(now sim.Time, id msgID) {
 		summary.partitionCount++
 		cl.handleFetchedPartition(now, id, int32(k), o, &summary)
 	}
-	cl.releaseFetchedChunk(fetchedChunk{fetchResponseID: id})
+	cl.releaseFetchResponse(id)
 	if summary.needsMetadataRefresh {
 		cl.refreshMetadata(now, i, refreshMetadataNow)
 	}
@@ -123,12 +123,14 @@ func (cl *clients) bufferFetchedData(now sim.Time, i memberID, o *ownedPartition
 	p := &msg.partitions[k]
 	cl.logConsumerFetch(now, i, msg.from, p)
 	msg.pendingPartitionCount++
-	m.fetchBuffer = append(m.fetchBuffer, fetchedChunk{fetchResponseID: id, partitionDataIndex: k, logEntryIndex: p.firstEntryIndex, nextRecord: -1, groupPartitionIndex: o.groupPartitionIndex, assignmentID: o.assignmentID})
+	c := appendZero(&m.fetchBuffer)
+	c.fetchResponseID, c.partitionDataIndex, c.logEntryIndex, c.nextRecord = id, k, p.firstEntryIndex, -1
+	c.groupPartitionIndex, c.assignmentID = o.groupPartitionIndex, o.assignmentID
 	o.bufferedChunkCount++
 	if g := &cl.cluster.consumers.groups[m.groupIndex]; g.ownerByPartition[o.groupPartitionIndex] == i && !o.isConsumptionStopped {
 		g.waits.setStatus(now, o.groupPartitionIndex, g.waits.readStatus(i, o, msg.from))
 	}
-	o.positionHint = p.logPosition
+	o.positionHint = p.logPosition + int64(p.endEntryIndex-p.firstEntryIndex)
 	o.fetchedEpoch = msg.logEntries[p.endEntryIndex-1].leaderEpoch
 	o.fetchOffset = p.toOffset
 	if m.rules.Prefetches {
@@ -285,13 +287,13 @@ func (cl *clients) takeBufferedRecords(m *memberState) {
 		c := &m.fetchBuffer[m.fetchBufferHead]
 		at := m.ownedIndexByPartition[c.groupPartitionIndex]
 		if at < 0 || m.ownedPartitions[at].assignmentID != c.assignmentID || m.ownedPartitions[at].isConsumptionStopped {
-			cl.releaseFetchedChunk(*c)
+			cl.releaseFetchResponse(c.fetchResponseID)
 			m.fetchBufferHead++
 			continue
 		}
 		if cl.moveChunkRecordsToPoll(m, c, &m.ownedPartitions[at], &room) {
 			m.ownedPartitions[at].bufferedChunkCount--
-			cl.releaseFetchedChunk(*c)
+			cl.releaseFetchResponse(c.fetchResponseID)
 			m.fetchBufferHead++
 		}
 	}
@@ -348,13 +350,12 @@ func (cl *clients) moveChunkRecordsToPoll(m *memberState, c *fetchedChunk, o *ow
 // addToPoll adds at most room records of the next range of a chunk to the current poll, and returns their number.
 func (m *memberState) addToPoll(o *ownedPartition, e *logEntry, c *fetchedChunk, r *recordRange, room int64) int32 {
 	n, offset := int32(min(int64(r.count), room)), e.baseOffset+kafka.Offset(c.indexInBatch)
-	if processesSingleRecords(&m.config.Processing) {
+	if n > 1 && processesSingleRecords(&m.config.Processing) {
 		n = 1
 	}
-	m.polledRecords = append(m.polledRecords, polledRecord{
-		record: c.nextRecord, count: n, groupPartitionIndex: c.groupPartitionIndex, batch: e.batch, offset: offset, createdAt: r.first,
-		assignmentID: o.assignmentID,
-	})
+	p := appendZero(&m.polledRecords)
+	p.record, p.count, p.groupPartitionIndex, p.batch = c.nextRecord, n, c.groupPartitionIndex, e.batch
+	p.offset, p.createdAt, p.assignmentID = offset, r.first, o.assignmentID
 	o.polledOffset, o.polledEpoch, o.polledTimestamp = offset+kafka.Offset(n), e.leaderEpoch, r.at(n-1)
 	return n
 }

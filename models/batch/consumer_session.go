@@ -59,7 +59,7 @@ func (cl *clients) restartKgoConsumerSession(now sim.Time, i memberID) {
 		s.nextFetchAt = min(s.nextFetchAt, now)
 	}
 	for _, c := range m.fetchBuffer[m.fetchBufferHead:] {
-		cl.releaseFetchedChunk(c)
+		cl.releaseFetchResponse(c.fetchResponseID)
 	}
 	m.fetchBuffer, m.fetchBufferHead = m.fetchBuffer[:0], 0
 	for k := range m.ownedPartitions {

@@ -258,11 +258,11 @@ func (cl *clients) sendProduce(now sim.Time, i producerID, e *producer.Effect) {
 	for local := e.Batch; local != producer.NoBatch; local = p.stateMachine.Batch(local).NextInRequest {
 		g := cl.globalBatchID(i, local)
 		b := &cl.cluster.batches[g]
-		q := partitionData{partition: b.partition, batch: g, clientBatchID: int32(local), baseSequence: -1, kafkaProducerID: -1}
+		q := appendZero(&cl.net.messages[id].partitions)
+		q.partition, q.batch, q.clientBatchID, q.baseSequence, q.kafkaProducerID = b.partition, g, int32(local), -1, -1
 		if p.config.Idempotence {
 			q.baseSequence, q.kafkaProducerID, q.producerEpoch = b.baseSequence, b.kafkaProducerID, b.producerEpoch
 		}
-		cl.net.messages[id].partitions = append(cl.net.messages[id].partitions, q)
 		b.lastError = producer.ProduceOK
 		cl.logBatchSent(now, i, broker, g)
 		b.times.setProducerTimes(now, p.stateMachine.Batch(local))

@@ -31,7 +31,8 @@ func (c *cluster) generateRecords(i producerID, times evenTimes) recordID {
 		free = &freeSlots[recordID]{} // The tables of tracked records rely on ascending IDs.
 	}
 	id := allocateSlot(&c.records, free, c.preparedScenario.expectedRecordCount)
-	c.records[id] = recordRange{evenTimes: times, number: c.generatedRecordCount, nextInBatch: -1}
+	r := &c.records[id]
+	r.evenTimes, r.number, r.nextInBatch, r.processedByGroupMask = times, c.generatedRecordCount, -1, 0
 	c.generatedRecordCount += int64(times.count)
 	c.metrics.producers[c.topology.producers[i].specIndex].generated += int64(times.count)
 	c.logRecordsGenerated(id, i)

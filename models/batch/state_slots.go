@@ -1,6 +1,9 @@
 package batch
 
-import "math/bits"
+import (
+	"math/bits"
+	"slices"
+)
 
 // freeSlots is the set of unused indexes of a slice. The lowest is reused first, so that elements that are
 // created one after another are close together in memory.
@@ -38,9 +41,20 @@ func allocateSlot[T any, ID ~int32](slots *[]T, free *freeSlots[ID], expectedLen
 	if free.count > 0 {
 		return free.take()
 	}
+	n := len(*slots)
+	if n == cap(*slots) {
+		*slots = slices.Grow(withRoom(*slots, expectedLength), 1)
+	}
+	*slots = (*slots)[:n+1]
+	return ID(n)
+}
+
+// appendZero appends a zero element to a list and returns it. Filling it in place is faster than appending a large
+// literal, which is built on the stack and then copied with loads that must wait for its narrow stores.
+func appendZero[T any](list *[]T) *T {
 	var zero T
-	*slots = append(withRoom(*slots, expectedLength), zero)
-	return ID(len(*slots) - 1)
+	*list = append(*list, zero)
+	return &(*list)[len(*list)-1]
 }
 
 // allocateBatch returns an unused batchID. It invalidates pointers into c.batches.

@@ -175,7 +175,7 @@ func (a *accumulator) markBufferExhausted(now sim.Time) {
 		return
 	}
 	a.isBufferExhausted = true
-	for partition := a.nonEmptyPartitions.nextCommonMember(a.allPartitions, 0); partition >= 0; partition = a.nonEmptyPartitions.nextCommonMember(a.allPartitions, partition+1) {
+	for partition := range a.nonEmptyPartitions.members {
 		a.updateReadiness(now, partition)
 	}
 }

@@ -55,6 +55,8 @@ type connections struct {
 	rules   clientrules.Connection
 	config  *scenario.ProducerConfig
 	brokers []brokerConnection // connection state of each broker, indexed by broker id; entry 0 is unused
+	// timedBrokers holds the brokers that may have a request in flight, a writeDeadline or a backoffWakeAt.
+	timedBrokers indexSet
 
 	requests              []producerRequest
 	firstFreeRequestIndex int32
@@ -70,6 +72,21 @@ func (c *connections) reset() {
 		}
 	}
 	c.requests, c.firstFreeRequestIndex = c.requests[:0], noRequest
+}
+
+// nextDeadline returns when the next request or write times out, or a backoff ends for which a batch waits.
+func (c *connections) nextDeadline() sim.Time {
+	at := sim.Never
+	for id := range c.timedBrokers.members {
+		b := &c.brokers[id]
+		at = min(at, b.backoffWakeAt, b.writeDeadline)
+		if b.oldestRequestIndex != noRequest {
+			at = min(at, c.requests[b.oldestRequestIndex].deadline)
+		} else if min(b.backoffWakeAt, b.writeDeadline) == sim.Never {
+			c.timedBrokers.remove(id)
+		}
+	}
+	return at
 }
 
 // isUnreachable reports whether the connection to the broker was lost or failed to open.
@@ -185,7 +202,7 @@ func (p *Producer) OnDisconnected(now sim.Time, id kafka.BrokerID, out []Effect)
 // timeOutRequests closes the connections whose oldest request or blocked write has timed out
 // (NetworkClient.handleTimedOutRequests).
 func (p *Producer) timeOutRequests(now sim.Time, out []Effect) []Effect {
-	for id := range p.connections.brokers {
+	for id := range p.connections.timedBrokers.members {
 		b := &p.connections.brokers[id]
 		if head := b.oldestRequestIndex; b.writeDeadline > now && (head == noRequest || p.connections.requests[head].deadline > now) {
 			continue

@@ -21,6 +21,17 @@ func (s indexSet) clear() {
 	}
 }
 
+// members iterates over the set in ascending order. The loop may remove the current member, but change no other.
+func (s indexSet) members(yield func(int32) bool) {
+	for w, word := range s {
+		for ; word != 0; word &= word - 1 {
+			if !yield(int32(w<<6 + bits.TrailingZeros64(word))) {
+				return
+			}
+		}
+	}
+}
+
 // nextCommonMember returns the smallest integer ≥ from that is in both s and t, or -1.
 func (s indexSet) nextCommonMember(t indexSet, from int32) int32 {
 	w := int(from >> 6)

@@ -103,8 +103,11 @@ func New(o Options) *Producer {
 	}
 	p := &Producer{
 		config: &o.Config, client: o.Client, rules: rulesOf(o.Client), partitioner: o.Partitioner, rng: o.RandomStream, knownPartitionCount: o.InitialPartitionCount,
-		acc:             newAccumulator(o.Client, &o.Config, o.PartitionCount, o.BrokerCount),
-		connections:     connections{rules: clientrules.Of(o.Client).Connection, config: &o.Config, brokers: make([]brokerConnection, o.BrokerCount+1)},
+		acc: newAccumulator(o.Client, &o.Config, o.PartitionCount, o.BrokerCount),
+		connections: connections{
+			rules: clientrules.Of(o.Client).Connection, config: &o.Config,
+			brokers: make([]brokerConnection, o.BrokerCount+1), timedBrokers: make(indexSet, bitsetWordCount(o.BrokerCount+1)),
+		},
 		sequenceTracker: sequenceTracker{enabled: o.Config.Idempotence && o.Client != scenario.FranzGo},
 	}
 	if o.InitialPartitionCount == 0 {
@@ -210,10 +213,10 @@ func (p *Producer) OnWake(now sim.Time, out []Effect) []Effect {
 		out = p.scanLibrdkafka(now, out)
 	}
 	p.acc.endExpiredLingers(now)
-	for part := p.acc.partitionsInBackoff.nextCommonMember(p.acc.allPartitions, 0); part >= 0; part = p.acc.partitionsInBackoff.nextCommonMember(p.acc.allPartitions, part+1) {
+	for part := range p.acc.partitionsInBackoff.members {
 		p.acc.updateReadiness(now, part)
 	}
-	for b := range p.connections.brokers {
+	for b := range p.connections.timedBrokers.members {
 		if p.connections.brokers[b].backoffWakeAt <= now {
 			p.connections.brokers[b].backoffWakeAt = sim.Never
 			p.acc.markBrokerForDrain(kafka.BrokerID(b))
@@ -243,7 +246,7 @@ func (p *Producer) scheduleWake(at sim.Time, out []Effect) []Effect {
 
 // nextDeadline returns the time at which the producer's next timer expires.
 func (p *Producer) nextDeadline(now sim.Time) sim.Time {
-	at := p.nextScanAt
+	at := min(p.nextScanAt, p.connections.nextDeadline())
 	if b := p.acc.lingeringBatches.head; b != NoBatch {
 		at = min(at, p.acc.batches[b].lingerStart.Add(p.config.Linger))
 	}
@@ -253,15 +256,8 @@ func (p *Producer) nextDeadline(now sim.Time) sim.Time {
 	if p.waitingRecords.length > 0 {
 		at = min(at, p.waitingRecords.front().deadline)
 	}
-	for part := p.acc.partitionsInBackoff.nextCommonMember(p.acc.allPartitions, 0); part >= 0; part = p.acc.partitionsInBackoff.nextCommonMember(p.acc.allPartitions, part+1) {
+	for part := range p.acc.partitionsInBackoff.members {
 		at = min(at, p.acc.batches[p.acc.partitions[part].queue.head].retryAt)
-	}
-	for b := range p.connections.brokers {
-		broker := &p.connections.brokers[b]
-		at = min(at, broker.backoffWakeAt, broker.writeDeadline)
-		if broker.oldestRequestIndex != noRequest {
-			at = min(at, p.connections.requests[broker.oldestRequestIndex].deadline)
-		}
 	}
 	if p.metadata.awaitingConnection {
 		return at

@@ -27,6 +27,7 @@ func (p *Producer) sendToBroker(now sim.Time, id kafka.BrokerID, out []Effect) [
 			b.hasLatencyStats, b.lastDrainedAt = true, now
 		}
 		b.lastReadyAt = now
+		p.connections.timedBrokers.add(int32(id))
 		if now < b.backoffUntil {
 			b.backoffWakeAt = b.backoffUntil
 			return out

@@ -1,8 +1,8 @@
 package replication
 
 import (
-	"cmp"
 	"slices"
+	"sort"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 )
@@ -106,8 +106,8 @@ func (s *ProducerState) Epoch() int16 {
 // ProducerStates holds the state of every producer that has written to a partition, keyed by
 // producer id (storage/.../ProducerStateManager.java). The zero value is empty and ready to use.
 type ProducerStates struct {
-	producers []producerEntry // state of each producer, sorted by producer id
-	firstID   int64           // id of the first entry, if there is one
+	producers       []producerEntry // state of each producer, sorted by producer id
+	firstID, lastID int64           // ids of the first and the last entry, if there are any
 }
 
 // producerEntry is the state of a producer that has written to a partition.
@@ -119,14 +119,13 @@ type producerEntry struct {
 // GetOrCreate returns the state of a producer, adding an empty one if needed. The pointer is valid
 // until the next call.
 func (s *ProducerStates) GetOrCreate(id int64) *ProducerState {
-	// The instances of a producer have consecutive ids, so the position can usually be calculated.
-	if at := uint64(id - s.firstID); at < uint64(len(s.producers)) && s.producers[at].id == id {
-		return &s.producers[at].state
-	}
-	at, known := slices.BinarySearchFunc(s.producers, id, func(p producerEntry, id int64) int { return cmp.Compare(p.id, id) })
-	if !known {
+	// The instances of a producer have consecutive ids, so the distances from both ends leave few positions to search.
+	count := int64(len(s.producers))
+	low, high := min(count, max(0, count-1-(s.lastID-id))), max(0, min(count, id-s.firstID))
+	at := int(low) + sort.Search(int(high-low), func(i int) bool { return s.producers[int(low)+i].id >= id })
+	if at == len(s.producers) || s.producers[at].id != id {
 		s.producers = slices.Insert(s.producers, at, producerEntry{id: id})
-		s.firstID = s.producers[0].id
+		s.firstID, s.lastID = s.producers[0].id, s.producers[count].id
 	}
 	return &s.producers[at].state
 }
