@@ -31,15 +31,19 @@ type Engine struct {
 	nextSequence uint64 // sequence number of the next scheduled event
 	// The heap holds the events that the wheel rejects, which are mostly timers. The firing order does
 	// not depend on where an event is stored.
-	heap  eventHeap
-	wheel timingWheel
+	heap eventHeap
+	// front holds an event that was imminent and ahead of all in the wheel when it was scheduled. In a small
+	// cluster, that is the case for most events, which then bypass the wheel.
+	front      wheelEvent
+	frontCount int // 0 or 1
+	wheel      timingWheel
 }
 
 // Now returns the time of the most recently fired event.
 func (e *Engine) Now() Time { return e.now }
 
 // Len returns the number of pending events.
-func (e *Engine) Len() int { return e.wheel.count + e.heap.len() }
+func (e *Engine) Len() int { return e.frontCount + e.wheel.count + e.heap.len() }
 
 // FiredCount returns the number of events that have fired.
 func (e *Engine) FiredCount() uint64 { return e.firedCount }
@@ -59,7 +63,9 @@ func (e *Engine) Schedule(at Time, kind Kind, entity Entity, arg int64) {
 	}
 	key, payload := eventKey{uint64(at), e.nextSequence << payloadIndexBits}, eventPayload{arg, entity, kind}
 	e.nextSequence++
-	if !e.wheel.tryPush(e.now, key, payload) {
+	if e.frontCount == 0 && at-e.now < groupDuration && (e.wheel.count == 0 || key.at < e.wheel.earliestAt) {
+		e.front.eventKey, e.front.arg, e.front.entity, e.front.kind, e.frontCount = key, arg, entity, kind, 1
+	} else if !e.wheel.tryPush(e.now, key, payload) {
 		e.heap.push(key, payload)
 	}
 }
@@ -76,15 +82,14 @@ func (e *Engine) panicInvalidTime(at Time, kind Kind, entity Entity) {
 // pending, it returns false and changes nothing.
 func (e *Engine) Next() (Event, bool) {
 	var event Event
-	var soonest *wheelEvent
-	if e.wheel.count > 0 {
-		soonest = e.wheel.first()
-	}
+	soonest := e.soonest()
 	switch {
 	case e.heap.ensureRoot() && (soonest == nil || firesBefore(e.heap.keys[heapRootIndex], soonest.eventKey) != 0):
 		event = e.heap.pop()
 	case soonest == nil:
 		return Event{}, false
+	case soonest == &e.front:
+		event, e.frontCount = soonest.toEvent(), 0
 	default:
 		event = soonest.toEvent()
 		e.wheel.removeFirst()
@@ -95,11 +100,23 @@ func (e *Engine) Next() (Event, bool) {
 	return event, true
 }
 
+// soonest returns the earliest event outside the heap, or nil. An event in the wheel with the time of the front one was
+// scheduled after it.
+func (e *Engine) soonest() *wheelEvent {
+	switch {
+	case e.frontCount > 0 && (e.wheel.count == 0 || e.front.at <= e.wheel.earliestAt):
+		return &e.front
+	case e.wheel.count > 0:
+		return e.wheel.first()
+	}
+	return nil
+}
+
 // NextEventTime returns the time of the earliest pending event, or Never and false if there is none.
 func (e *Engine) NextEventTime() (Time, bool) {
 	at := Never
-	if e.wheel.count > 0 {
-		at = Time(e.wheel.first().at)
+	if soonest := e.soonest(); soonest != nil {
+		at = Time(soonest.at)
 	}
 	if e.heap.ensureRoot() {
 		at = min(at, Time(e.heap.keys[heapRootIndex].at))
@@ -109,6 +126,9 @@ func (e *Engine) NextEventTime() (Time, bool) {
 
 // PendingEvents yields the events that have not fired yet, in no particular order.
 func (e *Engine) PendingEvents(yield func(Event) bool) {
+	if e.frontCount > 0 && !yield(e.front.toEvent()) {
+		return
+	}
 	for event := range e.wheel.all {
 		if !yield(event) {
 			return
@@ -125,7 +145,7 @@ func (e *Engine) PendingEvents(yield func(Event) bool) {
 
 // Reset returns the engine to time 0 with no events, and keeps its allocated memory.
 func (e *Engine) Reset() {
-	e.now, e.firedCount, e.fingerprint, e.nextSequence = 0, 0, 0, 0
+	e.now, e.firedCount, e.fingerprint, e.nextSequence, e.frontCount = 0, 0, 0, 0, 0
 	e.heap.reset()
 	e.wheel.reset()
 }
