@@ -27,8 +27,8 @@ const (
 	weakInfluence     = 1.0 / 4
 )
 
-// largeLog2RateStep is the distance between the record rates at which a large scenario samples an incident. It
-// leaves three of the rates from minLog2Rate to defaultMaxLog2Rate.
+// largeLog2RateStep is the distance between the record rates at which a large scenario samples an incident. Of the
+// exponents from minLog2Rate to defaultMaxLog2Rate, it leaves 3, 6 and 9.
 const largeLog2RateStep = 3
 
 // representatives holds, for each topic or group, the index of the one that is sampled in its place.

@@ -5,7 +5,7 @@ package scenario
 const maxEntriesOfSmallScenario = 40
 
 // IsLarge reports whether the scenario has so many topics, producers or groups that the flow model lets similar ones
-// share their samples, and simulates overloaded brokers in longer steps (docs/days.md).
+// share their samples (docs/days.md).
 func (s *Spec) IsLarge() bool {
 	return max(len(s.Topics), len(s.Producers), len(s.Groups)) > maxEntriesOfSmallScenario
 }

@@ -10,18 +10,19 @@ func (c *conditions) sizeApproximations() []approximation {
 			metrics: []string{
 				metricname.ProduceLatency, metricname.ProduceStall, metricname.DeliveryLatency, metricname.LagTime,
 				metricname.LagRecords, metricname.LagCommitted, metricname.RecordsLostAcked,
+				metricname.RecordsLostUnconfirmed, metricname.RecordsTruncated, metricname.RecordsDuplicatedProduced,
+				metricname.RecordsDuplicatedConsumed,
 			},
 			reason: "The scenario is large, so topics and groups with the same settings and a similar load share " +
 				"their samples. The figure of one topic or group is less exact than the total.",
 		},
 		{
-			applies: c.spec.IsLarge() && c.MayOverloadBrokers,
+			applies: c.HasCoarseOverloadSteps && c.MayOverloadBrokers,
 			metrics: []string{
 				metricname.ProduceLatency, metricname.ProduceStall, metricname.RecordsLostBuffer,
 				metricname.RecordsLostExpired, metricname.RecordsPhantom,
 			},
-			reason: "The scenario is large, so overloaded brokers are simulated in long steps, which smooth out " +
-				"short peaks of the load.",
+			reason: "Producers write to many leaders, so overloaded brokers are simulated in long steps.",
 		},
 	}
 }

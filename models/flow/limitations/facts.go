@@ -18,9 +18,10 @@ import (
 
 // Facts are the properties of a scenario that only the flow model's own preparation can determine.
 type Facts struct {
-	MayOverloadBrokers bool // the mean load can exceed the brokers' capacity, with all zones or without one
-	HasBusyConnections bool // the connections of some cluster are near their limit
-	HasCleanedTopic    bool // log cleaners are simulated for some topic
+	MayOverloadBrokers     bool // the mean load can exceed the brokers' capacity, with all zones or without one
+	HasCoarseOverloadSteps bool // an overload is simulated in long steps
+	HasBusyConnections     bool // the connections of some cluster are near their limit
+	HasCleanedTopic        bool // log cleaners are simulated for some topic
 
 	HasThrottledProducer              bool // a producer exceeds its quota
 	HasSynchronousProducerNearQuota   bool
@@ -44,7 +45,8 @@ type Facts struct {
 func FactsOf(p *setup.Scenario) *Facts {
 	query := classify.Query{Spec: p.Spec}
 	f := &Facts{
-		MayOverloadBrokers: mayOverloadBrokers(p),
+		MayOverloadBrokers:     mayOverloadBrokers(p),
+		HasCoarseOverloadSteps: p.HasCoarseOverloadSteps(),
 		HasBusyConnections: slices.ContainsFunc(p.BusyConnectionsByCluster, func(b setup.BusyConnections) bool {
 			return b.AreSlow || b.HasQueuedRequests || b.Utilization() > degradation.MinPlacedUtilization
 		}),

@@ -74,6 +74,7 @@ func overloadOmissions(spec *scenario.Spec) []result.Omission {
 type RunFacts struct {
 	IsOverloaded           bool  // the regular traffic overloaded a broker
 	HasUnsimulatedOverload bool  // catch-up traffic or reads from disk overloaded a broker
+	HasMissedPeak          bool  // the regular traffic had more peaks above a capacity than were simulated
 	ProducersBehindCatchUp []int // producers that queued up for longer than the sample of a catch-up can measure
 	// LongestStallsWithoutQuorum holds, by producer, its longest wait for an ISR that no controller can shrink.
 	LongestStallsWithoutQuorum map[int]time.Duration
@@ -127,16 +128,26 @@ func RunOmissions(spec *scenario.Spec, run RunFacts) []result.Omission {
 			OnlyFor: labelsDownstreamOf(spec, run.ProducersBehindCatchUp),
 		})
 	}
-	if !run.HasUnsimulatedOverload {
-		return list
+	if run.HasMissedPeak {
+		list = append(list, clientOmission("the load may exceed the brokers' capacity in more peaks than the flow model "+
+			"simulates for so many partitions; shorten the run"))
 	}
+	if run.HasUnsimulatedOverload {
+		list = append(list, clientOmission(
+			"catch-up traffic or reads from disk overload the brokers, and the effect on clients is not simulated"))
+	}
+	return list
+}
+
+// clientOmission returns the omission of everything that an overload does to clients.
+func clientOmission(reason string) result.Omission {
 	metrics := result.MetricNamesWithPrefix("records.", "produce.", "delivery.", "lag.", "under_", "isr.", "windows.",
 		"tombstones.",
 		metricname.RequestsFailed, metricname.RequestsAvailability, metricname.RequestsLatency, metricname.ViewAge, "regions.")
-	return append(list, result.Omission{
+	return result.Omission{
 		Metrics: slices.DeleteFunc(metrics, func(name string) bool { return name == metricname.RecordsGenerated }),
-		Reason:  "catch-up traffic or reads from disk overload the brokers, and the effect on clients is not simulated",
-	})
+		Reason:  reason,
+	}
 }
 
 func affectsServers(f *scenario.Fault) bool {

@@ -46,10 +46,11 @@ func (st *Stage) MeanLoadOf(broker kafka.BrokerID) MeanBrokerLoad {
 	return l
 }
 
-// MeanLoadForGroups is like MeanLoadOf, once the producers have been simulated. Each group reads it at every step, so in
-// a large scenario the streams are summed up once, at LoadSamplesPerRun times.
+// MeanLoadForGroups is like MeanLoadOf, once the producers have been simulated. Each group reads it at every step, so
+// with many groups and streams, the streams are summed up once, at LoadSamplesPerRun times.
 func (st *Stage) MeanLoadForGroups(broker kafka.BrokerID) MeanBrokerLoad {
-	if !st.Spec.IsLarge() {
+	const maxPairs = 2000 // of a group and a stream; at thousands of steps per group, these cost about 0.1 CPU seconds
+	if len(st.Spec.Groups)*len(st.Streams) <= maxPairs {
 		return st.MeanLoadOf(broker)
 	}
 	if st.summedLoads == nil {

@@ -8,6 +8,7 @@
 // all groups to the effects.Log. It also adds warnings and moves the topology's time cursor.
 //
 //   - simulator.go runs the periods and turns each allocation into limits.
+//   - schedule.go chooses the periods, within a budget of work.
 //   - resources.go tracks the capacity, the burst credit and the backlog of each resource.
 //   - shares.go divides the capacity among the producers by weighted max-min fairness.
 //   - users.go names whose traffic uses a resource for which writes wait.

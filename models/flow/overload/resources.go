@@ -32,6 +32,8 @@ type brokerResource struct {
 	overloadedAt   sim.Time      // when the offered load first exceeded the capacity, or Never
 	limitedLeaders []*leaderLane // lanes that cannot write faster than this resource allows
 	usage          resourceUsage
+	// highestLoad and meanLoad are the offered amounts per second, during peakIn.
+	highestLoad, meanLoad float64
 }
 
 // brokerResources holds the resources of all brokers.

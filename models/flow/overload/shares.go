@@ -95,7 +95,7 @@ func (o *simulator) addLeaderLane(
 			}
 			if o.stage.MeasuresWaits {
 				reads := load.ReadDemand(s, &shares[b][0], o.stage.Cluster.Brokers()[b].Hardware)[r] / width
-				use.resource.usage.lanes = append(use.resource.usage.lanes, laneUse{l, s, use.perRecord - reads, reads})
+				use.resource.usage.lanes = append(use.resource.usage.lanes, laneUse{lane: l, stream: s, perWrite: use.perRecord - reads, perRead: reads})
 			}
 		}
 	}
@@ -147,11 +147,12 @@ func (o *simulator) resetAllocation() {
 }
 
 // minGrowth returns the fraction by which the rounds per second rise at least, unless a resource is saturated first.
-// Settling each of thousands of lanes on its own would take quadratic time.
+// Settling each of thousands of lanes on its own would take quadratic time. A lane that overshoots returns the
+// excess, so the value mainly sets the number of iterations: about six for each factor of ten between the demands.
 func (o *simulator) minGrowth() float64 {
-	const inLargeScenario = 0.5
-	if o.stage.Spec.IsLarge() {
-		return inLargeScenario
+	const inCoarseSchedule = 0.5
+	if o.schedule.isCoarse {
+		return inCoarseSchedule
 	}
 	return 0
 }

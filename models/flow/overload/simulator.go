@@ -2,7 +2,6 @@ package overload
 
 import (
 	"math"
-	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
@@ -19,6 +18,7 @@ import (
 // for more than its regular rate, and only accepted records use up burst credit.
 type simulator struct {
 	stage        *Stage
+	schedule     schedule
 	resources    brokerResources
 	backlogs     []*sendqueue.Queue  // by producer client
 	limits       [][]sendqueue.Limit // of the current period, by producer client
@@ -67,21 +67,16 @@ func (st *Stage) newSimulator(backlogs []*sendqueue.Queue) *simulator {
 // run advances the send queues through the given intervals, until the load has ended and no backlog is left.
 func (o *simulator) run(intervals []timespan.Span) {
 	st := o.stage
-	var rateChanges []sim.Time
-	for _, b := range o.backlogs {
-		rateChanges = append(rateChanges, b.RateChanges()...)
-	}
-	slices.Sort(rateChanges)
-	rateChanges = slices.Compact(rateChanges)
+	o.schedule = o.newSchedule()
 	st.Cluster.RewindLeaders()
 	for _, x := range intervals {
 		st.Cluster.AdvanceLeadersTo(x.From)
 		st.Cluster.SetPlacementToTime(x.From)
 		o.buildLeaderLanes(x.From)
 		o.resources.reserveForCleaners(st.Load.CleanerTrafficByBroker(st.Faults.BrokerStatesAt(x.From)))
-		periods := o.newSchedule(rateChanges)
+		o.schedule.beginInterval(o.lanes, st.Spec.Duration)
 		for at := x.From; at < x.To && (at < sim.Time(st.Spec.Duration) || o.hasBacklog()); {
-			next := min(x.To, periods.endOfPeriodFrom(at))
+			next := o.schedule.endOfPeriodFrom(at, x.To)
 			o.runPeriod(timespan.Span{From: at, To: next})
 			at = next
 		}
@@ -128,10 +123,10 @@ func (o *simulator) runPeriod(x timespan.Span) {
 			}
 		}
 	}
+	if o.schedule.isCoarse {
+		o.useCoarseSteps(x.Length())
+	}
 	for client, b := range o.backlogs {
-		if o.stage.Spec.IsLarge() {
-			b.UseCoarseSteps(x.Length())
-		}
 		b.AdvanceTo(x.To, o.limits[client])
 	}
 	o.chargeAcceptedRecords(seconds)

@@ -23,6 +23,7 @@ type Input struct {
 type Stage struct {
 	Input
 	overloadedResourcesByBroker [][load.ResourcesPerBroker]bool
+	hasMissedPeak               bool
 }
 
 // Simulate advances the send queues of all producer clients under the brokers' capacity, and returns them.
@@ -35,6 +36,7 @@ func (st *Stage) Simulate(newQueues func() []*sendqueue.Queue) []*sendqueue.Queu
 	o := st.newSimulator(newQueues())
 	o.run(intervals)
 	st.reportOverloads(&o.resources)
+	st.hasMissedPeak = o.schedule.hasMissedPeak
 	return o.backlogs
 }
 
@@ -64,6 +66,9 @@ func (st *Stage) findIntervals() (intervals []timespan.Span) {
 	_, intervals[len(intervals)-1].To = st.LoadAndRunEnd()
 	return intervals
 }
+
+// HasMissedPeak reports whether the load exceeded a capacity in more peaks than the run could simulate.
+func (st *Stage) HasMissedPeak() bool { return st.hasMissedPeak }
 
 // OverloadedResourcesByBroker returns, by broker ID - 1, the resources that the regular traffic overloaded.
 // It is nil if the traffic was too low to be simulated.

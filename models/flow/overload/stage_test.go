@@ -3,7 +3,6 @@ package overload
 import (
 	"fmt"
 	"math"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -16,6 +15,8 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/quota"
 	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -98,9 +99,10 @@ func TestCapacityIsSharedFairlyInLongSteps(t *testing.T) {
 	for i := range count {
 		producers = append(producers, fmt.Sprintf("{name: p%d, topic: t, rate: %d/s, record_size: 1 KB}", i, (i+1)*step))
 	}
-	st, queues := simulate(t, "duration", "2 h", "producers", "["+strings.Join(producers, ",")+"]")
-	if !st.Spec.IsLarge() || len(queues) != count {
-		t.Fatalf("%d queues were simulated, and the scenario is large: %v", len(queues), st.Spec.IsLarge())
+	st, queues := simulate(t, "duration", "2 h", "cluster.brokers", "12", "cluster.hardware.network", "2.5 MB/s",
+		"topics.t.partitions", "12", "producers", "["+strings.Join(producers, ",")+"]")
+	if !st.HasCoarseOverloadSteps() || len(queues) != count {
+		t.Fatalf("%d queues were simulated, and the steps are coarse: %v", len(queues), st.HasCoarseOverloadSteps())
 	}
 	steady := flowtest.Seconds(1200, 7200)
 	for i, q := range queues {
@@ -110,16 +112,60 @@ func TestCapacityIsSharedFairlyInLongSteps(t *testing.T) {
 	}
 }
 
-func TestPeriodsOfLargeScenarioResolveBursts(t *testing.T) {
-	t.Parallel()
-	burst, day := flowtest.Seconds(40_000, 40_060), sim.Time(24*time.Hour)
-	s := schedule{rateChanges: []sim.Time{0, burst.From, burst.To}, first: firstCoarsePeriod, longest: time.Hour, subdivisions: time.Hour}
-	var ends []sim.Time
-	for at := sim.Time(0); at < day; ends = append(ends, at) {
-		at = s.endOfPeriodFrom(at)
+// simulateBursts simulates a week in which a job offers twice the cluster's capacity for 90 s at a time. The other
+// producers are almost idle, and have three lanes each.
+func simulateBursts(t *testing.T, bursts, others int) (*Stage, []*sendqueue.Queue) {
+	t.Helper()
+	const first, secondsPerWeek = 1000, 7 * 86_400
+	steps := "{at: 0 s, rate: 10/s}"
+	for i := range bursts {
+		at := first + i*(secondsPerWeek/bursts)
+		steps += fmt.Sprintf(", {at: %d s, rate: 60000/s}, {at: %d s, rate: 10/s}", at, at+90)
 	}
-	// Each of the three changes is followed by at most five periods of less than an hour.
-	if !slices.Contains(ends, burst.From) || !slices.Contains(ends, burst.To) || len(ends) > 24+3*(5+1) {
-		t.Errorf("the periods end at %v", ends)
+	producers := "{name: job, topic: t, record_size: 1 KB, client: java, rate: {shape: steps, steps: [" + steps + "]}}"
+	for i := range others {
+		producers += fmt.Sprintf(", {name: p%d, topic: t, rate: 0.1/s, record_size: 1 KB}", i)
+	}
+	return simulate(t, "duration", "7 d", "producers", "["+producers+"]")
+}
+
+func TestDailyBurstsAreLimitedInFineAndCoarseSteps(t *testing.T) {
+	t.Parallel()
+	for _, others := range []int{1, 240} {
+		st, queues := simulateBursts(t, 7, others)
+		if st.HasCoarseOverloadSteps() != (others > 1) || st.HasMissedPeak() || len(st.Overloads()) != 3 {
+			t.Fatalf("%d other producers: overloads %v, missed a peak: %v", others, st.Overloads(), st.HasMissedPeak())
+		}
+		_, accepted := queues[0].Finish(st.ProducerTopicOf)
+		for day := range 7 {
+			burst := flowtest.Seconds(1000+day*86_400, 1090+day*86_400)
+			flowtest.CheckClose(t, fmt.Sprint("the rate on day ", day), meanRate(accepted, burst), 30_000, 0.01)
+		}
+	}
+}
+
+func meanRate(c *workload.Curve, x timespan.Span) float64 {
+	return (c.Integral(x.To) - c.Integral(x.From)) / x.Length().Seconds()
+}
+
+func TestPeaksBeyondTheBudgetAreReported(t *testing.T) {
+	t.Parallel()
+	burst := flowtest.Seconds(40_000, 40_060)
+	for cuts, wantsMiss := range []bool{true, true, false} {
+		s := schedule{rateChanges: []sim.Time{burst.From, burst.To}, isCoarse: true, longest: time.Hour, cutsLeft: cuts}
+		s.peakIn = func(x timespan.Span) peak {
+			if x.To <= burst.From || x.From >= burst.To {
+				return peak{}
+			}
+			return peak{ratio: float64(x.Length()) / float64(min(x.To, burst.To)-max(x.From, burst.From))}
+		}
+		periods, day := 0, sim.Time(24*time.Hour)
+		for at := sim.Time(0); at < day; periods++ {
+			at = s.endOfPeriodFrom(at, day)
+		}
+		// The start and the two changes are each followed by at most five periods of less than an hour.
+		if s.hasMissedPeak != wantsMiss || periods > 24+3*(5+1) {
+			t.Errorf("%d cuts give %d periods; missed the peak: %v", cuts, periods, s.hasMissedPeak)
+		}
 	}
 }

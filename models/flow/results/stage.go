@@ -113,6 +113,7 @@ func (st *Stage) omissions() []result.Omission {
 	facts := limitations.RunFacts{
 		IsOverloaded:               len(st.Overload.Overloads()) > 0,
 		HasUnsimulatedOverload:     st.hasUnsimulatedOverload,
+		HasMissedPeak:              st.Overload.HasMissedPeak(),
 		ProducersBehindCatchUp:     st.Latency.ProducersBehindCatchUp(),
 		LongestStallsWithoutQuorum: st.Incidents.LongestStallsWithoutQuorum(),
 	}

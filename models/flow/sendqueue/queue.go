@@ -131,10 +131,10 @@ func (q *Queue) AddStream(index int, s *recordstream.Stream) {
 	slices.Sort(q.rateChanges)
 }
 
-// UseCoarseSteps makes the following steps last the given time, unless a rate or a limit changes earlier, and lowers
+// UseCoarseSteps sets the range of the following steps, which still end where a rate or a limit changes, and lowers
 // their precision. It saves time in a run with very many queues.
-func (q *Queue) UseCoarseSteps(length time.Duration) {
-	q.shortestStep, q.longestStep, q.stepLength, q.bisectionSteps = length, length, length, coarseBisectionSteps
+func (q *Queue) UseCoarseSteps(shortest, longest time.Duration) {
+	q.shortestStep, q.longestStep, q.stepLength, q.bisectionSteps = shortest, longest, shortest, coarseBisectionSteps
 }
 
 // AdvanceTo simulates the backlog until end, or until the load has ended and the backlog is empty.

@@ -21,3 +21,18 @@ const (
 	// step. Steps this short keep the relative error of the lag below 1/LagAgeToStepRatio.
 	LagAgeToStepRatio = backlog.AgeResolution
 )
+
+// LaneCount returns the most pairs of a record stream and a leader. Simulating an overload costs time for each.
+func (p *Scenario) LaneCount() (lanes int) {
+	for i := range p.Streams {
+		t := &p.Spec.Topics[p.Streams[i].TopicIndex]
+		lanes += min(t.Partitions, len(p.Spec.Clusters[t.Cluster].Brokers))
+	}
+	return lanes
+}
+
+// HasCoarseOverloadSteps reports whether it is too much work to simulate an overload in the regular steps.
+func (p *Scenario) HasCoarseOverloadSteps() bool {
+	const maxLanes = 700 // A run has up to 1,440 regular steps of 3 µs per lane, so these take 3 CPU seconds.
+	return p.LaneCount() > maxLanes
+}
