@@ -169,7 +169,7 @@ func (s *session) runCheck(ctx context.Context, names []string, o *checkOptions)
 func parseCheckedScenarios(texts []scenarioText) (candidates []checkedScenario, invalid []gate.ScenarioReport, messages string) {
 	fileByName := map[string]string{}
 	for _, t := range texts {
-		spec, problems := t.parse()
+		spec, problems := t.parseWithAllRuns()
 		if len(problems) == 0 && fileByName[spec.Name] != "" {
 			problems = []scenario.Problem{{File: t.name, Message: fmt.Sprintf("the scenario has the same name as the one in %s; rename one, because a baseline identifies scenarios by name", fileByName[spec.Name])}}
 		}

@@ -122,7 +122,7 @@ func parseStoredSpec(name, source string, overrides []string, files []scenario.F
 	if err != nil {
 		return nil, err
 	}
-	spec, problems := scenarioText{name: name, source: []byte(source), overrides: changes, readFile: parse.ReadFiles(files)}.parse()
+	spec, problems := scenarioText{name: name, source: []byte(source), overrides: changes, readFile: parse.ReadFiles(files)}.parseWithAllRuns()
 	if len(problems) > 0 {
 		return nil, errors.New(problems[0].Message)
 	}

@@ -28,6 +28,7 @@ type scenarioText struct {
 	readFile       parse.ReadFile      // reads the files that the scenario references; nil if it may not reference any
 	overrides      []scenario.Override // values that replace those in the scenario source
 	alertOverrides []scenario.Override // overrides that add the --alerts rule files
+	keepsAllRuns   bool                // see parse.Options
 }
 
 // readScenarioText reads a scenario from a file, from stdin if name is "-", or from the embedded
@@ -96,11 +97,19 @@ func hasTopLevelKey(source []byte, keys ...string) bool {
 
 // parse parses the scenario and returns its Spec and all problems that prevent it from being run.
 func (t scenarioText) parse() (*scenario.Spec, []scenario.Problem) {
-	spec, problems := parse.Scenario(t.name, t.source, parse.Options{Overrides: slices.Concat(t.overrides, t.alertOverrides), ReadFile: t.readFile})
+	spec, problems := parse.Scenario(t.name, t.source, parse.Options{
+		Overrides: slices.Concat(t.overrides, t.alertOverrides), ReadFile: t.readFile, KeepsAllRuns: t.keepsAllRuns,
+	})
 	if len(problems) == 0 {
 		problems = append(spec.BlockingProblems(), alertRuleProblems(spec)...)
 	}
 	return spec, problems
+}
+
+// parseWithAllRuns is like parse, but does not reduce the default number of runs of a large scenario.
+func (t scenarioText) parseWithAllRuns() (*scenario.Spec, []scenario.Problem) {
+	t.keepsAllRuns = true
+	return t.parse()
 }
 
 // relativeFileReader returns a function that reads files, resolving relative names against the

@@ -117,7 +117,7 @@ func (s *session) runScenarios(ctx context.Context, names []string, o runOptions
 	if err := errors.Join(o.validate(len(names)), o.replayFlags.validate(names, o.jsonPath)); err != nil {
 		return err
 	}
-	specs, err := s.readScenarios(names, o.overrides)
+	specs, err := s.readScenariosToRun(names, &o)
 	if err != nil {
 		return err
 	}
@@ -154,6 +154,18 @@ func (s *session) runScenarios(ctx context.Context, names []string, o runOptions
 		code = max(code, scenarioCode) // Keep the worst exit code; the codes increase from success to inconclusive to failed.
 	}
 	return silentExitError(code)
+}
+
+// readScenariosToRun is like readScenarios, but a part divides all default runs even of a large scenario.
+func (s *session) readScenariosToRun(names []string, o *runOptions) ([]*scenario.Spec, error) {
+	if o.runRange.rawValue == "" {
+		return s.readScenarios(names, o.overrides)
+	}
+	texts, err := s.readScenarioTexts(names, o.overrides)
+	if err != nil {
+		return nil, err
+	}
+	return s.parseScenarios(texts, scenarioText.parseWithAllRuns)
 }
 
 // runOutputs holds the output files of `kafkasim run`. A file is nil if it was not requested.

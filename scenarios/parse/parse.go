@@ -30,6 +30,9 @@ type Options struct {
 	// ReadFile reads the files that the scenario refers to. If it is nil, no other file is read,
 	// and a trace's file: key is listed as unsupported.
 	ReadFile ReadFile
+	// KeepsAllRuns gives a large scenario the default number of runs instead of Spec.AffordableRuns. Parts and baselines
+	// need it, because they are combined or compared with the files of other releases.
+	KeepsAllRuns bool
 }
 
 // Scenario parses and validates a scenario file. It returns either a complete and valid Spec, or
@@ -80,7 +83,9 @@ func (r *parser) parseScenario(source []byte, o Options) (*scenario.Spec, []scen
 	if len(r.problems) > 0 {
 		return nil, r.sortedProblems()
 	}
-	s.reduceDefaultRuns()
+	if !o.KeepsAllRuns {
+		s.reduceDefaultRuns()
+	}
 	s.collectOrigins()
 	s.collectUnsupported()
 	s.warnAboutSettings()
