@@ -12,8 +12,10 @@ import (
 	"github.com/kafkasim/kafkasim/sim/work"
 )
 
-// Approximate cost of a pass, apart from its samples, its services and the steps of its groups.
+// Approximate cost of a pass, apart from its samples, its services, the steps of its groups and the work that its stages
+// charge with setup.Run.ChargeWork.
 const (
+	workPerClient    work.Units = 700 // of its latency, time series and metrics, which take about 0.35 ms
 	workPerPass      work.Units = 5000
 	workPerPartition work.Units = 20
 )

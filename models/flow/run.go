@@ -42,6 +42,7 @@ func (s *simulation) finish(number int) (result.Replication, error) {
 	if err := s.runStage(latencyBegins, resultsBegin, s.latency.Estimate); err != nil {
 		return result.Replication{}, err
 	}
+	s.ChargeWork(len(s.Spec.Producers)+len(s.Spec.Groups), workPerClient)
 	s.cleaners.DiscardIfOutdated()
 	return s.results.Replication(number)
 }

@@ -24,6 +24,7 @@ func (r *Runner) FirstIncidentOfSummarizedRun(ctx context.Context, number int) (
 
 func (r *Runner) firstIncident(ctx context.Context, number, forcedSample int) (*SampledIncident, error) {
 	s := r.startPass(ctx, &r.model.precomputed, number, forcedSample)
+	s.incidents.StopsAfterFirstIncident = true
 	err := s.simulateIncidents()
 	return s.incidents.FirstIncident(), err
 }

@@ -46,8 +46,10 @@ func (s *Sampler) UnconsumedRecords(ctx context.Context, incident *Incident, gro
 // allBrokerFaultsMatchAndStartTogether reports whether there is at least one broker fault and all broker faults satisfy
 // matches and start at the same instant. Faults of controllers are ignored.
 func allBrokerFaultsMatchAndStartTogether(faults []scenario.Fault, matches func(scenario.Fault) bool) bool {
-	faults = slices.DeleteFunc(slices.Clone(faults), affectsOnlyController)
-	return len(faults) > 0 && !slices.ContainsFunc(faults, func(f scenario.Fault) bool { return !matches(f) || f.At != faults[0].At })
+	first := slices.IndexFunc(faults, func(f scenario.Fault) bool { return !affectsOnlyController(f) })
+	return first >= 0 && !slices.ContainsFunc(faults, func(f scenario.Fault) bool {
+		return !affectsOnlyController(f) && (!matches(f) || f.At != faults[first].At)
+	})
 }
 
 // affectsOnlyController reports whether f stops a controller, which is dedicated in a reduced scenario.

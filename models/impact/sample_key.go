@@ -33,7 +33,7 @@ type sampleKey struct {
 }
 
 // encode returns a string that uniquely identifies k.
-func (k *sampleKey) encode() string { return fmt.Sprintf("%+v", *k) }
+func (k *sampleKey) encode() string { return fmt.Sprint(*k) }
 
 // rate returns the simulated record rate per partition.
 func (k *sampleKey) rate() unit.Rate { return unit.Rate(math.Exp2(float64(k.log2Rate))) }

@@ -169,10 +169,15 @@ func (s *Sampler) maxSimulatedWait(incident *Incident) time.Duration {
 // the outage.
 func (s *Sampler) brokerSearchTime(incident *Incident) (longest time.Duration) {
 	const maxAttempts = 6 // Further attempts are rare, and end after the shorter connection setup timeout.
-	lost := slices.DeleteFunc(slices.Clone(incident.Faults), func(f scenario.Fault) bool { return f.Kind != scenario.MachineLoss || affectsOnlyController(f) })
+	lost := 0
+	for i := range incident.Faults {
+		if f := &incident.Faults[i]; f.Kind == scenario.MachineLoss && !affectsOnlyController(*f) {
+			lost++
+		}
+	}
 	for _, g := range s.topicClientsByIndex[incident.TopicIndex].distinctConsumerGroups {
 		if clientrules.Of(g.Client).Metadata == clientrules.MetadataFromLeastLoaded {
-			longest = max(longest, time.Duration(min(len(lost), maxAttempts))*g.Config.RequestTimeout)
+			longest = max(longest, time.Duration(min(lost, maxAttempts))*g.Config.RequestTimeout)
 		}
 	}
 	return longest

@@ -1,6 +1,7 @@
 package result
 
 import (
+	"bufio"
 	"bytes"
 	"encoding/json"
 	"errors"
@@ -19,7 +20,7 @@ func (s *Set) WriteJSON(w io.Writer) error {
 	var text bytes.Buffer
 	err := newJSONEncoder(&text).Encode(s.toJSON())
 	if err == nil {
-		_, err = w.Write(indentJSON(text.Bytes()))
+		err = writeIndentedJSON(w, text.Bytes())
 	}
 	if err != nil {
 		return fmt.Errorf("writing the result: %w", err)
@@ -33,12 +34,13 @@ func newJSONEncoder(w io.Writer) *json.Encoder {
 	return encoder
 }
 
-// indentJSON formats compact JSON for reading and diffing. Each object member gets its own line,
+// writeIndentedJSON formats compact JSON for reading and diffing. Each object member gets its own line,
 // but a list of numbers and a map of quantiles each stay on one line.
-func indentJSON(text []byte) []byte {
-	out := make([]byte, 0, len(text)*3/2)
+func writeIndentedJSON(w io.Writer, text []byte) error {
+	buffered := bufio.NewWriterSize(w, jsonWriteBytes)
 	depth := 0
 	for i := 0; i < len(text); i++ {
+		out := buffered.AvailableBuffer()
 		end := i + 1 // index just past the current JSON token
 		switch text[i] {
 		case '"':
@@ -51,7 +53,7 @@ func indentJSON(text []byte) []byte {
 		case '{', '[':
 			if isSingleLineValue(text[i:]) {
 				end += bytes.IndexAny(text[i:], "]}")
-				out = append(out, bytes.ReplaceAll(bytes.ReplaceAll(text[i:end], []byte(","), []byte(", ")), []byte(":"), []byte(": "))...)
+				_, _ = buffered.Write(appendSpaced(out, text[i:end])) // Flush reports the error.
 				i = end - 1
 				continue
 			}
@@ -67,7 +69,21 @@ func indentJSON(text []byte) []byte {
 		case ':':
 			out = append(out, ' ')
 		}
+		_, _ = buffered.Write(out)
 		i = end - 1
+	}
+	return buffered.Flush()
+}
+
+// jsonWriteBytes is the size of each write. The result of thousands of topics has a thousand times as much.
+const jsonWriteBytes = 64 << 10
+
+// appendSpaced appends a value with a space after each comma and colon.
+func appendSpaced(out, value []byte) []byte {
+	for _, c := range value {
+		if out = append(out, c); c == ',' || c == ':' {
+			out = append(out, ' ')
+		}
 	}
 	return out
 }

@@ -23,7 +23,13 @@ func (a *About) UseScenarioTerms() func(text string) string {
 
 // callsRacksZones reports whether the scenario's source uses the word zone, and no fault uses rack.
 func (a *About) callsRacksZones() bool {
-	source := regexp.MustCompile(`(?m)(^|\s)#.*`).ReplaceAllString(a.Text, "") + "\n" + strings.Join(a.Overrides, "\n")
+	var relevant strings.Builder // Regular expressions are slow on thousands of lines.
+	for line := range strings.Lines(a.Text) {
+		if strings.Contains(line, "zone") || strings.Contains(line, "rack") || strings.Contains(line, "target") {
+			relevant.WriteString(line)
+		}
+	}
+	source := regexp.MustCompile(`(?m)(^|\s)#.*`).ReplaceAllString(relevant.String(), "") + "\n" + strings.Join(a.Overrides, "\n")
 	return regexp.MustCompile(`\bzone_loss\b|\bzones?"?[:=]|\btarget"?[:=]\W*zone `).MatchString(source) &&
 		!regexp.MustCompile(`\btarget"?[:=]\W*rack `).MatchString(source)
 }

@@ -1,6 +1,8 @@
 package rerun
 
 import (
+	"slices"
+
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/work"
@@ -17,6 +19,13 @@ const (
 	// maxWork limits all extra work, including the runs with which a search exceeds its budget. It takes 20 s on
 	// BatchSize cores.
 	maxWork = BatchSize * 20 * work.PerCPUSecond
+)
+
+// These constants limit the default runs and the extra runs of a large scenario together. Its replay and its output
+// take about 10 CPU seconds more, and the answer is due in 30 s on two cores.
+const (
+	maxWorkOfLargeFailure = 45 * work.PerCPUSecond
+	maxWorkOfLargePass    = 25 * work.PerCPUSecond // if no objective is missed
 )
 
 // The models do not charge for parsing a scenario, or for preparing a run and building its result. With 2,000
@@ -50,7 +59,7 @@ type budget struct {
 
 // allocate sets the budget for a result from the work of one of its runs. quick is a quick version of that run in
 // the flow model, and otherwise nil.
-func (b *budget) allocate(set *result.Set, full *work.Account, quick *result.Set) {
+func (b *budget) allocate(spec *scenario.Spec, set *result.Set, full *work.Account, quick *result.Set) {
 	b.overhead = max(minWorkPerRerun, workPerMetric*work.Units(len(set.Metrics)))
 	b.runCost = full.Own() + b.overhead
 	var incidents work.Units
@@ -68,6 +77,21 @@ func (b *budget) allocate(set *result.Set, full *work.Account, quick *result.Set
 	b.regular = max(1, min(b.limit, original+min(max(original/2, minAllowance), maxAllowance)))
 	reserve := reserveRuns * (full.Own() + minWorkPerRerun) // The size of a result does not raise the budget.
 	b.withReserve = min(b.limit, original+min(max(original, reserve, minReserve), maxAllowance))
+	if spec.IsLarge() && quick != nil {
+		laterRuns := work.Units(min(set.Replications, spec.AffordableRuns()) - 1) // Runs that the user adds take nothing away.
+		b.limitTotalWork(set, full.Total()+b.overhead+laterRuns*b.changedCost)
+	}
+}
+
+// limitTotalWork lowers the limit for a large scenario whose own runs took the given work. One run always remains, for
+// the test without faults.
+func (b *budget) limitTotalWork(set *result.Set, original work.Units) {
+	total, measuring := maxWorkOfLargePass, maxWork-b.limit
+	if slices.ContainsFunc(set.Objectives, func(o result.ObjectiveResult) bool { return o.IsMissed() }) {
+		total = maxWorkOfLargeFailure
+	}
+	b.limit = min(b.limit, max(b.runCost, total-original-measuring))
+	b.regular = max(1, min(b.regular, b.limit))
 }
 
 // chargeRun charges a job. set is nil if the job failed.

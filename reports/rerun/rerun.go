@@ -104,7 +104,7 @@ func (r *Rerunner) Start(ctx context.Context, run int) error {
 			quick, r.quickRuns = sets[1], map[int]*result.Set{run: sets[1]}
 		}
 	}
-	r.allocate(r.set, full, quick)
+	r.allocate(r.spec, r.set, full, quick)
 	return nil
 }
 

@@ -255,6 +255,8 @@ func (cs *clusterSimulator) forEachActiveMove(visit func(j *job, t *partitionMov
 // runStep advances by one step at the rates computed by allocateBandwidth.
 func (cs *clusterSimulator) runStep(step time.Duration) {
 	during := timespan.Span{From: cs.now, To: cs.now.Add(step)}
+	const workPerReplica = 1 // about 0.5 µs, with the division of the bandwidth
+	cs.ChargeWork(len(cs.bandwidthDemands), workPerReplica)
 	cs.applyCatchUpTraffic(during)
 	cs.recordContention(during)
 	cs.recordCopyLimits(step)

@@ -87,9 +87,31 @@ func IsDown(all []BrokerFault, broker kafka.BrokerID, at sim.Time) bool {
 // ActiveFaultIndex returns the index of the fault that keeps a broker down at the given time, or
 // -1. A broker that is only cut off is not down.
 func ActiveFaultIndex(all []BrokerFault, broker kafka.BrokerID, at sim.Time) int {
-	return slices.IndexFunc(all, func(b BrokerFault) bool {
-		return b.At <= at && at < b.RestartAt() && b.Partition == nil && slices.Contains(b.Brokers, broker)
-	})
+	for i := range all {
+		if all[i].keepsBrokersDown(at) && slices.Contains(all[i].Brokers, broker) {
+			return i
+		}
+	}
+	return -1
+}
+
+func (b *BrokerFault) keepsBrokersDown(at sim.Time) bool {
+	return b.At <= at && at < b.RestartAt() && b.Partition == nil
+}
+
+// CountDownBrokers returns how many brokers of a cluster are down at the given time.
+func CountDownBrokers(c *topology.Topology, cluster int, all []BrokerFault, at sim.Time) (count int) {
+	for i := range all {
+		if !all[i].keepsBrokersDown(at) {
+			continue
+		}
+		for _, b := range all[i].Brokers {
+			if c.ClusterOf(b) == cluster && ActiveFaultIndex(all[:i], b, at) < 0 {
+				count++
+			}
+		}
+	}
+	return count
 }
 
 // FirstLiveReplica returns the first replica of a partition that is neither down nor recovering at

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // A partitionClass holds the partitions of a topic that an incident affects in the same way,
@@ -152,6 +153,18 @@ func (st *Stage) markSafeStreams(x *incident, class *partitionClass) {
 	}
 }
 
+// destroysData caches a trait of a kind of fault, because each lookup builds the table of all traits.
+func (x *incident) destroysData(kind scenario.FaultKind) bool {
+	destroys, isKnown := x.destroysDataByKind[kind]
+	if !isKnown {
+		if destroys = kind.Traits().DestroysData; x.destroysDataByKind == nil {
+			x.destroysDataByKind = map[scenario.FaultKind]bool{}
+		}
+		x.destroysDataByKind[kind] = destroys
+	}
+	return destroys
+}
+
 // replicaFaultsOf returns the faults of the incident that affect a partition, in the form that
 // package guarantee uses.
 func (x *incident) replicaFaultsOf(c *topology.Topology, partition int32) []guarantee.ReplicaFault {
@@ -170,7 +183,7 @@ func (x *incident) replicaFaultsOf(c *topology.Topology, partition int32) []guar
 		all = append(all, guarantee.ReplicaFault{
 			Kind: b.Kind, StartAt: b.At.Sub(0), RestartAt: b.RestartAt().Sub(0),
 			InSyncAt: b.InSyncAt().Add(faults.MinRejoinTime).Sub(0), StoppedReplicaCount: len(c.Replicas(partition)) - len(left),
-			MayAffectLeader: i > 0 || stops(c.LeaderAt(partition, b.At)), DestroysData: b.Kind.Traits().DestroysData,
+			MayAffectLeader: i > 0 || stops(c.LeaderAt(partition, b.At)), DestroysData: x.destroysData(b.Kind),
 		})
 	}
 	return guarantee.MergeOverlappingFaults(slices.DeleteFunc(all, func(h guarantee.ReplicaFault) bool {

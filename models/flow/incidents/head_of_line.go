@@ -29,12 +29,12 @@ type blockedLeader struct {
 // response delays everything that the client has sent to that leader.
 func (st *Stage) applyHeadOfLineBlocking(at sim.Time, classes []partitionClass, outcomes []impact.Outcome) {
 	topic := classes[0].topicIndex
-	leaders := make([]blockedLeader, st.Cluster.BrokerCount()) // indexed by broker ID - 1
+	leaders := make([]*blockedLeader, st.Cluster.BrokerCount()) // indexed by broker ID - 1; nil if not blocked
 	affected := map[int32]bool{}
 	for i := range classes {
 		for _, p := range classes[i].partitions {
 			affected[p] = true
-			wait, leader := outcomes[i].ProduceStall, &leaders[st.Cluster.LeaderAt(p, at)-1]
+			wait, b := outcomes[i].ProduceStall, st.Cluster.LeaderAt(p, at)-1
 			// Cap the wait at the request timeout, as the leader rejects new writes below min ISR at once.
 			if outcomes[i].UnderMinISRTime > 0 {
 				wait.To = min(wait.To, wait.From+st.maxRequestTimeout(topic))
@@ -43,6 +43,10 @@ func (st *Stage) applyHeadOfLineBlocking(at sim.Time, classes []partitionClass, 
 			if classes[i].placement[0] != 0 || outcomes[i].UnderMinISRTime > 0 && !st.hasRequestInPurgatory(p, waiting) {
 				continue
 			}
+			if leaders[b] == nil {
+				leaders[b] = new(blockedLeader)
+			}
+			leader := leaders[b]
 			_, number := st.Cluster.TopicOf(p)
 			if leader.partitions = append(leader.partitions, number); wait.To > leader.stall.To {
 				leader.stall, leader.backlog, leader.cause = wait, outcomes[i].Backlog.WithoutDelays(), classes[i].stallCause
@@ -54,7 +58,7 @@ func (st *Stage) applyHeadOfLineBlocking(at sim.Time, classes []partitionClass, 
 
 // stallUnaffectedPartitions stalls the acks=all writes to each unaffected partition of a topic while
 // the connections to its leader are blocked.
-func (st *Stage) stallUnaffectedPartitions(topic int, at sim.Time, leaders []blockedLeader, affected map[int32]bool) {
+func (st *Stage) stallUnaffectedPartitions(topic int, at sim.Time, leaders []*blockedLeader, affected map[int32]bool) {
 	for _, i := range st.StreamIndexesByTopic[topic] {
 		s := &st.Streams[i]
 		if s.Config.Acks != scenario.AcksAll {
@@ -62,9 +66,8 @@ func (st *Stage) stallUnaffectedPartitions(topic int, at sim.Time, leaders []blo
 		}
 		for n := range s.PartitionCount() {
 			p := int32(st.Cluster.FirstPartition(topic) + n)
-			leader := &leaders[st.Cluster.LeaderAt(p, at)-1]
-			if wait := leader.stall; wait.To > wait.From && !affected[p] {
-				share := 0.0
+			if leader := leaders[st.Cluster.LeaderAt(p, at)-1]; leader != nil && leader.stall.To > leader.stall.From && !affected[p] {
+				wait, share := leader.stall, 0.0
 				for _, number := range leader.partitions {
 					share += s.RecordFractionOfPartition(number)
 				}

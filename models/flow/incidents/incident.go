@@ -17,6 +17,8 @@ import (
 // An incident is a set of overlapping broker faults. Each fault starts before the replicas affected
 // by an earlier fault are back in sync.
 type incident struct {
+	destroysDataByKind map[scenario.FaultKind]bool // see destroysData
+
 	brokerFaults []faults.BrokerFault
 	context      *incidentContext // nil if no network partition or controller outage affects the incident
 	// withoutPartitions holds the incidents that the other faults form on their own. They apply to the topics

@@ -10,7 +10,6 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
-	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/models/result/way"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -147,8 +146,7 @@ func (st *Stage) pendingRequestsOf(p int32, at sim.Time, keepsLeader, isBelowMin
 		return effects.PendingRequests{}
 	}
 	topic, _ := st.Cluster.TopicOf(p)
-	running := slices.DeleteFunc(st.Cluster.BrokersOf(st.Spec.Topics[topic].Cluster), func(b kafka.BrokerID) bool {
-		return faults.IsDown(st.Faults.BrokerFaults(), b, at.Add(-setup.MetadataRefreshDelay))
-	})
-	return effects.PendingRequests{Brokers: len(running), AreResent: keepsLeader && !isBelowMinISR}
+	cluster := st.Spec.Topics[topic].Cluster
+	down := faults.CountDownBrokers(&st.Cluster, cluster, st.Faults.BrokerFaults(), at.Add(-setup.MetadataRefreshDelay))
+	return effects.PendingRequests{Brokers: len(st.Spec.Clusters[cluster].Brokers) - down, AreResent: keepsLeader && !isBelowMinISR}
 }

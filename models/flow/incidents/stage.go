@@ -1,6 +1,7 @@
 package incidents
 
 import (
+	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/catchup"
@@ -21,6 +22,9 @@ type Input struct {
 // A Stage samples the incidents of one run.
 type Stage struct {
 	Input
+	// StopsAfterFirstIncident makes Simulate return once FirstIncident is known. The effects are then incomplete.
+	StopsAfterFirstIncident bool
+
 	random       rng.Stream // chooses among the batch model's runs of an incident, and draws record counts
 	flushRandom  rng.Stream // draws the times at which producers send their waiting records
 	forcedSample int        // which batch model run (from 1) the first incident uses; 0 picks one at random
@@ -53,12 +57,22 @@ func (st *Stage) Simulate() error {
 		if err := st.applyIncident(&x); err != nil {
 			return err
 		}
+		if st.StopsAfterFirstIncident && st.isFirstIncidentFinal(all[i+1:]) {
+			return nil
+		}
 	}
 	if err := st.completeReassignments(); err != nil {
 		return err
 	}
 	st.countPreferredElections()
 	return nil
+}
+
+// isFirstIncidentFinal reports whether none of the remaining incidents can change the result of FirstIncident.
+func (st *Stage) isFirstIncidentFinal(remaining []incident) bool {
+	return st.firstIncident != nil && !slices.ContainsFunc(remaining, func(x incident) bool {
+		return x.brokerFaults[0].At.Sub(0) == st.firstIncident.Incident.ClientAge
+	})
 }
 
 // FencedBrokerCount returns how often the controllers fenced a broker. It is scaled up from the samples, and

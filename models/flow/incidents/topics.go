@@ -10,6 +10,10 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
+// workPerAffectedPartition is the work of applying a cached sample, which takes about 15 µs. Reading the
+// sample takes as long again.
+const workPerAffectedPartition = 30
+
 // applyIncident samples the impact of an incident from the batch model and applies it to each
 // affected topic.
 func (st *Stage) applyIncident(x *incident) error {
@@ -119,6 +123,7 @@ func (st *Stage) applyIncidentToTopic(x *incident, t *topicSample, countsFencing
 		return err
 	}
 	for i := range outcomes {
+		st.ChargeWork(1+len(classes[i].partitions), workPerAffectedPartition)
 		x.adjustOutcome(classes[i].partitions, &outcomes[i])
 		st.applyIncidentOutcome(at, &classes[i], &outcomes[i], st.timeUntilOthersWritable(classes, outcomes, i), draw)
 		st.addIncidentReplicaStalls(x, &classes[i], t.replicaCounts, &outcomes[i])

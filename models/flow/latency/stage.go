@@ -100,14 +100,19 @@ func (st *Stage) Estimate() error {
 	st.usersByResource = map[clusterResource][]wait.User{}
 	st.produceWaits = make([]producers.LatencyWaits, len(st.produceLatencies))
 	clientCount := len(st.produceLatencies) + len(st.groups)
+	var unpacked stats.Sketch // lends its memory to one producer at a time
 	for i := range st.produceLatencies {
 		if err := st.BeginStep(i, clientCount); err != nil {
 			return err
 		}
 		st.produceWaits[i] = st.Producers.Outcome(i).TakeWaits()
+		unpacked.Reset()
+		unpacked.Merge(&st.produceLatencies[i])
+		st.produceLatencies[i] = unpacked
 		if err := st.addSampledProduceLatency(i); err != nil {
 			return err
 		}
+		unpacked = st.produceLatencies[i]
 		st.produceLatencies[i].Compact()
 	}
 	for i := range st.groups {

@@ -28,6 +28,8 @@ type SteadyInterval struct {
 	From, To sim.Time
 	// the part of each producer's traffic that each broker carries, indexed by broker ID - 1
 	StreamSharesByBroker [][]BrokerStreamShare
+	// corrections that must be added to StreamSharesByBroker; nil unless the scenario is large
+	shareChangesByBroker [][]ShareChange
 	LeaderCountsByBroker []int     // number of partitions that each broker leads
 	ExtraTrafficByBroker []Traffic // catch-up and disk read traffic of each broker; nil if there is none
 	CleanerTraffic       []Traffic // mean load of each broker's log cleaner; nil if no topic is cleaned
@@ -63,6 +65,7 @@ func (st *Stage) SteadyIntervals(degraded []timespan.Span) []SteadyInterval {
 	boundaries = slices.Compact(boundaries)
 	var list []SteadyInterval
 	var before []faults.BrokerState
+	buffers := make([][]BrokerStreamShare, st.Cluster.BrokerCount())
 	for i := 1; i < len(boundaries); i++ {
 		states := st.Faults.BrokerStatesAt(boundaries[i-1])
 		w := SteadyInterval{From: boundaries[i-1], To: boundaries[i]}
@@ -73,7 +76,13 @@ func (st *Stage) SteadyIntervals(degraded []timespan.Span) []SteadyInterval {
 		} else {
 			st.Cluster.AdvanceLeadersTo(w.From)
 			st.Cluster.SetPlacementToTime(w.From)
-			st.divideTrafficAmongBrokers(&w, states)
+			if k := slices.IndexFunc(st.latestIntervals, func(x SteadyInterval) bool { return x.From == w.From }); k >= 0 {
+				w.copyDivisionFrom(&st.latestIntervals[k])
+			} else {
+				w.StreamSharesByBroker = buffers
+				st.divideTrafficAmongBrokers(&w, states)
+				st.takeShares(&w, list)
+			}
 			w.CleanerTraffic = st.CleanerTrafficByBroker(states)
 		}
 		list, before = append(list, w), states
@@ -85,20 +94,14 @@ func (st *Stage) SteadyIntervals(degraded []timespan.Span) []SteadyInterval {
 // copyDivisionFrom gives the interval the same division of the regular traffic as another one.
 func (iv *SteadyInterval) copyDivisionFrom(other *SteadyInterval) {
 	iv.StreamSharesByBroker, iv.LeaderCountsByBroker = other.StreamSharesByBroker, other.LeaderCountsByBroker
-	iv.CrossZoneCopiesByStream = other.CrossZoneCopiesByStream
+	iv.CrossZoneCopiesByStream, iv.shareChangesByBroker = other.CrossZoneCopiesByStream, other.shareChangesByBroker
 }
 
 // divideTrafficAmongBrokers divides the traffic of each producer and topic among the brokers for one
 // interval. If a leader is down, the first available replica leads. The other replicas follow.
 func (st *Stage) divideTrafficAmongBrokers(w *SteadyInterval, states []faults.BrokerState) {
-	if i := slices.IndexFunc(st.latestIntervals, func(x SteadyInterval) bool { return x.From == w.From }); i >= 0 {
-		w.copyDivisionFrom(&st.latestIntervals[i])
-		return
-	}
-	w.StreamSharesByBroker = make([][]BrokerStreamShare, st.Cluster.BrokerCount())
-	for b := range w.StreamSharesByBroker { // This is enough unless topics have several streams.
-		w.StreamSharesByBroker[b] = make([]BrokerStreamShare, 0, min(len(st.Streams), len(st.Cluster.PartitionsOn(kafka.BrokerID(b+1)))))
-	}
+	const workPerPartition = 1 // about 0.5 µs, with the search for overload in the interval
+	st.ChargeWork(st.Cluster.PartitionCount(), workPerPartition)
 	w.LeaderCountsByBroker = make([]int, st.Cluster.BrokerCount())
 	readers := st.ReadersAt(w.From)
 	w.CrossZoneCopiesByStream = make([]tally.CrossZoneTraffic, len(st.Streams))

@@ -52,6 +52,14 @@ func (t *Traffic) SetRegular(iv *SteadyInterval, broker int, bytes []float64) {
 		out += rate * x.sentToFollowersAndConsumers
 		read += float64(rate * x.readFromDisk)
 	}
+	changes := iv.ShareChangesOf(broker)
+	for i := range changes {
+		x := &changes[i]
+		rate := x.Sign * bytes[x.StreamIndex]
+		in = max(0, in+float64(rate*(x.ReceivedAsLeader+x.receivedAsFollower)))
+		out = max(0, out+float64(rate*x.sentToFollowersAndConsumers))
+		read = max(0, read+float64(rate*x.readFromDisk))
+	}
 	t.NetworkIn, t.NetworkOut, t.DiskWrite, t.DiskRead, t.CleanerCores = in, out, in, read, 0
 	if iv.CleanerTraffic != nil {
 		t.Add(&iv.CleanerTraffic[broker])

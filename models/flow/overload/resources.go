@@ -82,12 +82,19 @@ func (rs *brokerResources) mayBeExceeded(streams []recordstream.Stream, w *load.
 	for i := range rs.all {
 		rs.all[i].used = 0
 	}
+	add := func(b int, share *load.BrokerStreamShare, sign float64) {
+		i := share.StreamIndex
+		for r, amount := range load.ResourceDemand(&streams[i], share, rs.all[load.ResourcesPerBroker*b].hardware) {
+			rs.all[rs.indexes[b][r]].used += float64(sign * peaks[i] * amount)
+		}
+	}
 	for b, shares := range w.StreamSharesByBroker {
 		for k := range shares {
-			i := shares[k].StreamIndex
-			for r, amount := range load.ResourceDemand(&streams[i], &shares[k], rs.all[load.ResourcesPerBroker*b].hardware) {
-				rs.all[rs.indexes[b][r]].used += float64(peaks[i] * amount)
-			}
+			add(b, &shares[k], 1)
+		}
+		changes := w.ShareChangesOf(b)
+		for k := range changes {
+			add(b, &changes[k].BrokerStreamShare, changes[k].Sign)
 		}
 	}
 	return slices.ContainsFunc(rs.all, func(r brokerResource) bool { return r.used+r.reserved > r.bucket.BaseRate })

@@ -37,12 +37,13 @@ type resourceUse struct {
 func (o *simulator) buildLeaderLanes(at sim.Time) {
 	c, states, readers := &o.stage.Cluster, o.stage.Faults.BrokerStatesAt(at), o.stage.Load.ReadersAt(at)
 	for i := range o.resources.all {
-		o.resources.all[i].limitedLeaders, o.resources.all[i].usage = nil, resourceUsage{}
+		r := &o.resources.all[i]
+		r.limitedLeaders, r.usage = r.limitedLeaders[:0], resourceUsage{lanes: r.usage.lanes[:0]}
 	}
 	o.lanes = nil
+	trafficByLeader := make([]load.SteadyInterval, c.BrokerCount()) // of one stream at a time
 	for i := range o.writers {
 		w, s := &o.writers[i], &o.stage.Streams[i]
-		trafficByLeader := make([]load.SteadyInterval, c.BrokerCount())
 		for n := range o.stage.TopicAt(s.TopicIndex, at).Partitions {
 			replicas := c.ReplicasLeaderFirst(int32(c.FirstPartition(s.TopicIndex)+n), at)
 			leader := replicas[0]
@@ -58,12 +59,20 @@ func (o *simulator) buildLeaderLanes(at sim.Time) {
 			leader = t.AddPartitionTraffic(replicas, states, i, s.RecordFractionOfPartition(n), &readers[s.TopicIndex])
 			o.stage.Load.AddUploadTraffic(t, leader, i, n, at)
 		}
-		w.lanes, w.ledFraction = nil, 0
-		for leader := range trafficByLeader {
-			shares := trafficByLeader[leader].StreamSharesByBroker
-			if shares != nil && len(shares[leader]) > 0 && shares[leader][0].ReceivedAsLeader > 0 {
-				o.addLeaderLane(w, s, leader, shares)
-			}
+		o.replaceLanesOf(w, s, trafficByLeader)
+	}
+}
+
+// replaceLanesOf gives a writer one lane for each leader that has traffic, and empties trafficByLeader.
+func (o *simulator) replaceLanesOf(w *writer, s *recordstream.Stream, trafficByLeader []load.SteadyInterval) {
+	w.lanes, w.ledFraction = w.lanes[:0], 0
+	for leader := range trafficByLeader {
+		shares := trafficByLeader[leader].StreamSharesByBroker
+		if shares != nil && len(shares[leader]) > 0 && shares[leader][0].ReceivedAsLeader > 0 {
+			o.addLeaderLane(w, s, leader, shares)
+		}
+		for b := range shares {
+			shares[b] = shares[b][:0]
 		}
 	}
 }
@@ -77,6 +86,7 @@ func (o *simulator) addLeaderLane(
 	l := &leaderLane{
 		writer: w, start: w.ledFraction, width: width, outboundLink: &rs.all[rs.indexes[leader][host.NetworkOut]],
 		recordsPerRound: w.instances * load.RecordsPerFullRequest(s, width),
+		uses:            make([]resourceUse, 0, o.stage.Spec.Topics[s.TopicIndex].ReplicationFactor*load.ResourcesPerBroker),
 	}
 	for b := range shares {
 		if len(shares[b]) == 0 {

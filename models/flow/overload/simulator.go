@@ -99,6 +99,8 @@ func (o *simulator) hasBacklog() bool {
 
 // runPeriod divides the capacity for one period and advances the backlogs through it.
 func (o *simulator) runPeriod(x timespan.Span) {
+	const workPerLane = 4 // about 2 µs, most of it in the send queues
+	o.stage.ChargeWork(len(o.lanes), workPerLane)
 	seconds := x.To.Sub(x.From).Seconds()
 	o.resources.beginPeriod(seconds)
 	for i := range o.writers {

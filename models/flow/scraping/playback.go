@@ -149,7 +149,8 @@ func (s *SceneRecorder) Finish(out *result.Replication) *Recording {
 	}
 	s.scraper.addBrokers()
 	s.scraper.addControllers()
-	histories := s.scraper.addPartitions() // This also restores the initial placement, which recordNode reads.
+	s.scraper.countRecordsAtScrapes()
+	histories := s.scraper.partitionHistories() // This also restores the initial placement, which recordNode reads.
 	for n := range s.scene.Nodes {
 		s.recordNode(n)
 	}

@@ -10,23 +10,23 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/topology"
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/playback"
+	"github.com/kafkasim/kafkasim/models/result/scrape"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
 func (s *SceneRecorder) recordPartitions(histories []partitionHistory) {
-	scraped := &s.scraper.metrics
+	s.scene.Partitions = slices.Grow(s.scene.Partitions, len(histories))
 	for id, h := range histories {
-		series := &scraped.Partitions[id]
+		topic, number := s.Cluster.TopicOf(int32(id))
 		var ids []int
 		for _, b := range h.allHostingBrokers() {
 			ids = append(ids, s.Cluster.Broker(b).ID)
 		}
-		p := playback.NewPartition(s.Spec, series.TopicIndex, series.Number, ids)
-		for k := 1; k < scraped.ScrapeCount; k++ {
-			p.HighWatermark.Set(playback.MillisOf(scraped.At(k)), int64(series.HighWatermark.At(k)))
-		}
+		p := playback.NewPartition(s.Spec, topic, number, ids)
+		uncommitted, _ := h.stallPeriods(topic)
+		p.HighWatermark = s.highWatermarkTrack(s.scraper.recordCountSeries(int32(id), uncommitted))
 		for _, at := range s.sortedTimes(append(h.leaderOrISRChangeTimes(), s.Cluster.Topics().ChangeTimes()...)) {
-			s.recordMetadata(&p, &h, series.TopicIndex, at)
+			s.recordMetadata(&p, &h, topic, at)
 		}
 		var stalls []statePeriod
 		var unclean playback.Increments
@@ -41,6 +41,20 @@ func (s *SceneRecorder) recordPartitions(histories []partitionHistory) {
 		p.Stalled, p.UncleanElections = s.trackOf(stalls), unclean.Accumulate()
 		s.scene.Partitions = append(s.scene.Partitions, p)
 	}
+}
+
+// highWatermarkTrack samples a high watermark at the regular times. A large scenario skips most of them, because each
+// of its partitions has a track, and the replay shows only a few.
+func (s *SceneRecorder) highWatermarkTrack(series scrape.TimeSeries) (t playback.Track) {
+	const strideOfLargeScenario = 6 // once per hour of a day
+	scraped, stride := &s.scraper.metrics, 1
+	if s.Spec.IsLarge() {
+		stride = strideOfLargeScenario
+	}
+	for k := 1; k < scraped.ScrapeCount; k += stride {
+		t.Set(playback.MillisOf(scraped.At(k)), int64(series.At(k)))
+	}
+	return t
 }
 
 // recordMetadata records a partition's leader and ISR at one time.

@@ -205,9 +205,7 @@ func (s *Scraper) addThreadMetrics(intervals []load.SteadyInterval) {
 			return scrape.ComputedSeries(func(k int) float64 {
 				at := max(s.scrapeTime(k), 0)
 				w := &intervals[slices.IndexFunc(intervals, func(w load.SteadyInterval) bool { return at < w.To })]
-				for _, x := range w.StreamSharesByBroker[b] {
-					bytes[x.StreamIndex] = s.Streams[x.StreamIndex].RateAt(at) * float64(s.Streams[x.StreamIndex].MeanRecordBytes)
-				}
+				s.setByteRatesOfBroker(bytes, w, b, at)
 				t, credit := load.Traffic{}, load.NewBurstCredit(h)
 				t.SetRegular(w, b, bytes)
 				if w.ExtraTrafficByBroker != nil && !w.UsesSpareCapacity {
@@ -225,5 +223,16 @@ func (s *Scraper) addThreadMetrics(intervals []load.SteadyInterval) {
 		node.RequestQueueSize = lineFromCPU(func(use float64) float64 {
 			return math.Floor(min(host.MeanQueueLength(use, h.Cores), scrape.MaxQueuedRequests))
 		})
+	}
+}
+
+// setByteRatesOfBroker sets the bytes/s of each record stream that a broker carries in an interval.
+func (s *Scraper) setByteRatesOfBroker(bytes []float64, w *load.SteadyInterval, broker int, at sim.Time) {
+	set := func(i int) { bytes[i] = s.Streams[i].RateAt(at) * float64(s.Streams[i].MeanRecordBytes) }
+	for _, x := range w.StreamSharesByBroker[broker] {
+		set(x.StreamIndex)
+	}
+	for _, x := range w.ShareChangesOf(broker) {
+		set(x.StreamIndex)
 	}
 }

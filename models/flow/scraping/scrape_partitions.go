@@ -14,8 +14,17 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// addPartitions records the metrics of all partitions, and returns their histories.
-func (s *Scraper) addPartitions() []partitionHistory {
+// addPartitions records the metrics of all partitions.
+func (s *Scraper) addPartitions() {
+	s.countRecordsAtScrapes()
+	histories := s.partitionHistories()
+	for p := range histories {
+		s.metrics.Partitions = append(s.metrics.Partitions, s.partitionSeries(int32(p), &histories[p]))
+	}
+}
+
+// countRecordsAtScrapes prepares the counts that recordCountSeries reads.
+func (s *Scraper) countRecordsAtScrapes() {
 	for i := range s.Streams {
 		arrived := make([]float64, s.metrics.ScrapeCount)
 		for k := 1; k < len(arrived); k++ {
@@ -23,11 +32,6 @@ func (s *Scraper) addPartitions() []partitionHistory {
 		}
 		s.cumulativeRecordsByStream = append(s.cumulativeRecordsByStream, arrived)
 	}
-	histories := s.partitionHistories()
-	for p := range histories {
-		s.metrics.Partitions = append(s.metrics.Partitions, s.partitionSeries(int32(p), &histories[p]))
-	}
-	return histories
 }
 
 func (s *Scraper) partitionSeries(p int32, h *partitionHistory) scrape.Partition {

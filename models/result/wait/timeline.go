@@ -54,8 +54,8 @@ func (p *intervalPeaks) moveTo(t time.Duration) {
 	for t/p.step >= maxIntervals {
 		p.double()
 	}
-	for int(t/p.step) >= len(p.peaks) {
-		p.peaks = append(p.peaks, intervalPeak{})
+	if missing := int(t/p.step) + 1 - len(p.peaks); missing > 0 {
+		p.peaks = append(p.peaks, make([]intervalPeak, missing)...)
 	}
 	p.latest, p.start = int(t/p.step), t.Truncate(p.step)
 	p.end = p.start + p.step
