@@ -9,16 +9,15 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/unit"
-	"github.com/kafkasim/kafkasim/sim/work"
 )
 
 // The limits within which the batch model is chosen automatically (docs/days.md).
 const (
-	// maxWorkOfFirstRuns limits the first two runs together. The search for a fix takes about as much again, so
-	// an answer takes about 20 s on two cores. Further runs do not count, because asking for more precision
-	// should not replace the model.
-	maxWorkOfFirstRuns = float64(20 * work.PerCPUSecond)
-	maxMemoryOfRun     = unit.GiB
+	maxSecondsToAnswer = 20 // for all runs and the search for a fix
+	assumedCores       = 2  // not those of the machine, because the choice must be the same everywhere
+	// minRoundsOfSearch is the least number of consecutive runs in a search: one without faults, and one with a fix.
+	minRoundsOfSearch = 2
+	maxMemoryOfRun    = unit.GiB
 )
 
 // ChooseModel returns the name of the model that runs spec, or a user-facing error if none can. If
@@ -43,7 +42,7 @@ func ChooseModel(spec *scenario.Spec, requested string) (string, error) {
 	default:
 		return "", fmt.Errorf("--plane %s is not valid; use auto, batch, flow or years", requested)
 	}
-	if batchErr == nil && isSmallEnoughForBatchModel(spec) {
+	if batchErr == nil && (isSmall(spec) || isQuickInBatchModel(spec)) {
 		return modelname.Batch, nil
 	}
 	return modelname.Flow, flowErr
@@ -65,17 +64,31 @@ func firstProblem(spec *scenario.Spec, problems []scenario.Problem) error {
 	return nil
 }
 
-// isSmallEnoughForBatchModel reports whether spec is within the limits for choosing the batch model.
-func isSmallEnoughForBatchModel(spec *scenario.Spec) bool {
-	firstRuns := 1.0
-	if spec.Replications > 1 || spec.Precision != nil {
-		firstRuns = 2
+// isSmall reports whether spec is within the limits per run by which earlier releases chose the batch model. These
+// limits must not change; see ModelOfEarlierReleases.
+func isSmall(spec *scenario.Spec) bool {
+	const maxEvents, maxPartitions = 20e6, 20_000
+	partitions := 0
+	for i := range spec.Topics {
+		partitions += spec.Topics[i].Partitions
 	}
-	return firstRuns*batch.EstimateWork(spec) <= maxWorkOfFirstRuns && batch.EstimateMemory(spec) <= maxMemoryOfRun
+	return partitions <= maxPartitions && batch.EstimateEventsWithoutRanges(spec) <= maxEvents
+}
+
+// isQuickInBatchModel reports whether all runs of spec and the search for a fix are within the limits for choosing
+// the batch model. Each run uses one core, and the search takes about as long as the runs.
+func isQuickInBatchModel(spec *scenario.Spec) bool {
+	runs := spec.Replications
+	if spec.Precision != nil { // The final number of runs is not known.
+		runs = max(runs, scenario.DefaultRuns)
+	}
+	rounds := (runs + assumedCores - 1) / assumedCores
+	rounds += max(rounds, minRoundsOfSearch)
+	return float64(rounds)*batch.EstimateTime(spec) <= maxSecondsToAnswer && batch.EstimateMemory(spec) <= maxMemoryOfRun
 }
 
 // DependsOnRunCount reports whether ChooseModel picks the batch model for a single run of spec, but the flow model
-// for several.
+// for its own or the default number of runs.
 func DependsOnRunCount(spec *scenario.Spec, requested string) bool {
 	modelOf := func(runs int) string {
 		changed := *spec
@@ -83,12 +96,13 @@ func DependsOnRunCount(spec *scenario.Spec, requested string) bool {
 		model, _ := ChooseModel(&changed, requested) // An error does not depend on the number of runs.
 		return model
 	}
-	return modelOf(2) == modelname.Flow && modelOf(1) == modelname.Batch
+	return modelOf(max(spec.Replications, scenario.DefaultRuns)) == modelname.Flow && modelOf(1) == modelname.Batch
 }
 
 // ChooseCommonModel returns the model for scenarios whose results will be compared with each other, and with a
-// stored result of the given model, which may be "". That is the flow model if any of them needs or has it. It
-// returns requested if that names a model, or if a scenario needs the yearly model.
+// stored result of the given model, which may be "". That is the stored model if it supports all of them, and otherwise
+// the flow model if any of them needs it. It returns requested if that names a model, or if a scenario needs the yearly
+// model.
 func ChooseCommonModel(specs []*scenario.Spec, requested, stored string) string {
 	if requested != "" && requested != modelname.Auto {
 		return requested
@@ -99,7 +113,8 @@ func ChooseCommonModel(specs []*scenario.Spec, requested, stored string) string 
 		if err != nil || model == modelname.Yearly {
 			return requested
 		}
-		needsFlow = needsFlow || model == modelname.Flow
+		keepsBatch := stored == modelname.Batch && CheckBatchModelSupport(spec) == nil
+		needsFlow = needsFlow || model == modelname.Flow && !keepsBatch
 	}
 	if needsFlow {
 		return modelname.Flow
@@ -107,18 +122,13 @@ func ChooseCommonModel(specs []*scenario.Spec, requested, stored string) string 
 	return modelname.Batch
 }
 
-// ModelOfEarlierReleases returns the model that was chosen for spec before baselines recorded it. Its limits must
-// not change.
+// ModelOfEarlierReleases returns the model that was chosen for spec before baselines recorded it. Its answers must
+// not change, even if the batch model comes to support more scenarios.
 func ModelOfEarlierReleases(spec *scenario.Spec) string {
-	const maxEvents, maxPartitions = 20e6, 20_000
-	partitions := 0
-	for i := range spec.Topics {
-		partitions += spec.Topics[i].Partitions
-	}
 	switch {
 	case spec.NeedsYearlyModel():
 		return modelname.Yearly
-	case CheckBatchModelSupport(spec) == nil && partitions <= maxPartitions && batch.EstimateEventsWithoutRanges(spec) <= maxEvents:
+	case CheckBatchModelSupport(spec) == nil && isSmall(spec):
 		return modelname.Batch
 	}
 	return modelname.Flow

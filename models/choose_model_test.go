@@ -1,6 +1,7 @@
 package models
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -88,37 +89,49 @@ faults: [{at: 8 s, kind: add_partitions, topic: t, partitions: 6}]
 	}
 }
 
-// busyScenario returns a scenario with a million records/s in large batches.
-func busyScenario(t *testing.T, duration, runs, threads string) *scenario.Spec {
+// busyScenario returns a scenario with a million records/s in large batches. flags have the form PATH=VALUE.
+func busyScenario(t *testing.T, flags ...string) *scenario.Spec {
 	t.Helper()
+	var overrides []scenario.Override
+	for _, flag := range flags {
+		path, value, _ := strings.Cut(flag, "=")
+		overrides = append(overrides, scenario.Override{Path: path, Value: value})
+	}
 	spec, problems := scenarios.Parse("busy.yaml", []byte(`scenario: busy
-duration: `+duration+`
-runs: `+runs+`
+duration: 1 min
+runs: 1
 cluster: {brokers: 9, hardware: m6i.2xlarge}
 topics: [{name: t, partitions: 48, replication_factor: 3}]
 producers: [{name: p, topic: t, instances: 20, rate: 1M/s, record_size: 100 B, config: {linger.ms: 10, batch.size: 32768}}]
-consumers: [{group: g, topics: [t], members: 24, processing: {time: 0.005 ms, threads: `+threads+`}}]
-`), nil)
+consumers: [{group: g, topics: [t], members: 24, processing: {time: 0.005 ms}}]
+`), overrides)
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}
 	return spec
 }
 
+// One run of busyScenario takes about 1.5 s.
 func TestChoiceFollowsWorkAndMemory(t *testing.T) {
 	for _, c := range []struct {
-		duration, runs, threads, want string
-		dependsOnRuns                 bool
+		flags, want   string
+		dependsOnRuns bool
 	}{
-		{"1 min", "1", "1", "batch", false},
-		{"1 min", "500", "1", "batch", false},
-		{"10 min", "1", "1", "batch", true},
-		{"10 min", "2", "1", "flow", true},
-		{"1 h", "1", "1", "flow", false},
-		{"1 min", "1", "2", "flow", false}, // Threads split the ranges into single records.
-		{"30 s", "1", "2", "flow", false},  // The work fits, but the memory does not.
+		{"duration=25s", "batch", false},
+		{"duration=25s runs=500", "flow", true},
+		{"duration=15s runs=500", "batch", false}, // Earlier releases chose the batch model.
+		{"runs=6", "batch", true},
+		{"runs=20", "flow", true},
+		{"duration=3min", "batch", true},
+		{"duration=3min runs=2", "batch", true}, // The second run uses the other core.
+		{"duration=3min runs=3", "flow", true},
+		{"duration=3min topics.t.partitions=250", "flow", false}, // Each event is slower.
+		{"duration=10min", "flow", false},
+		{"consumers.g.processing.threads=2", "flow", false}, // Threads split the ranges.
+		{"consumers.g.config.max.poll.records=2", "flow", false},
+		{"consumers.g.config.max.poll.records=100", "batch", true},
 	} {
-		spec := busyScenario(t, c.duration, c.runs, c.threads)
+		spec := busyScenario(t, strings.Fields(c.flags)...)
 		if model, err := ChooseModel(spec, "auto"); err != nil || model != c.want {
 			t.Errorf("%+v: got %q and %v", c, model, err)
 		}
@@ -128,8 +141,32 @@ func TestChoiceFollowsWorkAndMemory(t *testing.T) {
 	}
 }
 
+// Stored baselines depend on these limits, so never update them. Each is the longest duration, in seconds, for which
+// earlier releases chose the batch model.
+func TestModelOfEarlierReleasesKeepsItsLimits(t *testing.T) {
+	for _, c := range []struct {
+		seconds int
+		flags   []string
+	}{
+		{7782, []string{"producers.p.rate=100/s"}},
+		{412, []string{"producers.p.rate=20000/s", "consumers.g.config.max.poll.records=2"}},
+		{257, []string{"producers.p.rate=5000/s", "producers.p.client=librdkafka", "producers.p.keys={count: 1000}"}},
+		{1104, []string{"producers.p.rate=2000/s", "faults=[{at: 5 s, kind: broker_crash, target: broker 1}]"}},
+	} {
+		for more, want := range []string{"batch", "flow"} {
+			spec := busyScenario(t, append(c.flags, fmt.Sprintf("duration=%d s", c.seconds+more))...)
+			if got := ModelOfEarlierReleases(spec); got != want {
+				t.Errorf("%v for %v: got %q, want %q", c.flags, spec.Duration, got, want)
+			}
+		}
+	}
+	if got := ModelOfEarlierReleases(busyScenario(t, "duration=10 s", "consumers.g.state={size: 1 GB}")); got != "flow" {
+		t.Errorf("a state store gets %q", got)
+	}
+}
+
 func TestComparedScenariosShareAModel(t *testing.T) {
-	short, long := busyScenario(t, "1 min", "12", "1"), busyScenario(t, "1 h", "12", "1")
+	short, long := busyScenario(t), busyScenario(t, "duration=1 h")
 	for i, c := range []struct {
 		other                   *scenario.Spec
 		requested, stored, want string
@@ -138,6 +175,8 @@ func TestComparedScenariosShareAModel(t *testing.T) {
 		{long, "auto", "", "flow"},
 		{short, "auto", "flow", "flow"},
 		{short, "auto", ModelOfEarlierReleases(short), "flow"},
+		{long, "auto", "batch", "batch"},
+		{busyScenario(t, "consumers.g.state={size: 1 GB}"), "auto", "batch", "flow"},
 		{long, "batch", "flow", "batch"},
 	} {
 		if got := ChooseCommonModel([]*scenario.Spec{short, c.other}, c.requested, c.stored); got != c.want {

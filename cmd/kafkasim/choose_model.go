@@ -13,7 +13,7 @@ import (
 func (s *session) warnIfRunCountChoosesModel(specs []*scenario.Spec, o *runOptions) {
 	for _, spec := range specs {
 		if !o.quiet && models.DependsOnRunCount(spec, o.modelName) {
-			s.logf("note: %s gets the batch model for one run and the flow model for more; use --plane to keep one of them", spec.Name)
+			s.logf("note: %s gets the batch model for few runs and the flow model for many; use --plane to keep one of them", spec.Name)
 		}
 	}
 }
@@ -25,14 +25,14 @@ func (s *session) chooseCommonModel(specs []*scenario.Spec, stored string, o *co
 		model, _ := models.ChooseModel(spec, o.modelName) // The caller has reported any error.
 		return model != common
 	}
-	if !o.quiet && common == modelname.Flow && slices.ContainsFunc(specs, hasOtherModelAlone) {
-		s.logf("note: using the flow model throughout, because part of the comparison uses it; --plane batch overrides this")
+	if !o.quiet && (common == modelname.Flow || common == modelname.Batch) && slices.ContainsFunc(specs, hasOtherModelAlone) {
+		s.logf("note: using the %s model throughout, because part of the comparison uses it; --plane overrides this", common)
 	}
 	o.modelName = common
 }
 
-// chooseModelForCheck returns the model for a scenario and its version in the baseline. A baseline of the flow model
-// is checked against the flow model until it is updated.
+// chooseModelForCheck returns the model for a scenario and its version in the baseline. A baseline keeps its model
+// until it is updated, if that model supports the scenario.
 func (ck *scenarioChecker) chooseModelForCheck(b *checkedScenario, isPaired bool) string {
 	current, stored := *b.spec, ""
 	specs := []*scenario.Spec{&current}
@@ -41,7 +41,9 @@ func (ck *scenarioChecker) chooseModelForCheck(b *checkedScenario, isPaired bool
 	}
 	if isPaired {
 		current.Replications = max(current.Replications, minPairedRuns)
-		specs = append(specs, b.baselineSpec)
+		before := *b.baselineSpec
+		before.Replications = current.Replications // as in simulateBaseline
+		specs = append(specs, &before)
 	}
 	return models.ChooseCommonModel(specs, ck.opts.modelName, stored)
 }

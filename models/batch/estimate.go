@@ -1,6 +1,7 @@
 package batch
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -8,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/unit"
+	"github.com/kafkasim/kafkasim/sim/work"
 )
 
 // Approximate numbers of simulation events per producer batch: a fixed part, a part per follower
@@ -48,23 +50,76 @@ func estimateRetryEvents(c *scenario.ProducerConfig, seconds float64, drain time
 }
 
 // EstimateWork returns the approximate work of one run of spec, in the units of package work. It is within a factor
-// of about two of the CPU time of ordinary scenarios. It assumes that the run lasts to the end of its drain period.
-func EstimateWork(spec *scenario.Spec) float64 {
+// of about two of the CPU time of small scenarios; see EstimateTime. It assumes that the run lasts to the end of its
+// drain period.
+func EstimateWork(spec *scenario.Spec) float64 { return estimateWork(spec, 1) }
+
+// EstimateTime returns the approximate CPU time of one run of spec, in seconds. Unlike EstimateWork, it allows for the
+// slower events of a large scenario.
+func EstimateTime(spec *scenario.Spec) float64 {
+	return estimateWork(spec, workPerEvent(spec)) / float64(work.PerCPUSecond)
+}
+
+func estimateWork(spec *scenario.Spec, perEvent float64) float64 {
 	perRange := recordsPerRange(spec)
-	return estimateEvents(spec, estimateTraffic(spec, perRange)) +
-		estimateWorkBesideEvents(spec, perRange, prologueDuration+spec.Duration)
+	byProducer := estimateTraffic(spec, perRange)
+	events := estimateEvents(spec, byProducer)
+	for i := range spec.Producers {
+		_, polls := estimateSplitsByPolls(spec, spec.Producers[i].Topic, byProducer[i])
+		events += polls
+	}
+	return float64(events*perEvent) + estimateWorkBesideEvents(spec, perRange, prologueDuration+spec.Duration)
+}
+
+// estimateSplitsByPolls returns how many ranges max.poll.records adds to a producer's traffic, and how many polls of
+// all groups end within a range. Each of these polls is an event.
+func estimateSplitsByPolls(spec *scenario.Spec, topic int, t traffic) (ranges, polls float64) {
+	for i := range spec.Groups {
+		if g := &spec.Groups[i]; slices.Contains(g.Topics, topic) {
+			splits := max(0, t.records/float64(max(1, g.Config.MaxPollRecords))-t.ranges)
+			ranges, polls = max(ranges, splits), polls+splits
+		}
+	}
+	return ranges, polls
+}
+
+// Large scenarios have the same mix of events as small ones, but their state does not fit into the CPU's caches. An
+// event takes about 0.5 µs with up to 200 replicas and clients, 0.9 µs with 1,200, 1.2 µs with 2,200, and 1.3 µs with
+// 3,500 or with 150 MB of records.
+const (
+	cachedEntities  = 256 // replicas, producer instances and consumers
+	cachedMemory    = 64 * unit.MiB
+	workPerDoubling = 0.5
+	maxWorkPerEvent = 3
+)
+
+// workPerEvent returns the work of one event of spec. It is 1 for a small scenario.
+func workPerEvent(spec *scenario.Spec) float64 {
+	entities := 0
+	for i := range spec.Topics {
+		entities += spec.Topics[i].Partitions * spec.Topics[i].ReplicationFactor
+	}
+	for i := range spec.Producers {
+		entities += spec.Producers[i].Instances
+	}
+	for i := range spec.Groups {
+		entities += spec.Groups[i].MaxMembers()
+	}
+	size := max(1, float64(entities)/cachedEntities, float64(EstimateMemory(spec))/float64(cachedMemory))
+	return min(maxWorkPerEvent, 1+float64(workPerDoubling*math.Log2(size)))
 }
 
 // EstimateEventsWithoutRanges returns the estimate from which earlier releases chose the model. They had an event for
-// each record, and let only linger.ms fill a batch. It identifies the model of a file that does not record it.
+// each record, and let only linger.ms fill a batch. It identifies the model of a file that does not record it, so
+// neither it nor estimateEvents may change. Add new terms to estimateWork.
 func EstimateEventsWithoutRanges(spec *scenario.Spec) float64 {
 	all := make([]traffic, len(spec.Producers))
 	for i := range all {
 		p := &spec.Producers[i]
 		records := estimateRecords(spec, p)
 		rate := records / spec.Duration.Seconds() / float64(p.Instances)
-		if p.Client == scenario.Librdkafka {
-			rate /= openBatchCount(spec, p)
+		if p.Client == scenario.Librdkafka && p.Keys.Count > 0 {
+			rate /= float64(min(p.Keys.Count, spec.Topics[p.Topic].Partitions))
 		}
 		all[i] = traffic{records, records, records / limitToBatchSize(p, 1+float64(rate*p.Config.Linger.Seconds()))}
 	}
@@ -300,7 +355,8 @@ func estimateBatchMemory(spec *scenario.Spec) float64 {
 	var keptBytes, mergeableBytes, mergeableSlots float64
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
-		ranges, batches := byProducer[i].ranges, byProducer[i].batches
+		splits, _ := estimateSplitsByPolls(spec, p.Topic, byProducer[i])
+		ranges, batches := byProducer[i].ranges+splits, byProducer[i].batches
 		if splitsIntoSingleRecords(spec, p.Topic) {
 			ranges = byProducer[i].records
 		}

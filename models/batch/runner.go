@@ -100,8 +100,7 @@ func (r *Runner) run(ctx context.Context, index int, rec *eventLogRecorder) (out
 			return result.Replication{}, err
 		}
 	}
-	besideEvents := estimateWorkBesideEvents(w.topology.originalSpec, w.preparedScenario.recordsPerRange, w.engine.Now().Sub(0))
-	work.Charge(ctx, work.Units(r.EventCount())+work.Units(besideEvents))
+	work.Charge(ctx, r.workOfRun())
 	progress.Finish(ctx)
 	w.finishRun()
 	if w.invariantViolation != nil {
@@ -137,6 +136,14 @@ func (w *world) reportProgress(ctx context.Context) error {
 		progress.Report(ctx, float64(now)/float64(w.loadEndTime))
 	}
 	return ctx.Err()
+}
+
+// workOfRun returns the work of the most recent replication.
+func (r *Runner) workOfRun() work.Units {
+	w := &r.world
+	spec := w.topology.originalSpec
+	besideEvents := estimateWorkBesideEvents(spec, w.preparedScenario.recordsPerRange, w.engine.Now().Sub(0))
+	return work.Units(float64(r.EventCount())*workPerEvent(spec)) + work.Units(besideEvents)
 }
 
 // EventCount returns the number of events in the most recent replication.

@@ -51,7 +51,7 @@ func processesSingleRecords(p *scenario.Processing) bool {
 func splitsIntoSingleRecords(spec *scenario.Spec, topic int) bool {
 	for i := range spec.Groups {
 		g := &spec.Groups[i]
-		if (g.IsShareGroup() || g.Config.MaxPollRecords == 1 || g.Processing.Threads > 1) && slices.Contains(g.Topics, topic) {
+		if (g.IsShareGroup() || g.Processing.Threads > 1) && slices.Contains(g.Topics, topic) {
 			return true
 		}
 	}
