@@ -12,11 +12,13 @@ const (
 	WeakeningFix FixClass = "weakening" // it deletes data or weakens a guarantee
 )
 
-// NoFix describes a search that found no fix.
+// NoFix describes a search that found no fix, or that was skipped.
 type NoFix struct {
 	Tried   []string `json:"tried,omitempty"`   // the changes that were simulated
 	Untried int      `json:"untried,omitempty"` // the number of further changes that did not fit into the budget
 	Advice  string   `json:"advice,omitempty"`  // why no setting helps and what to do instead, if that is known
+	// IsSkipped is true if neither faults nor fixes were tested, because the runs are slow and the problem is minor.
+	IsSkipped bool `json:"skipped,omitempty"`
 }
 
 // A FixEffect is the result of simulating a scenario with all the overrides of a Fix applied.

@@ -24,6 +24,7 @@ func TestSummaryStatesWhatHappensWithoutFaultsAndWhatWasTried(t *testing.T) {
 		{Why: "no budget", NoFix: &result.NoFix{Tried: []string{"a"}, Untried: 3}},
 		{Why: "no setting", NoFix: &result.NoFix{}},
 		{Why: "advice", NoFix: &result.NoFix{Advice: "use an outbox"}},
+		{Why: "skipped", NoFix: &result.NoFix{IsSkipped: true}},
 	} {
 		for _, line := range summarizeRootCause(&result.Set{Cause: &c}) {
 			text.WriteString(line.label + ": " + line.text + "\n")

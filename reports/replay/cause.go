@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/way"
 	"github.com/kafkasim/kafkasim/reports/explain"
@@ -14,6 +15,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/leaveout"
 	"github.com/kafkasim/kafkasim/reports/rerun"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/progress"
 )
@@ -36,8 +38,8 @@ func (r *Replayer) FindRootCause(ctx context.Context) error {
 	if set.Waits = explain.Waits(set, causes); len(causes) == 0 {
 		return nil
 	}
-	first := causes[0]
-	if explain.IsQuickToReplay(set) {
+	first, mayRerun := causes[0], isWorthExtraRuns(r.Spec, set)
+	if mayRerun && explain.IsQuickToReplay(set) {
 		if err := r.addTimeline(ctx, first, first.Subject.Run-1); err != nil {
 			return err
 		}
@@ -46,10 +48,38 @@ func (r *Replayer) FindRootCause(ctx context.Context) error {
 	for _, other := range causes[1:] {
 		set.Cause.Others = append(set.Cause.Others, other.OtherCause())
 	}
-	if r.SkipSearch {
+	switch {
+	case r.SkipSearch:
+		return nil
+	case !mayRerun:
+		set.Cause.NoFix = &result.NoFix{IsSkipped: true}
 		return nil
 	}
 	return r.findFaultsAndFixes(ctx, causes)
+}
+
+// The CPU seconds of a run of the batch model up to which a minor problem gets extra runs.
+const (
+	// maxSecondsOfQuickRun lets a search of about eight runs finish within 2 s.
+	maxSecondsOfQuickRun = 0.25
+	// A small scenario may take longer, so that examples at low rates, such as the built-in ones, show their fixes.
+	maxSecondsOfSmallRun = 1.25
+	maxRecordsOfSmallRun = 1_000_000
+)
+
+// isWorthExtraRuns reports whether a result gets a timeline and tests of its faults and fixes. It does if an objective
+// fails, if anything is lost, or if its runs are quick. Their time is estimated, because a result that was merged from
+// parts has no record of its work and must get the same answer.
+func isWorthExtraRuns(spec *scenario.Spec, set *result.Set) bool {
+	isFailed := func(o result.ObjectiveResult) bool { return o.IsMissed() || o.IsBeyondLimit() }
+	losses := slices.Concat(result.LostRecordMetricNames(), explain.UnansweredRequestMetrics())
+	if set.Plane != modelname.Batch || slices.ContainsFunc(set.Objectives, isFailed) || explain.MetricWithLargestMean(set, losses) != "" {
+		return true
+	}
+	if set.MaxOrZero(metricname.RecordsGenerated) <= maxRecordsOfSmallRun {
+		return batch.EstimateTime(spec) <= maxSecondsOfSmallRun
+	}
+	return batch.EstimateTime(spec) <= maxSecondsOfQuickRun
 }
 
 // measureMissingCauses simulates the worst runs again if they were merged from the parts of an earlier release, which

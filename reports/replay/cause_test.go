@@ -30,6 +30,33 @@ func findRootCause(t *testing.T, text, model string) *replay.Replayer {
 	return r
 }
 
+// The scenario is cheap to simulate, but its long drain period makes the estimate of its time high.
+func TestSlowRunsAreRepeatedOnlyForALossOrAFailedObjective(t *testing.T) {
+	t.Parallel()
+	const text = `scenario: stall
+duration: 30 s
+runs: 2
+cluster: {brokers: 3, controllers: 3}
+topics: [{name: t, partitions: 3, replication_factor: 3}]
+faults: [{at: 8 s, kind: broker_crash, target: broker 1}]
+producers: [{name: p, topic: t, rate: 20/s, record_size: 1 KB, keys: {count: 100}`
+	for _, c := range []struct {
+		rest      string
+		isSkipped bool
+	}{
+		{"}]", false},
+		{"}]\ndrain: 24 h", true},
+		{"}]\ndrain: 24 h\nobjectives: [max(produce.stall) < 1 s]", false},
+		{", config: {request.timeout.ms: 1000, delivery.timeout.ms: 2000}}]\ndrain: 24 h", false},
+	} {
+		cause := findRootCause(t, text+c.rest, "batch").Results.Cause
+		isSkipped := cause.NoFix != nil && cause.NoFix.IsSkipped
+		if isSkipped != c.isSkipped || isSkipped != (cause.Faults == nil) || isSkipped && len(cause.Steps) > 0 || cause.Why == "" {
+			t.Errorf("%q: got %+v", c.rest, cause)
+		}
+	}
+}
+
 // A lost zone takes the unsent records of a producer instance, the leader of a partition, and a consumer with
 // uncommitted offsets. Each problem has its own cause.
 func TestEachProblemHasItsOwnCause(t *testing.T) {
