@@ -388,13 +388,17 @@ func (s *servers) findOffsetByTimestamp(rep *replica, p *partitionData) {
 		timestamp = s.cluster.batches[rep.log.entries[n-1].batch].maxTimestamp.Add(-time.Duration(p.logPosition))
 	}
 	p.toOffset, p.highWatermark = 1, rep.leaderState.HW
-	for k := range rep.log.entries {
+	for k := 0; k < len(rep.log.entries); k++ {
 		e := &rep.log.entries[k]
 		b := &s.cluster.batches[e.batch]
 		if e.baseOffset >= rep.leaderState.HW {
 			break
 		}
 		if b.lastAppendAt < timestamp { // Skip a batch appended before the timestamp, because all its records are too old.
+			continue
+		}
+		if start := s.cluster.windowStart(&rep.log, k); b.maxTimestamp >= timestamp && s.cluster.bisectIfMerged(rep, e) {
+			k = start - 1 // Search the parts of the window.
 			continue
 		}
 		offset := e.baseOffset

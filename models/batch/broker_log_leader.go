@@ -320,7 +320,6 @@ func (s *servers) deleteReplica(now sim.Time, r replicaID, state *kafka.Partitio
 }
 
 // truncateReplica truncates a replica's log to an offset and adjusts its size and high watermark.
-// position is the leader's log position for that offset, which is needed if the log becomes empty.
 func (s *servers) truncateReplica(r replicaID, to kafka.Offset) {
 	rep := &s.cluster.replicas[r]
 	end := rep.log.endOffset

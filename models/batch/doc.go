@@ -87,22 +87,23 @@
 //
 // Once a run has many batches and ranges, a periodic pass keeps their number nearly constant (merge.go).
 // Batches that retention has deleted, or that never reached a log, are counted by the ledger and freed.
-// In the logs, neighboring old batches become one merged batch for each producer of the scenario, or for
-// each group in __consumer_offsets. It covers at most 1/32 of its age, so a log's entries grow with the
-// logarithm of the run's length. The pass only merges batches that
+// In the logs, neighboring old batches become a window, which has one merged batch for each producer of
+// the scenario, or for each group in __consumer_offsets. A window covers at most 1/32 of its age, so a log's
+// entries grow with the logarithm of the run's length. The pass only merges batches that
 //
 //   - were appended once and acknowledged, and have reached the disk of every replica that holds them,
 //   - have the same leader epoch, the same replicas and the same groups that processed them, and
-//   - are not referred to by a message, a poll or an open transaction.
+//   - are not referred to by a message, a poll, a group's position or an open transaction.
 //
 // The offsets at which a log can be truncated therefore stay between batches, and the ledger treats a
 // merged batch like any other. A replica that is down, or a group that lags, is one more such boundary,
-// and merging continues on both sides of it. Before a fetch reads a merged batch, it is unpacked into
-// batches of its mean size, with interpolated times and disk positions (merge_unpack.go). The end of a
-// segment, or of the synced data of a replica that has copied merged batches, is found in the same way.
+// and merging continues on both sides of it. Before a fetch reads a window, it is unpacked into batches
+// of each producer's mean size, which alternate in the order of their interpolated append times
+// (merge_unpack.go). The offset of a timestamp, the end of a segment, and the end of the synced data of a
+// replica that has copied merged batches are found in the same way.
 //
 // Topics whose records are tracked one by one (topology.mustTrackRecords) are not merged, and neither
-// is anything in a run with a meter. A recorded run merges exactly like the first.
+// is anything in a run with a meter. A recorded run merges exactly like the run that it repeats.
 //
 // # Metrics
 //

@@ -29,7 +29,7 @@ type mergeState struct {
 	nextPassAt      int                      // usedSlotCount at which the next pass is due
 	mergedEnds      []kafka.Offset           // by partition: no log has a merged batch at or beyond this offset
 	settledOutcomes []outcomeCounts          // by producer: the records of the batches that settleBatches has freed
-	arrivals        [][arrivalBins + 1]int32 // by partition: the appended batches that no longer exist as such
+	arrivals        [][arrivalBins + 1]int64 // by partition: the records of the batches that were merged or freed; see countArrivals
 
 	// Scratch space of a pass.
 	uses      []batchUse      // by batchID
@@ -54,7 +54,7 @@ func (w *world) mergeIfDue(now sim.Time) {
 	}
 	if m.mergedEnds == nil {
 		partitions := len(w.topology.partitions)
-		m.mergedEnds, m.arrivals = make([]kafka.Offset, partitions), make([][arrivalBins + 1]int32, partitions)
+		m.mergedEnds, m.arrivals = make([]kafka.Offset, partitions), make([][arrivalBins + 1]int64, partitions)
 		m.settledOutcomes = make([]outcomeCounts, len(w.topology.spec.Producers))
 	}
 	m.uses = append(m.uses[:0], make([]batchUse, len(c.batches))...)
@@ -128,7 +128,8 @@ func (m *mergeState) pinBatchesOfMember(member *memberState) {
 }
 
 // markLog notes which batches a replica holds. It pins those that the loss of its machine would discard, and those
-// at which its log or a tier starts, or a high watermark may come to rest. None of these offsets can then be in a merged batch.
+// at which its log or a tier starts, a high watermark may come to rest, or a group resumes. None of these offsets can
+// then be in a merged batch.
 func (c *cluster) markLog(rep *replica) {
 	log, m := &rep.log, &c.merging
 	durable := c.durableEntryCount(rep)
@@ -139,6 +140,10 @@ func (c *cluster) markLog(rep *replica) {
 	m.pinAt(log, log.startOffset, rep.highWatermark, rep.checkpointedHW, rep.leaderState.HW, log.tiers.localStart, log.tiers.rolledAt)
 	for i := range rep.leaderState.Followers {
 		m.pinAt(log, rep.leaderState.Followers[i].LogEnd)
+	}
+	for _, s := range c.topology.topics[rep.topicIndex].subscribers {
+		g, k := &c.consumers.groups[s.groupIndex], int(s.firstPartitionIndexInGroup)+c.topology.partitions[rep.partition].numberInTopic
+		m.pinAt(log, g.processedOffsets[k], g.committedOffsets[k])
 	}
 }
 

@@ -9,8 +9,28 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// maxMergedBytes limits the size of a merged batch, so that its sizes and counts fit into an int32.
-const maxMergedBytes = 1 << 30
+// maxWindowSize limits the bytes and the records of a window, so that those of a merged batch fit into an int32.
+const maxWindowSize = 1 << 30
+
+// A windowPlace locates a merged batch in its window. A window is a sequence of log entries, one for each author,
+// that replaces the batches of one period. The offsets of its entries only give their sizes: the records of different
+// authors alternate, and unpacking restores that order. A log therefore holds all entries of a window or none.
+type windowPlace struct{ index, size uint16 }
+
+// formWindow makes a window of batches that follow each other in a log.
+func (c *cluster) formWindow(ids []batchID) {
+	for i, id := range ids {
+		c.batches[id].window = windowPlace{uint16(i), uint16(len(ids))}
+	}
+}
+
+// windowStart returns the position of the first entry of the window at a position, or that position if it has none.
+func (c *cluster) windowStart(log *replicaLog, at int) int {
+	if at == len(log.entries) {
+		return at
+	}
+	return at - int(c.batches[log.entries[at].batch].window.index)
+}
 
 // replicasOf returns the replicas of a partition.
 func (c *cluster) replicasOf(p kafka.PartitionID) []replica {
@@ -29,7 +49,11 @@ func (l *replicaLog) countOnDisk(synced int64) int {
 func (c *cluster) durableEntryCount(rep *replica) int {
 	log := &rep.log
 	onDisk := log.countOnDisk(int64(c.net.machines.host.LastSyncedPosition(int(rep.broker))))
-	return max(onDisk, int(log.positionOf(max(c.merging.mergedEnds[rep.partition], log.startOffset), 0)))
+	n := int(log.positionOf(max(c.merging.mergedEnds[rep.partition], log.startOffset), 0))
+	for n > onDisk && c.batches[log.entries[n-1].batch].mergedCount == 0 { // New batches reuse the offsets of lost ones.
+		n--
+	}
+	return max(onDisk, n)
 }
 
 // mergeLog merges the old batches of a replica's log, in all logs that hold them.
@@ -41,8 +65,8 @@ func (c *cluster) mergeLog(now sim.Time, rep *replica) {
 	canMerge, hasMerged := c.findMergeable(rep, old), false
 	for from := 0; from < len(canMerge); {
 		to := from + 1
-		if canMerge[from] {
-			to = c.windowEnd(now, old, from)
+		if canMerge[from] && c.windowStart(&rep.log, from) == from { // An earlier window is merged as a whole or not at all.
+			to = max(to, c.windowStart(&rep.log, c.windowEnd(now, old, from)))
 		}
 		if to > from+1 {
 			hasMerged = c.mergeWindow(rep, from, to) || hasMerged
@@ -166,7 +190,8 @@ func (c *cluster) windowEnd(now sim.Time, entries []logEntry, from int) int {
 		next, createdAt := c.classOf(&entries[to])
 		oldest, bytes = min(oldest, createdAt), bytes+c.entryBytes(&entries[to])
 		newest := c.batches[entries[to].batch].lastAppendAt
-		if next != class || bytes > maxMergedBytes || newest-oldest > (now-newest)/sim.Time(c.preparedScenario.mergePolicy.windowsPerAge) {
+		records := int64(entries[to].baseOffset-entries[from].baseOffset) + int64(c.batches[entries[to].batch].recordCount)
+		if next != class || max(bytes, records) > maxWindowSize || newest-oldest > (now-newest)/sim.Time(c.preparedScenario.mergePolicy.windowsPerAge) {
 			break
 		}
 	}
@@ -202,7 +227,9 @@ func (c *cluster) mergeWindow(rep *replica, from, to int) bool {
 		return false
 	}
 	m.mergedEnds[rep.partition] = max(m.mergedEnds[rep.partition], rep.log.offsetAfter(int64(to-1)))
+	c.formWindow(m.survivors)
 	for _, id := range m.survivors {
+		c.makeAnonymous(id)
 		if i := c.batches[id].offsetCommitIndex; i >= 0 {
 			c.consumers.offsetsTopicRecords[i].keepLatestOffsets()
 		}

@@ -1,6 +1,7 @@
 package batch
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"reflect"
@@ -150,6 +151,69 @@ func TestRetentionDeletesTheSameRecordsOfMergedBatches(t *testing.T) {
 	want := plain.run(0)
 	assertBetween(t, "records.lost.retention", want.metricValue("records.lost.retention"), 2500, 4500)
 	assertSameCounts(t, want.result, merging.run(0).result)
+}
+
+// The producers alternate in the log, differ in size, and one of them has a single batch in many windows. With even
+// arrivals, interpolation can only swap batches that were appended at nearly the same time.
+func TestMergedBatchesOfSeveralProducersAlternate(t *testing.T) {
+	const reader = "  - {group: g, topics: [events], members: 1, processing: {time: 2 ms}, config: {max.poll.records: 20, auto.offset.reset: %s}}\n"
+	for metric, s := range map[string]testScenario{ // order: the subtests are independent
+		"records.lost.skipped": {
+			consumersYAML: fmt.Sprintf(reader, `"by_duration:PT85S"`),
+			faultsYAML:    "  - {at: 0 s, kind: consumer_crash, target: member 1 of g, duration: 115 s}\n",
+		},
+		"records.lost.retention": {
+			clusterYAML: defaultCluster + ", config: {log.retention.check.interval.ms: 5000}",
+			topicsYAML:  "  - {name: events, partitions: 1, replication_factor: 3, config: {retention.ms: 70000, segment.ms: 7005}}\n",
+		},
+		"records.delivered": {},
+	} {
+		t.Run(metric, func(t *testing.T) {
+			s.duration, s.producersYAML = "120 s", evenRateProducer+
+				"  - {name: q, topic: events, rate: 70/s, arrivals: even, record_size: 2000 B, client: java}\n"+
+				"  - {name: r, topic: events, rate: 0.1/s, arrivals: even, record_size: 100 B, client: java}\n"
+			s.consumersYAML = cmp.Or(s.consumersYAML, fmt.Sprintf(reader, "earliest"))
+			s.faultsYAML = cmp.Or(s.faultsYAML, "  - {at: 5 s, kind: consumer_crash, target: member 1 of g, duration: 110 s}\n")
+			plain, merging := newMergingRunners(t, s.yaml())
+			want, got := plain.run(0), merging.run(0)
+			assertBetween(t, metric, want.metricValue(metric), 1000, math.Inf(1))
+			counts := recordCounts(got.result)
+			for name, n := range recordCounts(want.result) { // order: each metric is compared on its own
+				assertBetween(t, name, counts[name], n-3, n+3) // a record of each producer
+			}
+			for _, q := range []float64{0.25, 0.5, 0.99, 1} {
+				x := want.metricObservation("lag.time").Distribution.Quantile(q)
+				assertBetween(t, fmt.Sprint("lag.time at ", q), got.metricObservation("lag.time").Distribution.Quantile(q), 0.995*x, 1.005*x)
+			}
+		})
+	}
+}
+
+// After the loss of its only disk, a partition reuses the offsets of batches that were merged.
+func TestBatchesAtReusedOffsetsWaitForTheDisk(t *testing.T) {
+	s := lateFaultScenarios()["records.lost.acked after the loss of the only disk"]
+	s.duration, s.producersYAML = "120 s", twoProducersYAML
+	_, merging := newMergingRunners(t, s.yaml())
+	merging.run(0)
+	c := &merging.runner.world.cluster
+	rep := &c.replicasOf(0)[0]
+	onDisk := rep.log.countOnDisk(int64(c.net.machines.host.LastSyncedPosition(int(rep.broker))))
+	if durable := c.durableEntryCount(rep); durable != onDisk || onDisk == len(rep.log.entries) {
+		t.Errorf("%d of %d entries count as durable, and %d are on disk", durable, len(rep.log.entries), onDisk)
+	}
+}
+
+func TestArrivalsOfBillionsOfRecordsAreCounted(t *testing.T) {
+	const records = 2_000_000_000
+	r := testScenario{duration: "2 s", producersYAML: evenRateProducer}.newRunner(t)
+	r.run(0)
+	c := &r.runner.world.cluster
+	i := slices.IndexFunc(c.batches, func(b batchState) bool { return b.producer >= 0 && b.appendCount > 0 })
+	b := c.batches[i]
+	b.recordCount, b.maxTimestamp = records, c.records[b.firstRecord].first
+	c.batches = []batchState{b, b}
+	table := arrivalTable{cluster: c}
+	assertBetween(t, "arrivals", table.recordsBefore(b.partition, 2*time.Second), 2*records, 2*records)
 }
 
 // Segments are uploaded long after their batches were merged, and read by a group that was down.

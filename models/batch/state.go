@@ -78,6 +78,7 @@ type batchState struct {
 	txnTimedOut           bool                  // the transaction was aborted while the producer was still running
 	lastError             producer.ProduceError // error in the response to the latest attempt, if there was one
 	txnEpoch              int32                 // producer epoch of the transaction in which the batch was sent
+	window                windowPlace           // zero unless the batch results from merging
 	maxTimestamp          sim.Time              // creation time of the last record; 0 if a group coordinator wrote the batch
 	firstAppendAt         sim.Time              // time of the first append by a leader
 	lastAppendAt          sim.Time              // time of the latest append by a leader

@@ -141,7 +141,7 @@ const arrivalBins = 256
 // batches of a finished run when it is first needed.
 type arrivalTable struct {
 	cluster    *cluster
-	cumulative [][arrivalBins + 1]int32 // by partition: the records before each bin
+	cumulative [][arrivalBins + 1]int64 // by partition: the records before each bin
 }
 
 // arrivalPosition returns a time as a number of bins.
@@ -151,7 +151,7 @@ func (c *cluster) arrivalPosition(at time.Duration) float64 {
 
 // countArrivals adds the records of a batch to the bin after their own, unless the batch was never appended or has
 // been counted when it was merged.
-func (c *cluster) countArrivals(byPartition [][arrivalBins + 1]int32, b *batchState) {
+func (c *cluster) countArrivals(byPartition [][arrivalBins + 1]int64, b *batchState) {
 	if b.appendCount == 0 || b.firstRecord < 0 || b.mergedCount > 0 {
 		return
 	}
@@ -160,13 +160,13 @@ func (c *cluster) countArrivals(byPartition [][arrivalBins + 1]int32, b *batchSt
 	}
 	first, counts := binOf(c.records[b.firstRecord].first), &byPartition[b.partition]
 	if first < arrivalBins && first == binOf(b.maxTimestamp) {
-		counts[first+1] += b.recordCount
+		counts[first+1] += int64(b.recordCount)
 		return
 	}
 	for r := b.firstRecord; r >= 0; r = c.records[r].nextInBatch {
 		for bin, n := range c.records[r].countByBin(binOf) {
 			if bin < arrivalBins {
-				counts[bin+1] += n
+				counts[bin+1] += int64(n)
 			}
 		}
 	}
@@ -174,7 +174,7 @@ func (c *cluster) countArrivals(byPartition [][arrivalBins + 1]int32, b *batchSt
 
 func (t *arrivalTable) fill() {
 	c := t.cluster
-	t.cumulative = make([][arrivalBins + 1]int32, len(c.topology.partitions))
+	t.cumulative = make([][arrivalBins + 1]int64, len(c.topology.partitions))
 	copy(t.cumulative, c.merging.arrivals)
 	for i := range c.batches {
 		c.countArrivals(t.cumulative, &c.batches[i])
