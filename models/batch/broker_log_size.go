@@ -2,6 +2,7 @@ package batch
 
 import (
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
+	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -17,13 +18,21 @@ func (s *servers) isBatchTooLarge(b *batchState) bool {
 }
 
 // maySplitBatches reports whether a broker could reject a multi-record batch of a topic as too large, which
-// makes the client split it. A Java producer fills a batch up to batch.size before compression, or
-// up to max.request.size for a large first record.
+// makes the client split it. A Java producer fills a batch up to batch.size before compression, or up to the
+// size of a large first record. Records that are rarer than one in a billion are ignored: their batch fails unsplit.
 func (p *topology) maySplitBatches(topic int) bool {
 	for i := range p.spec.Producers {
 		pr := &p.spec.Producers[i]
-		c := &pr.Config
-		if pr.Topic == topic && pr.Client == scenario.Java && max(c.BatchSize, c.MaxRequestSize) > p.lowestMaxMessageBytes(pr.Topic) {
+		if pr.Topic != topic || pr.Client != scenario.Java {
+			continue
+		}
+		largest := pr.Config.MaxRequestSize
+		// The sizes of a group's or a service's records come from elsewhere.
+		if i < p.scenarioProducerCount && pr.Arrivals != scenario.SendPerServiceCall {
+			sizes := workload.NewSizeSampler(pr.RecordSize)
+			largest = min(largest, producer.JavaBatchOverhead+sizes.PracticalMaxSize())
+		}
+		if max(pr.Config.BatchSize, largest) > p.lowestMaxMessageBytes(topic) {
 			return true
 		}
 	}

@@ -66,3 +66,22 @@ func TestOnlyOversizedRecordsAreRejected(t *testing.T) {
 		t.Errorf("%v records were delivered, want %v", got, want)
 	}
 }
+
+// A high max.request.size alone must not make the model keep the size of every record.
+func TestOnlyTopicsWithLargeBatchesTrackTheirRecords(t *testing.T) {
+	for _, c := range []struct {
+		producer string
+		want     bool
+	}{
+		{"record_size: 100 B, config: {max.request.size: 2000000}", false},
+		{"record_size: {mean: 1000 B, p99: 6000 B}, config: {max.request.size: 2000000}", false},
+		{"record_size: {mean: 100 KB, p99: 600 KB}, config: {max.request.size: 2000000}", true},
+		{"record_size: {mean: 100 KB, p99: 600 KB}", false},
+		{"record_size: 100 B, config: {batch.size: 2000000}", true},
+	} {
+		s := testScenario{duration: "2 s", producersYAML: "  - {name: p, topic: events, rate: 10/s, client: java, " + c.producer + "}\n"}
+		if got := s.newRunner(t).runner.model.prepared.topology.topics[0].tracksRecords; got != c.want {
+			t.Errorf("%s: tracksRecords is %v", c.producer, got)
+		}
+	}
+}

@@ -151,7 +151,7 @@ func newTopology(spec *scenario.Spec) (*topology, error) {
 		slices.ContainsFunc(p.spec.Groups, func(g scenario.Group) bool { return g.Config.TLS })
 	p.hasDiskLimits = spec.HasDiskCapacityLimit()
 	p.keepsRecordSizes = len(p.spec.Producers) > p.scenarioProducerCount
-	for t := range p.topics {
+	for t := range p.spec.Topics { // These include the retry topics, but not __consumer_offsets, which is always merged.
 		p.keepsRecordSizes, p.topics[t].tracksRecords = p.keepsRecordSizes || p.maySplitBatches(t), p.mustTrackRecords(t)
 	}
 	if err := p.addClients(); err != nil {

@@ -13,10 +13,11 @@ func (p *topology) needsSingleRecords(spec *scenario.Producer) bool {
 }
 
 // mustTrackRecords reports whether the records of a topic have state of their own, in tables that are indexed by
-// recordID: a key, a session, a size, a failure, a service call, or the record of which they are a copy.
+// recordID: a key, a session, a size, a failure, a service call, or the record of which they are a copy. The topic must be
+// one of p.spec.
 func (p *topology) mustTrackRecords(topic int) bool {
-	spec := p.spec
-	if topic >= len(p.originalSpec.Topics) || spec.IsCleaned(topic) || p.maySplitBatches(topic) || spec.HasWindows() {
+	spec, isRetryTopic := p.spec, topic >= len(p.originalSpec.Topics)
+	if isRetryTopic || spec.IsCleaned(topic) || p.maySplitBatches(topic) || spec.HasWindows() {
 		return true
 	}
 	for i := range spec.Producers {

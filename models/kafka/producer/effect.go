@@ -114,7 +114,7 @@ type BatchResult struct {
 	CurrentLeader      kafka.BrokerID
 	CurrentLeaderEpoch kafka.LeaderEpoch
 	// RecordsToSplit lists, in order, the records of a multi-record batch that is too large, so that a
-	// Java client can split it.
+	// Java client can split it. Without them, the batch fails.
 	RecordsToSplit []Record
 }
 

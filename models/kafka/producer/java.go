@@ -85,7 +85,7 @@ func (p *Producer) handleBatchResultJava(now sim.Time, id BatchID, r BatchResult
 	case success:
 		p.sequenceTracker.untrackBatch(&p.acc, q, id)
 		return p.acc.completeBatch(id, OutcomeAcked, r.Error, r.Offset, out)
-	case r.Error == ProduceMessageTooLarge && b.RecordCount > 1:
+	case r.Error == ProduceMessageTooLarge && b.RecordCount > 1 && len(r.RecordsToSplit) > 0:
 		return p.splitBatchJava(q, id, r.RecordsToSplit, out)
 	case p.canRetry(now, q, b, r.Error):
 		p.acc.requeue(now, q, id, p.jitteredBackoff(p.config.RetryBackoff, p.config.RetryBackoffMax, b.failedAttempts))
