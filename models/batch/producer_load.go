@@ -17,6 +17,7 @@ import (
 // The records of a range count as evenly spaced, so a producer keeps single records unless ranges save much time.
 const (
 	// minRecordsPerRange is the least expected length of a range. For shorter ones, the batch's requests take most of the time.
+	// The value is a choice and not a measurement: 16 records of 1 kB, which fill Java's default batch.size, stay single.
 	minRecordsPerRange = 17
 	// minRateForRanges is the least mean rate of all instances together, per second. Below it, single records take
 	// only a few milliseconds per simulated second.

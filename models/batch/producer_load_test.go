@@ -125,3 +125,15 @@ func TestRecordingRangesDoesNotChangeResults(t *testing.T) {
 		checkEventLog(t, recorded, eventLog)
 	}
 }
+
+// franz-go blocks without a limit, so all records of the outage wait until the producer crashes.
+func TestBillionsOfWaitingRecordsAreCounted(t *testing.T) {
+	o := testScenario{
+		duration: "60 s", drainTime: "1 s",
+		topicsYAML:    "  - {name: events, partitions: 1, replication_factor: 1, assignment: [[1]]}\n",
+		producersYAML: "  - {name: p, topic: events, rate: 50000000/s, arrivals: even, record_size: 20 B, client: franz-go}\n",
+		faultsYAML:    "  - {at: 0 s, kind: broker_crash, target: broker 1}\n  - {at: 59 s, kind: producer_crash, target: producer p}\n",
+	}.newRunner(t).run(0)
+	assertBetween(t, "records.generated", o.metricValue("records.generated"), 2.9e9, 3e9)
+	assertBetween(t, "records.lost.client_crash", o.metricValue("records.lost.client_crash"), 2.9e9, 3e9)
+}

@@ -1,6 +1,8 @@
 package producer
 
 import (
+	"math"
+
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -224,9 +226,15 @@ func (s *stream) report(out []Effect) []Effect {
 	return out
 }
 
+// reportRange emits a range in parts whose counts fit into an int32. More records than that can wait for a full buffer.
 func reportRange(batch BatchID, outcome DeliveryOutcome, r RecordRange, out []Effect) []Effect {
 	if r.Count == 0 {
 		return out
+	}
+	if r.Count > math.MaxInt32 {
+		half, middle := r.Count/2, r.FirstAt+(r.LastAt-r.FirstAt)/2
+		out = reportRange(batch, outcome, RecordRange{half, r.FirstAt, middle}, out)
+		return reportRange(batch, outcome, RecordRange{r.Count - half, middle, r.LastAt}, out)
 	}
 	return append(out, Effect{Kind: RangeCreated, Batch: batch, Outcome: outcome, Records: r})
 }

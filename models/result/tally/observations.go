@@ -49,7 +49,7 @@ func (l *metricValueList) addDistribution(name, label string, d *stats.Sketch) {
 // MetricObservations converts the raw counts of a run to one observation per metric. For a given
 // scenario, the observations are always in the same order.
 func (c *Counts) MetricObservations() []result.Observation {
-	const perEntry = 26 // the mean of a topic's and a producer's observations
+	const perEntry = 26 // about the mean of a topic's and a producer's observations; it only sets a capacity
 	l := &metricValueList{make([]result.Observation, 0, perEntry*(len(c.Topics)+len(c.Producers)+len(c.Groups)))}
 	c.addWorstCaseLossMetrics(l)
 	c.addRecordAndRebalanceCounts(l)
