@@ -14,10 +14,12 @@ type ExactWindow struct {
 	Covers ExactCoverage `json:"covers"`
 	From   Figure        `json:"from"` // in seconds from the start of the run
 	To     Figure        `json:"to"`
-	// IsUnfinished is true if the cluster or its clients have not recovered by To.
+	// IsUnfinished is true if the cluster or its clients have not recovered a minute before To.
 	IsUnfinished bool `json:"unfinished,omitempty"`
 	FlowRuns     int  `json:"flow_runs,omitempty"`
 	BatchRuns    int  `json:"batch_runs,omitempty"`
+	// OmittedRuns counts the runs that are left out of the figures, because a short run cannot reproduce their state.
+	OmittedRuns int `json:"omitted_runs,omitempty"`
 	// Metrics holds the figures by the name of their metric. It is empty if the window was skipped.
 	Metrics map[string]ExactFigures `json:"metrics"`
 	Skipped *ExactSkip              `json:"skipped,omitempty"`

@@ -101,7 +101,7 @@ func (s *study) openWindows() []*window {
 }
 
 // simulateFlowModel adds trials with their flow and control figures to the windows, for up to maxCount runs. A later
-// run in which a window cannot be reproduced is left out in both models.
+// run in which a window cannot be reproduced is left out in both models, and counted.
 func (s *study) simulateFlowModel(ctx context.Context, maxCount int) error {
 	windows := s.openWindows()
 	if len(windows) == 0 {
@@ -123,6 +123,7 @@ func (s *study) simulateFlowModel(ctx context.Context, maxCount int) error {
 	})
 	for _, w := range windows {
 		w.trials = slices.DeleteFunc(w.trials, func(t *trial) bool { return t == nil })
+		w.omittedRuns = count - len(w.trials)
 	}
 	return err
 }

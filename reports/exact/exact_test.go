@@ -90,7 +90,7 @@ func TestEachWindowHasItsOwnLoadAndLosses(t *testing.T) {
 		{at: 1 h, kind: producer_crash, target: producer app, duration: 10 s}]`)
 	checkBothModels(t, windowOf(t, windows, 2, result.CoversStartAndEnd), "records.lost.client_crash", 320, 480)
 	checkBothModels(t, windowOf(t, windows, 1, result.CoversStartAndEnd), "records.lost.client_crash", 2200, 2600)
-	if w := windows[0]; w.Fault != 2 || w.From != 3590 || !(w.To >= 3670 && w.To <= 3700) {
+	if w := windows[0]; w.Fault != 2 || w.IsUnfinished || w.From != 3590 || !(w.To >= 3670 && w.To <= 3700) {
 		t.Errorf("the first window is %+v, want fault 2 from 10 s before its start to a minute after its end", w)
 	}
 }
@@ -168,6 +168,13 @@ func TestWindowThatCannotBeReproducedHasNoFigures(t *testing.T) {
 				t.Errorf("got %+v, skipped for %+v", w, w.Skipped)
 			}
 		})
+	}
+}
+
+func TestWindowAtEndOfRunIsUnfinished(t *testing.T) {
+	t.Parallel()
+	if w := compareWith(t, `faults=[{at: 14399 s, kind: consumer_pause, target: member 1 of readers, duration: 20 s}]`)[0]; !w.IsUnfinished {
+		t.Errorf("got %+v, want an unfinished window", w)
 	}
 }
 

@@ -116,7 +116,8 @@ func (r *longRun) trivialBacklogs(at time.Duration) (byGroup, byProducer []float
 }
 
 // recoveryAfter returns the time at which the run has been undisturbed for quietTime after a moment, or limit if that
-// is earlier. It also reports whether the run is undisturbed at that time.
+// is earlier. It also reports whether the run has been undisturbed for quietTime by then. A shorter time proves
+// nothing, because the effects of a fault can begin later.
 func (r *longRun) recoveryAfter(m moment, limit time.Duration) (at time.Duration, hasRecovered bool) {
 	before := view{r.scene, span{from: max(0, m.fault.At-leadTime)}}
 	lags, buffers := r.trivialBacklogs(m.at)
@@ -136,7 +137,7 @@ func (r *longRun) recoveryAfter(m moment, limit time.Duration) (at time.Duration
 			quiet = 0
 		}
 	}
-	return min(at, limit), quiet > 0
+	return min(at, limit), quiet >= quietTime
 }
 
 // isDisturbed reports whether writes stall, a group rebalances, replicas catch up, or a backlog exceeds its normal

@@ -50,6 +50,7 @@ type window struct {
 	isUnfinished bool
 	skip         *result.ExactSkip // nil if the window is simulated
 	trials       []*trial
+	omittedRuns  int // runs in which the window cannot be reproduced
 }
 
 // endOf returns when a fault ends, or scenario.Forever if the scenario does not schedule its end.
@@ -166,7 +167,7 @@ func indexAfterLongestGap(moments []moment) (index int) {
 func (w *window) entries(spec *scenario.Spec) (entries []result.ExactWindow) {
 	shared := result.ExactWindow{
 		From: result.Figure(w.from.Seconds()), To: result.Figure(w.to.Seconds()), IsUnfinished: w.isUnfinished && w.skip == nil,
-		FlowRuns: len(w.trials), Metrics: compareFigures(w.trials), Skipped: w.skip,
+		FlowRuns: len(w.trials), OmittedRuns: w.omittedRuns, Metrics: compareFigures(w.trials), Skipped: w.skip,
 	}
 	for _, t := range w.trials {
 		if t.batch != nil {

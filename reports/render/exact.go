@@ -53,13 +53,14 @@ func exactMetricsWith(w *result.ExactWindow, outcome result.ExactOutcome) (names
 // describeExactConclusion states in which figures the models differ, and how many windows have no figures.
 func describeExactConclusion(windows [][]result.ExactWindow) string {
 	var differing []string
-	skipped, hasNoise := 0, false
+	skipped, hasNoise, hasAgreement := 0, false, false
 	for _, entries := range windows {
 		w := &entries[0]
 		if w.Skipped != nil {
 			skipped++
 		}
 		hasNoise = hasNoise || len(exactMetricsWith(w, result.ExactWithinNoise)) > 0
+		hasAgreement = hasAgreement || len(exactMetricsWith(w, result.ExactAgrees)) > 0
 		differing = append(differing, exactMetricsWith(w, result.ExactDiffers)...)
 	}
 	slices.Sort(differing)
@@ -75,6 +76,8 @@ func describeExactConclusion(windows [][]result.ExactWindow) string {
 			". The batch model simulates every request, so prefer its figures."
 	case hasNoise:
 		text = "Some figures differ by more than " + factor + ", but by no more than they vary between runs."
+	case !hasAgreement:
+		text = "No figure could be compared."
 	}
 	if skipped > 0 {
 		text += fmt.Sprintf(" %d of %d windows could not be simulated.", skipped, len(windows))
@@ -147,11 +150,18 @@ func describeExactRatio(f result.ExactFigures) string {
 // describeExactNotes states the number of runs behind a window's figures, and their limits.
 func describeExactNotes(w *result.ExactWindow) string {
 	text := "Means of " + format.Count(w.FlowRuns, "flow run") + " and " + format.Count(w.BatchRuns, "batch run") + "."
-	if w.FlowRuns == 1 {
+	switch {
+	case w.FlowRuns == 1:
 		text = "One run of each model, so a difference may be chance."
+	case w.BatchRuns == 1:
+		text += " With one batch run, a difference may be chance."
+	}
+	if w.OmittedRuns > 0 {
+		text += " The means leave out " + format.Count(w.OmittedRuns, "run") +
+			" whose state could not be reproduced and whose figures may be worse."
 	}
 	if w.IsUnfinished {
-		text += " The effects continue after this window."
+		text += " The effects may continue after this window."
 	}
 	if len(exactMetricsWith(w, result.ExactNotReproduced)) > 0 {
 		text += " A figure that is not reproduced depends on the time before this window."

@@ -39,3 +39,13 @@ func TestStoredExactWindowsAreRenderedAndWrittenAgain(t *testing.T) {
 		t.Error("the HTML report has no section for the windows")
 	}
 }
+
+func TestExactWindowWithLittleEvidence(t *testing.T) {
+	t.Parallel()
+	w := result.ExactWindow{FlowRuns: 20, BatchRuns: 1, Metrics: map[string]result.ExactFigures{
+		"lag.time": {Outcome: result.ExactNotReproduced}, "produce.stall": {Outcome: result.ExactNotComputed},
+	}}
+	messages := golden.NewMessages(t)
+	messages.Check(t, "conclusion", describeExactConclusion([][]result.ExactWindow{{w}}))
+	messages.Check(t, "notes", describeExactNotes(&w))
+}
