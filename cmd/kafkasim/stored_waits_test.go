@@ -119,6 +119,15 @@ func TestStoredPartKeepsItsWaysAndConditions(t *testing.T) {
 	}
 }
 
+// sample-times-part.json is causes-part.json with the time of its sample, which that file lacks.
+func TestStoredPartKeepsTheTimesOfItsSamples(t *testing.T) {
+	t.Parallel()
+	got := mergeStoredPart(t, "sample-times-part.json").ChoicesByRun[0].Samples
+	if want := []result.SampleChoice{{Key: "text", At: time.Minute, Index: 4}}; !reflect.DeepEqual(got, want) {
+		t.Errorf("got %+v, want %+v", got, want)
+	}
+}
+
 func TestStoredCauseKeepsWayOfLaterRelease(t *testing.T) {
 	t.Parallel()
 	set := readResultWithWaits(t)

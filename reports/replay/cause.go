@@ -55,7 +55,11 @@ func (r *Replayer) FindRootCause(ctx context.Context) error {
 		set.Cause.NoFix = &result.NoFix{IsSkipped: true}
 		return nil
 	}
-	return r.findFaultsAndFixes(ctx, causes)
+	err := r.findFaultsAndFixes(ctx, causes)
+	if errors.Is(err, rerun.ErrNotRepeatable) {
+		return fmt.Errorf("a run of %s %w", r.Spec.Name, ErrFingerprintMismatch)
+	}
+	return err
 }
 
 // The CPU seconds of a run of the batch model up to which a minor problem gets extra runs.

@@ -7,7 +7,9 @@ package rerun
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -19,6 +21,10 @@ import (
 // BatchSize is the number of runs that a search starts before it looks at their results. It does not depend on
 // the number of cores, because the results must not.
 const BatchSize = 2
+
+// ErrNotRepeatable reports that a run from the part of an earlier release is different when it is repeated. Extra runs
+// cannot be compared with it.
+var ErrNotRepeatable = errors.New("the run cannot be repeated")
 
 // A Job describes one extra run.
 type Job struct {
@@ -100,12 +106,25 @@ func (r *Rerunner) Start(ctx context.Context, run int) error {
 				return err
 			}
 		}
+		if full == nil && !isRepetition(sets[0], r.set, run) {
+			return ErrNotRepeatable
+		}
 		if full = sets[0].Work; isFlow {
 			quick, r.quickRuns = sets[1], map[int]*result.Set{run: sets[1]}
 		}
 	}
 	r.allocate(r.spec, r.set, full, quick)
 	return nil
+}
+
+// isRepetition reports whether repeated has the fingerprint and the samples of a run of original, as far as they are
+// stored.
+func isRepetition(repeated, original *result.Set, run int) bool {
+	if run < len(original.Fingerprints) && !slices.Equal(repeated.Fingerprints, original.Fingerprints[run:run+1]) {
+		return false
+	}
+	samples := original.ChoicesByRun[run].Samples
+	return len(samples) == 0 || slices.Equal(samples, repeated.ChoicesByRun[run].Samples)
 }
 
 // Run simulates jobs in parallel and charges them to the budget, even if that exceeds it. It omits the last jobs
