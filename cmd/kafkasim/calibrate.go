@@ -169,7 +169,7 @@ func (s *session) readOrTakeMeasurements(ctx context.Context, o *calibrateFlags)
 		if o.quiet {
 			log = io.Discard
 		}
-		s.interruptPolicy.Store(awaitCleanup)
+		defer s.useInterruptPolicy(awaitCleanup)()
 		m, err := s.measureHealthyCluster(ctx, calibrate.HealthyScenario(), realKafkaOptions{
 			image: o.kafkaImage, repetitions: o.repetitions, seed: o.seed, includeJavaClients: true, artifactDir: o.artifactDir, progressLog: log,
 		})
@@ -265,10 +265,11 @@ func (s *session) hardwareForVerify(ctx context.Context, o verifyCalibrationOpti
 	}
 	options := profileFitOptions(base.Hardware, s.simulate, o.seed, o.parallelism, o.kafkaImage)
 	o.reportProgress("measuring a healthy cluster")
-	s.interruptPolicy.Store(awaitCleanup)
+	restore := s.useInterruptPolicy(awaitCleanup)
 	m, err := s.measureHealthyCluster(ctx, calibrate.HealthyScenario(), realKafkaOptions{
 		image: o.kafkaImage, repetitions: calibrationRepetitions, seed: o.seed, includeJavaClients: o.includeJavaClients, artifactDir: o.artifactDir, progressLog: io.Discard, engineLog: logFuncWriter(o.reportProgress),
 	})
+	restore()
 	if err != nil {
 		return nil, err
 	}

@@ -26,6 +26,8 @@ const (
 	abandonAfterGracePeriod interruptPolicy = iota
 	// awaitCleanup lets a command remove its containers and write its measurements, which may have taken hours.
 	awaitCleanup
+	// awaitOutput lets a command finish writing a complete result, even if that outlasts the grace period.
+	awaitOutput
 	// awaitNormalEnd is for commands that run until they are stopped. They keep their exit code.
 	awaitNormalEnd
 )
@@ -55,21 +57,34 @@ func (s *session) executeUntilInterrupted(ctx context.Context, args []string) in
 	switch policy := s.interruptPolicy.Load(); {
 	case policy == awaitCleanup:
 		s.logWithoutBlocking("kafkasim: interrupted; cleaning up the containers. Press Ctrl-C again to exit at once.")
-	case policy == abandonAfterGracePeriod && s.startGracePeriod != nil:
+	case policy != awaitNormalEnd && s.startGracePeriod != nil:
 		deadline = s.startGracePeriod()
 	}
 	s.files.disableSync()
 	cancel()
 	// Scanning a large heap can take as long as writing the partial results. GOMEMLIMIT still applies.
 	defer debug.SetGCPercent(debug.SetGCPercent(-1))
-	select {
-	case code := <-done:
-		return code
-	case <-signals:
-	case <-deadline:
+	for {
+		select {
+		case code := <-done:
+			return code
+		case <-signals:
+		case <-deadline:
+			if s.interruptPolicy.Load() == awaitOutput {
+				s.logWithoutBlocking("kafkasim: interrupted; writing the result. Press Ctrl-C again to exit at once.")
+				deadline = nil
+				continue
+			}
+		}
+		s.logWithoutBlocking("kafkasim: interrupted; unfinished output was discarded")
+		return exitInterrupted
 	}
-	s.logWithoutBlocking("kafkasim: interrupted; unfinished output was discarded")
-	return exitInterrupted
+}
+
+// useInterruptPolicy applies a policy until the returned function is called.
+func (s *session) useInterruptPolicy(policy interruptPolicy) (restore func()) {
+	previous := s.interruptPolicy.Swap(policy)
+	return func() { s.interruptPolicy.Store(previous) }
 }
 
 // logWithoutBlocking writes a line to stderr, unless that takes longer than lastMessageTimeout.

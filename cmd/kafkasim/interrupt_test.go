@@ -3,7 +3,9 @@ package main
 import (
 	"context"
 	"io"
+	"os"
 	"path/filepath"
+	"sync"
 	"testing"
 	"time"
 
@@ -68,6 +70,35 @@ func TestCommandThatFinishesAfterInterruptHasItsExitCode(t *testing.T) {
 	}, "run", "leader-crash-acks-1")
 	if got.exitCode != exitInterrupted {
 		t.Errorf("exit code %d, want %d", got.exitCode, exitInterrupted)
+	}
+}
+
+// A writerFunc calls a function for each write, and discards the text.
+type writerFunc func()
+
+func (f writerFunc) Write(text []byte) (int, error) {
+	f()
+	return len(text), nil
+}
+
+// The result is interrupted while it is printed, and printing resumes once the expired grace period is reported.
+func TestCompleteResultIsWrittenAfterGracePeriod(t *testing.T) {
+	path, expired := filepath.Join(t.TempDir(), "report.html"), make(chan struct{})
+	p := fakeProgram()
+	p.startGracePeriod = expiredGracePeriod
+	p.simulate = func(_ context.Context, spec *scenario.Spec, _ models.Options) (*result.Set, error) {
+		set := emptyPartialResult(spec, 2)
+		set.Partial = false
+		return set, nil
+	}
+	stdout := writerFunc(sync.OnceFunc(func() {
+		sendInterrupt(t)
+		<-expired
+	}))
+	stderr := writerFunc(sync.OnceFunc(func() { close(expired) }))
+	code := p.run(t.Context(), []string{"run", "leader-crash-acks-1", "--quiet", "--report", path}, nil, stdout, stderr)
+	if _, err := os.Stat(path); code != exitInterrupted || err != nil {
+		t.Errorf("exit code %d, report: %v", code, err)
 	}
 }
 

@@ -186,7 +186,7 @@ func (s *session) createRunOutputs(o *runOptions) (out runOutputs, err error) {
 // runScenario simulates one scenario, reports the result and returns the exit code for its
 // objectives. After an interrupt, it reports the finished runs and returns an error.
 func (s *session) runScenario(ctx context.Context, spec *scenario.Spec, o runOptions, out runOutputs) (int, error) {
-	if o.replayFlags.isRequested() || spec.AffordableRuns() < scenario.DefaultRuns {
+	if o.replayFlags.isRequested() || spec.HasExpensiveFlowRuns() {
 		collectGarbageEagerly()
 	}
 	var replayer replay.Replayer
@@ -229,6 +229,9 @@ func (s *session) modelOptions(o *runOptions, p *progressDisplay) models.Options
 // writeRunOutputs writes a result in every requested format.
 func (s *session) writeRunOutputs(set *result.Set, o *runOptions, out runOutputs) error {
 	s.files.setResultPartial(set.Partial)
+	if !set.Partial {
+		defer s.useInterruptPolicy(awaitOutput)()
+	}
 	return errors.Join(s.writeResult(set, o.jsonPath, out.jsonFile), o.openMetricsOutput.write(set), o.report.write(s, o.quiet, resultHTMLWriteFunc(set)))
 }
 

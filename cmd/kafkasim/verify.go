@@ -203,6 +203,7 @@ func (s *session) verifyScenarios(ctx context.Context, names []string, o *verify
 	if len(v.predictionsAndMeasurements) == 0 {
 		return wrapIfInterrupted(ctx, err)
 	}
+	defer s.useInterruptPolicy(awaitOutput)() // The measurements may have taken hours.
 	code, reportError := v.writeReport(out, len(specs))
 	if err != nil || reportError != nil {
 		return wrapIfInterrupted(ctx, errors.Join(err, reportError))
@@ -323,7 +324,7 @@ func (v *predictionVerifier) measureOrReuse(ctx context.Context, spec *scenario.
 	if v.options.quiet {
 		kafka.progressLog = io.Discard
 	}
-	v.interruptPolicy.Store(awaitCleanup)
+	defer v.useInterruptPolicy(awaitCleanup)()
 	return v.measureOnRealKafka(ctx, spec, kafka)
 }
 

@@ -13,6 +13,10 @@ func (s *Spec) IsLarge() bool {
 // DefaultRuns is the number of runs of a scenario that does not set it, unless AffordableRuns is lower.
 const DefaultRuns = 20
 
+// HasExpensiveFlowRuns reports whether the scenario is so large that each run of the flow model takes a CPU second or
+// more, and hundreds of megabytes.
+func (s *Spec) HasExpensiveFlowRuns() bool { return s.AffordableRuns() < DefaultRuns }
+
 // AffordableRuns returns how many of the default runs the flow model simulates in about 20 CPU seconds. It depends
 // only on the size of the scenario.
 func (s *Spec) AffordableRuns() int {
