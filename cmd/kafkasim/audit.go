@@ -157,9 +157,9 @@ func (s *session) auditSimulator(quiet bool) audit.Simulator {
 			s.logf("%s", what)
 		}
 		// An audit simulates many failures, so it leaves the batch model at a fifth of the usual size.
-		const maxBatchEvents = 4e6
+		const maxBatchWork = 4e6
 		var o kafkasim.Options
-		if !spec.NeedsYearlyModel() && batch.EstimateWork(spec) > maxBatchEvents {
+		if !spec.NeedsYearlyModel() && batch.EstimateWork(spec) > maxBatchWork {
 			o.Plane = modelname.Flow
 		}
 		set, err := s.simulateForVerdicts(ctx, spec, o, silentProgress(), nil)

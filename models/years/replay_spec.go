@@ -20,10 +20,10 @@ const (
 	replayWarmup, replayCooldown = 20 * time.Second, 30 * time.Second
 	// maxReplayFaultInterval is the longest time in a replay from the start or end of one fault to the next.
 	maxReplayFaultInterval = 2 * time.Minute
-	// maxReplayEvents is the approximate event budget of a replay in the batch model, which is a
+	// maxReplayWork is the approximate work budget of a replay in the batch model, which is a
 	// second or two of CPU time. minReplayLoadFraction is the smallest fraction of the load that is
 	// still worth replaying.
-	maxReplayEvents, minReplayLoadFraction = 2e6, 0.001
+	maxReplayWork, minReplayLoadFraction = 2e6, 0.001
 )
 
 // replaySpec returns an incident as a scenario for the batch model, with the original cluster and
@@ -44,7 +44,7 @@ func (l *clusterLayout) replaySpec(x *incident) (spec *scenario.Spec, note strin
 		replay.Producers[i].Rate = scenario.RateCurve{Shape: scenario.ConstantRate, Peak: rate, Weekend: 1}
 	}
 	notes := []string{shortenedNote}
-	if share := loadFractionWithinEventBudget(&replay); share == 0 {
+	if share := loadFractionWithinWorkBudget(&replay); share == 0 {
 		return nil, ""
 	} else if share < 1 {
 		replay.Producers = scaleLoad(replay.Producers, share)
@@ -53,13 +53,13 @@ func (l *clusterLayout) replaySpec(x *incident) (spec *scenario.Spec, note strin
 	return &replay, strings.Join(slices.DeleteFunc(notes, func(n string) bool { return n == "" }), ", ")
 }
 
-// loadFractionWithinEventBudget returns the fraction of the load at which spec stays below maxReplayEvents,
+// loadFractionWithinWorkBudget returns the fraction of the load at which spec stays below maxReplayWork,
 // or 0 if no fraction is small enough.
-func loadFractionWithinEventBudget(spec *scenario.Spec) float64 {
+func loadFractionWithinWorkBudget(spec *scenario.Spec) float64 {
 	scaled, share := *spec, 1.0
 	for ; share > minReplayLoadFraction; share /= 2 {
 		scaled.Producers = scaleLoad(spec.Producers, share)
-		if batch.EstimateWork(&scaled) < maxReplayEvents {
+		if batch.EstimateWork(&scaled) < maxReplayWork {
 			return share
 		}
 	}

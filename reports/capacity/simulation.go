@@ -18,15 +18,15 @@ const (
 	// MaxClusterEnlargements is the number of times that brokers are added to a planned cluster
 	// that fails its simulation, before that plan is abandoned.
 	MaxClusterEnlargements = 2
-	// maxSimulationEventsPerPlan is the approximate limit on the events that the batch model
-	// processes in all runs of one planned cluster. maxTotalSimulationEvents is the limit for all
+	// maxWorkPerPlan is the approximate limit on the work of the batch model
+	// in all runs of one planned cluster. maxTotalWork is the limit for all
 	// planned clusters together, and corresponds to at most about a minute of CPU time.
-	maxSimulationEventsPerPlan, maxTotalSimulationEvents = 20e6, 30e6
+	maxWorkPerPlan, maxTotalWork = 20e6, 30e6
 )
 
-// errEventBudgetExceeded stops the simulation of further planned clusters. The budget counts
-// simulation events instead of elapsed time, so the outcome is the same on every machine.
-var errEventBudgetExceeded = errors.New("the other plans would take too long to simulate")
+// errWorkBudgetExceeded stops the simulation of further planned clusters. The budget counts
+// estimated work instead of elapsed time, so the outcome is the same on every machine.
+var errWorkBudgetExceeded = errors.New("the other plans would take too long to simulate")
 
 // ReasonCannotSimulate returns the reason why no simulation model can run the best planned cluster,
 // or "" if some model can.
@@ -44,7 +44,7 @@ func (p *Planner) ReasonCannotSimulate() string {
 // A ScenarioEvaluator simulates the scenario of a planned cluster and evaluates its objectives.
 type ScenarioEvaluator func(*scenario.Spec) (*result.Set, error)
 
-// SimulatePlans simulates the planned clusters in order, until the budget of simulation events is
+// SimulatePlans simulates the planned clusters in order, until the budget of work is
 // used up. It adds brokers to a cluster that fails its objectives and tries again. If evaluate
 // returns an error, SimulatePlans returns that error along with the outcomes so far.
 func (p *Planner) SimulatePlans(evaluate ScenarioEvaluator) (outcomes []proof.PlanVerification, err error) {
@@ -59,7 +59,7 @@ func (p *Planner) SimulatePlans(evaluate ScenarioEvaluator) (outcomes []proof.Pl
 			outcomes = append(outcomes, outcome)
 		}
 		switch {
-		case errors.Is(err, errEventBudgetExceeded):
+		case errors.Is(err, errWorkBudgetExceeded):
 			return outcomes, nil
 		case err != nil:
 			return outcomes, err
@@ -73,18 +73,18 @@ func (p *Planner) SimulatePlans(evaluate ScenarioEvaluator) (outcomes []proof.Pl
 }
 
 // newBudgetedSimulator returns a function that simulates one plan per call. The function returns
-// errEventBudgetExceeded once the plans together would exceed maxTotalSimulationEvents.
+// errWorkBudgetExceeded once the plans together would exceed maxTotalWork.
 func (p *Planner) newBudgetedSimulator(evaluate ScenarioEvaluator) func(*plan.Plan) (*result.Set, error) {
-	events := 0.0
+	work := 0.0
 	return func(planned *plan.Plan) (*result.Set, error) {
 		spec, err := p.SpecForPlan(planned)
 		if err != nil {
 			return nil, err
 		}
 		if model, _ := models.ChooseModel(spec, modelname.Auto); model == modelname.Batch {
-			before := events
-			if events += batch.EstimateWork(spec) * float64(spec.Replications); before > 0 && events > maxTotalSimulationEvents {
-				return nil, errEventBudgetExceeded
+			before := work
+			if work += batch.EstimateWork(spec) * float64(spec.Replications); before > 0 && work > maxTotalWork {
+				return nil, errWorkBudgetExceeded
 			}
 		}
 		spec.Name = proof.PlanName(planned)
@@ -148,7 +148,7 @@ func (p *Planner) CheaperRunnerUp() *plan.Plan {
 }
 
 // SpecForPlan returns the scenario that verifies a planned cluster. If the batch model will
-// simulate it, the number of runs is reduced to stay within maxSimulationEventsPerPlan.
+// simulate it, the number of runs is reduced to stay within maxWorkPerPlan.
 func (p *Planner) SpecForPlan(best *plan.Plan) (*scenario.Spec, error) {
 	spec, err := p.ParseScenario([]byte(p.ScenarioYAML(best)))
 	if err != nil {
@@ -156,7 +156,7 @@ func (p *Planner) SpecForPlan(best *plan.Plan) (*scenario.Spec, error) {
 	}
 	spec.Guesses = p.inheritedGuesses()
 	if model, err := models.ChooseModel(spec, modelname.Auto); err == nil && model == modelname.Batch {
-		spec.Replications = min(spec.Replications, max(1, int(maxSimulationEventsPerPlan/batch.EstimateWork(spec))))
+		spec.Replications = min(spec.Replications, max(1, int(maxWorkPerPlan/batch.EstimateWork(spec))))
 	}
 	return spec, nil
 }
