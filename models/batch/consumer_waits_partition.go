@@ -124,7 +124,9 @@ func (s *groupCensus) statusOf(k groupPartitionID) partitionStatus {
 	switch {
 	case m.hasForwardingFailed && m.hasOversizedRecord:
 		status.blocker = wait.OversizedRecord
-	case m.hasForwardingFailed, o.isConsumptionStopped && g.waits.partitions[k].hasNoOffset:
+	case m.hasForwardingFailed:
+		status.blocker = wait.FailedForwarding
+	case o.isConsumptionStopped && g.waits.partitions[k].hasNoOffset:
 		status.blocker = wait.StuckMember
 	case s.net.processes[m.node].paused, o.isConsumptionStopped, o.fetchOffset == positionUnknown, !hasRecords && s.isCutOff(m):
 		status.blocker = s.whyUnassigned()

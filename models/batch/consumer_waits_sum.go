@@ -89,7 +89,7 @@ func (c *cluster) addArchivedWaits(parts *wait.Parts, at readPosition, during pe
 func (c *cluster) addStatusWaits(parts *wait.Parts, status partitionStatus, during period) {
 	if status.blocker != "" {
 		side := wait.Consumer
-		if status.blocker == wait.OversizedRecord {
+		if status.blocker == wait.OversizedRecord || status.blocker == wait.FailedForwarding {
 			side = wait.Forwarder
 		}
 		parts.Add(status.blocker.On(side), during.seconds())

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/kafkasim/kafkasim/models/compaction"
 	"github.com/kafkasim/kafkasim/models/kafka/tiered"
@@ -115,11 +116,23 @@ func (s situation) describeUser(u *wait.User) string {
 		from = min(from, s.spec.Duration-MinReportedDelay)
 		rate := p.Rate.MeanRate(max(0, from-MinReportedDelay), from+1)
 		rate = max(rate, p.Rate.MeanRate(from, min(to, s.spec.Duration)+1))
+		if earlier := highestRateBetween(&p.Rate, max(0, from-(to-from)), from); earlier >= minBurstFactor*rate {
+			rate = earlier // The burst has ended, but it takes the brokers this long to work off its backlog.
+		}
 		return fmt.Sprintf("%sproducer %s (%s)",
 			textIf(rate >= minBurstFactor*p.Rate.MeanRate(0, s.spec.Duration), "a burst of "),
 			p.Name, format.ByteRateInKBOrMB(rate*float64(p.RecordSize.Mean)*p.Config.CompressionRatio))
 	}
 	return u.Describe()
+}
+
+// highestRateBetween returns the highest mean rate in any tenth of a period.
+func highestRateBetween(c *scenario.RateCurve, from, to time.Duration) (highest float64) {
+	const parts = 10
+	for step := (to - from) / parts; step > 0 && from+step <= to; from += step {
+		highest = max(highest, c.MeanRate(from, from+step))
+	}
+	return highest
 }
 
 func (s situation) describeRemoteReads() string {

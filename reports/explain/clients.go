@@ -43,7 +43,7 @@ func (s situation) describeRequestQueue() string {
 // of them ends a batch.
 func (s situation) describeBatching() string {
 	c := &s.producer.Config
-	return fmt.Sprintf("%s and %s determine how many %s sends", s.producerSetting("linger.ms", duration(c.Linger)),
+	return fmt.Sprintf("%s and %s determine how many requests %s sends", s.producerSetting("linger.ms", duration(c.Linger)),
 		s.producerSetting("batch.size", size(c.BatchSize)), s.client())
 }
 

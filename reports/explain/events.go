@@ -102,8 +102,11 @@ func groupEvents() map[wait.Event]eventRow {
 		wait.CoordinatorFailover:   event(situation.describeMissingCoordinator, coordinatorRule),
 		wait.SessionTimeout:        event(situation.describeSilentMember, rebalanceRule),
 		wait.StuckMember:           event(situation.describeStuckMember, pollIntervalRule),
-		wait.MembersDown:           event(situation.describeMissingMembers, rebalanceRule),
-		wait.OversizedRecord:       event(situation.describeOversizedRecord, oversizedRecordRule),
+		wait.FailedForwarding: event(func(situation) string {
+			return "a consumer stops at a record that it has failed to write, and keeps its partitions"
+		}, expiryRule),
+		wait.MembersDown:     event(situation.describeMissingMembers, rebalanceRule),
+		wait.OversizedRecord: event(situation.describeOversizedRecord, oversizedRecordRule),
 		wait.MemberStarting: event(func(s situation) string {
 			if s.group.Startup == 0 {
 				return "a new consumer has to start and join the group first"

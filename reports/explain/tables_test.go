@@ -89,6 +89,30 @@ func TestEveryEventHasSentence(t *testing.T) {
 	}
 }
 
+func TestSentencesThatDependOnConditions(t *testing.T) {
+	t.Parallel()
+	messages := golden.NewMessages(t)
+	check := func(name string, e wait.Event, path wait.Path, change func(*scenario.Producer)) {
+		spec, set := tableScenario(t, "java")
+		change(&spec.Producers[0])
+		w := &wait.Wait{
+			Metric: "lag.time{group=billing}", Statistic: wait.Max, Run: 1, Seconds: 60, At: 200,
+			Parts: wait.Parts{{State: e.On(wait.Producer), Seconds: 60}}, Origin: wait.Origin{Path: path},
+		}
+		messages.Check(t, name, Explain(spec, set, result.Subject{Metric: w.Metric, Objective: -1, Run: 1, Wait: w}).Why)
+	}
+	slowReplicas := &wait.PathFaults{Replicas: wait.LinkFault{Delay: 50 * time.Millisecond}}
+	check("slow replicas", wait.SocketBuffer, wait.Path{Faults: slowReplicas}, func(*scenario.Producer) {})
+	check("one transactional producer", wait.OpenTransaction, wait.Path{}, func(p *scenario.Producer) {
+		p.Config.Transactional, p.Config.TransactionTimeout, p.CommitEvery = true, time.Minute, time.Second
+	})
+	users := []wait.User{{Resource: wait.BrokerDisk, Kind: wait.ProducerTraffic, Name: "shop", Share: 0.98}}
+	check("burst that has ended", wait.DiskBusy, wait.Path{Users: users}, func(p *scenario.Producer) {
+		p.Rate.Shape = scenario.StepRate
+		p.Rate.Points = []scenario.RatePoint{{Rate: 10}, {At: 40 * time.Second, Rate: 60_000}, {At: 130 * time.Second, Rate: 10}}
+	})
+}
+
 func TestEveryWayHasSentence(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)

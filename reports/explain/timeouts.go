@@ -1,11 +1,9 @@
 package explain
 
 import (
-	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result/wait"
-	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
@@ -60,9 +58,6 @@ func (s situation) describeSilentMember() string {
 }
 
 func (s situation) describeStuckMember() string {
-	if slices.ContainsFunc(s.set.Warnings, func(w diag.Warning) bool { return w.Kind == diag.RecordRejected && w.Subject == s.group.Name }) {
-		return "a consumer stops at a record that it has failed to write, and keeps its partitions"
-	}
 	limit := s.group.Config.MaxPollInterval
 	return "a consumer that has stopped polling still sends heartbeats, and keeps its partitions" +
 		textIf(limit != scenario.Forever && s.canHaveExpired(limit, 0), " for up to "+setting("max.poll.interval.ms", duration(limit)))

@@ -19,7 +19,7 @@ import (
 func (s *search) describeSeries(series []*step) (all []result.Fix) {
 	for i, st := range series {
 		m, c := st.measureOf(), st.candidate
-		setting, tradeOff := c.describe(st.rung, st.round.from.spec, st.variant.spec)
+		setting, tradeOff, namedKeys := c.describe(st.rung, st.round.from.spec, st.variant.spec)
 		fix := result.Fix{
 			Setting: setting, Overrides: flagsOf(s.spec, st.variant), StepNumber: i + 1,
 			Class: highestClass(series[:i+1]), Effect: s.measureEffect(st, m),
@@ -32,7 +32,7 @@ func (s *search) describeSeries(series []*step) (all []result.Fix) {
 			fix.Setting = "in addition, " + fix.Setting
 		}
 		fix.Improvement = describeEffect(fix.Effect, m) + describePreventedLoss(st, m)
-		furtherFlags := c.describeFurtherFlags(st.rung, fix.Overrides, setting+tradeOff)
+		furtherFlags := c.describeFurtherFlags(st.rung, fix.Overrides, namedKeys)
 		sentences := []string{tradeOff, furtherFlags, describeAckLatency(st), describeDependency(st)}
 		if c.class == result.PaidFix {
 			sentences = append(sentences, s.describeConsumerHours(st), describeCost(st))
@@ -63,10 +63,9 @@ func joinSentences(sentences ...string) string {
 }
 
 // describeFurtherFlags returns a sentence about the keys that a change sets besides its main one, or "". It omits those
-// that were redundant and are not among the fix's flags, and does not repeat what the fix's text has. It gives a value
-// only if all targets share it.
-func (c *candidate) describeFurtherFlags(rung int, flags []string, text string) string {
-	described := []string{"replication_factor", "brokers", "racks"} // by candidate.describe
+// that were redundant and are not among the fix's flags, and the described ones, which the fix's text has. It gives
+// a value only if all targets share it.
+func (c *candidate) describeFurtherFlags(rung int, flags, described []string) string {
 	var keys, items []string
 	valuesByKey := map[string][]string{}
 	for i := range c.changes {
@@ -86,7 +85,7 @@ func (c *candidate) describeFurtherFlags(rung int, flags []string, text string) 
 	}
 	for _, key := range keys {
 		switch values := valuesByKey[key]; {
-		case slices.Contains(described, key) || strings.Contains(text, key+"="):
+		case slices.Contains(described, key):
 		case len(values) == 1:
 			items = append(items, key+"="+values[0])
 		default:
@@ -100,9 +99,9 @@ func (c *candidate) describeFurtherFlags(rung int, flags []string, text string) 
 }
 
 // describe returns the change at a rung, followed by a colon and its benefit, and the trade-off. Both name the
-// brokers that come with a higher replication factor.
-func (c *candidate) describe(rung int, before, after *scenario.Spec) (text, tradeOff string) {
-	text, tradeOff = c.describeAction(rung), c.describeTradeOff()
+// brokers that come with a higher replication factor. namedKeys are the further keys that they mention.
+func (c *candidate) describe(rung int, before, after *scenario.Spec) (text, tradeOff string, namedKeys []string) {
+	text, tradeOff, namedKeys = c.describeAction(rung), c.describeTradeOff(), slices.Clone(c.namedKeys)
 	var brokers, racks int
 	for i := range before.Clusters {
 		was, is := &before.Clusters[i], &after.Clusters[i]
@@ -110,6 +109,7 @@ func (c *candidate) describe(rung int, before, after *scenario.Spec) (text, trad
 		racks += len(is.Racks()) - len(was.Racks())
 	}
 	if brokers > 0 && setsKey(c.overridesAt(rung), "replication_factor") {
+		namedKeys = append(namedKeys, "brokers", "racks")
 		text += ", and add " + format.Count(brokers, "broker")
 		if racks > 0 {
 			text += " in " + format.Count(racks, "new rack")
@@ -119,7 +119,7 @@ func (c *candidate) describe(rung int, before, after *scenario.Spec) (text, trad
 	if c.benefit != "" {
 		text += ": " + c.benefit
 	}
-	return text, tradeOff
+	return text, tradeOff, namedKeys
 }
 
 func (c *candidate) describeAction(rung int) string {

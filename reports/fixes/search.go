@@ -234,10 +234,10 @@ func Suggest(spec *scenario.Spec, set *result.Set, subject *result.Subject) (all
 		}
 		rung := (c.top + 1) / 2
 		if v := c.variantAt(original, rung); v != nil {
-			setting, tradeOff := c.describe(rung, spec, v.spec)
+			setting, tradeOff, namedKeys := c.describe(rung, spec, v.spec)
 			flags := flagsOf(spec, v)
 			all = append(all, result.Fix{
-				Setting: setting, TradeOff: joinSentences(tradeOff, c.describeFurtherFlags(rung, flags, setting+tradeOff)), Overrides: flags,
+				Setting: setting, TradeOff: joinSentences(tradeOff, c.describeFurtherFlags(rung, flags, namedKeys)), Overrides: flags,
 				Class: c.class, NeedsHardware: c.class == result.PaidFix,
 			})
 		}

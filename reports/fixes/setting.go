@@ -54,8 +54,9 @@ type setting struct {
 	tradeOff  string
 	// acksTradeOff replaces tradeOff if the change has to set acks=all.
 	acksTradeOff string
-	isPaid       bool   // a change of brokers or replicas is paid even without this
-	weakens      string // the guarantee that the change weakens, or the data that it deletes
+	namedKeys    []string // keys of with that the action or the trade-off already names
+	isPaid       bool     // a change of brokers or replicas is paid even without this
+	weakens      string   // the guarantee that the change weakens, or the data that it deletes
 	// losesRecords is true if the purpose of the change is to accept the loss of records.
 	losesRecords bool
 }

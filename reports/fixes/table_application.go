@@ -83,7 +83,7 @@ func stateSettings() []setting {
 				return overrides{t.setNumber("config.probing.rebalance.interval.ms", millis, 1*minute)}
 			},
 			action: "set max.warmup.replicas={to} and probing.rebalance.interval.ms=60000 for {target}", benefit: "tasks move to new instances sooner",
-			tradeOff: "more restore traffic at once, and more rebalances",
+			tradeOff: "more restore traffic at once, and more rebalances", namedKeys: []string{"probing.rebalance.interval.ms"},
 		},
 		{
 			reasons: restores, scope: ofGroup, when: func(t *target) bool { return usesWarmups(t) && t.group.MaxPods() > 1 },

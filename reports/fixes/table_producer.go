@@ -170,7 +170,7 @@ func producerBufferSettings() []setting {
 			benefit: "the buffer then holds the records of the stall", tradeOff: largerBuffer,
 		},
 		{
-			ways: ways{way.DeliveryTimeout, way.FullBuffer, way.FailedTransaction}, scope: ofProducer,
+			events: events{wait.FailedForwarding}, ways: ways{way.DeliveryTimeout, way.FullBuffer, way.FailedTransaction}, scope: ofProducer,
 			key: "config.delivery.timeout.ms", unit: millis,
 			ladder: up(30*second, 1*minute, 2*minute, 5*minute, 15*minute, 30*minute, 1*hour, 2*hour).first(5),
 			with: func(t *target, v value) overrides {
@@ -258,6 +258,7 @@ func durabilitySettings() []setting {
 			ways: leaderLoss, metrics: lossRisk(), scope: ofProducer,
 			when: func(t *target) bool { return len(durableWrites(t, value{})) > 0 }, ladder: to("all"), with: durableWrites,
 			actionFor:    describeDurableWrites,
+			namedKeys:    []string{"acks", "min.insync.replicas", "replication_factor"},
 			benefit:      "records are replicated before they are acknowledged",
 			tradeOff:     "writes stop while fewer than min.insync.replicas replicas are in sync",
 			acksTradeOff: waitsForReplicas,
@@ -289,6 +290,7 @@ func durabilitySettings() []setting {
 			benefit:      "the leader recognizes a retried batch and discards it",
 			tradeOff:     "the brokers keep a little state for each producer",
 			acksTradeOff: "it requires acks=all, so " + waitsForReplicas,
+			namedKeys:    []string{"acks"},
 		},
 	}
 }

@@ -107,8 +107,9 @@ const (
 	RebalanceAfterScaling  Event = "rebalance/scaling"     // members or partitions were added or removed
 	CoordinatorFailover    Event = "rebalance/coordinator" // the group has no coordinator, or rejoins a new one
 
-	SessionTimeout Event = "dead_member/session" // the owner is gone, and its session has not expired
-	StuckMember    Event = "dead_member/stuck"   // the owner sends heartbeats, but does not poll
+	SessionTimeout   Event = "dead_member/session"    // the owner is gone, and its session has not expired
+	StuckMember      Event = "dead_member/stuck"      // the owner sends heartbeats, but does not poll
+	FailedForwarding Event = "dead_member/forwarding" // the owner has stopped at a record that it failed to write
 
 	MembersDown      Event = "no_member/down"      // no member is running, or the group is scaled to zero
 	MemberStarting   Event = "no_member/starting"  // a member is starting
