@@ -1,8 +1,10 @@
 package impact
 
 import (
+	"encoding/binary"
 	"fmt"
 	"math"
+	"reflect"
 	"slices"
 	"strings"
 	"time"
@@ -32,8 +34,26 @@ type sampleKey struct {
 	partitionsPerLeader       map[PlacementClass]int // replaces the usual number of partitions of a placement
 }
 
-// encode returns a string that uniquely identifies k.
-func (k *sampleKey) encode() string { return fmt.Sprint(*k) }
+// encode returns a string that uniquely identifies k. It is called for each topic in each incident, so it avoids
+// formatting the many fields that most faults leave unset.
+func (k *sampleKey) encode() string {
+	const usualLength = 256
+	text := binary.AppendVarint(make([]byte, 0, usualLength), int64(len(k.faults)))
+	rest := *k
+	rest.faults = nil
+	for _, f := range k.faults {
+		for _, n := range [...]int64{
+			int64(f.At), int64(f.Duration), int64(f.Kind), int64(f.Target.Kind), int64(f.Target.Node), int64(f.Topic),
+		} {
+			text = binary.AppendVarint(text, n)
+		}
+		f.At, f.Duration, f.Kind, f.Target.Kind, f.Target.Node, f.Topic = 0, 0, 0, 0, 0, 0
+		if !reflect.ValueOf(&f).Elem().IsZero() {
+			rest.faults = k.faults
+		}
+	}
+	return string(fmt.Append(text, rest))
+}
 
 // rate returns the simulated record rate per partition.
 func (k *sampleKey) rate() unit.Rate { return unit.Rate(math.Exp2(float64(k.log2Rate))) }

@@ -57,6 +57,11 @@ func (c *Cause) Continue(at sim.Time, next *Cause) {
 	}
 }
 
+// ContinueOn is like Continue, but gives the new phase its own path. next must not be empty.
+func (c *Cause) ContinueOn(path wait.Path, at sim.Time, next *Cause) {
+	c.phases = append(c.phases, phase{at, &obstacle{next.phases[next.indexAt(at)].shares, path}})
+}
+
 // IsEmpty reports whether the cause charges nothing.
 func (c *Cause) IsEmpty() bool { return c == nil || len(c.phases) == 0 }
 

@@ -166,9 +166,12 @@ func (st *Stage) losesRackWithoutLiveBrokers() bool {
 // NextActiveControllerTime returns the first time, from the given one on, at which a cluster has an
 // active controller, or Never.
 func (st *Stage) NextActiveControllerTime(clusterIndex int, at sim.Time) sim.Time {
-	if !st.hasQuorumFault && !slices.ContainsFunc(st.brokerFaults, func(b BrokerFault) bool {
-		return len(b.FailedControllerIDs) > 0 && b.At <= at && at < b.RestartAt()
-	}) {
+	mayLackQuorum := st.hasQuorumFault
+	for i := 0; !mayLackQuorum && i < len(st.brokerFaults); i++ {
+		b := &st.brokerFaults[i]
+		mayLackQuorum = len(b.FailedControllerIDs) > 0 && b.At <= at && at < b.RestartAt()
+	}
+	if !mayLackQuorum {
 		return at
 	}
 	return st.quorumByCluster[clusterIndex].NextActiveTime(at)

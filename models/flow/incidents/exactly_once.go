@@ -9,7 +9,6 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/result/wait"
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -22,11 +21,8 @@ import (
 func (st *Stage) stallExactlyOnceGroups(at sim.Time, classes []partitionClass, outcomes []impact.Outcome) {
 	topic := classes[0].topicIndex
 	var stalls []partitionStall // write stall of each partition of the topic
-	for group := range st.Spec.Groups {
+	for _, group := range st.exactlyOnceGroups {
 		g := &st.Spec.Groups[group]
-		if g.Delivery != scenario.ExactlyOnce {
-			continue
-		}
 		if stalls == nil {
 			stalls = st.writeStallsByPartition(at, classes, outcomes)
 		}

@@ -4,10 +4,13 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/flow/breakdown"
 	"github.com/kafkasim/kafkasim/models/flow/catchup"
 	"github.com/kafkasim/kafkasim/models/flow/effects"
 	"github.com/kafkasim/kafkasim/models/flow/faults"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/result/wait"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
@@ -29,6 +32,9 @@ type Stage struct {
 	flushRandom  rng.Stream // draws the times at which producers send their waiting records
 	forcedSample int        // which batch model run (from 1) the first incident uses; 0 picks one at random
 
+	exactlyOnceGroups []int                           // indexes into Spec.Groups
+	causesByEvent     map[wait.Event]*breakdown.Cause // shared by the phases of all stalls, to save memory
+
 	firstIncident   *SampledIncident
 	rankedIncidents []rankedIncident // empty unless impacts are kept
 
@@ -41,10 +47,16 @@ type Stage struct {
 	countedUntil struct{ leaderless, underMinISR, unavailable countedUntilByPartition }
 }
 
-// Start seeds the random streams of the incidents.
+// Start seeds the random streams of the incidents, and prepares what all incidents use.
 func (st *Stage) Start() {
 	st.random, st.flushRandom = rng.New(st.Seed, "incidents", "draws"), rng.New(st.Seed, "incidents", "flushes")
 	st.longestStallsWithoutQuorum = map[int]time.Duration{}
+	st.exactlyOnceGroups, st.causesByEvent = nil, map[wait.Event]*breakdown.Cause{}
+	for i := range st.Spec.Groups {
+		if st.Spec.Groups[i].Delivery == scenario.ExactlyOnce {
+			st.exactlyOnceGroups = append(st.exactlyOnceGroups, i)
+		}
+	}
 }
 
 // Simulate samples the impact of each incident and completed reassignment, and records its effects.

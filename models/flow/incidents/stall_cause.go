@@ -25,13 +25,17 @@ func (st *Stage) stallCauseOf(at sim.Time, o *impact.Outcome, replicas []kafka.B
 		if i+1 < len(o.StallPhases) {
 			phase.To = at.Add(o.StallPhases[i+1].From)
 		}
-		cause.Continue(phase.From, st.causeOfPhase(p.Event, phase, replicas))
+		event, path := st.causeOfPhase(p.Event, phase, replicas)
+		if st.causesByEvent[event] == nil {
+			st.causesByEvent[event] = breakdown.CauseOf(event)
+		}
+		cause.ContinueOn(path, phase.From, st.causesByEvent[event])
 	}
 	return cause
 }
 
 // causeOfPhase completes a sampled event with the replica that is down. Samples simulate a full disk as a crash.
-func (st *Stage) causeOfPhase(event wait.Event, phase timespan.Span, replicas []kafka.BrokerID) *breakdown.Cause {
+func (st *Stage) causeOfPhase(event wait.Event, phase timespan.Span, replicas []kafka.BrokerID) (wait.Event, wait.Path) {
 	var path wait.Path
 	for i := range st.Faults.BrokerFaults() {
 		b := &st.Faults.BrokerFaults()[i]
@@ -49,7 +53,7 @@ func (st *Stage) causeOfPhase(event wait.Event, phase timespan.Span, replicas []
 			event, path.Broker = wait.ReplicaDiskFull, st.BrokerNumber(replicas[failed])
 		}
 	}
-	return breakdown.CauseAt(event, path)
+	return event, path
 }
 
 // causeOfWait returns the cause of one producer's wait in a sampled stall. A producer that sends its first request

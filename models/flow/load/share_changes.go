@@ -18,7 +18,7 @@ func (iv *SteadyInterval) ShareChangesOf(broker int) []ShareChange {
 
 // takeShares moves the shares of an interval out of their buffers, which it empties. In a large scenario, a broker keeps
 // only its changes since the first interval if they are few. The complete lists of a rolling restart with thousands of
-// topics would take hundreds of megabytes.
+// topics would take hundreds of megabytes. A list that an earlier interval already has is shared with it.
 func (st *Stage) takeShares(iv *SteadyInterval, earlier []SteadyInterval) {
 	buffers := iv.StreamSharesByBroker
 	iv.StreamSharesByBroker = make([][]BrokerStreamShare, len(buffers))
@@ -30,12 +30,25 @@ func (st *Stage) takeShares(iv *SteadyInterval, earlier []SteadyInterval) {
 		if buffers[b] = shares[:0]; iv.shareChangesByBroker != nil {
 			first := earlier[0].StreamSharesByBroker[b]
 			if changes = appendShareChanges(changes[:0], first, shares); len(changes) < len(shares)/2 {
-				iv.StreamSharesByBroker[b], iv.shareChangesByBroker[b] = first, slices.Clone(changes)
+				iv.StreamSharesByBroker[b], iv.shareChangesByBroker[b] = first, reuseOrClone(changes, earlier,
+					func(x *SteadyInterval) []ShareChange { return x.ShareChangesOf(b) })
 				continue
 			}
 		}
-		iv.StreamSharesByBroker[b] = slices.Clone(shares)
+		iv.StreamSharesByBroker[b] = reuseOrClone(shares, earlier,
+			func(x *SteadyInterval) []BrokerStreamShare { return x.StreamSharesByBroker[b] })
 	}
+}
+
+// reuseOrClone returns an equal list of an earlier interval, or else a copy of the list.
+func reuseOrClone[T comparable](list []T, earlier []SteadyInterval, listOf func(*SteadyInterval) []T) []T {
+	const searched = 16 // Equal lists are mostly those of one incident. The limit keeps the total work linear.
+	for i := len(earlier) - 1; i >= max(0, len(earlier)-searched); i-- {
+		if other := listOf(&earlier[i]); slices.Equal(other, list) {
+			return other
+		}
+	}
+	return slices.Clone(list)
 }
 
 // appendShareChanges appends the changes that turn one list of shares into another. Both are sorted by stream.

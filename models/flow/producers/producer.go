@@ -92,9 +92,13 @@ func (p *Producer) unacknowledgedRecords(now sim.Time) float64 {
 		}
 	}
 	drops := timespan.Union(p.dropPeriods)
-	for _, x := range p.WriteStalls {
+	for i := range p.WriteStalls {
+		x := &p.WriteStalls[i]
 		if now >= x.To {
-			sum += p.expiredRecords(&x, drops)
+			sum += p.expiredRecords(x, drops)
+			continue
+		}
+		if now <= x.From {
 			continue
 		}
 		for _, admitted := range timespan.Subtract([]timespan.Span{{From: x.From, To: min(now, x.StallsNewRecordsUntil)}}, drops) {

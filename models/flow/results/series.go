@@ -24,6 +24,8 @@ func (st *Stage) timeSeries() []result.Series {
 	for i, name := range names {
 		series[i] = result.Series{Name: name, Values: make([]float64, count)}
 	}
+	start, _ := st.stepBefore(0)
+	unackedBefore := st.unacknowledgedRecords(start)
 	for k := range count {
 		before, now := st.stepBefore(k)
 		generated, offered := 0.0, 0.0
@@ -33,8 +35,9 @@ func (st *Stage) timeSeries() []result.Series {
 		}
 		seconds := st.TimeGrid.Step.Seconds()
 		series[tally.GeneratedRateSeriesIndex].Values[k] = generated / seconds
-		acked := offered - st.unacknowledgedRecords(now) + st.unacknowledgedRecords(before)
-		series[tally.AckedRateSeriesIndex].Values[k] = max(0, acked) / seconds
+		unacked := st.unacknowledgedRecords(now)
+		series[tally.AckedRateSeriesIndex].Values[k] = max(0, offered-unacked+unackedBefore) / seconds
+		unackedBefore = unacked
 		for _, x := range st.Effects.UnhealthyPeriods() {
 			if x.From <= now && now < x.To {
 				series[x.SeriesIndex].Values[k] += float64(x.PartitionCount)
