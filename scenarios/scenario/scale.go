@@ -18,20 +18,59 @@ const DefaultRuns = 20
 func (s *Spec) HasExpensiveFlowRuns() bool { return s.AffordableRuns() < DefaultRuns }
 
 // AffordableRuns returns how many of the default runs the flow model simulates in about 20 CPU seconds. It depends
-// only on the size of the scenario.
+// only on the size of the scenario and on its faults.
 func (s *Spec) AffordableRuns() int {
 	const (
 		minRuns            = 6      // the fewest that decide an objective on a maximum
 		partitionsPerEntry = 10     // this many partitions cost about as much as a topic, a producer or a group
-		entriesInAllRuns   = 40_000 // an entry takes about 0.5 ms per run
+		entriesInAllRuns   = 40_000 // an entry takes about 0.5 ms per run with one incident
+
+		recountedPartitionsPerEntry = 500 // each further incident recomputes the load of every partition, in about 1 µs,
+		failedReplicasPerEntry      = 25  // and is applied to each replica of one broker, in about 20 µs
 	)
 	if !s.IsLarge() || s.NeedsYearlyModel() {
 		return DefaultRuns
 	}
-	partitions := 0
+	partitions, replicas, brokers := 0, 0, 0
 	for i := range s.Topics {
 		partitions += s.Topics[i].Partitions
+		replicas += s.Topics[i].Partitions * s.Topics[i].ReplicationFactor
 	}
-	entries := len(s.Topics) + len(s.Producers) + len(s.Groups) + partitions/partitionsPerEntry
-	return min(DefaultRuns, max(minRuns, entriesInAllRuns/entries))
+	for i := range s.Clusters {
+		brokers += len(s.Clusters[i].Brokers)
+	}
+	incidents := 0.0
+	for i := range s.Faults {
+		incidents += s.expectedIncidents(&s.Faults[i])
+	}
+	entries := float64(len(s.Topics) + len(s.Producers) + len(s.Groups) + partitions/partitionsPerEntry)
+	entriesPerIncident := float64(partitions)/recountedPartitionsPerEntry + float64(replicas)/float64(brokers*failedReplicasPerEntry)
+	entries += float64(max(0, incidents-1) * entriesPerIncident)
+	return min(DefaultRuns, max(minRuns, int(entriesInAllRuns/entries)))
+}
+
+// expectedIncidents returns how often a fault takes brokers down in a run.
+func (s *Spec) expectedIncidents(f *Fault) float64 {
+	if traits := f.Kind.Traits(); traits.Scope != AffectsBrokers || !traits.StopsTarget || f.Target.Kind == TargetGroupMember {
+		return 0
+	}
+	count := 0.0
+	switch {
+	case f.Process != nil:
+		count = s.FailuresPerYear(f) * float64(s.Duration) / float64(Year)
+		for _, traced := range f.Process.Failures {
+			if traced.At < s.Duration {
+				count++
+			}
+		}
+	case f.Kind == RollingRestart:
+		for _, b := range s.Clusters[f.Target.Cluster].Brokers {
+			if f.Target.Kind != TargetRack || b.Rack == f.Target.Rack {
+				count++
+			}
+		}
+	default:
+		count = 1
+	}
+	return count
 }
