@@ -28,6 +28,7 @@ func (s *servers) appendAsLeader(now sim.Time, r replicaID, id batchID) sim.Time
 	s.rollSegmentIfDue(now, rep, batch)
 	s.net.brokers[rep.broker].appendedBytes += int64(batch.bytes)
 	rep.log.append(rep.leaderEpoch, id, batch.recordCount, int64(batch.bytes), s.net.brokers[rep.broker].appendedBytes)
+	s.logEntryWritten(&rep.log.entries[len(rep.log.entries)-1])
 	s.scraper.onAppended(rep.partition, batch.recordCount)
 	if batch.appendCount < 255 {
 		batch.appendCount++

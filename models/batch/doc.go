@@ -50,6 +50,7 @@
 //	write       the accounting of the time that writes wait; write_waits.go describes the method
 //	            (consumer_waits.go describes that of consumers, and cluster_*_waits.go collect the results)
 //	recorder    the event log for --explain and --trace
+//	playback    the scene of a replay
 //	estimate    the expected events and memory of a run
 //
 // Comments cite franz-go by file and function, as in "consumer.go listOrEpoch". Those files are in
@@ -116,7 +117,8 @@
 //
 // A normal run writes no event log. For --explain and --trace, one replication is run again with a
 // recorder, and its fingerprint is compared with that of the first run. Without a recorder, each
-// hook costs one nil check. The recorder draws no random numbers, schedules no events and changes
+// hook costs a nil check. The recorder draws no random numbers, schedules no events and changes
 // no state. It takes the outcome of each record from the ledger, so an explanation cannot
-// contradict the ledger.
+// contradict the ledger. The event log keeps every batch and range, up to maxEventLogEntries. The scene
+// of a replay is recorded without them, and dates the losses of merged batches (playback_losses.go).
 package batch

@@ -96,8 +96,8 @@ func (w *world) applyForwardedCopyOutcomes(counts []outcomeCounts) {
 				loss := *cmp.Or(outcomes[r].loss, &way.Count{})
 				c.add(1, newOutcome, loss)
 				w.logRecordOutcome(r, newOutcome, loss.Way)
-				if lost, rec := outcomes[r].lostCopyRecordID, w.recorder; rec != nil && lost > 0 {
-					rec.Records[rec.entryByRange[r]].LostForwardedCopyID = rec.entryByRange[lost]
+				if lost := outcomes[r].lostCopyRecordID; lost > 0 {
+					w.logLostCopy(r, lost)
 				}
 			}
 		}

@@ -252,6 +252,7 @@ func (c *cluster) rewriteWindow(window []logEntry) {
 		if i < len(survivors) {
 			e.batch, e.diskBytePosition = survivors[i], e.diskBytePosition+diskBytes/int64(len(survivors))
 			window[i] = e
+			c.logEntryWritten(&window[i])
 			e.baseOffset += kafka.Offset(c.batches[e.batch].recordCount)
 		}
 	}

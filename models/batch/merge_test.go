@@ -312,7 +312,7 @@ func firstOffsetOf(log *eventlog.Log, batch int32) int64 {
 	return log.LeaderAppends[slices.IndexFunc(log.LeaderAppends, func(a eventlog.LeaderAppend) bool { return a.Batch == batch })].BaseOffset
 }
 
-// The test is not parallel because it measures the shared heap.
+// The heap includes the recorder of a scene. The test is not parallel because it measures the shared heap.
 func TestLiveHeapDoesNotGrowWithTheRun(t *testing.T) {
 	effort.SkipIfShort(t)
 	heapAfter := func(duration string) float64 {
@@ -325,7 +325,7 @@ func TestLiveHeapDoesNotGrowWithTheRun(t *testing.T) {
 			faultsYAML:    "  - {at: 5 s, kind: broker_crash, target: broker 3}\n  - {at: 5 s, kind: consumer_crash, target: member 1 of stopped}\n",
 		}
 		_, merging := newMergingRunners(t, s.yaml())
-		merging.run(0)
+		merging.recordScene()
 		var held, released runtime.MemStats
 		runtime.GC()
 		runtime.ReadMemStats(&held)

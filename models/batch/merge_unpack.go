@@ -207,6 +207,7 @@ func (c *cluster) replaceEntries(log *replicaLog, at, to int, parts []batchID, b
 		bytes -= int64(c.batches[id].bytes)
 		e.batch, e.diskBytePosition = id, end-int64(diskBytesPerByte*float64(bytes))
 		log.entries[at+i] = e
+		c.logEntryWritten(&log.entries[at+i])
 		e.baseOffset += kafka.Offset(c.batches[id].recordCount)
 	}
 }

@@ -23,12 +23,13 @@ const (
 )
 
 // A sceneRecorder samples the state of a run at regular times, and after each event that changes a
-// process, a partition's metadata or a group. It never changes the simulation state.
+// process, a partition's metadata or a group. Its event log has no traffic. It never changes the
+// simulation state.
 type sceneRecorder struct {
 	*eventLogRecorder
 	names           *scenario.Spec
 	scene           *playback.Scene
-	batchHistories  []batchHistory                      // indexed like Batches
+	losses          *lossRecorder
 	lastProcessKind map[int32]eventlog.ProcessEventKind // latest event of each node
 	seenProcesses   int                                 // number of ProcessEvents in lastProcessKind
 }
@@ -38,14 +39,16 @@ type sceneRecorder struct {
 func (r *Runner) RecordScene(ctx context.Context, runIndex int, names *scenario.Spec) (result.Replication, *playback.Scene, []scenario.Fault, error) {
 	s := &sceneRecorder{eventLogRecorder: newEventLogRecorder(), names: names, scene: playback.NewScene(names), lastProcessKind: map[int32]eventlog.ProcessEventKind{}}
 	s.runEvents = s.runAndSample
-	out, err := r.run(ctx, runIndex, s.eventLogRecorder)
+	s.losses = newLossRecorder(s.eventLogRecorder, len(r.model.prepared.topology.partitions))
+	out, err := r.run(ctx, runIndex, recorderHooks{recorder: s.eventLogRecorder, lossRecorder: s.losses})
 	if err != nil {
 		return out, nil, nil, err
 	}
-	s.finish()
-	s.scene.End = max(1, playback.MillisOf(s.EndTime))
+	end := playback.MillisOf(timeSinceScenarioStart(s.world.engine.Now()))
+	s.scene.End = max(1, end)
 	s.addUncleanElections()
-	s.addLosses()
+	s.losses.countRemaining()
+	s.losses.tally.addTo(s.scene, end)
 	s.addUntrackedEvents()
 	return out, s.scene, s.Spec.Faults, nil
 }
@@ -91,7 +94,7 @@ func (s *sceneRecorder) addPartitions() {
 }
 
 func (s *sceneRecorder) sample(now sim.Time, at playback.Millis) {
-	s.compactTraffic()
+	s.losses.takeEvents()
 	for ; s.seenProcesses < len(s.ProcessEvents); s.seenProcesses++ {
 		e := &s.ProcessEvents[s.seenProcesses]
 		s.lastProcessKind[e.Node] = e.Kind

@@ -3,176 +3,141 @@ package batch
 import (
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
-	"github.com/kafkasim/kafkasim/models/result/playback"
+	"github.com/kafkasim/kafkasim/sim"
 )
 
-// A batchHistory holds the events of a batch that determine when its records were lost.
+// A lossRecorder finds the time at which each lost record was lost. The ledger determines only whether it was.
+//
+// Its tables are indexed by the simulation's own IDs, and it counts the losses of a batch before the batch is freed.
+// It therefore needs memory only for the batches and ranges that the simulation holds.
+type lossRecorder struct {
+	*eventLogRecorder
+	tally             lossTally
+	batchHistories    []batchHistory                        // by batchID
+	outcomes          []eventlog.RecordOutcome              // by recordID, from the ledger's verdict until it is counted
+	forwardedAt       []sim.Time                            // by recordID: when a forwarded copy was created
+	sourceOutcomes    map[recordID][]eventlog.RecordOutcome // by forwarded copy: the outcomes of the records lost with it
+	lastFailedAt      map[recordID]time.Duration            // of the records whose processing has failed
+	eventsByPartition []partitionEvents
+}
+
+// A batchHistory holds the facts that date the loss of a batch, as far as batchState lacks them.
 type batchHistory struct {
-	lastAppend  eventlog.LeaderAppend
+	baseOffset  kafka.Offset // of its latest log entry
 	completedAt time.Duration
+	leaderEpoch kafka.LeaderEpoch // of its latest log entry
 }
 
-// compactTraffic updates the batch histories and discards the event log's high-volume events, which
-// would otherwise take hundreds of megabytes.
-func (s *sceneRecorder) compactTraffic() {
-	s.batchHistories = append(s.batchHistories, make([]batchHistory, len(s.Batches)-len(s.batchHistories))...)
-	for _, e := range s.LeaderAppends {
-		s.batchHistories[e.Batch].lastAppend = e
-	}
-	for _, e := range s.BatchCompletions {
-		s.batchHistories[e.Batch].completedAt = e.At
-	}
-	s.LeaderAppends, s.BatchCompletions, s.BatchSends, s.ProduceResponses = s.LeaderAppends[:0], s.BatchCompletions[:0], s.BatchSends[:0], s.ProduceResponses[:0]
-	s.FollowerAppends, s.Fetches, s.Polls = s.FollowerAppends[:0], s.Fetches[:0], s.Polls[:0]
-	s.PollProcessingEnds, s.ProcessedRecords, s.OffsetCommits = s.PollProcessingEnds[:0], s.ProcessedRecords[:0], s.OffsetCommits[:0]
-	s.remainingEventCapacity = maxHighVolumeEvents
-}
-
-// A lossDater finds the time at which a record was lost. The ledger determines only whether it was.
-type lossDater struct {
-	*sceneRecorder
-	droppedAt, lastFailedAt map[int32]time.Duration // by record ID
-	eventsByPartition       []partitionEvents
-}
-
-// partitionEvents are the events that can lose the records of one partition.
-type partitionEvents struct {
-	roles       []eventlog.ReplicaRoleChange
-	truncations []eventlog.Truncation
-	deletions   []eventlog.RetentionDeletion
-	positions   []eventlog.ConsumerPositionChange
-}
-
-func (s *sceneRecorder) newLossDater() *lossDater {
-	events := make([]partitionEvents, len(s.Partitions))
-	d := &lossDater{s, map[int32]time.Duration{}, map[int32]time.Duration{}, events}
-	for _, e := range s.DroppedRecords {
-		d.droppedAt[e.Record] = e.At
-	}
-	for _, e := range s.ProcessingFailures {
-		d.lastFailedAt[e.Record] = e.LastAttemptAt
-	}
-	for _, e := range s.ReplicaRoleChanges {
-		events[e.Partition].roles = append(events[e.Partition].roles, e)
-	}
-	for _, e := range s.Truncations {
-		events[e.Partition].truncations = append(events[e.Partition].truncations, e)
-	}
-	for _, e := range s.RetentionDeletions {
-		events[e.Partition].deletions = append(events[e.Partition].deletions, e)
-	}
-	for _, e := range s.ConsumerPositionChanges {
-		events[e.Partition].positions = append(events[e.Partition].positions, e)
-	}
-	return d
-}
-
-// addLosses adds every lost record to the scene, at the time of its loss.
-func (s *sceneRecorder) addLosses() {
-	s.compactTraffic()
-	dater := s.newLossDater()
-	var byOutcome [eventlog.LostSkipped + 1]playback.Increments
-	byPartition := make([]playback.Increments, len(s.Partitions))
-	for id := range int32(len(s.Records)) {
-		r := &s.Records[id]
-		if r.Outcome < eventlog.LostAcked || s.Producers[r.Producer].IsForwarder {
-			continue
-		}
-		lostID := id
-		if r.LostForwardedCopyID > 0 {
-			lostID = r.LostForwardedCopyID
-		}
-		at := playback.MillisOf(min(dater.timeOfLoss(lostID, r.Outcome), s.EndTime))
-		byOutcome[r.Outcome].Add(at, float64(r.Count))
-		if batch := s.Records[lostID].Batch; batch >= 0 {
-			byPartition[s.Batches[batch].Partition].Add(at, float64(r.Count))
-		}
-	}
-	for _, outcome := range eventlog.LossOutcomes() {
-		if lost := byOutcome[outcome]; len(lost) > 0 {
-			s.scene.Losses = append(s.scene.Losses, playback.Loss{Metric: outcome.MetricName(), Records: lost.Accumulate()})
-		}
-	}
-	for p := range s.scene.Partitions {
-		s.scene.Partitions[p].Lost = byPartition[p].Accumulate()
+func newLossRecorder(events *eventLogRecorder, partitions int) *lossRecorder {
+	return &lossRecorder{
+		eventLogRecorder: events, tally: newLossTally(partitions), eventsByPartition: make([]partitionEvents, partitions),
+		sourceOutcomes: map[recordID][]eventlog.RecordOutcome{}, lastFailedAt: map[recordID]time.Duration{},
 	}
 }
 
-func (d *lossDater) timeOfLoss(id int32, outcome eventlog.RecordOutcome) time.Duration {
-	r := &d.Records[id]
-	if r.Batch < 0 {
-		return max(r.LastAt, d.droppedAt[id])
+// slotOf returns an element of a table, which it extends with zero values if necessary.
+func slotOf[T any, ID ~int32](table *[]T, id ID) *T {
+	if missing := int(id) + 1 - len(*table); missing > 0 {
+		*table = append(*table, make([]T, missing)...)
 	}
-	batch, history := &d.Batches[r.Batch], &d.batchHistories[r.Batch]
-	events, offset := &d.eventsByPartition[batch.Partition], history.lastAppend.BaseOffset+int64(r.IndexInBatch)
-	at := time.Duration(0)
-	switch {
-	case batch.Aborted:
-		at = d.abortTime(r)
-	case outcome == eventlog.LostToRetention:
-		at = events.deletionTime(offset)
-	case outcome == eventlog.LostSkipped:
-		at = d.skipTime(id, events, offset)
-	case batch.Acked && batch.AppendCount > 0:
-		at = events.removalTime(&history.lastAppend)
-	}
-	return max(at, r.LastAt, history.completedAt)
+	return &(*table)[id]
 }
 
-// abortTime returns when a record's transaction timed out or its producer died, or 0 if neither happened.
-func (d *lossDater) abortTime(r *eventlog.Record) time.Duration {
-	batch := &d.Batches[r.Batch]
-	for _, e := range d.TransactionTimeouts {
-		if batch.TransactionTimedOut && e.Producer == r.Producer && e.ProducerEpoch == batch.TransactionEpoch {
-			return e.At
-		}
-	}
-	for _, e := range d.ProcessEvents {
-		if !batch.TransactionTimedOut && e.Node == d.ProducerNode(r.Producer) && e.At >= r.At {
-			return e.At
-		}
-	}
-	return 0
+//go:noinline
+func (l *lossRecorder) resetHistory(id batchID) { *slotOf(&l.batchHistories, id) = batchHistory{} }
+
+//go:noinline
+func (l *lossRecorder) noteEntry(e *logEntry) {
+	h := &l.batchHistories[e.batch]
+	h.baseOffset, h.leaderEpoch = e.baseOffset, e.leaderEpoch
 }
 
-// skipTime returns when a group gave up on a record or resumed after it, or 0 if neither is logged.
-func (d *lossDater) skipTime(id int32, events *partitionEvents, offset int64) time.Duration {
-	if at, hasFailed := d.lastFailedAt[id]; hasFailed {
-		return at
+// noteGenerated keeps the creation time of a forwarded copy, which the simulation may change when it appends the copy.
+func (l *lossRecorder) noteGenerated(id recordID, i producerID) {
+	if l.Producers[i].IsForwarder {
+		*slotOf(&l.forwardedAt, id) = l.world.cluster.records[id].first
 	}
-	for _, e := range events.positions {
-		bit := d.world.topology.groups[d.Members[e.Member].Group].processedByBitIndex
-		if e.Offset > offset && d.groupMasks[id]>>bit&1 == 0 {
-			return e.At
-		}
-	}
-	return 0
 }
 
-// deletionTime returns when retention first deleted an offset, or 0 if it did not.
-func (p *partitionEvents) deletionTime(offset int64) time.Duration {
-	for _, e := range p.deletions {
-		if offset < e.ToOffset {
-			return e.At
-		}
-	}
-	return 0
+// noteLostCopy makes the loss of a record count at the time and in the partition of its forwarded copy.
+func (l *lossRecorder) noteLostCopy(id, lostCopy recordID) {
+	l.sourceOutcomes[lostCopy], l.outcomes[id] = append(l.sourceOutcomes[lostCopy], l.outcomes[id]), eventlog.OutcomeUndetermined
 }
 
-// removalTime returns when an appended batch ceased to be part of its partition: when a leader took
-// over without it, or when its last replica lost it, whichever came first.
-func (p *partitionEvents) removalTime(appended *eventlog.LeaderAppend) (at time.Duration) {
-	for _, e := range p.truncations {
-		if e.At >= appended.At && e.FromOffset <= appended.BaseOffset && appended.BaseOffset < e.ToOffset {
-			at = e.At
+// countDropped counts a range of records that never reached a batch.
+func (l *lossRecorder) countDropped(i producerID, id recordID, reason producer.DeliveryOutcome, at sim.Time) {
+	if r := &l.world.cluster.records[id]; !l.Producers[i].IsForwarder {
+		l.tally.add(noPartition, outcomeOfDropped(reason), timeSinceScenarioStart(max(r.last, at)), r.count)
+	}
+}
+
+// countRemaining counts the losses of the batches that the simulation holds at the end of the run.
+func (l *lossRecorder) countRemaining() {
+	for _, e := range l.ProcessingFailures {
+		l.lastFailedAt[recordID(e.Record)] = e.LastAttemptAt
+	}
+	for id := range l.world.cluster.batches {
+		l.countBatch(batchID(id))
+	}
+}
+
+// countBatch counts the records of a batch that the ledger has found to be lost.
+func (l *lossRecorder) countBatch(id batchID) {
+	c := &l.world.cluster
+	b, index := &c.batches[id], int32(0)
+	if b.producer < 0 {
+		return
+	}
+	for r := b.firstRecord; r >= 0; r = c.records[r].nextInBatch {
+		lost := lostRange{batch: b, history: &l.batchHistories[id], id: r, indexInBatch: index, created: c.records[r].evenTimes}
+		outcome := slotOf(&l.outcomes, r)
+		if l.Producers[b.producer].IsForwarder {
+			lost.created = singleTime(l.forwardedAt[r])
+			for _, lost.outcome = range l.sourceOutcomes[r] {
+				l.countRange(&lost)
+			}
+		} else if lost.outcome = *outcome; lost.outcome >= eventlog.LostAcked {
+			l.countRange(&lost)
+		}
+		*outcome, index = eventlog.OutcomeUndetermined, index+c.records[r].count
+	}
+}
+
+// A lostRange is a range of lost records in its batch.
+type lostRange struct {
+	batch        *batchState
+	history      *batchHistory
+	id           recordID
+	indexInBatch int32
+	created      evenTimes
+	outcome      eventlog.RecordOutcome
+}
+
+// countRange counts lost records at the time of the event that lost them, but not before they were written.
+//
+// Different events may have lost the parts of a merged range, so it is divided at their offsets. The records that
+// were written after their event are counted in batches of the mean size, at interpolated times.
+func (l *lossRecorder) countRange(r *lostRange) {
+	l.takeEvents()
+	b, offset := r.batch, int64(r.history.baseOffset)+int64(r.indexInBatch)
+	if b.mergedCount == 0 {
+		at := max(l.eventTime(r, offset), timeSinceScenarioStart(r.created.last), r.history.completedAt)
+		l.tally.add(b.partition, r.outcome, at, r.created.count)
+		return
+	}
+	appended, index := evenTimes{b.firstAppendAt, b.lastAppendAt, b.recordCount}, r.indexInBatch
+	for end := offset + int64(r.created.count); offset < end; {
+		at, to := l.eventTime(r, offset), l.eventsByPartition[b.partition].nextBoundary(offset, end)
+		for offset < to {
+			n := int32(to - offset)
+			if at < timeSinceScenarioStart(b.lastAppendAt) {
+				n = min(n, max(1, b.recordCount/b.mergedCount))
+			}
+			offset, index = offset+int64(n), index+n
+			l.tally.add(b.partition, r.outcome, max(at, timeSinceScenarioStart(appended.at(index-1))), n)
 		}
 	}
-	for _, e := range p.roles {
-		isSuccessor := e.IsLeader && (e.LeaderEpoch > appended.LeaderEpoch || e.At > appended.At)
-		if isSuccessor && e.LogEndOffset <= appended.BaseOffset && (at == 0 || e.At < at) {
-			return e.At
-		}
-	}
-	return at
 }

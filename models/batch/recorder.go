@@ -3,6 +3,8 @@ package batch
 import (
 	"cmp"
 	"context"
+	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -14,12 +16,20 @@ import (
 	"github.com/kafkasim/kafkasim/models/result/way"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // maxHighVolumeEvents is the maximum number of high-volume events, such as sends, appends and fetches,
 // that an event log stores. That many take about 300 MB. Later ones are dropped, and the event log
 // is marked as incomplete.
 const maxHighVolumeEvents = 8_000_000
+
+// maxEventLogEntries is the maximum number of batches and ranges of records in an event log. That many take about
+// 400 MB. None can be dropped, because explanations count their records, so a run with more has no event log.
+const maxEventLogEntries = 8_000_000
+
+// ErrEventLogTooLarge is returned when a run has too many batches and records for an event log.
+var ErrEventLogTooLarge = errors.New("the run is too large for a timeline or a trace")
 
 // An eventLogRecorder builds the event log of one simulation run. The simulation calls it through
 // the hooks in recorder_hooks.go, which do nothing if there is no recorder. It never draws random
@@ -29,6 +39,7 @@ type eventLogRecorder struct {
 	recordEntries
 	world                  *world // the simulation being recorded; the recorder never modifies it
 	remainingEventCapacity int
+	maxEntries             int                    // limit of the event log's Batches and Records together
 	recordedLogEnds        []kafka.Offset         // by replica, the offset up to which appends are recorded
 	lastHeartbeatAt        []sim.Time             // by broker, when the active controller last received a heartbeat
 	groupSnapshots         []groupSnapshot        // by group, the last recorded coordinator state
@@ -39,7 +50,7 @@ type eventLogRecorder struct {
 
 func newEventLogRecorder() *eventLogRecorder {
 	return &eventLogRecorder{
-		remainingEventCapacity: maxHighVolumeEvents, processingFailureIndex: map[groupRecordKey]int{},
+		remainingEventCapacity: maxHighVolumeEvents, maxEntries: maxEventLogEntries, processingFailureIndex: map[groupRecordKey]int{},
 		recordEntries: recordEntries{mergedEntries: map[recordID][]int32{}},
 	}
 }
@@ -57,10 +68,10 @@ type groupRecordKey struct {
 }
 
 // Record performs the simulation run with the given index (from 0) and also returns its event log.
-// The result is the same as that of Run.
+// The result is the same as that of Run. The error is ErrEventLogTooLarge if the event log exceeds its size limit.
 func (r *Runner) Record(ctx context.Context, runIndex int) (result.Replication, *eventlog.Log, error) {
 	rec := newEventLogRecorder()
-	out, err := r.run(ctx, runIndex, rec)
+	out, err := r.run(ctx, runIndex, recorderHooks{recorder: rec, trafficRecorder: rec})
 	if err != nil {
 		return out, nil, err
 	}
@@ -81,6 +92,15 @@ func (r *eventLogRecorder) reserveEventCapacity() bool {
 	}
 	r.remainingEventCapacity--
 	return true
+}
+
+// checkSize returns ErrEventLogTooLarge if the event log has exceeded its limit. The recorder may be nil.
+func (r *eventLogRecorder) checkSize() error {
+	if r == nil || len(r.Batches)+len(r.Records) <= r.maxEntries {
+		return nil
+	}
+	return fmt.Errorf("%w: its event log is full after %s; use a shorter duration or a lower rate",
+		ErrEventLogTooLarge, format.DurationInTwoUnits(timeSinceScenarioStart(r.world.engine.Now())))
 }
 
 // begin records the partitions, producers and consumers of the run, and the initial cluster state.
@@ -300,8 +320,8 @@ func (r *eventLogRecorder) addPoll(run eventlog.Poll) {
 }
 
 // addProcessingFailure records one more failed attempt to process a record.
-func (r *eventLogRecorder) addProcessingFailure(now sim.Time, i memberID, p *polledRecord) {
-	key := groupRecordKey{r.world.cluster.consumers.members[i].groupIndex, r.entryByRange[p.record]}
+func (r *eventLogRecorder) addProcessingFailure(now sim.Time, i memberID, p *polledRecord, record int32) {
+	key := groupRecordKey{r.world.cluster.consumers.members[i].groupIndex, record}
 	at, known := r.processingFailureIndex[key]
 	if !known {
 		at = len(r.ProcessingFailures)
@@ -352,19 +372,24 @@ func (r *eventLogRecorder) addPositionChange(i memberID, o *ownedPartition, offs
 
 // addDroppedRecords logs a range of records that a producer dropped before adding it to a batch.
 func (r *eventLogRecorder) addDroppedRecords(i producerID, id recordID, reason producer.DeliveryOutcome, how way.Way, at evenTimes) {
-	switch reason { //nolint:exhaustive // the cases match those of countDroppedRecords
-	case producer.OutcomeCrashed:
-		r.setOutcome(id, eventlog.LostToClientCrash, how)
-	case producer.OutcomeTooLarge:
-		r.setOutcome(id, eventlog.LostExpired, how)
-	default:
-		r.setOutcome(id, eventlog.LostToFullBuffer, how)
-	}
+	r.setOutcome(id, outcomeOfDropped(reason), how)
 	held, bytes := r.world.cluster.producers[i].stateMachine.BufferUsage()
 	r.DroppedRecords = append(r.DroppedRecords, eventlog.DroppedRecord{
 		At: timeSinceScenarioStart(at.first), Producer: int32(i), Record: r.entryByRange[id], Reason: eventLogOutcome(reason),
 		BufferedRecords: int32(held), BufferedBytes: int64(bytes),
 	})
+}
+
+// outcomeOfDropped returns the outcome of records that a producer dropped before adding them to a batch.
+func outcomeOfDropped(reason producer.DeliveryOutcome) eventlog.RecordOutcome {
+	switch reason { //nolint:exhaustive // the cases match those of countDroppedRecords
+	case producer.OutcomeCrashed:
+		return eventlog.LostToClientCrash
+	case producer.OutcomeTooLarge:
+		return eventlog.LostExpired
+	default:
+		return eventlog.LostToFullBuffer
+	}
 }
 
 func eventLogOutcome(o producer.DeliveryOutcome) eventlog.ProduceOutcome {

@@ -12,31 +12,52 @@ import (
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// recorderHooks has the methods through which the simulation adds events to the event log. Each
-// hook is inlined, and costs only a nil check when there is no recorder. The recorder methods
+// recorderHooks has the methods through which the simulation adds events to the event log. A
+// hook costs only one or two nil checks when there is no recorder. The recorder methods
 // behind the hooks are marked go:noinline, because they would otherwise enlarge the callers' stack
 // frames.
-type recorderHooks struct{ recorder *eventLogRecorder } // recorder is nil if the run has no event log
+type recorderHooks struct {
+	recorder        *eventLogRecorder // for changes of the state of the cluster and its clients; nil in a normal run
+	trafficRecorder *eventLogRecorder // the same recorder if it also logs every record, batch and request
+	lossRecorder    *lossRecorder     // takes the place of trafficRecorder when a scene is recorded
+}
+
+// logEntryWritten notes the latest entry of a batch, which a leader has appended or merging has moved.
+func (h recorderHooks) logEntryWritten(e *logEntry) {
+	if h.lossRecorder != nil {
+		h.lossRecorder.noteEntry(e)
+	}
+}
+
+// logLostCopy logs that a record, whose outcome is logged already, counts as lost because a forwarded copy was lost.
+func (h recorderHooks) logLostCopy(id, lostCopy recordID) {
+	if r := h.trafficRecorder; r != nil {
+		r.Records[r.entryByRange[id]].LostForwardedCopyID = r.entryByRange[lostCopy]
+	}
+	if h.lossRecorder != nil {
+		h.lossRecorder.noteLostCopy(id, lostCopy)
+	}
+}
 
 // logLeaderAppends logs the batches that a leader has just appended.
 func (h recorderHooks) logLeaderAppends(now sim.Time, r replicaID) {
-	if h.recorder != nil {
-		h.recorder.addLeaderAppends(now, r)
+	if h.trafficRecorder != nil {
+		h.trafficRecorder.addLeaderAppends(now, r)
 	}
 }
 
 // logServiceSaturation logs which services currently have no free thread.
 func (h recorderHooks) logServiceSaturation(now sim.Time) {
-	if h.recorder != nil && h.recorder.world.clients.services != nil {
-		h.recorder.addServiceSaturation(now)
+	if h.trafficRecorder != nil && h.trafficRecorder.world.clients.services != nil {
+		h.trafficRecorder.addServiceSaturation(now)
 	}
 }
 
 // logSequenceGap logs a batch that has a nonzero sequence number although the leader has no state
 // for its producer ID. It must be called before the leader checks the sequence number.
 func (h recorderHooks) logSequenceGap(now sim.Time, rep *replica, p *partitionData) {
-	if h.recorder != nil && p.kafkaProducerID >= 0 && p.baseSequence != 0 && rep.producers.GetOrCreate(p.kafkaProducerID).Epoch() == replication.NoProducerEpoch {
-		h.recorder.addSequenceGap(now, rep, p.batch)
+	if h.trafficRecorder != nil && p.kafkaProducerID >= 0 && p.baseSequence != 0 && rep.producers.GetOrCreate(p.kafkaProducerID).Epoch() == replication.NoProducerEpoch {
+		h.trafficRecorder.addSequenceGap(now, rep, p.batch)
 	}
 }
 
@@ -49,8 +70,8 @@ func (h recorderHooks) logRoleChange(now sim.Time, r replicaID) {
 
 // logFollowerAppend logs the records that a follower has appended, starting at offset from.
 func (h recorderHooks) logFollowerAppend(now sim.Time, rep *replica, from kafka.Offset) {
-	if h.recorder != nil {
-		h.recorder.addFollowerAppend(now, rep, from)
+	if h.trafficRecorder != nil {
+		h.trafficRecorder.addFollowerAppend(now, rep, from)
 	}
 }
 
@@ -71,110 +92,125 @@ func (h recorderHooks) logRetentionDeletion(rep *replica, from kafka.Offset) {
 
 // logRecordsGenerated logs that an application has generated a range of records.
 func (h recorderHooks) logRecordsGenerated(id recordID, i producerID) {
-	if h.recorder != nil {
-		h.recorder.addGeneratedRecords(id, i)
+	if h.trafficRecorder != nil {
+		h.trafficRecorder.addGeneratedRecords(id, i)
+	}
+	if h.lossRecorder != nil {
+		h.lossRecorder.noteGenerated(id, i)
 	}
 }
 
 // logBatchSent logs that a producer has sent a batch to a broker.
 func (h recorderHooks) logBatchSent(now sim.Time, i producerID, broker nodeID, b batchID) {
-	if h.recorder != nil {
-		h.recorder.addBatchSent(now, i, broker, b)
+	if h.trafficRecorder != nil {
+		h.trafficRecorder.addBatchSent(now, i, broker, b)
 	}
 }
 
 // logProduceResponse logs a broker's response to a producer's batch.
 func (h recorderHooks) logProduceResponse(now sim.Time, i producerID, broker nodeID, b batchID, code producer.ProduceError) {
-	if h.recorder != nil {
-		h.recorder.addProduceResponse(now, i, broker, b, code)
+	if h.trafficRecorder != nil {
+		h.trafficRecorder.addProduceResponse(now, i, broker, b, code)
 	}
 }
 
 // logBatchOutcome logs how a batch ended from its producer's point of view.
 func (h recorderHooks) logBatchOutcome(now sim.Time, b batchID, reason producer.DeliveryOutcome) {
-	if h.recorder != nil {
-		h.recorder.addBatchOutcome(now, b, reason)
+	if h.trafficRecorder != nil {
+		h.trafficRecorder.addBatchOutcome(now, b, reason)
+	}
+	if h.lossRecorder != nil {
+		h.lossRecorder.batchHistories[b].completedAt = timeSinceScenarioStart(now)
 	}
 }
 
 // logProducerDisconnect logs that a producer's connection to a broker has closed. closedByProducer
 // is false if the broker closed it.
 func (h recorderHooks) logProducerDisconnect(now sim.Time, i producerID, broker nodeID, closedByProducer bool) {
-	if h.recorder != nil {
-		h.recorder.addDisconnect(now, i, broker, closedByProducer)
+	if h.trafficRecorder != nil {
+		h.trafficRecorder.addDisconnect(now, i, broker, closedByProducer)
 	}
 }
 
-// logThrottling logs that a broker has throttled a client for exceeding its quota.
+// logThrottling logs that a broker has throttled a client for exceeding its quota. A scene needs only the first time.
 func (h recorderHooks) logThrottling(now sim.Time, throttle time.Duration) {
-	if h.recorder != nil && throttle > 0 {
+	if h.recorder != nil && throttle > 0 && (h.trafficRecorder != nil || len(h.recorder.Throttles) == 0) {
 		h.recorder.Throttles = append(h.recorder.Throttles, eventlog.QuotaThrottle{At: timeSinceScenarioStart(now)})
 	}
 }
 
 // logDroppedRecords logs that a producer dropped records before adding them to a batch.
 func (h recorderHooks) logDroppedRecords(i producerID, id recordID, reason producer.DeliveryOutcome, how way.Way, at evenTimes) {
-	if h.recorder != nil {
-		h.recorder.addDroppedRecords(i, id, reason, how, at)
+	if h.trafficRecorder != nil {
+		h.trafficRecorder.addDroppedRecords(i, id, reason, how, at)
+	}
+	if h.lossRecorder != nil {
+		h.lossRecorder.countDropped(i, id, reason, at.first)
 	}
 }
 
 // logRecordOutcome logs the final outcome of a range of records.
 func (h recorderHooks) logRecordOutcome(id recordID, outcome eventlog.RecordOutcome, how way.Way) {
-	if h.recorder != nil {
-		h.recorder.setOutcome(id, outcome, how)
+	if h.trafficRecorder != nil {
+		h.trafficRecorder.setOutcome(id, outcome, how)
+	}
+	if h.lossRecorder != nil {
+		*slotOf(&h.lossRecorder.outcomes, id) = outcome
 	}
 }
 
 // logConsumerFetch logs the offset range that a consumer has fetched from a partition.
 func (h recorderHooks) logConsumerFetch(now sim.Time, i memberID, broker nodeID, p *partitionData) {
-	if h.recorder != nil {
-		h.recorder.addFetch(now, i, broker, p)
+	if h.trafficRecorder != nil {
+		h.trafficRecorder.addFetch(now, i, broker, p)
 	}
 }
 
 // logPolledRecords logs the records that poll has returned to a consumer's application.
 func (h recorderHooks) logPolledRecords(now sim.Time, i memberID) {
-	if h.recorder != nil {
-		h.recorder.addPolledRecords(now, i)
+	if h.trafficRecorder != nil {
+		h.trafficRecorder.addPolledRecords(now, i)
 	}
 }
 
 // logPollEnd logs that a consumer's application has finished processing a poll.
 func (h recorderHooks) logPollEnd(now sim.Time, i memberID) {
-	if h.recorder != nil {
-		h.recorder.addPollEnd(now, i)
+	if h.trafficRecorder != nil {
+		h.trafficRecorder.addPollEnd(now, i)
 	}
 }
 
-// logProcessingFailure logs a failed attempt to process a record.
+// logProcessingFailure logs a failed attempt to process a record. A scene refers to the record by its recordID,
+// which is never reused in a topic with failing records.
 func (h recorderHooks) logProcessingFailure(now sim.Time, i memberID, r *polledRecord) {
-	if h.recorder != nil {
-		h.recorder.addProcessingFailure(now, i, r)
+	if h.trafficRecorder != nil {
+		h.recorder.addProcessingFailure(now, i, r, h.recorder.entryByRange[r.record])
+	} else if h.recorder != nil {
+		h.recorder.addProcessingFailure(now, i, r, int32(r.record))
 	}
 }
 
 // logRecordsProcessed logs that a consumer has processed a range of records at the given times.
 func (h recorderHooks) logRecordsProcessed(times evenTimes, m *memberState, p *polledRecord) {
-	if h.recorder != nil {
-		h.recorder.addProcessedRecords(times, m, p)
+	if h.trafficRecorder != nil {
+		h.trafficRecorder.addProcessedRecords(times, m, p)
 	}
 }
 
 // logDuplicateWay logs how the records that logRecordsProcessed has just logged came to be processed again.
 func (h recorderHooks) logDuplicateWay(how way.Way) {
-	if h.recorder == nil {
+	if h.trafficRecorder == nil {
 		return
 	}
-	for i := range h.recorder.latestProcessed {
-		h.recorder.latestProcessed[i].Way = how
+	for i := range h.trafficRecorder.latestProcessed {
+		h.trafficRecorder.latestProcessed[i].Way = how
 	}
 }
 
 // logOffsetCommit logs the result of an OffsetCommit request.
 func (h recorderHooks) logOffsetCommit(at sim.Time, m *message, code groups.GroupError) {
-	if h.recorder != nil {
-		h.recorder.addOffsetCommit(at, m, code)
+	if h.trafficRecorder != nil {
+		h.trafficRecorder.addOffsetCommit(at, m, code)
 	}
 }
 

@@ -18,57 +18,59 @@ type recordEntries struct {
 	entryByRange    []int32                    // by recordID, unless the range is in mergedEntries
 	mergedEntries   map[recordID][]int32       // of the ranges that result from merging
 	nextPart        []int32                    // by entry: the entry that was split off its end, or NoIndex
-	groupMasks      []uint32                   // by entry: the groups that processed its records
 	latestProcessed []eventlog.ProcessedRecord // the entries of the range that was processed last
 }
 
 // logBatchAllocated notes that a batchID no longer refers to the batch that it may have referred to before.
 func (h recorderHooks) logBatchAllocated(id batchID) {
-	if h.recorder != nil {
-		h.recorder.forgetBatch(id)
+	if h.trafficRecorder != nil {
+		h.trafficRecorder.forgetBatch(id)
+	}
+	if h.lossRecorder != nil {
+		h.lossRecorder.resetHistory(id)
 	}
 }
 
 // logBatchCreated logs a batch that a producer or a coordinator has created.
 func (h recorderHooks) logBatchCreated(id batchID) {
-	if h.recorder != nil {
-		h.recorder.addBatch(id)
+	if h.trafficRecorder != nil {
+		h.trafficRecorder.addBatch(id)
 	}
 }
 
 // logFinalBatchState logs the state of a batch that is about to be merged or freed.
 func (h recorderHooks) logFinalBatchState(id batchID) {
-	if h.recorder != nil {
-		h.recorder.updateBatch(id)
+	if h.trafficRecorder != nil {
+		h.trafficRecorder.updateBatch(id)
+	}
+	if h.lossRecorder != nil {
+		h.lossRecorder.countBatch(id)
 	}
 }
 
 // logRangesJoined notes that the records of a range are about to be added to another.
 func (h recorderHooks) logRangesJoined(into, id recordID) {
-	if h.recorder != nil {
-		h.recorder.joinEntries(into, id)
+	if h.trafficRecorder != nil {
+		h.trafficRecorder.joinEntries(into, id)
 	}
 }
 
 // logRangeSplit notes that a range has been split after n records.
 func (h recorderHooks) logRangeSplit(head, tail recordID, n int32) {
-	if h.recorder != nil {
-		h.recorder.splitEntries(head, tail, n)
+	if h.trafficRecorder != nil {
+		h.trafficRecorder.splitEntries(head, tail, n)
 	}
 }
 
 // logRangeFreed notes that a recordID is free.
 func (h recorderHooks) logRangeFreed(id recordID) {
-	if h.recorder != nil {
-		delete(h.recorder.mergedEntries, id)
+	if h.trafficRecorder != nil {
+		delete(h.trafficRecorder.mergedEntries, id)
 	}
 }
 
 func (r *eventLogRecorder) forgetBatch(id batchID) {
-	for int(id) >= len(r.batchIndexes) {
-		r.batchIndexes = append(r.batchIndexes, 0)
-	}
-	r.batchIndexes[id] = eventlog.NoIndex
+	*slotOf(&r.batchIndexes, id) = eventlog.NoIndex
 }
 
 func (r *eventLogRecorder) addBatch(id batchID) {
@@ -99,7 +101,6 @@ func (r *eventLogRecorder) updateBatch(id batchID) {
 				original.FirstRecordID = entry
 				original.OccurrencesInFinalLog, original.DeletedByRetention = int32(b.occurrencesInFinalLog), b.deletedByRetention
 			}
-			r.groupMasks[entry] = c.records[x].processedByGroupMask
 		}
 	}
 }
@@ -124,7 +125,7 @@ func (r *eventLogRecorder) setEntries(id recordID, entries ...int32) {
 }
 
 func (r *eventLogRecorder) addEntry(x eventlog.Record, nextPart int32) int32 {
-	r.Records, r.nextPart, r.groupMasks = append(r.Records, x), append(r.nextPart, nextPart), append(r.groupMasks, 0)
+	r.Records, r.nextPart = append(r.Records, x), append(r.nextPart, nextPart)
 	return int32(len(r.Records) - 1)
 }
 
@@ -203,13 +204,13 @@ func (r *eventLogRecorder) splitProcessedRecords() {
 // renumberRecords moves each part of a split entry behind the part before it, and updates the references.
 func (r *eventLogRecorder) renumberRecords() {
 	newIDs := slices.Repeat([]int32{eventlog.NoIndex}, len(r.Records))
-	records, masks := make([]eventlog.Record, 0, len(r.Records)), make([]uint32, 0, len(r.Records))
+	records := make([]eventlog.Record, 0, len(r.Records))
 	for first := range int32(len(r.Records)) { // The first part of an entry is older than its other parts.
 		for entry := first; entry != eventlog.NoIndex && newIDs[entry] == eventlog.NoIndex; entry = r.nextPart[entry] {
-			newIDs[entry], records, masks = int32(len(records)), append(records, r.Records[entry]), append(masks, r.groupMasks[entry])
+			newIDs[entry], records = int32(len(records)), append(records, r.Records[entry])
 		}
 	}
-	r.Records, r.groupMasks = records, masks
+	r.Records = records
 	renumber := func(id *int32) {
 		if *id != eventlog.NoIndex {
 			*id = newIDs[*id]

@@ -1,6 +1,7 @@
 package batch
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -63,11 +64,11 @@ const eventsPerContextCheck = 1 << 6
 // Run simulates the replication with the given zero-based index. It returns the context's error if
 // ctx is canceled first, and an *InvariantError if the model violates an invariant or panics.
 func (r *Runner) Run(ctx context.Context, index int) (out result.Replication, err error) {
-	return r.run(ctx, index, nil)
+	return r.run(ctx, index, recorderHooks{})
 }
 
-// run implements Run. If rec is not nil, it receives the event log.
-func (r *Runner) run(ctx context.Context, index int, rec *eventLogRecorder) (out result.Replication, err error) {
+// run implements Run. The recorders in hooks, if any, receive its events.
+func (r *Runner) run(ctx context.Context, index int, hooks recorderHooks) (out result.Replication, err error) {
 	w := &r.world
 	defer func() {
 		if p := recover(); p != nil {
@@ -84,9 +85,9 @@ func (r *Runner) run(ctx context.Context, index int, rec *eventLogRecorder) (out
 	w.cluster.keepWaits(r.keptWaits)
 	r.keptWaits = WaitSelection{}
 	w.scraper.begin(w)
-	if rec != nil {
+	if rec := hooks.recorder; rec != nil {
 		rec.begin(w)
-		if w.recorder = rec; rec.runEvents != nil {
+		if w.recorderHooks = hooks; rec.runEvents != nil {
 			rec.runEvents(ctx)
 		}
 	}
@@ -96,7 +97,7 @@ func (r *Runner) run(ctx context.Context, index int, rec *eventLogRecorder) (out
 				break
 			}
 		}
-		if err := w.reportProgress(ctx); err != nil {
+		if err := cmp.Or(w.reportProgress(ctx), w.trafficRecorder.checkSize()); err != nil {
 			return result.Replication{}, err
 		}
 	}

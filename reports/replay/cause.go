@@ -183,7 +183,7 @@ func (r *Replayer) addTimeline(ctx context.Context, e *explain.Explanation, run 
 	switch {
 	case err == nil:
 		e.AddTimeline(log)
-	case !errors.Is(err, models.ErrNoIncident):
+	case !errors.Is(err, models.ErrNoIncident) && !errors.Is(err, batch.ErrEventLogTooLarge):
 		return err
 	}
 	return nil

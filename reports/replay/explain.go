@@ -42,6 +42,9 @@ func (r *Replayer) Explain(ctx context.Context, q ExplainRequest, width int) ([]
 			return nil, err
 		}
 	}
+	if r.errTooLarge != nil {
+		fmt.Fprintf(&text, "\nNote: %v.\n", r.errTooLarge)
+	}
 	if err := r.writeScalingExplanation(ctx, &text, q, width); err != nil {
 		return nil, err
 	}

@@ -8,6 +8,7 @@ import (
 	"errors"
 
 	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -29,6 +30,7 @@ type Replayer struct {
 	SkipSearch    bool          // FindRootCause neither leaves out faults nor searches for fixes
 
 	lastEventLog    *eventlog.Log
+	errTooLarge     error               // of a run that was too large for an event log, after which no other run is tried
 	yearlyIncidents *models.YearlyStudy // incidents that the yearly model simulated; nil for results of other models
 }
 
@@ -46,9 +48,15 @@ func (r *Replayer) replayRun(ctx context.Context, n int) (*eventlog.Log, error) 
 	if r.lastEventLog != nil && r.lastEventLog.RunIndex == n {
 		return r.lastEventLog, nil
 	}
+	if r.errTooLarge != nil {
+		return nil, r.errTooLarge
+	}
 	r.lastEventLog = nil
 	ctx = progress.BeginPhase(ctx, replayPhase)
 	log, replication, err := models.RecordEventLog(ctx, r.Spec, models.Options{Plane: r.ModelName, Cache: r.IncidentCache}, n)
+	if errors.Is(err, batch.ErrEventLogTooLarge) {
+		r.errTooLarge = err
+	}
 	if err != nil {
 		return nil, err
 	}
