@@ -13,14 +13,19 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
-// maxRecordsForAutomaticReplay is the largest number of records for which the only run of a result is simulated
-// again for its event log without being asked. A run of this size takes a few seconds.
-const maxRecordsForAutomaticReplay = 1_000_000
+// The largest number of records for which a run is simulated again for its event log without being asked. For the
+// only run of a result, the limit is a few seconds. For one of several runs, it is about a gigabyte of memory.
+const (
+	maxRecordsToReplayOnlyRun = 1_000_000
+	maxRecordsToReplay        = 3_000_000
+)
 
-// IsQuickToReplay reports whether recording the event log of a run adds little to the time that a result took.
+// IsQuickToReplay reports whether recording the event log of a run adds little to the time and memory that a result
+// took.
 func IsQuickToReplay(set *result.Set) bool {
-	return set.Plane != modelname.Batch || set.Replications > 1 ||
-		set.MaxOrZero(metricname.RecordsGenerated) <= maxRecordsForAutomaticReplay
+	records := set.MaxOrZero(metricname.RecordsGenerated)
+	return set.Plane != modelname.Batch || records <= maxRecordsToReplayOnlyRun ||
+		set.Replications > 1 && records <= maxRecordsToReplay
 }
 
 // CanHaveTimeline reports whether the event log of the subject's run may show the problem. The flow model has a
