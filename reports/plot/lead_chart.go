@@ -9,6 +9,7 @@ import (
 	"gonum.org/v1/plot/vg"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -169,11 +170,38 @@ func CatchUpTime(set *result.Set, label string) (at time.Duration, found bool) {
 		}
 		i = endOfDecline(lag.Mean, i)
 		if set.Plane == modelname.Flow { // Each value of the flow model is the maximum over the preceding interval.
-			return set.Grid.At(i - 1), true
+			return catchUpTimeInInterval(set, label, set.Grid.At(i-1)), true
 		}
 		return set.Grid.At(i), true
 	}
 	return 0, false
+}
+
+// catchUpTimeInInterval returns when a group caught up within the interval of the time series that ends at end. It is
+// the time of the peak lag plus the drain time of the same run if that lies in the interval, and otherwise end. The
+// sum alone is not enough, because the drain time starts at the largest backlog, which can precede the peak lag.
+func catchUpTimeInInterval(set *result.Set, label string, end time.Duration) time.Duration {
+	peak := PeakLagWait(set, label)
+	drain, found := set.Metric(metricname.LagDrain + label)
+	if peak == nil || !found {
+		return end
+	}
+	if byRun := drain.PerRunValues("value"); peak.Run >= 1 && peak.Run <= len(byRun) {
+		if at := peak.At + byRun[peak.Run-1]; at > (end-set.Grid.Step).Seconds() && at < end.Seconds() {
+			return time.Duration(at * float64(time.Second))
+		}
+	}
+	return end
+}
+
+// PeakLagWait returns the wait that a result stores for the peak lag of the group that label selects, or nil.
+func PeakLagWait(set *result.Set, label string) *wait.Wait {
+	for i := range set.Waits {
+		if w := &set.Waits[i]; w.Metric == metricname.LagTime+label && w.Statistic == wait.Max {
+			return w
+		}
+	}
+	return nil
 }
 
 // endOfDecline returns the first index from i at which a lag in seconds is below five minutes or stops

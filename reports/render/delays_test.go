@@ -2,9 +2,12 @@ package render
 
 import (
 	"testing"
+	"time"
 
 	"github.com/kafkasim/kafkasim/internal/golden"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/models/result/resulttest"
+	"github.com/kafkasim/kafkasim/models/result/wait"
 )
 
 func TestSummaryReportsCatchUpTimeOfNamedGroup(t *testing.T) {
@@ -32,4 +35,23 @@ func TestOverloadIsReportedAsLossAndNotAsOutage(t *testing.T) {
 	set.Objectives = []result.ObjectiveResult{{Expression: "max(lag.time) < 60 s", Metric: "lag.time", Verdict: result.Fail}}
 	messages.Check(t, "writes", summaryText(summarizeWriteStalls(set)))
 	messages.Check(t, "headline", resultVerdict(set, collectFindings(set)).headline)
+}
+
+// The time series has the peak between 300 s and 600 s, and the end of the backlog between 600 s and 900 s.
+func TestTimesOfPeakAndCatchUpAreMeasured(t *testing.T) {
+	t.Parallel()
+	const label = "{group=g}"
+	for drainSeconds, want := range map[float64]time.Duration{400: 710 * time.Second, 100: 900 * time.Second, 700: 900 * time.Second} {
+		run := resulttest.NewRunBuilder().WithSeries("lag.time"+label, 0, 290, 300, 80, 0, 0)
+		header := resulttest.NewExampleHeader()
+		header.Plane, header.Grid, header.About = "flow", result.Grid{Step: 5 * time.Minute, Count: 6}, result.About{}
+		set := resulttest.NewResultSet(t, header, run.WithValue("lag.drain"+label, drainSeconds))
+		set.Waits = []wait.Wait{{Metric: "lag.time" + label, Statistic: wait.Max, Run: 1, Seconds: 300, At: 310}}
+		if at, known := timeOfPeakLag(set, label); !known || at != 310*time.Second {
+			t.Errorf("the peak is at %v, want 310 s", at)
+		}
+		if at, found := catchUpTime(set, label); !found || at != want {
+			t.Errorf("with a drain time of %g s, the group catches up at %v, want %v", drainSeconds, at, want)
+		}
+	}
 }

@@ -234,7 +234,7 @@ func reportedLagLabel(set *result.Set) string {
 
 func lagFinding(set *result.Set, label string) finding {
 	value, when := format.ApproximateQuantity(set.MaxOrZero(metricname.LagTime+label), "s"), ""
-	peak, isPeakKnown := timeOfPeakValue(set, metricname.LagTime+label)
+	peak, isPeakKnown := timeOfPeakLag(set, label)
 	if clock := set.About.Clock(); isPeakKnown && (clock.HasTimeOfDay || clock.RunLength >= time.Hour) {
 		when = " at " + clock.Format(peak)
 	}
@@ -252,7 +252,8 @@ func lagFinding(set *result.Set, label string) finding {
 	if backlog := set.MaxOrZero(metricname.LagRecords + label); backlog > 0 {
 		f.figures = append(f.figures, keyFigure{label: "Largest backlog", value: format.ApproximateQuantity(backlog, "records"), note: "records"})
 	}
-	if isPeakKnown || len(set.About.Faults) == 0 { // If the samples miss the peak, a chart of the writes shows a fault better.
+	// If the samples miss the peak, a chart of the writes shows a fault better.
+	if _, isPeakSampled := timeOfPeakValue(set, metricname.LagTime+label); isPeakSampled || len(set.About.Faults) == 0 {
 		f.chart = lagChart(label)
 	}
 	return f

@@ -26,11 +26,11 @@ func summarizeLag(set *result.Set) []summaryLine {
 	label := mostLaggingGroupLabel(set)
 	group, _ := result.LabelValue(label, "group")
 	text := "lag" + prefixIfAny(" of group ", group) + " reached " + format.RoundedQuantity(lag, "s")
-	if peak, known := timeOfPeakValue(set, metricname.LagTime+label); known {
-		text += describePeakTime(set, peak)
+	if peak, known := timeOfPeakLag(set, label); known {
+		text += describePeakTime(set, peak, plot.PeakLagWait(set, label) != nil)
 	}
 	if at, found := catchUpTime(set, label); found {
-		text += "; the group caught up at " + set.About.Clock().Format(at)
+		text += "; the group caught up at " + formatSampledTime(set, at)
 	} else if drain := catchUpSeconds(set, label); drain >= minNoticeableSeconds/10. {
 		text += "; clearing most of the backlog took " + format.RoundedQuantity(drain, "s")
 	}
@@ -58,6 +58,16 @@ func mostLaggingGroupLabel(set *result.Set) string {
 	return label
 }
 
+// timeOfPeakLag returns the measured time of a group's peak lag, or else the time that its time series shows. The time
+// is unknown if faults occur at random times.
+func timeOfPeakLag(set *result.Set, label string) (at time.Duration, known bool) {
+	if w := plot.PeakLagWait(set, label); w != nil && len(set.About.Random) == 0 {
+		_, at = w.Period()
+		return at, true
+	}
+	return timeOfPeakValue(set, metricname.LagTime+label)
+}
+
 // timeOfPeakValue returns the time at which a metric's time series was highest. The time is unknown if
 // faults occur at random times, or if the metric's maximum fell between two samples.
 func timeOfPeakValue(set *result.Set, name string) (at time.Duration, known bool) {
@@ -75,13 +85,21 @@ func timeOfPeakValue(set *result.Set, name string) (at time.Duration, known bool
 	return at, true
 }
 
-// describePeakTime returns a suffix such as " at about 09:48" or " (211 s into the run)". The time is
-// approximate in a long run, whose time series have a coarse resolution.
-func describePeakTime(set *result.Set, at time.Duration) string {
+// formatSampledTime formats a time that was found in a time series. It is approximate in a long run, whose time series
+// have a coarse resolution.
+func formatSampledTime(set *result.Set, at time.Duration) string {
 	clock := set.About.Clock()
-	text := clock.Format(at)
 	if clock.RunLength >= time.Hour {
-		text = "about " + text
+		return "about " + clock.Format(at)
+	}
+	return clock.Format(at)
+}
+
+// describePeakTime returns a suffix such as " at 09:48" or " (211 s into the run)".
+func describePeakTime(set *result.Set, at time.Duration, isMeasured bool) string {
+	text := set.About.Clock().Format(at)
+	if !isMeasured {
+		text = formatSampledTime(set, at)
 	}
 	if strings.Contains(text, ":") {
 		return " at " + text
@@ -92,9 +110,10 @@ func describePeakTime(set *result.Set, at time.Duration) string {
 // catchUpTime returns the time at which the lag chart marks that a consumer group has caught up. It
 // returns false unless the samples show the peak lag before that time.
 func catchUpTime(set *result.Set, label string) (time.Duration, bool) {
-	peak, isPeakKnown := timeOfPeakValue(set, metricname.LagTime+label)
+	_, isPeakSampled := timeOfPeakValue(set, metricname.LagTime+label)
+	peak, _ := timeOfPeakLag(set, label)
 	at, found := plot.CatchUpTime(set, label)
-	return at, isPeakKnown && found && at >= peak
+	return at, isPeakSampled && found && at >= peak
 }
 
 // lagShorterThanOutageNote returns a note that explains why consumer lag is much shorter than an
