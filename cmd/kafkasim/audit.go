@@ -92,6 +92,8 @@ func (s *session) runAudit(ctx context.Context, paths []string, o *auditOptions)
 	if err != nil {
 		return err
 	}
+	steps, stopSteps := s.showSteps(ctx, "audit", "reading the configuration", o.quiet)
+	defer stopSteps()
 	var in *auditInput
 	if len(paths) > 0 {
 		in, err = s.auditInputFromFiles(paths, o, overrides)
@@ -105,7 +107,8 @@ func (s *session) runAudit(ctx context.Context, paths []string, o *auditOptions)
 	if err != nil {
 		return err
 	}
-	report, err := audit.Run(ctx, in.setup, s.auditSimulator(o.quiet))
+	report, err := audit.Run(ctx, in.setup, s.auditSimulator(steps, o.quiet))
+	stopSteps()
 	if ctx.Err() != nil {
 		return &exitError{exitInterrupted, errors.New("interrupted; nothing was written")}
 	}
@@ -147,12 +150,13 @@ func (s *session) writeAudit(r *audit.Report, o *auditOptions, outputs map[strin
 	return errors.Join(err, o.report.write(s, o.quiet, func(w io.Writer) error { return render.WriteAuditHTML(w, r) }))
 }
 
-// auditSimulator returns a simulator that reports each new step on stderr. The steps of a short
-// audit are not worth reporting.
-func (s *session) auditSimulator(quiet bool) audit.Simulator {
+// auditSimulator returns a simulator that shows each step on a terminal, and otherwise prints each new
+// one on stderr. The steps of a short audit are not worth printing.
+func (s *session) auditSimulator(steps *progressDisplay, quiet bool) audit.Simulator {
 	start, shown := time.Now(), []string{}
 	return func(ctx context.Context, what string, spec *scenario.Spec) (*result.Set, error) {
-		if !quiet && time.Since(start) > time.Second && !slices.Contains(shown, what) {
+		steps.setStep(what)
+		if !quiet && steps.style == noProgress && time.Since(start) > time.Second && !slices.Contains(shown, what) {
 			shown = append(shown, what)
 			s.logf("%s", what)
 		}

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"sync"
 	"time"
+	"unicode/utf8"
 
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -47,6 +48,7 @@ type progressState struct {
 	fraction       float64 // of the phase
 	runsDone, runs int     // runs is 0 after the simulation
 	sample         string  // what the batch model simulates for the flow or yearly model; may be empty
+	hasOnlySteps   bool    // the work has no known size, so the elapsed time replaces the bar
 }
 
 // silentProgress returns a progressDisplay that shows nothing.
@@ -155,6 +157,24 @@ func (s *session) showLaterPhases(ctx context.Context, spec *scenario.Spec, quie
 	return work(ctx)
 }
 
+// showSteps shows on a terminal the current step of a command whose amount of work is unknown, until stop is called.
+// The display is silent elsewhere.
+func (s *session) showSteps(ctx context.Context, command, firstStep string, quiet bool) (p *progressDisplay, stop func()) {
+	if p = s.newProgressDisplay(&scenario.Spec{Name: command}, quiet); p.style == plainProgress {
+		p = silentProgress()
+	}
+	p.state.hasOnlySteps, p.state.phaseStartedAt = true, p.startedAt
+	p.setStep(firstStep)
+	_, stop = p.start(ctx)
+	return p, stop
+}
+
+func (p *progressDisplay) setStep(step string) {
+	p.mutex.Lock()
+	defer p.mutex.Unlock()
+	p.state.phase.Name = step
+}
+
 // percent never returns 100 %, because the phase has not ended.
 func (s *progressState) percent() string { return fmt.Sprintf("%d %%", min(99, int(100*s.fraction))) }
 
@@ -180,14 +200,38 @@ func (s *progressState) describe(now time.Time) string {
 
 // bar returns a line that is narrower than the given columns, because a terminal may wrap a full line.
 func (s *progressState) bar(now time.Time, columns int) string {
-	const columnsPerNameColumn, columnsPerCell, maxCells = 5, 7, 30
-	cells := min(columns/columnsPerCell, maxCells)
-	filled := strings.Repeat("=", int(s.fraction*float64(cells)))
-	line := fmt.Sprintf("%s [%-*s] %4s  %s", shorten(s.name, columns/columnsPerNameColumn), cells, filled, s.percent(), s.describe(now))
-	if withSample := line + " (" + s.sample + ")"; s.sample != "" && len(withSample) < columns {
-		line = withSample
+	line := fmt.Sprintf("%s, %d s: %s", s.name, int(now.Sub(s.phaseStartedAt).Seconds()), s.phase.Name)
+	if !s.hasOnlySteps {
+		line = s.layOutBar(now, columns)
 	}
 	return shorten(strings.ReplaceAll(render.SanitizeLines(line), "\n", " "), columns-1)
+}
+
+// layOutBar returns the name, the bar and the description. The name gets the columns that the others leave, and at
+// least a fifth of all. The time left and the sample are omitted if they do not fit.
+func (s *progressState) layOutBar(now time.Time, columns int) string {
+	const columnsPerNameColumn, columnsPerCell, maxCells = 5, 7, 30
+	cells, minName := min(columns/columnsPerCell, maxCells), min(utf8.RuneCountInString(s.name), columns/columnsPerNameColumn)
+	bar := fmt.Sprintf(" [%-*s] %4s  ", cells, strings.Repeat("=", int(s.fraction*float64(cells))), s.percent())
+	rest := bar + s.describe(now)
+	if minName+len(rest) >= columns {
+		rest = bar + s.describe(s.phaseStartedAt) // There is no estimate at the start of a phase.
+	}
+	line := shortenName(s.name, max(minName, columns-1-len(rest))) + rest
+	if withSample := line + " (" + s.sample + ")"; s.sample != "" && len(withSample) < columns {
+		return withSample
+	}
+	return line
+}
+
+// shortenName cuts characters from the middle of a name. It keeps more of the end, in which variants differ.
+func shortenName(name string, length int) string {
+	const charactersPerHeadCharacter = 3
+	runes, head := []rune(name), length/charactersPerHeadCharacter
+	if len(runes) <= length {
+		return name
+	}
+	return string(runes[:head]) + "…" + string(runes[len(runes)-max(0, length-head-1):])
 }
 
 // shorten cuts a text to at most the given number of characters.

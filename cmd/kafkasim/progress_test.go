@@ -23,8 +23,10 @@ func TestProgressBarFitsTheTerminal(t *testing.T) {
 		{name: strings.Repeat("long\x1b\n", 20), phase: progress.Phase{Name: "recording the replay"}, fraction: 0.05},
 		{name: "day", phase: progress.Phase{Name: "searching for a fix", MayEndEarly: true}, fraction: 0.5},
 		{name: "day", phase: progress.Phase{Name: "simulating"}, fraction: 1},
+		{name: "consumers.billing.members=3 (1 of 2)", phase: progress.Phase{Name: "simulating"}, fraction: 0.5},
+		{name: "audit", phase: progress.Phase{Name: "reading the configuration"}, hasOnlySteps: true},
 	}
-	for _, columns := range []int{20, 80} {
+	for _, columns := range []int{20, 40, 80} {
 		var lines []string
 		for _, state := range states {
 			line := state.bar(now, columns)

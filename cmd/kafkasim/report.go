@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -37,8 +38,8 @@ func (s *session) reportCommand() *cobra.Command {
 			"  kafkasim report result.json --html report.html --png figures\n" +
 			"  kafkasim report result.json --markdown - >> review.md",
 		Args: argCountBetween(1, 1),
-		RunE: func(_ *cobra.Command, args []string) error {
-			return s.runReport(args[0], &o)
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return s.runReport(cmd.Context(), args[0], &o)
 		},
 	}
 	flags := cmd.Flags()
@@ -65,11 +66,13 @@ type figureFolder struct {
 }
 
 // runReport reads a saved result or verification and renders it in every requested format.
-func (s *session) runReport(name string, o *reportOptions) error {
+func (s *session) runReport(ctx context.Context, name string, o *reportOptions) error {
 	text, err := s.readResult(name)
 	if err != nil {
 		return err
 	}
+	steps, stopSteps := s.showSteps(ctx, "report", "reading the result", o.quiet)
+	defer stopSteps()
 	r, err := s.parseSavedReport(text)
 	switch {
 	case err != nil && isScenario(text):
@@ -88,13 +91,16 @@ func (s *session) runReport(name string, o *reportOptions) error {
 	if err != nil {
 		return err
 	}
+	steps.setStep("writing the report")
 	writeErr := page.write(s, o.quiet, r.writeHTML)
 	if markdown != nil {
 		writeErr = errors.Join(writeErr, (&reportFlag{file: markdown}).write(s, o.quiet, r.writeMarkdown))
 	}
 	if o.pngDir != "" {
+		steps.setStep("drawing the charts")
 		writeErr = errors.Join(writeErr, s.writePNGFigures(o, r))
 	}
+	stopSteps()
 	return errors.Join(writeErr, s.printReport(o, r))
 }
 
