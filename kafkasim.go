@@ -92,7 +92,7 @@ func Run(ctx context.Context, spec *scenario.Spec, o Options) (*result.Set, erro
 		}
 	}
 	if err == nil && o.Exact {
-		set.Exact, err = exact.Compare(ctx, spec, set, models.Options{Workers: o.Workers, Progress: o.Progress, Cache: o.Cache})
+		err = exact.AddComparison(ctx, spec, set, models.Options{Workers: o.Workers, Progress: o.Progress, Cache: o.Cache})
 	}
 	if err != nil {
 		return set, cmp.Or(ctx.Err(), err)

@@ -12,7 +12,7 @@ import (
 
 // addExactWindows adds the comparison of --exact to a result, with a progress display of its own. For a result of
 // another model than the flow model, it reports why there is nothing to compare.
-func (s *session) addExactWindows(ctx context.Context, spec *scenario.Spec, set *result.Set, o *runOptions) (err error) {
+func (s *session) addExactWindows(ctx context.Context, spec *scenario.Spec, set *result.Set, o *runOptions) error {
 	switch set.Plane {
 	case modelname.Batch:
 		s.logf("%s: --exact adds nothing, because the batch model has simulated every request of this scenario", spec.Name)
@@ -25,7 +25,7 @@ func (s *session) addExactWindows(ctx context.Context, spec *scenario.Spec, set 
 	displayed.Name += " --exact"
 	p := s.newProgressDisplay(&displayed, o.quiet)
 	observed, stop := p.start(ctx)
-	set.Exact, err = exact.Compare(observed, spec, set, s.modelOptions(o, p))
+	err := exact.AddComparison(observed, spec, set, s.modelOptions(o, p))
 	stop()
 	p.endRuns()
 	if err != nil && ctx.Err() != nil {

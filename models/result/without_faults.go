@@ -9,6 +9,8 @@ type FiguresWithoutFaults struct {
 	// Faults lists the faults that were left out one at a time, in file order. It is empty if the scenario has
 	// only one.
 	Faults []LeftOutFault `json:"faults,omitempty"`
+	// Untested is the number of faults that Faults lacks, of a scenario with several.
+	Untested int `json:"untested,omitempty"`
 	// Scheduled holds the indexes in About.Faults of the scheduled faults among Cause.Faults.
 	Scheduled []int `json:"scheduled,omitempty"`
 }

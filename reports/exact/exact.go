@@ -25,6 +25,7 @@ import (
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 	"github.com/kafkasim/kafkasim/sim/bug"
@@ -45,6 +46,20 @@ const (
 	// maxRuns is the flow model's default number of samples of an incident, which further runs would only repeat.
 	maxRuns = 20
 )
+
+// AddComparison stores the result of Compare in set.Exact. If the comparison is interrupted or fails, it adds a warning
+// instead, because the rest of the result is still reported.
+func AddComparison(ctx context.Context, spec *scenario.Spec, set *result.Set, options models.Options) (err error) {
+	if set.Exact, err = Compare(ctx, spec, set, options); err != nil {
+		outcome := "failed"
+		if ctx.Err() != nil {
+			outcome = "was interrupted"
+		}
+		set.Warnings = append(slices.Clip(set.Warnings), diag.ExactUnfinished.Warningf(
+			"the comparison with the batch model (--exact) %s, so all figures come from the flow model alone", outcome))
+	}
+	return err
+}
 
 // Compare returns the comparison for set, which is a result of spec. It returns nil unless set comes from the flow
 // model, and an empty list if spec has no scheduled fault. Options.Progress counts the runs of the batch model, and

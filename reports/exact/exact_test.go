@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -216,7 +217,12 @@ func TestCancellationStopsComparison(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	spec := parseWith(t, shortPause)
-	windows, err := Compare(ctx, spec, resultOf(spec, "flow"), models.Options{Workers: 1, Progress: func(int, int) { cancel() }})
+	set := resultOf(spec, "flow")
+	err := AddComparison(ctx, spec, set, models.Options{Workers: 1, Progress: func(int, int) { cancel() }})
+	if !set.HasWarning(diag.ExactUnfinished) {
+		t.Errorf("the warnings are %v, want one about the unfinished comparison", set.Warnings)
+	}
+	windows := set.Exact
 	if windows != nil || !errors.Is(err, context.Canceled) {
 		t.Errorf("got %v and %v", windows, err)
 	}

@@ -179,9 +179,13 @@ func (s *study) reproduce(ctx context.Context, run *longRun, measured span) (*ex
 	return x, nil, nil
 }
 
-// skipf returns the reason for a state of the long run that is described by a clause.
+// skipf returns the reason for a state of the long run that is described by a clause, followed by the next step.
 func skipf(kind result.ExactSkipKind, clause string, args ...any) *result.ExactSkip {
-	return &result.ExactSkip{Kind: kind, Words: fmt.Sprintf(clause, args...) + ", which a short run cannot reproduce."}
+	nextStep := "To simulate this state, schedule its causes in a scenario of a few minutes, and run it with --plane batch."
+	if kind == result.SkipConsumerBacklog || kind == result.SkipProducerBacklog {
+		nextStep = "To compare the fault, remove the cause of the backlog, or move the fault to a time without a backlog."
+	}
+	return &result.ExactSkip{Kind: kind, Words: fmt.Sprintf(clause, args...) + ", which a short run cannot reproduce. " + nextStep}
 }
 
 func (r *longRun) findOtherNodes(long, control view) *result.ExactSkip {

@@ -211,3 +211,16 @@ func TestInconclusiveObjectiveBeyondItsLimitHasCause(t *testing.T) {
 		t.Errorf("the explained objectives are %v, want the failed one and then the first: %+v", got, set.Objectives)
 	}
 }
+
+// The disk loss also moves the position of the stopped group out of the log, which skips fewer records than are lost.
+func TestSmallerLossHasCause(t *testing.T) {
+	t.Parallel()
+	spec, set := simulate(t, "disk-loss-behind-stopped-group", "batch")
+	var got []string
+	for _, e := range explain.Causes(spec, set) {
+		got = append(got, e.Cause().Metric)
+	}
+	if set.MeanOrZero("records.lost.skipped") >= set.MeanOrZero("records.lost.acked") || !slices.Contains(got, "records.lost.skipped") {
+		t.Errorf("the causes are of %q, want one for a smaller loss of skipped records", got)
+	}
+}

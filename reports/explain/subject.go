@@ -72,7 +72,7 @@ func Subjects(spec *scenario.Spec, set *result.Set) (all []result.Subject) {
 	}
 	add(metricname.RecordsLostAcked)
 	add(MetricWithLargestMean(set, LossMetrics()))
-	for _, metric := range slices.Concat([]string{metricname.ProduceStall}, DuplicateMetrics(),
+	for _, metric := range slices.Concat(LossMetrics(), []string{metricname.ProduceStall}, DuplicateMetrics(),
 		[]string{metricname.LagTime}) {
 		add(metric)
 	}

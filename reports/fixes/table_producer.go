@@ -317,14 +317,22 @@ func durableWrites(t *target, _ value) (all overrides) {
 	return all
 }
 
+// describeDurableWrites names the producer's setting apart from those of its topics.
 func describeDurableWrites(t *target) string {
 	var items []string
-	for _, item := range [][2]string{{"acks", "acks=all"}, {"min.insync.replicas", "min.insync.replicas=2"}, {"replication_factor", "3 replicas"}} {
-		if setsKey(durableWrites(t, value{}), item[0]) {
+	all := durableWrites(t, value{})
+	for _, item := range [][2]string{{"min.insync.replicas", "min.insync.replicas=2"}, {"replication_factor", "3 replicas"}} {
+		if setsKey(all, item[0]) {
 			items = append(items, item[1])
 		}
 	}
-	return "use " + format.List(items) + " for {target}"
+	switch {
+	case len(items) == 0:
+		return "use acks=all for {target}"
+	case setsKey(all, "acks"):
+		return "use acks=all for {target}, with " + format.List(items) + " in the topic settings"
+	}
+	return "use " + format.List(items) + " for the topics of {target}"
 }
 
 func idempotentWrites(t *target, _ value) (all overrides) {

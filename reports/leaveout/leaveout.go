@@ -145,6 +145,9 @@ func (s *study) find(ctx context.Context) Finding {
 		Statistic: s.measure.StatisticName(),
 		WithAll:   result.Figure(s.figureOf(s.explained(nil))), WithoutAny: result.Figure(s.figureOf(withoutAny)),
 	}
+	if len(tested) > 0 {
+		finding.Without.Untested = len(s.entries) - len(tested)
+	}
 	for _, e := range tested {
 		finding.Without.Faults = append(finding.Without.Faults, result.LeftOutFault{
 			Number: e + 1, Name: s.nameOf(e),

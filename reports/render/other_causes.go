@@ -17,7 +17,7 @@ const otherCauseLabel = "Also"
 func summarizeMainCauses(set *result.Set) []summaryLine {
 	c := set.Cause
 	why := cmp.Or(c.Why, "unknown")
-	if i := slices.IndexFunc(c.Others, func(other result.OtherCause) bool { return isLeadingLoss(set, &other) }); i >= 0 {
+	if i := indexOfLeadingLoss(set); i >= 0 {
 		return []summaryLine{
 			{label: "Problem", text: describeProblemAndCause(set, &c.Others[i])},
 			{text: describeProblemAndCause(set, &result.OtherCause{Metric: c.Metric, Why: why, Facts: c.Facts})},
@@ -46,7 +46,7 @@ func summarizeOtherCauses(set *result.Set) (lines []summaryLine) {
 	for i := range set.Cause.Others {
 		other := &set.Cause.Others[i]
 		fixes := summarizeFixes(set, other.AsCause())
-		if isLeadingLoss(set, other) || isAboutLessLaggingGroup(set, other) || isPartOfRootCause(set, other) && len(fixes) == 0 {
+		if i == indexOfLeadingLoss(set) || isAboutLessLaggingGroup(set, other) || isPartOfRootCause(set, other) && len(fixes) == 0 {
 			continue
 		}
 		lines = append(lines, summaryLine{label: otherCauseLabel, text: describeProblemAndCause(set, other)})
@@ -77,10 +77,17 @@ func hasObjectiveOnLag(set *result.Set) bool {
 		func(o result.ObjectiveResult) bool { return o.Metric == metricname.LagTime })
 }
 
-func isLeadingLoss(set *result.Set, other *result.OtherCause) bool {
-	losses := result.LostRecordMetricNames()
-	return slices.Contains(losses, set.Cause.Metric) && slices.Contains(losses, other.Metric) &&
-		set.Cause.Objective == 0 && len(objectivesWithVerdict(set, result.Fail)) == 0
+// indexOfLeadingLoss returns the index of the other cause that is shown before the root cause, or -1. That is the first
+// loss that is at least as large as the root cause's, if no objective fails.
+func indexOfLeadingLoss(set *result.Set) int {
+	c, losses := set.Cause, result.LostRecordMetricNames()
+	if !slices.Contains(losses, c.Metric) || c.Objective != 0 || len(objectivesWithVerdict(set, result.Fail)) > 0 {
+		return -1
+	}
+	return slices.IndexFunc(c.Others, func(other result.OtherCause) bool {
+		isLarge := set.Years != nil || set.MeanOrZero(other.Metric) >= set.MeanOrZero(c.Metric) // Yearly causes are of single incidents.
+		return slices.Contains(losses, other.Metric) && isLarge
+	})
 }
 
 // describeProblemAndCause names the problem that a metric shows, and then its cause. It returns only the

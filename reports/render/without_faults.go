@@ -61,10 +61,13 @@ func describeFaultsLeftOut(c *result.Cause) string {
 	faults := slices.Clone(w.Faults)
 	slices.SortStableFunc(faults, func(a, b result.LeftOutFault) int { return cmp.Compare(a.Without, b.Without) })
 	var sentences []string
+	var unnamed []result.LeftOutFault
 	for i, f := range faults {
 		// A fault that hardly changes the figure is worth naming beyond the first few only if it is enough alone.
 		if i < maxNamed || slices.Contains(c.Faults, f.Number) {
 			sentences = append(sentences, f.Name+", "+describeFigureWithout(c, f.Without, i == 0))
+		} else {
+			unnamed = append(unnamed, f)
 		}
 	}
 	if len(c.Faults) > 1 && !slices.ContainsFunc(faults, func(f result.LeftOutFault) bool { return 2*f.Without < w.WithAll }) {
@@ -73,7 +76,25 @@ func describeFaultsLeftOut(c *result.Cause) string {
 	if len(sentences) == 0 {
 		return ""
 	}
-	return "without " + strings.Join(sentences, ". Without ")
+	return "without " + strings.Join(sentences, ". Without ") + describeUnnamedFaults(c, unnamed)
+}
+
+// describeUnnamedFaults returns sentences about the tested faults that have no sentence of their own, and about the
+// untested ones. Each starts with the period of the sentence before it.
+func describeUnnamedFaults(c *result.Cause, tested []result.LeftOutFault) (text string) {
+	metric := cmp.Or(c.Subject, c.Metric)
+	changesFigure := func(f result.LeftOutFault) bool {
+		return result.FormatFigure(metric, f.Without) != result.FormatFigure(metric, c.Without.WithAll)
+	}
+	if slices.ContainsFunc(tested, changesFigure) {
+		text = ". The JSON result has the figures of " + format.Count(len(tested), "more fault")
+	} else if len(tested) > 0 {
+		text = ". " + format.Count(len(tested), "more fault") + " made no difference"
+	}
+	if n := c.Without.Untested; n > 0 {
+		text += ". Only " + format.Int(len(c.Without.Faults)) + " of the " + format.Count(len(c.Without.Faults)+n, "fault") + " were tested"
+	}
+	return text
 }
 
 // describeFigureWithout returns a clause with the explained figure in a rerun. Only the first clause of a text names

@@ -14,10 +14,19 @@ func TestSummaryStatesWhatHappensWithoutFaultsAndWhatWasTried(t *testing.T) {
 	faults := func(slow, deploy result.Figure) []result.LeftOutFault {
 		return []result.LeftOutFault{{Number: 1, Name: "the slow dependency", Without: slow}, {Number: 2, Name: "the deploy", Without: deploy}}
 	}
+	more := func(figure result.Figure) []result.LeftOutFault {
+		return []result.LeftOutFault{{Number: 3, Name: "the disk loss", Without: figure}, {Number: 4, Name: "the slow disk", Without: figure}}
+	}
 	var text strings.Builder
 	for _, c := range []result.Cause{
 		{Why: "one of two", Subject: lag, Faults: []int{1}, Without: &result.FiguresWithoutFaults{Statistic: "max", WithAll: 2640, WithoutAny: 1, Faults: faults(40, 2520)}},
 		{Why: "either", Subject: lag, Faults: []int{1, 2}, Without: &result.FiguresWithoutFaults{Statistic: "max", WithAll: 60, WithoutAny: 1, Faults: faults(60, 55)}},
+		{Why: "four of nine", Subject: lag, Faults: []int{1}, Without: &result.FiguresWithoutFaults{
+			Statistic: "max", WithAll: 60, Untested: 5, Faults: append(faults(1, 60), more(60)...),
+		}},
+		{Why: "four", Subject: lag, Faults: []int{1}, Without: &result.FiguresWithoutFaults{
+			Statistic: "max", WithAll: 60, Faults: append(faults(1, 52), more(55)...),
+		}},
 		{Why: "none", Subject: "produce.latency", Faults: []int{}, Without: &result.FiguresWithoutFaults{Statistic: "p99", WithAll: 4, WithoutAny: 4}},
 		{Why: "the only one", Subject: lag, Faults: []int{1}, Without: &result.FiguresWithoutFaults{Statistic: "max", WithAll: 60, WithoutAny: 1}},
 		{Why: "no fix", NoFix: &result.NoFix{Tried: []string{"a", "b", "c", "d", "e"}}},

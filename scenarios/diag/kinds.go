@@ -55,6 +55,7 @@ const (
 	FewIncidentSamples       Kind = "few_incident_samples"
 	ScheduledFaultsIgnored   Kind = "scheduled_faults_ignored"
 	SkippedRecordsNotCounted Kind = "skipped_records_not_counted"
+	ExactUnfinished          Kind = "exact_unfinished" // the comparison with the batch model was interrupted or failed
 	TotalLossUncertain       Kind = "total_loss_uncertain"
 )
 
