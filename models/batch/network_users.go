@@ -90,12 +90,12 @@ func (u *usageMeter) takeSnapshot(now sim.Time) {
 // BrokerCPU, BrokerDisk, BrokerNetwork or Replication. The period is widened to the nearest snapshots.
 func (n *network) usersOf(b nodeID, resource wait.Reason, from, to sim.Time) []wait.User {
 	u, h := &n.usage, n.machines.host.Hardware(int(b))
-	before, after := u.snapshots[0].uses, u.current
+	before, after := u.snapshots[0], usageSnapshot{n.engine.Now(), u.current}
 	for _, s := range u.snapshots {
 		if s.at <= from {
-			before = s.uses
+			before = s
 		} else if s.at >= to {
-			after = s.uses
+			after = s
 			break
 		}
 	}
@@ -113,9 +113,33 @@ func (n *network) usersOf(b nodeID, resource wait.Reason, from, to sim.Time) []w
 	amounts := slices.Clone(u.users)
 	for k := range amounts {
 		at := int(b)*len(u.users) + k
-		amounts[k].Share = amountOf(&after[at]) - amountOf(&before[at])
+		amounts[k].Share = amountOf(&after.uses[at]) - amountOf(&before.uses[at])
 	}
-	return wait.RankUsers(resource, amounts)
+	users := wait.RankUsers(resource, amounts)
+	for i := range users {
+		if x := &users[i]; x.Kind == wait.ProducerTraffic && x.Count == 0 && after.at > before.at {
+			k := slices.IndexFunc(u.users, func(own wait.User) bool { return own.Name == x.Name })
+			x.WrittenByteRate = float64(u.clientBytes(after, k)-u.clientBytes(before, k)) / after.at.Sub(before.at).Seconds()
+		}
+	}
+	return users
+}
+
+// clientBytes returns the bytes that a user has exchanged with all brokers until a snapshot, without replication.
+func (u *usageMeter) clientBytes(s usageSnapshot, user int) (bytes int64) {
+	for at := user; at < len(s.uses); at += len(u.users) {
+		bytes += s.uses[at].networkBytes - s.uses[at].replicatedBytes
+	}
+	return bytes
+}
+
+// setOfferedRates sets the rates at which the producers among the users of the waits generated records.
+func (p *preparedScenario) setOfferedRates(waits []wait.Wait) {
+	for i := range waits {
+		waits[i].MeasureProducers(p.topology.spec, func(u *wait.User, producer int, from, to sim.Time) {
+			u.OfferedRate = float64(p.producerRates[producer].MaxRate(from, to))
+		})
+	}
 }
 
 // usersDuring returns the users of the resources that a write waited for. The resource that took the longest comes first.

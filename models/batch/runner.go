@@ -116,6 +116,7 @@ func (r *Runner) run(ctx context.Context, index int, hooks recorderHooks) (out r
 	out.Observations, out.Ways = w.collectMetricValues()
 	out.Omissions = result.ForwardingOmissions(r.model.prepared.topology.spec, out.Observations)
 	out.Waits = w.cluster.explainWaits(out.Observations)
+	r.model.prepared.setOfferedRates(out.Waits)
 	out.AddWarnings(w.warnings...)
 	out.AddWarnings(result.KEDAStuckWarnings(out.Decisions, w.engine.Now().Sub(0)-prologueDuration)...)
 	if err := result.CheckRecordConservation(out); err != nil {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/kafkasim/kafkasim/models/compaction"
 	"github.com/kafkasim/kafkasim/models/kafka/tiered"
@@ -101,38 +100,28 @@ func mainUser(users []wait.User, resource wait.Reason) (largest wait.User) {
 	return largest
 }
 
+// describeUser names a user. For a producer, it adds the rate that the model recorded for the wait.
 func (s situation) describeUser(u *wait.User) string {
 	const minBurstFactor = 1.5
 	if u.Count > 0 {
 		return u.Kind.CountClients(u.Count)
 	}
-	if i := slices.IndexFunc(s.spec.Producers, func(p scenario.Producer) bool { return p.Name == u.Name }); i >= 0 &&
-		u.Kind == wait.ProducerTraffic {
-		p := &s.spec.Producers[i]
-		if p.Rate.Shape == 0 || !p.Arrivals.IsOpenLoop() {
-			return "producer " + p.Name
-		}
-		from, to := s.period()
-		from = min(from, s.spec.Duration-MinReportedDelay)
-		rate := p.Rate.MeanRate(max(0, from-MinReportedDelay), from+1)
-		rate = max(rate, p.Rate.MeanRate(from, min(to, s.spec.Duration)+1))
-		if earlier := highestRateBetween(&p.Rate, max(0, from-(to-from)), from); earlier >= minBurstFactor*rate {
-			rate = earlier // The burst has ended, but it takes the brokers this long to work off its backlog.
-		}
-		return fmt.Sprintf("%sproducer %s (%s)",
-			textIf(rate >= minBurstFactor*p.Rate.MeanRate(0, s.spec.Duration), "a burst of "),
-			p.Name, format.ByteRateInKBOrMB(rate*float64(p.RecordSize.Mean)*p.Config.CompressionRatio))
+	i := slices.IndexFunc(s.spec.Producers, func(p scenario.Producer) bool { return p.Name == u.Name })
+	if i < 0 || u.OfferedRate+u.WrittenByteRate == 0 || !s.spec.Producers[i].Arrivals.IsOpenLoop() {
+		return u.Describe()
 	}
-	return u.Describe()
-}
-
-// highestRateBetween returns the highest mean rate in any tenth of a period.
-func highestRateBetween(c *scenario.RateCurve, from, to time.Duration) (highest float64) {
-	const parts = 10
-	for step := (to - from) / parts; step > 0 && from+step <= to; from += step {
-		highest = max(highest, c.MeanRate(from, from+step))
+	p := &s.spec.Producers[i]
+	recordBytes := float64(p.RecordSize.Mean) * p.Config.CompressionRatio
+	byteRate := u.OfferedRate * recordBytes
+	if u.WrittenByteRate >= minBurstFactor*byteRate {
+		byteRate = u.WrittenByteRate // The producer works off a backlog.
 	}
-	return highest
+	usual := p.Rate.MeanRate(0, s.spec.Duration)
+	if p.Rate.Shape == scenario.DiurnalRate {
+		usual = p.Rate.PeakWithoutBursts()
+	}
+	return fmt.Sprintf("%s%s (%s)", textIf(byteRate >= minBurstFactor*usual*recordBytes, "a burst of "), u.Describe(),
+		format.ByteRateInKBOrMB(byteRate))
 }
 
 func (s situation) describeRemoteReads() string {

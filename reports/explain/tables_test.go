@@ -106,11 +106,19 @@ func TestSentencesThatDependOnConditions(t *testing.T) {
 	check("one transactional producer", wait.OpenTransaction, wait.Path{}, func(p *scenario.Producer) {
 		p.Config.Transactional, p.Config.TransactionTimeout, p.CommitEvery = true, time.Minute, time.Second
 	})
-	users := []wait.User{{Resource: wait.BrokerDisk, Kind: wait.ProducerTraffic, Name: "shop", Share: 0.98}}
-	check("burst that has ended", wait.DiskBusy, wait.Path{Users: users}, func(p *scenario.Producer) {
-		p.Rate.Shape = scenario.StepRate
-		p.Rate.Points = []scenario.RatePoint{{Rate: 10}, {At: 40 * time.Second, Rate: 60_000}, {At: 130 * time.Second, Rate: 10}}
-	})
+	checkRates := func(name string, offered, written float64) {
+		users := []wait.User{{
+			Resource: wait.BrokerDisk, Kind: wait.ProducerTraffic, Name: "shop", Share: 0.98,
+			OfferedRate: offered, WrittenByteRate: written,
+		}}
+		check(name, wait.DiskBusy, wait.Path{Users: users}, func(p *scenario.Producer) {
+			p.Rate = scenario.RateCurve{Shape: scenario.DiurnalRate, Peak: 1000, Trough: 10}
+		})
+	}
+	checkRates("burst", 60_000, 40e6)
+	checkRates("burst that has ended", 10, 40e6)
+	checkRates("daily peak", 1000, 1e6)
+	checkRates("producer without recorded rates", 0, 0)
 }
 
 func TestEveryWayHasSentence(t *testing.T) {

@@ -76,6 +76,8 @@ type RunFacts struct {
 	HasUnsimulatedOverload bool  // catch-up traffic or reads from disk overloaded a broker
 	HasMissedPeak          bool  // the regular traffic had more peaks above a capacity than were simulated
 	ProducersBehindCatchUp []int // producers that queued up for longer than the sample of a catch-up can measure
+	// ProducersBesideOverload are the producers that used a saturated resource without building up a backlog.
+	ProducersBesideOverload []int
 	// LongestStallsWithoutQuorum holds, by producer, its longest wait for an ISR that no controller can shrink.
 	LongestStallsWithoutQuorum map[int]time.Duration
 }
@@ -126,6 +128,13 @@ func RunOmissions(spec *scenario.Spec, run RunFacts) []result.Omission {
 			},
 			Reason:  "the flow model does not simulate how long records queue up behind replicas that catch up",
 			OnlyFor: labelsDownstreamOf(spec, run.ProducersBehindCatchUp),
+		})
+	}
+	if len(run.ProducersBesideOverload) > 0 {
+		list = append(list, result.Omission{
+			Metrics: []string{metricname.ProduceLatency, metricname.DeliveryLatency},
+			Reason:  "brokers are overloaded, and the flow model leaves out most of the wait behind other producers' traffic",
+			OnlyFor: labelsDownstreamOf(spec, run.ProducersBesideOverload),
 		})
 	}
 	if run.HasMissedPeak {

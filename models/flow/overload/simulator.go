@@ -2,6 +2,7 @@ package overload
 
 import (
 	"math"
+	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
@@ -40,6 +41,8 @@ type writer struct {
 	offered, demand float64 // records/s that arrive, and that the writer would write to clear its backlog as well
 	surplus         float64 // accepted minus offered records/s in the previous period
 	readRate        float64 // records/s that consumers got when their reads were last limited
+	// wasUnlimitedAtSaturation is true if the writer has used a saturated resource in a period without a backlog.
+	wasUnlimitedAtSaturation bool
 }
 
 // newSimulator returns a simulator for the send queues of all producer clients.
@@ -118,6 +121,7 @@ func (o *simulator) runPeriod(x timespan.Span) {
 	if isContended {
 		o.allocateCapacity()
 		for i := range o.writers {
+			o.writers[i].noteSaturation()
 			if client := o.stage.Streams[i].ProducerClientIndex; o.writers[i].queue != nil {
 				o.limits[client] = o.appendWriteLimits(o.limits[client], i, x)
 			} else {
@@ -158,6 +162,17 @@ func (o *simulator) setDemand(i int, x timespan.Span) {
 			l.demand = float64(l.width*(w.offered+unassigned/seconds)) + w.queue.QueuedIn(l.start, l.width)/seconds
 		}
 	}
+}
+
+// noteSaturation updates wasUnlimitedAtSaturation from the allocation of the current period.
+func (w *writer) noteSaturation() {
+	if w.wasUnlimitedAtSaturation || w.isLimited || w.heldRecords > 0 {
+		return
+	}
+	w.wasUnlimitedAtSaturation = slices.ContainsFunc(w.lanes, func(l *leaderLane) bool {
+		busiest, _ := l.busiestResource()
+		return l.rate > 0 && busiest != nil && busiest.isSaturated()
+	})
 }
 
 // maxRate returns how many records per second the lane may write. This is its allocation, raised

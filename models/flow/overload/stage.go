@@ -1,6 +1,8 @@
 package overload
 
 import (
+	"slices"
+
 	"github.com/kafkasim/kafkasim/models/flow/degradation"
 	"github.com/kafkasim/kafkasim/models/flow/effects"
 	"github.com/kafkasim/kafkasim/models/flow/faults"
@@ -24,6 +26,7 @@ type Stage struct {
 	Input
 	overloadedResourcesByBroker [][load.ResourcesPerBroker]bool
 	hasMissedPeak               bool
+	unlimitedProducers          []int
 }
 
 // Simulate advances the send queues of all producer clients under the brokers' capacity, and returns them.
@@ -37,6 +40,13 @@ func (st *Stage) Simulate(newQueues func() []*sendqueue.Queue) []*sendqueue.Queu
 	o.run(intervals)
 	st.reportOverloads(&o.resources)
 	st.hasMissedPeak = o.schedule.hasMissedPeak
+	for i := range o.writers {
+		if o.writers[i].wasUnlimitedAtSaturation {
+			st.unlimitedProducers = append(st.unlimitedProducers, st.Streams[i].ProducerIndex)
+		}
+	}
+	slices.Sort(st.unlimitedProducers)
+	st.unlimitedProducers = slices.Compact(st.unlimitedProducers)
 	return o.backlogs
 }
 
@@ -66,6 +76,11 @@ func (st *Stage) findIntervals() (intervals []timespan.Span) {
 	_, intervals[len(intervals)-1].To = st.LoadAndRunEnd()
 	return intervals
 }
+
+// UnlimitedProducers returns the producers whose records passed through a saturated resource at their full rate.
+// The stage delays them by at most one round of requests. It leaves out their waits behind the other producers'
+// bytes in replica fetches, and for a disk that throttles its writers.
+func (st *Stage) UnlimitedProducers() []int { return st.unlimitedProducers }
 
 // HasMissedPeak reports whether the load exceeded a capacity in more peaks than the run could simulate.
 func (st *Stage) HasMissedPeak() bool { return st.hasMissedPeak }

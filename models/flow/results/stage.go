@@ -84,6 +84,9 @@ func (st *Stage) Replication(number int) (result.Replication, error) {
 	}
 	out.Choices = st.Choices
 	out.Waits = slices.Concat(st.writeWaits(out.Observations), st.consumerWaits(out.Observations), st.serviceWaits(out.Observations))
+	for i := range out.Waits {
+		out.Waits[i].MeasureProducers(st.Spec, st.measureProducer)
+	}
 	out.Omissions = append(st.omissions(), result.ForwardingOmissions(st.Spec, out.Observations)...)
 	out.AddWarnings(slices.Concat(st.Warnings(), counts.UnfinishedActivityWarnings())...)
 	out.AddWarnings(result.KEDAStuckWarnings(out.Decisions, st.Spec.Duration+st.Spec.Drain)...)
@@ -115,6 +118,7 @@ func (st *Stage) omissions() []result.Omission {
 		HasUnsimulatedOverload:     st.hasUnsimulatedOverload,
 		HasMissedPeak:              st.Overload.HasMissedPeak(),
 		ProducersBehindCatchUp:     st.Latency.ProducersBehindCatchUp(),
+		ProducersBesideOverload:    st.Overload.UnlimitedProducers(),
 		LongestStallsWithoutQuorum: st.Incidents.LongestStallsWithoutQuorum(),
 	}
 	return append(slices.Clone(st.ScenarioOmissions), limitations.RunOmissions(st.Spec, facts)...)

@@ -4,11 +4,25 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/flow/breakdown"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/models/services"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/sim"
 )
+
+// measureProducer sets the rates that a producer had during a period.
+func (st *Stage) measureProducer(u *wait.User, producer int, from, to sim.Time) {
+	bytes := 0.0
+	for i := range st.Streams {
+		if s := &st.Streams[i]; s.ProducerIndex == producer && s.ForwardingGroupIndex == setup.NoIndex {
+			bytes += float64(s.RecordsBetween(from, to) * float64(s.MeanRecordBytes))
+		}
+	}
+	u.OfferedRate = float64(st.Clients[producer].GeneratedRate().MaxRate(from, to))
+	u.WrittenByteRate = bytes / to.Sub(from).Seconds()
+}
 
 // consumerWaits explains the peak of each group's lag, and the lags and delivery latencies that objectives limit.
 func (st *Stage) consumerWaits(observations []result.Observation) (all []wait.Wait) {

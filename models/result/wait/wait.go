@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/stats"
 )
@@ -103,6 +104,26 @@ type User struct {
 	Share    float64  `json:"share"`          // from 0 to 1
 	// Count is set instead of Name for the sum of the producers or groups that are too small to be listed.
 	Count int `json:"count,omitempty"`
+	// OfferedRate is the highest number of records per second that a named producer generated around the wait, and
+	// WrittenByteRate the mean bytes per second that all brokers received from it. JSON does not store them.
+	OfferedRate     float64 `json:"-"`
+	WrittenByteRate float64 `json:"-"`
+}
+
+// MeasureProducers replaces the users of the wait by a copy, and lets measure set the rates of each named producer.
+// The period includes as much time before the wait as the wait took, and at least a second, because the queue that
+// a record finds has built up before it. It begins before the end of the load.
+func (w *Wait) MeasureProducers(spec *scenario.Spec, measure func(u *User, producer int, from, to sim.Time)) {
+	from, to := w.Period()
+	from = max(0, min(from, spec.Duration)-max(to-from, time.Second))
+	w.Users = slices.Clone(w.Users)
+	for k := range w.Users {
+		u := &w.Users[k]
+		i := slices.IndexFunc(spec.Producers, func(p scenario.Producer) bool { return p.Name == u.Name })
+		if i >= 0 && u.Kind == ProducerTraffic && from < to {
+			measure(u, i, sim.Time(from), sim.Time(to))
+		}
+	}
 }
 
 // CountClients returns a phrase such as "6 consumer groups" for a number of producers or groups.
