@@ -54,11 +54,13 @@ func (s *session) executeUntilInterrupted(ctx context.Context, args []string) in
 	}
 
 	var deadline <-chan time.Time
-	switch policy := s.interruptPolicy.Load(); {
-	case policy == awaitCleanup:
+	switch s.interruptPolicy.Load() {
+	case awaitCleanup:
 		s.logWithoutBlocking("kafkasim: interrupted; cleaning up the containers. Press Ctrl-C again to exit at once.")
-	case policy != awaitNormalEnd && s.startGracePeriod != nil:
-		deadline = s.startGracePeriod()
+	case abandonAfterGracePeriod, awaitOutput:
+		if s.startGracePeriod != nil {
+			deadline = s.startGracePeriod()
+		}
 	}
 	s.files.disableSync()
 	cancel()

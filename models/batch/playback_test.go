@@ -105,8 +105,8 @@ func TestLossTallyRoundsTimesUpToStaySmall(t *testing.T) {
 	const times, maxCounts = 1000, 100
 	tally := newLossTally(1)
 	tally.maxCounts = maxCounts
-	for ms := range time.Duration(times) {
-		tally.add(0, eventlog.LostExpired, (ms+1)*time.Millisecond, 1)
+	for ms := range times {
+		tally.add(0, eventlog.LostExpired, time.Duration(ms+1)*time.Millisecond, 1)
 	}
 	scene := playback.Scene{Partitions: make([]playback.Partition, 1)}
 	tally.addTo(&scene, times)
