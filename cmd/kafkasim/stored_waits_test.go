@@ -128,6 +128,18 @@ func TestStoredPartKeepsTheTimesOfItsSamples(t *testing.T) {
 	}
 }
 
+func TestStoredPartKeepsTheRatesOfUsers(t *testing.T) {
+	t.Parallel()
+	got := mergeStoredPart(t, "user-rates-part.json").MeasuredWaits[0].Origin.Users
+	want := []wait.User{{
+		Resource: wait.BrokerDisk, Kind: wait.ProducerTraffic, Name: "logger", Share: 0.5,
+		OfferedRate: 2000, WrittenByteRate: 3e6,
+	}}
+	if !reflect.DeepEqual(got, want) {
+		t.Errorf("got %+v, want %+v", got, want)
+	}
+}
+
 func TestStoredCauseKeepsWayOfLaterRelease(t *testing.T) {
 	t.Parallel()
 	set := readResultWithWaits(t)
