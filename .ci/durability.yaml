@@ -526,7 +526,7 @@ scenarios:
   figures:
     records.generated: "630,720,000,000"
     records.lost.acked: "285.7"
-    records.lost.buffer: "0.2782"
+    records.lost.buffer: "0.2348"
     records.lost.expired: "9,694"
     durability.acked: "99.999999955 %"
     durability.end_to_end: "99.9999984 %"
@@ -935,10 +935,10 @@ scenarios:
   - "topic orders: records are retained for 7 days"
   figures:
     records.generated: "378,432,000,000"
-    records.lost.buffer: "100.3"
-    records.lost.expired: "3,470"
+    records.lost.buffer: "0.3207"
+    records.lost.expired: "3,481"
     durability.acked: "100 %"
-    durability.end_to_end: "99.99999906 %"
+    durability.end_to_end: "99.99999908 %"
     produce.availability: "99.999934 %"
     produce.stall: "10.29 s"
     consumers.time: "567,648,000 member-s"
@@ -1403,12 +1403,12 @@ scenarios:
   - "topic main:payments, topic standby:payments: records are retained for 7 days"
   figures:
     records.generated: "94,608,000,000"
-    records.lost.buffer: "462.3"
-    records.lost.expired: "1,691"
+    records.lost.buffer: "428.9"
+    records.lost.expired: "2,133"
     durability.acked: "100 %"
-    durability.end_to_end: "99.9999977 %"
+    durability.end_to_end: "99.9999973 %"
     produce.availability: "99.99957 %"
-    produce.stall: "11.02 min"
+    produce.stall: "10.97 min"
     consumers.time: "756,864,000 member-s"
   text: |
     # Question: How durable is a cluster over a year?
@@ -1799,8 +1799,8 @@ scenarios:
   - "topic orders: records are retained for 7 days"
   figures:
     records.generated: "3,784,320,000,000"
-    records.lost.buffer: "706.8"
-    records.lost.expired: "171.8"
+    records.lost.buffer: "714.6"
+    records.lost.expired: "171.4"
     durability.acked: "100 %"
     durability.end_to_end: "99.999999977 %"
     produce.availability: "99.9999986 %"
