@@ -73,7 +73,7 @@ func (l *statusLine) clear() {
 	}
 }
 
-// close erases the line for good.
+// close erases the line permanently.
 func (l *statusLine) close() {
 	if l == nil {
 		return

@@ -179,7 +179,7 @@ func (c *cluster) closeElectionLossWindows(now sim.Time, r replicaID, knownEpoch
 }
 
 // trackOutage notes a broker outage that the scenario's faults may not explain, for loss.bound.acked. The broker
-// either is fenced for a moment while it is running, or stops for good.
+// either is fenced for a moment while it is running, or stops permanently.
 func (c *cluster) trackOutage(now sim.Time, b nodeID, isRunning bool) {
 	o := lossbound.Outage{Broker: kafka.BrokerID(b + 1), StartAt: timeSinceScenarioStart(now), RestartAt: scenario.Forever, IsRunning: isRunning}
 	if isRunning {
