@@ -5,7 +5,8 @@ import "github.com/kafkasim/kafkasim/scenarios/diag"
 // A clientDefinition holds everything about a client library's configuration: the settings that it
 // accepts, its defaults, and the adjustments and checks that it makes on construction.
 type clientDefinition struct {
-	name             string
+	common           [2][]commonSetting   // of producers and of consumers; nil if the library uses Kafka's names
+	earlier          [2][]earlierDefaults // of producers and of consumers
 	producerRules    func(*ProducerConfig) []SettingRule
 	consumerRules    func(RebalanceProtocol, *ConsumerConfig) []SettingRule
 	producerDefaults func(*ProducerConfig) // overrides the Java client's defaults
@@ -18,27 +19,42 @@ func (l ClientLibrary) definition() clientDefinition {
 	switch l {
 	case FranzGo:
 		return clientDefinition{
-			"franz-go", franzGoProducerRules, franzGoConsumerRules,
-			(*ProducerConfig).applyFranzGoDefaults, (*ConsumerConfig).applyFranzGoDefaults,
-			finalizeFranzGoProducerConfig, finalizeFranzGoConsumerConfig,
+			producerRules: franzGoProducerRules, consumerRules: franzGoConsumerRules,
+			producerDefaults: (*ProducerConfig).applyFranzGoDefaults, consumerDefaults: (*ConsumerConfig).applyFranzGoDefaults,
+			finalizeProducer: finalizeFranzGoProducerConfig, finalizeConsumer: finalizeFranzGoConsumerConfig,
 		}
 	case Librdkafka:
 		return clientDefinition{
-			"librdkafka", librdkafkaProducerRules, librdkafkaConsumerRules,
-			(*ProducerConfig).applyLibrdkafkaDefaults, (*ConsumerConfig).applyLibrdkafkaDefaults,
-			finalizeLibrdkafkaProducerConfig, finalizeLibrdkafkaConsumerConfig,
+			producerRules: librdkafkaProducerRules, consumerRules: librdkafkaConsumerRules,
+			producerDefaults: (*ProducerConfig).applyLibrdkafkaDefaults, consumerDefaults: (*ConsumerConfig).applyLibrdkafkaDefaults,
+			finalizeProducer: finalizeLibrdkafkaProducerConfig, finalizeConsumer: finalizeLibrdkafkaConsumerConfig,
 		}
+	case Sarama:
+		return tabledDefinition(l.Name(), saramaProducer(), saramaConsumer())
+	case KafkaGo:
+		return tabledDefinition(l.Name(), kafkaGoProducer(), kafkaGoConsumer())
+	case KafkaJS:
+		return tabledDefinition(l.Name(), kafkaJSProducer(), kafkaJSConsumer())
+	case KafkaPython:
+		return tabledDefinition(l.Name(), kafkaPythonProducer(), kafkaPythonConsumer())
+	case AIOKafka:
+		return tabledDefinition(l.Name(), aiokafkaProducer(), aiokafkaConsumer())
 	case Java:
 	}
 	return clientDefinition{
-		"java", ProducerSettingRules, ConsumerSettingRules,
-		func(*ProducerConfig) {}, func(*ConsumerConfig) {},
-		finalizeJavaProducerConfig, finalizeJavaConsumerConfig,
+		producerRules: ProducerSettingRules, consumerRules: ConsumerSettingRules,
+		producerDefaults: func(*ProducerConfig) {}, consumerDefaults: func(*ConsumerConfig) {},
+		finalizeProducer: finalizeJavaProducerConfig, finalizeConsumer: finalizeJavaConsumerConfig,
 	}
 }
 
 // Name returns the value of the client key that selects the library.
-func (l ClientLibrary) Name() string { return l.definition().name }
+func (l ClientLibrary) Name() string {
+	return [...]string{
+		0: "java", Java: "java", FranzGo: "franz-go", Librdkafka: "librdkafka",
+		Sarama: "sarama", KafkaGo: "kafka-go", KafkaJS: "kafkajs", KafkaPython: "kafka-python", AIOKafka: "aiokafka",
+	}[l]
+}
 
 // ProducerRules returns the rules for the library's producer settings, bound to c.
 func (l ClientLibrary) ProducerRules(c *ProducerConfig) []SettingRule {

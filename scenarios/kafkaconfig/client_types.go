@@ -8,7 +8,27 @@ const (
 	Java ClientLibrary = iota + 1
 	FranzGo
 	Librdkafka // also the Python, .NET and Node.js clients that are built on it
+	Sarama
+	KafkaGo
+	KafkaJS
+	KafkaPython
+	AIOKafka
 )
+
+// ClientLibraries returns all modelled client libraries.
+func ClientLibraries() []ClientLibrary {
+	return []ClientLibrary{Java, FranzGo, Librdkafka, Sarama, KafkaGo, KafkaJS, KafkaPython, AIOKafka}
+}
+
+// ClientLibraryNamed returns the library that a value of the client key selects, or 0.
+func ClientLibraryNamed(name string) ClientLibrary {
+	for _, l := range ClientLibraries() {
+		if l.Name() == name {
+			return l
+		}
+	}
+	return 0
+}
 
 // Acks is a producer's acks setting: which replicas must have a record before it is acknowledged.
 type Acks uint8

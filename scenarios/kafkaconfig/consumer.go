@@ -53,6 +53,7 @@ type ConsumerConfig struct {
 	Share               ShareConfig   `json:",omitzero"`
 
 	Librdkafka LibrdkafkaConsumerConfig `json:",omitzero"`
+	Library    LibraryConsumerConfig    `json:",omitzero"`
 }
 
 // ConsumerSettingRules returns the rules for the consumer settings that the models use

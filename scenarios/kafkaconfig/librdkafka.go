@@ -196,6 +196,7 @@ func (c *ConsumerConfig) applyLibrdkafkaDefaults() {
 
 // A conflictList collects the conflicts between a client's settings.
 type conflictList struct {
+	library  string
 	settings []Setting
 	problems []diag.Problem
 }
@@ -203,7 +204,7 @@ type conflictList struct {
 // addIf records a conflict at the first of the space-separated names that is set.
 func (l *conflictList) addIf(isConflict bool, names, message string) {
 	if isConflict {
-		l.problems = append(l.problems, conflictProblem(l.settings, strings.Fields(names), "librdkafka requires %s", message))
+		l.problems = append(l.problems, conflictProblem(l.settings, strings.Fields(names), "%s requires %s", l.library, message))
 	}
 }
 
@@ -220,7 +221,7 @@ func setUnlessExplicit[T any](settings []Setting, name string, field *T, value T
 
 func finalizeLibrdkafkaProducerConfig(c *ProducerConfig, settings, _ []Setting) []diag.Problem {
 	const inFlight, margin = "max.in.flight.requests.per.connection", 100 * time.Millisecond
-	l, own := conflictList{settings: settings}, &c.Librdkafka
+	l, own := conflictList{library: Librdkafka.Name(), settings: settings}, &c.Librdkafka
 	if c.Transactional {
 		setUnlessExplicit(settings, "enable.idempotence", &c.Idempotence, true)
 		setUnlessExplicit(settings, "socket.timeout.ms", &own.SocketTimeout, c.TransactionTimeout-margin)
@@ -248,7 +249,7 @@ func finalizeLibrdkafkaProducerConfig(c *ProducerConfig, settings, _ []Setting) 
 
 func finalizeLibrdkafkaConsumerConfig(c *ConsumerConfig, protocol RebalanceProtocol, settings, _ []Setting) []diag.Problem {
 	const strategy = "partition.assignment.strategy"
-	l := conflictList{settings: settings}
+	l := conflictList{library: Librdkafka.Name(), settings: settings}
 	l.addIf(protocol != ConsumerProtocol && c.MaxPollInterval < c.SessionTimeout, "max.poll.interval.ms session.timeout.ms",
 		fmt.Sprintf("max.poll.interval.ms (%v) to be at least session.timeout.ms (%v)", c.MaxPollInterval, c.SessionTimeout))
 	l.addIf(protocol != ConsumerProtocol && c.HeartbeatInterval >= c.SessionTimeout, "heartbeat.interval.ms session.timeout.ms",

@@ -19,7 +19,7 @@ const defaultLibrdkafkaMessageMaxBytes = 1_000_000
 // includes those that are not modelled.
 func CheckLibrdkafkaConsumer(c *ConsumerConfig, protocol RebalanceProtocol, settings []Setting) []diag.Problem {
 	const fetchMax, receiveMax, framingBytes = "fetch.max.bytes", "receive.message.max.bytes", 512
-	l := conflictList{settings: settings}
+	l := conflictList{library: Librdkafka.Name(), settings: settings}
 	messageMax, isKnown := l.number("message.max.bytes")
 	if !HasSetting(settings, "message.max.bytes") {
 		messageMax, isKnown = defaultLibrdkafkaMessageMaxBytes, true
@@ -42,7 +42,7 @@ func CheckLibrdkafkaConsumer(c *ConsumerConfig, protocol RebalanceProtocol, sett
 // CheckLibrdkafkaProducer is CheckLibrdkafkaConsumer for a producer.
 func CheckLibrdkafkaProducer(c *ProducerConfig, settings []Setting) []diag.Problem {
 	const threshold, gapless, strategy = "queue.buffering.backpressure.threshold", "enable.gapless.guarantee", "queuing.strategy"
-	l := conflictList{settings: settings}
+	l := conflictList{library: Librdkafka.Name(), settings: settings}
 	requests, _ := l.number(threshold)
 	l.addIf(c.Idempotence && requests > 1, threshold, threshold+" to be 1 in an idempotent producer")
 	l.addIf(c.Idempotence && l.hasValue(strategy, "lifo"), strategy, strategy+": fifo in an idempotent producer")

@@ -43,6 +43,7 @@ type ProducerConfig struct {
 	Quota               Quota         `json:",omitzero"`
 
 	Librdkafka LibrdkafkaProducerConfig `json:",omitzero"`
+	Library    LibraryProducerConfig    `json:",omitzero"`
 }
 
 // ProducerSettingRules returns the rules for the producer settings that the models use

@@ -58,6 +58,7 @@ type rawProducer struct {
 	sessions              yamlValue[rawSessions]
 	transactions          yamlValue[rawTransactions]
 	clientLibrary         yamlValue[scenario.Client]
+	clientVersion         yamlValue[kafkaconfig.LibraryVersion]
 	partitioner           yamlValue[scenario.Partitioner]
 	config, clientOptions yamlValue[[]scenario.Setting]
 }
@@ -84,6 +85,7 @@ func producerSchema(f *rawProducer) mapSchema {
 		{"sessions", "makes the records events of user sessions, with the session ID as their key, such as {length: 40 min, every: 30 s, no_stop: 3 %} (default: none)", false, mapDecoder(&f.sessions, sessionsSchema)},
 		{"transactions", "makes the producer transactional, such as {every: 100 ms} (default: off, unless config sets transactional.id)", false, mapDecoder(&f.transactions, transactionsSchema)},
 		{"client", "the client library, which determines defaults and behaviour (default: java)", false, clientLibraryDecoder(&f.clientLibrary)},
+		clientVersionField(&f.clientVersion),
 		{"partitioner", "how records without a key are assigned to partitions (default: default)", false, enumDecoder(&f.partitioner,
 			enumChoice[scenario.Partitioner]{"default", scenario.DefaultPartitioner},
 			enumChoice[scenario.Partitioner]{"avoid_under_replicated", scenario.AvoidUnderReplicated},
@@ -112,13 +114,25 @@ func producerDecoder(dst *yamlValue[rawProducer]) decoder {
 	return f
 }
 
+func clientVersionField(dst *yamlValue[kafkaconfig.LibraryVersion]) mapField {
+	return mapField{
+		"client_version", `the version of the client library, such as "2.0.2", where its defaults depend on it (default: the newest)`, false,
+		scalarDecoder(dst, kafkaconfig.ParseLibraryVersion, func() *jsonSchema {
+			return &jsonSchema{example: `"2.3.0"`, OneOf: []*jsonSchema{{Type: "string"}, {Type: "number"}}}
+		}),
+	}
+}
+
 func clientLibraryDecoder(dst *yamlValue[scenario.Client]) decoder {
-	known := enumDecoder(dst, enumChoice[scenario.Client]{"java", scenario.Java}, enumChoice[scenario.Client]{"franz-go", scenario.FranzGo},
-		enumChoice[scenario.Client]{"librdkafka", scenario.Librdkafka})
+	var choices []enumChoice[scenario.Client]
+	for _, l := range kafkaconfig.ClientLibraries() {
+		choices = append(choices, enumChoice[scenario.Client]{l.Name(), l})
+	}
+	known := enumDecoder(dst, choices...)
 	return decoder{schema: known.schema, decode: func(r *parser, label string, n *node) {
-		if nearest := kafkaconfig.DescribeNearestClient(n.Text); nearest != "" {
+		if nearest := kafkaconfig.DescribeNearestClient(n.Text); nearest != "" && kafkaconfig.ClientLibraryNamed(n.Text) == 0 {
 			dst.node = n
-			r.errorf(n.Position, "%s: %s is not one of java, franz-go and librdkafka; %s", label, n.Text, nearest)
+			r.errorf(n.Position, "%s: %s is not the name of a client library; %s", label, n.Text, nearest)
 			return
 		}
 		known.decode(r, label, n)
@@ -165,6 +179,7 @@ type rawConsumerGroup struct {
 	commitMode                 yamlValue[scenario.CommitMode]
 	deliveryGuarantee          yamlValue[scenario.Delivery]
 	clientLibrary              yamlValue[scenario.Client]
+	clientVersion              yamlValue[kafkaconfig.LibraryVersion]
 	config, clientOptions      yamlValue[[]scenario.Setting]
 	autoscaler                 yamlValue[rawAutoscaler]
 	startupTime                yamlValue[time.Duration]
@@ -197,6 +212,7 @@ func consumerGroupSchema(f *rawConsumerGroup) mapSchema {
 		{"delivery", "the delivery guarantee; exactly_once requires forward (default: at_least_once, unless commit implies otherwise)", false, enumDecoder(&f.deliveryGuarantee,
 			enumChoice[scenario.Delivery]{"at_most_once", scenario.AtMostOnce}, enumChoice[scenario.Delivery]{"at_least_once", scenario.AtLeastOnce}, enumChoice[scenario.Delivery]{"exactly_once", scenario.ExactlyOnce})},
 		{"client", "the client library, which determines defaults and behaviour (default: java)", false, clientLibraryDecoder(&f.clientLibrary)},
+		clientVersionField(&f.clientVersion),
 		{"framework", "the application framework, which determines defaults and what happens when a consumer leaves (default: none)", false, enumDecoder(&f.hasFramework,
 			enumChoice[bool]{"streams", true}, enumChoice[bool]{"connect", true}, enumChoice[bool]{"spring", true})},
 		{"user", "the entry of users whose quotas apply (default: none)", false, nameDecoder(&f.user)},

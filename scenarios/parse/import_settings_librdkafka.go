@@ -25,7 +25,15 @@ func (r *parser) preprocessClientConfig(filter settingFilter, owner, client *nod
 	r.adaptToOverriddenClient(filter.scope, owner, client)
 	if config := owner.Use("config"); config != nil && client.HasText(kafkaconfig.Librdkafka.Name()) {
 		filter = newLibrdkafkaFilter(filter.scope)
-		config.Entries = mergeLibrdkafkaSynonyms(config.Entries)
+		config.Entries = mergeSynonyms(config.Entries, func(name, value string) (string, string) { return kafkaconfig.CanonicalLibrdkafkaName(name), value })
+	} else if config != nil && client != nil && kafkaconfig.ClientLibraryNamed(client.Text).HasOwnNames() {
+		library := kafkaconfig.ClientLibraryNamed(client.Text)
+		filter.rules = library.Rules(filter.scope)
+		filter.modelledSettings = slices.Clone(filter.modelledSettings)
+		for _, rule := range filter.rules {
+			filter.modelledSettings = append(filter.modelledSettings, rule.Name)
+		}
+		config.Entries = mergeSynonyms(config.Entries, func(name, value string) (string, string) { return library.ToKafkaSetting(filter.scope, name, value) })
 	}
 	r.preprocessConfig(filter, owner, name)
 }
@@ -44,11 +52,15 @@ func (r *parser) clientOfProducer(root, producer *node, producerName string) *no
 	return client
 }
 
-// mergeLibrdkafkaSynonyms gives each setting its canonical name. If a setting appears under both
+// mergeSynonyms gives each setting its canonical name. If a setting appears under both
 // of its names, an override wins, and otherwise the last one, as in librdkafka.
-func mergeLibrdkafkaSynonyms(entries []mapEntry) (merged []mapEntry) {
+func mergeSynonyms(entries []mapEntry, canonical func(name, value string) (string, string)) (merged []mapEntry) {
 	for _, e := range entries {
-		e.Key = kafkaconfig.CanonicalLibrdkafkaName(e.Key)
+		name, value := canonical(e.Key, e.Value.Text)
+		if e.Key = name; value != e.Value.Text {
+			e.Value.IsUsed = true
+			e.Value = &node{Kind: scalarNode, Position: e.Value.Position, Text: value}
+		}
 		i := slices.IndexFunc(merged, func(other mapEntry) bool { return other.Key == e.Key })
 		if i < 0 {
 			merged = append(merged, e)

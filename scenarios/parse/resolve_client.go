@@ -68,7 +68,8 @@ func (s *resolver) resolveProducerConfig(p *scenario.Producer, v *yamlValue[rawP
 		return false
 	}
 	var problems []scenario.Problem
-	settings := s.settingsWithTransactionalID(f)
+	p.ClientVersion = f.clientVersion.val
+	settings := p.Client.WithVersionDefaults(kafkaconfig.ProducerScope, p.ClientVersion, s.settingsWithTransactionalID(f))
 	p.Settings, p.Options, p.OtherSettings = settings, f.clientOptions.val, unmodelledSettingsOf(f.config.node)
 	p.Config, problems = kafkaconfig.DecodeProducerConfig(p.Client, settings, f.clientOptions.val)
 	if p.Client == scenario.Librdkafka && len(problems) == 0 {
@@ -188,6 +189,8 @@ func (s *resolver) resolveConsumerGroup(v *yamlValue[rawConsumerGroup]) scenario
 	}
 	var problems []scenario.Problem
 	g.Settings, g.ClientOptions, g.OtherSettings = f.config.val, f.clientOptions.val, append(f.concurrencySetting(), unmodelledSettingsOf(f.config.node)...)
+	g.ClientVersion = f.clientVersion.val
+	g.Settings = g.Client.WithVersionDefaults(kafkaconfig.ConsumerScope, g.ClientVersion, g.Settings)
 	shareSettings := s.separateShareSettings(&g, v.node.Position)
 	g.Config, problems = kafkaconfig.DecodeConsumerConfig(g.Client, g.Protocol, g.Settings, f.clientOptions.val)
 	if len(problems) == 0 {

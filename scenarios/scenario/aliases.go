@@ -57,9 +57,14 @@ const (
 
 // Client libraries.
 const (
-	Java       = kafkaconfig.Java
-	FranzGo    = kafkaconfig.FranzGo
-	Librdkafka = kafkaconfig.Librdkafka
+	Java        = kafkaconfig.Java
+	FranzGo     = kafkaconfig.FranzGo
+	Librdkafka  = kafkaconfig.Librdkafka
+	Sarama      = kafkaconfig.Sarama
+	KafkaGo     = kafkaconfig.KafkaGo
+	KafkaJS     = kafkaconfig.KafkaJS
+	KafkaPython = kafkaconfig.KafkaPython
+	AIOKafka    = kafkaconfig.AIOKafka
 )
 
 // Values of acks.

@@ -54,6 +54,7 @@ type Group struct {
 	Commit        CommitMode
 	Delivery      Delivery `json:",omitempty"` // delivery guarantee, AtMostOnce or ExactlyOnce; if 0, it follows from the commit mode
 	Client        Client
+	ClientVersion kafkaconfig.LibraryVersion `json:",omitzero"` // the zero value is the newest release
 	Config        ConsumerConfig
 	Settings      []Setting         `json:",omitempty"` // consumer settings as written, for real clients; not hashed
 	ClientOptions []Setting         `json:"-"`          // the client_options key as written in the scenario file

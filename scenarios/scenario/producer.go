@@ -58,6 +58,7 @@ type Producer struct {
 	Arrivals      ArrivalProcess
 	Keys          KeyDistribution
 	Client        Client
+	ClientVersion kafkaconfig.LibraryVersion `json:",omitzero"` // the zero value is the newest release
 	Partitioner   Partitioner
 	Config        ProducerConfig
 	Compression   Compression   `json:"-"`          // compression codec and origin of the ratio, for reports only

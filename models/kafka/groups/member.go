@@ -138,7 +138,7 @@ func NewMember(cfg MemberConfig) *Member {
 // Init is NewMember for a zero Member that the caller has allocated.
 func (m *Member) Init(cfg MemberConfig) {
 	switch {
-	case cfg.Client < scenario.Java || cfg.Client > scenario.Librdkafka:
+	case cfg.Client < scenario.Java || cfg.Client > scenario.AIOKafka:
 		panic(fmt.Sprintf("groups: no client %d", cfg.Client))
 	case cfg.Protocol < scenario.Eager || cfg.Protocol > scenario.ConsumerProtocol:
 		panic(fmt.Sprintf("groups: no group protocol %d", cfg.Protocol))

@@ -1,0 +1,199 @@
+package kafkaconfig
+
+import (
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/sim/unit"
+)
+
+// LibraryProducerConfig holds the producer settings of the tabled libraries that the Java client lacks.
+type LibraryProducerConfig struct {
+	BatchRecords    int           `json:",omitempty"` // number of records at which a batch is sent; 0 if only bytes count
+	ResponseTimeout time.Duration `json:",omitempty"` // how long the client waits for a response, if RequestTimeout is only the broker's limit
+	KeyHash         KeyHash       `json:",omitempty"`
+	IgnoresKeys     bool          `json:",omitempty"` // whether records with a key are spread like those without one
+}
+
+// withUnboundedQueue sets what the tabled libraries have in common: no limit on buffered records, no
+// adaptive partitioner, and socket buffers that the kernel sizes.
+func (c *ProducerConfig) withUnboundedQueue() {
+	c.BufferMemory, c.AdaptivePartitioner, c.SendBuffer = quantity.Unbounded, false, AutotunedBuffer
+	c.ConnectTimeoutMax, c.MetadataMinAge = c.ConnectTimeout, c.RetryBackoff
+	c.BatchSize = max(1, c.BatchSize)
+}
+
+// saramaProducer follows NewConfig and Validate in config.go of Sarama 1.62.0.
+func saramaProducer() *libraryTable[ProducerConfig] {
+	return &libraryTable[ProducerConfig]{
+		common: []commonSetting{
+			{"Metadata.RefreshFrequency", "metadata.max.age.ms", "10m", goDuration()},
+			{"Net.DialTimeout", "socket.connection.setup.timeout.ms", "30s", goDuration()},
+			{"Net.MaxOpenRequests", "max.in.flight.requests.per.connection", "5", sameSyntax()},
+			{"Producer.Compression", "compression.type", "CompressionNone", namedValues(
+				"CompressionNone", "none", "CompressionGZIP", "gzip", "CompressionSnappy", "snappy", "CompressionLZ4", "lz4", "CompressionZSTD", "zstd")},
+			{"Producer.Flush.Bytes", "batch.size", "1048576", sameSyntax()},
+			{"Producer.Flush.Frequency", "linger.ms", "0s", goDuration()},
+			{"Producer.Idempotent", "enable.idempotence", "false", sameSyntax()},
+			{"Producer.MaxMessageBytes", "max.request.size", "1048576", sameSyntax()},
+			{"Producer.RequiredAcks", "acks", "WaitForLocal", namedValues("NoResponse", "0", "WaitForLocal", "1", "WaitForAll", "all", "WaitForAll", "-1")},
+			{"Producer.Retry.Backoff", "retry.backoff.ms", "100ms", goDuration()},
+			{"Producer.Retry.Max", "retries", "3", sameSyntax()},
+			{"Producer.Timeout", "request.timeout.ms", "10s", goDuration()},
+			{"Producer.Transaction.ID", "transactional.id", "", sameSyntax()},
+			{"Producer.Transaction.Timeout", "transaction.timeout.ms", "1m", goDuration()},
+		},
+		own: func(c *ProducerConfig) []SettingRule {
+			return []SettingRule{
+				{"Net.ReadTimeout", "30s", "how long the client waits for a response", bindGoDuration(&c.Library.ResponseTimeout)},
+				{"Producer.Flush.Messages", "0", "number of records at which a batch is sent; 0 means no limit", BindInt(intRangeAtLeast(0), &c.Library.BatchRecords)},
+			}
+		},
+		derive: func(c *ProducerConfig, _ []Setting) {
+			c.withUnboundedQueue()
+			c.DeliveryTimeout, c.MaxBlock, c.RetryBackoffMax = quantity.Forever, quantity.Forever, c.RetryBackoff
+			c.RequestOverhead, c.Library.KeyHash = c.Library.ResponseTimeout-c.RequestTimeout, FNV1a
+		},
+		check: func(c *ProducerConfig, l *conflictList) {
+			l.addIf(c.Idempotence && (c.Acks != AcksAll || c.MaxInFlight > 1 || c.Retries == 0), "enable.idempotence",
+				"Producer.RequiredAcks: WaitForAll, Net.MaxOpenRequests: 1 and at least one retry in an idempotent producer")
+		},
+	}
+}
+
+// kafkaGoProducer follows the type Writer in writer.go, and transport.go, of kafka-go 0.4.51.
+func kafkaGoProducer() *libraryTable[ProducerConfig] {
+	return &libraryTable[ProducerConfig]{
+		common: []commonSetting{
+			{"BatchBytes", "batch.size", "1048576", sameSyntax()},
+			{"BatchTimeout", "linger.ms", "1s", goDuration()},
+			{"Compression", "compression.type", "none", namedValues("Gzip", "gzip", "Snappy", "snappy", "Lz4", "lz4", "Zstd", "zstd")},
+			{"MaxAttempts", "retries", "10", attemptCount()},
+			{"RequiredAcks", "acks", "RequireNone", namedValues("RequireNone", "0", "RequireOne", "1", "RequireAll", "all", "RequireAll", "-1")},
+			{"Transport.DialTimeout", "socket.connection.setup.timeout.ms", "3s", goDuration()},
+			{"Transport.MetadataTTL", "metadata.max.age.ms", "6s", goDuration()},
+			{"WriteBackoffMax", "retry.backoff.max.ms", "1s", goDuration()},
+			{"WriteBackoffMin", "retry.backoff.ms", "100ms", goDuration()},
+		},
+		own: func(c *ProducerConfig) []SettingRule {
+			return []SettingRule{
+				{"Balancer", "RoundRobin", "how records are assigned to partitions; RoundRobin ignores their keys", bindEnum(
+					[]string{Murmur2: "Murmur2Balancer", CRC32: "CRC32Balancer", FNV1a: "Hash", FNV1a + 1: "RoundRobin"},
+					func(i int) { c.Library.KeyHash, c.Library.IgnoresKeys = min(KeyHash(i), FNV1a), KeyHash(i) > FNV1a })},
+				{"BatchSize", "100", "maximum number of records in a batch", BindInt(intRangeAtLeast(1), &c.Library.BatchRecords)},
+				{"WriteTimeout", "10s", "how long the client waits for a response; the broker gets half of it", bindGoDuration(&c.Library.ResponseTimeout)},
+			}
+		},
+		derive: func(c *ProducerConfig, _ []Setting) {
+			c.withUnboundedQueue()
+			c.Idempotence, c.DeliveryTimeout, c.MaxBlock, c.MaxRequestSize = false, quantity.Forever, quantity.Forever, c.BatchSize
+			c.RequestTimeout = c.Library.ResponseTimeout / 2 // Client.timeoutMs in client.go
+			c.RequestOverhead = c.Library.ResponseTimeout - c.RequestTimeout
+		},
+	}
+}
+
+// kafkaJSProducer follows src/index.js, src/producer and src/retry/defaults.js of KafkaJS 2.2.4.
+func kafkaJSProducer() *libraryTable[ProducerConfig] {
+	return &libraryTable[ProducerConfig]{
+		common: []commonSetting{
+			{"acks", "acks", "-1", namedValues("-1", "all")},
+			{"compression", "compression.type", "None", namedValues("None", "none", "GZIP", "gzip", "Snappy", "snappy", "LZ4", "lz4", "ZSTD", "zstd")},
+			{"connectionTimeout", "socket.connection.setup.timeout.ms", "1000", sameSyntax()},
+			{"idempotent", "enable.idempotence", "false", sameSyntax()},
+			{"maxInFlightRequests", "max.in.flight.requests.per.connection", "1000000", sameSyntax()},
+			{"metadataMaxAge", "metadata.max.age.ms", "300000", sameSyntax()},
+			{"retry.initialRetryTime", "retry.backoff.ms", "300", sameSyntax()},
+			{"retry.maxRetryTime", "retry.backoff.max.ms", "30000", sameSyntax()},
+			{"retry.retries", "retries", "5", sameSyntax()},
+			{"timeout", "request.timeout.ms", "30000", sameSyntax()},
+			{"transactionTimeout", "transaction.timeout.ms", "60000", sameSyntax()},
+			{"transactionalId", "transactional.id", "", sameSyntax()},
+		},
+		own: func(c *ProducerConfig) []SettingRule {
+			return []SettingRule{
+				{"requestTimeout", "30000", "how long the client waits for a response", bindMillis(intRangeAtLeast(1), &c.Library.ResponseTimeout)},
+			}
+		},
+		derive: func(c *ProducerConfig, settings []Setting) {
+			c.withUnboundedQueue()
+			c.Linger, c.Library.BatchRecords, c.MaxRequestSize = 0, 1, 100*unit.MiB
+			c.DeliveryTimeout, c.MaxBlock, c.RequestOverhead = quantity.Forever, quantity.Forever, c.Library.ResponseTimeout-c.RequestTimeout
+			if c.Idempotence {
+				setUnlessExplicit(settings, "retries", &c.Retries, quantity.Unbounded)
+			}
+		},
+		check: func(c *ProducerConfig, l *conflictList) {
+			l.addIf(c.Idempotence && (c.Acks != AcksAll || c.Retries == 0), "enable.idempotence", "acks: -1 and at least one retry in an idempotent producer")
+		},
+	}
+}
+
+// pythonProducerSettings returns the settings that kafka-python and aiokafka share.
+func pythonProducerSettings() []commonSetting {
+	return []commonSetting{
+		{"compression_type", "compression.type", "None", namedValues("None", "none")},
+		{"linger_ms", "linger.ms", "0", sameSyntax()},
+		{"max_request_size", "max.request.size", "1048576", sameSyntax()},
+		{"metadata_max_age_ms", "metadata.max.age.ms", "300000", sameSyntax()},
+		{"retry_backoff_ms", "retry.backoff.ms", "100", sameSyntax()},
+		{"security_protocol", "security.protocol", "PLAINTEXT", sameSyntax()},
+		{"transaction_timeout_ms", "transaction.timeout.ms", "60000", sameSyntax()},
+		{"transactional_id", "transactional.id", "", sameSyntax()},
+	}
+}
+
+// kafkaPythonProducer follows DEFAULT_CONFIG in kafka/producer/kafka.py of kafka-python 3.0.13.
+func kafkaPythonProducer() *libraryTable[ProducerConfig] {
+	return &libraryTable[ProducerConfig]{
+		common: slices.Concat(pythonProducerSettings(), []commonSetting{
+			{"acks", "acks", "all", sameSyntax()},
+			{"batch_size", "batch.size", "16384", sameSyntax()},
+			{"buffer_memory", "buffer.memory", JavaLongMaxText, sameSyntax()},
+			{"delivery_timeout_ms", "delivery.timeout.ms", "120000", sameSyntax()},
+			{"enable_idempotence", "enable.idempotence", "true", sameSyntax()},
+			{"max_block_ms", "max.block.ms", "60000", sameSyntax()},
+			{"max_in_flight_requests_per_connection", "max.in.flight.requests.per.connection", "5", sameSyntax()},
+			{"reconnect_backoff_max_ms", "reconnect.backoff.max.ms", "30000", sameSyntax()},
+			{"reconnect_backoff_ms", "reconnect.backoff.ms", "50", sameSyntax()},
+			{"request_timeout_ms", "request.timeout.ms", "30000", sameSyntax()},
+			{"retries", "retries", "2147483647", sameSyntax()},
+		}),
+		derive: func(c *ProducerConfig, _ []Setting) {
+			buffer := c.BufferMemory
+			c.withUnboundedQueue()
+			c.BufferMemory, c.RetryBackoffMax = buffer, c.RetryBackoff
+			c.Idempotence = (c.Idempotence || c.Transactional) && c.Acks == AcksAll && c.Retries > 0
+		},
+		earlier: []earlierDefaults{
+			{LibraryVersion{2, 1}, "buffer.memory=33554432 reconnect.backoff.max.ms=1000"},
+			{LibraryVersion{2, 2}, "retries=0 delivery.timeout.ms=30000"}, // A queued batch expired after request_timeout_ms.
+			{LibraryVersion{3}, "acks=1 enable.idempotence=false"},
+		},
+	}
+}
+
+// aiokafkaProducer follows AIOKafkaProducer in aiokafka/producer/producer.py of aiokafka 0.15.0.
+func aiokafkaProducer() *libraryTable[ProducerConfig] {
+	return &libraryTable[ProducerConfig]{
+		common: slices.Concat(pythonProducerSettings(), []commonSetting{
+			{"acks", "acks", "1", sameSyntax()},
+			{"enable_idempotence", "enable.idempotence", "false", sameSyntax()},
+			{"max_batch_size", "batch.size", "16384", sameSyntax()},
+			{"request_timeout_ms", "request.timeout.ms", "40000", sameSyntax()},
+		}),
+		derive: func(c *ProducerConfig, settings []Setting) {
+			c.ConnectTimeout = c.RequestTimeout
+			c.withUnboundedQueue()
+			c.MaxInFlight, c.RetryBackoffMax, c.MaxBlock, c.DeliveryTimeout = 1, c.RetryBackoff, c.RequestTimeout, c.RequestTimeout
+			if c.Idempotence = c.Idempotence || c.Transactional; c.Idempotence {
+				c.DeliveryTimeout = quantity.Forever // Sender._can_retry
+				setUnlessExplicit(settings, "acks", &c.Acks, AcksAll)
+			}
+		},
+		check: func(c *ProducerConfig, l *conflictList) {
+			l.addIf(c.Idempotence && c.Acks != AcksAll, "acks", "acks: all in an idempotent producer")
+		},
+	}
+}

@@ -1,0 +1,183 @@
+package kafkaconfig
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/diag"
+)
+
+// A libraryTable describes the producer or consumer settings of a client library whose names are
+// not Kafka's. C is ProducerConfig or ConsumerConfig.
+//
+// A Spec holds each common setting under Kafka's name and in Kafka's syntax. The parser converts
+// the library's spelling with ToKafkaSetting, and reports convert it back with ToOwnSetting.
+type libraryTable[C any] struct {
+	common []commonSetting
+	// own returns the rules of the settings that the Java client lacks. It may be nil.
+	own func(*C) []SettingRule
+	// derive sets the fields that the library fixes or computes from its settings.
+	derive func(c *C, settings []Setting)
+	// check records the combinations of settings that the library rejects. It may be nil.
+	check func(*C, *conflictList)
+	// earlier lists the defaults of earlier versions, oldest first.
+	earlier []earlierDefaults
+}
+
+// A commonSetting is a setting that both a library and the Java client have.
+type commonSetting struct {
+	name         string // the library's name
+	kafkaName    string
+	defaultValue string // in the library's syntax
+	syntax       valueSyntax
+}
+
+// earlierDefaults holds the defaults that differ in the versions before a release.
+type earlierDefaults struct {
+	before   LibraryVersion
+	settings string // NAME=VALUE under Kafka's names, separated by spaces
+}
+
+// A valueSyntax converts between a library's and Kafka's way to write a value. Both functions
+// return a value that they do not recognize unchanged, so that the setting's rule reports it.
+type valueSyntax struct{ toKafka, toOwn func(string) string }
+
+// sameSyntax is for values that the library writes as Kafka does.
+func sameSyntax() valueSyntax { return namedValues() }
+
+// namedValues is for values that have names. Each pair is the library's value and Kafka's. The
+// library's may have a package prefix, as in sarama.WaitForAll.
+func namedValues(pairs ...string) valueSyntax {
+	lookUp := func(from int, key, fallback string) string {
+		for pair := range slices.Chunk(pairs, 2) {
+			if strings.EqualFold(pair[from], key) {
+				return pair[1-from]
+			}
+		}
+		return fallback
+	}
+	return valueSyntax{
+		toKafka: func(text string) string { return lookUp(0, text[strings.LastIndexByte(text, '.')+1:], text) },
+		toOwn:   func(text string) string { return lookUp(1, text, text) },
+	}
+}
+
+// goDuration is for a time.Duration, such as 250ms or 10s, that Kafka counts in milliseconds.
+func goDuration() valueSyntax {
+	return valueSyntax{
+		toKafka: func(text string) string {
+			if d, err := time.ParseDuration(strings.ReplaceAll(text, " ", "")); err == nil {
+				return strconv.FormatInt(d.Round(time.Millisecond).Milliseconds(), 10)
+			}
+			return text
+		},
+		toOwn: func(text string) string {
+			if millis, err := strconv.ParseInt(text, 10, 32); err == nil {
+				return (time.Duration(millis) * time.Millisecond).String()
+			}
+			return text
+		},
+	}
+}
+
+// attemptCount is for a limit that counts the first attempt as well as the retries.
+func attemptCount() valueSyntax {
+	add := func(n int64) func(string) string {
+		return func(text string) string {
+			if v, err := strconv.ParseInt(text, 10, 64); err == nil {
+				return strconv.FormatInt(v+n, 10)
+			}
+			return text
+		}
+	}
+	return valueSyntax{toKafka: add(-1), toOwn: add(1)}
+}
+
+// bindGoDuration binds a setting that is written as a time.Duration, or in milliseconds.
+func bindGoDuration(field *time.Duration) Binding {
+	millis, syntax := bindMillis(intRangeAtLeast(1), field), goDuration()
+	return Binding{
+		Set: func(text string) error { return millis.Set(syntax.toKafka(text)) },
+		Get: func() string { return syntax.toOwn(millis.Get()) },
+	}
+}
+
+// rules returns the library's rules, bound to c. java holds the Java client's, also bound to c.
+func (t *libraryTable[C]) rules(c *C, java ruleTemplates) []SettingRule {
+	var rules []SettingRule
+	for _, rule := range java {
+		if i := slices.IndexFunc(t.common, func(s commonSetting) bool { return s.kafkaName == rule.Name }); i >= 0 {
+			rule.Default = t.common[i].syntax.toKafka(t.common[i].defaultValue)
+		} else if !isQuotaSetting(rule.Name) && rule.Name != "security.protocol" { // Every library can have quotas and TLS.
+			continue
+		}
+		rules = append(rules, rule)
+	}
+	if t.own != nil {
+		rules = append(rules, t.own(c)...)
+	}
+	return rules
+}
+
+// finalize derives the remaining fields of c, and returns the conflicts between its settings.
+func (t *libraryTable[C]) finalize(library string, c *C, settings []Setting) []diag.Problem {
+	t.derive(c, settings)
+	l := conflictList{library: library, settings: settings}
+	if t.check != nil {
+		t.check(c, &l)
+	}
+	return l.problems
+}
+
+// tabledDefinition returns the definition of a library from its two tables.
+func tabledDefinition(name string, producer *libraryTable[ProducerConfig], consumer *libraryTable[ConsumerConfig]) clientDefinition {
+	d := clientDefinition{
+		common:        [2][]commonSetting{producer.common, consumer.common},
+		earlier:       [2][]earlierDefaults{producer.earlier, consumer.earlier},
+		producerRules: func(c *ProducerConfig) []SettingRule { return producer.rules(c, ProducerSettingRules(c)) },
+		consumerRules: func(protocol RebalanceProtocol, c *ConsumerConfig) []SettingRule {
+			return consumer.rules(c, ConsumerSettingRules(protocol, c))
+		},
+		finalizeProducer: func(c *ProducerConfig, settings, _ []Setting) []diag.Problem {
+			return append(producer.finalize(name, c, settings), checkTransactionalIsIdempotent(c, settings)...)
+		},
+		finalizeConsumer: func(c *ConsumerConfig, protocol RebalanceProtocol, settings, _ []Setting) []diag.Problem {
+			return append(finalizeJavaConsumerConfig(c, protocol, settings, nil), consumer.finalize(name, c, settings)...)
+		},
+	}
+	d.producerDefaults = func(c *ProducerConfig) {
+		applyDefaults(d.producerRules(c))
+		producer.derive(c, nil)
+	}
+	d.consumerDefaults = func(c *ConsumerConfig) {
+		applyDefaults(d.consumerRules(Eager, c))
+		consumer.derive(c, nil)
+	}
+	return d
+}
+
+// HasOwnNames reports whether the library's settings are converted to Kafka's names in a Spec.
+func (l ClientLibrary) HasOwnNames() bool { return l.definition().common[0] != nil }
+
+// ToKafkaSetting converts one of the library's settings to Kafka's name and syntax. Any other
+// setting is returned unchanged.
+func (l ClientLibrary) ToKafkaSetting(scope SettingScope, name, value string) (kafkaName, kafkaValue string) {
+	for _, s := range l.definition().common[scope-ProducerScope] {
+		if s.name == name {
+			return s.kafkaName, s.syntax.toKafka(strings.TrimSpace(value))
+		}
+	}
+	return name, value
+}
+
+// ToOwnSetting is the inverse of ToKafkaSetting.
+func (l ClientLibrary) ToOwnSetting(scope SettingScope, kafkaName, kafkaValue string) (name, value string) {
+	for _, s := range l.definition().common[scope-ProducerScope] {
+		if s.kafkaName == kafkaName {
+			return s.name, s.syntax.toOwn(strings.TrimSpace(kafkaValue))
+		}
+	}
+	return kafkaName, kafkaValue
+}
