@@ -50,17 +50,6 @@ type Cluster struct {
 	SocketBuffers SocketBuffers `json:",omitzero"`
 }
 
-// Version is a Kafka release line.
-type Version uint8
-
-// Kafka release lines whose behaviour differs in the models (docs/kafka.md 0.1).
-const (
-	V40 Version = iota + 1
-	V41
-	V42
-	V43
-)
-
 // A Broker is a Kafka broker and the machine it runs on.
 type Broker struct {
 	ID       int // broker ID, starting at 1
