@@ -58,7 +58,7 @@ func (s *servers) delayConsumerFetch(now sim.Time, id msgID) {
 	src := &member.fetchStateByBroker[m.to]
 	src.delayedFetchRequest = id
 	s.net.pathOfFetch(m).enter(now, stageOfDelayedFetch(member, m))
-	m.deadline = now.Add(member.config.Config.FetchMaxWait)
+	m.deadline = now.Add(member.maxFetchWait())
 	for k := range m.partitions {
 		r := s.cluster.replicaOnBroker(m.partitions[k].partition, int(m.to))
 		if r < 0 { // A ShareFetch waits for its acknowledgements even if a partition has moved away.

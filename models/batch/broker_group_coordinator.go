@@ -249,6 +249,7 @@ func (s *servers) onGroupLoaded(now sim.Time, group int, load int64) {
 			}
 		}
 	}
+	g.restoreImpliedCommits()
 	s.runCoordinatorStateMachine(now, group, func(machine *groups.Group, out []groups.GroupEffect) []groups.GroupEffect {
 		return machine.Load(now, out)
 	})

@@ -68,7 +68,7 @@ func (s *servers) awaitRemoteReads(m *message, ready sim.Time) sim.Time {
 		}
 	}
 	if f.isThrottled && len(m.logEntries) == 0 {
-		return max(ready, s.engine.Now().Add(member.config.Config.FetchMaxWait))
+		return max(ready, s.engine.Now().Add(member.maxFetchWait()))
 	}
 	return max(ready, f.readyAt)
 }

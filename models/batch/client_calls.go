@@ -88,6 +88,7 @@ func (cl *clients) commitPositions(now sim.Time, i memberID, awaited bool) int64
 	}
 	requestID := cl.sendCommit(now, i, &request, parts)
 	if awaited {
+		m.calls.commitSentAt = now
 		cl.engine.Schedule(now.Add(m.stateMachine.RequestTimeout(groups.OffsetCommit)), evCommitTimeout, m.node, requestID)
 	}
 	return requestID

@@ -38,14 +38,14 @@ func (k *kgoClient) reset(brokerCount int) {
 
 // kgoClientOf returns the franz-go client on node, or nil if the node uses another client library.
 func (cl *clients) kgoClientOf(node nodeID) *kgoClient {
-	switch {
-	case !clientrules.Of(cl.net.clientLibrary(node)).DialsPerRequest:
-		return nil
-	case int(node) >= cl.topology.firstMemberNode:
-		return &cl.cluster.consumers.members[cl.memberOf(node)].kgo
-	default:
+	if int(node) >= cl.topology.firstMemberNode {
+		if m := &cl.cluster.consumers.members[cl.memberOf(node)]; m.rules.DialsPerRequest {
+			return &m.kgo
+		}
+	} else if clientrules.Of(cl.net.clientLibrary(node)).DialsPerRequest {
 		return &cl.cluster.producers[cl.producerOf(node)].kgo
 	}
+	return nil
 }
 
 // A kgoConn is a franz-go client's connection to a broker. franz-go reads from a connection only

@@ -232,7 +232,7 @@ func (cl *clients) commitStoredOffsets(now sim.Time, i memberID) {
 func (cl *clients) resumeBackgroundCommits(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	c := &m.librdkafka
-	if len(c.unansweredPositions) > 0 {
+	if len(c.unansweredPositions) > 0 && m.rules.ResendsCommits {
 		m.autoCommit.requestID = cl.sendCommit(now, i, &c.lastCommit, c.unansweredPositions)
 	}
 	if c.isCommitDeferred {

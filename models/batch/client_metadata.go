@@ -60,6 +60,9 @@ func (cl *clients) chooseMetadataConn(now sim.Time, node nodeID, chosen kafka.Br
 		if m.rules.Metadata == clientrules.MetadataFromAnyResponsive {
 			return cl.responsiveBrokerConn(now, node, m.config.Config.RequestTimeout)
 		}
+		if m.rules.AsksFirstBroker {
+			return cl.firstBootstrapConn(now, m)
+		}
 		m.java.metadataBroker = cl.leastLoadedBroker(now, m)
 		if m.java.metadataBroker < 0 {
 			return cl.bootstrapConn(now, node, min(m.config.Config.ConnectTimeout, m.config.Config.RequestTimeout))

@@ -54,6 +54,7 @@ type groupState struct {
 	offsetsPartition              kafka.PartitionID
 	pendingRequests               []msgID // requests that the coordinator has not answered yet
 	committedOffsets              []kafka.Offset
+	impliedCommits                []impliedCommit   // indexed by groupPartitionID; nil if every commit is simulated
 	processedOffsets              []kafka.Offset    // next offset to process, indexed by groupPartitionID
 	ownerByPartition              []memberID        // owning consumer, or -1, indexed by groupPartitionID
 	consumptionStoppedAt          []sim.Time        // when consumption of each partition stopped; Never while it is consumed
@@ -90,12 +91,13 @@ type coordinatorCall struct {
 // A memberState is the state of one consumer instance in a group, covering both the Kafka client
 // and the application.
 type memberState struct {
-	rules                clientrules.Rules
+	rules                clientrules.ConsumerRules
 	groupIndex           int
 	indexInGroup         int
 	node                 nodeID
 	stateMachine         *groups.Member
 	config               *scenario.Group
+	commitTiming         scenario.CommitMode // config.CommitTiming()
 	down                 bool
 	fetchesFromFollowers bool
 	stopStage            shutdownStage
@@ -141,6 +143,8 @@ type memberState struct {
 	kgo                     kgoClient
 	java                    javaClient
 	librdkafka              librdkafkaConsumer
+	calls                   singleRecordCalls
+	fetchLoop               fetchLoop
 	coordinatorLookup       coordinatorLookup // retry state of a group request that has lost its coordinator (franz-go only)
 	stateMachineWakeAt      sim.Time
 
@@ -183,6 +187,9 @@ type ownedPartition struct {
 	pendingFetchBroker   nodeID                     // broker whose fetch response is expected, or -1
 	positionResetReason  eventlog.StartOffsetSource // why the position is being reset
 	isConsumptionStopped bool                       // whether poll has stopped returning this partition's records, as during a revocation
+	needsLeaderLookup    bool                       // whether the partition must look up its leader at nextFetchAt (RetryPartition only)
+	isJoiningFetch       bool                       // whether it has not been fetched since that lookup (FetchesPerPartition only)
+	failedFetchCount     int32                      // number of consecutive failed fetches (RetryPartition only)
 	assignmentID         int64
 	readReplica          readReplicaLease
 }
@@ -276,6 +283,7 @@ func (cl *clients) assignPartitions(now sim.Time, i memberID, partitionIndexes [
 			groupPartitionIndex: groupPartition, partition: cl.topology.groups[m.groupIndex].partitions[groupPartition].partition,
 			fetchOffset: positionUnknown, polledOffset: positionUnknown, processedOffset: positionUnknown, committedOffset: -1,
 			fetchedEpoch: replication.NoEpoch, polledEpoch: replication.NoEpoch, assignmentID: cl.net.lastRequestID, pendingFetchBroker: -1, firstUnackedOffset: -1, isConsumptionStopped: m.hasForwardingFailed,
+			needsLeaderLookup: m.rules.FetchRetry == clientrules.RetryPartition,
 		})
 		if owner := g.ownerByPartition[groupPartition]; owner >= 0 && owner != i { // It has not noticed its removal yet.
 			cl.noteHandover(now, &cl.cluster.consumers.members[owner], groupPartition, false)
@@ -373,6 +381,9 @@ func (cl *clients) maybeFetch(now sim.Time, i memberID) {
 		cl.prefetch(now, i)
 		return
 	}
+	if m.rules.FetchRetry != clientrules.RetryBroker && !cl.prepareFetches(now, i) {
+		return
+	}
 	missingLeader := false
 	m.markBrokersWithBufferedData()
 	for k := range m.ownedPartitions {
@@ -402,11 +413,15 @@ func (m *memberState) markBrokersWithBufferedData() {
 			m.fetchStateByBroker[m.fetchSource(o)].bufferedInCheck = m.fetchCheckCount
 		}
 	}
+	if m.rules.ProcessesFetchedBatches && !m.isWaitingInPoll && m.calls.broker >= 0 {
+		m.fetchStateByBroker[m.calls.broker].bufferedInCheck = m.fetchCheckCount
+	}
 }
 
 // canFetch reports whether partition o may be included in a fetch at time now.
 func (m *memberState) canFetch(now sim.Time, o *ownedPartition) bool {
-	return (o.bufferedChunkCount == 0 || m.rules.Prefetches) && o.fetchOffset != positionUnknown && !o.isConsumptionStopped && o.positionValidation == positionValidated && o.nextFetchAt <= now
+	return (o.bufferedChunkCount == 0 || m.rules.Prefetches) && o.fetchOffset != positionUnknown && !o.isConsumptionStopped && o.positionValidation == positionValidated && o.nextFetchAt <= now &&
+		(m.rules.FetchRetry == clientrules.RetryBroker || o.pendingFetchBroker < 0 && !o.needsLeaderLookup)
 }
 
 // sendConsumerFetch sends one fetch request to broker b for all fetchable partitions that b serves.
@@ -419,11 +434,14 @@ func (cl *clients) sendConsumerFetch(now sim.Time, i memberID, b nodeID) {
 		if !m.canFetch(now, o) || o.pendingFetchBroker == b || m.fetchSource(o) != b {
 			continue
 		}
-		o.pendingFetchBroker = b
+		o.pendingFetchBroker, o.isJoiningFetch = b, false
 		p := appendZero(&msg.partitions)
 		p.partition, p.groupPartition, p.fromOffset, p.logPosition = o.partition, o.groupPartitionIndex, o.fetchOffset, o.positionHint
 		p.leaderEpoch, p.lastFetchedEpoch, p.kafkaProducerID = m.leaderEpochs[o.groupPartitionIndex], o.fetchedEpoch, o.assignmentID
 		p.isFollowerRead = b != m.leaderByPartition[o.groupPartitionIndex]
+		if m.rules.IgnoresTruncation {
+			p.lastFetchedEpoch = replication.NoEpoch
+		}
 	}
 	cl.sendFetchRequest(now, m, id)
 }
@@ -464,10 +482,28 @@ func (cl *clients) scheduleFetchTimeout(m *memberState, b nodeID, at sim.Time) {
 // timeout (ConsumerNetworkClient.send), and the others add the fetch's maximum wait
 // (connTimeouter.timeouts, rd_kafka_broker_fetch_toppars).
 func (m *memberState) fetchTimeout() time.Duration {
-	if m.rules.AddsWaitToFetchTimeout {
+	switch {
+	case m.rules.AddsWaitToFetchTimeout:
 		return m.config.Config.RequestTimeout + m.config.Config.FetchMaxWait
+	case m.rules.TimesOutAtMaxWait:
+		return m.config.Config.FetchMaxWait
 	}
 	return m.config.Config.RequestTimeout
+}
+
+// maxFetchWait returns how long a broker may delay a consumer's fetch. If the maximum wait is also the timeout, the
+// client leaves a second for the response, or a quarter of a shorter wait (adjustDeadlineForRTT in kafka-go). The
+// model waits at least a quarter, so that a maximum of about a second does not make an idle consumer spin.
+func (m *memberState) maxFetchWait() time.Duration {
+	const quarters = 4
+	switch limit := m.config.Config.FetchMaxWait; {
+	case !m.rules.TimesOutAtMaxWait:
+		return limit
+	case limit < time.Second:
+		return limit - limit/quarters
+	default:
+		return max(limit-time.Second, limit/quarters)
+	}
 }
 
 // onConsumerFetchTimeout fails a consumer's fetch from broker b if its timeout has expired.
@@ -503,18 +539,23 @@ func (cl *clients) onConsumerFetchFailed(now sim.Time, i memberID, b nodeID) {
 	cl.closeShareSession(now, i, b)
 	cl.leaveFailedFollower(now, m, b)
 	for k := range m.ownedPartitions {
-		if m.ownedPartitions[k].pendingFetchBroker == b {
-			m.ownedPartitions[k].pendingFetchBroker = -1
+		if o := &m.ownedPartitions[k]; o.pendingFetchBroker == b {
+			if o.pendingFetchBroker = -1; m.rules.FetchRetry == clientrules.RetryPartition {
+				cl.backOffPartition(now, m, o)
+			}
 		}
 	}
 	if !m.rules.DialsPerRequest {
 		cl.onJavaConnLost(now, i, b)
 	}
-	if m.rules.Prefetches {
+	switch {
+	case m.rules.Prefetches:
 		cl.backOffPrefetch(now, i, b)
-		return
+	case m.rules.FetchRetry == clientrules.RetryAllFetches:
+		cl.onFetchLoopFailed(now, i, b)
+	case m.rules.FetchRetry == clientrules.RetryBroker:
+		cl.backOffFetches(now, i, b)
 	}
-	cl.backOffFetches(now, i, b)
 }
 
 // backOffFetches pauses all of a consumer's fetches from broker b (franz-go source.go backoff) and

@@ -178,7 +178,9 @@ func (cl *clients) commitBeforeProcessing(now sim.Time, i memberID) {
 	}
 	// Java completes a rebalance only inside poll(), and commitSync throws until then
 	// (ConsumerCoordinator.sendOffsetCommitRequest).
-	if _, err := m.stateMachine.CommitRequest(); err == groups.UnknownMemberID || err == groups.RebalanceInProgress && m.rules.FailsCommitInRebalance {
+	_, err := m.stateMachine.CommitRequest()
+	hasNoPositions := err == groups.NoGroupError && m.coordinator >= 0 && m.rules.RebalancesInBackground // A rebalance has taken them away.
+	if hasNoPositions || err == groups.UnknownMemberID || err == groups.RebalanceInProgress && m.rules.FailsCommitInRebalance {
 		cl.onAtMostOnceCommitDone(now, i, err)
 		return
 	}

@@ -34,6 +34,7 @@ func (cl *clients) startMember(now sim.Time, i memberID) {
 	m.kgo.reset(cl.topology.brokerCount)
 	m.java.reset()
 	m.resetLibrdkafka()
+	m.calls, m.fetchLoop = singleRecordCalls{canCombine: combinesCalls(m.config), broker: -1}, fetchLoop{}
 	m.syncCommitID, m.revokeCommitID = 0, 0
 	m.metadata = metadataState{lastRequestEnd: -1, lastResponseAt: -1}
 	if now < sim.Time(prologueDuration) {
@@ -47,7 +48,7 @@ func (cl *clients) startMember(now sim.Time, i memberID) {
 		m.leaderByPartition[k], m.leaderEpochs[k] = -1, replication.NoEpoch
 	}
 	m.nextAutoCommitAt = now.Add(cl.firstAutoCommitDelay(now, m))
-	if m.config.Commit == scenario.CommitAfterProcessing {
+	if m.commitTiming == scenario.CommitAfterProcessing {
 		cl.engine.Schedule(m.nextAutoCommitAt, evAutoCommitDue, m.node, int64(cl.net.processes[m.node].incarnation))
 	}
 	if now.Sub(sim.Time(prologueDuration)) >= cl.topology.groups[m.groupIndex].protocolMigrationAt {
@@ -86,7 +87,9 @@ func (cl *clients) crashMember(now sim.Time, i memberID) {
 		return
 	}
 	if m.isProcessing && (m.config.Writer == nil || m.config.Delivery != scenario.AtMostOnce) { // Count finished records as processed, except in an at-most-once forwarding consumer, which loses them.
+		isFinished := m.isPollFinished(now)
 		cl.markPolledRecordsProcessed(now, i)
+		cl.applyImpliedCommits(i, isFinished)
 	}
 	cl.terminateMemberProcess(now, i)
 }

@@ -60,14 +60,14 @@ func (m *memberState) appendUncommittedPositions(parts []partitionData) []partit
 	for k := range m.ownedPartitions {
 		o := &m.ownedPartitions[k]
 		at := o.processedOffset
-		if m.config.Commit == scenario.CommitBeforeProcessing {
-			at = o.polledOffset
+		if m.commitTiming == scenario.CommitBeforeProcessing {
+			at = m.receivedOffset(o)
 		}
 		if o.firstUnackedOffset >= 0 {
 			at = min(at, o.firstUnackedOffset)
 		}
 		if m.config.StoresOffsetsBeforeProcessing() {
-			at = o.polledOffset
+			at = m.receivedOffset(o)
 		}
 		if at >= 0 && at != o.committedOffset {
 			parts = append(parts, partitionData{groupPartition: o.groupPartitionIndex, fromOffset: at})

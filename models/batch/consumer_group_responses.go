@@ -1,9 +1,9 @@
 package batch
 
 import (
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -107,18 +107,29 @@ func (cl *clients) onCommitResult(now sim.Time, i memberID, requestID int64, err
 	case requestID == m.autoCommit.requestID:
 		cl.onAutoCommitResponse(now, i, err)
 	case requestID == m.syncCommitID:
-		if m.config.Delivery == scenario.AtMostOnce {
+		cl.sampleCommitLatency(now, m, err)
+		if m.awaitsCommitFirst() {
 			cl.onAtMostOnceCommitDone(now, i, err)
 			return
 		}
-		m.syncCommitID = 0
+		if m.syncCommitID = 0; err == groups.CoordinatorNotAvailable && m.rules.FetchRetry == clientrules.RetryAllFetches {
+			cl.backOffFetchLoop(now, i)
+		}
 		cl.enterPoll(now, i)
 	case requestID == m.revokeCommitID:
 		m.revokeCommitID = 0
-		cl.stepMemberStateMachine(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
-			return machine.OnRevoked(now, out)
-		})
+		cl.finishRevocation(now, i)
 	}
+}
+
+// finishRevocation lets a consumer continue its rebalance after the commit, unless it must wait for its fetches.
+func (cl *clients) finishRevocation(now sim.Time, i memberID) {
+	if cl.drainFetchesBeforeJoin(now, i) {
+		return
+	}
+	cl.stepMemberStateMachine(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
+		return machine.OnRevoked(now, out)
+	})
 }
 
 // commitBeforeRevoke commits a consumer's positions before its partitions are revoked. If stop is
@@ -139,11 +150,11 @@ func (cl *clients) commitBeforeRevoke(now sim.Time, i memberID, partitionIndexes
 		cl.commitTxnBeforeRevoke(now, i)
 		return
 	}
-	m.revokeCommitID = cl.commitPositions(now, i, true)
-	if m.revokeCommitID == 0 {
-		cl.stepMemberStateMachine(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
-			return machine.OnRevoked(now, out)
-		})
+	if m.rules.RebalancesInBackground {
+		m.storeFinishedOffsets(now)
+	}
+	if m.revokeCommitID = cl.commitPositions(now, i, true); m.revokeCommitID == 0 {
+		cl.finishRevocation(now, i)
 	}
 }
 

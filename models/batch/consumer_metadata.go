@@ -114,7 +114,13 @@ func (cl *clients) refreshMetadata(now sim.Time, i memberID, urgency metadataRef
 		return
 	}
 	if m.rules.Metadata == clientrules.MetadataFromLeastLoaded {
-		if s.scheduledRequestID == 0 && !s.inFlight {
+		switch {
+		case s.inFlight:
+		case urgency == refreshMetadataNow && m.rules.FetchRetry != clientrules.RetryBroker: // The backoff of the fetches limits its rate.
+			if at := s.earliestRequestAt(now, minMetadataInterval); s.scheduledRequestID == 0 || at < s.scheduledAt {
+				cl.scheduleMetadataRequest(i, at)
+			}
+		case s.scheduledRequestID == 0:
 			cl.scheduleMetadataRequest(i, s.earliestRequestAt(now, m.config.Config.RetryBackoff))
 		}
 		return
@@ -189,6 +195,7 @@ func (cl *clients) applyMemberMetadata(now sim.Time, node nodeID, msg *message) 
 	case clientrules.MetadataFromLeastLoaded:
 		incomplete = updateJavaLeaders(m, cl.iteratePartitionMetadata(m.groupIndex, msg.topicMetadata))
 	}
+	cl.endLeaderLookups(now, m)
 	cl.scheduleNextMetadataRefresh(now, i, incomplete)
 	if moved {
 		cl.restartKgoConsumerSession(now, i)

@@ -45,13 +45,18 @@ func (cl *clients) onConsumerFetchReply(now sim.Time, id msgID) {
 		if o.pendingFetchBroker != b {
 			continue // Ignore stale data: the partition's pending fetch was cancelled or went to a new leader.
 		}
-		o.pendingFetchBroker = -1
+		if o.pendingFetchBroker = -1; m.fetchLoop.isStopped {
+			continue
+		}
 		summary.partitionCount++
 		cl.handleFetchedPartition(now, id, int32(k), o, &summary)
 	}
 	cl.releaseFetchResponse(id)
 	if summary.needsMetadataRefresh {
 		cl.refreshMetadata(now, i, refreshMetadataNow)
+		if m.rules.RejoinsAfterLeaderChange {
+			cl.rejoinAfterLeaderChange(now, i)
+		}
 	}
 	// An error affects only its own partition. The consumer fetches from the broker again at once,
 	// including that partition, until metadata shows another leader
@@ -84,6 +89,7 @@ func (cl *clients) handleFetchedPartition(now sim.Time, id msgID, k int32, o *ow
 	m := &cl.cluster.consumers.members[i]
 	p := &cl.net.messages[id].partitions[k]
 	if p.errorCode == fetchOK {
+		o.failedFetchCount = 0
 		cl.partitionMeter.onFetchResponse(m.groupIndex, o.groupPartitionIndex, now, cl.cluster.metrics.warmupEnd)
 	}
 	switch {
@@ -103,6 +109,10 @@ func (cl *clients) handleFetchedPartition(now sim.Time, id msgID, k int32, o *ow
 		cl.onLogTruncated(now, i, o, p)
 	case p.errorCode == fetchOutOfRange:
 		cl.onOffsetOutOfRange(now, i, o, p)
+	case m.rules.OmitsLeaderEpoch && p.errorCode == fetchFencedEpoch && nodeID(p.leader)-1 == cl.net.messages[id].from:
+		m.leaderEpochs[p.groupPartition] = p.leaderEpoch // The real fetch would have succeeded, so it is repeated at once.
+	case m.rules.FetchRetry == clientrules.RetryPartition:
+		cl.backOffPartition(now, m, o)
 	case p.fromOffset < 0: // The leader failed to resolve a position such as "earliest" to an offset, so retry the lookup.
 		cl.retryPositionLookup(now, i, o)
 		summary.needsMetadataRefresh = true
@@ -200,6 +210,7 @@ func (cl *clients) enterPoll(now sim.Time, i memberID) {
 	cl.stepMemberStateMachine(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
 		return machine.OnPoll(now, out)
 	})
+	cl.updateHeartbeatHold(now, i)
 	if m = &cl.cluster.consumers.members[i]; m.isProcessing { // Return if a partition revocation during OnPoll has already started the next poll's processing.
 		return
 	}
@@ -221,7 +232,7 @@ func (cl *clients) enterPoll(now sim.Time, i memberID) {
 // franz-go uses a timer instead (see onAutoCommitDue).
 func (cl *clients) maybeAutoCommit(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
-	if m.config.Commit != scenario.CommitAfterProcessing || m.rules.AutoCommit != clientrules.CommitInPoll || now < m.autoCommitDueAt() || m.coordinator < 0 {
+	if m.commitTiming != scenario.CommitAfterProcessing || m.rules.AutoCommit != clientrules.CommitInPoll || now < m.autoCommitDueAt() || m.coordinator < 0 {
 		return
 	}
 	m.nextAutoCommitAt = now.Add(m.config.Config.AutoCommitInterval)
@@ -252,23 +263,25 @@ func (cl *clients) completePoll(now sim.Time, i memberID) {
 		return
 	}
 	cl.releaseFetches(now, m)
-	cl.takeBufferedRecords(m)
+	cl.takeBufferedRecords(m, cl.planCalls(now, m))
 	if len(m.polledRecords) == 0 {
 		cl.maybeFetch(now, i)
 		return
 	}
 	cl.logPolledRecords(now, i)
 	m.isWaitingInPoll, m.isProcessing = false, true
-	commitFirst := m.config.Delivery == scenario.AtMostOnce
+	m.planCommitWaits()
+	commitFirst := m.commitTiming == scenario.CommitBeforeProcessing && m.awaitsCommitFirst() && !m.calls.impliesCommits
 	if m.processingStart = sim.Never; !commitFirst {
 		cl.startProcessing(now, i)
 	}
 	cl.stepMemberStateMachine(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
 		return machine.OnProcessingStarted(now, out)
 	})
+	cl.updateHeartbeatHold(now, i)
 	if m = &cl.cluster.consumers.members[i]; commitFirst {
 		cl.commitBeforeProcessing(now, i)
-	} else if m.config.Commit == scenario.CommitBeforeProcessing {
+	} else if m.commitTiming == scenario.CommitBeforeProcessing && !m.calls.impliesCommits {
 		cl.commitPositions(now, i, false)
 	}
 	if m.rules.Prefetches { // Its fetches do not depend on polls.
@@ -279,10 +292,9 @@ func (cl *clients) completePoll(now sim.Time, i memberID) {
 	cl.cluster.consumers.members[i].isReturningRecords = false
 }
 
-// takeBufferedRecords fills the current poll from the fetch buffer.
-func (cl *clients) takeBufferedRecords(m *memberState) {
+// takeBufferedRecords fills the current poll with at most room records from the fetch buffer.
+func (cl *clients) takeBufferedRecords(m *memberState, room int64) {
 	m.polledRecords = m.polledRecords[:0]
-	room := m.config.Config.MaxPollRecords
 	for m.fetchBufferHead < len(m.fetchBuffer) && room > 0 {
 		c := &m.fetchBuffer[m.fetchBufferHead]
 		at := m.ownedIndexByPartition[c.groupPartitionIndex]
@@ -291,10 +303,17 @@ func (cl *clients) takeBufferedRecords(m *memberState) {
 			m.fetchBufferHead++
 			continue
 		}
-		if cl.moveChunkRecordsToPoll(m, c, &m.ownedPartitions[at], &room) {
+		m.calls.broker = cl.net.messages[c.fetchResponseID].from
+		if m.calls.endsBatch = cl.moveChunkRecordsToPoll(m, c, &m.ownedPartitions[at], &room); m.calls.endsBatch {
 			m.ownedPartitions[at].bufferedChunkCount--
 			cl.releaseFetchResponse(c.fetchResponseID)
 			m.fetchBufferHead++
+		} else if m.rules.InterleavesPartitions {
+			m.fetchBuffer = append(m.fetchBuffer, *c)
+			m.fetchBufferHead++
+		}
+		if len(m.polledRecords) > 0 && (m.calls.areCombined || m.rules.ProcessesFetchedBatches) {
+			break
 		}
 	}
 	if m.fetchBufferHead == len(m.fetchBuffer) {
@@ -397,7 +416,7 @@ func (cl *clients) onPollProcessingDone(now sim.Time, i memberID, pollGeneration
 			cl.commitConsumerTxn(now, i)
 			return
 		}
-	} else if m.config.Commit == scenario.CommitAfterEachPoll {
+	} else if !cl.applyImpliedCommits(i, true) && m.commitTiming == scenario.CommitAfterEachPoll && m.isCommitDue() {
 		if requestID := cl.commitPositions(now, i, true); requestID != 0 {
 			m.syncCommitID = requestID
 			cl.cluster.setActivity(now, m, committing)

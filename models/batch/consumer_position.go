@@ -55,9 +55,15 @@ func (cl *clients) resetPosition(now sim.Time, i memberID, o *ownedPartition) {
 func (cl *clients) onOffsetOutOfRange(now sim.Time, i memberID, o *ownedPartition, p *partitionData) {
 	m := &cl.cluster.consumers.members[i]
 	c := &m.config.Config
+	if m.rules.WaitsForOffset && p.fromOffset >= p.highWatermark {
+		cl.backOffPartition(now, m, o)
+		return
+	}
 	cl.resetPosition(now, i, o)
 	cl.cluster.consumers.groups[m.groupIndex].positionHistories[o.groupPartitionIndex].reset = way.OffsetOutOfRange
 	switch {
+	case m.rules.WaitsForOffset:
+		o.fetchOffset, o.positionResetReason = positionEarliest, eventlog.FromLogStart
 	case !m.rules.ValidatesPositions || c.ResetNone || o.polledEpoch == replication.NoEpoch:
 	case p.fromOffset < p.highWatermark: // Retention deleted the position. In an out-of-range response, highWatermark holds the log start offset.
 		o.fetchOffset, o.positionResetReason = positionEarliest, eventlog.FromLogStart

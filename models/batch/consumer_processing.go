@@ -103,7 +103,8 @@ func (c *cluster) splitPollAt(m *memberState, elapsed time.Duration) {
 // processes a record. Each active slowdown fault multiplies the processing time by a factor.
 type downstreamDependency struct {
 	slowdownFactors []float64
-	hangsUntil      sim.Time // work on a new record cannot begin before this time (consumer_hang)
+	hangsUntil      sim.Time      // work on a new record cannot begin before this time (consumer_hang)
+	commitWait      time.Duration // time that each record of the current poll waits for an implied commit
 }
 
 func (d *downstreamDependency) addSlowdown(factor float64) {
@@ -182,7 +183,8 @@ func (c threadFreeTimes) assignRecordsToThreads(records []polledRecord, d *downs
 		r, t := &records[k], c.firstFreeThread()
 		r.startDelay = c[t]
 		start := min(max(r.startDelay, hang), maxProcessingTime)
-		if r.finishDelay = min(start+d.slowedDuration(r.baseProcessingTime), maxProcessingTime); r.count > 1 && !r.isParallel {
+		work := d.slowedDuration(r.baseProcessingTime) + time.Duration(r.count)*d.commitWait
+		if r.finishDelay = min(start+work, maxProcessingTime); r.count > 1 && !r.isParallel {
 			r.finishInterval = (r.finishDelay - start) / time.Duration(r.count)
 		}
 		c.occupy(t, r)
@@ -254,7 +256,7 @@ func (cl *clients) schedulePollDone(now sim.Time, m *memberState) {
 		end = max(end, m.polledRecords[k].finishDelay)
 	}
 	m.pollGeneration++
-	cl.engine.Schedule(max(now, m.processingStart.Add(end)), evPollProcessingDone, m.node, m.pollGeneration)
+	cl.engine.Schedule(max(now, m.processingStart.Add(end+m.calls.finalCommitWait)), evPollProcessingDone, m.node, m.pollGeneration)
 }
 
 // rescheduleProcessing recomputes the finish times of a poll's remaining records. It is called

@@ -6,6 +6,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
 	"github.com/kafkasim/kafkasim/models/nodes"
 	"github.com/kafkasim/kafkasim/models/zones"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
@@ -29,6 +30,9 @@ func (cl *clients) resetConsumers() {
 			lastNumberByProducerPartition: make([]int64, gp.partitionProducerPairCount),
 		}
 		state.waits = newGroupWaits(&p.spec.Groups[g], n)
+		if combinesCalls(&p.spec.Groups[g]) && p.spec.Groups[g].CommitTiming() != scenario.CommitAfterProcessing {
+			state.impliedCommits, state.waits.hasMixedWork = make([]impliedCommit, n), true
+		}
 		if p.offsetsTopicIndex >= 0 {
 			state.offsetsPartition = p.topics[p.offsetsTopicIndex].firstPartition + kafka.PartitionID(gp.offsetsPartitionIndex)
 		}
@@ -97,7 +101,7 @@ func (cl *clients) addMember(i int) {
 	config := &spec.Config
 	n := len(gp.partitions)
 	m := memberState{
-		groupIndex: mp.groupIndex, indexInGroup: mp.indexInGroup, node: nodeID(p.firstMemberNode + i), config: spec, rules: clientrules.Of(spec.Client), down: true, coordinator: -1, forwardingProducer: mp.producer,
+		groupIndex: mp.groupIndex, indexInGroup: mp.indexInGroup, node: nodeID(p.firstMemberNode + i), config: spec, rules: clientrules.OfConsumer(spec.Client), commitTiming: spec.CommitTiming(), down: true, coordinator: -1, forwardingProducer: mp.producer,
 		ownedIndexByPartition: make([]int32, n), leaderByPartition: make([]nodeID, n), leaderEpochs: make([]kafka.LeaderEpoch, n),
 		fetchStateByBroker: make([]brokerFetchState, p.brokerCount),
 		processingRandom:   rng.New(cl.seed, entityName("member/"+spec.Name, mp.indexInGroup), "processing"),

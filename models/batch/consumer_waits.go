@@ -2,6 +2,7 @@ package batch
 
 import (
 	"cmp"
+	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/result/wait"
@@ -38,12 +39,12 @@ type activity struct {
 
 // A workMix divides the time of a consumer's threads, in seconds.
 type workMix struct {
-	processing, downstream, stuck, failed, repeated float64
-	repeatEvent                                     wait.Event
+	processing, downstream, stuck, failed, repeated, commits float64
+	repeatEvent                                              wait.Event
 }
 
 func (x *workMix) total() float64 {
-	return x.processing + x.downstream + x.stuck + x.failed + x.repeated
+	return x.processing + x.downstream + x.stuck + x.failed + x.repeated + x.commits
 }
 
 // addTo divides seconds in the proportions of the mix.
@@ -54,6 +55,7 @@ func (x *workMix) addTo(parts *wait.Parts, seconds float64) {
 	parts.Add(wait.StuckMember.On(wait.Consumer), x.stuck*scale)
 	parts.Add(wait.FailedRecord.On(wait.Consumer), x.failed*scale)
 	parts.Add(x.repeatEvent.On(wait.Consumer), x.repeated*scale)
+	parts.Add(wait.SyncCommit.On(wait.Consumer), x.commits*scale)
 }
 
 // memberWaits holds the accounting of one consumer.
@@ -169,7 +171,12 @@ func (c *cluster) measureWork(m *memberState, p period) workMix {
 		default:
 			mix.processing += threadSeconds(start, computedAt)
 		}
-		mix.downstream += threadSeconds(computedAt, end)
+		committedAt := min(end, computedAt.Add(time.Duration(r.count)*m.downstreamDependency.commitWait))
+		mix.commits += threadSeconds(computedAt, committedAt)
+		mix.downstream += threadSeconds(committedAt, end)
+	}
+	if n := len(m.polledRecords); n > 0 && m.calls.finalCommitWait > 0 {
+		mix.commits += p.overlapSeconds(m.processingStart.Add(m.polledRecords[n-1].finishDelay), p.to)
 	}
 	return mix
 }

@@ -192,7 +192,7 @@ func (s *groupCensus) fetchBlocker(m *memberState, o *ownedPartition) wait.Event
 	switch {
 	case b >= 0 && s.servers.isUnresponsiveTo(b, m.node):
 		return wait.RequestTimeout
-	case b != leader.broker && !isFollowerRead, o.positionValidation != positionValidated, o.nextFetchAt > s.now && !isRetrying:
+	case b != leader.broker && !isFollowerRead, o.positionValidation != positionValidated, o.needsLeaderLookup, o.nextFetchAt > s.now && !isRetrying:
 		return wait.StaleMetadata
 	case outage != stageNone && leader.highWatermark <= s.cluster.processedOffset(g, o.groupPartitionIndex):
 		return outage.event() // A new leader's high watermark can be below records that were readable.

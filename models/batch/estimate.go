@@ -76,7 +76,7 @@ func estimateWork(spec *scenario.Spec, perEvent float64) float64 {
 func estimateSplitsByPolls(spec *scenario.Spec, topic int, t traffic) (ranges, polls float64) {
 	for i := range spec.Groups {
 		if g := &spec.Groups[i]; slices.Contains(g.Topics, topic) {
-			splits := max(0, t.records/float64(max(1, g.Config.MaxPollRecords))-t.ranges)
+			splits := max(0, t.records/float64(recordsPerSimulatedPoll(g))-t.ranges)
 			ranges, polls = max(ranges, splits), polls+splits
 		}
 	}

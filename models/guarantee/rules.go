@@ -225,6 +225,8 @@ func retryGuarantees(p *producerTraits) []Guarantee {
 // groupTraits holds the properties of a consumer group that guarantees depend on.
 type groupTraits struct {
 	commitMode               scenario.CommitMode
+	client                   scenario.Client
+	isLibraryDefault         bool // whether the library commits early without a setting or code that asks for it
 	delivery                 scenario.Delivery
 	commitInterval           time.Duration // time between offset commits or state checkpoints
 	storesOffsetsEarly       bool          // whether commits include records that are still being processed
@@ -236,8 +238,9 @@ type groupTraits struct {
 
 func groupTraitsOf(g *scenario.Group) groupTraits {
 	c := &g.Config
-	out := groupTraits{commitMode: g.Commit, delivery: g.Delivery, commitInterval: c.AutoCommitInterval, resetEarliest: c.ResetEarliest, resetNone: c.ResetNone, resetDuration: c.ResetDuration}
+	out := groupTraits{commitMode: g.CommitTiming(), client: g.Client, delivery: g.Delivery, commitInterval: c.AutoCommitInterval, resetEarliest: c.ResetEarliest, resetNone: c.ResetNone, resetDuration: c.ResetDuration}
 	out.storesOffsetsEarly = g.StoresOffsetsBeforeProcessing()
+	out.isLibraryDefault = g.SkipsRecordsByDefault() && !g.Config.Librdkafka.AutoOffsetStore
 	out.deliveryLimit = c.Share.DeliveryLimit
 	if g.State != nil {
 		out.isStateful, out.commitInterval = true, g.State.Checkpoint
@@ -262,6 +265,10 @@ func commitGuarantee(g *groupTraits) Guarantee {
 	case g.delivery == scenario.ExactlyOnce:
 		out.Level, out.Words = 3, "if a consumer crashes, its uncommitted output is discarded and the work is repeated, so no record is skipped or duplicated"
 		out.Settings = []string{"delivery=exactly_once"}
+	case g.isLibraryDefault:
+		out.Level, out.Words = 0, "if a consumer crashes, the records that it is processing may be skipped, because "+g.client.Name()+
+			" can commit them first"
+		out.Settings = []string{"client=" + g.client.Name()}
 	case g.commitMode == scenario.CommitBeforeProcessing:
 		out.Level, out.Words = 0, "if a consumer crashes, the records that it has fetched but not processed are skipped"
 		if out.Settings = []string{"commit=before_processing"}; g.delivery == scenario.AtMostOnce {

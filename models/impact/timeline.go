@@ -176,7 +176,7 @@ func (s *Sampler) brokerSearchTime(incident *Incident) (longest time.Duration) {
 		}
 	}
 	for _, g := range s.topicClientsByIndex[incident.TopicIndex].distinctConsumerGroups {
-		if clientrules.Of(g.Client).Metadata == clientrules.MetadataFromLeastLoaded {
+		if clientrules.OfConsumer(g.Client).Metadata == clientrules.MetadataFromLeastLoaded {
 			longest = max(longest, time.Duration(min(lost, maxAttempts))*g.Config.RequestTimeout)
 		}
 	}

@@ -101,7 +101,7 @@ func DefaultConsumerConfig(client ClientLibrary, protocol RebalanceProtocol) Con
 	config.RebalanceTimeout = config.MaxPollInterval
 	config.MetadataMinAge = config.RetryBackoff // The Java client waits for the retry backoff between metadata refreshes (Metadata.java).
 	client.definition().consumerDefaults(&config)
-	config.Assignor = RangeAssignor
+	config.Assignor = client.groupSupport().assignor
 	if protocol != Eager {
 		config.Assignor = StickyAssignor // KIP-848's uniform assignor is also balanced and sticky, so it is modelled as StickyAssignor
 	}

@@ -1,6 +1,8 @@
 package kafkaconfig
 
 import (
+	"cmp"
+	"math"
 	"slices"
 	"time"
 
@@ -10,11 +12,67 @@ import (
 // LibraryConsumerConfig holds the consumer settings of the tabled libraries that the Java client lacks.
 type LibraryConsumerConfig struct {
 	RebalanceTimeout time.Duration `json:",omitempty"` // the library's own setting; 0 if it derives the timeout from another one
+	// JoinBackoff is the time from the loss of the coordinator to the next attempt to join the group.
+	JoinBackoff time.Duration `json:",omitempty"`
+	// FetchRetries is how often fetching may fail in one generation before the consumer restarts.
+	FetchRetries int64 `json:",omitempty"`
+	// AutoOffsetStore is true if automatic commits include the records that the application has just received.
+	AutoOffsetStore bool `json:",omitempty"`
+	// CommitsEachCall is true if automatic commits are not periodic, and each call waits for its own.
+	CommitsEachCall bool `json:",omitempty"`
+	// DefersCommits is true if the application's own commits only store offsets for the next periodic commit.
+	DefersCommits bool `json:",omitempty"`
 }
+
+// A groupSupport describes how a library takes part in consumer groups.
+type groupSupport struct {
+	protocols []RebalanceProtocol // the default comes first
+	assignor  Assignor            // the default in the eager protocol
+	// cooperativeSince is the first release with the cooperative protocol, if earlier ones lack it.
+	cooperativeSince LibraryVersion
+	// returnsSingleRecords is true if a call returns one record, and no setting corresponds to max.poll.records.
+	returnsSingleRecords bool
+}
+
+func (l ClientLibrary) groupSupport() groupSupport {
+	eager, classic := []RebalanceProtocol{Eager}, []RebalanceProtocol{Eager, Cooperative}
+	switch l {
+	case FranzGo:
+		return groupSupport{protocols: []RebalanceProtocol{Cooperative, Eager, ConsumerProtocol}, assignor: RangeAssignor}
+	case Librdkafka:
+		return groupSupport{protocols: append(classic, ConsumerProtocol), assignor: RangeAssignor, returnsSingleRecords: true}
+	case Sarama:
+		return groupSupport{protocols: classic, assignor: RangeAssignor, returnsSingleRecords: true}
+	case KafkaGo:
+		return groupSupport{protocols: eager, assignor: RangeAssignor, returnsSingleRecords: true}
+	case KafkaJS:
+		return groupSupport{protocols: eager, assignor: RoundRobinAssignor, returnsSingleRecords: true}
+	case KafkaPython:
+		return groupSupport{protocols: classic, assignor: RangeAssignor, cooperativeSince: LibraryVersion{3}}
+	case AIOKafka:
+		return groupSupport{protocols: eager, assignor: RoundRobinAssignor}
+	case Java:
+	}
+	// The default assignors, range and cooperative-sticky, rebalance eagerly.
+	return groupSupport{protocols: append(classic, ConsumerProtocol, ShareProtocol), assignor: RangeAssignor}
+}
+
+// Protocols returns the group protocols that are simulated for a version of the library. Its default comes first.
+func (l ClientLibrary) Protocols(version LibraryVersion) []RebalanceProtocol {
+	s := l.groupSupport()
+	return slices.DeleteFunc(s.protocols, func(p RebalanceProtocol) bool {
+		return p == Cooperative && version.IsBefore(s.cooperativeSince)
+	})
+}
+
+// HasMaxPollRecords reports whether a setting of the library limits the records of a call. Otherwise the application
+// receives one record per thread, unless it collects more.
+func (l ClientLibrary) HasMaxPollRecords() bool { return !l.groupSupport().returnsSingleRecords }
 
 // withoutPollInterval sets the fields of a library that has no max.poll.interval.ms.
 func (c *ConsumerConfig) withoutPollInterval() {
 	c.MaxPollInterval, c.RebalanceTimeout, c.ReceiveBuffer = quantity.Forever, c.Library.RebalanceTimeout, AutotunedBuffer
+	c.MaxPollRecords = 1
 }
 
 const rebalanceTimeoutDescription = "how long the coordinator waits for the member to rejoin in a rebalance"
@@ -44,13 +102,23 @@ func saramaConsumer() *libraryTable[ConsumerConfig] {
 		own: func(c *ConsumerConfig) []SettingRule {
 			return []SettingRule{{"Consumer.Group.Rebalance.Timeout", "1m", rebalanceTimeoutDescription, bindGoDuration(&c.Library.RebalanceTimeout)}}
 		},
-		derive: func(c *ConsumerConfig, _ []Setting) { c.withoutPollInterval() },
+		derive: func(c *ConsumerConfig, _ []Setting) {
+			c.withoutPollInterval()
+			c.RetryBackoffMax, c.AutoCommitInterval = c.RetryBackoff, max(c.AutoCommitInterval, time.Millisecond)
+		},
 	}
 }
 
 func isolationLevelNames() valueSyntax {
 	return namedValues("ReadUncommitted", "read_uncommitted", "ReadCommitted", "read_committed")
 }
+
+const (
+	kafkaGoDefaultMaxWait = 10 * time.Second // NewReader uses it in place of 0.
+	// kafkaGoCoordinatorTimeout is defaultTimeout in consumergroup.go. It is a deadline of the connection, so the next
+	// heartbeat extends it for a pending commit.
+	kafkaGoCoordinatorTimeout = 5 * time.Second
+)
 
 // kafkaGoConsumer follows ReaderConfig and NewReader in reader.go of kafka-go 0.4.51.
 func kafkaGoConsumer() *libraryTable[ConsumerConfig] {
@@ -69,11 +137,24 @@ func kafkaGoConsumer() *libraryTable[ConsumerConfig] {
 			{"StartOffset", "auto.offset.reset", "FirstOffset", namedValues("FirstOffset", "earliest", "LastOffset", "latest")},
 		},
 		own: func(c *ConsumerConfig) []SettingRule {
-			return []SettingRule{{"RebalanceTimeout", "30s", rebalanceTimeoutDescription, bindGoDuration(&c.Library.RebalanceTimeout)}}
+			return []SettingRule{
+				{"JoinGroupBackoff", "5s", "wait before the next attempt to join the group after an error", bindGoDuration(&c.Library.JoinBackoff)},
+				{"RebalanceTimeout", "30s", rebalanceTimeoutDescription, bindGoDuration(&c.Library.RebalanceTimeout)},
+			}
 		},
-		derive: func(c *ConsumerConfig, _ []Setting) { c.withoutPollInterval() },
+		derive: func(c *ConsumerConfig, _ []Setting) {
+			c.withoutPollInterval()
+			c.FetchMaxWait = cmp.Or(c.FetchMaxWait, kafkaGoDefaultMaxWait)
+			c.FetchMaxBytes = math.MaxInt32 // Each partition has its own requests.
+			c.RequestTimeout = kafkaGoCoordinatorTimeout + c.HeartbeatInterval
+			c.Library.AutoOffsetStore = true // ReadMessage commits a record before it returns it.
+			c.Library.CommitsEachCall, c.Library.DefersCommits = c.AutoCommitInterval == 0, c.AutoCommitInterval > 0
+		},
 	}
 }
+
+// maxCountedRetries bounds a sum of backoffs, for a consumer that may retry almost forever.
+const maxCountedRetries = 100
 
 // kafkaJSConsumer follows src/index.js and src/consumer/index.js of KafkaJS 2.2.4.
 func kafkaJSConsumer() *libraryTable[ConsumerConfig] {
@@ -96,9 +177,21 @@ func kafkaJSConsumer() *libraryTable[ConsumerConfig] {
 			{"sessionTimeout", "session.timeout.ms", "30000", sameSyntax()},
 		},
 		own: func(c *ConsumerConfig) []SettingRule {
-			return []SettingRule{{"rebalanceTimeout", "60000", rebalanceTimeoutDescription, bindMillis(intRangeAtLeast(1), &c.Library.RebalanceTimeout)}}
+			return []SettingRule{
+				{"rebalanceTimeout", "60000", rebalanceTimeoutDescription, bindMillis(intRangeAtLeast(1), &c.Library.RebalanceTimeout)},
+				{"retry.retries", "5", "how often fetching is retried before the consumer restarts", BindInt(intRangeAtLeast(0), &c.Library.FetchRetries)},
+			}
 		},
-		derive: func(c *ConsumerConfig, _ []Setting) { c.withoutPollInterval() },
+		derive: func(c *ConsumerConfig, _ []Setting) {
+			c.withoutPollInterval()
+			c.Library.CommitsEachCall = true
+			// The consumer looks up its coordinator only when it joins. It first uses up its retries on the old one, and
+			// restarts after one more backoff (runner.js, index.js).
+			c.Library.JoinBackoff = 0
+			for n, backoff := int64(0), c.RetryBackoff; n <= min(c.Library.FetchRetries, maxCountedRetries); n++ {
+				c.Library.JoinBackoff, backoff = c.Library.JoinBackoff+backoff, min(2*backoff, c.RetryBackoffMax)
+			}
+		},
 	}
 }
 
@@ -119,11 +212,16 @@ func pythonConsumerSettings() []commonSetting {
 		{"max_poll_interval_ms", "max.poll.interval.ms", "300000", sameSyntax()},
 		{"metadata_max_age_ms", "metadata.max.age.ms", "300000", sameSyntax()},
 		{"partition_assignment_strategy", "partition.assignment.strategy", "", namedValues(
+			"CooperativeStickyAssignor", "cooperative-sticky",
 			"RangePartitionAssignor", "range", "RoundRobinPartitionAssignor", "roundrobin", "StickyPartitionAssignor", "sticky")},
 		{"retry_backoff_ms", "retry.backoff.ms", "100", sameSyntax()},
 		{"security_protocol", "security.protocol", "PLAINTEXT", sameSyntax()},
 	}
 }
+
+// kafkaPythonMaxReconnectBackoff is the default of reconnect_backoff_max_ms. Unlike the Java client's, it also applies if
+// reconnect_backoff_ms is set.
+const kafkaPythonMaxReconnectBackoff = 30 * time.Second
 
 // kafkaPythonConsumer follows DEFAULT_CONFIG in kafka/consumer/group.py of kafka-python 3.0.13.
 func kafkaPythonConsumer() *libraryTable[ConsumerConfig] {
@@ -135,7 +233,8 @@ func kafkaPythonConsumer() *libraryTable[ConsumerConfig] {
 			{"request_timeout_ms", "request.timeout.ms", "30000", sameSyntax()},
 			{"session_timeout_ms", "session.timeout.ms", "45000", sameSyntax()},
 		}),
-		derive: func(c *ConsumerConfig, _ []Setting) {
+		derive: func(c *ConsumerConfig, settings []Setting) {
+			setUnlessExplicit(settings, "reconnect.backoff.max.ms", &c.ReconnectBackoffMax, kafkaPythonMaxReconnectBackoff)
 			c.RetryBackoffMax, c.ReceiveBuffer = c.RetryBackoff, AutotunedBuffer
 		},
 		earlier: []earlierDefaults{
@@ -161,6 +260,9 @@ func aiokafkaConsumer() *libraryTable[ConsumerConfig] {
 		derive: func(c *ConsumerConfig, settings []Setting) {
 			setUnlessExplicit(settings, "rebalance_timeout_ms", &c.Library.RebalanceTimeout, c.SessionTimeout)
 			c.RebalanceTimeout, c.RetryBackoffMax, c.ReceiveBuffer = c.Library.RebalanceTimeout, c.RetryBackoff, AutotunedBuffer
+			c.ReconnectBackoff, c.ReconnectBackoffMax = c.RetryBackoff, c.RetryBackoff
+			c.ConnectTimeout, c.ConnectTimeoutMax = max(c.RequestTimeout, time.Millisecond), max(c.RequestTimeout, time.Millisecond)
+			c.AutoCommitInterval, c.Library.AutoOffsetStore = max(c.AutoCommitInterval, time.Millisecond), true
 		},
 	}
 }

@@ -144,6 +144,7 @@ func tabledDefinition(name string, producer *libraryTable[ProducerConfig], consu
 			return append(producer.finalize(name, c, settings), checkTransactionalIsIdempotent(c, settings)...)
 		},
 		finalizeConsumer: func(c *ConsumerConfig, protocol RebalanceProtocol, settings, _ []Setting) []diag.Problem {
+			consumer.derive(c, settings) // The Java client's adjustments read derived fields, such as the maximum backoff.
 			return append(finalizeJavaConsumerConfig(c, protocol, settings, nil), consumer.finalize(name, c, settings)...)
 		},
 	}

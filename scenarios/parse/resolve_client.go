@@ -164,13 +164,7 @@ func (s *resolver) resolveConsumerGroup(v *yamlValue[rawConsumerGroup]) scenario
 		Name: f.groupName.val, Members: f.memberCount.val,
 		Client: f.clientLibrary.orDefault(scenario.Java), Commit: f.commitMode.orDefault(scenario.CommitAfterProcessing),
 	}
-	// The Java client's default assignors [range, cooperative-sticky] rebalance eagerly. The
-	// default of franz-go is cooperative-sticky (kafka.md B.3).
-	g.Protocol = scenario.Eager
-	if g.Client == scenario.FranzGo {
-		g.Protocol = scenario.Cooperative
-	}
-	g.Protocol = f.protocol.orDefault(g.Protocol)
+	s.resolveGroupProtocol(&g, f)
 	s.resolveGroupTopics(&g, f)
 	s.resolveProcessing(&g, f)
 	s.resolveShareRetries(&g, &f.processing.val)
@@ -208,6 +202,24 @@ func (s *resolver) resolveConsumerGroup(v *yamlValue[rawConsumerGroup]) scenario
 	problems = append(problems, s.resolveShareGroup(&g, f, shareSettings)...)
 	s.addProblems(nodeForSettingsProblems(&f.config, &f.clientOptions, v.node), problems)
 	return g
+}
+
+// resolveGroupProtocol sets a group's protocol, and reports one that its client library lacks. resolveShareGroup does so
+// for share groups.
+func (s *resolver) resolveGroupProtocol(g *scenario.Group, f *rawConsumerGroup) {
+	supported := g.Client.Protocols(f.clientVersion.val)
+	if g.Protocol = f.protocol.orDefault(supported[0]); slices.Contains(supported, g.Protocol) || g.IsShareGroup() {
+		return
+	}
+	missing := "cooperative rebalancing"
+	if g.Protocol == scenario.ConsumerProtocol {
+		missing = "the consumer protocol (KIP-848)"
+	}
+	library := g.Client.Name()
+	if f.clientVersion.valid {
+		library += " " + f.clientVersion.val.String()
+	}
+	s.errorf(f.protocol.node.Position, "%s does not support %s; use protocol: eager, or another client", library, missing)
 }
 
 func (s *resolver) resolveProcessing(g *scenario.Group, f *rawConsumerGroup) {

@@ -8,11 +8,11 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// resolveRecordsPerCall applies processing.batch. For clients other than librdkafka it is
-// equivalent to max.poll.records, and the lower of the two applies.
+// resolveRecordsPerCall applies processing.batch. If the client has max.poll.records, the two are
+// equivalent, and the lower one applies.
 func resolveRecordsPerCall(g *scenario.Group, batch *yamlValue[int]) {
 	const name = "max.poll.records"
-	if g.Client == scenario.Librdkafka {
+	if !g.Client.HasMaxPollRecords() {
 		g.Config.MaxPollRecords = int64(batch.orDefault(g.Processing.Threads))
 		return
 	}
@@ -24,10 +24,18 @@ func resolveRecordsPerCall(g *scenario.Group, batch *yamlValue[int]) {
 	g.Settings = append(g.Settings, scenario.Setting{Name: name, Value: strconv.Itoa(batch.val), Line: batch.node.Line})
 }
 
-// resolveOffsetStore turns off librdkafka's automatic offset store for delivery: at_least_once.
+// resolveOffsetStore keeps a library from committing unprocessed records for delivery: at_least_once. librdkafka has a
+// setting for that. With the other libraries, the application commits after each call.
 func (s *resolver) resolveOffsetStore(g *scenario.Group, delivery *yamlValue[scenario.Delivery]) {
 	const name = "enable.auto.offset.store"
-	if delivery.val != scenario.AtLeastOnce || !g.StoresOffsetsBeforeProcessing() {
+	if delivery.val != scenario.AtLeastOnce || !g.SkipsRecordsByDefault() {
+		return
+	}
+	if !g.Config.Librdkafka.AutoOffsetStore {
+		s.warnCaveat("offset_store_assumed", delivery.node.Position,
+			"delivery: at_least_once is not %s's default. The simulation assumes that group %s commits its offsets itself, after processing",
+			g.Client.Name(), g.Name)
+		g.Commit = scenario.CommitAfterEachPoll
 		return
 	}
 	if kafkaconfig.HasSetting(g.Settings, name) {

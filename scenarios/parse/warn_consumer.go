@@ -33,7 +33,7 @@ func (s *resolver) warnAboutConsumer(g *scenario.Group, f *yamlValue[rawConsumer
 // warnAboutRetryBackoff warns about blocking retries that wait for max.poll.interval.ms or longer.
 func (s *resolver) warnAboutRetryBackoff(g *scenario.Group, pos position) {
 	f, limit := g.Processing.Failing, g.Config.MaxPollInterval
-	if f == nil || f.Then != scenario.BlockAndRetry || g.Client == scenario.FranzGo {
+	if f == nil || f.Then != scenario.BlockAndRetry || limit == scenario.Forever {
 		return
 	}
 	calls := len(g.Processing.Calls) > 0

@@ -1,23 +1,11 @@
 package scenario
 
-import (
-	"slices"
-	"time"
-
-	"github.com/kafkasim/kafkasim/scenarios/diag"
-)
+import "time"
 
 // BatchCallTimeout is how long a simulated librdkafka application waits for a call such as
 // consume(500) to fill up. The real library returns only when the batch is full or this timeout
 // expires (rd_kafka_q_serve_rkmessages). The application chooses the value, so it is an assumption.
 const BatchCallTimeout = 100 * time.Millisecond
-
-// StoresOffsetsBeforeProcessing reports whether the group's background commits include records
-// that the application has received but not yet processed, as librdkafka's do by default. A
-// stateful group commits at its checkpoints instead.
-func (g *Group) StoresOffsetsBeforeProcessing() bool {
-	return g.Config.Librdkafka.AutoOffsetStore && g.Commit == CommitAfterProcessing && g.State == nil
-}
 
 // busyConnectionRequestRate is the number of requests per second from which they start to queue on
 // one connection. A broker handles them one at a time, and each takes about a millisecond.
@@ -36,16 +24,4 @@ func (s *Spec) HasQueuingRequests(p *Producer) bool {
 		requests += rate / float64(brokers) / (1 + rate/float64(partitions)*p.Config.Linger.Seconds())
 	}
 	return requests > busyConnectionRequestRate
-}
-
-// missingCrashWarnings returns a caveat for the first group that can skip records in a crash, if no
-// fault makes its consumers crash. The typical failures of a year include no such fault.
-func (s *Spec) missingCrashWarnings() []Problem {
-	for i := range s.Groups {
-		if g := &s.Groups[i]; g.StoresOffsetsBeforeProcessing() && !slices.ContainsFunc(s.Faults, func(f Fault) bool { return f.Kind == ConsumerCrash && f.Target.Group == i }) {
-			return []Problem{{Kind: diag.SkippedRecordsNotCounted, Doubt: true, Message: "skipped records are not counted for group " + g.Name +
-				", because its consumers never crash in this simulation. With librdkafka's automatic offset store, each crash can skip records; add a random consumer_crash fault"}}
-		}
-	}
-	return nil
 }

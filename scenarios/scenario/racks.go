@@ -52,12 +52,11 @@ func (g *Group) ReadReplicaLease() time.Duration {
 	if g.KeepsReadReplica {
 		return Forever
 	}
-	switch g.Client {
+	switch g.Client { //nolint:exhaustive // the other libraries follow the Java client
 	case Librdkafka:
 		return 5 * time.Minute
 	case FranzGo:
 		return 30 * time.Minute
-	case Java:
 	}
 	return g.Config.MetadataMaxAge
 }

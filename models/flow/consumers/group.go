@@ -94,7 +94,7 @@ type groupSettings struct {
 	spec                      *scenario.Group
 	periodsWithoutFetches     []timespan.Span // periods in which no broker of the group's cluster can serve its backlog
 	index                     int             // in the scenario's groups
-	rules                     clientrules.Rules
+	rules                     clientrules.ConsumerRules
 	producerSpecs             []scenario.Producer
 	faults                    []scenario.Fault
 	replicas                  replicaSelector
@@ -182,7 +182,7 @@ func newGroup(run *setup.Run, index int) *group {
 	cluster, delay := &spec.Clusters[config.Cluster], run.NetworkDelayByCluster[config.Cluster]
 	g := &group{
 		groupSettings: groupSettings{
-			spec: config, index: index, rules: clientrules.Of(config.Client), producerSpecs: spec.Producers, faults: spec.Faults,
+			spec: config, index: index, rules: clientrules.OfConsumer(config.Client), producerSpecs: spec.Producers, faults: spec.Faults,
 			replicas:           replicaSelector{&run.Cluster, spec.FetchesFromFollowers(config)},
 			oneWayNetworkDelay: delay, minStepLength: spec.Duration / maxGroupSteps,
 		},

@@ -105,7 +105,7 @@ func (st *Stage) addReadOutagesOfGroup(r groupReading, at sim.Time, o *impact.Ou
 func (st *Stage) drawObservedRecords(g *scenario.Group, x *effects.ReadOutage, records float64) float64 {
 	wait := max(0, effects.MedianResumeTime(x.MemberResumeTimes).At.Sub(x.RecordsVisibleAt))
 	// See awaitFullBatch in package consumers.
-	isHeldByBatchCall := clientrules.Of(g.Client).WaitsForFullBatch && records < float64(g.Config.MaxPollRecords)
+	isHeldByBatchCall := clientrules.OfConsumer(g.Client).WaitsForFullBatch && records < float64(g.Config.MaxPollRecords)
 	if records == 0 || wait > time.Second || isHeldByBatchCall {
 		return records
 	}

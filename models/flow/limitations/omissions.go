@@ -168,7 +168,7 @@ func canRetryWithoutIdempotence(p *scenario.Producer) bool {
 }
 
 // hasSessionTimer reports whether a group's client ends its session by itself when the coordinator does not answer.
-func hasSessionTimer(g *scenario.Group) bool { return clientrules.Of(g.Client).HasSessionTimer }
+func hasSessionTimer(g *scenario.Group) bool { return clientrules.OfConsumer(g.Client).HasSessionTimer }
 
 // slowsNetwork reports whether a fault delays or drops packets without cutting the link.
 func slowsNetwork(f *scenario.Fault) bool {
@@ -314,7 +314,7 @@ func (s scopeQuery) consumerOmissions() []omission {
 		},
 		{
 			s.hasGroup(func(g *scenario.Group) bool {
-				return clientrules.Of(g.Client).WaitsForFullBatch && g.FullPollTime() >= g.Config.MaxPollInterval
+				return clientrules.OfConsumer(g.Client).WaitsForFullBatch && g.FullPollTime() >= g.Config.MaxPollInterval
 			}),
 			[]string{metricname.RecordsLostSkipped},
 			"the flow model does not count the records that librdkafka skips when its polls exceed max.poll.interval.ms",

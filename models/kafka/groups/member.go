@@ -2,9 +2,11 @@ package groups
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -69,6 +71,8 @@ type Member struct {
 	hasCoordinator            bool // the coordinator is known and connected
 	findingCoordinator        bool // a FindCoordinator lookup is in progress
 	isInsidePoll              bool
+	awaitsPoll                bool // the member has exceeded its poll interval, and the application has not polled since
+	holdsHeartbeats           bool // see HoldHeartbeats
 	rejoinNeeded              bool // the member must send a JoinGroup
 	needsJoinPrepare          bool // prepareJoin must run before the next JoinGroup
 	isClosing                 bool
@@ -121,6 +125,7 @@ type MemberConfig struct {
 	RequestTimeout      time.Duration     // request.timeout.ms for Java, or the RequestTimeoutOverhead option for franz-go
 	RetryBackoff        time.Duration     // initial delay before a retry: retry.backoff.ms for Java, 250 ms for franz-go
 	RetryBackoffMax     time.Duration     // maximum delay before a retry: retry.backoff.max.ms for Java, 5 s for franz-go
+	JoinBackoff         time.Duration     // delay before a member rejoins after the loss of its coordinator has ended its session; may be 0
 	// CustomAssignor, if not nil, replaces Assignor when the member leads a classic group.
 	CustomAssignor func(*GroupMemberList) *GroupAssignment
 
@@ -138,7 +143,7 @@ func NewMember(cfg MemberConfig) *Member {
 // Init is NewMember for a zero Member that the caller has allocated.
 func (m *Member) Init(cfg MemberConfig) {
 	switch {
-	case cfg.Client < scenario.Java || cfg.Client > scenario.AIOKafka:
+	case !slices.Contains(kafkaconfig.ClientLibraries(), cfg.Client):
 		panic(fmt.Sprintf("groups: no client %d", cfg.Client))
 	case cfg.Protocol < scenario.Eager || cfg.Protocol > scenario.ConsumerProtocol:
 		panic(fmt.Sprintf("groups: no group protocol %d", cfg.Protocol))
@@ -149,7 +154,7 @@ func (m *Member) Init(cfg MemberConfig) {
 	case cfg.RebalanceTimeout <= 0 || cfg.RetryBackoff <= 0 || cfg.RetryBackoffMax < cfg.RetryBackoff:
 		panic("groups: a group member needs positive timeouts and back-offs")
 	}
-	cfg.rules = clientrules.Of(cfg.Client).Group
+	cfg.rules = clientrules.OfConsumer(cfg.Client).Group
 	m.cfg = cfg
 	m.Crash()
 }

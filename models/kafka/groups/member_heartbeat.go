@@ -30,6 +30,25 @@ func (m *Member) isHeartbeating() bool {
 	return false
 }
 
+// canHeartbeat is like isHeartbeating, but is false while the heartbeats wait for the application. A member that sends
+// them between records stops once it has learned of a rebalance.
+func (m *Member) canHeartbeat() bool {
+	return m.isHeartbeating() && !m.holdsHeartbeats && (!m.cfg.rules.HeartbeatsBetweenRecords || m.isInsidePoll || !m.rejoinNeeded)
+}
+
+// HoldHeartbeats stops or resumes the heartbeats of a client that has no thread for them. Meanwhile, the member notices
+// no timeout.
+func (m *Member) HoldHeartbeats(now sim.Time, isHeld bool, out []MemberEffect) []MemberEffect {
+	if m.holdsHeartbeats = isHeld; isHeld || !m.isRunning() {
+		return out
+	}
+	m.sessionDeadline = now.Add(m.cfg.SessionTimeout)
+	return m.runDueActions(now, out)
+}
+
+// HoldsHeartbeats reports whether HoldHeartbeats has stopped the heartbeats.
+func (m *Member) HoldsHeartbeats() bool { return m.holdsHeartbeats }
+
 // startHeartbeats restarts the heartbeat timers. All members of a generation get their responses at
 // the same time, so their heartbeats stay in phase (kafka.md J.8).
 func (m *Member) startHeartbeats(now sim.Time) {
@@ -43,7 +62,7 @@ func (m *Member) startHeartbeats(now sim.Time) {
 		return
 	}
 	m.sessionDeadline = now.Add(m.cfg.SessionTimeout)
-	if !m.isInsidePoll {
+	if !m.isInsidePoll && !m.cfg.rules.RebalancesInBackground {
 		m.pollDeadline = now.Add(m.cfg.MaxPollInterval)
 	}
 }
@@ -54,7 +73,7 @@ func (m *Member) maybeSendHeartbeat(now sim.Time, out []MemberEffect) []MemberEf
 	if m.cfg.usesConsumerProtocol() {
 		return m.maybeSendConsumerHeartbeat(now, out)
 	}
-	if !m.isRunning() || !m.isHeartbeating() || !m.hasCoordinator || min(m.nextHeartbeatAt, m.earlyHeartbeatAt) > now {
+	if !m.isRunning() || !m.canHeartbeat() || !m.hasCoordinator || min(m.nextHeartbeatAt, m.earlyHeartbeatAt) > now {
 		return out
 	}
 	m.earlyHeartbeatAt = sim.Never
@@ -92,7 +111,7 @@ func (m *Member) checkHeartbeatTimeouts(now sim.Time, out []MemberEffect) []Memb
 		return m.markCoordinatorUnknown(now, out)
 	case !m.isInsidePoll && m.pollDeadline <= now:
 		out = m.sendLeave(out)
-		m.pollDeadline, m.hasMissedPoll = sim.Never, true
+		m.pollDeadline, m.hasMissedPoll, m.awaitsPoll = sim.Never, true, true
 		if m.cfg.usesConsumerProtocol() { // After a poll timeout, a consumer-protocol member stays out of the group until its next poll.
 			return m.resetMembership(out)
 		}

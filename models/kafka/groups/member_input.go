@@ -11,7 +11,7 @@ func (m *Member) OnPoll(now sim.Time, out []MemberEffect) []MemberEffect {
 	if !m.isRunning() || m.cfg.rules.RunsInBackground {
 		return out
 	}
-	m.isInsidePoll = true
+	m.isInsidePoll, m.awaitsPoll = true, false
 	m.pollDeadline = sim.Never
 	m.rejoinNeeded = m.rejoinNeeded || m.cfg.usesConsumerProtocol() && m.generation == NoGeneration
 	if !m.hasCoordinator {
@@ -61,6 +61,20 @@ func (m *Member) OnDisconnect(now sim.Time, out []MemberEffect) []MemberEffect {
 		return out
 	}
 	out = m.markCoordinatorUnknown(now, out)
+	if m.cfg.rules.EndsSessionOnDisconnect && m.isHeartbeating() {
+		m.retryDeadline = min(m.retryDeadline, max(now, m.nextHeartbeatAt))
+	}
+	return m.runDueActions(now, out)
+}
+
+// RestartAt makes the member leave its group, and join as a new member at the given time.
+func (m *Member) RestartAt(now, at sim.Time, out []MemberEffect) []MemberEffect {
+	if !m.isRunning() || m.pendingRevocation != noRevocation {
+		return out
+	}
+	out = m.sendLeave(m.revokeAllPartitions(out))
+	m.resetGeneration(true)
+	m.nextRetryAt = at
 	return m.runDueActions(now, out)
 }
 
@@ -86,7 +100,7 @@ func (m *Member) OnRequestFailed(now sim.Time, out []MemberEffect) []MemberEffec
 func (m *Member) OnSessionTimeout(now sim.Time, out []MemberEffect) []MemberEffect {
 	switch {
 	case !m.isRunning() || m.cfg.usesConsumerProtocol():
-	case m.cfg.rules.RunsInBackground:
+	case m.cfg.rules.RunsInBackground, m.cfg.rules.EndsSessionOnDisconnect:
 		out = m.OnRequestFailed(now, m.OnDisconnect(now, out))
 		m.hasFailedRequest = false
 	case m.hasOwnSessionTimer():
@@ -139,9 +153,10 @@ func (m *Member) OnWake(now sim.Time, out []MemberEffect) []MemberEffect {
 		out = m.finishRevocation(now, out)
 	}
 	if m.retryDeadline <= now {
+		m.hasFailedRequest = m.hasFailedRequest || m.cfg.rules.EndsSessionOnDisconnect
 		out = m.failSession(now, out)
 	}
-	if m.isHeartbeating() {
+	if m.canHeartbeat() {
 		out = m.checkHeartbeatTimeouts(now, out)
 	}
 	return m.runDueActions(now, out)
@@ -216,7 +231,7 @@ func (m *Member) scheduleWake(now sim.Time, out []MemberEffect) []MemberEffect {
 	if m.nextRetryAt > now {
 		next = min(next, m.nextRetryAt)
 	}
-	if m.isHeartbeating() {
+	if m.canHeartbeat() {
 		if !m.cfg.rules.RunsInBackground && !m.isInsidePoll {
 			next = min(next, m.pollDeadline)
 		}

@@ -21,7 +21,8 @@ func (m *Member) newRequest(kind GroupRequestKind) GroupRequest {
 // canRebalance reports whether the member can take the next step of a rebalance now. It cannot
 // while a revocation is in progress. A Java client also needs its application to be inside poll.
 func (m *Member) canRebalance() bool {
-	return m.isRunning() && m.pendingRevocation == noRevocation && (m.cfg.rules.RunsInBackground || m.isInsidePoll)
+	return m.isRunning() && m.pendingRevocation == noRevocation &&
+		(m.cfg.rules.RunsInBackground || m.isInsidePoll || m.cfg.rules.RebalancesInBackground && !m.awaitsPoll)
 }
 
 // advanceRebalance takes the next step of closing, rejoining or applying an assignment

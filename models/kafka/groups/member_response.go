@@ -139,6 +139,12 @@ func (m *Member) failSession(now sim.Time, out []MemberEffect) []MemberEffect {
 	m.retryCount = 0
 	m.nextRetryAt = now.Add(m.cfg.backoffForRetry(m.sessionFailureCount))
 	m.sessionFailureCount++
+	if m.cfg.rules.EndsSessionOnDisconnect {
+		m.nextRetryAt = now.Add(m.cfg.JoinBackoff)
+	}
+	if m.cfg.rules.RejoinsAsNewMember {
+		m.key.Incarnation = NoIncarnation
+	}
 	m.rejoinNeeded, m.needsJoinPrepare = true, false
 	m.isLeader = false
 	m.clearInFlightRequests()

@@ -1,0 +1,262 @@
+package batch
+
+import (
+	"math/bits"
+	"slices"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
+	"github.com/kafkasim/kafkasim/models/kafka/groups"
+	"github.com/kafkasim/kafkasim/models/result/wait"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// This file implements clientrules.RetryPartition and clientrules.RetryAllFetches.
+
+// prepareFetches does what is due before a consumer with one of these policies fetches, and reports whether it may.
+func (cl *clients) prepareFetches(now sim.Time, i memberID) bool {
+	m := &cl.cluster.consumers.members[i]
+	if m.rules.FetchRetry == clientrules.RetryAllFetches {
+		return !m.fetchLoop.isStopped || cl.resumeFetchLoop(now, i)
+	}
+	for k := range m.ownedPartitions {
+		switch o := &m.ownedPartitions[k]; {
+		case o.needsLeaderLookup && o.nextFetchAt <= now:
+			cl.refreshMetadata(now, i, refreshMetadataNow)
+		case o.isJoiningFetch && m.canFetch(now, o) && m.fetchSource(o) >= 0:
+			o.isJoiningFetch = !m.abandonDelayedFetch(m.fetchSource(o))
+		}
+	}
+	return true
+}
+
+// backOffPartition delays a partition after a failed fetch. It looks up its leader afterwards (Sarama's
+// partitionConsumer.dispatcher, kafka-go's reader.run).
+func (cl *clients) backOffPartition(now sim.Time, m *memberState, o *ownedPartition) {
+	o.failedFetchCount++
+	c, n := &m.config.Config, float64(o.failedFetchCount)
+	o.needsLeaderLookup = true
+	cl.delayFetch(now, m, o, time.Duration(min(n*n*float64(c.RetryBackoff), float64(c.RetryBackoffMax))))
+}
+
+// endLeaderLookups resumes the partitions that were waiting for a consumer's latest metadata request.
+func (cl *clients) endLeaderLookups(now sim.Time, m *memberState) {
+	for k := range m.ownedPartitions {
+		if o := &m.ownedPartitions[k]; o.needsLeaderLookup && o.nextFetchAt <= m.metadata.scheduledAt {
+			o.needsLeaderLookup, o.isJoiningFetch = false, m.rules.FetchesPerPartition
+			cl.delayFetch(now, m, o, m.rules.SubscribeDelay)
+		}
+	}
+}
+
+// abandonDelayedFetch drops a fetch that is waiting for records at broker b, and reports whether it did. The model has one
+// fetch per broker, so a partition with a connection of its own joins the others in a new one.
+func (m *memberState) abandonDelayedFetch(b nodeID) bool {
+	s := &m.fetchStateByBroker[b]
+	if !s.inFlight || s.delayedFetchRequest == noMessage {
+		return false
+	}
+	s.inFlight, s.requestID = false, 0
+	for k := range m.ownedPartitions {
+		if o := &m.ownedPartitions[k]; o.pendingFetchBroker == b {
+			o.pendingFetchBroker = -1
+		}
+	}
+	return true
+}
+
+// firstBootstrapConn returns a connection to the first bootstrap server that accepts it. The servers are assumed to be
+// listed in the order of their IDs. A paused broker accepts connections, so the consumer waits until it resumes
+// (kafka-go's Dialer.LookupPartition has no deadline).
+func (cl *clients) firstBootstrapConn(now sim.Time, m *memberState) brokerConn {
+	c := &m.config.Config
+	to := brokerConn{connectionID: -1, readyAt: now}
+	for ; int(to.broker) < cl.topology.brokerCount-1; to.broker++ {
+		if cl.wouldDialTimeOut(m.node, to.broker) {
+			to.readyAt = to.readyAt.Add(c.ConnectTimeout)
+		} else if cl.net.processes[to.broker].up && cl.net.isServing(to.broker) {
+			break
+		}
+	}
+	to.incarnation, to.requestTimeout = cl.net.incarnationOf(to.broker), to.readyAt.Sub(now)+c.RequestTimeout
+	return to
+}
+
+// A fetchLoop is the state of a consumer whose fetches from all brokers stop together (KafkaJS's fetchManager.js and
+// Runner.scheduleFetchManager). It waits for the pending fetches, whose records it discards, and for the application.
+// Then it backs off and starts again. It sends no heartbeats in the meantime.
+type fetchLoop struct {
+	isStopped        bool
+	awaitsRevocation bool // it has stopped for a rebalance
+	isRejoining      bool // it rejoins after a leader change, which does not stop it
+	startedAt        sim.Time
+	sleepsUntil      sim.Time      // when the fetchers of idle brokers notice the stop
+	resumesAt        sim.Time      // 0 until the fetches have ended
+	delay            time.Duration // the backoff of this stop
+	backoff          time.Duration // the backoff after the latest failure
+	failureCount     int64         // since the last rebalance
+}
+
+// hasIdleBroker reports whether the consumer's metadata lists a broker that serves none of its partitions.
+func (m *memberState) hasIdleBroker() bool {
+	const maskSize = 64 // With more brokers, the result errs towards true, which is then the usual case.
+	listed, used := 0, uint64(0)
+	for b := range m.java.conns {
+		if !m.java.conns[b].isMissingFromMetadata {
+			listed++
+		}
+	}
+	for k := range m.ownedPartitions {
+		if b := m.fetchSource(&m.ownedPartitions[k]); b >= 0 {
+			used |= 1 << (b % maskSize)
+		}
+	}
+	return bits.OnesCount64(used) < listed
+}
+
+// updateHeartbeatHold stops or resumes the heartbeats of a consumer that sends them between records.
+func (cl *clients) updateHeartbeatHold(now sim.Time, i memberID) {
+	m := &cl.cluster.consumers.members[i]
+	if !m.rules.HeartbeatsBetweenRecords || m.down {
+		return
+	}
+	// A combined poll stands for short records, between which the heartbeats continue.
+	isHeld := m.fetchLoop.isStopped || !m.isWaitingInPoll && !m.calls.areCombined && !m.hasIdleBroker()
+	if isHeld != m.stateMachine.HoldsHeartbeats() {
+		cl.stepMemberStateMachine(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
+			return machine.HoldHeartbeats(now, isHeld, out)
+		})
+	}
+}
+
+// stopFetchLoop stops a consumer's fetches for the given time after they have ended. The fetcher of an idle broker sleeps
+// for the maximum wait of a fetch at a time.
+func (cl *clients) stopFetchLoop(now sim.Time, i memberID, delay time.Duration) {
+	m := &cl.cluster.consumers.members[i]
+	l, sleep := &m.fetchLoop, m.config.Config.FetchMaxWait
+	l.isStopped, l.delay, l.sleepsUntil, l.resumesAt = true, delay, now, 0
+	if sleep > 0 && m.hasIdleBroker() {
+		slept := now.Sub(max(l.startedAt, m.stateMachine.JoinedAt()))
+		if now.Add(-slept) <= sim.Time(prologueDuration) { // The consumer has been running for an unknown time.
+			slept = m.backoffRandom.UniformDuration(0, sleep)
+		}
+		l.sleepsUntil = now.Add(sleep - slept%sleep)
+	}
+	cl.updateHeartbeatHold(now, i)
+	cl.engine.Schedule(now, evConsumerFetchRetry, m.node, 0)
+}
+
+// backOffFetchLoop stops a consumer's fetches after an error. Each backoff is twice the previous one ± 20 % (KafkaJS's
+// retry/index.js).
+func (cl *clients) backOffFetchLoop(now sim.Time, i memberID) {
+	const jitterDivisor = 5
+	m := &cl.cluster.consumers.members[i]
+	l, c := &m.fetchLoop, &m.config.Config
+	if l.isStopped {
+		return
+	}
+	if l.backoff *= 2; l.failureCount == 0 {
+		l.backoff = c.RetryBackoff
+	}
+	l.backoff = min(m.backoffRandom.UniformDuration(l.backoff-l.backoff/jitterDivisor, l.backoff+l.backoff/jitterDivisor), c.RetryBackoffMax)
+	l.failureCount++
+	cl.stopFetchLoop(now, i, l.backoff)
+}
+
+// onFetchLoopFailed handles a failed fetch from broker b. A closed connection only restarts the loop. The consumer
+// refreshes its metadata unless the request has timed out on an open connection (Cluster.findBroker).
+func (cl *clients) onFetchLoopFailed(now sim.Time, i memberID, b nodeID) {
+	m := &cl.cluster.consumers.members[i]
+	s := &m.fetchStateByBroker[b]
+	if !cl.net.processes[b].paused {
+		cl.refreshMetadata(now, i, refreshMetadataNow)
+	}
+	switch s.consecutiveFailures++; {
+	case m.fetchLoop.isStopped:
+		cl.maybeFetch(now, i)
+	case s.consecutiveFailures == 1 && !cl.servers.isUnresponsiveTo(b, m.node):
+		cl.stopFetchLoop(now, i, 0)
+	default:
+		cl.backOffFetchLoop(now, i)
+	}
+}
+
+// resumeFetchLoop starts the backoff of a stopped loop once its fetches have ended, and reports whether it is over.
+func (cl *clients) resumeFetchLoop(now sim.Time, i memberID) bool {
+	m := &cl.cluster.consumers.members[i]
+	l := &m.fetchLoop
+	cl.noteStoppedFetches(now, m)
+	if l.resumesAt == 0 {
+		isPending := func(s brokerFetchState) bool { return s.inFlight }
+		if !m.isWaitingInPoll || m.fetchBufferHead < len(m.fetchBuffer) || slices.ContainsFunc(m.fetchStateByBroker, isPending) {
+			return false
+		}
+		l.resumesAt = max(now, l.sleepsUntil).Add(l.delay)
+		cl.engine.Schedule(l.resumesAt, evConsumerFetchRetry, m.node, 0)
+		if l.failureCount > m.config.Config.Library.FetchRetries {
+			cl.cluster.noteDeparture(m, wait.RebalanceAfterFailure)
+			cl.stepMemberStateMachine(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
+				return machine.RestartAt(now, l.resumesAt, out)
+			})
+		}
+	}
+	if now < l.resumesAt {
+		return false
+	}
+	if l.isStopped, l.startedAt = false, now; l.failureCount > m.config.Config.Library.FetchRetries {
+		l.failureCount = 0
+		cl.refreshMetadata(now, i, refreshMetadataNow)
+	}
+	if l.awaitsRevocation {
+		l.awaitsRevocation, l.failureCount = false, 0
+		cl.stepMemberStateMachine(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
+			return machine.OnRevoked(now, out)
+		})
+	}
+	cl.updateHeartbeatHold(now, i)
+	return !m.down
+}
+
+// noteStoppedFetches charges the time in which a consumer's loop is stopped to the broker that holds it up.
+func (cl *clients) noteStoppedFetches(now sim.Time, m *memberState) {
+	stage := stageStaleMetadata
+	for b := range m.fetchStateByBroker {
+		if m.fetchStateByBroker[b].inFlight && cl.servers.isUnresponsiveTo(nodeID(b), m.node) {
+			stage = stageDeadConnection
+		}
+	}
+	for b := range m.fetchStateByBroker {
+		if !m.fetchStateByBroker[b].inFlight {
+			cl.net.fetchPathOf(m.node, nodeID(b)).enter(now, stage)
+		}
+	}
+}
+
+// drainFetchesBeforeJoin stops the loop of a consumer that has committed for a rebalance, and reports whether the
+// rebalance must wait for it.
+func (cl *clients) drainFetchesBeforeJoin(now sim.Time, i memberID) bool {
+	m := &cl.cluster.consumers.members[i]
+	l := &m.fetchLoop
+	if m.rules.FetchRetry != clientrules.RetryAllFetches || m.stopStage != notStopping || l.isRejoining {
+		l.isRejoining = false
+		return false
+	}
+	if l.awaitsRevocation = true; !l.isStopped {
+		cl.stopFetchLoop(now, i, 0)
+	}
+	return true
+}
+
+// rejoinAfterLeaderChange sends a consumer through JoinGroup and SyncGroup (KafkaJS's ConsumerGroup.recoverFromFetch). If
+// it leads its group, all members rebalance.
+func (cl *clients) rejoinAfterLeaderChange(now sim.Time, i memberID) {
+	m := &cl.cluster.consumers.members[i]
+	if !m.stateMachine.IsIdle() {
+		return
+	}
+	m.fetchLoop.isRejoining = true
+	cl.cluster.noteDeparture(m, wait.RebalanceAfterFailure)
+	cl.stepMemberStateMachine(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
+		return machine.EnforceRebalance(now, out)
+	})
+}

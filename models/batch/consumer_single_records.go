@@ -1,0 +1,221 @@
+package batch
+
+import (
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/host"
+	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
+	"github.com/kafkasim/kafkasim/models/kafka/groups"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// Some libraries return one record per call, and some applications commit each of them. An event for each call and a
+// replicated write for each commit would make such a consumer many times as expensive to simulate as any other. While
+// nothing disturbs its group, the model therefore takes two shortcuts:
+//
+//   - One poll combines consecutive calls for the same partition.
+//   - Only a sample of the synchronous commits is sent. The others are implied: the application waits for as long as the
+//     sampled ones took, and the offsets take effect without a request.
+//
+// During a rebalance, just before a hang or a slowdown, and while commits are slow, every call and commit is simulated.
+
+const (
+	// maxCombinedCallTime limits a combined poll, and thus the delay of a heartbeat or a rebalance that waits for it.
+	maxCombinedCallTime = 100 * time.Millisecond
+	// commitSampleInterval is the longest time between two sampled commits, and thus until a consumer notices that the
+	// offsets topic has stalled.
+	commitSampleInterval = 200 * time.Millisecond
+	// commitLatencySamples is the number of samples in the moving average of the commit latency.
+	commitLatencySamples = 8
+)
+
+// singleRecordCalls holds the state of both shortcuts for one consumer.
+type singleRecordCalls struct {
+	canCombine     bool     // see combinesCalls
+	nextSlowdownAt sim.Time // when the next hang or slowdown begins; it is looked up again once it has passed
+
+	// These fields describe the current poll.
+	areCombined     bool
+	impliesCommits  bool
+	endsBatch       bool          // it has the last records of a partition's part of a fetch response
+	broker          nodeID        // the broker that sent its records, or -1
+	finalCommitWait time.Duration // of the implied commit after its last record
+
+	commitSentAt     sim.Time // of the latest synchronous commit
+	sampleExpiresAt  sim.Time // until when commits may be implied
+	commitLatency    time.Duration
+	impliedCallCount int64 // implied commits since the latest sample
+}
+
+// An impliedCommit is a partition's latest committed offset that is not in the offsets topic.
+type impliedCommit struct {
+	offset kafka.Offset
+	logged kafka.Offset // the last offset that the topic had before
+}
+
+// combinesCalls reports whether the shortcuts apply to a group. An application with several threads, services, retries
+// or an output topic needs an event for each record anyway.
+func combinesCalls(g *scenario.Group) bool {
+	p := &g.Processing
+	return clientrules.OfConsumer(g.Client).ReturnsSingleRecords && g.Config.MaxPollRecords == 1 && p.Threads <= 1 &&
+		len(p.Calls) == 0 && p.Failing == nil && g.Writer == nil
+}
+
+// recordsPerSimulatedPoll returns the most records that a poll of a group has in the model.
+func recordsPerSimulatedPoll(g *scenario.Group) int64 {
+	if !combinesCalls(g) {
+		return max(1, g.Config.MaxPollRecords)
+	}
+	return max(1, int64(maxCombinedCallTime/(g.Processing.Time+host.ClientCPUCostOf(g.Client).PerConsumedRecord)))
+}
+
+// awaitsCommitFirst reports whether the application processes records only after their commit has returned. An early
+// commit of a single record is always synchronous.
+func (m *memberState) awaitsCommitFirst() bool {
+	return m.config.Delivery == scenario.AtMostOnce || m.commitTiming == scenario.CommitBeforeProcessing && m.rules.ReturnsSingleRecords
+}
+
+// commitsPerBatch reports whether the library commits after each partition's part of a fetch response.
+func (m *memberState) commitsPerBatch() bool {
+	return m.rules.ProcessesFetchedBatches && m.config.Commit == scenario.CommitAfterProcessing
+}
+
+// isCommitDue reports whether a consumer that commits synchronously does so for its current poll.
+func (m *memberState) isCommitDue() bool { return m.calls.endsBatch || !m.commitsPerBatch() }
+
+// receivedOffset returns the offset after the last record that the application has received. The processed offsets must
+// be up to date.
+func (m *memberState) receivedOffset(o *ownedPartition) kafka.Offset {
+	if m.calls.areCombined {
+		return min(o.polledOffset, o.processedOffset+1)
+	}
+	return o.polledOffset
+}
+
+// isUndisturbed reports whether a consumer is a member of a stable group and can reach its coordinator.
+func (cl *clients) isUndisturbed(m *memberState) bool {
+	g := &cl.cluster.consumers.groups[m.groupIndex]
+	return m.stateMachine.IsIdle() && g.stateMachine.State() == groups.GroupStable && m.stateMachine.Generation() == g.stateMachine.Generation() &&
+		m.coordinator >= 0 && m.coordinator == g.coordinator && !cl.servers.isUnresponsiveTo(m.coordinator, m.node)
+}
+
+// nextSlowdownAt returns when the next fault may change the speed of a consumer's application, or Never.
+func (cl *clients) nextSlowdownAt(now sim.Time, m *memberState) sim.Time {
+	if c := &m.calls; c.nextSlowdownAt < now {
+		c.nextSlowdownAt = sim.Never
+		for k := range cl.topology.spec.Faults {
+			f := &cl.topology.spec.Faults[k]
+			slowsGroup := (f.Kind == scenario.SlowDownstream || f.Kind == scenario.ConsumerHang) &&
+				(f.Target.Kind != scenario.TargetGroupMember || f.Target.Group == m.groupIndex)
+			if at := sim.Time(prologueDuration).Add(f.At); slowsGroup && at >= now {
+				c.nextSlowdownAt = min(c.nextSlowdownAt, at)
+			}
+		}
+	}
+	return m.calls.nextSlowdownAt
+}
+
+// planCalls decides which shortcuts a consumer's next poll takes, and returns the most records that it may have.
+func (cl *clients) planCalls(now sim.Time, m *memberState) int64 {
+	c := &m.calls
+	if !c.canCombine {
+		return m.config.Config.MaxPollRecords
+	}
+	c.areCombined, c.impliesCommits = false, false
+	perRecord := m.downstreamDependency.slowedDuration(m.config.Processing.Time) + host.ClientCPUCostOf(m.config.Client).PerConsumedRecord
+	period := min(maxCombinedCallTime, cl.nextSlowdownAt(now, m).Sub(now))
+	if perRecord >= period || now < m.downstreamDependency.hangsUntil || !cl.isUndisturbed(m) {
+		return 1
+	}
+	c.impliesCommits = now < c.sampleExpiresAt
+	if m.commitTiming != scenario.CommitAfterProcessing && !m.commitsPerBatch() {
+		if !c.impliesCommits {
+			return 1
+		}
+		perRecord += c.commitLatency
+	}
+	c.areCombined = true
+	return max(1, int64(period/perRecord))
+}
+
+// planCommitWaits adds the latency of its implied commits to the poll that a consumer has just filled.
+func (m *memberState) planCommitWaits() {
+	c, d := &m.calls, &m.downstreamDependency
+	c.impliesCommits = c.impliesCommits && m.isCommitDue()
+	if c.finalCommitWait, d.commitWait = 0, 0; !c.impliesCommits {
+		return
+	}
+	calls := int64(1)
+	if !m.commitsPerBatch() {
+		calls = 0
+		for k := range m.polledRecords {
+			calls += int64(m.polledRecords[k].count)
+		}
+	}
+	c.impliedCallCount += calls
+	if d.commitWait = c.commitLatency; m.commitTiming == scenario.CommitAfterEachPoll {
+		c.finalCommitWait, d.commitWait = c.commitLatency, c.commitLatency-c.commitLatency/time.Duration(calls)
+	}
+}
+
+// isPollFinished reports whether the application has processed the last record of its poll.
+func (m *memberState) isPollFinished(now sim.Time) bool {
+	n := len(m.polledRecords)
+	return n == 0 || m.processingStart.Add(m.polledRecords[n-1].finishDelay) <= now
+}
+
+// applyImpliedCommits commits the offsets of a poll that has ended, and reports whether it implied its commits. If a crash
+// has ended the poll early, only the commits of its single records count.
+func (cl *clients) applyImpliedCommits(i memberID, isFinished bool) bool {
+	m := &cl.cluster.consumers.members[i]
+	if !m.calls.impliesCommits || !isFinished && m.commitsPerBatch() || !m.awaitsCommitFirst() && !cl.isUndisturbed(m) {
+		return false
+	}
+	g := &cl.cluster.consumers.groups[m.groupIndex]
+	for k := range m.ownedPartitions {
+		o := &m.ownedPartitions[k]
+		p, offset := o.groupPartitionIndex, o.processedOffset
+		if m.awaitsCommitFirst() {
+			offset = m.receivedOffset(o)
+		}
+		if offset < 0 || offset == g.committedOffsets[p] || g.ownerByPartition[p] != i {
+			continue
+		}
+		c := &g.impliedCommits[p]
+		if c.offset != g.committedOffsets[p] {
+			c.logged = g.committedOffsets[p]
+		}
+		c.offset, g.committedOffsets[p] = offset, offset
+	}
+	return true
+}
+
+// restoreImpliedCommits completes the offsets that a new coordinator has loaded from the offsets topic.
+func (g *groupState) restoreImpliedCommits() {
+	for p, c := range g.impliedCommits {
+		if c.offset > 0 && c.logged == g.committedOffsets[p] {
+			g.committedOffsets[p] = c.offset
+		}
+	}
+}
+
+// sampleCommitLatency handles the result of a synchronous commit. If it was quick, the next ones are implied. The
+// coordinator is charged for the requests of the previous ones.
+func (cl *clients) sampleCommitLatency(now sim.Time, m *memberState, err groups.GroupError) {
+	c := &m.calls
+	latency := now.Sub(c.commitSentAt)
+	if c.sampleExpiresAt = 0; !c.canCombine || err != groups.NoGroupError || latency >= maxCombinedCallTime {
+		return
+	}
+	if c.commitLatency == 0 {
+		c.commitLatency = latency
+	}
+	c.commitLatency += (latency - c.commitLatency) / commitLatencySamples
+	c.sampleExpiresAt = c.commitSentAt.Add(commitSampleInterval)
+	if c.impliedCallCount > 0 && m.coordinator >= 0 {
+		cl.net.chargeExtraRequestLoad(now, int(m.coordinator), float64(c.impliedCallCount), groupRequestBytes, groupRequestBytes)
+	}
+	c.impliedCallCount = 0
+}

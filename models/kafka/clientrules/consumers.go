@@ -1,0 +1,158 @@
+package clientrules
+
+import (
+	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// ConsumerRules holds the behaviour of one client library's consumer.
+type ConsumerRules struct {
+	Connection
+	Consumer
+	Group
+}
+
+// OfConsumer returns the rules of a client library's consumer.
+func OfConsumer(client scenario.Client) ConsumerRules {
+	// Most consumers keep one connection per broker, and ask an idle broker for metadata.
+	r := ConsumerRules{Connection: Connection{Metadata: MetadataFromLeastLoaded}}
+	switch client {
+	case scenario.FranzGo:
+		r.Connection = Connection{Metadata: MetadataAfterMinAge, DialsPerRequest: true}
+		r.Consumer = Consumer{
+			AutoCommit: CommitPreviousPoll, AddsWaitToFetchTimeout: true, BacksOffFailedFetch: true, ValidatesPositions: true,
+			KeepsFailedFollower: true,
+		}
+		r.Group = Group{
+			RunsInBackground: true, SyncsInBackground: true, WaitsRebalanceTimeout: true, HeartbeatsAfterResponse: true,
+			CommitsAfterSync: true,
+		}
+	case scenario.Librdkafka:
+		r.Connection = Connection{Metadata: MetadataFromAnyResponsive, ScansForTimeouts: true}
+		r.Consumer = Consumer{
+			AutoCommit: CommitStoredOffsets, ResendsCommits: true, Prefetches: true, WaitsForFullBatch: true,
+			AddsWaitToFetchTimeout: true, SpacesReplicaChanges: true,
+		}
+		r.Group = Group{
+			SyncsInBackground: true, HeartbeatsWhileSyncing: true, HasSessionTimer: true, CommitsOnlyOnRevoke: true,
+			CommitsAfterSync: true,
+		}
+	case scenario.Sarama:
+		r.Consumer = Consumer{
+			AutoCommit: CommitStoredOffsets, ReturnsSingleRecords: true, InterleavesPartitions: true,
+			FetchRetry: RetryPartition, SubscribeDelay: saramaSubscribeDelay, IgnoresTruncation: true,
+		}
+		r.Group = Group{SyncsInBackground: true, CommitsOnlyOnRevoke: true, CommitsAfterSync: true, EndsSessionOnDisconnect: true}
+	case scenario.KafkaGo:
+		r.Consumer = Consumer{
+			AutoCommit: CommitStoredOffsets, ReturnsSingleRecords: true, InterleavesPartitions: true,
+			FetchRetry: RetryPartition, FetchesPerPartition: true, TimesOutAtMaxWait: true, AsksFirstBroker: true,
+			OmitsLeaderEpoch: true, IgnoresTruncation: true, WaitsForOffset: true,
+		}
+		r.Group = Group{RebalancesInBackground: true, SyncsInBackground: true, EndsSessionOnDisconnect: true, RejoinsAsNewMember: true}
+	case scenario.KafkaJS:
+		r.Consumer = Consumer{
+			AutoCommit: CommitStoredOffsets, ReturnsSingleRecords: true, ProcessesFetchedBatches: true,
+			FetchRetry: RetryAllFetches, RejoinsAfterLeaderChange: true,
+			OmitsLeaderEpoch: true, IgnoresTruncation: true,
+		}
+		r.Group = Group{SyncsInBackground: true, HeartbeatsBetweenRecords: true, EndsSessionOnDisconnect: true, RejoinsAsNewMember: true}
+	case scenario.AIOKafka:
+		r.Consumer = Consumer{AutoCommit: CommitStoredOffsets, OmitsLeaderEpoch: true, IgnoresTruncation: true}
+		r.Group = Group{RebalancesInBackground: true, SyncsInBackground: true}
+	case scenario.Java, scenario.KafkaPython:
+		fallthrough
+	default:
+		r.Consumer = Consumer{AutoCommit: CommitInPoll, FetchesOnlyInPoll: true, FailsCommitInRebalance: true}
+		r.Group = Group{HeartbeatsWhileSyncing: true}
+	}
+	return r
+}
+
+// saramaSubscribeDelay is partitionConsumersBatchTimeout in Sarama's consumer.go.
+const saramaSubscribeDelay = 100 * time.Millisecond
+
+// ProcessingLimit returns how long a group's application may work on the records of one call before its member is
+// removed from the group.
+func ProcessingLimit(g *scenario.Group) time.Duration {
+	if OfConsumer(g.Client).HeartbeatsBetweenRecords {
+		return g.Config.SessionTimeout
+	}
+	return g.Config.MaxPollInterval
+}
+
+// Consumer holds the rules of fetching and committing. Group.CommitTiming in package scenario determines whether a
+// library's automatic commits are periodic.
+type Consumer struct {
+	AutoCommit             CommitPolicy
+	ResendsCommits         bool // A periodic commit whose connection failed is sent again, with its original member id.
+	FailsCommitInRebalance bool // A commit during a rebalance fails instead of waiting.
+
+	ReturnsSingleRecords  bool // A call returns one record, unless the application collects several.
+	InterleavesPartitions bool // Partitions with buffered records take turns.
+	// ProcessesFetchedBatches is true if the library calls the application for one partition's part of a fetch response
+	// at a time, and then commits. It fetches from a broker again when the whole response is processed.
+	ProcessesFetchedBatches bool
+	Prefetches              bool // Background threads fill a queue, and back off after errors and while it is full.
+	FetchesOnlyInPoll       bool // No fetch is sent while the application processes records.
+	FetchesPerPartition     bool // Each partition has its own connection, so it never waits for another's fetch.
+	WaitsForFullBatch       bool // A call returns only when its batch is full or its timeout expires.
+
+	AddsWaitToFetchTimeout   bool // The maximum wait of a fetch does not count towards its timeout.
+	TimesOutAtMaxWait        bool // The maximum wait is also the timeout of a fetch, and the broker is told to wait less.
+	FetchRetry               FetchRetryPolicy
+	SubscribeDelay           time.Duration // With RetryPartition, the time from a leader lookup to the first fetch.
+	BacksOffFailedFetch      bool          // A response in which every partition failed starts a backoff.
+	AsksFirstBroker          bool          // Metadata comes from the first bootstrap server that accepts the connection.
+	RejoinsAfterLeaderChange bool          // A broker's report that it no longer leads a partition makes the member rejoin.
+
+	OmitsLeaderEpoch     bool // Its fetches are not rejected for a stale leader epoch.
+	IgnoresTruncation    bool // It notices a truncated log only if its position is beyond the end (no KIP-320).
+	WaitsForOffset       bool // It waits for the log to reach a position beyond its end, and never applies a reset policy.
+	ValidatesPositions   bool // It checks committed offsets for truncation, and has its own rules for offset resets.
+	KeepsFailedFollower  bool // It keeps retrying a read replica until its lease expires.
+	SpacesReplicaChanges bool // It backs off if it is redirected to a read replica again too soon.
+}
+
+// Group holds the rules of group membership, for models/kafka/groups.
+type Group struct {
+	RunsInBackground        bool // A loop of its own joins, heartbeats and retries, so poll plays no part. An error ends its session.
+	RebalancesInBackground  bool // It revokes and joins while the application is busy, unless it has exceeded its poll interval.
+	SyncsInBackground       bool // It reads the JoinGroup response and sends SyncGroup while the application is busy.
+	WaitsRebalanceTimeout   bool // The timeouts of JoinGroup and SyncGroup derive from the rebalance timeout.
+	HeartbeatsAfterResponse bool // The heartbeat interval starts at the response instead of the request.
+	HeartbeatsWhileSyncing  bool // Heartbeats start after JoinGroup instead of SyncGroup.
+	// HeartbeatsBetweenRecords is true if the fetch loops of the brokers send the heartbeats. During a slow record, only
+	// the loop of a broker that serves none of the member's partitions still does.
+	HeartbeatsBetweenRecords bool
+	HasSessionTimer          bool // The member gives up its partitions after a session timeout without a heartbeat response.
+	EndsSessionOnDisconnect  bool // The member gives up its partitions at the first heartbeat after it has lost its coordinator.
+	RejoinsAsNewMember       bool // It then forgets its member id, so the group waits for the old one to expire.
+	CommitsOnlyOnRevoke      bool // A cooperative member does not commit before it rejoins.
+	CommitsAfterSync         bool // A cooperative member commits before it revokes what SyncGroup took away.
+}
+
+// A CommitPolicy determines when periodic commits happen, and what they cover.
+type CommitPolicy uint8
+
+// The values of CommitPolicy.
+const (
+	CommitInPoll        CommitPolicy = iota // in poll, for the records of earlier polls
+	CommitPreviousPoll                      // on a timer with retries, for the records of earlier polls
+	CommitStoredOffsets                     // on a timer, for the stored offsets
+)
+
+// A FetchRetryPolicy determines what a consumer does after a failed fetch.
+type FetchRetryPolicy uint8
+
+// The values of FetchRetryPolicy.
+const (
+	// RetryBroker requests metadata, and fetches from the broker again after a backoff.
+	RetryBroker FetchRetryPolicy = iota
+	// RetryPartition makes each partition wait n² backoffs after its n-th failure, and then look up its leader.
+	RetryPartition
+	// RetryAllFetches stops fetching from all brokers, waits for the pending fetches and backs off. When its retries are
+	// exhausted, the member leaves the group and restarts.
+	RetryAllFetches
+)

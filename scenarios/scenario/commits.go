@@ -1,0 +1,56 @@
+package scenario
+
+import (
+	"slices"
+
+	"github.com/kafkasim/kafkasim/scenarios/diag"
+)
+
+// CommitTiming returns when the group's offsets are committed. Group.Commit is what the application does, and its default
+// leaves the commits to the client library. CommitAfterProcessing stands for periodic commits here.
+func (g *Group) CommitTiming() CommitMode {
+	switch c := &g.Config.Library; {
+	case g.Commit == CommitAfterEachPoll && c.DefersCommits && g.Delivery != ExactlyOnce:
+		return CommitAfterProcessing
+	case g.Commit != CommitAfterProcessing || !c.CommitsEachCall || g.State != nil:
+		return g.Commit
+	case c.AutoOffsetStore:
+		return CommitBeforeProcessing
+	}
+	return CommitAfterEachPoll
+}
+
+// StoresOffsetsBeforeProcessing reports whether the group's periodic commits include records that the application has
+// received but not yet processed, as librdkafka's do by default. A stateful group commits at its checkpoints instead.
+func (g *Group) StoresOffsetsBeforeProcessing() bool {
+	return g.SkipsRecordsByDefault() && !g.Config.Library.CommitsEachCall
+}
+
+// SkipsRecordsByDefault reports whether the automatic commits of the group's client library get ahead of its processing,
+// periodically or in each call. A crash can then skip records, although the application commits nothing early.
+func (g *Group) SkipsRecordsByDefault() bool {
+	return (g.Config.Librdkafka.AutoOffsetStore || g.Config.Library.AutoOffsetStore) && g.Commit == CommitAfterProcessing && g.State == nil
+}
+
+// AwaitsCommitBeforeProcessing reports whether the application receives records only after their offsets are committed.
+func (g *Group) AwaitsCommitBeforeProcessing() bool {
+	return g.Delivery == AtMostOnce || g.Config.Library.CommitsEachCall && g.CommitTiming() == CommitBeforeProcessing
+}
+
+// missingCrashWarnings returns a caveat for the first group that can skip records in a crash, if no
+// fault makes its consumers crash. The typical failures of a year include no such fault.
+func (s *Spec) missingCrashWarnings() []Problem {
+	for i := range s.Groups {
+		crashes := func(f Fault) bool { return f.Kind == ConsumerCrash && f.Target.Group == i }
+		if g := &s.Groups[i]; g.SkipsRecordsByDefault() && !slices.ContainsFunc(s.Faults, crashes) {
+			mechanism := "automatic commits"
+			if g.Config.Librdkafka.AutoOffsetStore {
+				mechanism = "automatic offset store"
+			}
+			return []Problem{{Kind: diag.SkippedRecordsNotCounted, Doubt: true, Message: "skipped records are not counted for group " + g.Name +
+				", because its consumers never crash in this simulation. With " + g.Client.Name() +
+				"'s " + mechanism + ", each crash can skip records; add a random consumer_crash fault"}}
+		}
+	}
+	return nil
+}
