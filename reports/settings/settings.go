@@ -27,6 +27,7 @@ type Row struct {
 	ModellingStatus   string   `json:"status"`
 	StatusReason      string   `json:"reason,omitempty"`
 	IsGuess           bool     `json:"guess,omitempty"`
+	KafkaName         string   `json:"kafka_name,omitempty"` // set only if the client library has another name for the setting
 }
 
 // Rows flattens the groups of Kafka settings into one list, with one row per setting.
@@ -34,7 +35,14 @@ func Rows(all []scenario.ComponentSettings) []Row {
 	rows := []Row{}
 	for _, owner := range all {
 		for _, e := range owner.Settings {
-			rows = append(rows, Row{owner.ComponentPaths, e.Name, e.Value, e.SourceLocation, e.DefaultSource, e.Status != kafkaconfig.NoEffectOnResults, e.Status.String(), cmp.Or(e.StatusReason, e.Guess.Reason), e.Guess.Path != ""})
+			row := Row{
+				owner.ComponentPaths, e.OwnName, e.OwnValue, e.SourceLocation, e.DefaultSource,
+				e.Status != kafkaconfig.NoEffectOnResults, e.Status.String(), cmp.Or(e.StatusReason, e.Guess.Reason), e.Guess.Path != "", "",
+			}
+			if e.Name != e.OwnName {
+				row.KafkaName = e.Name
+			}
+			rows = append(rows, row)
 		}
 	}
 	return rows
@@ -49,7 +57,8 @@ func Filter(all []scenario.ComponentSettings, wanted []string) []scenario.Compon
 		for _, path := range owner.ComponentPaths {
 			settings := slices.DeleteFunc(slices.Clone(owner.Settings), func(e scenario.EffectiveSetting) bool {
 				return !slices.ContainsFunc(wanted, func(w string) bool {
-					return w == e.Name || e.IsSize && w == path+"."+e.Name || strings.HasPrefix(path+".config."+e.Name+".", w+".")
+					return w == e.Name || w == e.OwnName || e.IsSize && w == path+"."+e.Name ||
+						strings.HasPrefix(path+".config."+e.Name+".", w+".") || strings.HasPrefix(path+".config."+e.OwnName+".", w+".")
 				})
 			})
 			if len(settings) > 0 {
@@ -82,7 +91,7 @@ func Text(heading string, all []scenario.ComponentSettings, groupDefaults bool, 
 			if defaults[kind] == nil {
 				kinds = append(kinds, kind)
 			}
-			if assignment := e.Name + "=" + formatValue(e.Value); !slices.Contains(defaults[kind], assignment) {
+			if assignment := e.OwnName + "=" + formatValue(e.OwnValue); !slices.Contains(defaults[kind], assignment) {
 				defaults[kind] = append(defaults[kind], assignment)
 			}
 		}
@@ -106,15 +115,15 @@ func writeSettingRows(out *bytes.Buffer, rows []scenario.EffectiveSetting, width
 	const maxNameWidth, maxValueWidth = 38, 18
 	nameWidth, valueWidth := 0, 0
 	for _, e := range rows {
-		if n := len(e.Name); n <= maxNameWidth {
+		if n := len(e.OwnName); n <= maxNameWidth {
 			nameWidth = max(nameWidth, n)
 		}
-		if n := len([]rune(formatValue(e.Value))); n <= maxValueWidth {
+		if n := len([]rune(formatValue(e.OwnValue))); n <= maxValueWidth {
 			valueWidth = max(valueWidth, n)
 		}
 	}
 	for i, e := range rows {
-		render.WriteHangingIndent(out, fmt.Sprintf("  %-*s  %-*s  ", nameWidth, e.Name, valueWidth, formatValue(e.Value)), describeOrigin(e), width)
+		render.WriteHangingIndent(out, fmt.Sprintf("  %-*s  %-*s  ", nameWidth, e.OwnName, valueWidth, formatValue(e.OwnValue)), describeOrigin(e), width)
 		if e.StatusReason != "" && (i+1 == len(rows) || rows[i+1].StatusReason != e.StatusReason) { // Print a setting's explanation once, after the last of the adjacent rows that share it.
 			render.WriteHangingIndent(out, "      ", e.StatusReason+".", width)
 		}

@@ -31,7 +31,7 @@ func (s SettingStatus) String() string {
 
 // An UnusedSettingGroup lists Kafka settings that the models do not use, with one explanation for
 // all of them. Each list holds entries of the form NAME[:TYPE][=VALUE|VALUE...], separated by white
-// space.
+// space. A NAME that ends in * stands for all names with that prefix.
 //
 // TYPE is one of:
 //   - bool
@@ -83,7 +83,7 @@ func (g *UnusedSettingGroup) SettingsForScope(scope SettingScope) iter.Seq[Unuse
 func findUnusedSetting(groups []UnusedSettingGroup, scope SettingScope, name string) (*UnusedSettingGroup, UnusedSetting) {
 	for i := range groups {
 		for e := range groups[i].SettingsForScope(scope) {
-			if e.Name == name {
+			if prefix, isFamily := strings.CutSuffix(e.Name, "*"); e.Name == name || isFamily && strings.HasPrefix(name, prefix) {
 				return &groups[i], e
 			}
 		}

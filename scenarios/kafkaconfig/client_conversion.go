@@ -1,51 +1,135 @@
 package kafkaconfig
 
 import (
-	"math"
+	"cmp"
 	"slices"
-	"strconv"
+
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
-// ConvertSetting returns the name and value that the given client has for a setting of any modelled
-// client. The name is "" if it has no equivalent. An unknown setting is returned unchanged.
-func (s SettingScope) ConvertSetting(client, name, value string) (newName, newValue string) {
-	_, isModelled := FindRule(Java.Rules(s), name)
-	isJava, isLibrdkafka := isModelled || s.DefinesSetting(name), slices.Contains(LibrdkafkaSettingNames(), name)
-	if client == Librdkafka.Name() {
-		if isLibrdkafka || !isJava {
-			return name, value
+// A Conversion is a setting after a switch to another client library or version.
+type Conversion struct {
+	Name, Value string // in canonical form; Name is "" if the library has no equivalent
+	IsRenamed   bool   // whether the library has only a similar setting, under another name
+	// IsLost is true if there is no equivalent and the setting could affect the results.
+	IsLost bool
+}
+
+// Convert converts a setting of the library from, as a user writes it, to this library. It goes through
+// Kafka's name, so it needs no table for each pair of libraries.
+func (c *ClientCatalog) Convert(from *ClientCatalog, name, value string) Conversion {
+	if from.SelectsDefault(name, value) {
+		return Conversion{}
+	}
+	name, value = from.Canonical(name, value)
+	converted := Conversion{Name: name, Value: value}
+	if from.IsModelled(name) && from.Library != c.Library {
+		converted = c.convertModelled(from, name, value)
+	}
+	unused, isKnown := c.ClassifyUnused(converted.Name, converted.Value)
+	switch {
+	case c.IsModelled(converted.Name):
+		return converted
+	case isKnown && (!from.IsModelled(name) || unused.Status == NotModelled):
+		return converted
+	case from.IsModelled(name):
+		return Conversion{IsLost: !isKnown || unused.Status == InvalidValue || name == "max.poll.records"} // librdkafka ignores it.
+	}
+	unused, _ = from.ClassifyUnused(name, value)
+	return Conversion{IsLost: unused.Status == NotModelled}
+}
+
+// convertModelled returns this library's name for a setting that is modelled for another library, or else
+// Kafka's name.
+func (c *ClientCatalog) convertModelled(from *ClientCatalog, name, value string) Conversion {
+	kafkaName := name
+	if s := findByOwnName(from.dialect.counterparts, name); s != nil && (s.kafkaName == name || !c.IsModelled(name)) {
+		kafkaName, value = s.kafkaName, s.syntax.toKafka(value)
+	}
+	if name == assignorSetting {
+		value = toAssignorProtocolNames(value)
+	}
+	// A counterpart is closer to another counterpart than to Kafka's setting. For example, the client's own
+	// timeout is closer to another client's than to the broker's timeout in the request.
+	if s := c.counterpartFor(kafkaName); s != nil && (kafkaName != name || s.name == name || !c.IsModelled(name)) {
+		return Conversion{Name: s.name, Value: s.syntax.toOwn(value), IsRenamed: s.name != name}
+	}
+	return Conversion{Name: kafkaName, Value: value, IsRenamed: kafkaName != name}
+}
+
+// counterpartFor returns the modelled setting that replaces one of Kafka's in this library, or nil.
+func (c *ClientCatalog) counterpartFor(kafkaName string) *commonSetting {
+	if s := findByKafkaName(c.dialect.counterparts, kafkaName); s != nil && c.IsModelled(s.name) {
+		return s
+	}
+	return nil
+}
+
+// ResponseTimeoutName returns the canonical name of the setting that limits how long the client waits for
+// a response.
+func (c *ClientCatalog) ResponseTimeoutName() string {
+	const name = "request.timeout.ms"
+	if s := c.counterpartFor(name); s != nil {
+		return s.name
+	}
+	return name
+}
+
+// Conflicts returns the problems that the library has with a combination of settings and client options
+// in canonical form. It ignores the settings that are not modelled.
+func (c *ClientCatalog) Conflicts(all []Setting) []diag.Problem {
+	var settings, options []Setting
+	for _, s := range all {
+		if _, hasRule := FindRule(c.Rules, s.Name); hasRule {
+			settings = append(settings, s)
+		} else if c.IsOption(s.Name) {
+			options = append(options, s)
 		}
-		return s.convertToLibrdkafka(name, value)
 	}
-	if isLibrdkafka && !isJava {
-		name, value = s.convertToJava(name, value)
+	settings = c.Library.WithVersionDefaults(c.Scope, c.Version, settings)
+	if c.Scope == ProducerScope {
+		_, problems := DecodeProducerConfig(c.Library, settings, options)
+		return problems
 	}
-	if client == FranzGo.Name() && s.FranzGoReplacementHint(name) != "" {
-		return "", ""
+	protocol := Eager
+	if s, isSet := FindSetting(settings, assignorSetting); isSet {
+		if _, isEager, _ := ParseAssignors(s.Value); !isEager {
+			protocol = Cooperative
+		}
 	}
-	return name, value
+	config, problems := DecodeConsumerConfig(c.Library, protocol, settings, options)
+	if c.Library == Librdkafka && len(problems) == 0 {
+		return CheckLibrdkafkaConsumer(&config, protocol, all)
+	}
+	return problems
 }
 
-func (s SettingScope) convertToLibrdkafka(name, value string) (newName, newValue string) {
-	if newName = Librdkafka.SettingName(s, name); newName == name {
-		return "", ""
+// RequiredCompanions returns the fewest settings without which the library rejects an idempotent or
+// transactional producer. They may replace the settings for which canReplace is true.
+func (c *ClientCatalog) RequiredCompanions(settings []Setting, canReplace func(Setting) bool) (required []Setting) {
+	idempotence, _ := FindSetting(settings, "enable.idempotence")
+	if c.Scope != ProducerScope || idempotence.Value != "true" && !HasSetting(settings, "transactional.id") {
+		return nil
 	}
-	if bytes, err := strconv.ParseInt(value, 10, 64); err == nil && name == "buffer.memory" {
-		value = strconv.FormatInt(max(1, bytes>>10), 10)
+	candidates := slices.DeleteFunc([]Setting{
+		{Name: "enable.idempotence", Value: "true"}, {Name: "acks", Value: "all"}, {Name: "max.in.flight.requests.per.connection", Value: "1"},
+	}, func(candidate Setting) bool {
+		existing, isSet := FindSetting(settings, candidate.Name)
+		return isSet && !canReplace(existing) || !c.IsModelled(candidate.Name)
+	})
+	fewest := len(c.Conflicts(settings))
+	for subset := 1; subset < 1<<len(candidates) && fewest > 0; subset++ { // Every subset comes before those that contain it.
+		var added []Setting
+		for i := range candidates {
+			if subset&(1<<i) != 0 {
+				added = append(added, candidates[i])
+			}
+		}
+		kept := slices.DeleteFunc(slices.Clone(settings), func(s Setting) bool { return HasSetting(added, s.Name) })
+		count := len(c.Conflicts(append(kept, added...)))
+		if cmp.Or(cmp.Compare(count, fewest), cmp.Compare(len(added), len(required))) < 0 {
+			fewest, required = count, added
+		}
 	}
-	return newName, value
-}
-
-func (s SettingScope) convertToJava(name, value string) (newName, newValue string) {
-	pairs := LibrdkafkaNames(s)
-	i := slices.IndexFunc(pairs, func(pair [2]string) bool { return pair[0] == name })
-	switch n, err := strconv.ParseInt(value, 10, 32); {
-	case i < 0:
-		return "", ""
-	case err == nil && name == "queue.buffering.max.kbytes":
-		value = strconv.FormatInt(n<<10, 10)
-	case value == "0" && name == "message.timeout.ms": // 0 means no timeout.
-		value = strconv.Itoa(math.MaxInt32)
-	}
-	return pairs[i][1], value
+	return required
 }

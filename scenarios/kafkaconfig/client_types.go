@@ -1,5 +1,7 @@
 package kafkaconfig
 
+import "strings"
+
 // ClientLibrary identifies a Kafka client library, which determines a client's defaults and behaviour.
 type ClientLibrary uint8
 
@@ -24,6 +26,25 @@ func ClientLibraries() []ClientLibrary {
 func ClientLibraryNamed(name string) ClientLibrary {
 	for _, l := range ClientLibraries() {
 		if l.Name() == name {
+			return l
+		}
+	}
+	return 0
+}
+
+// SuggestClientLibrary returns the library that a name most likely refers to, or 0. It recognizes other
+// spellings, the paths of Go modules, and the clients that are built on librdkafka.
+func SuggestClientLibrary(name string) ClientLibrary {
+	squeeze := strings.NewReplacer("-", "", "_", "", " ", "", ".", "").Replace
+	name = squeeze(strings.ToLower(name))
+	switch {
+	case strings.Contains(name, "confluent"), strings.Contains(name, "rdkafka"), name == "dotnet", name == "net":
+		return Librdkafka
+	case name == "kgo":
+		return FranzGo
+	}
+	for _, l := range ClientLibraries() {
+		if strings.HasSuffix(name, squeeze(l.Name())) {
 			return l
 		}
 	}

@@ -108,7 +108,7 @@ func TestEveryConfigFieldHasADefault(t *testing.T) {
 		"ConsumerConfig.ResetDuration": true, "ConsumerConfig.ResetRewind": true, "ConsumerConfig.ReadCommitted": true, "ConsumerConfig.StaysOnClose": true, "ConsumerConfig.TaskDelay": true, "ProducerConfig.Transactional": true,
 		"BrokerConfig.RackAwareSelector": true, "ConsumerConfig.Rack": true,
 		"ProducerConfig.Quota": true, "ConsumerConfig.Quota": true, "ConsumerConfig.Streams": true, "ConsumerConfig.Share": true,
-		"ProducerConfig.Librdkafka": true, "ConsumerConfig.Librdkafka": true,
+		"ProducerConfig.Librdkafka": true, "ConsumerConfig.Librdkafka": true, "ProducerConfig.Library": true, "ConsumerConfig.Library": true,
 		"BrokerConfig.ReplicationTLS": true, "ProducerConfig.TLS": true, "ConsumerConfig.TLS": true,
 	}
 	for _, config := range []any{

@@ -1,12 +1,14 @@
 package kafkaconfig
 
 import (
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // A libraryTable describes the producer or consumer settings of a client library whose names are
@@ -42,13 +44,31 @@ type earlierDefaults struct {
 
 // A valueSyntax converts between a library's and Kafka's way to write a value. Both functions
 // return a value that they do not recognize unchanged, so that the setting's rule reports it.
-type valueSyntax struct{ toKafka, toOwn func(string) string }
+type valueSyntax struct {
+	toKafka, toOwn func(string) string
+	pairs          []string // the arguments of namedValues
+	description    string   // describes the valid values; "" if the rule's error or pairs do
+}
+
+// validValues describes the library's values for an error message. It returns "" if they are Kafka's.
+func (s valueSyntax) validValues() string {
+	var names []string
+	for pair := range slices.Chunk(s.pairs, 2) {
+		names = append(names, pair[0])
+	}
+	if names = slices.Compact(names); len(names) > 1 { // A single name only adds to Kafka's values.
+		return format.Alternatives(names)
+	}
+	return s.description
+}
 
 // sameSyntax is for values that the library writes as Kafka does.
-func sameSyntax() valueSyntax { return namedValues() }
+func sameSyntax() valueSyntax {
+	same := func(text string) string { return text }
+	return valueSyntax{toKafka: same, toOwn: same}
+}
 
-// namedValues is for values that have names. Each pair is the library's value and Kafka's. The
-// library's may have a package prefix, as in sarama.WaitForAll.
+// namedValues is for values that have names. Each pair is the library's value and Kafka's.
 func namedValues(pairs ...string) valueSyntax {
 	lookUp := func(from int, key, fallback string) string {
 		for pair := range slices.Chunk(pairs, 2) {
@@ -59,23 +79,28 @@ func namedValues(pairs ...string) valueSyntax {
 		return fallback
 	}
 	return valueSyntax{
-		toKafka: func(text string) string { return lookUp(0, text[strings.LastIndexByte(text, '.')+1:], text) },
+		toKafka: func(text string) string { return lookUp(0, text, text) },
 		toOwn:   func(text string) string { return lookUp(1, text, text) },
+		pairs:   pairs,
 	}
 }
 
 // goDuration is for a time.Duration, such as 250ms or 10s, that Kafka counts in milliseconds.
 func goDuration() valueSyntax {
 	return valueSyntax{
+		description: "a duration such as 250ms or 10s",
 		toKafka: func(text string) string {
 			if d, err := time.ParseDuration(strings.ReplaceAll(text, " ", "")); err == nil {
+				if d > 0 { // A short duration must not become 0, which has a special meaning.
+					d = max(d, time.Millisecond)
+				}
 				return strconv.FormatInt(d.Round(time.Millisecond).Milliseconds(), 10)
 			}
 			return text
 		},
 		toOwn: func(text string) string {
 			if millis, err := strconv.ParseInt(text, 10, 32); err == nil {
-				return (time.Duration(millis) * time.Millisecond).String()
+				return strings.Replace((time.Duration(millis) * time.Millisecond).String(), "m0s", "m", 1)
 			}
 			return text
 		},
@@ -85,21 +110,21 @@ func goDuration() valueSyntax {
 // attemptCount is for a limit that counts the first attempt as well as the retries.
 func attemptCount() valueSyntax {
 	add := func(n int64) func(string) string {
-		return func(text string) string {
-			if v, err := strconv.ParseInt(text, 10, 64); err == nil {
-				return strconv.FormatInt(v+n, 10)
-			}
-			return text
-		}
+		return mapInteger(func(v int64) string { return strconv.FormatInt(v+n, 10) })
 	}
-	return valueSyntax{toKafka: add(-1), toOwn: add(1)}
+	return valueSyntax{toKafka: add(-1), toOwn: add(1), description: "a whole number of at least 1"}
 }
 
 // bindGoDuration binds a setting that is written as a time.Duration, or in milliseconds.
 func bindGoDuration(field *time.Duration) Binding {
 	millis, syntax := bindMillis(intRangeAtLeast(1), field), goDuration()
 	return Binding{
-		Set: func(text string) error { return millis.Set(syntax.toKafka(text)) },
+		Set: func(text string) error {
+			if millis.Set(syntax.toKafka(text)) != nil {
+				return fmt.Errorf("%q is not a valid value; use %s", text, syntax.description)
+			}
+			return nil
+		},
 		Get: func() string { return syntax.toOwn(millis.Get()) },
 	}
 }
@@ -160,25 +185,18 @@ func tabledDefinition(name string, producer *libraryTable[ProducerConfig], consu
 }
 
 // HasOwnNames reports whether the library's settings are converted to Kafka's names in a Spec.
-func (l ClientLibrary) HasOwnNames() bool { return l.definition().common[0] != nil }
+func (l ClientLibrary) HasOwnNames() bool { return l > Librdkafka }
 
 // ToKafkaSetting converts one of the library's settings to Kafka's name and syntax. Any other
-// setting is returned unchanged.
+// setting keeps its name. To convert many settings, use a ClientCatalog.
 func (l ClientLibrary) ToKafkaSetting(scope SettingScope, name, value string) (kafkaName, kafkaValue string) {
-	for _, s := range l.definition().common[scope-ProducerScope] {
-		if s.name == name {
-			return s.kafkaName, s.syntax.toKafka(strings.TrimSpace(value))
-		}
+	if !l.HasOwnNames() {
+		return name, value
 	}
-	return name, value
+	return l.catalogOfNames(scope).Canonical(name, value)
 }
 
 // ToOwnSetting is the inverse of ToKafkaSetting.
 func (l ClientLibrary) ToOwnSetting(scope SettingScope, kafkaName, kafkaValue string) (name, value string) {
-	for _, s := range l.definition().common[scope-ProducerScope] {
-		if s.kafkaName == kafkaName {
-			return s.name, s.syntax.toOwn(strings.TrimSpace(kafkaValue))
-		}
-	}
-	return kafkaName, kafkaValue
+	return l.catalogOfNames(scope).Own(kafkaName, kafkaValue)
 }

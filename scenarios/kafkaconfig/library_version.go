@@ -36,6 +36,9 @@ func (v LibraryVersion) IsBefore(release LibraryVersion) bool {
 // WithVersionDefaults returns settings followed by the defaults in which a version of the library
 // differs from its newest release.
 func (l ClientLibrary) WithVersionDefaults(scope SettingScope, version LibraryVersion, settings []Setting) []Setting {
+	if version == (LibraryVersion{}) {
+		return settings
+	}
 	for _, e := range l.definition().earlier[scope-ProducerScope] {
 		for pair := range strings.FieldsSeq(e.settings) {
 			if name, value, _ := strings.Cut(pair, "="); version.IsBefore(e.before) && !HasSetting(settings, name) {

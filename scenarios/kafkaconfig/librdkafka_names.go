@@ -93,9 +93,9 @@ func LibrdkafkaSettingNames() []string {
 	return names
 }
 
-// ClassifyUnusedLibrdkafkaSetting classifies a setting for which the scope's librdkafka client has
+// classifyUnusedLibrdkafkaSetting classifies a setting for which the scope's librdkafka client has
 // no rule. known is false if librdkafka has no such setting.
-func (s SettingScope) ClassifyUnusedLibrdkafkaSetting(name, value string) (c SettingClassification, known bool) {
+func (s SettingScope) classifyUnusedLibrdkafkaSetting(name, value string) (c SettingClassification, known bool) {
 	if group, e := findUnusedSetting(ignoredLibrdkafkaSettings(), s, name); group != nil {
 		if e.MatchesAssumedValue(strings.TrimSpace(value)) {
 			return SettingClassification{Status: ValueAssumedByModels, Reason: group.Explanation}, true
@@ -118,8 +118,8 @@ func (s SettingScope) ClassifyUnusedLibrdkafkaSetting(name, value string) (c Set
 		slices.Contains(LibrdkafkaSettingNames(), name)
 }
 
-// ExplainUnknownLibrdkafkaSetting returns the error message for a name that librdkafka does not have.
-func (s SettingScope) ExplainUnknownLibrdkafkaSetting(name string) string {
+// explainUnknownLibrdkafkaSetting returns the error message for a name that librdkafka does not have.
+func (s SettingScope) explainUnknownLibrdkafkaSetting(name string) string {
 	hint := map[string]string{
 		"buffer.memory":        "use queue.buffering.max.kbytes and queue.buffering.max.messages",
 		"max.block.ms":         "it rejects records immediately when its queue is full, so remove it",

@@ -2,6 +2,7 @@ package kafkaconfig
 
 import (
 	"math"
+	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/diag"
@@ -50,9 +51,7 @@ type ProducerConfig struct {
 // (ProducerConfig.java of 4.3; the defaults are unchanged since 4.0).
 func ProducerSettingRules(c *ProducerConfig) []SettingRule {
 	return append([]SettingRule{
-		{"acks", "all", "which replicas must have a record before it is acknowledged: none (0), the leader (1) or the whole ISR (all)", bindEnum([]string{"0", "1", "all", "-1"}, func(i int) {
-			c.Acks = []Acks{AcksNone, AcksLeader, AcksAll, AcksAll}[i]
-		})},
+		{"acks", "all", "which replicas must have a record before it is acknowledged: none (0), the leader (1) or the whole ISR (all)", bindAcks(&c.Acks)},
 		{"batch.size", "16384", "maximum size of a batch for one partition", BindInt(intRangeAtLeast(0), &c.BatchSize)},
 		{"buffer.memory", "33554432", "maximum bytes that the producer buffers", BindInt(longRangeAtLeast(0), &c.BufferMemory)},
 		{"compression.type", "none", "the compression codec for batches", bindEnum(compressionTypes(), func(i int) {
@@ -85,6 +84,13 @@ func ProducerSettingRules(c *ProducerConfig) []SettingRule {
 		{"transaction.timeout.ms", "60000", "how long a transaction can stay open", bindMillis(intRangeAtLeast(0), &c.TransactionTimeout)},
 		{"transactional.id", "", "makes the producer transactional", bindNonEmptyStringToBool(&c.Transactional, "a producer without transactions")},
 	}, QuotaSettingRules(&c.Quota)...)
+}
+
+func bindAcks(field *Acks) Binding {
+	words, values := []string{"0", "1", "all", "-1"}, []Acks{AcksNone, AcksLeader, AcksAll, AcksAll}
+	b := bindEnum(words, func(i int) { *field = values[i] })
+	b.Get = func() string { return words[max(0, slices.Index(values, *field))] }
+	return b
 }
 
 func rejectedProducerSettings() []RejectedSetting {

@@ -54,7 +54,9 @@ func writeSettingGroupRows(out *strings.Builder, scope SettingScope, groups []Un
 	for i := range groups {
 		var settings []string
 		for e := range groups[i].SettingsForScope(scope) {
-			settings = append(settings, describe(e))
+			if text := describe(e); text != "" {
+				settings = append(settings, text)
+			}
 		}
 		if settings != nil {
 			fmt.Fprintf(out, "| %s | %s. |\n", strings.Join(settings, ", "), groups[i].Explanation)

@@ -174,6 +174,11 @@ func ExplainUnusedSetting(scope SettingScope, name string, rules []SettingRule) 
 	if nearest := suggestSettings(name, known, scope.modelledNames(rules)); nearest != "" {
 		return fmt.Sprintf("unknown setting %q; did you mean %s?", name, nearest)
 	}
+	if scope == ProducerScope || scope == ConsumerScope {
+		if library, s := findInOtherLibraries(scope, name); s != nil {
+			return fmt.Sprintf("%s is a setting of %s; set client: %[2]s, or use %s", name, library.Name(), s.kafkaName)
+		}
+	}
 	if strings.HasPrefix(name, "zookeeper.") {
 		return fmt.Sprintf("unknown setting %q; Kafka 4.x does not use ZooKeeper, so remove it", name)
 	}
@@ -225,14 +230,14 @@ func HasSetting(settings []Setting, name string) bool {
 }
 
 // conflictProblem returns a problem about conflicting settings, positioned at the value of the
-// first of names that is set. It panics if none is set, because defaults cannot conflict.
+// first of names that is set. If none is set, the problem has no position.
 func conflictProblem(settings []Setting, names []string, format string, args ...any) diag.Problem {
 	for _, name := range names {
 		if s, ok := FindSetting(settings, name); ok {
 			return ProblemAtValue(s, format, args...)
 		}
 	}
-	panic("kafkaconfig: a conflict between settings of which none is given: " + strings.Join(names, ", "))
+	return diag.Problem{Message: fmt.Sprintf(format, args...)}
 }
 
 // ProblemAtName returns a problem at the position of the setting's name.

@@ -192,6 +192,12 @@ func referenceAppendix(path string) string {
 	if path == "" || path == "producers.config" || path == "consumers.config" {
 		out.WriteString("\n### Settings of `client: librdkafka`\n\n")
 		kafkaconfig.WriteLibrdkafkaReference(&out)
+		for _, library := range kafkaconfig.ClientLibraries() {
+			if library.HasOwnNames() {
+				fmt.Fprintf(&out, "\n### Settings of `client: %s`\n\n", library.Name())
+				kafkaconfig.WriteLibraryReference(&out, library)
+			}
+		}
 	}
 	return out.String()
 }

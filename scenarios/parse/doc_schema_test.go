@@ -112,7 +112,7 @@ func TestJSONSchemaRejectsInvalidScenarios(t *testing.T) {
 		"missing key":      {"duration: 1 min\n", ""},
 		"unit":             {"1 min", "1 minute"},
 		"text for a count": {"partitions: 4", "partitions: four"},
-		"unknown word":     {"group: readers,", "group: readers, client: sarama,"},
+		"unknown word":     {"group: readers,", "group: readers, client: kafkacat,"},
 		"out of range":     {"replication_factor: 3", "replication_factor: 33"},
 	} {
 		changed := strings.Replace(smallScenario, change[0], change[1], 1)

@@ -92,7 +92,7 @@ spec:
 			messages.Check(t, name, got.StatusReason)
 			got.StatusReason = ""
 		}
-		if got != c.want {
+		if c.want.OwnName, c.want.OwnValue = c.want.Name, c.want.Value; got != c.want {
 			t.Errorf("%s of %s: %+v, want %+v", name, c.path, got, c.want)
 		}
 	}

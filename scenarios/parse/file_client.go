@@ -91,7 +91,7 @@ func producerSchema(f *rawProducer) mapSchema {
 			enumChoice[scenario.Partitioner]{"avoid_under_replicated", scenario.AvoidUnderReplicated},
 			enumChoice[scenario.Partitioner]{"avoid_unavailable", scenario.AvoidUnavailable})},
 		{"user", "the entry of users whose quotas apply (default: none)", false, nameDecoder(&f.user)},
-		{"config", "Kafka producer settings, such as {acks: all, linger.ms: 5} or {file: producer.properties}", false, configDecoder(&f.config)},
+		{"config", "producer settings under Kafka's or the client library's names, such as {acks: all, linger.ms: 5} or {file: producer.properties}", false, clientConfigDecoder(&f.config)},
 		{"client_options", "franz-go options, in snake_case", false, settingsDecoder(&f.clientOptions)},
 	}}
 }
@@ -130,9 +130,9 @@ func clientLibraryDecoder(dst *yamlValue[scenario.Client]) decoder {
 	}
 	known := enumDecoder(dst, choices...)
 	return decoder{schema: known.schema, decode: func(r *parser, label string, n *node) {
-		if nearest := kafkaconfig.DescribeNearestClient(n.Text); nearest != "" && kafkaconfig.ClientLibraryNamed(n.Text) == 0 {
+		if library := kafkaconfig.SuggestClientLibrary(n.Text); library != 0 && library.Name() != n.Text {
 			dst.node = n
-			r.errorf(n.Position, "%s: %s is not the name of a client library; %s", label, n.Text, nearest)
+			r.errorf(n.Position, "%s: %s is not a valid value; for that library, write %[1]s: %[3]s", label, n.Text, library.Name())
 			return
 		}
 		known.decode(r, label, n)
@@ -216,7 +216,7 @@ func consumerGroupSchema(f *rawConsumerGroup) mapSchema {
 		{"framework", "the application framework, which determines defaults and what happens when a consumer leaves (default: none)", false, enumDecoder(&f.hasFramework,
 			enumChoice[bool]{"streams", true}, enumChoice[bool]{"connect", true}, enumChoice[bool]{"spring", true})},
 		{"user", "the entry of users whose quotas apply (default: none)", false, nameDecoder(&f.user)},
-		{"config", "Kafka consumer settings, such as {session.timeout.ms: 10000} or {file: application.yml}", false, configDecoder(&f.config)},
+		{"config", "consumer settings under Kafka's or the client library's names, such as {session.timeout.ms: 10000} or {file: application.yml}", false, clientConfigDecoder(&f.config)},
 		{"client_options", "franz-go options, in snake_case", false, settingsDecoder(&f.clientOptions)},
 		{"autoscaler", "an autoscaler that changes the number of consumers", false, autoscalerDecoder(&f.autoscaler)},
 		{"startup", "time from the start of a consumer's process until it joins the group, such as 20 s (default: 0 s)", false, durationDecoder(&f.startupTime, 0)},

@@ -49,7 +49,7 @@ func ApplicationClients(scope kafkaconfig.SettingScope, a *inventory.Application
 	if other.Value != "" {
 		all = translateSaramaNames(scope, all)
 	} else if librdkafka.File != "" {
-		filter, index = newLibrdkafkaFilter(scope), newLibrdkafkaSettingIndex()
+		filter, index = newLibraryFilter(kafkaconfig.Librdkafka.Catalog(scope, kafkaconfig.LibraryVersion{})), newLibrdkafkaSettingIndex()
 	}
 	f := applicationFile{all: all, owner: settingsOwner{scope: scope, modelledSettings: filter.settingsToImport(), kafkaSettings: index}}
 	f.classified = classifyProperties(filter, f.all, index)

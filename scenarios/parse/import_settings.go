@@ -40,6 +40,18 @@ func configDecoder(dst *yamlValue[[]scenario.Setting]) decoder {
 	return f
 }
 
+// clientConfigDecoder is configDecoder for a producer or group, whose library may allow nested settings.
+func clientConfigDecoder(dst *yamlValue[[]scenario.Setting]) decoder {
+	f := configDecoder(dst)
+	flatSchema := f.schema
+	f.schema = func() *jsonSchema {
+		s := flatSchema()
+		s.AdditionalProperties = &jsonSchema{Types: []string{"string", "number", "boolean", "object", "array", "null"}}
+		return s
+	}
+	return f
+}
+
 // isSettingsFileName reports whether text is more likely the name of a file than a setting, such as
 // linger.ms=5.
 func isSettingsFileName(text string) bool {
@@ -70,12 +82,16 @@ func (r *parser) preprocessSettings(root *node) {
 		clusters[i].Value.Use("config").Delete("num.partitions", "default.replication.factor")
 	}
 	forEachListEntry(root.Use("producers"), func(producer *node, name string) {
-		r.preprocessClientConfig(producers, producer, r.clientOfProducer(root, producer, name), name)
+		client := r.clientOfProducer(root, producer, name)
+		r.adaptToOverriddenClient(kafkaconfig.ProducerScope, producer, client)
+		r.preprocessClientConfig(producers, producer, client, name)
 	})
 	forEachListEntry(root.Use("consumers"), func(group *node, name string) {
+		client := r.clientOfGroup(group, name)
 		r.translateInlineFrameworkNames(consumers, group)
+		r.adaptToOverriddenClient(kafkaconfig.ConsumerScope, group, client)
 		r.applyFrameworkDefaults(group)
-		r.preprocessClientConfig(consumers, group, r.selectClient(kafkaconfig.ConsumerScope, group, name), name)
+		r.preprocessClientConfig(consumers, group, client, name)
 		r.adaptToOverriddenProtocol(group)
 		r.deriveConsumerGroupKeys(group)
 	})
@@ -156,8 +172,8 @@ func (r *parser) acceptSetting(filter settingFilter, config *node, e mapEntry) b
 			addExtraSetting(config, settingOf(e))
 		}
 		return true
-	case filter.isLibrdkafka:
-		r.reportUnusedLibrdkafkaSetting(filter.scope, config, e)
+	case filter.catalog != nil:
+		r.reportUnusedLibrarySetting(filter.catalog, config, e)
 	case filter.scope.IsKnownSetting(e.Key):
 		r.recordIgnoredSetting(filter.scope, config, e, filter.scope.ClassifyUnusedSetting(e.Key, e.Value.Text))
 	default:

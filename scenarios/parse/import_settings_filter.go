@@ -11,6 +11,7 @@ import (
 // A settingFilter determines which settings of a scope can affect the results.
 type settingFilter struct {
 	scope               kafkaconfig.SettingScope
+	catalog             *kafkaconfig.ClientCatalog // nil if the settings have Kafka's names
 	isLibrdkafka        bool
 	rules               []kafkaconfig.SettingRule
 	modelledSettings    []string        // names of the Kafka settings that the simulation uses
@@ -40,7 +41,7 @@ func (f settingFilter) affectsResults(name, value string, inFile bool) bool {
 	if slices.Contains(f.modelledSettings, name) {
 		return true
 	}
-	if f.isLibrdkafka { // reportUnusedLibrdkafkaSetting handles all other settings.
+	if f.catalog != nil { // reportUnusedLibrarySetting handles all other settings.
 		return false
 	}
 	key := fmt.Sprint(name, "=", value, inFile)

@@ -54,7 +54,7 @@ func (f settingFilter) classifyUnusableValue(name, value string) (c kafkaconfig.
 		}
 		valueType = "anycase(classic,consumer)"
 	case "partitioner":
-		c, _ = f.scope.ClassifyUnusedLibrdkafkaSetting(name, value)
+		c, _ = f.catalog.ClassifyUnused(name, value)
 		return c, slices.Contains([]string{"random", "consistent", "murmur2", "fnv1a"}, value)
 	case "security.protocol", "security.inter.broker.protocol":
 		valueType = "anycase(PLAINTEXT,SSL,SASL_PLAINTEXT,SASL_SSL)"

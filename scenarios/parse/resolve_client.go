@@ -68,8 +68,9 @@ func (s *resolver) resolveProducerConfig(p *scenario.Producer, v *yamlValue[rawP
 		return false
 	}
 	var problems []scenario.Problem
-	p.ClientVersion = f.clientVersion.val
-	settings := p.Client.WithVersionDefaults(kafkaconfig.ProducerScope, p.ClientVersion, s.settingsWithTransactionalID(f))
+	p.ClientVersion = f.clientVersion.orDefault(p.ClientVersion)
+	catalog := s.producerCatalog(p)
+	settings := p.Client.WithVersionDefaults(kafkaconfig.ProducerScope, p.ClientVersion, s.settingsWithTransactionalID(catalog, f))
 	p.Settings, p.Options, p.OtherSettings = settings, f.clientOptions.val, unmodelledSettingsOf(f.config.node)
 	p.Config, problems = kafkaconfig.DecodeProducerConfig(p.Client, settings, f.clientOptions.val)
 	if p.Client == scenario.Librdkafka && len(problems) == 0 {
@@ -90,7 +91,7 @@ func (s *resolver) resolveProducerConfig(p *scenario.Producer, v *yamlValue[rawP
 	if len(problems) == 0 && p.Topic < len(s.spec.Topics) {
 		problems = kafkaconfig.CheckTransactionTimeout(&s.spec.Clusters[s.spec.Topics[p.Topic].Cluster].Config, &p.Config, settings)
 	}
-	s.addProblems(nodeForSettingsProblems(&f.config, &f.clientOptions, v.node), problems)
+	s.addProblems(nodeForSettingsProblems(&f.config, &f.clientOptions, v.node), inOwnNames(catalog, problems))
 	return len(problems) == 0
 }
 
@@ -161,7 +162,7 @@ func (s *resolver) resolveConsumerGroups() {
 func (s *resolver) resolveConsumerGroup(v *yamlValue[rawConsumerGroup]) scenario.Group {
 	f := &v.val
 	g := scenario.Group{
-		Name: f.groupName.val, Members: f.memberCount.val,
+		Name: f.groupName.val, Members: f.memberCount.val, ClientVersion: f.clientVersion.val,
 		Client: f.clientLibrary.orDefault(scenario.Java), Commit: f.commitMode.orDefault(scenario.CommitAfterProcessing),
 	}
 	s.resolveGroupProtocol(&g, f)
@@ -183,7 +184,6 @@ func (s *resolver) resolveConsumerGroup(v *yamlValue[rawConsumerGroup]) scenario
 	}
 	var problems []scenario.Problem
 	g.Settings, g.ClientOptions, g.OtherSettings = f.config.val, f.clientOptions.val, append(f.concurrencySetting(), unmodelledSettingsOf(f.config.node)...)
-	g.ClientVersion = f.clientVersion.val
 	g.Settings = g.Client.WithVersionDefaults(kafkaconfig.ConsumerScope, g.ClientVersion, g.Settings)
 	shareSettings := s.separateShareSettings(&g, v.node.Position)
 	g.Config, problems = kafkaconfig.DecodeConsumerConfig(g.Client, g.Protocol, g.Settings, f.clientOptions.val)
@@ -200,7 +200,7 @@ func (s *resolver) resolveConsumerGroup(v *yamlValue[rawConsumerGroup]) scenario
 	g.Config.ApplyBrokerConfig(g.Protocol, &s.spec.Clusters[g.Cluster].Config)
 	s.applyExactlyOnceDefaults(&g)
 	problems = append(problems, s.resolveShareGroup(&g, f, shareSettings)...)
-	s.addProblems(nodeForSettingsProblems(&f.config, &f.clientOptions, v.node), problems)
+	s.addProblems(nodeForSettingsProblems(&f.config, &f.clientOptions, v.node), inOwnNames(s.groupCatalog(&g), problems))
 	return g
 }
 

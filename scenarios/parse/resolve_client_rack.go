@@ -24,6 +24,7 @@ func (s *resolver) resolveClientRack(g *scenario.Group, f *rawConsumerGroup) {
 			Path: "consumers." + g.Name + ".config.client.rack", Reason: "the placeholder is assumed to be the rack in which each consumer runs",
 		})
 	}
+	name := s.groupCatalog(g).OwnName("client.rack")
 	isOwn, correction := g.Config.Rack == kafkaconfig.OwnRack, ""
 	switch {
 	case len(racks) == 0:
@@ -31,12 +32,12 @@ func (s *resolver) resolveClientRack(g *scenario.Group, f *rawConsumerGroup) {
 	case isOwn && isRemote:
 		correction = "The group runs in another region"
 	case !isOwn && !slices.Contains(racks, g.Config.Rack):
-		correction = "Write client.rack: own, or one of " + strings.Join(abbreviateList(racks), ", ")
+		correction = "Write " + name + ": own, or one of " + strings.Join(abbreviateList(racks), ", ")
 	}
 	if correction != "" {
 		g.Config.Rack = ""
 		s.warnCaveat("client_rack_unknown", pos,
-			"client.rack=%s matches no rack of the cluster, so group %s fetches from leaders. %s", written, g.Name, correction)
+			"%s=%s matches no rack of the cluster, so group %s fetches from leaders. %s", name, written, g.Name, correction)
 		return
 	}
 	if len(g.Zones) == 0 && !isRemote {
@@ -49,17 +50,17 @@ func (s *resolver) resolveClientRack(g *scenario.Group, f *rawConsumerGroup) {
 
 // warnAboutClientRack warns if a valid client.rack saves less traffic than its user probably expects.
 func (s *resolver) warnAboutClientRack(g *scenario.Group, pos position, rackCount int) {
-	switch {
+	switch name := s.groupCatalog(g).OwnName("client.rack"); {
 	case g.IsShareGroup():
 		s.warn("client_rack_unused", pos,
 			"group %s sets client.rack, but a share group always fetches from leaders", g.Name)
 		return
 	case !s.spec.FetchesFromFollowers(g):
 		s.warn("client_rack_unused", pos,
-			"group %s sets client.rack, but fetches from leaders; add replica.selector.class: %s to the cluster's config", g.Name, kafkaconfig.RackAwareReplicaSelector)
+			"group %s sets %s, but fetches from leaders; add replica.selector.class: %s to the cluster's config", g.Name, name, kafkaconfig.RackAwareReplicaSelector)
 	case g.Location == nil && slices.ContainsFunc(g.Zones, func(zone string) bool { return g.ReportedRack(zone) != zone }):
 		s.warn("client_rack_shared", pos,
-			"all consumers of group %s fetch from rack %s, although some run in other zones; write client.rack: own", g.Name, g.Config.Rack)
+			"all consumers of group %s fetch from rack %s, although some run in other zones; write %s: own", g.Name, g.Config.Rack, name)
 	}
 	// Assignors consider racks only if some partition has no replica in some rack (KIP-881).
 	i := slices.IndexFunc(g.Topics, func(t int) bool { return s.spec.Topics[t].ReplicationFactor < rackCount })

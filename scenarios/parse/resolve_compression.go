@@ -24,7 +24,8 @@ func (s *resolver) resolveCompression(p *scenario.Producer, f *rawProducer) {
 		p.Config.CompressionRatio, p.Compression.RatioSourceLine = 1/ratio.val, ratio.node.Line
 	case ratio.val != 1:
 		s.warn("compression_ratio_unused", ratio.node.Position,
-			"compression_ratio has no effect because producer %s does not compress; set compression.type in its config, or remove compression_ratio", p.Name)
+			"compression_ratio has no effect because producer %s does not compress; set %s in its config, or remove compression_ratio",
+			p.Name, s.producerCatalog(p).OwnName("compression.type"))
 	}
 	if p.Compression.Codec != "" {
 		p.OtherSettings = append(slices.Clip(p.OtherSettings), compressionSetting(p))

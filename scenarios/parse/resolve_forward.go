@@ -37,8 +37,10 @@ func (s *resolver) resolveGroupProducer(g *scenario.Group, f *rawConsumerGroup) 
 func (s *resolver) newGroupProducer(g *scenario.Group, f *rawConsumerGroup, topic int) *scenario.Producer {
 	p := &scenario.Producer{Name: g.Name, Topic: topic, Instances: g.Members, Client: g.Client, Arrivals: scenario.PoissonArrivals, Partitioner: scenario.DefaultPartitioner}
 	entry := s.takeSettingsOnlyProducer(g.Name, "group "+g.Name+" forwards the records that it consumes, so its producer can set only a client, settings and transactions",
-		"client", "config", "client_options", "transactions", "user", "compression_ratio")
-	p.Client = entry.val.clientLibrary.orDefault(g.Client)
+		"client", "client_version", "config", "client_options", "transactions", "user", "compression_ratio")
+	if p.Client = entry.val.clientLibrary.orDefault(g.Client); p.Client == g.Client {
+		p.ClientVersion = g.ClientVersion
+	}
 	merged := *entry
 	merged.val.name.val = g.Name
 	if g.Delivery == scenario.ExactlyOnce && !merged.val.transactions.valid {

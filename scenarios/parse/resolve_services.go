@@ -81,7 +81,7 @@ func (s *resolver) resolveServiceProducer(v *scenario.Service, raw *yamlValue[ra
 		return nil
 	}
 	entry := *s.takeSettingsOnlyProducer(v.Name, "service "+v.Name+" supplies this producer's records, so the producer can set only a client, settings, transactions, keys, sessions and a partitioner",
-		"client", "cluster", "config", "client_options", "transactions", "keys", "sessions", "partitioner", "user", "compression_ratio")
+		"client", "client_version", "cluster", "config", "client_options", "transactions", "keys", "sessions", "partitioner", "user", "compression_ratio")
 	cluster, ok := s.lookupCluster(&entry.val.cluster)
 	if !ok {
 		return nil

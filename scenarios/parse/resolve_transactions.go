@@ -9,15 +9,20 @@ import (
 )
 
 // settingsWithTransactionalID returns a producer's settings, adding a transactional.id if the
-// producer uses transactions and has none.
-func (s *resolver) settingsWithTransactionalID(f *rawProducer) []scenario.Setting {
+// producer uses transactions and has none. It reports transactions that the library lacks.
+func (s *resolver) settingsWithTransactionalID(c *kafkaconfig.ClientCatalog, f *rawProducer) []scenario.Setting {
 	const id = "transactional.id"
 	settings := f.config.val
 	if !f.transactions.valid || slices.ContainsFunc(settings, func(x scenario.Setting) bool { return x.Name == id }) {
 		return settings
 	}
 	pos := f.transactions.node.Position
-	return append(slices.Clip(settings), scenario.Setting{Name: id, Value: f.name.val, Line: pos.Line, Column: pos.Column, ValueLine: pos.Line, ValueColumn: pos.Column})
+	if !c.SupportsTransactions() {
+		s.errorf(pos, "%s does not support transactions; remove this key, or use another client", c)
+		return settings
+	}
+	implied := scenario.Setting{Name: id, Value: f.name.val, Line: pos.Line, Column: pos.Column, ValueLine: pos.Line, ValueColumn: pos.Column}
+	return withTransactionCompanions(c, append(slices.Clip(settings), implied))
 }
 
 // resolveDeliveryGuarantee applies a group's delivery key and checks that its commit mode is

@@ -56,6 +56,7 @@ func (s *resolver) collectWarnings() {
 		s.warnAboutWindowBoundary(&s.spec.Faults[i], s.file.faults.val[i].node.Position)
 		s.warnAboutSharedDisk(&s.spec.Faults[i], s.file.faults.val[i].node.Position)
 	}
+	s.warnAboutAssumedVersion()
 	s.warnAboutSocketBuffers()
 	s.warnAboutUnusedQuotas()
 	s.warnAboutTraceStartTimes()

@@ -19,7 +19,7 @@ func (s *resolver) warnAboutConsumer(g *scenario.Group, f *yamlValue[rawConsumer
 	switch c := &g.Config; {
 	case c.ResetNone:
 		s.warn("group_cannot_start", f.node.Position,
-			"group %s cannot consume: it starts without committed offsets, and auto.offset.reset is none; use earliest or latest", g.Name)
+			"group %s cannot consume: it starts without committed offsets, and %s is none; use earliest or latest", g.Name, s.groupCatalog(g).OwnName("auto.offset.reset"))
 	case g.Client == scenario.Java && c.FetchMinBytes > 1 && c.FetchMaxWait >= c.RequestTimeout: // Check only the Java client, because franz-go's timeout always exceeds fetch.max.wait.ms.
 		s.warn("fetch_times_out", f.node.Position,
 			"group %s consumes nothing unless fetch.min.bytes arrive within request.timeout.ms (%s), because its fetches time out; set fetch.max.wait.ms (%s) below that timeout",
@@ -44,7 +44,8 @@ func (s *resolver) warnAboutRetryBackoff(g *scenario.Group, pos position) {
 		}
 		longest, total = max(longest, pause), total+pause
 	}
-	const fix = "raise max.poll.interval.ms, shorten retries.after, or use on_failure: retry_topic"
+	name := s.groupCatalog(g).OwnName("max.poll.interval.ms")
+	fix := "raise " + name + ", shorten retries.after, or use on_failure: retry_topic"
 	switch {
 	case f.Backoff == scenario.SleepBetweenPolls && longest >= limit:
 		s.warnCaveat("backoff_exceeds_poll_interval", pos,
@@ -52,13 +53,17 @@ func (s *resolver) warnAboutRetryBackoff(g *scenario.Group, pos position) {
 			g.Name, format.ExactDuration(longest), format.ExactDuration(limit), fix)
 	case f.Backoff != scenario.SleepBetweenPolls && (calls || f.BackoffBlocksConsumer()) && total >= limit:
 		s.warnCaveat("backoff_exceeds_poll_interval", pos,
-			"a consumer of group %s leaves the group when it retries a record: its backoffs add up to %s without a poll, and max.poll.interval.ms is %s; %s",
-			g.Name, format.ExactDuration(total), format.ExactDuration(limit), fix)
+			"a consumer of group %s leaves the group when it retries a record: its backoffs add up to %s without a poll, and %s is %s; %s",
+			g.Name, format.ExactDuration(total), name, format.ExactDuration(limit), fix)
 	case longest >= limit:
+		alternative := ""
+		if g.Client == scenario.Java {
+			alternative = ", which framework: spring simulates"
+		}
 		s.warnCaveat("backoff_pause_assumed", pos,
 			"group %s is assumed to pause the partition and keep polling during its retry backoff of %s; "+
-				"a consumer that sleeps instead leaves the group after max.poll.interval.ms (%s), which framework: spring simulates",
-			g.Name, format.ExactDuration(longest), format.ExactDuration(limit))
+				"a consumer that sleeps instead leaves the group after %s (%s)%s",
+			g.Name, format.ExactDuration(longest), name, format.ExactDuration(limit), alternative)
 	}
 }
 
@@ -85,9 +90,9 @@ func (s *resolver) warnAboutSlowRollingRestart(f *scenario.Fault, pos position) 
 // warnAboutFetchWait warns about a group that cannot keep up because of its fetch settings.
 func (s *resolver) warnAboutFetchWait(g *scenario.Group, pos position) {
 	if s.spec.EstimateFetchWait(g, g.Members).LimitsThroughput {
-		s.warnCaveat("fetch_wait_too_long", pos,
+		s.warnCaveat("fetch_wait_too_long", pos, s.groupCatalog(g).InOwnNames(
 			"group %s cannot keep up: a fetch never reaches fetch.min.bytes, so it waits for %s (fetch.max.wait.ms), and a partition receives more than "+
-				"max.partition.fetch.bytes in that time; only the batch model shows the growing lag; lower fetch.min.bytes or raise max.partition.fetch.bytes",
+				"max.partition.fetch.bytes in that time; only the batch model shows the growing lag; lower fetch.min.bytes or raise max.partition.fetch.bytes"),
 			g.Name, format.ExactDuration(g.Config.FetchMaxWait))
 	}
 }

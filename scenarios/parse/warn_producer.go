@@ -115,6 +115,7 @@ func (s *resolver) warnAboutTransactionTimeout(subject string, p *scenario.Produ
 		which = "all of its transactions"
 	}
 	s.warn("transaction_too_long", n.Position,
-		"%s commits every %s, but transaction.timeout.ms is %s, so the brokers abort %s and read_committed consumers never get those records; commit more often with transactions.every, or raise transaction.timeout.ms",
-		subject, format.ExactDuration(p.CommitEvery), format.ExactDuration(timeout), which)
+		"%s commits every %s, but %s is %s, so the brokers abort %s and read_committed consumers never get those records; "+
+			"commit more often with transactions.every, or raise %[3]s",
+		subject, format.ExactDuration(p.CommitEvery), s.producerCatalog(p).OwnName("transaction.timeout.ms"), format.ExactDuration(timeout), which)
 }

@@ -52,6 +52,7 @@ const (
 type annotation struct {
 	overriddenCopies []overriddenCopy   // copies of a list entry with count: that --set has changed individually
 	extraSettings    []scenario.Setting // Kafka settings of a config: map that the simulation does not use directly
+	replaced         *node              // the value that this one replaced, if it comes from an override
 }
 
 func annotationOf(n *node) annotation {

@@ -16,8 +16,8 @@ import (
 // are selected by name or by 0-based index, as in producers.playback.instances or faults.0.at.
 // A * selects all entries. The index after the last fault adds one, as in faults.2={at: 1 h, ...}.
 // Below config, client_options and hardware, the rest of the path is a single key, as in
-// topics.events.config.min.insync.replicas. A value that starts with [ or { is parsed as YAML; any
-// other value is taken literally.
+// topics.events.config.min.insync.replicas, unless the settings are nested. A value that starts
+// with [ or { is parsed as YAML; any other value is taken literally.
 func OverrideFlag(text string) (scenario.Override, error) {
 	path, v, ok := strings.Cut(text, "=")
 	path, v = strings.TrimSpace(path), strings.TrimSpace(v)
@@ -168,7 +168,8 @@ func (w *overrideWalker) addForwardingProducer(producers *node, path string) boo
 
 func (w *overrideWalker) setInMap(n *node, path string, v *node) {
 	key, rest, deeper := strings.Cut(path, ".")
-	if last := w.visitedPath[strings.LastIndexByte(w.visitedPath, '.')+1:]; last == "config" || last == "client_options" || last == "hardware" || last == "features" {
+	last := w.visitedPath[strings.LastIndexByte(w.visitedPath, '.')+1:]
+	if last == "config" && !n.Get(key).IsMap() || last == "client_options" || last == "hardware" || last == "features" {
 		key, rest, deeper = path, "", false
 	}
 	for _, e := range n.Entries { // Prefer the longest matching key, because keys such as cluster names may contain dots.
@@ -187,6 +188,7 @@ func (w *overrideWalker) setInMap(n *node, path string, v *node) {
 			w.setAtPath(e.Value, rest, v)
 			return
 		default:
+			v.Annotation = annotation{replaced: e.Value}
 			w.replaced, e.Position, e.Value = e.Value, w.pos, v
 			return
 		}

@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/textfile"
 )
@@ -92,6 +93,8 @@ type parser struct {
 	minorWarnings       []positionedMessage // warnings that are less important than caveats, such as skipped Spring profiles
 	caveats             []positionedMessage // warnings that the simulation may differ from what the files specify (Problem.Doubt)
 	importFailed        bool                // whether a referenced file could not be imported, which stops validation early
+
+	catalogs map[catalogKey]*kafkaconfig.ClientCatalog
 
 	clockValues []clockValue // points in time that were written as wall-clock times
 

@@ -93,7 +93,7 @@ func (s *Spec) sizesOf(sizes []Size) (all []EffectiveSetting) {
 func (s *Spec) markGuesses(o *settingsOwner, settings []EffectiveSetting) {
 	for i := range settings {
 		e := &settings[i]
-		paths := []string{o.overridePath + "." + e.Name, o.overridePath + ".config." + e.Name}
+		paths := []string{o.overridePath + "." + e.Name, o.overridePath + ".config." + e.Name, o.overridePath + ".config." + e.OwnName}
 		if o.clusterPath != "" && !kafkaconfig.HasSetting(o.explicitSettingLists[0], e.Name) {
 			paths = append(paths, o.clusterPath+".config."+e.Name)
 		}

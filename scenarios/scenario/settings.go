@@ -11,9 +11,12 @@ import (
 
 // An EffectiveSetting is the value of a setting that the simulation uses, and its origin.
 type EffectiveSetting struct {
-	Name           string // Kafka setting name, or the name of a franz-go client option
-	Value          string // the setting's value in Kafka's syntax
-	SourceLocation string // where the setting is written, such as server.properties:3; "" for a default
+	Name  string // Kafka setting name, or the name of a franz-go client option
+	Value string // the setting's value in Kafka's syntax
+	// OwnName and OwnValue are the setting as the client library writes it. They equal Name and Value
+	// unless the library has its own names.
+	OwnName, OwnValue string
+	SourceLocation    string // where the setting is written, such as server.properties:3; "" for a default
 	// DefaultSource names the software, such as "Kafka" or "franz-go", that supplies this value as
 	// its default. It is empty for a value that is set explicitly or derived from other settings.
 	DefaultSource string
@@ -46,6 +49,7 @@ func (s *Spec) EffectiveSettings() []ComponentSettings {
 	}
 	s.forEachSettingsOwner(func(o *settingsOwner) {
 		settings := append(s.sizesOf(sizes[o.overridePath]), o.effectiveSettings(s)...)
+		settings = o.withOwnNames(settings)
 		s.markGuesses(o, settings)
 		key := fmt.Sprint(o.scope, settings)
 		if i, seen := found[key]; seen {
@@ -69,6 +73,27 @@ type settingsOwner struct {
 	// actualAndDefaultRules returns two lists of setting rules. The first reads values from the simulated config,
 	// and the second from a config that has only defaults.
 	actualAndDefaultRules func() (simulated, usual []kafkaconfig.SettingRule)
+	client                Client // 0 for a cluster or topic
+	clientVersion         kafkaconfig.LibraryVersion
+}
+
+// withOwnNames adds the library's own names to settings. It omits the defaults and implied values of
+// settings that the library's version does not have.
+func (o *settingsOwner) withOwnNames(settings []EffectiveSetting) []EffectiveSetting {
+	for i := range settings {
+		settings[i].OwnName, settings[i].OwnValue = settings[i].Name, settings[i].Value
+	}
+	if !o.client.HasOwnNames() {
+		return settings
+	}
+	catalog := o.client.Catalog(o.scope, o.clientVersion)
+	for i := range settings {
+		e := &settings[i]
+		e.OwnName, e.OwnValue = catalog.Own(e.Name, e.Value)
+	}
+	return slices.DeleteFunc(settings, func(e EffectiveSetting) bool {
+		return e.Status == kafkaconfig.Modelled && o.scope.DefinesSetting(e.Name) && !catalog.IsModelled(e.Name)
+	})
 }
 
 func (s *Spec) forEachSettingsOwner(visit func(*settingsOwner)) {
@@ -81,21 +106,24 @@ func (s *Spec) forEachSettingsOwner(visit func(*settingsOwner)) {
 				simulated = slices.DeleteFunc(simulated, func(r kafkaconfig.SettingRule) bool { return kafkaconfig.IsShareSetting(r.Name) })
 			}
 			return simulated, kafkaconfig.BrokerSettingRules(&defaults)
-		}})
+		}, 0, kafkaconfig.LibraryVersion{}})
 	}
 	for i := range s.Topics {
 		t := &s.Topics[i]
 		visit(&settingsOwner{kafkaconfig.TopicScope, "topics." + t.Name, [][]Setting{t.Settings, t.OtherSettings}, s.Clusters[t.Cluster].Settings, s.Clusters[t.Cluster].OverridePath(), kafkaDefaultsName, func() ([]kafkaconfig.SettingRule, []kafkaconfig.SettingRule) {
 			defaults := kafkaconfig.DefaultTopicConfig()
 			return s.Clusters[t.Cluster].withoutUnusedTieredRules(kafkaconfig.TopicSettingRules(&t.Config)), kafkaconfig.TopicSettingRules(&defaults)
-		}})
+		}, 0, kafkaconfig.LibraryVersion{}})
 	}
 	for i := range s.Producers {
 		visit(s.Producers[i].settingsOwner())
 	}
 	for i := range s.Groups {
 		g := &s.Groups[i]
-		visit(&settingsOwner{kafkaconfig.ConsumerScope, "consumers." + g.Name, [][]Setting{g.Settings, g.ClientOptions, g.OtherSettings}, nil, "", clientDefaultsName(g.Client), g.settingRules})
+		visit(&settingsOwner{
+			kafkaconfig.ConsumerScope, "consumers." + g.Name, [][]Setting{g.Settings, g.ClientOptions, g.OtherSettings}, nil, "",
+			clientDefaultsName(g.Client), g.settingRules, g.Client, g.ClientVersion,
+		})
 		if g.Writer != nil {
 			visit(g.Writer.settingsOwner())
 		}
@@ -103,7 +131,10 @@ func (s *Spec) forEachSettingsOwner(visit func(*settingsOwner)) {
 }
 
 func (p *Producer) settingsOwner() *settingsOwner {
-	return &settingsOwner{kafkaconfig.ProducerScope, "producers." + p.Name, [][]Setting{p.Settings, p.Options, p.OtherSettings}, nil, "", clientDefaultsName(p.Client), p.settingRules}
+	return &settingsOwner{
+		kafkaconfig.ProducerScope, "producers." + p.Name, [][]Setting{p.Settings, p.Options, p.OtherSettings}, nil, "",
+		clientDefaultsName(p.Client), p.settingRules, p.Client, p.ClientVersion,
+	}
 }
 
 // clientDefaultsName returns the name of the software whose defaults a client uses.

@@ -49,7 +49,7 @@ func findChangedLines(before, now *scenario.Spec) []changedLine {
 			from, _, _ = strings.Cut(previous[key].SourceLocation, ":")
 		}
 		if previous[key].Value != e.Value && e.Status == kafkaconfig.Modelled && from != "" && from != "--set" {
-			all = append(all, parseChangedLine(e.Name, from, now.Source))
+			all = append(all, parseChangedLine(e.OwnName, from, now.Source))
 		}
 	})
 	old := strings.Split(before.Text, "\n")

@@ -1,0 +1,244 @@
+package kafkaconfig
+
+import (
+	"math"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/quantity"
+)
+
+// A dialect holds what is needed, beyond a library's rules, to read its settings as users write them
+// and to convert them to another library. The models do not depend on it.
+type dialect struct {
+	displayName string
+	// synonyms are further names for Kafka's settings. They are converted like the common settings.
+	synonyms []commonSetting
+	// valueAliases maps NAME=VALUE, as the library also accepts it, to Kafka's value.
+	valueAliases map[string]string
+	// counterparts pairs the library's own settings with the nearest setting of Kafka, or with a
+	// description that several libraries share. They are used to switch libraries and in hints.
+	counterparts []commonSetting
+	// assignors maps the protocol names of the library's assignors to its own names.
+	assignors map[string]string
+	// lifetimes lists the settings that only some versions have.
+	lifetimes []settingLifetime
+	// hints maps a setting of Kafka that the library lacks to what a user can do instead.
+	hints map[string]string
+	// zeroSelectsDefault reports whether the library replaces a setting's 0 with its default. It may be nil.
+	zeroSelectsDefault func(name string) bool
+}
+
+// A settingLifetime gives the releases that added and removed a setting. Either may be zero.
+type settingLifetime struct {
+	kafkaName      string
+	added, removed LibraryVersion
+}
+
+// Descriptions that pair settings which the Java client lacks.
+const (
+	rebalanceTimeoutCounterpart = "the rebalance timeout"
+	batchRecordsCounterpart     = "the records per batch"
+	bufferRecordsCounterpart    = "the records in the buffer"
+)
+
+func (l ClientLibrary) dialect(scope SettingScope) dialect {
+	switch l {
+	case FranzGo:
+		return franzGoDialect()
+	case Librdkafka:
+		return librdkafkaDialect(scope)
+	case Sarama:
+		return saramaDialect()
+	case KafkaGo:
+		return kafkaGoDialect(scope)
+	case KafkaJS:
+		return kafkaJSDialect()
+	case KafkaPython:
+		return kafkaPythonDialect()
+	case AIOKafka:
+		return aiokafkaDialect()
+	case Java:
+	}
+	return dialect{displayName: "the Java client"}
+}
+
+func franzGoDialect() dialect {
+	duration := valueSyntax{
+		toKafka: func(text string) string {
+			if d, err := quantity.ParseDuration(text); err == nil {
+				return strconv.FormatInt(d.Milliseconds(), 10)
+			}
+			return text
+		},
+		toOwn: mapInteger(func(millis int64) string { return formatOptionDuration(ScaleDuration(millis, time.Millisecond)) }),
+	}
+	size := valueSyntax{
+		toKafka: func(text string) string {
+			if bytes, err := quantity.ParseSize(text); err == nil {
+				return strconv.FormatInt(int64(bytes), 10)
+			}
+			return text
+		},
+		toOwn: func(text string) string { return text + " B" },
+	}
+	return dialect{displayName: "franz-go", counterparts: []commonSetting{
+		{"max_buffered_bytes", "buffer.memory", "", size},
+		{"max_buffered_records", bufferRecordsCounterpart, "", sameSyntax()},
+		{"produce_request_timeout", "request.timeout.ms", "", duration},
+		{"record_delivery_timeout", "delivery.timeout.ms", "", duration},
+		{"retry_backoff", "retry.backoff.ms", "", duration},
+	}}
+}
+
+// mapInteger returns a conversion that applies convert to whole numbers, and keeps any other text.
+func mapInteger(convert func(int64) string) func(string) string {
+	return func(text string) string {
+		if v, err := strconv.ParseInt(text, 10, 64); err == nil {
+			return convert(v)
+		}
+		return text
+	}
+}
+
+func librdkafkaDialect(scope SettingScope) dialect {
+	const bytesPerKiB = 1024
+	unlimited := strconv.Itoa(math.MaxInt32)
+	kibibytes := valueSyntax{
+		toKafka: mapInteger(func(v int64) string { return strconv.FormatInt(v*bytesPerKiB, 10) }),
+		toOwn:   mapInteger(func(v int64) string { return strconv.FormatInt(max(1, v/bytesPerKiB), 10) }),
+	}
+	wholeMillis := sameSyntax()
+	wholeMillis.toKafka = func(text string) string { return goDuration().toKafka(text + "ms") }
+	d := dialect{displayName: "librdkafka", counterparts: []commonSetting{
+		{"auto.offset.reset", "auto.offset.reset", "", namedValues(
+			"earliest", "earliest", "latest", "latest", "error", "none", "smallest", "earliest", "beginning", "earliest", "largest", "latest", "end", "latest")},
+		{"batch.num.messages", batchRecordsCounterpart, "", sameSyntax()},
+		{"linger.ms", "linger.ms", "", wholeMillis},
+		{"message.timeout.ms", "delivery.timeout.ms", "", namedValues("0", unlimited)},
+		{"queue.buffering.max.kbytes", "buffer.memory", "", kibibytes},
+		{"queue.buffering.max.messages", bufferRecordsCounterpart, "", sameSyntax()},
+		{"socket.receive.buffer.bytes", "receive.buffer.bytes", "", namedValues("0", "-1")},
+		{"socket.send.buffer.bytes", "send.buffer.bytes", "", namedValues("0", "-1")},
+	}}
+	for _, pair := range LibrdkafkaNames(scope) {
+		if name := CanonicalLibrdkafkaName(pair[0]); name != pair[1] {
+			d.counterparts = append(d.counterparts, commonSetting{name, pair[1], "", sameSyntax()})
+		}
+	}
+	return d
+}
+
+func saramaDialect() dialect {
+	never := strconv.Itoa(math.MaxInt32)
+	return dialect{
+		displayName: "Sarama",
+		synonyms: []commonSetting{
+			{"Consumer.Group.Rebalance.Strategy", assignorSetting, "", sameSyntax()},
+			{"Net.TLS.Enable", "security.protocol", "false", tlsOption("true", "false")},
+		},
+		valueAliases: map[string]string{
+			"Consumer.Offsets.Initial=-1": "latest", "Consumer.Offsets.Initial=-2": "earliest",
+			"Metadata.RefreshFrequency=0": never, "Metadata.RefreshFrequency=0s": never,
+		},
+		counterparts: []commonSetting{
+			{"Consumer.Group.Rebalance.Timeout", rebalanceTimeoutCounterpart, "", goDuration()},
+			{"Net.ReadTimeout", "request.timeout.ms", "", goDuration()},
+		},
+		assignors: map[string]string{
+			"range": "NewBalanceStrategyRange", "roundrobin": "NewBalanceStrategyRoundRobin", "sticky": "NewBalanceStrategySticky",
+			cooperativeSticky: "NewBalanceStrategyCooperativeSticky",
+		},
+		hints:              map[string]string{"delivery.timeout.ms": "it gives up after Producer.Retry.Max retries, so set that instead"},
+		zeroSelectsDefault: func(name string) bool { return name == "Producer.Flush.Bytes" },
+	}
+}
+
+func kafkaGoDialect(scope SettingScope) dialect {
+	tls := tlsOption("&tls.Config{}", "nil")
+	synonyms := []commonSetting{{"Dialer.TLS", "security.protocol", "nil", tls}}
+	if scope == ProducerScope { // A WriterConfig has a Dialer and a CompressionCodec, and a Writer has a Transport.
+		synonyms = slices.Insert(synonyms, 0,
+			commonSetting{"Transport.TLS", "security.protocol", "nil", tls},
+			commonSetting{"Dialer.Timeout", "socket.connection.setup.timeout.ms", "", goDuration()},
+			commonSetting{"CompressionCodec", "compression.type", "", namedValues(
+				"Gzip.Codec", "gzip", "Snappy.Codec", "snappy", "Lz4.Codec", "lz4", "Zstd.Codec", "zstd")})
+	}
+	return dialect{
+		displayName: "kafka-go",
+		synonyms:    synonyms,
+		valueAliases: map[string]string{
+			"StartOffset=-1": "latest", "StartOffset=-2": "earliest",
+			"Balancer=LeastBytes":    "RoundRobin", // Both ignore keys and give every partition the same load.
+			"Balancer=ReferenceHash": "Hash",       // They differ only in how they treat a negative hash.
+			"linger.ms=0":            "1",          // A BatchTimeout of 0 would select the default.
+		},
+		counterparts: []commonSetting{
+			{"BatchSize", batchRecordsCounterpart, "", sameSyntax()},
+			{"RebalanceTimeout", rebalanceTimeoutCounterpart, "", goDuration()},
+			{"WriteTimeout", "request.timeout.ms", "", goDuration()},
+		},
+		assignors: map[string]string{"range": "RangeGroupBalancer", "roundrobin": "RoundRobinGroupBalancer"},
+		hints: map[string]string{
+			"delivery.timeout.ms": "it gives up after MaxAttempts attempts, so set that instead",
+			"enable.idempotence":  "it cannot produce idempotently, so remove it or use another client",
+			"fetch.max.bytes":     "use MaxBytes, which applies to each partition",
+			"max.request.size":    "use BatchBytes",
+		},
+		zeroSelectsDefault: func(name string) bool { return name != "RequiredAcks" },
+	}
+}
+
+func kafkaJSDialect() dialect {
+	return dialect{
+		displayName: "KafkaJS",
+		synonyms:    []commonSetting{{"ssl", "security.protocol", "false", tlsOption("true", "false")}},
+		valueAliases: map[string]string{
+			"compression=0": "none", "compression=1": "gzip", "compression=2": "snappy", "compression=3": "lz4", "compression=4": "zstd",
+		},
+		counterparts: []commonSetting{
+			{"rebalanceTimeout", rebalanceTimeoutCounterpart, "", sameSyntax()},
+			{"requestTimeout", "request.timeout.ms", "", sameSyntax()},
+		},
+		assignors: map[string]string{"roundrobin": "roundRobin"},
+		hints: map[string]string{
+			"batch.size":           "it sends each call of send() at once, so remove it",
+			"delivery.timeout.ms":  "it gives up after retry.retries retries, so set that instead",
+			"linger.ms":            "it sends each call of send() at once, so remove it",
+			"max.poll.interval.ms": "a slow record delays its heartbeats, so set sessionTimeout instead",
+		},
+	}
+}
+
+func pythonAssignors() map[string]string {
+	return map[string]string{"range": "RangePartitionAssignor", "roundrobin": "RoundRobinPartitionAssignor", "sticky": "StickyPartitionAssignor"}
+}
+
+// kafkaPythonCooperativeRelease is the release of kafka-python that added CooperativeStickyAssignor.
+func kafkaPythonCooperativeRelease() LibraryVersion { return LibraryVersion{3} }
+
+func kafkaPythonDialect() dialect {
+	assignors, transactions := pythonAssignors(), LibraryVersion{2, 2}
+	assignors[cooperativeSticky] = "CooperativeStickyAssignor"
+	return dialect{displayName: "kafka-python", assignors: assignors, lifetimes: []settingLifetime{
+		{kafkaName: "buffer.memory", removed: LibraryVersion{2, 1}},
+		{kafkaName: "client.rack", added: LibraryVersion{3}},
+		{kafkaName: "delivery.timeout.ms", added: transactions},
+		{kafkaName: "enable.idempotence", added: transactions},
+		{kafkaName: "group.instance.id", added: LibraryVersion{2, 3}},
+		{kafkaName: "isolation.level", added: transactions},
+		{kafkaName: "transaction.timeout.ms", added: transactions},
+		{kafkaName: "transactional.id", added: transactions},
+	}}
+}
+
+func aiokafkaDialect() dialect {
+	const retryHint = "it retries a batch for request_timeout_ms, so set that instead"
+	return dialect{
+		displayName:  "aiokafka",
+		counterparts: []commonSetting{{"rebalance_timeout_ms", rebalanceTimeoutCounterpart, "", sameSyntax()}},
+		assignors:    pythonAssignors(),
+		hints:        map[string]string{"delivery.timeout.ms": retryHint, "retries": retryHint},
+	}
+}
