@@ -130,8 +130,12 @@ linters:
           deny: *noOutside
         harness:
           list-mode: original
-          files: ["**/harness/**/*.go", "!$test"]
+          files: ["**/harness/**/*.go", "!**/harness/goclient/*.go", "!$test"]
           allow: [$gostd, github.com/kafkasim/kafkasim, gonum.org/v1/gonum, github.com/twmb/franz-go, github.com/testcontainers/testcontainers-go, github.com/moby/moby, github.com/containerd/errdefs, github.com/florianl/go-nfqueue, github.com/pavlo-v-chernykh/keystore-go, github.com/youmark/pkcs8, software.sslmate.com/src/go-pkcs12, golang.org/x/sys]
+        goclient:
+          list-mode: original
+          files: ["**/harness/goclient/*.go"]
+          allow: [$gostd, github.com/IBM/sarama, github.com/segmentio/kafka-go]
         alerts:
           list-mode: original
           files: ["**/reports/alerts/*.go", "!$test"]
@@ -159,7 +163,7 @@ linters:
     rules:
       # The command line and the harness are the impure shell: they read the clock and the environment.
       - {path: ^(cmd|harness)/, linters: [forbidigo], text: (wall clock|environment)}
-      - {path: ^cmd/kafkasim/main\.go$, linters: [forbidigo], text: only main may exit}
+      - {path: '^(cmd/kafkasim|harness/goclient)/main\.go$', linters: [forbidigo], text: only main may exit}
       # Commands access users' files only in files.go. memory.go reads system files.
       - {path: '^(harness/|cmd/kafkasim/(files|memory)\.go$)', linters: [forbidigo], text: by session.files alone}
       # The browser driver is test code.

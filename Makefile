@@ -12,6 +12,8 @@ KAFKA_VERSION ?= 4.3.1
 
 # GOGC=400 saves the linter a sixth of its CPU time, and uses up to four times the memory.
 LINT := GOGC=400 go tool -modfile=.tools/lint/go.mod golangci-lint
+# harness/goclient is a module of its own, so the linter has to run in its folder.
+GOCLIENT_LINT := lint=$$(go tool -n -modfile=.tools/lint/go.mod golangci-lint) && cd harness/goclient && GOGC=400 "$$lint"
 
 # Tests run with nice, because a real broker that gets no CPU for three seconds is fenced. One more
 # package runs than there are cores, because the harness's tests mostly wait for clients. GOGC=400
@@ -44,7 +46,7 @@ build: ## build bin/kafkasim
 
 # make detects faster than go build that nothing has changed. Folders are prerequisites too, so that
 # deleting a file triggers a build.
-bin/kafkasim: go.mod go.sum $(shell find *.go cmd harness internal models reports scenarios sim -name testdata -prune -o ! -name '*_test.go' ! -name '*.md' -print)
+bin/kafkasim: go.mod go.sum $(shell find *.go cmd harness internal models reports scenarios sim \( -name testdata -o -name node_modules \) -prune -o ! -name '*_test.go' ! -name '*.md' -print)
 	@go build -o $@ ./cmd/kafkasim && touch $@
 
 dist: ## build archives for Linux, macOS and Windows with their checksums, in dist/
@@ -74,22 +76,26 @@ long: ## run all tests, and search as long as they can (more than an hour)
 
 lint: ## check the house rules (the first time builds the linter: a few minutes)
 	$(LINT) run ./...
+	$(GOCLIENT_LINT) run ./...
 
-lint-python: ## lint and type-check the librdkafka client of the harness (needs Python 3.11)
+lint-python: ## lint and type-check the Python clients of the harness (needs Python 3.11)
 	harness/pythonclient/lint.sh
 
 fmt: ## format the code
 	$(LINT) fmt ./...
+	$(GOCLIENT_LINT) fmt ./...
 
 WEB_TOOLS := .tools/web/node_modules
-BIOME := $(WEB_TOOLS)/.bin/biome check --config-path .tools/web --error-on-warnings reports/render/player cmd/internal/playground/web
+BIOME := $(WEB_TOOLS)/.bin/biome check --config-path .tools/web --error-on-warnings reports/render/player cmd/internal/playground/web harness/nodeclient/*.js
+NODE_CLIENT_TYPES := harness/nodeclient/node_modules
 
-$(WEB_TOOLS): .tools/web/package-lock.json
-	npm ci --prefix .tools/web --ignore-scripts --no-audit --no-fund && touch $@
+$(WEB_TOOLS) $(NODE_CLIENT_TYPES): %/node_modules: %/package-lock.json
+	npm ci --prefix $* --ignore-scripts --no-audit --no-fund && touch $@
 
-lint-web: $(WEB_TOOLS) ## lint and type-check the JavaScript and CSS (needs Node.js)
+lint-web: $(WEB_TOOLS) $(NODE_CLIENT_TYPES) ## lint and type-check the JavaScript and CSS (needs Node.js)
 	$(BIOME)
 	$(WEB_TOOLS)/.bin/tsc --project .tools/web
+	$(WEB_TOOLS)/.bin/tsc --project harness/nodeclient
 
 fmt-web: $(WEB_TOOLS) ## format the JavaScript and CSS (needs Node.js)
 	$(BIOME) --write
@@ -114,6 +120,8 @@ kafka-image: ## build the image that real Kafka runs from (KAFKA_VERSION=4.3.1; 
 	@harness/image/build.sh '$(KAFKA_VERSION)'
 	@harness/javaclient/build.sh '$(KAFKA_VERSION)'
 	@harness/pythonclient/build.sh '$(KAFKA_VERSION)'
+	@harness/goclient/build.sh '$(KAFKA_VERSION)'
+	@harness/nodeclient/build.sh '$(KAFKA_VERSION)'
 
 # The load is low enough for two slow cores, so this checks Kafka's rules and not the calibration of
 # a busy machine. The accuracy study uses higher loads.

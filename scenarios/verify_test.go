@@ -49,6 +49,8 @@ func TestScenariosInVerifyFolderCanRunOnRealKafka(t *testing.T) {
 			suite, client = "share", scenario.Java
 		case slices.Contains(suites["librdkafka"], e.Name):
 			suite, client = "librdkafka", scenario.Librdkafka
+		case slices.Contains(suites["clients"], e.Name):
+			suite, client = "clients", scenario.Sarama
 		case slices.Contains(suites["cloud"], e.Name):
 			suite, client = "cloud", spec.Producers[0].Client
 		}

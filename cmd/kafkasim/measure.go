@@ -47,9 +47,9 @@ func (s *session) measureCommand() *cobra.Command {
 		Use:   "measure FILE|NAME",
 		Short: "Run a scenario on real Kafka in containers",
 		Long: "Run a scenario on a real Kafka cluster in containers on this machine, with the scenario's faults " +
-			"and with Java, librdkafka or franz-go clients. Every record is tracked by its own ID. The result has the same " +
+			"and with its real client libraries. Every record is tracked by its own ID. The result has the same " +
 			"metrics as that of `kafkasim run`.\n\n" +
-			"You need Docker, about 3 GiB of free memory and a Kafka image. Java clients, librdkafka and network faults need " +
+			"You need Docker, about 3 GiB of free memory and a Kafka image. Clients other than franz-go, and network faults, need " +
 			"the image that `make kafka-image` builds. A network_delay fault also needs Linux and root.\n\n" +
 			"Each repetition takes the scenario's duration plus about a minute. All containers are removed " +
 			"afterwards.",

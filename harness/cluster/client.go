@@ -15,10 +15,11 @@ import (
 	"github.com/testcontainers/testcontainers-go"
 
 	"github.com/kafkasim/kafkasim/harness/engine"
+	"github.com/kafkasim/kafkasim/harness/image"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A ContainerClient is a process of harness/javaclient or harness/pythonclient that runs in its own
+// A ContainerClient is a process of harness/javaclient or of one of image.Programs. It runs in its own
 // container on the cluster's client network.
 type ContainerClient struct {
 	cluster    *Cluster
@@ -51,7 +52,7 @@ func (c *Cluster) CheckJavaClientImage() error {
 	return fmt.Errorf("the image %s has no Java clients; build one with `make kafka-image%s` (the brokers can still use another image)", c.options.Image.Name, version)
 }
 
-// StartClient starts a Java or librdkafka client with the workload in file. The file's directory is
+// StartClient starts a client of a library with the workload in file. The file's directory is
 // mounted at the same path in the container. The client is killed when ctx is done, and it exits
 // when the current process exits.
 func (c *Cluster) StartClient(ctx context.Context, library scenario.Client, file string, stderr io.Writer) (*ContainerClient, io.WriteCloser, io.Reader, error) {
@@ -84,8 +85,8 @@ func (c *Cluster) StartClient(ctx context.Context, library scenario.Client, file
 
 // clientCommand returns the command that runs the workload in file with the given client library.
 func (c *Cluster) clientCommand(library scenario.Client, file string) []string {
-	if library == scenario.Librdkafka {
-		return []string{"/opt/python/run", "-m", "main", file}
+	if releases := image.LibraryReleases(library); len(releases) > 0 {
+		return append(releases[0].Program.Command(), file)
 	}
 	const run = `exec java "$@" -cp "$(printf %s: /opt/kafka/libs/*.jar)/opt/kafka/clients.jar:/opt/kafka/kafka-streams.jar" kafkasim.Main "$0"`
 	options := append([]string{"-Xmx512m", "-XX:+UseSerialGC", "-XX:SharedArchiveFile=/opt/kafka/classes.jsa"}, c.jitOptions()...)

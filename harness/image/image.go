@@ -20,22 +20,21 @@ const (
 	javaClientsLabel  = "kafkasim.clients"
 	streamsLabel      = "kafkasim.streams"
 	shareLabel        = "kafkasim.share"
-	librdkafkaLabel   = "kafkasim.librdkafka"
 	tieredLabel       = "kafkasim.tiered"
 )
 
 // An Image is a Kafka container image that is present on the container engine.
 type Image struct {
-	Name             string // image reference, such as kafkasim/kafka:4.3.1
-	ID               string // the image's digest on the engine
-	KafkaVersion     string // Kafka version in the image, such as 4.3.1; empty if unknown
-	HasNetworkTools  bool   // true if SidecarImage contains ip, iptables and tc, which network faults need
-	SidecarImage     string // image for the network sidecar: one with network tools if available, otherwise Name
-	JavaClientImage  string // image that contains the Java clients; empty if there is none
-	HasStreams       bool   // true if JavaClientImage contains Kafka Streams
-	HasShareConsumer bool   // true if JavaClientImage contains the share consumer application
-	HasLibrdkafka    bool   // true if JavaClientImage also contains the Python clients
-	HasObjectStore   bool   // true if the image itself contains the plugin for tiered storage
+	Name             string   // image reference, such as kafkasim/kafka:4.3.1
+	ID               string   // the image's digest on the engine
+	KafkaVersion     string   // Kafka version in the image, such as 4.3.1; empty if unknown
+	HasNetworkTools  bool     // true if SidecarImage contains ip, iptables and tc, which network faults need
+	SidecarImage     string   // image for the network sidecar: one with network tools if available, otherwise Name
+	JavaClientImage  string   // image that contains the Java clients; empty if there is none
+	HasStreams       bool     // true if JavaClientImage contains Kafka Streams
+	HasShareConsumer bool     // true if JavaClientImage contains the share consumer application
+	Programs         Programs // the other client programs in JavaClientImage
+	HasObjectStore   bool     // true if the image itself contains the plugin for tiered storage
 }
 
 // Resolve returns the image with the given name, pulling it if necessary. If name is empty, it uses
@@ -73,7 +72,7 @@ func Resolve(ctx context.Context, docker client.APIClient, name, version string)
 		}
 		if found.JavaClientImage == "" {
 			found.JavaClientImage, found.HasStreams = other.JavaClientImage, other.HasStreams
-			found.HasShareConsumer, found.HasLibrdkafka = other.HasShareConsumer, other.HasLibrdkafka
+			found.HasShareConsumer, found.Programs = other.HasShareConsumer, other.Programs
 		}
 	}
 	return found, nil
@@ -87,7 +86,7 @@ func imageFromInspect(name string, info *client.ImageInspectResult) Image {
 		found.HasObjectStore = info.Config.Labels[tieredLabel] != ""
 		if info.Config.Labels[javaClientsLabel] != "" {
 			found.JavaClientImage, found.HasStreams = name, info.Config.Labels[streamsLabel] != ""
-			found.HasShareConsumer, found.HasLibrdkafka = info.Config.Labels[shareLabel] != "", info.Config.Labels[librdkafkaLabel] != ""
+			found.HasShareConsumer, found.Programs = info.Config.Labels[shareLabel] != "", programsFromLabels(info.Config.Labels)
 		}
 		if version := info.Config.Labels[kafkaVersionLabel]; version != "" {
 			found.KafkaVersion = version

@@ -104,6 +104,9 @@ const (
 	// ProcessingFailed means that a share consumer tried to process a record and failed. The entry
 	// has the same fields as a RecordProcessed entry.
 	ProcessingFailed
+	// RecordPartitioned means that the producer client chose a partition for a record. Only the clients
+	// whose errors lack the partition write it. The entry has RecordID, Partition and ScheduledAtUnixNanos.
+	RecordPartitioned
 )
 
 // String returns the kind's name in lower case.
@@ -113,7 +116,7 @@ func (k EntryKind) String() string {
 		RecordProcessed: "processed", OffsetCommitted: "committed", ShutdownCompleted: "ended", RecordBuffered: "admitted", CommitFailed: "commit failed", OffsetReset: "reset",
 		ShutdownRequested: "leaving", FirstFetchAfterAssignment: "fetched", ResourceUsage: "used", RequestSent: "requested", RequestCompleted: "replied", ThreadAcquired: "thread taken",
 		ThreadReleased: "thread freed", RecordPublishedForRequest: "caused", WindowUpdated: "window updated", RecordDroppedAsLate: "late",
-		ProcessingFailed: "processing failed",
+		ProcessingFailed: "processing failed", RecordPartitioned: "partitioned",
 	}
 	if k >= ClientReady && int(k) < len(names) {
 		return names[k]

@@ -129,7 +129,7 @@ func decode(data []byte) (File, error) {
 	f.Entries = make([]Entry, 0, len(rest)/entrySize)
 	for len(rest) >= entrySize {
 		e := decodeEntry((*[entrySize]byte)(rest))
-		if e.Kind < ClientReady || e.Kind > ProcessingFailed {
+		if e.Kind < ClientReady || e.Kind > RecordPartitioned {
 			return File{}, fmt.Errorf("entry %d is corrupt: it has %v", len(f.Entries), e.Kind)
 		}
 		f.Entries = append(f.Entries, e)

@@ -74,8 +74,9 @@ func (a *runAnalyzer) applyJournalEntry(b *groupLedger, e *groupEvent) {
 		s.committedOffset = e.entry.Offset
 		a.countCommittedRecords(b, s, s.committedOffset, e.at)
 		// Advance the position to the committed offset, which may be past transaction markers that
-		// polls never return. librdkafka can commit records that are still being processed.
-		if g := &a.spec.Groups[b.groupIndex]; g.Commit != scenario.CommitBeforeProcessing && g.Client != scenario.Librdkafka {
+		// polls never return. A commit that no member journaled was made in the background, and can
+		// include records that are still being processed.
+		if a.spec.Groups[b.groupIndex].Commit != scenario.CommitBeforeProcessing && e.memberIndex != noOwner {
 			s.position = max(s.position, s.committedOffset)
 		}
 	case journal.CommitFailed:

@@ -73,6 +73,19 @@ func TestFailedSendsAreClassifiedByError(t *testing.T) {
 	got.checkMetricValues(map[string]float64{"produce.stall{topic=events}": 10.6})
 }
 
+func TestFailureWithoutPartitionStallsTheChosenPartition(t *testing.T) {
+	t.Parallel()
+	s := newBasicRun(t, "all", "[]")
+	p := s.addProducer(0)
+	id := p.send(millis(100))
+	p.addEntry(millis(100), journal.Entry{Kind: journal.RecordPartitioned, RecordID: id, Partition: 1})
+	p.failSend(millis(900), id, -1, journal.CodeConnectionFailed)
+	p.shutDown()
+	got := s.analyzeWithIdleClients()
+	got.checkRecordCounts(map[string]float64{"generated": 1, "lost.expired": 1})
+	got.checkMetricValues(map[string]float64{"produce.stall{topic=events}": 0.8})
+}
+
 func TestMissingRecordWithAcksZeroIsLostUnconfirmed(t *testing.T) {
 	t.Parallel()
 	s := newBasicRun(t, "0", "[]")

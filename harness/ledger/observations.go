@@ -105,7 +105,7 @@ type RunObservations struct {
 	// TransactionMarkerOffsets holds the offsets of each partition's transaction markers, in ascending order.
 	TransactionMarkerOffsets map[Partition][]int64
 	CommittedOffsetsByGroup  map[int]map[Partition]int64 // committed offsets at the end of the run, by group index
-	CommitsByGroup           map[int][]journal.Entry     // commits from the offsets topic, for groups whose consumers do not journal them
+	CommitsByGroup           map[int][]journal.Entry     // commits and generations from the offsets topic, for groups whose consumers do not journal them
 	ShareGroups              map[int]*ShareGroupState    // has an entry for the index of every share group
 	MetadataHistory          metadatalog.History
 	Watermarks               []HighWatermarkReading

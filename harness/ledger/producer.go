@@ -181,7 +181,7 @@ func (a *runAnalyzer) markSent(e *journal.Entry, l *sendProgress) error {
 func (a *runAnalyzer) readSendOutcomes(p int, file *journal.File) error {
 	for k := range file.Entries {
 		e := &file.Entries[k]
-		if e.Kind != journal.RecordAcked && e.Kind != journal.RecordFailed && e.Kind != journal.RecordBuffered {
+		if e.Kind != journal.RecordAcked && e.Kind != journal.RecordFailed && e.Kind != journal.RecordBuffered && e.Kind != journal.RecordPartitioned {
 			continue
 		}
 		r := a.recordByID(e.RecordID)
@@ -196,8 +196,8 @@ func (a *runAnalyzer) readSendOutcomes(p int, file *journal.File) error {
 		if e.Partition >= 0 {
 			r.partition = e.Partition
 		}
-		if at > a.runEnd {
-			continue // Ignore a result that arrived after the run ended, so that the record counts as in flight.
+		if at > a.runEnd || e.Kind == journal.RecordPartitioned {
+			continue // A record without a result at the end of the run counts as in flight.
 		}
 		if r.status != sendPending {
 			return fmt.Errorf("record %d of instance %d completed twice", e.RecordID.SequenceNumber, e.RecordID.InstanceIndex)

@@ -6,7 +6,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kafkasim/kafkasim/harness/image"
 	"github.com/kafkasim/kafkasim/harness/journal"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -22,11 +24,16 @@ const (
 	assignorPackage       = "org.apache.kafka.clients.consumer."
 )
 
-const autoCommitKey = "enable.auto.commit"
+const (
+	autoCommitKey = "enable.auto.commit"
+	telemetryKey  = "enable.metrics.push"
+)
 
-// A containerClientConfig is the configuration of a process that uses the Java client or librdkafka.
+// A containerClientConfig is the configuration of a process that uses a library other than franz-go.
 // harness/javaclient/Plan.java and harness/pythonclient/plan.py document the JSON fields.
 type containerClientConfig struct {
+	Library               string                `json:"library,omitempty"`
+	Release               string                `json:"release,omitempty"`
 	JournalPath           string                `json:"journal"`
 	SpecIndex             int                   `json:"index"`
 	PropertiesPerClient   []map[string]string   `json:"clients"`
@@ -36,6 +43,7 @@ type containerClientConfig struct {
 	SubscribedTopics      []string              `json:"reads"`
 	StartAtNanos          int64                 `json:"begins"`
 	CommitMode            string                `json:"commits"`
+	Assignor              string                `json:"assignor,omitempty"`
 	WaitsForCommit        bool                  `json:"waits,omitempty"`
 	TransactionInterval   time.Duration         `json:"every,omitempty"`
 	ProcessingThreads     int                   `json:"threads"`
@@ -57,8 +65,8 @@ type javaForwardingConfig struct {
 	TransactionInterval time.Duration     `json:"every"`
 }
 
-// newContainerClientConfig builds the configuration of a Java or librdkafka process and creates its
-// journal file.
+// newContainerClientConfig builds the configuration of a process that runs in a container, and creates
+// its journal file.
 func (p *ClientProcessConfig) newContainerClientConfig() (*containerClientConfig, error) {
 	j := &containerClientConfig{JournalPath: p.Journal, SpecIndex: p.Index}
 	if p.Life > 0 {
@@ -94,16 +102,24 @@ func (p *ClientProcessConfig) clientProperties(given []scenario.Setting, quota *
 		all["bootstrap.servers"] = strings.Join(seeds, ",")
 	}
 	all["client.id"] = ClientID(quota, p.simulatedClientName(instance))
-	all["enable.metrics.push"] = "false" // Disable client telemetry, because it adds requests that the simulator does not model.
+	all[telemetryKey] = "false" // Disable client telemetry, because it adds requests that the simulator does not model.
 	return all
 }
 
 func (p *ClientProcessConfig) fillProducerConfig(j *containerClientConfig) {
 	spec := &p.Spec.Producers[p.Index]
 	noise := incompressibleFractionFor(spec)
+	given := spec.Settings
+	if spec.Client.HasOwnNames() {
+		given = writtenSettings(spec.Client, kafkaconfig.ProducerScope, given)
+	}
+	j.selectRelease(spec.Client, spec.ClientVersion)
 	var records []journal.Entry
 	for i, s := range newRecordSchedules(p.Spec, p.Index, p.Seed) {
-		j.PropertiesPerClient = append(j.PropertiesPerClient, p.clientProperties(spec.Settings, &spec.Config.Quota, i, p.ProducerSeedsByRack))
+		j.PropertiesPerClient = append(j.PropertiesPerClient, p.clientProperties(given, &spec.Config.Quota, i, p.ProducerSeedsByRack))
+		if spec.Client.HasOwnNames() {
+			j.PropertiesPerClient[i] = toOwnSettings(spec.Client, kafkaconfig.ProducerScope, j.PropertiesPerClient[i])
+		}
 		if spec.Config.Transactional {
 			j.TransactionInterval, j.PropertiesPerClient[i]["transactional.id"] = spec.CommitEvery, j.PropertiesPerClient[i]["transactional.id"]+"-"+strconv.Itoa(i)
 		}
@@ -121,12 +137,20 @@ func (p *ClientProcessConfig) fillProducerConfig(j *containerClientConfig) {
 	j.EncodedRecordSchedule = journal.EncodeEntries(records)
 }
 
-func (p *ClientProcessConfig) fillConsumerConfig(j *containerClientConfig) {
-	g := &p.Spec.Groups[p.Index]
-	for _, t := range g.Topics {
-		j.SubscribedTopics = append(j.SubscribedTopics, p.Spec.Topics[t].Name)
+// selectRelease names the library and release to run, unless the client is the Java client.
+func (j *containerClientConfig) selectRelease(library scenario.Client, version kafkaconfig.LibraryVersion) {
+	if release, found := image.FindLibraryRelease(library, version); found {
+		j.Library, j.Release = library.Name(), release.Version.String()
 	}
-	settings := p.clientProperties(g.Settings, &g.Config.Quota, 0, p.ConsumerSeedsByRack)
+}
+
+// consumerProperties returns a consumer's properties as the Java client takes them.
+func (p *ClientProcessConfig) consumerProperties(g *scenario.Group) map[string]string {
+	given := g.Settings
+	if g.Client.HasOwnNames() {
+		given = writtenSettings(g.Client, kafkaconfig.ConsumerScope, given)
+	}
+	settings := p.clientProperties(given, &g.Config.Quota, 0, p.ConsumerSeedsByRack)
 	if rack := p.reportedRack(); rack != "" {
 		settings["client.rack"] = rack
 	}
@@ -147,6 +171,16 @@ func (p *ClientProcessConfig) fillConsumerConfig(j *containerClientConfig) {
 		settings["group.protocol"] = "consumer"
 	case scenario.ShareProtocol: // A share consumer rejects both settings.
 	}
+	settings[autoCommitKey] = strconv.FormatBool(g.Commit == scenario.CommitAfterProcessing)
+	return settings
+}
+
+func (p *ClientProcessConfig) fillConsumerConfig(j *containerClientConfig) {
+	g := &p.Spec.Groups[p.Index]
+	for _, t := range g.Topics {
+		j.SubscribedTopics = append(j.SubscribedTopics, p.Spec.Topics[t].Name)
+	}
+	j.selectRelease(g.Client, g.ClientVersion)
 	j.CommitMode = map[scenario.CommitMode]string{
 		scenario.CommitAfterProcessing: "client", scenario.CommitAfterEachPoll: "after", scenario.CommitBeforeProcessing: "before",
 	}[g.Commit]
@@ -154,8 +188,10 @@ func (p *ClientProcessConfig) fillConsumerConfig(j *containerClientConfig) {
 		j.CommitMode = "transaction"
 	}
 	j.WaitsForCommit, j.Forwarding = g.Delivery == scenario.AtMostOnce, p.newJavaForwardingConfig(g)
-	settings[autoCommitKey] = strconv.FormatBool(g.Commit == scenario.CommitAfterProcessing)
+	settings := p.consumerProperties(g)
 	switch {
+	case g.Client.HasOwnNames():
+		j.Assignor, settings = chosenAssignor(g), toOwnSettings(g.Client, kafkaconfig.ConsumerScope, settings)
 	case g.Client == scenario.Librdkafka:
 		fillLibrdkafkaConsumerConfig(j, g, settings)
 	case g.IsShareGroup():

@@ -1,8 +1,8 @@
 // Package load implements the client processes that put load on a real Kafka cluster: producers
 // that generate the scenario's records on schedule, and consumers that process them, both using
 // franz-go (kgo). Service instances and request generators are client processes too. Each process
-// records its activity in a journal. For Java and librdkafka clients this package only writes a
-// configuration file, which harness/javaclient or harness/pythonclient executes.
+// records its activity in a journal. For the other libraries this package only writes a configuration
+// file, which harness/javaclient, pythonclient, goclient or nodeclient executes.
 //
 // The load is open loop. A record is due at its scheduled time regardless of the client's state. If
 // the client's buffer is full the record waits outside it, and if the generator itself is late the

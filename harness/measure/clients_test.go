@@ -84,7 +84,7 @@ func TestImageWithoutClientProgramIsRejected(t *testing.T) {
 	messages := golden.NewMessages(t)
 	for name, found := range map[string]image.Image{
 		"no librdkafka":     {Name: "apache/kafka"},
-		"no share consumer": {JavaClientImage: "kafkasim/kafka", HasLibrdkafka: true},
+		"no share consumer": {JavaClientImage: "kafkasim/kafka", Programs: image.PythonProgram},
 	} {
 		if err := checkClientImage(mustParseScenario(t, mixedClientsScenario), &found); err == nil {
 			t.Errorf("%q: got no error", name)

@@ -70,7 +70,7 @@ func Check(spec *scenario.Spec) error {
 			reasons = append(reasons, "the consumers of group "+spec.Groups[i].Name+" run as local processes, not on nodes; remove nodes")
 		}
 	}
-	reasons = append(reasons, unsupportedLibrdkafkaReasons(spec)...)
+	reasons = append(reasons, unsupportedLibraryReasons(spec)...)
 	reasons = append(reasons, unsupportedCompactionReasons(spec)...)
 	reasons = append(reasons, unsupportedBufferReasons(spec)...)
 	reasons = append(reasons, unsupportedWindowReasons(spec)...)
@@ -87,12 +87,11 @@ func Check(spec *scenario.Spec) error {
 // checkClientImage returns an error if the scenario needs a client or plugin that the image lacks,
 // for example because an earlier version built it.
 func checkClientImage(spec *scenario.Spec, found *image.Image) error {
-	var missing string
+	missing := missingLibrary(spec, found)
 	switch hasJava := found.JavaClientImage != ""; {
 	case spec.HasTieredStorage() && !found.HasObjectStore:
 		return fmt.Errorf("the image %s has no plugin for tiered storage; run the brokers from the image that `make kafka-image` builds", found.Name)
-	case spec.UsesClient(scenario.Librdkafka) && !found.HasLibrdkafka:
-		missing = "librdkafka"
+	case missing != "":
 	case hasJava && spec.HasWindows() && !found.HasStreams:
 		missing = "Kafka Streams, which groups with windows need"
 	case hasJava && len(shareGroups(spec)) > 0 && !found.HasShareConsumer:

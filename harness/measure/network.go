@@ -54,7 +54,7 @@ func (r *repetition) crossZoneWarnings() []diag.Warning {
 		return nil
 	}
 	return []diag.Warning{diag.CrossZoneNotMeasured.Warningf(
-		"network.cross_zone was not measured; it needs Java or librdkafka clients and at most %d racks", maxCountedRacks)}
+		"network.cross_zone was not measured; it needs clients other than franz-go, and at most %d racks", maxCountedRacks)}
 }
 
 // observeCrossZoneTraffic records the traffic between racks from the end of the warm-up to the end of

@@ -95,7 +95,7 @@ func (r *repetition) timeBeforeLoadStart() time.Duration {
 	if r.spec.HasWindows() {
 		headStart += streamsExtraHeadStart
 	}
-	return headStart
+	return headStart + libraryHeadStart(r.spec)
 }
 
 // maxLoadStartJitter returns the maximum random delay before the load starts. Brokers check for
@@ -327,7 +327,7 @@ func (r *repetition) collectObservations(ctx context.Context, faults *fault.Exec
 		return err
 	}
 	r.observations.FinalLogsByPartition, r.observations.TransactionMarkerOffsets, r.observations.LogStartOffsets, r.observations.LogEndOffsets, r.observations.CommittedOffsetsByGroup = logState.recordsByPartition, logState.txnMarkerOffsets, logState.logStartOffsets, logState.logEndOffsets, logState.committedOffsetsByGroup
-	if r.observations.CommitsByGroup, err = r.testbed.readLibrdkafkaCommits(ctx, r.testbed.cluster.BootstrapServers()); err != nil {
+	if r.observations.CommitsByGroup, err = r.testbed.readOffsetsTopic(ctx, r.testbed.cluster.BootstrapServers()); err != nil {
 		return err
 	}
 	r.observations.MetadataHistory, err = r.readMetadataLog(ctx)

@@ -209,7 +209,7 @@ func nonConsumerClients(spec *scenario.Spec) (all []clientWithRole) {
 	return all
 }
 
-// containerLauncher returns the launcher for Java or librdkafka clients.
+// containerLauncher returns the launcher for clients that run in containers.
 func (s *testbed) containerLauncher(library scenario.Client) load.ProcessLauncher {
 	return func(ctx context.Context, file string, stderr io.Writer) (load.ChildProcess, io.WriteCloser, io.Reader, error) {
 		return s.cluster.StartClient(ctx, library, file, stderr)

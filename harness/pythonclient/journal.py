@@ -30,6 +30,7 @@ class Kind(enum.IntEnum):
     ENDED = 11
     RESET = 14
     LEAVING = 15
+    PARTITIONED = 26
 
 
 class Code(enum.IntEnum):
@@ -39,6 +40,7 @@ class Code(enum.IntEnum):
     TIMED_OUT = -101
     BUFFER_FULL = -102
     CLOSED = -104
+    CONNECTION_FAILED = -105
     DATA_LOSS = -107
 
 
@@ -76,6 +78,12 @@ class Journal:
         """Report to the journal and to the parent process that the clients are connected."""
         self.append(Entry(Kind.READY))
         print("ready", flush=True)
+
+
+def describe_value(kind: Kind, value: bytes) -> Entry:
+    """Return an entry about the record with the given value."""
+    _, producer, instance, sequence, due = VALUE_HEADER.unpack_from(value)
+    return Entry(kind, producer=producer, instance=instance, sequence=sequence, scheduled_at=due)
 
 
 def decode(entries: bytes) -> Iterator[Entry]:

@@ -1,16 +1,17 @@
-"""The client process of a measured run that uses librdkafka.
+"""The client process of a measured run that uses librdkafka, kafka-python or aiokafka.
 
 Its argument is the path of a plan file. Like harness/javaclient, it prints "ready" when its clients
 are connected, and executes JSON commands from stdin until stdin is closed.
 """
 
+import importlib
 import json
 import os
 import sys
 import threading
 import traceback
 
-from consumer import run_consumer
+from consumer import Member
 from journal import Journal
 from plan import Control, Plan
 from producer import run_producer
@@ -23,8 +24,14 @@ def abort(failure: threading.ExceptHookArgs) -> None:
 
 
 def run(plan: Plan, control: Control) -> None:
-    workload = run_consumer if plan["records"] is None else run_producer
-    workload(plan, Journal(plan["journal"]), control)
+    # build.sh installs each release of kafka-python in a directory of its own.
+    sys.path.append(f"{os.path.dirname(__file__)}/{plan['library']}-{plan['release']}")
+    library = importlib.import_module("with_" + plan["library"].replace("-", "_"))
+    journal = Journal(plan["journal"])
+    if plan["records"] is None:
+        Member(plan, journal, control).run(library.Consumer)
+    else:
+        run_producer(plan, journal, control, library.Producer)
     os._exit(0)
 
 

@@ -4,14 +4,14 @@ import threading
 import time
 from typing import Literal, NotRequired, TypedDict
 
-from confluent_kafka import Consumer, KafkaException, Producer
-
 NANOS_PER_SECOND = 1e9
 
 
 class Plan(TypedDict):
     """The JSON file that configures the process. Points in time are Unix nanoseconds."""
 
+    library: str  # the value of the scenario's client key
+    release: str  # the version of the library
     journal: str  # the path of the journal, which already contains its header
     index: int  # the index of the producer or consumer group in the scenario
     clients: list[dict[str, str]]  # the settings of each producer instance, or of the consumer
@@ -21,6 +21,7 @@ class Plan(TypedDict):
     reads: list[str]  # the topics that a consumer subscribes to
     begins: int  # when a consumer starts its client
     commits: Literal["client", "before", "after"]  # automatically, or before or after processing
+    assignor: NotRequired[str]  # the protocol name of the assignor, if the settings lack it
     waits: NotRequired[bool]  # whether records are discarded if the commit before them fails
     threads: int  # the number of records that a consumer processes at a time
     work: list[int]  # the processing times of successive records in nanoseconds, repeated
@@ -38,16 +39,6 @@ class Control:
     def sleep_until(self, deadline: int) -> bool:
         """Sleep until a Unix time in nanoseconds. Return False as soon as a shutdown begins."""
         return not self.stopping.wait(seconds_until(deadline))
-
-    def wait_for_metadata(self, client: Consumer | Producer, topic: str) -> None:
-        """Block until a broker has described the topic, or a shutdown begins."""
-        while not self.stopping.is_set():
-            try:
-                client.list_topics(topic, timeout=1)
-            except KafkaException:
-                self.stopping.wait(0.1)
-            else:
-                return
 
 
 def seconds_until(deadline: int) -> float:

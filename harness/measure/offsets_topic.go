@@ -10,7 +10,6 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/kafkasim/kafkasim/harness/journal"
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 const offsetsTopic = "__consumer_offsets"
@@ -19,28 +18,17 @@ const offsetsTopic = "__consumer_offsets"
 // commit. Higher versions denote group metadata (OffsetCommitKey.json).
 const maxOffsetCommitKeyVersion = 1
 
-// unsupportedLibrdkafkaReasons describes each use of librdkafka that harness/pythonclient cannot run.
-func unsupportedLibrdkafkaReasons(spec *scenario.Spec) (reasons []string) {
-	for i := range spec.Producers {
-		if p := &spec.Producers[i]; p.Client == scenario.Librdkafka && p.Config.Transactional {
-			reasons = append(reasons, "producer "+p.Name+" has transactions, which the harness does not run with librdkafka; remove them or write client: java")
-		}
-	}
-	for i := range spec.Groups {
-		if g := &spec.Groups[i]; g.Client == scenario.Librdkafka && g.Writer != nil {
-			reasons = append(reasons, "group "+g.Name+" has an output topic, which the harness does not run with librdkafka; remove forward or write client: java")
-		}
-	}
-	return reasons
-}
+// groupMetadataKeyVersion denotes the metadata of a classic group, which the coordinator writes
+// when a rebalance completes (GroupMetadataKey.json).
+const groupMetadataKeyVersion = 2
 
-// readLibrdkafkaCommits reads the offset commits of the groups that use librdkafka from the offsets
-// topic, and returns them by group index. The client commits in the background and reports a commit
-// only during a later poll, which a killed consumer never makes.
-func (a *admin) readLibrdkafkaCommits(ctx context.Context, seeds []string) (map[int][]journal.Entry, error) {
+// readOffsetsTopic returns the offset commits and the generations of the groups whose programs do not
+// journal them, by group index. Their libraries commit in the background, and report a commit either
+// never or during a later poll, which a killed consumer does not make.
+func (a *admin) readOffsetsTopic(ctx context.Context, seeds []string) (map[int][]journal.Entry, error) {
 	groups, commits := map[string]int{}, map[int][]journal.Entry{}
 	for g := range a.spec.Groups {
-		if a.spec.Groups[g].Client == scenario.Librdkafka {
+		if runsInProgram(a.spec.Groups[g].Client) {
 			groups[a.groupID(g)] = g
 		}
 	}
@@ -67,6 +55,9 @@ func (a *admin) readLibrdkafkaCommits(ctx context.Context, seeds []string) (map[
 		for _, record := range p.Records {
 			reachedEnd = reachedEnd || record.Offset == ends[offsetsTopic][p.Partition].Offset-1
 			groupID, commit := a.decodeOffsetCommit(record)
+			if groupID == "" {
+				groupID, commit = decodeGeneration(record)
+			}
 			if g, wanted := groups[groupID]; wanted {
 				commits[g] = append(commits[g], commit)
 			}
@@ -87,4 +78,15 @@ func (a *admin) decodeOffsetCommit(record *kgo.Record) (groupID string, commit j
 		Kind: journal.OffsetCommitted, AtUnixNanos: record.Timestamp.UnixNano(),
 		TopicIndex: uint16(a.topicIndex(key.Topic)), Partition: key.Partition, Offset: value.Offset,
 	}
+}
+
+// decodeGeneration converts a record of the offsets topic to an assignment without a partition. The
+// group ID is "" unless the record completes a rebalance that left the group with members.
+func decodeGeneration(record *kgo.Record) (groupID string, assignment journal.Entry) {
+	var key kmsg.GroupMetadataKey
+	var value kmsg.GroupMetadataValue
+	if key.ReadFrom(record.Key) != nil || key.Version != groupMetadataKeyVersion || value.ReadFrom(record.Value) != nil || len(value.Members) == 0 {
+		return "", assignment
+	}
+	return key.Group, journal.Entry{Kind: journal.PartitionAssigned, AtUnixNanos: record.Timestamp.UnixNano(), Partition: -1, GroupGeneration: value.Generation}
 }
