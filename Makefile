@@ -7,7 +7,7 @@ SCENARIO ?= docs/examples/orders.yaml
 FUZZTIME ?= 30s
 # Which benchmarks `make bench` runs, as a regular expression.
 BENCH ?= .
-# Which Kafka `make kafka-image` builds an image of: 4.0.2, 4.1.2, 4.2.1, 4.3.1.
+# Which Kafka `make kafka-image` builds an image of: 3.9.1, 4.0.2, 4.1.2, 4.2.1, 4.3.1.
 KAFKA_VERSION ?= 4.3.1
 
 # GOGC=400 saves the linter a sixth of its CPU time, and uses up to four times the memory.

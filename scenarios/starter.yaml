@@ -11,7 +11,7 @@ replications: 20        # number of runs, each with new random numbers
 seed: 1                 # the same seed gives the same results
 
 cluster:
-  kafka: "4.3"          # 4.0 to 4.3
+  kafka: "4.3"          # 3.7 to 4.3
   brokers: 3            # IDs 1, 2, 3
   controllers: 3        # dedicated, IDs from 101; or a list of racks, such as
                         # [{rack: 1}, {rack: 2}, {rack: 3}]; 0 for combined mode

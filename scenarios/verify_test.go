@@ -43,6 +43,8 @@ func TestScenariosInVerifyFolderCanRunOnRealKafka(t *testing.T) {
 			suite = "short"
 		case slices.Contains(suites["java"], e.Name):
 			suite, client = "java", scenario.Java
+		case slices.Contains(suites["kafka3"], e.Name):
+			suite, client = "kafka3", scenario.Java
 		case slices.Contains(suites["streams"], e.Name):
 			suite, client = "streams", scenario.Java
 		case slices.Contains(suites["share"], e.Name):

@@ -188,7 +188,3 @@ func (l *clusterLayout) setCommonProperties(set func(name, format string, args .
 		set(name, "%s", l.extraServerProperties[name])
 	}
 }
-
-// kafkaMinorVersion returns the Kafka release line of a scenario version, such as "4.3", in the form
-// that kafka-storage accepts.
-func kafkaMinorVersion(v scenario.Version) string { return fmt.Sprintf("4.%d", v-scenario.V40) }

@@ -154,9 +154,9 @@ func TestStartRejectsUnsupportedClusters(t *testing.T) {
 
 func TestDefaultKafkaVersionMatchesScenarioMinorVersion(t *testing.T) {
 	t.Parallel()
-	for v := scenario.V40; v <= scenario.V43; v++ {
-		if got := image.DefaultKafkaVersion(v); !strings.HasPrefix(got, kafkaMinorVersion(v)+".") {
-			t.Errorf("a scenario of Kafka %s is run with %s", kafkaMinorVersion(v), got)
+	for _, v := range scenario.Versions() {
+		if got := image.DefaultKafkaVersion(v); !strings.HasPrefix(got, v.String()+".") {
+			t.Errorf("a scenario of Kafka %s is run with %s", v, got)
 		}
 	}
 }

@@ -197,8 +197,10 @@ func (n *Node) kafkaContainerRequest() testcontainers.ContainerRequest {
 	elr := "0"
 	if c.layout.spec.ELR {
 		elr = "1"
+	} else if c.layout.spec.Version.IsKafka3() {
+		elr = "" // The storage tool rejects a feature that it does not know.
 	}
-	command := append([]string{"/bin/sh", "-c", startScript, "start.sh", c.clusterID, kafkaMinorVersion(c.layout.spec.Version), elr}, c.jvmOptions(n.config.isBroker)...)
+	command := append([]string{"/bin/sh", "-c", startScript, "start.sh", c.clusterID, c.layout.spec.Version.String(), elr}, c.jvmOptions(n.config.isBroker)...)
 	request := n.baseContainerRequest(n.config.name(), c.options.Image.Name, command...)
 	request.HostConfigModifier = func(h *container.HostConfig) {
 		h.NetworkMode, h.LogConfig = container.NetworkMode("container:"+n.sidecar.GetContainerID()), readableLogConfig()

@@ -3,6 +3,7 @@
 #
 #   sh start.sh CLUSTER_ID RELEASE ELR_LEVEL JAVA_OPTION...
 #
+# ELR_LEVEL is empty for a release without eligible leader replicas.
 # SERVER_PROPERTIES and LOG_PROPERTIES contain the Kafka and Log4j configuration.
 #
 # A formatted directory is left unchanged, so a restarted container keeps its data. An emptied
@@ -27,7 +28,7 @@ if [ ! -e $format_marker ]; then
 	java "$@" -Dlog4j2.configurationFile=$config_dir/log4j2.properties \
 		-cp "$classpath" kafka.tools.StorageTool format --ignore-formatted \
 		--cluster-id "$cluster" --config $config_dir/server.properties \
-		--release-version "$release" --feature eligible.leader.replicas.version="$elr"
+		--release-version "$release" ${elr:+--feature eligible.leader.replicas.version="$elr"}
 	: >$format_marker
 fi
 exec java "$@" -Djava.awt.headless=true -Dlog4j2.configurationFile=$config_dir/log4j2.properties \

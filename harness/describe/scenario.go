@@ -107,6 +107,7 @@ func (w *scenarioWriter) writeCluster() {
 	w.writeControllers()
 	w.Lines("  hardware: container  # a guess: a profile, or a map such as {profile: m5.large-gp3, cores: 4}")
 	switch {
+	case version < "4": // Kafka 3.x has no eligible leader replicas.
 	case c.ELRVersion == Unknown:
 		w.Lines("  # features: {eligible_leader_replicas: true}  # unknown; enabled in clusters created with 4.1 or later")
 	default:
@@ -160,6 +161,10 @@ func (w *scenarioWriter) hasSequentialIDs() bool {
 
 func (w *scenarioWriter) writeControllers() {
 	voters := w.cluster.QuorumVoterIDs
+	if w.cluster.zooKeeperSession() != "" {
+		w.Lines("  controllers: 3  # a guess: the number of ZooKeeper servers")
+		return
+	}
 	if voters == nil {
 		w.Lines("  controllers: 1  # a guess: the number of dedicated controllers, or 0 for combined mode")
 		return

@@ -209,7 +209,9 @@ func TestDetectVersion(t *testing.T) {
 		{"v4.1", 27, "4.1"},
 		{"v4.3", 21, "4.3"},
 		{"between v4.1 and v4.2", 0, "4.1"},
-		{"v3.9", 21, "4.0"},
+		{"v3.9", 21, "3.9"},
+		{"v3.5", 0, "3.7"},
+		{"unknown custom version", 20, "3.8"},
 		{"at least v4.4", 0, "4.3"},
 		{"unknown custom version", 29, "4.2"},
 		{"", 0, "4.3"},
@@ -219,6 +221,23 @@ func TestDetectVersion(t *testing.T) {
 			t.Errorf("%q with metadata.version %d is %s, want %s", c.software, c.metadata, version, c.want)
 		}
 		messages.Check(t, fmt.Sprintf("%q with metadata.version %d", c.software, c.metadata), why)
+	}
+}
+
+func TestZooKeeperSessionOfLiveCluster(t *testing.T) {
+	withSession := []Broker{{Settings: []Setting{{Name: "zookeeper.session.timeout.ms", Value: "6000"}}}}
+	for i, c := range []struct {
+		cluster Cluster
+		want    string
+	}{
+		{Cluster{SoftwareVersion: "v3.7"}, "18000"},
+		{Cluster{SoftwareVersion: "v3.7", Brokers: withSession}, "6000"},
+		{Cluster{SoftwareVersion: "v3.7", Brokers: withSession, MetadataVersion: 19}, ""},
+		{Cluster{SoftwareVersion: "v4.1"}, ""},
+	} {
+		if got := c.cluster.zooKeeperSession(); got != c.want {
+			t.Errorf("case %d: the session is %q, want %q", i, got, c.want)
+		}
 	}
 }
 

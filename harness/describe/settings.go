@@ -21,6 +21,9 @@ func (w *scenarioWriter) writeBrokerConfig() {
 		lines = append(lines, w.brokerSettingYAMLLines(name)...)
 	}
 	lines = append(lines, w.offsetsTopicConfigLines()...)
+	if session := w.cluster.zooKeeperSession(); session != "" {
+		lines = append(lines, kafkaconfig.ZooKeeperSessionSetting+": "+session+"  # ZooKeeper is simulated as KRaft controllers with this session timeout")
+	}
 	if slices.ContainsFunc(lines, func(l string) bool { return !strings.HasPrefix(l, "#") }) {
 		w.Lines("  config:")
 	} else {

@@ -3,7 +3,10 @@ package describe
 import (
 	"fmt"
 	"regexp"
-	"strings"
+	"slices"
+
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // detectVersion returns the Kafka version to simulate, given the brokers' guessed software version
@@ -37,14 +40,31 @@ func detectVersion(software string, metadata int16) (version, why string) {
 // nearestModelledVersion returns the modelled Kafka version closest to release, and a remark if the
 // two differ.
 func nearestModelledVersion(release string) (version, remark string) {
-	switch release {
-	case "4.0", "4.1", "4.2", "4.3":
+	if slices.ContainsFunc(scenario.Versions(), func(v scenario.Version) bool { return v.String() == release }) {
 		return release, ""
 	}
-	if strings.HasPrefix(release, "4.") {
-		return "4.3", "the cluster runs " + release + ", which is not modelled; this is the nearest supported version"
+	nearest := scenario.V43
+	if release < "4" {
+		nearest = scenario.V37
 	}
-	return "4.0", "the cluster runs " + release + ", which is not modelled; this is the nearest supported version"
+	return nearest.String(), "the cluster runs " + release + ", which is not modelled; this is the nearest supported version"
+}
+
+// zooKeeperSession returns the ZooKeeper session timeout in milliseconds, or "" if the cluster uses KRaft.
+// Brokers hide zookeeper.connect on some services, but only KRaft clusters have a metadata.version or a quorum.
+func (c *Cluster) zooKeeperSession() string {
+	version, _ := detectVersion(c.SoftwareVersion, c.MetadataVersion)
+	if c.MetadataVersion > 0 || c.QuorumVoterIDs != nil || version >= "4" {
+		return ""
+	}
+	for i := range c.Brokers {
+		for _, s := range c.Brokers[i].Settings {
+			if s.Name == kafkaconfig.ZooKeeperSessionSetting && !s.Sensitive {
+				return sanitizeLine(s.Value)
+			}
+		}
+	}
+	return kafkaconfig.DefaultZooKeeperSessionMillis
 }
 
 // releaseOfMetadataVersion returns the Kafka release that introduced a level of metadata.version
@@ -53,8 +73,14 @@ func releaseOfMetadataVersion(level int16) string {
 	switch {
 	case level <= 0:
 		return ""
-	case level < 22:
-		return "3.x"
+	case level < 15:
+		return "3.6 or earlier"
+	case level < 20:
+		return "3.7"
+	case level == 20:
+		return "3.8"
+	case level == 21:
+		return "3.9"
 	case level < 26:
 		return "4.0"
 	case level < 28:

@@ -61,9 +61,18 @@ public final class Main {
 			return new ProducerWorkload(plan, journal);
 		}
 		if (plan.share() != null) {
-			return new ShareConsumerInstance(plan, journal);
+			return newOptionalWorkload("ShareConsumerInstance", plan, journal);
 		}
-		return plan.windows() == null ? new ConsumerInstance(plan, journal) : new StreamsInstance(plan, journal);
+		return plan.windows() == null ? new ConsumerInstance(plan, journal) : newOptionalWorkload("StreamsInstance", plan, journal);
+	}
+
+	/** Creates a workload whose class build.sh leaves out for older Kafka versions. */
+	private static Workload newOptionalWorkload(String name, Plan plan, Journal journal) {
+		try {
+			return (Workload) Class.forName("kafkasim." + name).getDeclaredConstructor(Plan.class, Journal.class).newInstance(plan, journal);
+		} catch (ReflectiveOperationException failure) {
+			throw new IllegalStateException(failure);
+		}
 	}
 
 	/** Reports to the journal and to the parent process that the clients are ready. */

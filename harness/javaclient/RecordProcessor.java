@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.Iterator;
 import java.util.PriorityQueue;
 import java.util.SplittableRandom;
+import java.util.function.ToIntFunction;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 
@@ -20,14 +21,21 @@ final class RecordProcessor {
 
 	private final Plan plan;
 	private final Journal journal;
+	private final ToIntFunction<ConsumerRecord<byte[], byte[]>> deliveryCount;
 	private int nextIndex;
 	private long oversleepNanos;
 	private long lastRecordEnd;
 	private volatile double slowdown = 1;
 
 	RecordProcessor(Plan plan, Journal journal) {
+		this(plan, journal, record -> 0);
+	}
+
+	/** The caller supplies the delivery count of a record, because Kafka 3.x has no method for it. */
+	RecordProcessor(Plan plan, Journal journal, ToIntFunction<ConsumerRecord<byte[], byte[]>> deliveryCount) {
 		this.plan = plan;
 		this.journal = journal;
+		this.deliveryCount = deliveryCount;
 	}
 
 	void setSlowdown(double factor) {
@@ -89,7 +97,7 @@ final class RecordProcessor {
 
 	private void finishTask(Task task) {
 		JournalEntry e = new JournalEntry(isPoison(task.record()) ? JournalEntry.Kind.PROCESSING_FAILED : JournalEntry.Kind.PROCESSED, task.record().value());
-		e.count = task.record().deliveryCount().orElse((short) 0);
+		e.count = deliveryCount.applyAsInt(task.record());
 		e.at = Math.max(e.at, task.end());
 		e.topic = plan.topics().indexOf(task.record().topic());
 		e.partition = task.record().partition();

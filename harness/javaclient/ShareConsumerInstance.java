@@ -19,7 +19,7 @@ final class ShareConsumerInstance implements Main.Workload {
 	ShareConsumerInstance(Plan plan, Journal journal) {
 		this.plan = plan;
 		this.journal = journal;
-		processor = new RecordProcessor(plan, journal);
+		processor = new RecordProcessor(plan, journal, record -> record.deliveryCount().orElse((short) 0));
 	}
 
 	@Override

@@ -40,8 +40,14 @@ cat >"$work/pom.xml" <<POM
 </project>
 POM
 mvn -q -B -f "$work/pom.xml" dependency:copy -DoutputDirectory="$work" -Dmdep.stripVersion >&2
-javac --release 17 -d "$work/classes" -cp "$(printf %s: "$work"/libs/*.jar "$work"/*.jar)" ./*.java
+# The share consumer and the Streams application use APIs that Kafka 4.2 introduced.
+sources=(./*.java) labels="kafkasim.streams=$kafka kafkasim.share=$kafka"
+if [[ $kafka == 3.* || $kafka == 4.[01].* ]]; then
+	mapfile -t sources < <(printf '%s\n' ./*.java | grep -vE 'ShareConsumerInstance|StreamsInstance|WindowTopology')
+	labels=
+fi
+javac --release 17 -d "$work/classes" -cp "$(printf %s: "$work"/libs/*.jar "$work"/*.jar)" "${sources[@]}"
 jar --create --file "$work/clients.jar" -C "$work/classes" .
 tar -C "$work" -c clients.jar kafka-streams.jar kafka-storage-test.jar | docker cp - "$container:/opt/kafka"
-docker commit --change 'CMD []' --change "LABEL kafkasim.clients=$checksum kafkasim.streams=$kafka kafkasim.share=$kafka kafkasim.tiered=$kafka" "$container" "$image" >/dev/null
+docker commit --change 'CMD []' --change "LABEL kafkasim.clients=$checksum $labels kafkasim.tiered=$kafka" "$container" "$image" >/dev/null
 echo "kafka-image: $image has Java clients" >&2

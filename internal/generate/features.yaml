@@ -98,6 +98,7 @@ features:
   one controller: {cluster: {controllers: 1}}
   no eligible leader replicas: {cluster: {features: {eligible_leader_replicas: false}}}
   feature levels: {cluster: {features: {eligible.leader.replicas.version: 0, metadata.version: 4.0-IV3}}}
+  ZooKeeper: {cluster: {kafka: "3.8", config: {zookeeper.session.timeout.ms: 6000, inter.broker.protocol.version: "3.8"}}}
   Strimzi manifest: {cluster: {from: kafka.yaml, brokers: null, controllers: null}}
   broker settings: {cluster: {config: {file: server.properties, profile: prod}}}
   write stalls: {cluster: {hardware: {profile: m7g.xlarge, write_stall: 50 ms, write_stall_p99: 200 ms, calibrated: true}}}

@@ -25,7 +25,7 @@ func (s *servers) startBroker(now sim.Time, b nodeID) {
 	br.appliedMetadataOffset = -1
 	br.metadataApplyAt = now
 	br.metadataStalled, br.registrationFailed = false, false
-	br.heartbeatInFlight = false
+	br.heartbeatInFlight, br.heartbeatFailures = false, 0
 	br.knownControllerByChannel, br.controllerChannelFailed, br.heartbeatReconnectAt = [controllerChannelCount]nodeID{-1, -1}, [controllerChannelCount]bool{}, 0
 	br.nextHeartbeatAt, br.heartbeatQueued, br.metadataCaughtUp = sim.Never, false, false
 	br.heartbeatStartedAt = sim.Never
@@ -111,9 +111,8 @@ func (s *servers) sendRegistration(now sim.Time, b nodeID) {
 }
 
 // sendOnHeartbeatChannel sends a registration or heartbeat request. The request, including its
-// retries after connection failures, expires one heartbeat interval after it was created
-// (BrokerServer gives the heartbeat channel that retry timeout;
-// NodeToControllerRequestThread.generateRequests).
+// retries after connection failures, expires controller.HeartbeatExpiry after it was created
+// (NodeToControllerRequestThread.generateRequests).
 func (s *servers) sendOnHeartbeatChannel(now sim.Time, b nodeID, id msgID) {
 	br := &s.net.brokers[b]
 	br.heartbeatInFlight = true
@@ -123,7 +122,7 @@ func (s *servers) sendOnHeartbeatChannel(now sim.Time, b nodeID, id msgID) {
 	if br.heartbeatStartedAt == sim.Never {
 		br.heartbeatStartedAt = now
 	}
-	deadline := br.heartbeatStartedAt.Add(s.topology.cluster.Config.HeartbeatInterval)
+	deadline := br.heartbeatStartedAt.Add(controller.HeartbeatExpiry(s.topology.cluster))
 	s.engine.Schedule(max(now, deadline), evControllerTimeout, b, int64(br.heartbeatNumber))
 	if now < br.heartbeatReconnectAt && deadline <= br.heartbeatReconnectAt {
 		s.net.freeMessage(id) // Discard the request, because it expires before the channel reconnects.
@@ -174,15 +173,14 @@ func (s *servers) onControllerTimeout(now sim.Time, b nodeID, number int64) {
 
 // onHeartbeatFailed schedules a retry on the heartbeat channel. After a connection failure it waits
 // for the next controller lookup (NodeToControllerRequestThread requeues the request). After the
-// request has expired it waits one heartbeat interval
-// (BrokerLifecycleManager.scheduleNextCommunicationAfterFailure).
+// request has expired it waits for controller.HeartbeatRetryDelay.
 func (s *servers) onHeartbeatFailed(now sim.Time, b nodeID) {
 	br := &s.net.brokers[b]
 	br.heartbeatInFlight = false
 	s.switchChannelToActiveController(b, heartbeatChannel)
 	wait := controllerLookupBackoff
-	if interval := s.topology.cluster.Config.HeartbeatInterval; now.Sub(br.heartbeatStartedAt) >= interval {
-		wait = interval
+	if now.Sub(br.heartbeatStartedAt) >= controller.HeartbeatExpiry(s.topology.cluster) {
+		wait = s.countHeartbeatFailure(br)
 		br.heartbeatStartedAt = sim.Never
 	}
 	if br.epoch == kafka.NoBrokerEpoch {
@@ -191,6 +189,12 @@ func (s *servers) onHeartbeatFailed(now sim.Time, b nodeID) {
 	}
 	br.heartbeatQueued = false
 	s.scheduleHeartbeat(now.Add(wait), b)
+}
+
+// countHeartbeatFailure records an expired or rejected request and returns the delay until the next one.
+func (s *servers) countHeartbeatFailure(br *broker) time.Duration {
+	br.heartbeatFailures++
+	return controller.HeartbeatRetryDelay(s.topology.cluster, int(br.heartbeatFailures)-1)
 }
 
 // scheduleHeartbeat schedules a broker's next heartbeat, replacing any that was scheduled before
@@ -230,7 +234,7 @@ func (s *servers) onControllerResponse(now sim.Time, id msgID) {
 				br.heartbeatStartedAt = sim.Never
 				s.onRegistrationResponse(now, b, m)
 			default:
-				br.heartbeatStartedAt = sim.Never
+				br.heartbeatStartedAt, br.heartbeatFailures = sim.Never, 0
 				s.onHeartbeatResponse(now, b, m.heartbeatFlags)
 			}
 		}
@@ -243,10 +247,10 @@ func (s *servers) onRegistrationResponse(now sim.Time, b nodeID, m *message) {
 	br := &s.net.brokers[b]
 	inc := int64(s.net.processes[b].incarnation)
 	if m.errorCode == controllerResponseRejected {
-		s.engine.Schedule(now.Add(s.topology.cluster.Config.HeartbeatInterval), evRegisterBroker, b, inc)
+		s.engine.Schedule(now.Add(s.countHeartbeatFailure(br)), evRegisterBroker, b, inc)
 		return
 	}
-	br.epoch = m.brokerEpoch
+	br.epoch, br.heartbeatFailures = m.brokerEpoch, 0
 	if br.diskWiped && br.logsLoaded {
 		s.sendAssignReplicasToDirs(now, b)
 	}

@@ -1,6 +1,7 @@
 package batch
 
 import (
+	"github.com/kafkasim/kafkasim/models/kafka/controller"
 	"github.com/kafkasim/kafkasim/models/kafka/replication"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -151,7 +152,7 @@ func (s *servers) releaseBlockedMessages(now sim.Time) {
 				from = min(now, m.leftMachineAt)
 			}
 			resendAt = s.net.reconnectTime(m.rngIndex, m.from, from, now, 0)
-		case !br.heartbeatInFlight || m.requestNumber != int64(br.heartbeatNumber) || br.heartbeatStartedAt.Add(s.topology.cluster.Config.HeartbeatInterval) <= br.heartbeatReconnectAt:
+		case !br.heartbeatInFlight || m.requestNumber != int64(br.heartbeatNumber) || br.heartbeatStartedAt.Add(controller.HeartbeatExpiry(s.topology.cluster)) <= br.heartbeatReconnectAt:
 			s.net.freeMessage(id) // Discard the heartbeat request, because it expired before it could be sent.
 			continue
 		default:

@@ -280,6 +280,9 @@ func (s *servers) drawReplicationDelay(leader *replica) time.Duration {
 // producer's transaction before anything is appended. It returns true if the produce request must
 // wait for the coordinator or was rejected (transaction version 2, KIP-890:
 // AddPartitionsToTxnManager, ReplicaManager.handleProduceAppend).
+//
+// In Kafka 3.x, the producer adds the partitions itself and retries without a limit. The leader then
+// verifies them with the coordinator. The model lets the request wait at the leader for both round trips.
 func (s *servers) addPartitionsToTxn(now sim.Time, id msgID) bool {
 	m := &s.net.messages[id]
 	i := s.producerOf(m.from)
@@ -297,13 +300,16 @@ func (s *servers) addPartitionsToTxn(now sim.Time, id msgID) bool {
 		s.sendProduceResponse(id, now)
 		return true
 	case s.cluster.transactions.byProducer[i].markersPending: // Wait and retry, because the previous transaction is still completing (CONCURRENT_TRANSACTIONS).
-		if wait = concurrentTxnRetryBackoff; m.deadline == 0 {
+		if wait = concurrentTxnRetryBackoff; m.deadline == 0 && !s.topology.cluster.Version.IsKafka3() {
 			m.deadline = now.Add(concurrentTxnTimeout)
 		}
 	default:
 		m.addedToTxn = true
 		s.cluster.transactions.byProducer[i].begin(now)
 		wait = s.drawRequestRoundTrip(now, m.to, leader.broker) + s.drawReplicationDelay(leader)
+		if s.topology.cluster.Version.IsKafka3() {
+			wait += s.drawRequestRoundTrip(now, m.from, leader.broker)
+		}
 	}
 	s.net.traceDelay(m, now, now.Add(wait), s.cluster.coordinatorStage(i), m.to)
 	s.engine.Schedule(now.Add(wait), evHandleMessage, m.to, int64(id))

@@ -59,7 +59,21 @@ func (s *servers) sendOffsetsToTransaction(now sim.Time, i memberID) (wait time.
 		return 0, txnOffsetsRejected
 	}
 	t.consumerOffsets, t.offsetsLocation = append(t.consumerOffsets[:0], m.txnOffsets...), txnOffsetsLocation{}
-	return s.drawRequestRoundTrip(now, m.node, g.coordinator) + s.drawReplicationDelay(leader), txnOffsetsAccepted
+	wait = s.drawRequestRoundTrip(now, m.node, g.coordinator) + s.drawReplicationDelay(leader)
+	return wait + s.drawAddOffsetsDelay(now, m), txnOffsetsAccepted
+}
+
+// drawAddOffsetsDelay draws the duration of the AddOffsetsToTxn request, which only clients of Kafka 3.x
+// send before they commit offsets (TransactionManager.sendOffsetsToTransaction).
+func (s *servers) drawAddOffsetsDelay(now sim.Time, m *memberState) time.Duration {
+	if !s.topology.cluster.Version.IsKafka3() {
+		return 0
+	}
+	coordinator, hasLeader := s.cluster.leaderOf(s.topology.producers[m.forwardingProducer].txnStatePartition)
+	if !hasLeader {
+		return 0
+	}
+	return s.drawRequestRoundTrip(now, m.node, coordinator.broker) + s.drawReplicationDelay(coordinator)
 }
 
 // completeTxnOffsets advances the completion of a transaction on its __consumer_offsets partition

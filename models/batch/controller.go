@@ -328,7 +328,7 @@ const controllerActivationTime = time.Millisecond
 func (s *servers) scheduleControllerTasks(now sim.Time) {
 	config := &s.topology.cluster.Config
 	c := &s.cluster.controlPlane
-	s.engine.Schedule(now.Add(controller.StaleBrokerCheckPeriod(config.SessionTimeout)), evStaleBrokerCheck, c.activeController, c.controllerTerm)
+	s.engine.Schedule(c.stateMachine.NextStaleBrokerCheck(now, false), evStaleBrokerCheck, c.activeController, c.controllerTerm)
 	if config.AutoLeaderRebalance {
 		s.engine.Schedule(now.Add(config.LeaderImbalanceInterval), evPreferredElection, c.activeController, c.controllerTerm)
 	}
@@ -351,11 +351,7 @@ func (s *servers) onStaleBrokerCheck(now sim.Time, term int64) {
 		}
 	}
 	s.appendToMetadataLog(now, noMessage)
-	next := controller.StaleBrokerCheckPeriod(s.topology.cluster.Config.SessionTimeout)
-	if fenced != kafka.NoBroker {
-		next = controller.PeriodicTaskRepeatDelay
-	}
-	s.engine.Schedule(now.Add(next), evStaleBrokerCheck, c.activeController, term)
+	s.engine.Schedule(c.stateMachine.NextStaleBrokerCheck(now, fenced != kafka.NoBroker), evStaleBrokerCheck, c.activeController, term)
 }
 
 // onElectionTask runs the controller's periodic task for preferred or unclean leader elections.
@@ -466,10 +462,7 @@ func (s *servers) resetControlPlane() {
 		SessionTimeout: p.cluster.Config.SessionTimeout, ELREnabled: p.cluster.ELR, Version: p.cluster.Version,
 	}, p.brokerCount, infos)
 	voters := s.initialVoters()
-	quorum := controller.DefaultQuorumConfig()
-	quorum.FetchTimeout = p.cluster.Config.QuorumFetchTimeout
-	quorum.ElectionTimeout = p.cluster.Config.QuorumElectionTimeout
-	c.quorum = controller.NewQuorum(quorum, voters)
+	c.quorum = controller.NewQuorum(controller.NewQuorumConfig(p.cluster), voters)
 	c.activeController = nodeID(voters[0])
 	c.commitDelay = s.drawCommitDelay(voters)
 	h := p.cluster.Brokers[0].Hardware

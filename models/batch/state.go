@@ -209,6 +209,7 @@ type broker struct {
 	leaderChanges             leaderChangeQueue // leadership changes that the broker has yet to apply
 	fenced                    bool              // whether the last heartbeat response reported the broker as fenced
 	heartbeatNumber           int32             // number of the latest request on the heartbeat channel
+	heartbeatFailures         int32             // heartbeats and registrations that have failed since the last success
 	heartbeatInFlight         bool
 	nextHeartbeatAt           sim.Time // time of the broker's next heartbeat; Never if none is scheduled
 	heartbeatQueued           bool     // send another heartbeat as soon as the current one is answered

@@ -140,7 +140,7 @@ func (d *Demand) impliedObjectives() []string {
 // settings of that cluster are kept. extraSettings holds further lines for its config map.
 func (p *Plan) writeCluster(w *writer.Writer, was *scenario.Cluster, d *Demand, extraSettings ...string) {
 	if was != nil {
-		w.Linef("  kafka: \"4.%d\"", int(was.Version-scenario.V40))
+		w.Linef("  kafka: %q", was.Version)
 		w.Linef("  features: {eligible_leader_replicas: %t}", was.ELR)
 	} else if service := p.Catalogue.Managed; service != nil && service.KafkaVersion != "" {
 		w.Linef("  kafka: %q", service.KafkaVersion)

@@ -41,9 +41,7 @@ func (c *Cluster) isTiered() bool {
 	return c.Spec.HasTieredStorage() && !c.Plan.Catalogue.HasManagedStorage()
 }
 
-func (c *Cluster) kafkaVersion() string {
-	return fmt.Sprintf("4.%d", int(c.Spec.Clusters[0].Version-scenario.V40))
-}
+func (c *Cluster) kafkaVersion() string { return c.Spec.Clusters[0].Version.String() }
 
 // brokerSettings returns the settings that were simulated, with defaults for topics that are created
 // later. It copies only numbers and booleans, so that no address or secret of another cluster is included.
@@ -92,6 +90,8 @@ func (c *Cluster) RemainingWork() (work []string) {
 	isManaged := c.Plan.Catalogue.Managed != nil
 	add(true, "Add the authentication that your clients use.")
 	add(true, "Check that your clients support Kafka "+c.kafkaVersion()+". The files create a new cluster, and do not upgrade an existing one.")
+	add(c.Spec.Clusters[0].Version.IsKafka3() && !isManaged,
+		"The manifests use Strimzi's v1 API and KRaft node pools. Adapt them to a Strimzi release that supports Kafka "+c.kafkaVersion()+".")
 	add(c.Plan.Catalogue.HasManagedStorage(), "Check the broker settings against AWS's list for Express brokers, because kafkasim's list is unverified.")
 	add(c.Demand.FetchesFromFollowers, "Set client.rack in each consumer to the broker.rack of its zone.")
 	add(c.AddsCompression, "Set compression.type=zstd in each producer.")

@@ -241,7 +241,7 @@ func canShare(t *target) bool {
 	g := t.group
 	needsOwnership := g.State != nil || g.Windows != nil || g.Config.Streams != scenario.StreamsConfig{} || g.Config.TaskDelay > 0
 	isAtLeastOnce := g.Delivery != scenario.ExactlyOnce && g.Commit != scenario.CommitBeforeProcessing
-	return !g.IsShareGroup() && isJava(t) && !isAutoscaled(t) && t.cluster.Version >= scenario.V42 && !needsOwnership && isAtLeastOnce
+	return !g.IsShareGroup() && isJava(t) && !isAutoscaled(t) && !t.cluster.Version.IsBefore(scenario.V42) && !needsOwnership && isAtLeastOnce
 }
 
 func (t *target) partitionCount() (total int) {

@@ -32,3 +32,22 @@ cluster: {brokers: 3, hardware: `+hardware+"}"), overrides)
 		}
 	}
 }
+
+// The hash was computed by commit fe3d8a6, which measured and simulated Kafka 3.x as 4.0.
+func TestKafka3MeasurementOfEarlierReleaseMatchesAsKafka40(t *testing.T) {
+	parse := func(overrides []scenario.Override) *scenario.Spec {
+		spec, _ := scenarios.Parse("s.yaml", []byte(`
+scenario: s
+duration: 1 s
+runs: 1
+topics: [{name: t, partitions: 1, replication_factor: 3}]
+producers: [{name: p, topic: t, rate: 1/s, record_size: 1 KiB}]
+cluster: {brokers: 3, kafka: "3.9"}`), overrides)
+		return spec
+	}
+	var measured result.Set
+	measured.SpecSHA256 = "1170b358205b11b8d600afdbed1fda0df9fe98e16fd29ffaa09abd7d829ead97"
+	if changes, found := MatchOverrides(&measured, nil, parse); !found || parse(changes).Clusters[0].Version != scenario.V40 {
+		t.Errorf("found is %t with the overrides %v, want Kafka 4.0", found, changes)
+	}
+}

@@ -9,16 +9,17 @@ import (
 
 // MatchOverrides finds the --set overrides that reproduce the scenario of a stored measurement. It
 // starts from the original overrides and drops the seed, because predictions use their own. If
-// defaults have changed since the measurement, it adds their former values. On success, it updates
-// the scenario hash in measured and appends the former defaults to the overrides listed there. The
-// parse function parses the scenario with overrides and returns nil if it is invalid.
+// defaults have changed since the measurement, or a 3.x cluster was measured as 4.0, it adds the former
+// values. On success, it updates the scenario hash in measured and appends those values to the overrides
+// listed there. The parse function parses the scenario with overrides and returns nil if it is invalid.
 func MatchOverrides(measured *result.Set, original []scenario.Override, parse func([]scenario.Override) *scenario.Spec) (changes []scenario.Override, found bool) {
 	wasMeasured := func(spec *scenario.Spec) bool {
 		return spec != nil && (measured.SpecSHA256 == spec.SHA256 || slices.Contains(spec.FormerHashes(), measured.SpecSHA256))
 	}
-	former := [][]scenario.Override{nil, nil}
+	former := [][]scenario.Override{nil}
 	if spec := parse(original); spec != nil {
-		former[1] = spec.LegacyDefaultOverrides()
+		defaults, versions := spec.LegacyDefaultOverrides(), spec.LegacyVersionOverrides()
+		former = append(former, defaults, versions, slices.Concat(defaults, versions))
 	}
 	unseeded := slices.DeleteFunc(slices.Clone(original), func(o scenario.Override) bool { return o.Path == "seed" })
 	for _, defaults := range former {

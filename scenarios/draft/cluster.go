@@ -63,8 +63,12 @@ const rackGuessReason = "the brokers are rack-aware, but the files do not list t
 func (b *builder) writeVersion() {
 	version := b.Cluster.Version
 	number := regexp.MustCompile(`^\d\.\d+`).FindString(configfile.WithDefaults(version.Value))
-	if version.Value = number; number != "" && (number < "3.3" || !b.value("  kafka", version)) && number < "4" {
-		b.guess("  kafka", "4.0", "the oldest version that is modelled; "+version.Location.String()+" has "+number)
+	version.Value = number
+	switch zooKeeper, hasZooKeeper := b.Cluster.FindZooKeeper(); {
+	case number == "" && hasZooKeeper:
+		b.cite(fmt.Sprintf("  kafka: %q", scenario.V39), "the last version with ZooKeeper, which "+zooKeeper.String()+" uses")
+	case number != "" && (number < "3.3" || !b.value("  kafka", version)) && number < "4":
+		b.guess("  kafka", scenario.V37, "the oldest version that is modelled; "+version.Location.String()+" has "+number)
 	}
 }
 
@@ -144,14 +148,24 @@ func (b *builder) brokerSettings() []setting {
 			all = append(all, setting{Property: p, doubt: "the brokers have different values, such as " + p.Location.String()})
 		}
 	}
-	if zookeeper, found := configfile.Find(c.Settings, "zookeeper.connect"); found {
-		b.note(zookeeper.Location, false, "ZooKeeper is simulated as dedicated KRaft controllers")
-		timeout, _ := configfile.Find(c.Settings, "zookeeper.session.timeout.ms")
-		if _, isSet := configfile.Find(c.Settings, "broker.session.timeout.ms"); !isSet { // 18 s is the default in ZkConfigs.java.
-			all = append(all, setting{Property: inventory.Property{Name: "broker.session.timeout.ms", Value: cmp.Or(timeout.Value, "18000"), Location: zookeeper.Location}})
-		}
+	return b.withZooKeeperSession(all)
+}
+
+// withZooKeeperSession adds the session timeout of a cluster that uses ZooKeeper, and notes how it is simulated.
+func (b *builder) withZooKeeperSession(all []setting) []setting {
+	isSession := func(s setting) bool { return s.Name == kafkaconfig.ZooKeeperSessionSetting }
+	all = slices.DeleteFunc(all, isSession)
+	at, hasZooKeeper := b.Cluster.FindZooKeeper()
+	if !hasZooKeeper {
+		return all
 	}
-	return all
+	session, _ := configfile.Find(b.Cluster.Settings, kafkaconfig.ZooKeeperSessionSetting)
+	if millis, _ := inventory.Count(session); millis <= 0 {
+		session = inventory.Property{Name: kafkaconfig.ZooKeeperSessionSetting, Value: kafkaconfig.DefaultZooKeeperSessionMillis, Location: at}
+	}
+	b.note(at, false, "ZooKeeper is simulated as dedicated KRaft controllers that detect a dead broker after its session timeout of %s ms",
+		configfile.WithDefaults(session.Value))
+	return append(all, setting{Property: session})
 }
 
 // withTieredStorage enables tiered storage if a topic uses it and the brokers' settings do not mention it.

@@ -125,6 +125,9 @@ func usualValue(name string, brokers int) string {
 // isRelevant reports whether a setting belongs in the scenario. Secrets, addresses and the roles of
 // nodes do not.
 func isRelevant(scope kafkaconfig.SettingScope, p inventory.Property) bool {
+	if scope == kafkaconfig.BrokerScope && p.Name == kafkaconfig.ZooKeeperSessionSetting {
+		return true
+	}
 	if diag.ContainsSecretSettingName(p.Name) || regexp.MustCompile(`^(process\.roles|controller\.quorum\.(voters|boot)|zookeeper|broker\.rack|log\.dir|.*listener|.*ssl\.|.*sasl\.)`).MatchString(p.Name) {
 		return false
 	}

@@ -59,9 +59,10 @@ const (
 // the hosts of brokers fail together with them, as in combined mode.
 func (c *Cluster) describeControllerHosts(brokers []string, findGroup func(pattern string) ([]string, Property)) {
 	_, zooKeepers := findGroup(zooKeeperGroupPattern)
-	c.Controllers = firstPresent(zooKeepers, c.Controllers)
+	c.Controllers, c.ZooKeeper = firstPresent(zooKeepers, c.Controllers), zooKeepers
 	if controllers, count := findGroup(controllerGroupPattern); count.Value != "" {
 		c.setControllers(count, slices.Contains(brokers, controllers[0]))
+		c.ZooKeeper = Property{}
 	}
 }
 
@@ -102,6 +103,7 @@ func (r *reader) addAnsibleCluster(c *Cluster) {
 		}
 		other.Brokers, other.Controllers, other.Version = firstPresent(other.Brokers, c.Brokers), firstPresent(other.Controllers, c.Controllers), firstPresent(other.Version, c.Version)
 		other.Voters, other.RackAwareness = firstPresent(other.Voters, c.Voters), firstPresent(other.RackAwareness, c.RackAwareness)
+		other.ZooKeeper = firstPresent(other.ZooKeeper, c.ZooKeeper)
 		added := slices.DeleteFunc(slices.Clone(c.Settings), func(p Property) bool {
 			_, isSet := configfile.Find(other.Settings, p.Name)
 			return isSet && strings.Contains(p.Value, "{{") // The variable with the setting's name is the better source.

@@ -92,6 +92,7 @@ func (c *Cluster) describeHelmNodes(values *yamltree.Node) (role *yamltree.Node)
 		zookeeper = Property{}
 	}
 	isRecent := cmp.Or(values.Get("controller"), values.Get("broker")) != nil || count("replicaCount").Value == "" && cmp.Or(values.Get("sasl"), values.Get("listeners", "client")) != nil
+	c.ZooKeeper = zooKeeperOfHelmValues(values, isRecent)
 	if !isRecent { // Older charts have one kind of pod.
 		c.Brokers, c.Controllers = firstPresent(count("replicaCount"), count("replicas"), count("brokers")), zookeeper
 		if values.Get("kraft", "enabled").TrimmedText() == "true" {

@@ -42,6 +42,7 @@ type Cluster struct {
 	MinBrokers       int      // a lower bound on the number of brokers, if Brokers is missing
 	Controllers      Property // number of dedicated controllers or ZooKeeper servers; 0 in combined mode
 	Voters           Property // number of brokers that are also controllers
+	ZooKeeper        Property // what shows that the cluster uses ZooKeeper, apart from zookeeper.connect
 	RackCount        Property
 	BrokerRacks      []Property // the rack of each broker, if all are known
 	RackAwareness    Property   // the setting that enables racks, if their number is unknown

@@ -247,6 +247,9 @@ func (r *reader) importConfluentCluster(n *yamltree.Node) {
 	}
 	if quorum != nil && sharedPathLength(quorum.File, n.File) >= strings.Count(n.File, "/") {
 		c.Controllers = configfile.ValueAt(quorum, "spec", "replicas")
+		if kind := configfile.ValueAt(quorum, "kind"); kind.Value == "Zookeeper" {
+			c.ZooKeeper = kind
+		}
 	}
 	if racks := spec.Get("rackAssignment"); racks != nil {
 		c.RackAwareness = Property{Value: "true", Location: configfile.LocationOf(racks)}

@@ -52,6 +52,9 @@ func strimziCluster(n *yamltree.Node) *Cluster {
 		Controllers: configfile.ValueAt(n, "spec", "zookeeper", "replicas"),
 		DiskSize:    strimziDiskSize(kafka),
 	}
+	if n.Get("metadata", "annotations", "strimzi.io/kraft").TrimmedText() != "enabled" {
+		c.ZooKeeper = c.Controllers
+	}
 	if tiered := kafka.Get("tieredStorage"); tiered != nil {
 		c.Settings = configfile.Override(c.Settings,
 			[]Property{{Name: kafkaconfig.TieredClusterSetting, Value: "true", Location: configfile.LocationOf(tiered)}})

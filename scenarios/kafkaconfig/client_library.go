@@ -42,7 +42,7 @@ func (l ClientLibrary) definition() clientDefinition {
 	case Java:
 	}
 	return clientDefinition{
-		producerRules: ProducerSettingRules, consumerRules: ConsumerSettingRules,
+		producerRules: ProducerSettingRules, consumerRules: ConsumerSettingRules, earlier: earlierJavaDefaults(),
 		producerDefaults: func(*ProducerConfig) {}, consumerDefaults: func(*ConsumerConfig) {},
 		finalizeProducer: finalizeJavaProducerConfig, finalizeConsumer: finalizeJavaConsumerConfig,
 	}

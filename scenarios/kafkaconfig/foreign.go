@@ -80,7 +80,7 @@ func (s SettingScope) classifyNonKafkaSetting(name, value string) (c SettingClas
 	}
 	switch {
 	case IsRemovedInKafka4(name):
-		return SettingClassification{Status: NoEffectOnResults, Reason: "Kafka 4.x ignores this setting of older releases"}, true
+		return SettingClassification{Status: NoEffectOnResults, Reason: "Kafka 4.0 removed this setting, and it does not change the results for older releases"}, true
 	case s == ProducerScope && ConsumerScope.DefinesSetting(name):
 		return SettingClassification{Status: NoEffectOnResults, Reason: "Only consumers read this setting"}, true
 	case s == ConsumerScope && ProducerScope.DefinesSetting(name):
@@ -159,5 +159,6 @@ func (s SettingScope) IsKnownSetting(name string) bool {
 	if s == BrokerScope || s == TopicScope {
 		return s.DefinesSetting(name) || IsPluginSetting(name) || IsRemovedInKafka4(name)
 	}
-	return ProducerScope.DefinesSetting(name) || ConsumerScope.DefinesSetting(name) || IsPluginSetting(name) || IsLibrdkafkaSetting(name)
+	return ProducerScope.DefinesSetting(name) || ConsumerScope.DefinesSetting(name) || IsPluginSetting(name) || IsLibrdkafkaSetting(name) ||
+		s.hadSettingInKafka3(name)
 }

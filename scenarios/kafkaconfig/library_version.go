@@ -40,6 +40,9 @@ func (l ClientLibrary) WithVersionDefaults(scope SettingScope, version LibraryVe
 		return settings
 	}
 	for _, e := range l.definition().earlier[scope-ProducerScope] {
+		if l == Java && e.before == java3() && asksForIdempotence(settings) {
+			continue
+		}
 		for pair := range strings.FieldsSeq(e.settings) {
 			if name, value, _ := strings.Cut(pair, "="); version.IsBefore(e.before) && !HasSetting(settings, name) {
 				settings = append(slices.Clip(settings), Setting{Name: name, Value: value, DefaultSource: l.Name() + " " + version.String()})

@@ -110,7 +110,7 @@ func (s SettingScope) AffectsResults(name, value string, inFile bool) bool {
 	}
 	client := s == ProducerScope || s == ConsumerScope
 	switch {
-	case s.DefinesSetting(name) || IsPluginSetting(name) || client && IsLibrdkafkaSetting(name):
+	case s.DefinesSetting(name) || s.hadSettingInKafka3(name) || IsPluginSetting(name) || client && IsLibrdkafkaSetting(name):
 		return false
 	case !inFile || ExplainAlias(s, name) != "":
 		return true
@@ -118,16 +118,6 @@ func (s SettingScope) AffectsResults(name, value string, inFile bool) bool {
 		return false
 	}
 	return ScopeOfSetting(name) != 0 || diag.Suggest(name, strings.Fields(s.NamesAndRules().SettingNames)) != ""
-}
-
-// IsRemovedInKafka4 reports whether a name is a broker or topic setting that Kafka 4.0 removed and now
-// ignores (see the 4.0 upgrade notes).
-func IsRemovedInKafka4(name string) bool {
-	return strings.HasPrefix(name, "zookeeper.") || strings.HasPrefix(name, "password.encoder.") || slices.Contains(strings.Fields(`
-		broker.id.generation.enable control.plane.listener.name controlled.shutdown.max.retries controlled.shutdown.retry.backoff.ms
-		delegation.token.master.key inter.broker.protocol.version leader.imbalance.per.broker.percentage log.message.downconversion.enable
-		log.message.format.version log.message.timestamp.difference.max.ms message.downconversion.enable message.format.version
-		message.timestamp.difference.max.ms offsets.commit.required.acks reserved.broker.max.id`), name)
 }
 
 // isQuotaSetting reports whether a name is a user or client quota of kafka-configs

@@ -116,7 +116,7 @@ func producerDecoder(dst *yamlValue[rawProducer]) decoder {
 
 func clientVersionField(dst *yamlValue[kafkaconfig.LibraryVersion]) mapField {
 	return mapField{
-		"client_version", `the version of the client library, such as "2.0.2", where its defaults depend on it (default: the newest)`, false,
+		"client_version", `the version of the client library, such as "2.0.2", where its defaults depend on it (default: the cluster's version for Java, else the newest)`, false,
 		scalarDecoder(dst, kafkaconfig.ParseLibraryVersion, func() *jsonSchema {
 			return &jsonSchema{example: `"2.3.0"`, OneOf: []*jsonSchema{{Type: "string"}, {Type: "number"}}}
 		}),

@@ -114,7 +114,7 @@ type rawCluster struct {
 
 func clusterSchema(f *rawCluster) mapSchema {
 	return mapSchema{"a cluster", []mapField{
-		{"kafka", "the Kafka version; 3.x is simulated as 4.0 (default: \"4.3\")", false, versionDecoder(&f.kafkaVersion)},
+		{"kafka", "the Kafka version, from 3.7 to 4.3; 3.3 to 3.6 are simulated as 3.7 (default: \"4.3\")", false, versionDecoder(&f.kafkaVersion)},
 		{"brokers", "the number of brokers, or a list with each broker's rack and hardware", true, unionDecoder{
 			scalar: intDecoder(&f.brokerCount, 1, maxBrokers),
 			list: listDecoder(&f.brokerList, maxBrokers, func(b *yamlValue[rawBroker]) decoder {

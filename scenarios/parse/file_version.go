@@ -14,8 +14,8 @@ import (
 // production-ready (see the 3.3 release notes).
 const oldestKRaftMinor = 3
 
-// parseVersion returns the modelled Kafka version for a version string. Versions 3.x map to 4.0.
-// Suffixes are accepted, as in 4.1.2, 4.1-IV1 and 4.1.x.kraft.
+// parseVersion returns the modelled Kafka version for a version string. Versions 3.3 to 3.6 map to
+// 3.7. Suffixes are accepted, as in 4.1.2, 4.1-IV1 and 4.1.x.kraft.
 func parseVersion(text string) (scenario.Version, error) {
 	found := regexp.MustCompile(`^(\d)\.(\d+)([.-].+)?$`).FindStringSubmatch(strings.TrimSpace(text))
 	if found == nil {
@@ -23,17 +23,27 @@ func parseVersion(text string) (scenario.Version, error) {
 	}
 	major := found[1]
 	n, err := strconv.Atoi(found[2])
+	var names []string
+	for _, v := range scenario.Versions() {
+		if names = append(names, v.String()); v.String() == major+"."+strconv.Itoa(n) {
+			return v, nil
+		}
+	}
 	switch {
 	case err != nil || major == "3" && n > 9:
 		return 0, errors.New(`is not a version of Kafka; write it as in "4.3"`)
-	case major == "4" && n <= int(scenario.V43-scenario.V40):
-		return scenario.V40 + scenario.Version(n), nil
 	case major == "3" && n >= oldestKRaftMinor:
-		return scenario.V40, nil
+		return scenario.V37, nil
 	case major < "4":
-		return 0, fmt.Errorf(`is older than 3.%d, from which on clusters run without ZooKeeper; write kafka: "4.0" for the nearest rules`, oldestKRaftMinor)
+		return 0, fmt.Errorf(`is older than 3.%d, from which on clusters run without ZooKeeper; write kafka: "%s" for the nearest rules`, oldestKRaftMinor, scenario.V37)
 	}
-	return 0, errors.New("is not a supported Kafka version; use one of 4.0, 4.1, 4.2, 4.3")
+	return 0, errors.New("is not a supported Kafka version; use one of " + strings.Join(names, ", "))
+}
+
+// declaresKafka3 reports whether the kafka key of a cluster names a 3.x version.
+func declaresKafka3(cluster *node) bool {
+	v, err := parseVersion(textOrEmpty(cluster.Use("kafka")))
+	return err == nil && v.IsKafka3()
 }
 
 func versionDecoder(dst *yamlValue[scenario.Version]) decoder {

@@ -4,28 +4,36 @@ import (
 	"fmt"
 	"strconv"
 	"strings"
+
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // quorumSettingNames returns the Kafka settings about controllers and ZooKeeper that a scenario
 // expresses as cluster keys.
 func quorumSettingNames() []string {
-	return []string{"process.roles", "controller.quorum.voters", "controller.quorum.bootstrap.servers", "zookeeper.connect", "zookeeper.session.timeout.ms"}
+	return []string{"process.roles", "controller.quorum.voters", "controller.quorum.bootstrap.servers", "zookeeper.connect", kafkaconfig.ZooKeeperSessionSetting}
 }
 
 // deriveClusterKeys converts a cluster's controller and ZooKeeper settings into scenario keys,
 // unless the scenario already sets those keys.
-func (r *parser) deriveClusterKeys(cluster *node) {
+func (r *parser) deriveClusterKeys(cluster *node, name string) {
 	config := cluster.Use("config")
 	if cluster.Kind != mapNode || config == nil {
 		return
 	}
 	defer config.Delete(quorumSettingNames()...)
 	if zookeeper := config.Use("zookeeper.connect"); zookeeper != nil {
-		r.convertZooKeeperToKRaft(cluster, zookeeper.Position, countCommaSeparatedItems(zookeeper))
+		r.convertZooKeeperToKRaft(cluster, name, zookeeper.Position, countCommaSeparatedItems(zookeeper))
 		return
 	}
 	controllers := cluster.Use("controllers")
 	roles, voters, servers := config.Use("process.roles"), config.Use("controller.quorum.voters"), config.Use("controller.quorum.bootstrap.servers")
+	if session := config.Use(kafkaconfig.ZooKeeperSessionSetting); session != nil && roles == nil && declaresKafka3(cluster) {
+		// The setting states that a 3.x cluster uses ZooKeeper, so it needs no warning. Kafka 4 ignores it.
+		r.zooKeeperClusters = append(r.zooKeeperClusters, name)
+		setDefault(config, "broker.session.timeout.ms", session.Text, session.Position)
+	}
 	switch {
 	case controllers != nil && !controllers.HasText("0"):
 	case roles != nil && strings.Contains(roles.Text, "broker") && strings.Contains(roles.Text, "controller"):
@@ -59,18 +67,20 @@ func setDefault(n *node, key, text string, pos position) {
 }
 
 // convertZooKeeperToKRaft turns a ZooKeeper-based cluster into the closest KRaft cluster: one
-// controller per ZooKeeper server, and the ZooKeeper session timeout as the broker session timeout.
-func (r *parser) convertZooKeeperToKRaft(cluster *node, pos position, servers int) {
-	session := "18000" // Kafka's default zookeeper.session.timeout.ms (ZkConfigs.java).
+// controller per ZooKeeper server, and the ZooKeeper session timeout as the broker session timeout. The
+// version defaults to the last one that supports ZooKeeper.
+func (r *parser) convertZooKeeperToKRaft(cluster *node, name string, pos position, servers int) {
+	r.zooKeeperClusters = append(r.zooKeeperClusters, name)
+	session := kafkaconfig.DefaultZooKeeperSessionMillis
 	config := cluster.Use("config")
 	if config == nil {
 		config = &node{Kind: mapNode, Position: pos}
 		cluster.Entries = append(cluster.Entries, mapEntry{Key: "config", Position: pos, Value: config})
 	}
-	if timeout := config.Use("zookeeper.session.timeout.ms"); timeout != nil {
+	if timeout := config.Use(kafkaconfig.ZooKeeperSessionSetting); timeout != nil {
 		session = timeout.Text
 	}
-	setDefault(cluster, "kafka", "4.0", pos)
+	setDefault(cluster, "kafka", scenario.V39.String(), pos)
 	setDefault(cluster, "controllers", strconv.Itoa(min(max(1, servers), maxControllers)), pos)
 	setDefault(config, "broker.session.timeout.ms", session, pos)
 	r.caveats = append(r.caveats, positionedMessage{pos: pos, text: fmt.Sprintf("this ZooKeeper cluster is simulated as a KRaft cluster with dedicated controllers, so a dead broker is detected after "+

@@ -74,7 +74,7 @@ func TestWarnsWhenClusterConfigIsOnlyApproximated(t *testing.T) {
 		},
 		{"{brokers: 3, config: {file: x}}", "zookeeper.connect=a:2181,b:2181,c:2181/kafka", importCaveat, 3, 18 * time.Second},
 		{"{brokers: 3, config: {file: x}}", "zookeeper.connect=a:2181\nzookeeper.session.timeout.ms=6000", importCaveat, 1, 6 * time.Second},
-		{"{brokers: 3, kafka: 3.7}", "", "kafka_version_too_old", 1, 9 * time.Second},
+		{"{brokers: 3, kafka: 3.6}", "", "kafka_version_too_old", 1, 9 * time.Second},
 	} {
 		s, problems := parseWithFiles(scenarioWithCluster(c.cluster), map[string]string{"x": c.file})
 		if len(problems) > 0 || len(s.Warnings) != 1 {
@@ -82,7 +82,7 @@ func TestWarnsWhenClusterConfigIsOnlyApproximated(t *testing.T) {
 			continue
 		}
 		checkWarning(t, messages, c.cluster+" "+c.file, caveatsOf(s), c.want)
-		if cluster := &s.Clusters[0]; cluster.Controllers != c.controllers || cluster.Config.SessionTimeout != c.session || cluster.ELR && cluster.Version == scenario.V40 {
+		if cluster := &s.Clusters[0]; cluster.Controllers != c.controllers || cluster.Config.SessionTimeout != c.session || cluster.ELR && cluster.Version.IsBefore(scenario.V41) {
 			t.Errorf("%q: %d controllers, a session of %v", c.file, cluster.Controllers, cluster.Config.SessionTimeout)
 		}
 	}
@@ -91,7 +91,7 @@ func TestWarnsWhenClusterConfigIsOnlyApproximated(t *testing.T) {
 func TestParseVersion(t *testing.T) {
 	t.Parallel()
 	messages := golden.NewMessages(t)
-	for text, want := range map[string]scenario.Version{"3.3": scenario.V40, "3.9.1": scenario.V40, "4.0": scenario.V40, "4.1.2": scenario.V41, "4.2-IV0": scenario.V42, "4.1.x.kraft": scenario.V41, " 4.3 ": scenario.V43} {
+	for text, want := range map[string]scenario.Version{"3.3": scenario.V37, "3.8": scenario.V38, "3.9.1": scenario.V39, "4.0": scenario.V40, "4.1.2": scenario.V41, "4.2-IV0": scenario.V42, "4.1.x.kraft": scenario.V41, " 4.3 ": scenario.V43} {
 		if got, err := parseVersion(text); got != want || err != nil {
 			t.Errorf("%q: %v, %v", text, got, err)
 		}

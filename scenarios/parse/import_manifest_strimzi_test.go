@@ -32,7 +32,7 @@ func TestStrimziManifestsMatchGolden(t *testing.T) {
 			return out.String()
 		}
 		c := &s.Clusters[0]
-		fmt.Fprintf(&out, "  4.%d, eligible leaders %t\n  brokers%s\n", c.Version-scenario.V40, c.ELR, formatNodeRacks(c, func(i int) string { return c.Brokers[i].Rack }, len(c.Brokers)))
+		fmt.Fprintf(&out, "  %v, eligible leaders %t\n  brokers%s\n", c.Version, c.ELR, formatNodeRacks(c, func(i int) string { return c.Brokers[i].Rack }, len(c.Brokers)))
 		label := "controllers"
 		if c.Controllers == 0 {
 			label = "of them controllers too"

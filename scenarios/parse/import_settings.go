@@ -65,9 +65,10 @@ func (r *parser) preprocessSettings(root *node) {
 	clusters := clusterNodes(root)
 	for i := range clusters {
 		r.importStrimziCluster(clusters[i].Value, clusters[i].Key)
+		brokers.isKafka3 = declaresKafka3(clusters[i].Value)
 		r.preprocessConfig(brokers, clusters[i].Value, clusters[i].Key)
 		r.warnAboutInvalidClusterSettings(clusters[i].Value.Use("config"))
-		r.deriveClusterKeys(clusters[i].Value)
+		r.deriveClusterKeys(clusters[i].Value, clusters[i].Key)
 	}
 	r.importTopicsAndUsers(root)
 	forEachListEntry(root.Use("topics"), func(topic *node, name string) {

@@ -12,6 +12,7 @@ import (
 type settingFilter struct {
 	scope               kafkaconfig.SettingScope
 	catalog             *kafkaconfig.ClientCatalog // nil if the settings have Kafka's names
+	isKafka3            bool                       // whether the settings are those of brokers that run Kafka 3.x
 	isLibrdkafka        bool
 	rules               []kafkaconfig.SettingRule
 	modelledSettings    []string        // names of the Kafka settings that the simulation uses

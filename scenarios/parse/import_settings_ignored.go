@@ -36,9 +36,14 @@ func (r *parser) recordIgnoredSetting(scope kafkaconfig.SettingScope, config *no
 }
 
 // classifyUnusableValue classifies an invalid or unmodelled value of a few settings, such as
-// group.protocol. For these settings, a bad value causes a warning rather than an error. ok is
-// false for all other settings and for usable values.
+// group.protocol. For these settings, a bad value causes a warning rather than an error. It also
+// classifies the settings that differ in Kafka 3.x. ok is false for all other settings and for usable values.
 func (f settingFilter) classifyUnusableValue(name, value string) (c kafkaconfig.SettingClassification, ok bool) {
+	if f.isKafka3 {
+		if c, ok = kafkaconfig.ClassifyKafka3Setting(name, value); ok {
+			return c, true
+		}
+	}
 	if !slices.Contains(f.modelledSettings, name) {
 		return c, false
 	}

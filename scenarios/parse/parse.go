@@ -83,6 +83,7 @@ func (r *parser) parseScenario(source []byte, o Options) (*scenario.Spec, []scen
 	if len(r.problems) > 0 {
 		return nil, r.sortedProblems()
 	}
+	s.applyVersionLimits()
 	if !o.KeepsAllRuns {
 		s.reduceDefaultRuns()
 	}

@@ -68,7 +68,7 @@ func (s *resolver) resolveProducerConfig(p *scenario.Producer, v *yamlValue[rawP
 		return false
 	}
 	var problems []scenario.Problem
-	p.ClientVersion = f.clientVersion.orDefault(p.ClientVersion)
+	p.ClientVersion = s.clientVersion(p.Client, f.clientVersion.orDefault(p.ClientVersion), s.clusterOfTopic(p.Topic))
 	catalog := s.producerCatalog(p)
 	settings := p.Client.WithVersionDefaults(kafkaconfig.ProducerScope, p.ClientVersion, s.settingsWithTransactionalID(catalog, f))
 	p.Settings, p.Options, p.OtherSettings = settings, f.clientOptions.val, unmodelledSettingsOf(f.config.node)
@@ -184,6 +184,7 @@ func (s *resolver) resolveConsumerGroup(v *yamlValue[rawConsumerGroup]) scenario
 	}
 	var problems []scenario.Problem
 	g.Settings, g.ClientOptions, g.OtherSettings = f.config.val, f.clientOptions.val, append(f.concurrencySetting(), unmodelledSettingsOf(f.config.node)...)
+	g.ClientVersion = s.clientVersion(g.Client, g.ClientVersion, g.Cluster)
 	g.Settings = g.Client.WithVersionDefaults(kafkaconfig.ConsumerScope, g.ClientVersion, g.Settings)
 	shareSettings := s.separateShareSettings(&g, v.node.Position)
 	g.Config, problems = kafkaconfig.DecodeConsumerConfig(g.Client, g.Protocol, g.Settings, f.clientOptions.val)

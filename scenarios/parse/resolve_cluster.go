@@ -48,14 +48,16 @@ func (s *resolver) resolveClusters() {
 
 func (s *resolver) resolveCluster(name string, v *yamlValue[rawCluster]) scenario.Cluster {
 	f := &v.val
-	c := scenario.Cluster{Name: name, Version: f.kafkaVersion.orDefault(scenario.V43), Strimzi: s.strimziNamesByCluster[name]}
+	c := scenario.Cluster{Name: name, Strimzi: s.strimziNamesByCluster[name]}
 	c.BalancedLeaders, c.FullLogs = f.isBalanced.val, f.hasFullLogs.val
 	c.ObjectStore = f.objectStore.val.resolve()
-	s.warnAboutOldVersion(&f.kafkaVersion)
-	c.ELR = f.features.val.isELREnabled(c.Version)
+	s.resolveVersion(&c, f)
 	if !s.hasTooManyProblems() {
 		var problems []scenario.Problem
 		c.Settings, c.OtherSettings = withStrimziTLS(&c, f.config.val), unmodelledSettingsOf(f.config.node)
+		if c.Version.IsKafka3() {
+			c.Settings = kafkaconfig.WithKafka3Defaults(c.Settings, c.OtherSettings, "Kafka "+c.Version.String())
+		}
 		c.Config, problems = kafkaconfig.DecodeBrokerConfig(c.Settings)
 		s.addProblems(f.config.node, problems)
 	}
@@ -318,12 +320,4 @@ func (s *resolver) resolveReplicas(t *scenario.Topic, v *yamlValue[[]yamlValue[i
 		s.errorf(v.node.Position, "assignment: this partition has %s, but every partition needs %s", format.Count(len(ids), "replica"), format.Count(max(1, t.ReplicationFactor), "replica"))
 	}
 	return ids
-}
-
-// isELREnabled reports whether a cluster has eligible leader replicas (KIP-966).
-func (f *rawFeatureFlags) isELREnabled(v scenario.Version) bool {
-	if f.elrFeatureLevel.valid {
-		return f.elrEnabled.orDefault(f.elrFeatureLevel.val == 1)
-	}
-	return f.elrEnabled.orDefault(f.metadataHasELR.orDefault(true) && v >= scenario.V41)
 }

@@ -103,7 +103,7 @@ func shareGroupConflict(g *scenario.Group, f *rawConsumerGroup) string {
 func (s *resolver) checkShareGroupFitsCluster(g *scenario.Group, c *scenario.Cluster, pos position) {
 	switch brokers, share := len(c.InitialBrokers()), &c.Config.Share; {
 	case brokers == 0: // The cluster is invalid, which has been reported.
-	case c.Version < scenario.V42:
+	case c.Version.IsBefore(scenario.V42):
 		s.errorf(pos, "protocol: share needs Kafka 4.2 or later; set the cluster's kafka: 4.3")
 	case brokers < share.Defaults.StateReplicationFactor:
 		s.errorf(pos, "share group %s cannot start: __share_group_state needs %d brokers; set share.coordinator.state.topic.replication.factor: %d in the cluster's config",
@@ -111,7 +111,7 @@ func (s *resolver) checkShareGroupFitsCluster(g *scenario.Group, c *scenario.Clu
 	case g.MaxMembers() > share.MaxSize:
 		s.errorf(pos, "share group %s has up to %d consumers, but the cluster allows %d; use fewer, or raise group.share.max.size (at most %d)",
 			g.Name, g.MaxMembers(), share.MaxSize, kafkaconfig.MaxShareGroupSize)
-	case c.Version < scenario.V43:
+	case c.Version.IsBefore(scenario.V43):
 		for _, name := range []string{"share.assignment.interval.ms", "share.delivery.count.limit", "share.partition.max.record.locks"} {
 			if kafkaconfig.HasSetting(g.Settings, name) {
 				s.errorf(pos, "%s needs Kafka 4.3; set group.%[1]s in the cluster's config instead", name)

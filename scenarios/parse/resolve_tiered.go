@@ -75,8 +75,8 @@ func (s *resolver) warnAboutTieredStorage(cluster int, f *yamlValue[rawCluster])
 		}
 	}
 	if c := &s.spec.Clusters[cluster]; isUsed {
-		if c.Config.Tiered.FetchFromLastTieredOffset && c.Version < scenario.V43 {
-			s.warnCaveat("setting_needs_newer_kafka", f.node.Position,
+		if c.Config.Tiered.FetchFromLastTieredOffset && c.Version.IsBefore(scenario.V43) {
+			s.warnCaveat(needsNewerKafka, f.node.Position,
 				"follower.fetch.last.tiered.offset.enable has no effect before Kafka 4.3")
 		}
 		return

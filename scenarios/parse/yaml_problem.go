@@ -92,6 +92,7 @@ type parser struct {
 	acceptedSettings    map[string]bool     // set of Kafka setting names in the scenario that were kept for decoding
 	minorWarnings       []positionedMessage // warnings that are less important than caveats, such as skipped Spring profiles
 	caveats             []positionedMessage // warnings that the simulation may differ from what the files specify (Problem.Doubt)
+	zooKeeperClusters   []string            // names of the clusters that use ZooKeeper
 	importFailed        bool                // whether a referenced file could not be imported, which stops validation early
 
 	catalogs map[catalogKey]*kafkaconfig.ClientCatalog

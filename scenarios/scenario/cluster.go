@@ -23,6 +23,9 @@ type Cluster struct {
 	Added           int              `json:",omitempty"` // number of entries at the end of Brokers that join during the run (add_brokers)
 	Operator        *operator.Config `json:",omitempty"` // Kubernetes operator that manages the cluster; nil if there is none
 	Strimzi         *StrimziNames    `json:"-"`          // Kubernetes names from the imported Strimzi manifests; nil if none were imported
+	// UsesZooKeeper is true if the real cluster does. It is simulated with KRaft controllers, and the
+	// parser has already applied the differences to Config and to the topics.
+	UsesZooKeeper bool `json:"-"`
 	// BalancedLeaders is true if replicas and preferred leaders are spread evenly over the brokers
 	// (leaders: balanced) instead of being placed as Kafka does when it creates a topic.
 	BalancedLeaders bool `json:",omitempty"`

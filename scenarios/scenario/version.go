@@ -1,6 +1,10 @@
 package scenario
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+)
 
 // Version is a Kafka release line. The numbers are hashed and must not change.
 type Version int8
@@ -22,7 +26,7 @@ const lastMinorOf3 = 9
 
 // Numbers returns the major and minor number of v.
 func (v Version) Numbers() (major, minor int) {
-	if v.IsBefore(V40) {
+	if v.IsKafka3() {
 		return 3, lastMinorOf3 - int(V39-v)
 	}
 	return 4, int(v - V40)
@@ -36,3 +40,42 @@ func (v Version) String() string {
 
 // IsBefore reports whether v is older than other.
 func (v Version) IsBefore(other Version) bool { return v < other }
+
+// IsKafka3 reports whether v is one of the 3.x release lines, which share the rules in docs/kafka.md 0.2.
+func (v Version) IsKafka3() bool { return v >= V37 && v <= V39 }
+
+// JavaClientVersion returns the version of a Java client without client_version. It is the one that
+// is released with the brokers. All 4.x clients have the same defaults, so they count as the newest.
+func (v Version) JavaClientVersion() kafkaconfig.LibraryVersion {
+	if !v.IsKafka3() {
+		return kafkaconfig.LibraryVersion{}
+	}
+	major, minor := v.Numbers()
+	return kafkaconfig.LibraryVersion{major, minor}
+}
+
+// Versions returns the modelled release lines, oldest first.
+func Versions() []Version { return []Version{V37, V38, V39, V40, V41, V42, V43} }
+
+// IgnoresUncleanElectionSetting reports whether unclean.leader.election.enable has no effect in the
+// cluster. KRaft controllers read it only since 3.9
+// (ConfigurationControlManager.uncleanLeaderElectionEnabledForTopic).
+func (c *Cluster) IgnoresUncleanElectionSetting() bool {
+	return c.Version.IsBefore(V39) && !c.UsesZooKeeper
+}
+
+// LegacyVersionOverrides returns overrides that turn the scenario's 3.x clusters into 4.0 clusters.
+// Earlier releases of kafkasim both simulated and measured them as 4.0.
+func (s *Spec) LegacyVersionOverrides() []Override {
+	var changes []Override
+	for i := range s.Clusters {
+		path := "cluster"
+		if name := s.Clusters[i].Name; name != "" {
+			path = "clusters." + name
+		}
+		if s.Clusters[i].Version.IsKafka3() {
+			changes = append(changes, Override{Path: path + ".kafka", Value: V40.String()})
+		}
+	}
+	return changes
+}

@@ -102,10 +102,8 @@ func newSimulation(c *scenario.Cluster, seed uint64, clusterIndex int) *simulati
 	for i := range voters {
 		voters[i] = kafka.BrokerID((first + i) % len(voters))
 	}
-	config := controller.DefaultQuorumConfig()
-	config.FetchTimeout, config.ElectionTimeout = c.Config.QuorumFetchTimeout, c.Config.QuorumElectionTimeout
 	return &simulation{
-		quorum: controller.NewQuorum(config, voters), electionEndsAt: sim.Never,
+		quorum: controller.NewQuorum(controller.NewQuorumConfig(c), voters), electionEndsAt: sim.Never,
 		random:  rng.New(seed, fmt.Sprint("cluster/", clusterIndex+1), "quorum"),
 		history: History{{timespan.Span{From: -1, To: sim.Never}, first, true, true}},
 	}

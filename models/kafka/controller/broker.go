@@ -1,6 +1,8 @@
 package controller
 
 import (
+	"time"
+
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -41,13 +43,13 @@ type RegisterRequest struct {
 // RegisterResult is the response to a RegisterRequest.
 type RegisterResult struct {
 	Epoch    kafka.BrokerEpoch // broker epoch of the new incarnation; 0 if rejected
-	Rejected bool              // true for DUPLICATE_BROKER_REGISTRATION; the broker retries after 2 s
+	Rejected bool              // true for DUPLICATE_BROKER_REGISTRATION; the broker retries after HeartbeatRetryDelay
 }
 
 // Register registers a new incarnation of a broker in the fenced state
 // (ClusterControlManager.registerBroker). The request is rejected while the session of the old
 // epoch is valid, even after a clean shutdown and whether or not the broker is fenced
-// (KAFKA-17793). The old incarnation is removed from all ISRs, which moves its leaderships unless
+// (KAFKA-17793). In Kafka 3.x, fencing ends the session. The old incarnation is removed from all ISRs, which moves its leaderships unless
 // it was already fenced. With ELR, a broker without proof of a clean shutdown is also removed from
 // the ELRs (ReplicationControlManager.handleBrokerShutdown).
 //
@@ -58,7 +60,8 @@ func (c *Controller) Register(now sim.Time, request RegisterRequest, out []kafka
 	if request.Incarnation == broker.incarnation {
 		return RegisterResult{Epoch: broker.Epoch}, out
 	}
-	if broker.HasSession && !c.isSessionExpired(broker.LastContact, now) {
+	hasSession := broker.HasSession && !(broker.Fenced && c.config.Version.IsKafka3())
+	if hasSession && !c.isSessionExpired(broker.LastContact, now) {
 		return RegisterResult{Rejected: true}, out
 	}
 	epoch := kafka.BrokerEpoch(c.lastMetadataOffset + 1) // The broker epoch is the next metadata offset (QuorumController.registerBroker).
@@ -276,8 +279,8 @@ func (c *Controller) beginControlledShutdown(b kafka.BrokerID, out []kafka.Metad
 }
 
 // FenceOneStaleBroker fences the lowest-numbered broker whose session has expired and returns its id, or
-// NoBroker if there is none (maybeFenceOneStaleBroker). Call it every StaleBrokerCheckPeriod, and
-// PeriodicTaskRepeatDelay after a pass that fenced a broker. Kafka iterates over a hash map and spends a
+// NoBroker if there is none (maybeFenceOneStaleBroker). Call it at the times that
+// NextStaleBrokerCheck returns. Kafka iterates over a hash map and spends a
 // separate pass on each expired session of a fenced broker or an obsolete epoch; this method drops
 // such sessions as it scans.
 func (c *Controller) FenceOneStaleBroker(now sim.Time, out []kafka.MetadataChange) (kafka.BrokerID, []kafka.MetadataChange) {
@@ -292,6 +295,25 @@ func (c *Controller) FenceOneStaleBroker(now sim.Time, out []kafka.MetadataChang
 		}
 	}
 	return kafka.NoBroker, out
+}
+
+// NextStaleBrokerCheck returns when the controller next calls FenceOneStaleBroker, given whether it has
+// just fenced a broker. Kafka 4 checks periodically. Kafka 3.x checks at the moment when the oldest
+// session of an unfenced broker expires (BrokerHeartbeatManager.nextCheckTimeNs).
+func (c *Controller) NextStaleBrokerCheck(now sim.Time, hasJustFenced bool) sim.Time {
+	switch {
+	case c.config.Version.IsKafka3():
+		oldestContact := now
+		for i := range c.brokers {
+			if broker := &c.brokers[i]; broker.HasSession && !broker.Fenced {
+				oldestContact = min(oldestContact, broker.LastContact)
+			}
+		}
+		return max(now, oldestContact.Add(c.config.SessionTimeout+time.Nanosecond))
+	case hasJustFenced:
+		return now.Add(PeriodicTaskRepeatDelay)
+	}
+	return now.Add(StaleBrokerCheckPeriod(c.config.SessionTimeout))
 }
 
 // isSessionExpired reports whether a session last renewed at contact has expired by now

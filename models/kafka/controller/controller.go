@@ -26,7 +26,7 @@ const (
 // StaleBrokerCheckPeriod returns the interval at which the active controller checks for expired
 // broker sessions: an eighth of broker.session.timeout.ms, but at least 1 ms
 // (QuorumController.maybeFenceStaleBrokerPeriodNs). After a check that fenced a broker, the next
-// check follows PeriodicTaskRepeatDelay later.
+// check follows PeriodicTaskRepeatDelay later. Kafka 3.x does not wait for a periodic check.
 func StaleBrokerCheckPeriod(session time.Duration) time.Duration {
 	return max(time.Millisecond, session/8)
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -18,6 +19,18 @@ type QuorumConfig struct {
 	PreVoteLatency      time.Duration // time for a pre-vote request to reach another voter and pass through its queue
 	MinActivationDelay  time.Duration // minimum time from winning a pre-vote to becoming the active controller
 	MaxActivationJitter time.Duration // maximum random time added to MinActivationDelay
+	LacksPreVote        bool          // voters become candidates without a pre-vote (KIP-996), as in Kafka 3.x
+}
+
+// maxElectionBackoff is controller.quorum.election.backoff.max.ms.
+const maxElectionBackoff = time.Second
+
+// NewQuorumConfig returns the configuration of a cluster's quorum.
+func NewQuorumConfig(c *scenario.Cluster) QuorumConfig {
+	config := DefaultQuorumConfig()
+	config.FetchTimeout, config.ElectionTimeout = c.Config.QuorumFetchTimeout, c.Config.QuorumElectionTimeout
+	config.LacksPreVote = c.Version.IsKafka3()
+	return config
 }
 
 // DefaultQuorumConfig returns Kafka's defaults (raft/.../QuorumConfig.java). FetchInterval is the
@@ -53,7 +66,7 @@ const MaxVoters = 15
 // OnVoterUp. They determine how long an election takes.
 type QuorumRandomDraws struct {
 	FetchAgeFraction          float64            // time since the voters' last fetch response, as a fraction of FetchInterval
-	SkewFractionByVoter       [MaxVoters]float64 // delay of each voter's last fetch response, as a fraction of MaxFetchTimerSkew
+	SkewFractionByVoter       [MaxVoters]float64 // delay of each voter's last fetch response, as a fraction of MaxFetchTimerSkew; also draws the timers of deposeLeader
 	SplitVoteTimeoutFractions [2]float64         // extra timeout of the two candidates in a split vote, as a fraction of ElectionTimeout
 	PreVoteCycleFraction      float64            // how far a leaderless voter is through its cycle of pre-voting and waiting
 	ActivationJitterFraction  float64            // random part of the activation delay, as a fraction of MaxActivationJitter
@@ -94,6 +107,7 @@ type voter struct {
 	id              kafka.BrokerID
 	isUp            bool
 	grantsPreVoteAt sim.Time // during an election, when the voter starts requesting and granting pre-votes
+	campaignsAt     sim.Time // when a voter that is down starts elections of its own; Never if its process has ended
 }
 
 // A Quorum models the controllers' Raft quorum, reduced to which controller is active and when the
@@ -154,6 +168,9 @@ func (q *Quorum) ActiveController() (kafka.BrokerID, bool) {
 // KafkaRaftClient.pollCandidate, QuorumState.randomElectionTimeoutMs). This adds 1.33 s on average
 // to a third of the failovers of three voters, for an overall mean of 2.3 s.
 //
+// Without pre-votes, the first voter whose timer expires wins, because a vote request with a higher epoch
+// makes the others give up their leader (KafkaRaftClient.handleVoteRequest in 3.9).
+//
 // A stopped leader names a successor, which requests and wins its pre-vote immediately
 // (ResignedState.canGrantVote), so t is now.
 //
@@ -161,6 +178,11 @@ func (q *Quorum) ActiveController() (kafka.BrokerID, bool) {
 // last heard from a majority (LeaderState.CHECK_QUORUM_TIMEOUT_FACTOR).
 func (q *Quorum) OnVoterDown(now sim.Time, id kafka.BrokerID, cause VoterDownCause, draws *QuorumRandomDraws) QuorumEffect {
 	i := q.voterIndex(id)
+	if cause != VoterUnreachable {
+		q.voters[i].campaignsAt = sim.Never
+	} else if q.voters[i].isUp {
+		q.voters[i].campaignsAt = now.Add(q.config.FetchTimeout - q.timeSinceLastFetch(draws))
+	}
 	if !q.voters[i].isUp {
 		return QuorumEffect{Change: QuorumUnchanged}
 	}
@@ -208,7 +230,7 @@ func (q *Quorum) OnVoterDown(now sim.Time, id kafka.BrokerID, cause VoterDownCau
 // election timeout (a on average) and waiting FetchTimeout for its old leader
 // (KafkaRaftClient.prospectiveTransitionAfterElectionLoss), and a returning voter grants pre-votes
 // immediately. A quorum of one leads as soon as it has started. These rules are derived from
-// Kafka's source code.
+// Kafka's source code. Without pre-votes, the voter waits for the election backoff instead of FetchTimeout.
 func (q *Quorum) OnVoterUp(now sim.Time, id kafka.BrokerID, draws *QuorumRandomDraws) QuorumEffect {
 	i := q.voterIndex(id)
 	if q.voters[i].isUp {
@@ -218,7 +240,10 @@ func (q *Quorum) OnVoterUp(now sim.Time, id kafka.BrokerID, draws *QuorumRandomD
 	q.voters[i].isUp = true
 	inTime := q.leaderIndex >= 0 && q.voters[q.leaderIndex].isUp && now < q.leaderResignsAt &&
 		(q.pendingLeaderIndex < 0 || now < q.voters[q.pendingLeaderIndex].grantsPreVoteAt)
+	_, hasActiveController := q.ActiveController()
 	switch {
+	case q.config.LacksPreVote && hasActiveController && now >= q.voters[i].campaignsAt:
+		return q.deposeLeader(now, i, draws)
 	case hadMajority && i != q.leaderIndex || !q.hasMajority():
 		return QuorumEffect{Change: QuorumUnchanged}
 	case inTime:
@@ -231,12 +256,28 @@ func (q *Quorum) OnVoterUp(now sim.Time, id kafka.BrokerID, draws *QuorumRandomD
 	q.leaderIndex = -1
 	wait := time.Duration(0)
 	if len(q.voters) > 1 {
-		preVotePhase := q.config.ElectionTimeout * 3 / 2
-		wait = max(0, time.Duration(draws.PreVoteCycleFraction*float64(q.config.FetchTimeout+preVotePhase))-preVotePhase)
+		preVotePhase, pause := q.config.ElectionTimeout*3/2, q.config.FetchTimeout
+		if q.config.LacksPreVote {
+			pause = maxElectionBackoff
+		}
+		wait = max(0, time.Duration(draws.PreVoteCycleFraction*float64(pause+preVotePhase))-preVotePhase)
 	}
 	for j := range q.voters {
 		q.voters[j].grantsPreVoteAt = now.Add(wait)
 	}
+	return q.scheduleElection(now, false, draws)
+}
+
+// deposeLeader starts an election because a voter has returned with a higher epoch, which it reached in
+// elections of its own. All voters adopt that epoch and set an election timer of one to two times
+// ElectionTimeout (QuorumState.transitionToUnattached in 3.9). The returning voter cannot win, because its
+// log is behind.
+func (q *Quorum) deposeLeader(now sim.Time, returning int, draws *QuorumRandomDraws) QuorumEffect {
+	q.leaderIndex = -1
+	for j := range q.voters {
+		q.voters[j].grantsPreVoteAt = now.Add(time.Duration((1 + draws.SkewFractionByVoter[j]) * float64(q.config.ElectionTimeout)))
+	}
+	q.voters[returning].grantsPreVoteAt = now.Add(2 * q.config.ElectionTimeout)
 	return q.scheduleElection(now, false, draws)
 }
 
@@ -258,7 +299,7 @@ func (q *Quorum) CompleteElection(now sim.Time) (kafka.BrokerID, bool) {
 
 // scheduleElection determines which voter wins the controller election and when it becomes active.
 // Live voters are ordered by the time at which they start granting pre-votes, and the voter that
-// completes a majority wins. Nothing changes if that voter's election is already scheduled.
+// completes a majority wins, or the first one if there are no pre-votes. Nothing changes if that voter's election is already scheduled.
 // timersPending is true if unexpired fetch timers decide the order; the last two voters may then
 // split the vote.
 func (q *Quorum) scheduleElection(now sim.Time, timersPending bool, draws *QuorumRandomDraws) QuorumEffect {
@@ -272,15 +313,18 @@ func (q *Quorum) scheduleElection(now sim.Time, timersPending bool, draws *Quoru
 		return int(max(-1, min(1, q.voters[a].grantsPreVoteAt-q.voters[b].grantsPreVoteAt)))
 	})
 	last := len(q.voters) / 2
-	winner := order[last]
+	winner, rival := order[last], order[max(0, last-1)]
+	if q.config.LacksPreVote {
+		winner, rival = order[0], order[min(1, last)]
+	}
 	if winner == q.pendingLeaderIndex {
 		return QuorumEffect{Change: QuorumUnchanged} // The pending election stands, because its majority did not need the voter that went down.
 	}
 	preVoteAt, retry := max(now, q.voters[winner].grantsPreVoteAt), time.Duration(0)
-	if timersPending && preVoteAt > now && last > 0 && len(order) == last+1 && preVoteAt.Sub(q.voters[order[last-1]].grantsPreVoteAt) < q.config.PreVoteLatency {
+	if timersPending && preVoteAt > now && last > 0 && len(order) == last+1 && preVoteAt.Sub(q.voters[rival].grantsPreVoteAt).Abs() < q.config.PreVoteLatency {
 		first := draws.SplitVoteTimeoutFractions[0]
 		if draws.SplitVoteTimeoutFractions[1] < first {
-			winner, first = order[last-1], draws.SplitVoteTimeoutFractions[1]
+			winner, first = rival, draws.SplitVoteTimeoutFractions[1]
 		}
 		retry = q.config.ElectionTimeout + time.Duration(first*float64(q.config.ElectionTimeout))
 	}

@@ -84,7 +84,7 @@ func (c *Controller) applyChange(p kafka.PartitionID, change *partitionChange) (
 func (c *Controller) canCompleteReassignment(p kafka.PartitionID, isr kafka.ReplicaSet) bool {
 	s := &c.partitions[p]
 	needed := kafka.AllReplicas(len(c.assignments[p])) &^ s.AbsentReplicas &^ s.RemovingReplicas
-	if c.config.Version >= scenario.V43 && s.AddingReplicas.Len() >= s.RemovingReplicas.Len() {
+	if !c.config.Version.IsBefore(scenario.V43) && s.AddingReplicas.Len() >= s.RemovingReplicas.Len() {
 		needed = s.AddingReplicas
 	}
 	return needed&^isr == 0

@@ -12,7 +12,7 @@ func NewGroupConfig(g *scenario.Group, cluster *scenario.Cluster, topics []Parti
 	if g.IsShareGroup() {
 		c.IsShareGroup, c.AssignmentInterval = true, g.Config.Share.AssignmentInterval
 	}
-	if cluster.Version < scenario.V43 {
+	if cluster.Version.IsBefore(scenario.V43) {
 		c.AssignmentInterval = 0
 	}
 	return c

@@ -75,5 +75,5 @@ func (l RemoteLog) exceeding(now sim.Time, logBytes int64, maxAge time.Duration,
 // SkipsUploadedSegments reports whether an empty replica copies only the data that has not been
 // uploaded, instead of the leader's whole local log (ReplicaFetcherThread.shouldFetchFromLastTieredOffset).
 func SkipsUploadedSegments(c *scenario.Cluster) bool {
-	return c.Config.Tiered.FetchFromLastTieredOffset && c.Version >= scenario.V43
+	return c.Config.Tiered.FetchFromLastTieredOffset && !c.Version.IsBefore(scenario.V43)
 }

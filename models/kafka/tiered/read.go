@@ -15,7 +15,7 @@ import (
 // MaxPartitionsPerFetch returns how many partitions of one fetch request a broker reads from the
 // object store. Before Kafka 4.2, it reads only the first (ReplicaManager.processRemoteFetches).
 func MaxPartitionsPerFetch(c *scenario.Cluster) int {
-	if c.Version < scenario.V42 {
+	if c.Version.IsBefore(scenario.V42) {
 		return 1
 	}
 	return math.MaxInt32

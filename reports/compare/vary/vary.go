@@ -90,6 +90,7 @@ func NewTable(keys []string, runs []VariantRun, notes []string) *Table {
 	}
 	t.Columns = selectColumns(keys, runs)
 	t.Notes = append(t.Notes, scopeOf(keys, runs[0].Spec).notes(t.Columns)...)
+	t.Notes = append(t.Notes, upgradeNotes(runs)...)
 	values := make([][]string, len(runs))
 	for i := range runs {
 		values[i] = runs[i].VariedValues

@@ -1,0 +1,81 @@
+package parse
+
+import (
+	"testing"
+	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+const kafka3Scenario = `
+scenario: s
+duration: 1 min
+cluster: {kafka: "3.9", brokers: 3}
+topics: [{name: t, partitions: 1, replication_factor: 3}]
+producers: [{name: p, topic: t, rate: 10/s, record_size: 1 KB}]
+consumers: [{group: g, topics: [t], members: 1, processing: {time: 1 ms}}]
+`
+
+func TestKafka3HasItsOwnDefaultsAndNoCaveat(t *testing.T) {
+	t.Parallel()
+	for _, version := range []string{"3.7", "3.8.1", "3.9"} {
+		s := mustParse(t, kafka3Scenario, "cluster.kafka="+version, "cluster.config.inter.broker.protocol.version=3.7",
+			"cluster.config.group.coordinator.rebalance.protocols=classic", "cluster.config.remote.log.manager.thread.pool.size=4",
+			"cluster.config.remote.log.manager.copier.thread.pool.size=-1", "topics.t.config.message.format.version=3.0",
+			"producers.p.config.auto.include.jmx.reporter=true")
+		c := &s.Clusters[0]
+		if len(caveatsOf(s)) > 0 || c.ELR || c.Config.RecoveryThreads != 1 || c.Config.Tiered.CopierThreads != 4 {
+			t.Errorf("%s: ELR %t, %d recovery threads, %d copier threads, caveats %v",
+				version, c.ELR, c.Config.RecoveryThreads, c.Config.Tiered.CopierThreads, caveatsOf(s))
+		}
+	}
+}
+
+func TestJavaClientFollowsClusterUnlessItHasAVersion(t *testing.T) {
+	t.Parallel()
+	const linger = 5 * time.Millisecond
+	for _, c := range []struct {
+		set    []string
+		linger time.Duration
+		acks   scenario.Acks
+	}{
+		{nil, 0, scenario.AcksAll},
+		{[]string{"cluster.kafka=4.3"}, linger, scenario.AcksAll},
+		{[]string{"producers.p.client_version=4.1"}, linger, scenario.AcksAll},
+		{[]string{"cluster.kafka=4.3", "producers.p.client_version=3.9.1"}, 0, scenario.AcksAll},
+		{[]string{"producers.p.client_version=2.8"}, 0, scenario.AcksLeader},
+		{[]string{"producers.p.client_version=2.8", "producers.p.config.enable.idempotence=true"}, 0, scenario.AcksAll},
+	} {
+		if p := mustParse(t, kafka3Scenario, c.set...).Producers[0].Config; p.Linger != c.linger || p.Acks != c.acks {
+			t.Errorf("%v: linger %v and acks %v, want %v and %v", c.set, p.Linger, p.Acks, c.linger, c.acks)
+		}
+	}
+}
+
+func TestFeaturesThatKafka3LacksCauseWarnings(t *testing.T) {
+	t.Parallel()
+	for _, feature := range []string{
+		"cluster.features.eligible_leader_replicas=true", "consumers.g.protocol=consumer",
+		"cluster.config.remote.log.storage.system.enable=true", "topics.t.config.unclean.leader.election.enable=true",
+		"faults=[{at: 1 s, kind: config_change, topic: t, config: {unclean.leader.election.enable: true}}]",
+	} {
+		s := mustParse(t, kafka3Scenario, "cluster.kafka=3.8", feature)
+		if !hasWarningOfKind(s, needsNewerKafka) || s.Clusters[0].ELR || s.Topics[0].Config.UncleanElection {
+			t.Errorf("%s: the feature is on, or there is no warning in %v", feature, s.Warnings)
+		}
+		if hasWarningOfKind(mustParse(t, kafka3Scenario, "cluster.kafka=4.0", feature), needsNewerKafka) {
+			t.Errorf("%s causes a warning in 4.0", feature)
+		}
+	}
+}
+
+func TestZooKeeperSessionTimeoutAppliesOnlyToKafka3(t *testing.T) {
+	t.Parallel()
+	for version, want := range map[string]time.Duration{"3.7": 18 * time.Second, "4.3": 9 * time.Second} {
+		s := mustParse(t, kafka3Scenario, "cluster.kafka="+version, "cluster.config.zookeeper.session.timeout.ms=18000",
+			"topics.t.config.unclean.leader.election.enable=true")
+		if got := s.Clusters[0].Config.SessionTimeout; got != want || !s.Topics[0].Config.UncleanElection || len(caveatsOf(s)) > 0 {
+			t.Errorf("%s: a session of %v, unclean elections %t, caveats %v", version, got, s.Topics[0].Config.UncleanElection, caveatsOf(s))
+		}
+	}
+}
