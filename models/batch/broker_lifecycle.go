@@ -443,10 +443,11 @@ func (s *servers) resetPeerConnections(now sim.Time, b nodeID) {
 		}
 	}
 	for i := range s.cluster.producers {
-		if node := s.producerNode(producerID(i)); s.cluster.producers[i].connectedIncarnationByBroker[b] >= 0 && s.net.canReach(b, node) {
+		node, inc := s.producerNode(producerID(i)), s.cluster.producers[i].connectedIncarnationByBroker[b]
+		if inc != notConnected && inc != closedByBroker && s.net.canReach(b, node) {
 			// Delay the connection reset until the last response in transit has reached the client.
 			arrive := max(now.Add(s.net.drawOneWayDelay(b, node, int32(node))), s.net.lastResponseArrival(s.net.connectionTo(node, b)))
-			s.engine.Schedule(arrive, evClientConnectionReset, node, int64(b)<<32|int64(s.cluster.producers[i].connectedIncarnationByBroker[b]))
+			s.engine.Schedule(arrive, evClientConnectionReset, node, int64(b)<<32|int64(inc))
 		}
 	}
 	s.notifier.scheduleMemberConnResets(now, b)

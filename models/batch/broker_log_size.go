@@ -1,6 +1,7 @@
 package batch
 
 import (
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
@@ -23,7 +24,7 @@ func (s *servers) isBatchTooLarge(b *batchState) bool {
 func (p *topology) maySplitBatches(topic int) bool {
 	for i := range p.spec.Producers {
 		pr := &p.spec.Producers[i]
-		if pr.Topic != topic || pr.Client != scenario.Java {
+		if pr.Topic != topic || !clientrules.ProducerOf(pr.Client).SplitsLargeBatches {
 			continue
 		}
 		largest := pr.Config.MaxRequestSize

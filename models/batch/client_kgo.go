@@ -3,7 +3,6 @@ package batch
 import (
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -38,12 +37,12 @@ func (k *kgoClient) reset(brokerCount int) {
 
 // kgoClientOf returns the franz-go client on node, or nil if the node uses another client library.
 func (cl *clients) kgoClientOf(node nodeID) *kgoClient {
-	if int(node) >= cl.topology.firstMemberNode {
-		if m := &cl.cluster.consumers.members[cl.memberOf(node)]; m.rules.DialsPerRequest {
-			return &m.kgo
+	if int(node) < cl.topology.firstMemberNode {
+		if p := &cl.cluster.producers[cl.producerOf(node)]; p.rules.DialsPerRequest {
+			return &p.kgo
 		}
-	} else if clientrules.Of(cl.net.clientLibrary(node)).DialsPerRequest {
-		return &cl.cluster.producers[cl.producerOf(node)].kgo
+	} else if m := &cl.cluster.consumers.members[cl.memberOf(node)]; m.rules.DialsPerRequest {
+		return &m.kgo
 	}
 	return nil
 }

@@ -70,7 +70,10 @@ func (cl *clients) chooseMetadataConn(now sim.Time, node nodeID, chosen kafka.Br
 		return cl.getOrOpenJavaConn(now, m, m.java.metadataBroker)
 	}
 	p := &cl.cluster.producers[cl.producerOf(node)]
-	if clientrules.Of(cl.net.clientLibrary(node)).Metadata == clientrules.MetadataFromAnyResponsive {
+	if p.rules.Steps == clientrules.CommonSteps {
+		return cl.lookupConn(now, node, nodeID(chosen)-1)
+	}
+	if p.rules.Metadata == clientrules.MetadataFromAnyResponsive {
 		return cl.responsiveBrokerConn(now, node, p.config.Librdkafka.SocketTimeout)
 	}
 	if chosen == kafka.NoBroker {
@@ -78,6 +81,30 @@ func (cl *clients) chooseMetadataConn(now sim.Time, node nodeID, chosen kafka.Br
 	}
 	b := nodeID(chosen) - 1
 	return brokerConn{broker: b, incarnation: p.connectedIncarnationByBroker[b], connectionID: cl.net.connectionTo(node, b), readyAt: now, requestTimeout: p.config.RequestTimeout}
+}
+
+// lookupConn returns the connection for a metadata request of a producer with clientrules.CommonSteps. b is the
+// broker that its state machine has chosen, and is negative if there is none.
+func (cl *clients) lookupConn(now sim.Time, node, b nodeID) brokerConn {
+	p := &cl.cluster.producers[cl.producerOf(node)]
+	switch {
+	case p.rules.OnlyOnTimer && p.metadataBroker != noNode:
+		b = p.metadataBroker
+		return brokerConn{broker: b, incarnation: cl.net.incarnationOf(b), connectionID: -1, readyAt: now, requestTimeout: p.config.MetadataMaxAge}
+	case p.rules.OnlyOnTimer: // It keeps its connection to a random bootstrap server until a request fails.
+		cl.nextBrokerByClient[node] = nodeID(p.timerJitterRNG.IntN(cl.topology.brokerCount))
+		to := cl.bootstrapConn(now, node, p.config.ConnectTimeout)
+		p.metadataBroker = to.broker
+		return to
+	case b >= 0 && p.connectedIncarnationByBroker[b] != notConnected:
+		return brokerConn{
+			broker: b, incarnation: p.connectedIncarnationByBroker[b], connectionID: cl.net.connectionTo(node, b), readyAt: now,
+			requestTimeout: p.config.RequestTimeout + p.config.RequestOverhead,
+		}
+	case b >= 0:
+		cl.nextBrokerByClient[node] = b - 1 // Start with the chosen broker.
+	}
+	return cl.bootstrapConn(now, node, p.config.ConnectTimeout)
 }
 
 // bootstrapConn returns a Java client's connection to a bootstrap server. It is separate from the
@@ -280,6 +307,7 @@ func (cl *clients) onMetadataFailed(now sim.Time, node nodeID, number int64) {
 	}
 	i := cl.producerOf(node)
 	if p := &cl.cluster.producers[i]; !p.down {
+		p.metadataBroker = noNode
 		cl.applyProducerEffects(now, i, p.stateMachine.OnMetadataFailed(now, cl.producerEffectBuffer[:0]))
 	}
 }

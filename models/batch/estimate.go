@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -266,14 +267,17 @@ func estimateTraffic(spec *scenario.Spec, perRange []float64) []traffic {
 
 // openBatchCount returns how many batches a producer instance fills at a time. With keys, it has one for each partition.
 func openBatchCount(spec *scenario.Spec, p *scenario.Producer) float64 {
-	if p.Keys.Count == 0 {
+	if p.Keys.Count == 0 && !clientrules.ProducerOf(p.Client).Keyless.IsPerRecord() {
 		return 1
 	}
-	return float64(min(p.Keys.Count, spec.Topics[p.Topic].Partitions) * len(p.TopicIndexes()))
+	return float64(partitionsWrittenAtOnce(spec, p) * len(p.TopicIndexes()))
 }
 
 // limitToBatchSize returns how many of the given records fit into one batch.
 func limitToBatchSize(p *scenario.Producer, records float64) float64 {
+	if limit := p.Config.Library.BatchRecords; limit > 0 {
+		records = min(records, float64(limit))
+	}
 	return min(records, max(1, float64(p.Config.BatchSize)/float64(max(1, p.RecordSize.Mean))))
 }
 

@@ -133,6 +133,10 @@ func (n *network) holdRequestIfMuted(now sim.Time, id msgID) bool {
 	m := &n.messages[id]
 	c := &n.connections.all[m.conn]
 	switch {
+	case m.hasOwnConnection && now >= c.throttledUntil:
+		return false
+	case m.hasOwnConnection:
+		n.engine.Schedule(c.throttledUntil, evTakeRequestFromSocket, m.to, int64(id))
 	case c.responsesSinceClose >= responsesUntilCloseDetected:
 		n.handler.dropMessage(now, id)
 	case c.activeRequest != noMessage:

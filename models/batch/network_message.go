@@ -51,6 +51,7 @@ type message struct {
 	acks                  uint8
 	blockedByNetworkFault bool // whether the message is held back until a network partition heals
 	exceedsOrphanTimeout  bool // whether TCP retransmits the message only after tcpOrphanTimeout
+	hasOwnConnection      bool // the request does not wait for others of its client, although they share a connection in the model
 	wasGrantedCPUCore     bool // whether the message has just left the CPU run queue and may use a core
 	addedToTxn            bool // the coordinator has added the request's partitions to the transaction
 	from                  nodeID

@@ -1,6 +1,7 @@
 package batch
 
 import (
+	"math"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
@@ -14,6 +15,10 @@ import (
 
 // notConnected is the broker incarnation that marks a connection as closed.
 const notConnected incarnation = -1
+
+// closedByBroker marks a connection that the broker has closed, and to which a producer with acks=0 still writes.
+// No process has this incarnation, so the next request is answered with a reset.
+const closedByBroker incarnation = math.MaxInt32
 
 // onGenerateRecord generates an application's next record. For a synchronous producer, the event is ignored
 // if the process has died since it was scheduled.
@@ -48,7 +53,7 @@ func (p *producerState) nextPartition() int32 {
 		return producer.AnyPartition
 	}
 	p.nextKey = p.keySampler.Next(&p.keyRNG)
-	return workload.PartitionOfKey(p.config.Librdkafka.KeyHash, p.nextKey, p.knownPartitionCount)
+	return workload.PartitionOfKey(p.config.KeyHash(), p.nextKey, p.knownPartitionCount)
 }
 
 // produceRecord creates a record and submits it to producer i.
@@ -156,6 +161,8 @@ func (cl *clients) applyProducerEffects(now sim.Time, i producerID, effects []pr
 			cl.onBatchOpened(now, i, e.Batch)
 		case producer.RangeCreated:
 			cl.onRangeCreated(now, i, e)
+		case producer.BatchMoved:
+			cl.onBatchMoved(now, i, e.Batch)
 		}
 	}
 	if cl.cluster.producers[i].drawsRanges() {
@@ -191,7 +198,7 @@ func (cl *clients) scheduleProducerWake(now sim.Time, i producerID, at sim.Time)
 		return
 	}
 	due := p.nextWakeUpAt
-	if due > now && cl.topology.spec.Producers[cl.topology.producers[i].specIndex].Client != scenario.Java {
+	if due > now && !p.rules.HasSenderLoop {
 		due = due.Add(p.timerJitterRNG.UniformDuration(0, goTimerResolution))
 		if due >= p.pendingWakeTimes[timerSlot] {
 			return
@@ -275,6 +282,7 @@ func (cl *clients) sendProduce(now sim.Time, i producerID, e *producer.Effect) {
 	m.bytes = int64(e.RequestBytes)
 	m.toIncarnation = p.connectedIncarnationByBroker[broker]
 	m.produceTimeout = e.Timeout
+	m.hasOwnConnection = p.rules.ConnectionPerRequest && p.config.Acks != scenario.AcksNone
 	cl.cluster.traceRequest(now, i, id)
 	cl.net.send(id, now)
 }
@@ -335,9 +343,9 @@ func (cl *clients) onBatchDone(now sim.Time, i producerID, e *producer.Effect) {
 	case producer.OutcomeCrashed:
 		b.outcome = batchProducerCrashed
 	case producer.OutcomeExpired, producer.OutcomeRetriesExhausted, producer.OutcomeFatal, producer.OutcomeBufferFull,
-		producer.OutcomeNoMetadata, producer.OutcomeTooLarge, producer.OutcomeSplit:
+		producer.OutcomeNoMetadata, producer.OutcomeTooLarge, producer.OutcomeSplit, producer.OutcomeNoLeader:
 		b.outcome = batchFailed
-		if e.Outcome == producer.OutcomeExpired || e.Outcome == producer.OutcomeRetriesExhausted {
+		if e.Outcome == producer.OutcomeExpired || e.Outcome == producer.OutcomeRetriesExhausted || e.Outcome == producer.OutcomeNoLeader {
 			p.txnProgress.hasFailedBatch = true
 		}
 		// Mark the batch as aborted if its producer was fenced. Also check the batch's own epoch,
@@ -457,7 +465,11 @@ func (cl *clients) onClientConnReset(now sim.Time, node, broker nodeID, inc inca
 		cl.engine.Schedule(last, evClientConnectionReset, node, int64(broker)<<32|int64(inc))
 		return
 	}
-	if cl.wouldMissDisconnect(i, broker) {
+	if inc != closedByBroker && cl.wouldMissDisconnect(i, broker) {
+		if p.config.Acks == scenario.AcksNone { // It has had no response, and has just been writing.
+			inc, last = closedByBroker, now
+			p.connectedIncarnationByBroker[broker] = inc
+		}
 		if due := last.Add(kgoConnIdleTimeout); due > now {
 			cl.engine.Schedule(due, evClientConnectionReset, node, int64(broker)<<32|int64(inc))
 			return
@@ -471,20 +483,23 @@ func (cl *clients) onClientConnReset(now sim.Time, node, broker nodeID, inc inca
 // wouldMissDisconnect reports whether a producer would fail to notice the broker closing their
 // connection. franz-go reads from a connection only while it waits for a response, or with acks=0.
 // Its next request then fails and backs off, unless the connection has been idle for 30 s or new
-// metadata omits the broker (pkg/kgo/broker.go, sink.go handleReqClientErr).
+// metadata omits the broker (pkg/kgo/broker.go, sink.go handleReqClientErr). Other libraries with this rule
+// are taken to have the same idle timeout.
 func (cl *clients) wouldMissDisconnect(i producerID, broker nodeID) bool {
 	p := &cl.cluster.producers[i]
-	return cl.topology.spec.Producers[cl.topology.producers[i].specIndex].Client == scenario.FranzGo && p.config.Acks != scenario.AcksNone &&
+	return p.rules.MissesIdleDisconnect && (p.config.Acks != scenario.AcksNone || p.rules.WritesToClosedConnection) &&
 		!p.stateMachine.HasRequestsInFlight(kafka.BrokerID(broker+1))
 }
 
-// closeUnlistedProducerConns closes a franz-go producer's idle connections to dead brokers that are
+// closeUnlistedProducerConns closes a producer's idle connections to dead brokers that are
 // missing from a metadata response (client.go updateBrokers). responder is the broker that sent the
 // response.
 func (cl *clients) closeUnlistedProducerConns(now sim.Time, i producerID, responder nodeID) {
 	for b := range nodeID(cl.topology.brokerCount) {
 		p := &cl.cluster.producers[i]
-		if inc := p.connectedIncarnationByBroker[b]; inc != notConnected && !cl.isBrokerInMetadata(responder, b) && cl.net.processes[b].lastDeadIncarnation >= inc && cl.wouldMissDisconnect(i, b) {
+		inc := p.connectedIncarnationByBroker[b]
+		isDead := inc == closedByBroker || inc != notConnected && cl.net.processes[b].lastDeadIncarnation >= inc
+		if isDead && !cl.isBrokerInMetadata(responder, b) && cl.wouldMissDisconnect(i, b) {
 			cl.closeProducerConnection(i, b)
 			cl.logProducerDisconnect(now, i, b, false)
 			cl.applyProducerEffects(now, i, p.stateMachine.OnDisconnected(now, kafka.BrokerID(b+1), cl.producerEffectBuffer[:0]))
@@ -536,6 +551,16 @@ func (cl *clients) restartProducer(now sim.Time, i producerID) {
 	cl.applyProducerEffects(now, i, p.stateMachine.Restart(now, id, cl.producerEffectBuffer[:0]))
 	cl.resumeSynchronousProducer(i)
 	cl.redirectLoad(now, i)
+}
+
+// onBatchMoved counts the records of a batch as waiting for the partition that its producer has picked instead.
+func (cl *clients) onBatchMoved(now sim.Time, i producerID, local producer.BatchID) {
+	p, id := &cl.cluster.producers[i], cl.globalBatchID(i, local)
+	b := &cl.cluster.batches[id]
+	cl.cluster.removeUnackedRecords(now, b.partition, int64(b.recordCount), noBatch)
+	b.partition = p.firstPartition + kafka.PartitionID(p.stateMachine.Batch(local).Partition)
+	cl.cluster.writes.partitions[b.partition].latestWriter = i
+	cl.cluster.addUnackedRecords(now, b.partition, int64(b.recordCount))
 }
 
 // onBatchSplit registers one part of a split batch as a separate batch.

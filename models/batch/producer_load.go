@@ -4,8 +4,10 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/workload"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -50,7 +52,7 @@ func DrawsRanges(spec *scenario.Spec) []bool {
 // possibleRecordsPerRange estimates how many consecutive records a producer instance adds to one batch at its mean
 // rate. It returns 0 below minRateForRanges, and if the records cannot be drawn as a workload.RecordStream.
 func possibleRecordsPerRange(spec *scenario.Spec, p *scenario.Producer) float64 {
-	hasKeys := p.Keys.Count > 0
+	hasKeys := hasStreamPerPartition(p)
 	if p.Arrivals != scenario.PoissonArrivals && (p.Arrivals != scenario.EvenlySpacedArrivals || hasKeys) {
 		return 0
 	}
@@ -67,11 +69,28 @@ func possibleRecordsPerRange(spec *scenario.Spec, p *scenario.Producer) float64 
 	// A few records make up most of a batch if sizes vary widely.
 	limit := producer.RecordsPerFullBatch(p.Client, &p.Config, p.RecordSize.Mean) / max(1, sizes.RelativeVariance())
 	if hasKeys {
-		rate /= float64(min(p.Keys.Count, spec.Topics[p.Topic].Partitions))
-	} else if p.Client != scenario.Java {
+		rate /= float64(partitionsWrittenAtOnce(spec, p))
+	} else if clientrules.ProducerOf(p.Client).Keyless != clientrules.StickyByBatch {
 		limit = min(limit, producer.StickyRunAtRate(p.Client, &p.Config, p.RecordSize.Mean, rate))
 	}
 	return min(limit, 1+float64(rate*max(p.Config.Linger, minRequestInterval).Seconds()))
+}
+
+// hasStreamPerPartition reports whether the ranges of a producer are drawn for each partition separately. That includes
+// round robin, whose partitions then get Poisson arrivals instead of every nth record.
+func hasStreamPerPartition(p *scenario.Producer) bool {
+	return p.Keys.Count > 0 || p.Partitioner == scenario.DefaultPartitioner && clientrules.ProducerOf(p.Client).Keyless == clientrules.RoundRobin
+}
+
+// partitionsWrittenAtOnce returns for how many partitions of its first topic a producer instance fills batches at a time.
+func partitionsWrittenAtOnce(spec *scenario.Spec, p *scenario.Producer) int {
+	switch partitions := spec.Topics[p.Topic].Partitions; {
+	case p.Keys.Count > 0 && p.Keys.Hash != kafkaconfig.NoKeyHash:
+		return min(p.Keys.Count, partitions)
+	case clientrules.ProducerOf(p.Client).Keyless.IsPerRecord():
+		return partitions
+	}
+	return 1
 }
 
 // startLoad schedules the first record of a producer instance.
@@ -88,7 +107,7 @@ func (cl *clients) startLoad(i producerID) {
 			Curve: cl.preparedScenario.producerRates[info.specIndex], Start: sim.Time(prologueDuration), Arrivals: spec.Arrivals,
 			Phase: workload.EvenArrivalPhase(info.instanceIndex, spec.Instances), Sizes: p.recordSizeSampler, Random: &random,
 		},
-		HasKeys: spec.Keys.Count > 0, LargeRecordSize: max(spec.RecordSize.Mean, spec.RecordSize.P99),
+		HasKeys: hasStreamPerPartition(spec), LargeRecordSize: max(spec.RecordSize.Mean, spec.RecordSize.P99),
 	})
 	p.load = loadState{share: 1 / float64(spec.Instances), nextEventAt: sim.Never}
 	cl.applyLoadShare(0, i)
@@ -111,7 +130,11 @@ func (cl *clients) applyLoadShare(now sim.Time, i producerID) {
 	if p.load.isRedirected {
 		share = 0
 	}
-	if keys := cl.topology.spec.Producers[cl.topology.producers[i].specIndex].Keys; keys.Count > 0 {
+	if spec := &cl.topology.spec.Producers[cl.topology.producers[i].specIndex]; hasStreamPerPartition(spec) {
+		keys := spec.Keys
+		if keys.Count == 0 {
+			keys.Hash = kafkaconfig.NoKeyHash
+		}
 		fractions = cl.preparedScenario.keyShares.RecordFractionsByPartition(keys, p.knownPartitionCount)
 	}
 	p.stateMachine.SetLoadShare(now, share, fractions)

@@ -3,6 +3,7 @@ package batch
 import (
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -26,7 +27,7 @@ func (cl *clients) resetProducers() {
 		topic := &p.topics[spec.Topic]
 		s := &cl.cluster.producers[i]
 		*s = producerState{
-			config: &spec.Config, topicIndex: spec.Topic, firstPartition: topic.firstPartition,
+			config: &spec.Config, rules: clientrules.ProducerOf(spec.Client), metadataBroker: noNode, topicIndex: spec.Topic, firstPartition: topic.firstPartition,
 			keySampler: cl.preparedScenario.keySamplers[spec.Keys], knownPartitionCount: topic.initialPartitionCount,
 			recordSizeSampler: workload.NewSizeSampler(spec.RecordSize),
 			recordSizeRNG:     rng.New(cl.seed, name, "sizes"),

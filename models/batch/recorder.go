@@ -398,7 +398,7 @@ func eventLogOutcome(o producer.DeliveryOutcome) eventlog.ProduceOutcome {
 		return eventlog.Acked
 	case producer.OutcomeExpired:
 		return eventlog.DeliveryTimeoutExpired
-	case producer.OutcomeRetriesExhausted:
+	case producer.OutcomeRetriesExhausted, producer.OutcomeNoLeader:
 		return eventlog.RetriesExhausted
 	case producer.OutcomeFatal:
 		return eventlog.FatalProduceError

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/kafka/replication"
 	"github.com/kafkasim/kafkasim/models/result/way"
@@ -275,12 +276,14 @@ type producerState struct {
 	batchIDs                     []batchID // maps the state machine's batch IDs to global batch IDs
 	nextWakeUpAt                 sim.Time
 	pendingWakeTimes             [2]sim.Time   // times of the earliest scheduled short-term and long-term wake-up events, or Never
-	connectedIncarnationByBroker []incarnation // incarnation of each broker that the producer is connected to, or -1
+	connectedIncarnationByBroker []incarnation // incarnation of each broker that the producer is connected to, notConnected or closedByBroker
 	connectAttemptByBroker       []int32       // per broker: number of the connection attempt in progress
 	topicIndex                   int
 	firstPartition               kafka.PartitionID
 	down                         bool
 	generation                   int64
+	rules                        clientrules.Producer
+	metadataBroker               nodeID // broker of a separate connection for metadata, or noNode
 	kgo                          kgoClient
 	txnProgress                  txnProgress       // progress of the producer's transactions; unused by non-transactional producers
 	deployment                   *zones.Deployment // zones of the producer's instances; nil if no zone outage affects them

@@ -54,6 +54,8 @@ func failureWay(outcome producer.DeliveryOutcome) way.Way {
 		return way.DeliveryTimeout
 	case producer.OutcomeRetriesExhausted:
 		return way.RetriesExhausted
+	case producer.OutcomeNoLeader:
+		return way.NoLeader
 	case producer.OutcomeFatal, producer.OutcomeSplit:
 		return way.NonRetriableError
 	case producer.OutcomeBufferFull:

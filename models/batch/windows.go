@@ -61,7 +61,7 @@ func (c *cluster) assignToSession(now sim.Time, i producerID, id recordID, parti
 		for _, a := range t.aggregatorsByProducer[producer.specIndex] {
 			a.Generate(e)
 		}
-		partition = workload.PartitionOfKey(c.producers[i].config.Librdkafka.KeyHash, e.Key, c.producers[i].knownPartitionCount)
+		partition = workload.PartitionOfKey(c.producers[i].config.KeyHash(), e.Key, c.producers[i].knownPartitionCount)
 	}
 	t.eventByRecord = append(t.eventByRecord, e)
 	return partition

@@ -79,11 +79,14 @@ func (c *cluster) traceRequest(now sim.Time, i producerID, id msgID) {
 }
 
 // finishRequest ends the trace of a request that was answered or, with acks=0, read. It ignores a request
-// whose connection has been closed.
+// whose connection has been closed, and the delays of one that has overtaken an older one.
 func (c *cluster) finishRequest(i producerID, r *requestTrace) {
 	p := &c.writes.producers[i]
 	t := &p.connections[r.broker]
 	if p.answered = r; t.first != r {
+		if c.producers[i].rules.ConnectionPerRequest {
+			t.removeLaterRequest(r)
+		}
 		return
 	}
 	if len(r.delays) > 0 || len(t.responseDelays) > 0 {
@@ -99,6 +102,18 @@ func (c *cluster) finishRequest(i producerID, r *requestTrace) {
 		p.finished.next, c.writes.freeTraces = c.writes.freeTraces, p.finished
 	}
 	t.first, t.servedAt, p.finished = r.next, r.servedAt, r
+}
+
+// removeLaterRequest removes a request other than the oldest from the unanswered ones.
+func (t *connectionTrace) removeLaterRequest(r *requestTrace) {
+	for before := t.first; before != nil; before = before.next {
+		if before.next == r {
+			if before.next = r.next; t.last == r {
+				t.last = before
+			}
+			return
+		}
+	}
 }
 
 // connectionDelays returns the history of producer instance i's connection to broker b. If the history is

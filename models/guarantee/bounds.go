@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/kafka/controller"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/workload"
@@ -210,14 +211,27 @@ func (tp *topicProducer) produceStallTerm(spec *scenario.Spec) Term {
 		}
 		in := append(failoverDelays(spec, t.Cluster), durationInput("client metadata refresh and backoff", 2*max(c.MetadataMinAge, c.RetryBackoffMax)),
 			durationInput("linger.ms", c.Linger), durationInput("produce request", maxProtocolStepTime))
-		if tp.Client == scenario.Librdkafka {
-			in = append(in, durationInput("two scans for unreachable leaders", 2*producer.ScanInterval), durationInput("reconnect.backoff.max.ms", c.ReconnectBackoffMax))
-		}
+		in = append(in, tp.leaderSearchDelays()...)
 		if sum := sumInputs(in); sum > longest.Result {
 			longest = Term{Name: "leader failover and client recovery", Of: tp.Name, Fault: rf.faultRef(), Formula: "the sum of these delays", Inputs: in, Result: sum}
 		}
 	}
 	return longest
+}
+
+// leaderSearchDelays returns the delays that some libraries add before they look for a new leader.
+func (tp *topicProducer) leaderSearchDelays() []Input {
+	c, rules := &tp.Config, clientrules.ProducerOf(tp.Client)
+	reconnect := durationInput("reconnect.backoff.max.ms", c.ReconnectBackoffMax)
+	switch {
+	case rules.ScansForTimeouts:
+		return []Input{durationInput("two scans for unreachable leaders", 2*producer.ScanInterval), reconnect}
+	case rules.OnlyOnTimer: // The first refresh may go to the failed broker.
+		return []Input{durationInput("two periodic metadata refreshes", 2*min(c.MetadataMaxAge, scenario.Forever/2))}
+	case rules.Steps == clientrules.CommonSteps && !rules.ConnectUsesRetry: // Only a failed connection causes a refresh.
+		return []Input{reconnect}
+	}
+	return nil
 }
 
 // isSingleBrokerOutage reports whether the fault stops exactly one broker, without data loss, while

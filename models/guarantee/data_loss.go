@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/kafka/controller"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -73,7 +74,7 @@ func LeastSafeTopic(spec *scenario.Spec, topic int) scenario.Topic {
 // the abandoned one (franz-go, pkg/kgo/sink.go, needSeqReset).
 func mayReuseSequences(p *scenario.Producer) bool {
 	c := &p.Config
-	return p.Client == scenario.FranzGo && c.Idempotence && (c.DeliveryTimeout != scenario.Forever || c.Retries < math.MaxInt32)
+	return clientrules.ProducerOf(p.Client).ReusesSequences && c.Idempotence && (c.DeliveryTimeout != scenario.Forever || c.Retries < math.MaxInt32)
 }
 
 // A TimeWindow is a time interval, measured from the start of the run.

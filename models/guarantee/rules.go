@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -177,10 +178,15 @@ type producerTraits struct {
 	// resendsToNewLeader is true for librdkafka. It resends after a leadership error even with
 	// retries=0, and does not wait for the old leader's response before it writes to the new one.
 	resendsToNewLeader bool
+	retriesEachSend    bool // later records overtake a retry, whatever maxInFlight is
 }
 
 func producerTraitsOf(p *scenario.Producer) producerTraits {
-	return producerTraits{acks: p.Config.Acks, idempotence: p.Config.Idempotence, canRetry: p.Config.Retries > 0, maxInFlight: p.Config.MaxInFlight, resendsToNewLeader: p.Client == scenario.Librdkafka}
+	rules := clientrules.ProducerOf(p.Client)
+	return producerTraits{
+		acks: p.Config.Acks, idempotence: p.Config.Idempotence, canRetry: p.Config.Retries > 0, maxInFlight: p.Config.MaxInFlight,
+		resendsToNewLeader: rules.ResendsToNewLeader, retriesEachSend: rules.RetriesEachSend,
+	}
 }
 
 // retryGuarantees returns the guarantees on whether retries can duplicate or reorder records. A
@@ -210,12 +216,12 @@ func retryGuarantees(p *producerTraits) []Guarantee {
 		}
 	}
 	order.Settings = noDuplicates.Settings
-	if p.acks == scenario.AcksNone {
+	if p.acks == scenario.AcksNone || p.retriesEachSend && p.idempotence { // A send that found no connection has no sequence number yet.
 		order.Level, order.Words = 0, "a reconnect may reorder records"
 	}
 	if noDuplicates.Level == 0 {
 		order.Settings = append(slices.Clone(noDuplicates.Settings), fmt.Sprintf("max.in.flight.requests.per.connection=%d", p.maxInFlight))
-		if p.maxInFlight > 1 || p.resendsToNewLeader {
+		if p.maxInFlight > 1 || p.resendsToNewLeader || p.retriesEachSend {
 			order.Level, order.Words = 0, "a retry may reorder records"
 		}
 	}

@@ -3,6 +3,7 @@ package host
 import (
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -23,7 +24,7 @@ const senderLoopDivisor = 12
 // partition of its topics (RecordAccumulator.ready, drain and expiredBatches). The client is assumed
 // to have the brokers' cores.
 func SenderLoopTime(spec *scenario.Spec, p *scenario.Producer, h *scenario.Hardware) time.Duration {
-	if p.Client != scenario.Java {
+	if !clientrules.ProducerOf(p.Client).HasSenderLoop {
 		return 0
 	}
 	partitions := 0

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -167,10 +168,11 @@ func (c *topicClients) hasAcksAllProducer() bool {
 }
 
 // canAvoidSlowPartitions reports whether any producer sends records without keys and does not use
-// acks=all. Without keys, a producer is free to choose partitions that respond quickly.
+// acks=all. Without keys, most partitioners stay with one partition, or choose those that respond quickly.
 func (c *topicClients) canAvoidSlowPartitions() bool {
 	return slices.ContainsFunc(c.distinctProducerConfigs, func(p scenario.Producer) bool {
-		return p.Keys.Count == 0 && p.Config.Acks != scenario.AcksAll
+		ignoresQueues := p.Partitioner == scenario.DefaultPartitioner && clientrules.ProducerOf(p.Client).Keyless.IsPerRecord()
+		return p.Keys.Count == 0 && !ignoresQueues && p.Config.Acks != scenario.AcksAll
 	})
 }
 

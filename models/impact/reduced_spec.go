@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -137,7 +138,7 @@ func keepShareStateWritable(g *scenario.Group, failedBrokers, fullClusterSize in
 // from all brokers in turn, and would meet an unresponsive one too rarely.
 func (s *Sampler) healthyBrokerCount(k *sampleKey) int {
 	topic, clients := &s.spec.Topics[k.topicIndex], &s.topicClientsByIndex[k.topicIndex]
-	hasFranzGo := slices.ContainsFunc(clients.distinctProducerConfigs, func(p scenario.Producer) bool { return p.Client == scenario.FranzGo }) ||
+	hasFranzGo := slices.ContainsFunc(clients.distinctProducerConfigs, func(p scenario.Producer) bool { return clientrules.ProducerOf(p.Client).DialsPerRequest }) ||
 		slices.ContainsFunc(clients.distinctConsumerGroups, func(g scenario.Group) bool { return g.Client == scenario.FranzGo })
 	isUnresponsive := func(f scenario.Fault) bool { return isPause(f) || f.Kind == scenario.MachineLoss }
 	if !hasFranzGo || !slices.ContainsFunc(k.faults, isUnresponsive) || k.unaffectedPartitionCount > 0 {
@@ -345,7 +346,7 @@ func (s *Sampler) reducedProducers(k *sampleKey, rate unit.Rate) []scenario.Prod
 			}
 			p.Instances = 1 << bits.Len(uint(p.Instances-1))
 			size := unit.Bytes(1) << bits.Len64(uint64(p.RecordSize.Mean-1))
-			if p.Client == scenario.Librdkafka { // Fill the sockets as slowly as in the full scenario.
+			if clientrules.ProducerOf(p.Client).FillsSocket { // Fill the sockets as slowly as in the full scenario.
 				size = max(1, size>>-k.log2ConnectionLoad)
 			}
 			if !slices.ContainsFunc(k.faults, isPause) { // Cap the record size, except for pauses, where it determines how many records fit in socket buffers.

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -126,16 +127,16 @@ func (s *Sampler) recordRateBracketFor(incident *Incident, t *compressedTimeline
 // log2ConnectionLoad returns the base-2 logarithm of the ratio between the records that a leader receives in
 // the full scenario and in the reduced one, or 0 if the ratio does not matter or exceeds 1.
 //
-// It matters to librdkafka, which sends until its socket is full. If a machine is lost, the client notices
+// It matters to a client like librdkafka, which sends until its socket is full. If a machine is lost, the client notices
 // that it is back only if it is still sending. A paused leader that resumes acknowledges as many bytes of the
 // backlog as it can read before it learns that it was replaced.
 func (s *Sampler) log2ConnectionLoad(incident *Incident, k *sampleKey) int {
 	isSilent := func(f scenario.Fault) bool {
 		return (f.Kind == scenario.MachineLoss || isPause(f)) && f.Duration != scenario.Forever
 	}
-	usesLibrdkafka := func(p scenario.Producer) bool { return p.Client == scenario.Librdkafka }
+	fillsSocket := func(p scenario.Producer) bool { return clientrules.ProducerOf(p.Client).FillsSocket }
 	clients := &s.topicClientsByIndex[incident.TopicIndex]
-	if !slices.ContainsFunc(k.faults, isSilent) || !slices.ContainsFunc(clients.distinctProducerConfigs, usesLibrdkafka) {
+	if !slices.ContainsFunc(k.faults, isSilent) || !slices.ContainsFunc(clients.distinctProducerConfigs, fillsSocket) {
 		return 0
 	}
 	const minRatio = 1.0 / 1024 // A record of 1 MiB becomes one of 1 KiB.
@@ -217,7 +218,8 @@ func (c *topicClients) maxPartitionsInFlight() int {
 		p := &c.distinctProducerConfigs[i]
 		recordsPerRequest := 1 + float64(p.Rate.Peak)*p.Config.Linger.Seconds()/float64(max(1, p.Instances))
 		requests := stickyBytes(p) / compressedRecordBytes(p) / recordsPerRequest
-		if p.Keys.Count > 0 || p.Client == scenario.Librdkafka || requests < 2 {
+		keyless := clientrules.ProducerOf(p.Client).Keyless
+		if p.Keys.Count > 0 || keyless == clientrules.StickyByTime || keyless.IsPerRecord() || requests < 2 {
 			return math.MaxInt
 		}
 		most = max(most, int(math.Ceil(float64(p.Config.MaxInFlight)/requests)))

@@ -5,6 +5,7 @@ import (
 	"hash/crc32"
 	"hash/fnv"
 	"math"
+	"slices"
 	"strconv"
 	"sync"
 
@@ -90,6 +91,9 @@ func (c *PartitionFractionCache) RecordFractionsByPartition(k scenario.KeyDistri
 	if cached {
 		return shares
 	}
+	if k.Hash == kafkaconfig.NoKeyHash {
+		return slices.Repeat([]float64{1 / float64(partitions)}, partitions)
+	}
 	weights, sum := keyWeights(k)
 	shares = make([]float64, partitions)
 	rest := 1.0
@@ -111,7 +115,8 @@ func (c *PartitionFractionCache) RecordFractionsByPartition(k scenario.KeyDistri
 
 // PartitionOfKey returns the partition of a key whose bytes are its decimal digits. The Java client
 // and franz-go use murmur2 without the sign bit (BuiltInPartitioner.partitionForKey; kgo KafkaHasher).
-// librdkafka also has CRC32 and the absolute value of FNV-1a (rdkafka_msg.c, rdfnv1a.c).
+// librdkafka also has CRC32 and the absolute value of FNV-1a (rdkafka_msg.c, rdfnv1a.c). It returns -1
+// if the client ignores keys.
 func PartitionOfKey(hash kafkaconfig.KeyHash, key int32, partitions int) int32 {
 	var digits [20]byte
 	text := strconv.AppendInt(digits[:0], int64(key), 10)
@@ -129,6 +134,8 @@ func PartitionOfKey(hash kafkaconfig.KeyHash, key int32, partitions int) int32 {
 		h := fnv.New32a()
 		_, _ = h.Write(text) // A hash never returns an error.
 		sum = min(h.Sum32(), -h.Sum32())
+	case kafkaconfig.NoKeyHash:
+		return -1
 	}
 	return int32(sum % uint32(partitions))
 }

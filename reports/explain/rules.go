@@ -173,6 +173,9 @@ const (
 	retryRule rule = "A producer retries a batch after a timeout, a lost connection or a retriable error, up to its " +
 		"retries setting. A timeout or a lost connection does not show whether the first attempt was written." + definedIn +
 		"clients/.../producer/internals/Sender.java, canRetry"
+	noLeaderFailureRule rule = "Some client libraries fail a send within seconds if its partition has no leader, " +
+		"however many retries it has left." + definedIn +
+		"async_producer.go of Sarama; writer.go of kafka-go; src/cluster/brokerPool.js of KafkaJS"
 	bufferRule rule = "When its buffer is full, the Java producer blocks for up to max.block.ms and then fails the send. " +
 		"librdkafka fails at once with QUEUE_FULL, and franz-go blocks unless the application does not wait." + definedIn +
 		"clients/.../producer/KafkaProducer.java; rd_kafka_curr_msgs_add of librdkafka; pkg/kgo/producer.go of franz-go"

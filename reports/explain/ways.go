@@ -200,6 +200,9 @@ func producerWays() map[way.Way]wayRow {
 			return s.client() + " used up its " +
 				s.producerSetting("retries", format.Int(min(s.producer.Config.Retries, math.MaxInt32)))
 		}, retryRule).afterStall(),
+		way.NoLeader: how(func(s situation) string {
+			return s.client() + " does not wait for a leader, and failed the records of a partition that had none"
+		}, noLeaderFailureRule).afterStall(),
 		way.RecordTooLarge: how(func(s situation) string {
 			name, limit := s.producer.SendSizeLimit()
 			return s.client() + " rejects records that are larger than " + setting(name, size(limit)) + " or its buffer"

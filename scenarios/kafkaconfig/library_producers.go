@@ -1,6 +1,7 @@
 package kafkaconfig
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -10,17 +11,28 @@ import (
 
 // LibraryProducerConfig holds the producer settings of the tabled libraries that the Java client lacks.
 type LibraryProducerConfig struct {
-	BatchRecords    int           `json:",omitempty"` // number of records at which a batch is sent; 0 if only bytes count
+	BatchRecords    int           `json:",omitempty"` // number of records at which a batch is full; 0 if only bytes count
+	FlushRecords    int           `json:",omitempty"` // number of records at which a batch stops lingering; 0 if there is none
+	MetadataRetries int64         `json:",omitempty"` // how often a metadata request is repeated while a partition has no leader
+	MetadataBackoff time.Duration `json:",omitempty"` // initial wait between those requests
 	ResponseTimeout time.Duration `json:",omitempty"` // how long the client waits for a response, if RequestTimeout is only the broker's limit
 	KeyHash         KeyHash       `json:",omitempty"`
 	IgnoresKeys     bool          `json:",omitempty"` // whether records with a key are spread like those without one
+}
+
+// KeyHash returns the function that maps the keys of a producer's records to partitions.
+func (c *ProducerConfig) KeyHash() KeyHash {
+	if c.Library.IgnoresKeys {
+		return NoKeyHash
+	}
+	return max(c.Librdkafka.KeyHash, c.Library.KeyHash) // At most one of them is set.
 }
 
 // withUnboundedQueue sets what the tabled libraries have in common: no limit on buffered records, no
 // adaptive partitioner, and socket buffers that the kernel sizes.
 func (c *ProducerConfig) withUnboundedQueue() {
 	c.BufferMemory, c.AdaptivePartitioner, c.SendBuffer = quantity.Unbounded, false, AutotunedBuffer
-	c.ConnectTimeoutMax, c.MetadataMinAge = c.ConnectTimeout, c.RetryBackoff
+	c.ConnectTimeoutMax, c.MetadataMinAge = c.ConnectTimeout, 0
 	c.BatchSize = max(1, c.BatchSize)
 }
 
@@ -46,14 +58,17 @@ func saramaProducer() *libraryTable[ProducerConfig] {
 		},
 		own: func(c *ProducerConfig) []SettingRule {
 			return []SettingRule{
+				{"Metadata.Retry.Backoff", "250ms", "wait between the metadata requests for a partition without a leader", bindGoDuration(&c.Library.MetadataBackoff)},
+				{"Metadata.Retry.Max", "3", "how many times such a request is repeated before the records fail", BindInt(intRangeAtLeast(0), &c.Library.MetadataRetries)},
 				{"Net.ReadTimeout", "30s", "how long the client waits for a response", bindGoDuration(&c.Library.ResponseTimeout)},
-				{"Producer.Flush.Messages", "0", "number of records at which a batch is sent; 0 means no limit", BindInt(intRangeAtLeast(0), &c.Library.BatchRecords)},
+				{"Producer.Flush.Messages", "0", "number of records at which a batch is sent; 0 means no limit", BindInt(intRangeAtLeast(0), &c.Library.FlushRecords)},
 			}
 		},
 		derive: func(c *ProducerConfig, _ []Setting) {
 			c.withUnboundedQueue()
 			c.DeliveryTimeout, c.MaxBlock, c.RetryBackoffMax = quantity.Forever, quantity.Forever, c.RetryBackoff
 			c.RequestOverhead, c.Library.KeyHash = c.Library.ResponseTimeout-c.RequestTimeout, FNV1a
+			c.MetadataMaxAge = cmp.Or(c.MetadataMaxAge, quantity.Forever) // Zero disables the refresh.
 		},
 		check: func(c *ProducerConfig, l *conflictList) {
 			l.addIf(c.Idempotence && (c.Acks != AcksAll || c.MaxInFlight > 1 || c.Retries == 0), "enable.idempotence",
@@ -71,7 +86,7 @@ func kafkaGoProducer() *libraryTable[ProducerConfig] {
 			{"Compression", "compression.type", "none", namedValues("Gzip", "gzip", "Snappy", "snappy", "Lz4", "lz4", "Zstd", "zstd")},
 			{"MaxAttempts", "retries", "10", attemptCount()},
 			{"RequiredAcks", "acks", "RequireNone", namedValues("RequireNone", "0", "RequireOne", "1", "RequireAll", "all", "RequireAll", "-1")},
-			{"Transport.DialTimeout", "socket.connection.setup.timeout.ms", "3s", goDuration()},
+			{"Transport.DialTimeout", "socket.connection.setup.timeout.ms", "5s", goDuration()},
 			{"Transport.MetadataTTL", "metadata.max.age.ms", "6s", goDuration()},
 			{"WriteBackoffMax", "retry.backoff.max.ms", "1s", goDuration()},
 			{"WriteBackoffMin", "retry.backoff.ms", "100ms", goDuration()},
@@ -79,8 +94,10 @@ func kafkaGoProducer() *libraryTable[ProducerConfig] {
 		own: func(c *ProducerConfig) []SettingRule {
 			return []SettingRule{
 				{"Balancer", "RoundRobin", "how records are assigned to partitions; RoundRobin ignores their keys", bindEnum(
-					[]string{Murmur2: "Murmur2Balancer", CRC32: "CRC32Balancer", FNV1a: "Hash", FNV1a + 1: "RoundRobin"},
-					func(i int) { c.Library.KeyHash, c.Library.IgnoresKeys = min(KeyHash(i), FNV1a), KeyHash(i) > FNV1a })},
+					[]string{Murmur2: "Murmur2Balancer", CRC32: "CRC32Balancer", FNV1a: "Hash", NoKeyHash: "RoundRobin"},
+					func(i int) {
+						c.Library.KeyHash, c.Library.IgnoresKeys = min(KeyHash(i), FNV1a), KeyHash(i) == NoKeyHash
+					})},
 				{"BatchSize", "100", "maximum number of records in a batch", BindInt(intRangeAtLeast(1), &c.Library.BatchRecords)},
 				{"WriteTimeout", "10s", "how long the client waits for a response; the broker gets half of it", bindGoDuration(&c.Library.ResponseTimeout)},
 			}
@@ -88,7 +105,9 @@ func kafkaGoProducer() *libraryTable[ProducerConfig] {
 		derive: func(c *ProducerConfig, _ []Setting) {
 			c.withUnboundedQueue()
 			c.Idempotence, c.DeliveryTimeout, c.MaxBlock, c.MaxRequestSize = false, quantity.Forever, quantity.Forever, c.BatchSize
-			c.RequestTimeout = c.Library.ResponseTimeout / 2 // Client.timeoutMs in client.go
+			c.Linger, c.MetadataMaxAge = cmp.Or(c.Linger, time.Second), cmp.Or(c.MetadataMaxAge, 6*time.Second) // Zero selects the default.
+			c.MaxInFlight = 1                                                                                   // Each request has its own connection.
+			c.RequestTimeout = c.Library.ResponseTimeout / 2                                                    // Client.timeoutMs in client.go
 			c.RequestOverhead = c.Library.ResponseTimeout - c.RequestTimeout
 		},
 	}
@@ -116,12 +135,14 @@ func kafkaJSProducer() *libraryTable[ProducerConfig] {
 				{"requestTimeout", "30000", "how long the client waits for a response", bindMillis(intRangeAtLeast(1), &c.Library.ResponseTimeout)},
 			}
 		},
-		derive: func(c *ProducerConfig, settings []Setting) {
+		derive: func(c *ProducerConfig, _ []Setting) {
 			c.withUnboundedQueue()
+			c.Library.MetadataRetries, c.Library.MetadataBackoff = c.Retries, c.RetryBackoff
 			c.Linger, c.Library.BatchRecords, c.MaxRequestSize = 0, 1, 100*unit.MiB
 			c.DeliveryTimeout, c.MaxBlock, c.RequestOverhead = quantity.Forever, quantity.Forever, c.Library.ResponseTimeout-c.RequestTimeout
-			if c.Idempotence {
-				setUnlessExplicit(settings, "retries", &c.Retries, quantity.Unbounded)
+			// Kafka.producer always passes a retry option, so the unlimited default of an idempotent producer never applies.
+			if c.Idempotence = c.Idempotence || c.Transactional; c.Idempotence {
+				c.MaxInFlight = 1 // acquireBrokerLock in eosManager
 			}
 		},
 		check: func(c *ProducerConfig, l *conflictList) {
@@ -160,10 +181,14 @@ func kafkaPythonProducer() *libraryTable[ProducerConfig] {
 			{"request_timeout_ms", "request.timeout.ms", "30000", sameSyntax()},
 			{"retries", "retries", "2147483647", sameSyntax()},
 		}),
-		derive: func(c *ProducerConfig, _ []Setting) {
+		derive: func(c *ProducerConfig, settings []Setting) {
 			buffer := c.BufferMemory
 			c.withUnboundedQueue()
-			c.BufferMemory, c.RetryBackoffMax = buffer, c.RetryBackoff
+			c.BufferMemory, c.RetryBackoffMax, c.MetadataMinAge, c.ConnectTimeoutMax = buffer, c.RetryBackoff, c.RetryBackoff, 30*time.Second
+			if isSetByUser := func(s Setting) bool { return s.Name == "acks" && s.DefaultSource == "" }; (c.Idempotence || c.Transactional) &&
+				!slices.ContainsFunc(settings, isSetByUser) {
+				c.Acks = AcksAll
+			}
 			c.Idempotence = (c.Idempotence || c.Transactional) && c.Acks == AcksAll && c.Retries > 0
 		},
 		earlier: []earlierDefaults{
@@ -188,7 +213,6 @@ func aiokafkaProducer() *libraryTable[ProducerConfig] {
 			c.withUnboundedQueue()
 			c.MaxInFlight, c.RetryBackoffMax, c.MaxBlock, c.DeliveryTimeout = 1, c.RetryBackoff, c.RequestTimeout, c.RequestTimeout
 			if c.Idempotence = c.Idempotence || c.Transactional; c.Idempotence {
-				c.DeliveryTimeout = quantity.Forever // Sender._can_retry
 				setUnlessExplicit(settings, "acks", &c.Acks, AcksAll)
 			}
 		},

@@ -33,6 +33,7 @@ const (
 	Murmur2 KeyHash = iota // the Java client and franz-go
 	CRC32
 	FNV1a
+	NoKeyHash // keys are ignored, and their records are spread like those without one
 )
 
 // LibrdkafkaConsumerConfig holds the consumer settings that only librdkafka has. It is zero for

@@ -78,7 +78,7 @@ func (s *resolver) resolveProducerConfig(p *scenario.Producer, v *yamlValue[rawP
 	}
 	s.resolveCompression(p, f)
 	if p.Keys.Count > 0 {
-		p.Keys.Hash = p.Config.Librdkafka.KeyHash
+		p.Keys.Hash = p.Config.KeyHash()
 	}
 	s.resolveQuota(&p.Config.Quota, "producer "+p.Name, &f.user)
 	if p.Config.Transactional {

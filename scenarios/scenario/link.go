@@ -93,7 +93,11 @@ func (s *Spec) ProducerConnectionThroughput(p *Producer, from *Location, cluster
 	if p.Client == Librdkafka { // A request holds one partition.
 		partitions = 1
 	}
-	request := max(float64(p.RecordSize.Mean)*p.Config.CompressionRatio, min(float64(p.Config.MaxRequestSize), float64(partitions)*float64(p.Config.BatchSize)))
+	record, batch := float64(p.RecordSize.Mean)*p.Config.CompressionRatio, float64(p.Config.BatchSize)
+	if limit := p.Config.Library.BatchRecords; limit > 0 {
+		batch = min(batch, float64(limit)*record)
+	}
+	request := max(record, min(float64(p.Config.MaxRequestSize), float64(partitions)*batch))
 	rtt := s.RoundTripTime(from, cluster).Seconds()
 	if requests := float64(p.Config.MaxInFlight) * request; p.Config.Acks != AcksNone && requests < window {
 		return requests / rtt, "max.in.flight.requests.per.connection and batch.size"

@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -31,15 +32,15 @@ func SecondsPerChoice(spec *scenario.Spec, s *recordstream.Stream, at sim.Time) 
 }
 
 // RecordGap returns the mean seconds between two records of a stream in one batch, if a partition
-// stalls at the given time. It returns 0 if records expire one by one. Without keys, an instance fills one
-// batch at a time.
+// stalls at the given time. It returns 0 if records expire one by one. With a sticky partitioner, an instance
+// fills one batch at a time.
 func RecordGap(spec *scenario.Spec, s *recordstream.Stream, partition int, at sim.Time) float64 {
 	p := &spec.Producers[s.ProducerIndex]
-	if p.Client != scenario.Java || partition == setup.NoIndex {
+	if clientrules.ProducerOf(p.Client).Expiry != clientrules.ExpireOnTimer || partition == setup.NoIndex {
 		return 0
 	}
 	_, gap := SecondsPerChoice(spec, s, at)
-	if share := s.RecordFractionOfPartition(partition); p.Keys.Count > 0 && share > 0 {
+	if share := s.RecordFractionOfPartition(partition); (p.Keys.Count > 0 || clientrules.ProducerOf(p.Client).Keyless.IsPerRecord()) && share > 0 {
 		return gap / share
 	}
 	return gap
@@ -70,12 +71,12 @@ func ExpiryCutoff(p *scenario.Producer, stall timespan.Span, gap float64) sim.Ti
 // ChanceOfWriting returns the probability that at least one of the given mean number of consecutive
 // records of one instance goes to a partition. Without keys, the partition changes once per batch.
 func ChanceOfWriting(s *recordstream.Stream, spec *scenario.Producer, partition int, records float64) float64 {
-	choices := records
-	if spec.Keys.Count == 0 {
+	choices, keyless := records, clientrules.ProducerOf(spec.Client).Keyless
+	if spec.Keys.Count == 0 && !keyless.IsPerRecord() {
 		choices = min(records, 1+records*float64(s.MeanRecordBytes)/float64(max(1, s.Config.BatchSize)))
 	}
 	// It switches by time, and an open transaction is half done on average.
-	if spec.Keys.Count == 0 && spec.Client == scenario.Librdkafka {
+	if spec.Keys.Count == 0 && keyless == clientrules.StickyByTime {
 		choices = min(records, 1+spec.CommitEvery.Seconds()/2/spec.Config.Librdkafka.StickyLinger.Seconds())
 	}
 	return 1 - math.Exp(-choices*s.RecordFractionOfPartition(partition))

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/classify"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -165,7 +166,7 @@ func (d *drawnArrivals) newSource(g *group, s *consumedStream) arrivalSource {
 	}
 	rate := s.TypicalRate / float64(instances)
 	source.runLength = producer.StickyRunAtRate(p.Client, s.Config, s.MeanRecordBytes, rate)
-	if p.Client == scenario.Java && rate*s.Config.Linger.Seconds() < 1 { // Most records have a batch of their own.
+	if clientrules.ProducerOf(p.Client).Keyless == clientrules.StickyByBatch && rate*s.Config.Linger.Seconds() < 1 { // Most records have a batch of their own.
 		source.runLength = producer.RecordsPerStickyPartition(p.Client, s.Config, p.RecordSize.Mean)
 	}
 	source.instances = make([]stickyRun, instances)

@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/result/way"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -74,7 +75,7 @@ func (st *Stage) countAppendsWithoutQuorum(p int32, stall timespan.Span, isNever
 		st.longestStallsWithoutQuorum[s.ProducerIndex] = max(st.longestStallsWithoutQuorum[s.ProducerIndex], end.Sub(stall.From))
 		spec := &st.Spec.Producers[s.ProducerIndex]
 		cutoff := min(end.Add(-s.Config.DeliveryTimeout), s.RateCurve().End())
-		if spec.Client != scenario.Java || s.Config.Transactional || cutoff <= stall.From {
+		if clientrules.ProducerOf(spec.Client).Expiry != clientrules.ExpireOnTimer || s.Config.Transactional || cutoff <= stall.From {
 			continue
 		}
 		requests := float64(spec.Instances) * cutoff.Sub(stall.From).Seconds() / s.Config.RequestTimeout.Seconds()

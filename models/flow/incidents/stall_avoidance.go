@@ -13,6 +13,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -109,13 +110,14 @@ func (st *Stage) avoidanceOf(x effects.StreamStall, stalls []effects.StreamStall
 		return other.StreamIndex != x.StreamIndex
 	})
 	stalledFraction := stalledFractionAt(stalls, x.From+(until-x.From)/2)
+	keyless := clientrules.ProducerOf(p.Client).Keyless
 	// It draws once more (stickyPartitionLibrdkafka).
-	if p.Client == scenario.Librdkafka && p.Partitioner == scenario.DefaultPartitioner {
+	if keyless == clientrules.StickyByTime && p.Partitioner == scenario.DefaultPartitioner {
 		a.leaderlessMultiple = min(1, stalledFraction)
 	}
 	rate := s.FractionOfProducerRate * s.OfferedRecords(x.From, until) / seconds / float64(p.Instances)
 	if rate == 0 || stalledFraction == 0 || stalledFraction >= rounding.AllRecordsFractionThreshold ||
-		p.Partitioner == scenario.DefaultPartitioner && p.Client != scenario.FranzGo && !s.Config.AdaptivePartitioner {
+		p.Partitioner == scenario.DefaultPartitioner && keyless != clientrules.StickyByBytes && !s.Config.AdaptivePartitioner {
 		return a
 	}
 	evenRate := rate / float64(s.PartitionCount())
@@ -178,7 +180,7 @@ func stalledFractionAt(stalls []effects.StreamStall, at sim.Time) (fraction floa
 // (pickPartitionJava and pickPartitionKgo in models/kafka/producer). It skips the choices of healthy
 // partitions, whose queues are taken to be empty.
 type stalledQueues struct {
-	isJava                       bool
+	weighsBatches                bool // whether the length of a queue is counted in batches, as by the Java client
 	stalledCount                 int
 	healthyCount                 float64
 	recordsPerSecond             float64 // of one producer instance, for these partitions
@@ -226,11 +228,12 @@ func newStalledQueues(p *scenario.Producer, s *recordstream.Stream, recordsPerSe
 	stalled := min(maxStalledCount, max(1, math.Round(stalledFraction*float64(s.PartitionCount()))))
 	total, records := stalled/stalledFraction, max(1, float64(kgoBytesPerStickyPartition)/float64(max(1, p.RecordSize.Mean)))
 	q := &stalledQueues{
-		isJava: p.Client == scenario.Java, stalledCount: int(stalled), healthyCount: total - stalled,
+		weighsBatches: clientrules.ProducerOf(p.Client).Keyless == clientrules.StickyByBatch,
+		stalledCount:  int(stalled), healthyCount: total - stalled,
 		recordsPerSecond: recordsPerSecond * total / float64(s.PartitionCount()),
 		stalledRecords:   records, otherRecords: records, timeoutSeconds: s.Config.DeliveryTimeout.Seconds(),
 	}
-	if q.isJava { // After one batch, the client leaves a healthy partition as soon as its queue has drained.
+	if q.weighsBatches { // After one batch, the client leaves a healthy partition as soon as its queue has drained.
 		batch := float64(s.Config.BatchSize) / float64(s.MeanRecordBytes)
 		q.stalledRecords = javaBatchesPerStalledChoice * setup.RecordsPerFullBatch(p)
 		q.otherRecords = min(q.stalledRecords, max(1, math.Ceil(batch)+float64(recordsPerSecond*s.Config.Linger.Seconds())/2))
@@ -241,7 +244,7 @@ func newStalledQueues(p *scenario.Producer, s *recordstream.Stream, recordsPerSe
 // weight returns the weight of a partition whose queue holds the records of the given number of
 // choices. longest is that number for the longest queue.
 func (q *stalledQueues) weight(choices, longest int) float64 {
-	if q.isJava {
+	if q.weighsBatches {
 		return float64(1 + javaBatchesPerStalledChoice*(longest-choices))
 	}
 	return 1 / (1 + float64(float64(choices)*q.stalledRecords))
@@ -357,7 +360,7 @@ func (st *Stage) rerouteTimesFor(
 // models/kafka/producer).
 func (t partitionRerouteTimes) rerouteTimeFor(p *scenario.Producer) sim.Time {
 	switch {
-	case p.Keys.Count > 0:
+	case p.Keys.Count > 0, p.Partitioner == scenario.DefaultPartitioner && clientrules.ProducerOf(p.Client).Keyless == clientrules.RoundRobin:
 		return sim.Never
 	case p.Partitioner == scenario.AvoidUnderReplicated && p.Config.Acks == scenario.AcksAll:
 		return min(t.leaderlessAt, t.underMinISRAt)

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/flow/classify"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
@@ -14,7 +15,7 @@ func (c *conditions) brokerApproximations() []approximation {
 		{
 			applies: c.query.HasFaultOfKind(scenario.BrokerPause) &&
 				slices.ContainsFunc(c.spec.Producers, func(p scenario.Producer) bool {
-					return p.Client == scenario.FranzGo && p.Keys.Count == 0 && p.Config.Acks == scenario.AcksLeader
+					return clientrules.ProducerOf(p.Client).Keyless == clientrules.StickyByBytes && p.Keys.Count == 0 && p.Config.Acks == scenario.AcksLeader
 				}),
 			metrics: []string{metricname.ProduceStall}, bias: result.TooLow, factor: 7,
 			reason: "Without keys, franz-go writes to one partition at a time. It may reach a paused leader sooner and " +

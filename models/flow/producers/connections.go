@@ -12,6 +12,8 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/host"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
+	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -46,9 +48,9 @@ func needsRequestSample(spec *scenario.Spec, p *scenario.Producer) bool {
 
 // maxBatchBytes returns the size of a producer's full batches.
 func maxBatchBytes(p *scenario.Producer) unit.Bytes {
-	bytes := max(1, p.Config.BatchSize, p.RecordSize.Mean)
-	if p.Client == scenario.Librdkafka { // batch.num.messages
-		bytes = min(bytes, unit.Bytes(p.Config.Librdkafka.BatchRecords)*recordstream.CompressedSize(p, &p.Config))
+	bytes, records := producer.BatchCapacity(new(clientrules.ProducerOf(p.Client)), &p.Config)
+	if bytes = max(1, bytes, p.RecordSize.Mean); records <= int64(bytes) {
+		bytes = min(bytes, unit.Bytes(records)*recordstream.CompressedSize(p, &p.Config))
 	}
 	return bytes
 }
@@ -119,8 +121,12 @@ func maxProducerThroughput(spec *scenario.Spec, p *scenario.Producer) float64 {
 	follower := &cluster.Brokers[min(1, len(cluster.Brokers)-1)]
 	h, batchBytes := leader.Hardware, maxBatchBytes(p)
 	bytes := max(1, min(p.Config.MaxRequestSize, batchBytes*unit.Bytes(partitions)/unit.Bytes(leaders)))
-	if p.Client == scenario.Librdkafka { // Its requests carry one partition.
+	rules := clientrules.ProducerOf(p.Client)
+	if rules.OnePartitionPerRequest {
 		bytes = min(bytes, batchBytes)
+	}
+	if rules.ConnectionPerRequest {
+		leaders = partitions
 	}
 	refills := float64((bytes - 1) / cluster.Windows().Produce(&p.Config))
 	seconds := float64(refills*h.RTTSameRack.Median.Seconds()) +

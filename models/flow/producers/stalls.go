@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/breakdown"
 	"github.com/kafkasim/kafkasim/models/flow/effects"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/result/way"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -148,8 +149,8 @@ func earliestStallStart(stalls []WriteStall) sim.Time {
 	return first
 }
 
-// stalledBatches describes how a Java producer batches the records of a stall. All values are means over
-// the records, and are 0 for other clients.
+// stalledBatches describes how a producer batches the records of a stall. All values are means over
+// the records, and are 0 for the clients whose expiry or memory does not depend on them.
 type stalledBatches struct {
 	recordGap float64 // seconds between the records of a batch; see batching.RecordGap
 	// blockedConnections is the number of connections of an instance that would wait for a response if all of
@@ -161,7 +162,7 @@ type stalledBatches struct {
 func (st *Stage) stalledBatchesOf(x *effects.StreamStall) stalledBatches {
 	s := &st.Streams[x.StreamIndex]
 	b := stalledBatches{recordGap: batching.RecordGap(st.Spec, s, x.PartitionNumber, x.From)}
-	if b.recordGap > 0 && s.Config.Acks != scenario.AcksNone {
+	if b.recordGap > 0 && s.Config.Acks != scenario.AcksNone && clientrules.ProducerOf(st.Spec.Producers[s.ProducerIndex].Client).AllocatesBatches {
 		b.blockedConnections = min(float64(x.Requests.Brokers), float64(s.PartitionCount())/s.FractionOfProducerRate)
 	}
 	if x.Requests.AreResent {

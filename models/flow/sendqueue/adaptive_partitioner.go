@@ -5,8 +5,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 // An adaptive partitioner sends fewer records to partitions with long queues. A slow lane therefore
@@ -39,7 +39,7 @@ func (s *Stream) setSettledQueues(step timespan.Span, records float64) {
 	}
 }
 
-func (s *Stream) weighsByRecords() bool { return s.producer.Client == scenario.FranzGo }
+func (s *Stream) weighsByRecords() bool { return s.rules.Keyless == clientrules.StickyByBytes }
 
 func (l *writeLane) capacityPerWidth() float64 { return max(l.capacity, backlog.Epsilon) / l.width }
 

@@ -15,6 +15,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/quota"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -116,10 +117,11 @@ func (q *Queue) QuotaRate(period timespan.Span) float64 { return q.quota.MaxRate
 // AddStream adds a copy of one of the client's record streams. Limits refer to the stream by index, which
 // is recordstream.NoIndex if the stream stands for all of the producer's streams.
 func (q *Queue) AddStream(index int, s *recordstream.Stream) {
+	rules := clientrules.ProducerOf(q.spec.Client)
 	x := Stream{
-		index: index, producer: q.spec, offered: *s, lanes: []writeLane{{width: 1, maxRate: math.Inf(1)}},
+		index: index, producer: q.spec, rules: rules, offered: *s, lanes: []writeLane{{width: 1, maxRate: math.Inf(1)}},
 		isAdaptive: q.spec.Keys.Count == 0 && (q.spec.Config.AdaptivePartitioner ||
-			q.spec.Client == scenario.FranzGo || q.spec.Partitioner != scenario.DefaultPartitioner),
+			rules.Keyless == clientrules.StickyByBytes || q.spec.Partitioner != scenario.DefaultPartitioner),
 		recordsPerRound: q.recordsPerBatch * float64(s.PartitionCount()*q.spec.Instances),
 	}
 	x.delay.Cause = q.outcome.Cause

@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/breakdown"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -152,7 +153,7 @@ func (q *Queue) advanceLane(s *Stream, l *writeLane, step, created timespan.Span
 	accepted, expired := l.advance(step, created, c.DeliveryTimeout)
 	q.outcome.AddExpired(expired, step.To)
 	s.outcomes.Expired += expired
-	if q.spec.Client == scenario.Java && c.Acks != scenario.AcksNone && s.expiresInFlight(l, step, expired) {
+	if s.rules.Expiry == clientrules.ExpireOnTimer && c.Acks != scenario.AcksNone && s.expiresInFlight(l, step, expired) {
 		l.expiringFor, q.outcome.PhantomRecords =
 			l.expiringFor+step.To.Sub(step.From), q.outcome.PhantomRecords+accepted
 		s.outcomes.Phantom += accepted

@@ -5,6 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -14,6 +15,7 @@ type Stream struct {
 	index               int                 // as passed to AddStream
 	offered             recordstream.Stream // the record stream at the application's rate
 	producer            *scenario.Producer
+	rules               clientrules.Producer
 	lanes               []writeLane
 	spareLanes          []writeLane // memory for rebuildLanes
 	isAdaptive          bool        // the partitioner prefers partitions with short queues

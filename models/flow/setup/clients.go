@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/quota"
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -28,7 +29,7 @@ type Client struct {
 // counts uncompressed records.
 func (cl *Client) BufferCapacityRecords() float64 {
 	c, size := &cl.Spec.Config, float64(max(1, cl.Spec.RecordSize.Mean))
-	if cl.Spec.Client == scenario.Java && float64(c.BatchSize) > size {
+	if clientrules.ProducerOf(cl.Spec.Client).AllocatesBatches && float64(c.BatchSize) > size {
 		return math.Floor(float64(c.BufferMemory)/float64(c.BatchSize)) * RecordsPerFullBatch(cl.Spec)
 	}
 	return min(float64(c.BufferMemory)/size, float64(c.BufferRecords))

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/kafka/replication"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -15,7 +16,7 @@ import (
 // and tracks which partitions are ready to send (RecordAccumulator.java; kgo's recBuf and sink). It
 // tracks partition leaders, but not connections or requests.
 type accumulator struct {
-	client scenario.Client
+	rules  clientrules.Producer
 	config *scenario.ProducerConfig
 
 	partitions              []producerPartition
@@ -49,8 +50,8 @@ type producerPartition struct {
 	leaderEpoch          kafka.LeaderEpoch // newest leader epoch seen
 	allReplicasInSync    bool              // every replica is in the ISR
 	hasMetadataLoadError bool              // true if the last metadata listed no leader, so franz-go keeps the previous leader
-	awaitingMetadata     bool              // true while franz-go sends nothing until new metadata arrives (its "failing" flag)
-	muted                bool              // true while a Java producer with max.in.flight=1 holds back sends because a batch is in flight
+	awaitingMetadata     bool              // true while the client sends nothing until new metadata arrives (franz-go's "failing" flag)
+	muted                bool              // true while the client holds back sends because a batch is in flight or waits for a connection
 	lastSendSucceeded    bool              // true if the last response from the current leader was a success (franz-go's okOnSink)
 	needsSequenceRewrite bool              // true if a Java producer must renumber this partition's batches at the next epoch bump
 	needsSequenceReset   bool              // true if franz-go must restart sequences at 0 once no batch is in flight (needSeqReset)
@@ -72,12 +73,16 @@ type producerPartition struct {
 	lastAckedSequence    int32 // sequence number of the last acknowledged record; -1 if there is none
 	producerEpoch        int16 // producer epoch that the partition's sequence numbers belong to
 	unresolvedSequence   int32 // sequence number that follows the last batch that expired after a retry; -1 if none (Java only)
+
+	connectingTo     kafka.BrokerID // broker for whose connection the queued batches wait, or NoBroker
+	failedLookups    int32          // number of consecutive lookups that found no leader
+	breakerOpenUntil sim.Time
 }
 
-func newAccumulator(client scenario.Client, config *scenario.ProducerConfig, partitions, brokers int) accumulator {
+func newAccumulator(rules clientrules.Producer, config *scenario.ProducerConfig, partitions, brokers int) accumulator {
 	words := bitsetWordCount(partitions)
 	a := accumulator{
-		client: client, config: config,
+		rules: rules, config: config,
 		partitions:              make([]producerPartition, partitions),
 		nonEmptyPartitions:      make(indexSet, words),
 		readyPartitions:         make(indexSet, words),
@@ -100,7 +105,7 @@ func (a *accumulator) reset() {
 	for i := range a.partitions {
 		a.partitions[i] = producerPartition{
 			leader: kafka.NoBroker, leaderEpoch: -1, queue: emptyBatchList(), unackedBatches: emptyBatchList(), inFlightBroker: kafka.NoBroker,
-			lastAckedSequence: -1, producerEpoch: replication.NoProducerEpoch, unresolvedSequence: -1,
+			connectingTo: kafka.NoBroker, lastAckedSequence: -1, producerEpoch: replication.NoProducerEpoch, unresolvedSequence: -1,
 		}
 	}
 	a.nonEmptyPartitions.clear()
@@ -205,14 +210,14 @@ func (a *accumulator) updateReadiness(now sim.Time, partition int32) {
 		return
 	}
 	b := &a.batches[head]
-	if a.client == scenario.Java {
+	if a.rules.SkipsBackoffForNewLeader {
 		a.maybeUpdateLeaderEpoch(q, b)
 	}
 	switch {
 	case b.retryAt > now:
 		a.partitionsInBackoff.add(partition)
 	case q.leader == kafka.NoBroker, q.awaitingMetadata, q.muted:
-	case q.queuedBatchCount > 1, b.flags&batchLingering == 0, a.isBufferExhausted, a.client == scenario.Java && a.isFull(head):
+	case q.queuedBatchCount > 1, b.flags&batchLingering == 0, a.isBufferExhausted, a.rules.AllocatesBatches && a.isFull(head):
 		b.noteLingerEnd(now)
 		a.readyPartitions.add(partition)
 		a.markBrokerForDrain(q.leader)
@@ -306,7 +311,7 @@ func (a *accumulator) drainBatch(d *drainedBatches, id BatchID) {
 // completeAcksZeroBatches completes batches sent with acks=0, which get no response.
 func (a *accumulator) completeAcksZeroBatches(first BatchID, out []Effect) []Effect {
 	for b := first; b != NoBatch; b = a.batches[b].NextInRequest {
-		if a.client == scenario.FranzGo {
+		if a.rules.Steps == clientrules.FranzGoSteps {
 			a.unlink(&a.partitions[a.batches[b].Partition].unackedBatches, unackedBatchList, b)
 		}
 		out = a.completeBatch(b, OutcomeAcked, ProduceOK, -1, out)

@@ -1,9 +1,11 @@
 package producer
 
 import (
+	"time"
+
 	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/kafka/replication"
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -36,7 +38,8 @@ type Batch struct {
 	uncompressedBytes      unit.Bytes        // total size of the records before compression
 	reservedMemory         unit.Bytes        // buffer memory held by this batch
 	lingerStart            sim.Time
-	retryAt                sim.Time // end of the retry backoff; 0 if none
+	retryAt                sim.Time      // end of the retry backoff; 0 if none
+	backoff                time.Duration // length of the latest retry backoff; only for the common steps
 	linksByList            [4]batchLink
 }
 
@@ -64,6 +67,8 @@ const (
 	batchPossiblyInLog                           // the broker may have appended the batch, so an idempotent franz-go producer must not fail it
 	batchAwaitingResponse                        // franz-go has received no response for the batch since it last sent it
 	batchFromSplit                               // the Java client created the batch by splitting one that was too large
+	batchMissesAttempt                           // the next failed attempt of an earlier batch uses up no retry of this one
+	batchHasNoKey                                // the partitioner chose the partition of its records; only for the common steps
 )
 
 // batchListKind identifies one of the linked lists that a batch can be in. It is an index into
@@ -220,7 +225,7 @@ func (a *accumulator) releaseBatch(b BatchID) {
 	if batch.state != batchCompleted {
 		return
 	}
-	if batch.flags&batchInFlight == 0 || a.client == scenario.FranzGo {
+	if batch.flags&batchInFlight == 0 || a.rules.Steps == clientrules.FranzGoSteps {
 		a.memoryUsed -= batch.reservedMemory
 		batch.reservedMemory = 0
 		a.mayAdmitRecords = true

@@ -95,7 +95,7 @@ func (s *steadyStateDriver) applyEffects(effects []Effect) {
 			metadata = true
 		case ConnectTo:
 			connect = e.Broker
-		case BatchDone, SplitBatchCreated, RecordAdmitted, RecordDropped, DisconnectFrom, BatchOpened, RangeCreated:
+		case BatchDone, SplitBatchCreated, RecordAdmitted, RecordDropped, DisconnectFrom, BatchOpened, RangeCreated, BatchMoved:
 		}
 	}
 	s.effects = effects[:0]

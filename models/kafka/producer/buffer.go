@@ -3,6 +3,7 @@ package producer
 import (
 	"math"
 
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/unit"
@@ -87,7 +88,7 @@ func (p *Producer) SendRecord(now sim.Time, r Record, out []Effect) (placed Reco
 		return RecordRejected, NoBatch, NoRecord, append(out, Effect{Kind: RecordDropped, RecordID: r.ID, Outcome: reason})
 	}
 	if p.waitingRecords.length == 0 && p.canAppend() {
-		if batch, previous = p.rules.appendRecord(p, now, r); batch != NoBatch {
+		if batch, previous = p.steps.appendRecord(p, now, r); batch != NoBatch {
 			if p.acc.hasBrokersToDrain || p.acc.batches[batch].RecordCount == 1 {
 				out = p.runDueActions(now, out)
 			}
@@ -112,7 +113,7 @@ func (p *Producer) rejectionReason(r Record) DeliveryOutcome {
 	switch {
 	case p.crashed:
 		return OutcomeCrashed
-	case IsRecordTooLarge(p.client, p.config, r.Size):
+	case isRecordTooLarge(&p.rules, p.config, r.Size):
 		return OutcomeTooLarge
 	}
 	return 0
@@ -121,7 +122,11 @@ func (p *Producer) rejectionReason(r Record) DeliveryOutcome {
 // IsRecordTooLarge reports whether the client rejects a record of the given size, regardless of the
 // topic's settings.
 func IsRecordTooLarge(client scenario.Client, c *scenario.ProducerConfig, size unit.Bytes) bool {
-	if client != scenario.FranzGo { // KafkaProducer.ensureValidRecordSize, rd_kafka_msg_new0
+	return isRecordTooLarge(new(clientrules.ProducerOf(client)), c, size)
+}
+
+func isRecordTooLarge(rules *clientrules.Producer, c *scenario.ProducerConfig, size unit.Bytes) bool {
+	if !rules.LimitsRecordToBatchSize { // KafkaProducer.ensureValidRecordSize, rd_kafka_msg_new0
 		size += JavaBatchOverhead
 		return size > c.MaxRequestSize || int64(size) > c.BufferMemory
 	}
@@ -142,7 +147,7 @@ func (p *Producer) admitWaitingRecords(now sim.Time, out []Effect) []Effect {
 	}
 	for p.waitingRecords.length > 0 {
 		r := p.waitingRecords.front().record
-		batch, previous := p.rules.appendRecord(p, now, r)
+		batch, previous := p.steps.appendRecord(p, now, r)
 		if batch == NoBatch {
 			p.acc.markBufferExhausted(now)
 			return out
@@ -165,7 +170,7 @@ func (p *Producer) dropExpiredWaitingRecords(now sim.Time, out []Effect) []Effec
 
 // canAppend reports whether the client has the metadata that it needs to buffer a record.
 func (p *Producer) canAppend() bool {
-	return p.metadata.hasReceivedMetadata || p.rules.queuesWithoutMetadata
+	return p.metadata.hasReceivedMetadata || p.rules.QueuesWithoutMetadata
 }
 
 // appendRecordToBufferJava appends r as the Java client does (RecordAccumulator.append). Each batch reserves
@@ -246,16 +251,14 @@ func (a *accumulator) fitsInBatch(b BatchID, r Record) bool {
 }
 
 // RecordsPerFullBatch returns how many records of the given size fit into one batch. Only the Java client counts
-// them after compression. librdkafka also limits their number (batch.num.messages).
+// them after compression. Some libraries also limit their number.
 func RecordsPerFullBatch(client scenario.Client, c *scenario.ProducerConfig, size unit.Bytes) float64 {
-	if client == scenario.Java {
+	rules := clientrules.ProducerOf(client)
+	if rules.AllocatesBatches {
 		return max(1, math.Floor(float64(c.BatchSize-JavaBatchOverhead)/EstimatedCompressedSize(c, float64(size))))
 	}
-	records := float64((c.BatchSize - kgoBatchOverhead) / size)
-	if client == scenario.Librdkafka {
-		records = min(records, float64(c.Librdkafka.BatchRecords))
-	}
-	return max(1, records)
+	bytes, records := BatchCapacity(&rules, c)
+	return float64(max(1, min(records, int64((bytes-kgoBatchOverhead)/size))))
 }
 
 // appendAndReserve adds r to batch b, reserves its memory and returns the batch's previous last record.

@@ -2,12 +2,12 @@ package producer
 
 import (
 	"github.com/kafkasim/kafkasim/models/kafka"
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
-// clientRules holds the steps of producing in which the client libraries differ.
-type clientRules struct {
+// steps holds the functions that a value of clientrules.Steps stands for.
+type steps struct {
 	// appendRecord adds r to a batch and returns the batch and its previous last record. It returns
 	// NoBatch if the buffer is full.
 	appendRecord func(p *Producer, now sim.Time, r Record) (BatchID, int32)
@@ -18,28 +18,29 @@ type clientRules struct {
 	applyMetadata     func(p *Producer, now sim.Time, partitions []PartitionMetadata, out []Effect) []Effect
 	// runLimit returns how many further records of the load an open batch can take at once.
 	runLimit func(p *Producer, b *Batch) runLimit
-	// queuesWithoutMetadata is true if records enter the buffer before the first metadata response.
-	queuesWithoutMetadata bool
-	// reservesMemoryPerBatch is true if a new batch takes buffer memory, and a record in an open batch takes none.
-	reservesMemoryPerBatch bool
 }
 
-func rulesOf(client scenario.Client) clientRules {
-	switch client {
-	case scenario.FranzGo:
-		return clientRules{
+func stepsOf(s clientrules.Steps) steps {
+	switch s {
+	case clientrules.JavaSteps:
+		return steps{
+			(*Producer).appendRecordToBufferJava, (*Producer).drainBatchesJava, (*Producer).handleResponseJava,
+			(*Producer).handleLostRequestJava, (*Producer).applyMetadataJava, (*Producer).runLimitJava,
+		}
+	case clientrules.FranzGoSteps:
+		return steps{
 			(*Producer).appendRecordToBufferKgo, (*Producer).drainBatchesKgo, (*Producer).handleResponseKgo,
-			(*Producer).handleLostRequestKgo, (*Producer).applyMetadataKgo, (*Producer).runLimitKgo, false, false,
+			(*Producer).handleLostRequestKgo, (*Producer).applyMetadataKgo, (*Producer).runLimitKgo,
 		}
-	case scenario.Librdkafka:
-		return clientRules{
+	case clientrules.LibrdkafkaSteps:
+		return steps{
 			(*Producer).appendRecordLibrdkafka, (*Producer).drainBatchesLibrdkafka, (*Producer).handleResponseLibrdkafka,
-			(*Producer).handleLostRequestLibrdkafka, (*Producer).applyMetadataLibrdkafka, (*Producer).runLimitLibrdkafka, true, false,
+			(*Producer).handleLostRequestLibrdkafka, (*Producer).applyMetadataLibrdkafka, (*Producer).runLimitLibrdkafka,
 		}
-	case scenario.Java:
+	case clientrules.CommonSteps:
 	}
-	return clientRules{
-		(*Producer).appendRecordToBufferJava, (*Producer).drainBatchesJava, (*Producer).handleResponseJava,
-		(*Producer).handleLostRequestJava, (*Producer).applyMetadataJava, (*Producer).runLimitJava, false, true,
+	return steps{
+		(*Producer).appendRecordCommon, (*Producer).drainBatchesCommon, (*Producer).handleResponseCommon,
+		(*Producer).handleLostRequestCommon, (*Producer).applyMetadataCommon, (*Producer).runLimitCommon,
 	}
 }

@@ -1,6 +1,7 @@
 package producer
 
 import (
+	"math"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
@@ -23,7 +24,8 @@ const (
 type brokerConnection struct {
 	state                connectionState
 	unreachable          bool  // true if the connection was lost or failed to open, and has not reopened since
-	missingFromMetadata  bool  // true if a Java client's latest metadata does not list this broker
+	refusesConnections   bool  // true if the broker has reset or refused the latest connection
+	missingFromMetadata  bool  // true if the client's latest metadata does not list this broker
 	isSecondDialAttempt  bool  // true while franz-go makes its immediate second connection attempt after a timeout
 	hasResponded         bool  // true once the broker has responded to a produce request (franz-go only)
 	needsBackoff         bool  // true if a batch in the response being handled must be retried after a backoff (franz-go only)
@@ -52,7 +54,7 @@ type brokerConnection struct {
 // connections holds a producer's state for all brokers and its requests in flight
 // (NetworkClient.java, InFlightRequests.java).
 type connections struct {
-	rules   clientrules.Connection
+	rules   clientrules.Producer
 	config  *scenario.ProducerConfig
 	brokers []brokerConnection // connection state of each broker, indexed by broker id; entry 0 is unused
 	// timedBrokers holds the brokers that may have a request in flight, a writeDeadline or a backoffWakeAt.
@@ -69,6 +71,9 @@ func (c *connections) reset() {
 		c.brokers[b] = brokerConnection{oldestRequestIndex: noRequest, newestRequestIndex: noRequest, backoffWakeAt: sim.Never, writeDeadline: sim.Never, maxInFlight: c.config.MaxInFlight}
 		if c.rules.StartsWithOneInFlight && c.config.Idempotence {
 			c.brokers[b].maxInFlight = 1
+		}
+		if c.rules.ConnectionPerRequest {
+			c.brokers[b].maxInFlight = math.MaxInt
 		}
 	}
 	c.requests, c.firstFreeRequestIndex = c.requests[:0], noRequest
@@ -94,7 +99,7 @@ func (b *brokerConnection) isUnreachable() bool { return b.unreachable }
 
 // HasRequestsInFlight reports whether any request to the broker is awaiting a response.
 func (p *Producer) HasRequestsInFlight(id kafka.BrokerID) bool {
-	return p.connections.brokers[id].inFlightRequestCount > 0
+	return p.connections.brokers[id].inFlightRequestCount > 0 || p.metadata.isInFlightTo(id)
 }
 
 // OnThrottle notifies the producer that the next response carries a throttle time. Java sends
@@ -104,7 +109,7 @@ func (p *Producer) HasRequestsInFlight(id kafka.BrokerID) bool {
 // sending, and its requests wait in the socket.
 func (p *Producer) OnThrottle(now sim.Time, id kafka.BrokerID, throttle time.Duration) {
 	b := &p.connections.brokers[id]
-	if !p.connections.rules.PausesWhenThrottled {
+	if !p.rules.PausesWhenThrottled {
 		b.throttledUntil = now.Add(throttle)
 		return
 	}
@@ -120,10 +125,10 @@ func (p *Producer) connect(now sim.Time, id kafka.BrokerID, out []Effect) []Effe
 	b := &p.connections.brokers[id]
 	b.state, b.lastAttemptAt = connectionPending, now
 	timeout := p.config.ConnectTimeout
-	if p.connections.rules.GrowsConnectTimeout {
+	if p.rules.GrowsConnectTimeout {
 		timeout = p.jitteredBackoff(timeout, p.config.ConnectTimeoutMax, b.connectFailureCount)
 	}
-	if p.connections.rules.Reconnect == clientrules.BackOffPerAttempt {
+	if p.rules.Reconnect == clientrules.BackOffPerAttempt {
 		p.backOffConnectionLibrdkafka(now, b)
 	}
 	return append(out, Effect{Kind: ConnectTo, Broker: id, Timeout: timeout})
@@ -136,8 +141,9 @@ func (p *Producer) OnConnected(now sim.Time, id kafka.BrokerID, out []Effect) []
 		return out
 	}
 	p.acc.recycleBatches()
-	b.state, b.unreachable, b.isSecondDialAttempt = connectionOpen, false, false
-	if p.connections.rules.Reconnect != clientrules.BackOffPerRequest {
+	b.state, b.unreachable, b.refusesConnections, b.isSecondDialAttempt = connectionOpen, false, false, false
+	out = p.endConnectionAttempt(now, id, false, out)
+	if p.rules.Reconnect != clientrules.BackOffPerRequest {
 		b.consecutiveFailures, b.connectFailureCount, b.backoffUntil = 0, 0, 0
 	}
 	p.acc.markBrokerForDrain(id)
@@ -154,12 +160,14 @@ func (p *Producer) OnConnectFailed(now sim.Time, id kafka.BrokerID, cause Connec
 		return out
 	}
 	p.acc.recycleBatches()
-	b.state, b.unreachable = connectionNone, true
+	b.state, b.unreachable, b.refusesConnections = connectionNone, true, cause == ConnectionRefused
 	switch {
-	case p.connections.rules.Reconnect == clientrules.BackOffPerFailure:
+	case p.rules.ConnectUsesRetry:
+		out = p.endConnectionAttempt(now, id, true, out)
+	case p.rules.Reconnect == clientrules.BackOffPerFailure:
 		b.connectFailureCount++
 		p.backOffConnection(now, id)
-	case p.connections.rules.Reconnect == clientrules.BackOffPerAttempt:
+	case p.rules.Reconnect == clientrules.BackOffPerAttempt:
 		p.backOffConnectionLibrdkafka(now, b)
 	case cause == ConnectionRefused:
 		b.isSecondDialAttempt = false
@@ -207,6 +215,10 @@ func (p *Producer) timeOutRequests(now sim.Time, out []Effect) []Effect {
 		if head := b.oldestRequestIndex; b.writeDeadline > now && (head == noRequest || p.connections.requests[head].deadline > now) {
 			continue
 		}
+		if p.rules.KeepsSilentConnection {
+			out = p.failRequests(now, kafka.BrokerID(id), now, ProduceTimedOut, out)
+			continue
+		}
 		out = append(out, Effect{Kind: DisconnectFrom, Broker: kafka.BrokerID(id)})
 		out = p.dropConnection(now, kafka.BrokerID(id), ProduceTimedOut, out)
 	}
@@ -216,21 +228,30 @@ func (p *Producer) timeOutRequests(now sim.Time, out []Effect) []Effect {
 // dropConnection fails every request in flight to a broker, oldest first.
 func (p *Producer) dropConnection(now sim.Time, id kafka.BrokerID, code ProduceError, out []Effect) []Effect {
 	b := &p.connections.brokers[id]
-	b.state, b.unreachable = connectionNone, true
+	b.state, b.unreachable, b.refusesConnections = connectionNone, true, code == ProduceNetworkError
 	b.throttledUntil, b.unreadBytes, b.writeDeadline = 0, 0, sim.Never
-	if p.connections.rules.Reconnect == clientrules.BackOffPerFailure {
+	if p.metadata.isInFlightTo(id) {
+		out = p.failMetadataRequest(now, out)
+	}
+	if p.rules.Reconnect == clientrules.BackOffPerFailure {
 		b.connectFailureCount = 0
-		if p.metadata.inFlight && p.metadata.requestBroker == id {
-			p.recordMetadataFailure(now)
-		}
 		p.backOffConnection(now, id)
 	}
-	if p.connections.rules.Reconnect == clientrules.BackOffPerAttempt { // rd_kafka_broker_fail
+	if p.rules.Reconnect == clientrules.BackOffPerAttempt { // rd_kafka_broker_fail
 		b.backoffUntil, p.metadata.needsUpdate = b.reconnectBackoff.Until, true
 	}
-	for b.oldestRequestIndex != noRequest {
+	return p.failRequests(now, id, sim.Never, code, out)
+}
+
+// failRequests fails the requests in flight to a broker, oldest first, whose deadline is not after dueBy.
+func (p *Producer) failRequests(now sim.Time, id kafka.BrokerID, dueBy sim.Time, code ProduceError, out []Effect) []Effect {
+	for b := &p.connections.brokers[id]; b.oldestRequestIndex != noRequest && p.connections.requests[b.oldestRequestIndex].deadline <= dueBy; {
+		failsAt := now
+		if p.rules.ConnectionPerRequest && code == ProduceTimedOut { // The backoff starts when the request's own connection times out.
+			failsAt = max(now, p.connections.requests[b.oldestRequestIndex].deadline)
+		}
 		first := p.connections.removeInFlightRequest(now, b.oldestRequestIndex)
-		out = p.rules.handleLostRequest(p, now, id, first, code, out)
+		out = p.steps.handleLostRequest(p, failsAt, id, first, code, out)
 	}
 	p.acc.markBrokerForDrain(id)
 	return out

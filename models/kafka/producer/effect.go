@@ -161,6 +161,8 @@ const (
 	// OutcomeSplit means that the broker rejected the batch as too large. Its records continue in
 	// smaller batches, each announced by a preceding SplitBatchCreated effect.
 	OutcomeSplit
+	// OutcomeNoLeader means that the client gave up because a partition had no leader.
+	OutcomeNoLeader
 )
 
 // EffectKind identifies an action or notification that a producer passes to its caller.
@@ -172,8 +174,8 @@ const (
 	// RequestID, Batch (the first batch; the others follow through Batch.NextInRequest),
 	// BatchCount, RequestBytes and Timeout (how long the broker may wait for acks=all).
 	SendProduce EffectKind = iota + 1
-	// RequestMetadata requests metadata on the open connection to Broker, or from any reachable
-	// broker if Broker is NoBroker. The caller responds with OnMetadata or OnMetadataFailed.
+	// RequestMetadata requests metadata from Broker, on the open connection if there is one, or from any
+	// reachable broker if Broker is NoBroker. The caller responds with OnMetadata or OnMetadataFailed.
 	RequestMetadata
 	// ScheduleWakeUp schedules a call to Producer.OnWake at the effect's WakeAt time, which is the
 	// earliest pending deadline.
@@ -201,6 +203,8 @@ const (
 	// reported before the batch is sent or completed. If Batch is NoBatch, they were dropped with the given Outcome
 	// or, if that is 0, were still waiting at EndLoad.
 	RangeCreated
+	// BatchMoved reports that Batch, which has never been sent, now belongs to the partition in its Partition field.
+	BatchMoved
 )
 
 // A RecordRange is a number of consecutive records, with the times at which the first and the last one arrived.

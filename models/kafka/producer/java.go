@@ -4,8 +4,8 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/kafka/replication"
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -152,19 +152,20 @@ func (p *Producer) failBatch(now sim.Time, q *producerPartition, id BatchID, cod
 	return p.acc.completeBatch(id, outcome, code, -1, out)
 }
 
-// expireBatches fails all Java batches older than delivery.timeout.ms. This includes batches in
+// expireBatches fails all batches older than delivery.timeout.ms. This includes batches in
 // flight, which the broker may still append (Sender.sendProducerData).
 func (p *Producer) expireBatches(now sim.Time, out []Effect) []Effect {
-	if p.client != scenario.Java {
+	if p.rules.Expiry != clientrules.ExpireOnTimer {
 		return out
 	}
 	for id := p.acc.incompleteBatches.head; id != NoBatch && p.acc.batches[id].CreatedAt.Add(p.config.DeliveryTimeout) <= now; id = p.acc.incompleteBatches.head {
-		out = p.expireBatch(now, id, out)
+		out = p.abandonBatch(now, id, OutcomeExpired, out)
 	}
 	return out
 }
 
-func (p *Producer) expireBatch(now sim.Time, id BatchID, out []Effect) []Effect {
+// abandonBatch fails a batch that is queued, in flight or waiting for a retry.
+func (p *Producer) abandonBatch(now sim.Time, id BatchID, outcome DeliveryOutcome, out []Effect) []Effect {
 	b := &p.acc.batches[id]
 	partition := b.Partition
 	q := &p.acc.partitions[partition]
@@ -176,7 +177,7 @@ func (p *Producer) expireBatch(now sim.Time, id BatchID, out []Effect) []Effect 
 		p.sequenceTracker.markSequenceUnresolved(q, b)
 	}
 	p.sequenceTracker.untrackBatch(&p.acc, q, id)
-	out = p.acc.completeBatch(id, OutcomeExpired, ProduceOK, -1, out)
+	out = p.acc.completeBatch(id, outcome, ProduceOK, -1, out)
 	p.acc.updateReadiness(now, partition)
 	return out
 }

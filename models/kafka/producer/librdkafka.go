@@ -209,7 +209,7 @@ func (p *Producer) scanLibrdkafka(now sim.Time, out []Effect) []Effect {
 	for id := p.acc.incompleteBatches.head; id != NoBatch && p.acc.batches[id].CreatedAt.Add(p.config.DeliveryTimeout) <= now; {
 		next := p.acc.batches[id].linksByList[incompleteBatchList].next
 		if p.acc.batches[id].state == batchQueued {
-			out = p.expireBatch(now, id, out)
+			out = p.abandonBatch(now, id, OutcomeExpired, out)
 		}
 		id = next
 	}

@@ -184,7 +184,7 @@ func (p *Producer) submitNext(now sim.Time, s *stream, at sim.Time, out []Effect
 	}
 	batch := NoBatch
 	if p.canAppend() {
-		batch, _ = p.rules.appendRecord(p, now, r)
+		batch, _ = p.steps.appendRecord(p, now, r)
 	}
 	if batch == NoBatch {
 		p.blockStream(now, s, at)
@@ -245,7 +245,7 @@ func (p *Producer) blockStream(now sim.Time, s *stream, at sim.Time) {
 	l := p.load
 	l.blockedAt, l.dropOutcome, s.isBlocked = min(l.blockedAt, at), p.maxBlockTimeoutOutcome(), true
 	switch {
-	case !p.rules.reservesMemoryPerBatch:
+	case !p.rules.AllocatesBatches:
 		l.blockAllStreams()
 	case at <= p.expiredUntil(now) && int64(p.acc.memoryUsed+p.config.BatchSize) > p.config.BufferMemory:
 		// Records are being dropped, so every stream that needs a new batch would soon take an event to become blocked.
@@ -350,7 +350,7 @@ func (p *Producer) EstimateBufferUsage(now sim.Time) (records, waiting int, memo
 		blocked += s.records.ExpectedCountBy(now) - admitted
 		inRuns += max(0, min(float64(s.runEnd-s.taken.count), admitted-s.records.ExpectedCountBy(s.unreported.LastAt)))
 	}
-	if !p.rules.reservesMemoryPerBatch {
+	if !p.rules.AllocatesBatches {
 		memory += unit.Bytes(inRuns * p.load.Records.Sizes.Mean())
 	}
 	return records + int(inRuns), int(blocked), memory

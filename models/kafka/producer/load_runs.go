@@ -60,7 +60,7 @@ func (p *Producer) runLimitOf(now sim.Time, s *stream) runLimit {
 		return runLimit{}
 	}
 	b := &p.acc.batches[s.batch]
-	limit := p.rules.runLimit(p, b)
+	limit := p.steps.runLimit(p, b)
 	limit.count = min(limit.count, s.quota-s.taken.count)
 	if p.load.HasKeys {
 		return limit
@@ -133,7 +133,7 @@ func (p *Producer) appendRun(s *stream, last int64, until sim.Time) {
 	b, size := &p.acc.batches[s.batch], s.taken.size-before.size
 	estimate := p.acc.estimateBatchSize(b.uncompressedBytes)
 	p.acc.growBatch(b, last-before.count, size)
-	if p.rules.reservesMemoryPerBatch {
+	if p.rules.AllocatesBatches {
 		p.stickyPartition.producedBytes += p.acc.estimateBatchSize(b.uncompressedBytes) - estimate
 		return
 	}
@@ -193,7 +193,7 @@ const minQuota = 2
 // the records are expected to leave two standard deviations of the buffer free.
 func (p *Producer) divideBuffer(now sim.Time, latest *stream, at sim.Time) {
 	l := p.load
-	if p.rules.reservesMemoryPerBatch { // A run uses the memory of its batch.
+	if p.rules.AllocatesBatches { // A run uses the memory of its batch.
 		latest.quota = unlimited
 		return
 	}

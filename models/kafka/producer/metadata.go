@@ -22,8 +22,14 @@ type producerMetadata struct {
 	lastSuccessAt          sim.Time       // time of the last successful metadata response
 	backoffUntil           sim.Time       // earliest time at which the next metadata request may be sent
 	initialAge             time.Duration  // age assumed for the first metadata response, which brings the first periodic refresh forward
-	requestBroker          kafka.BrokerID // broker that a Java client sent the in-flight metadata request to; NoBroker for a bootstrap server
+	requestBroker          kafka.BrokerID // broker that the client chose for the metadata request in flight, or NoBroker
 	awaitingConnection     bool           // true while a Java client's metadata request waits for a connection attempt to finish
+	lookupRetries          int32          // number of consecutive requests that were repeated because a partition had no leader
+	lookupBackoff          time.Duration  // wait before the latest of them
+}
+
+func (m *producerMetadata) isInFlightTo(id kafka.BrokerID) bool {
+	return m.inFlight && m.requestBroker == id
 }
 
 // nextUpdateAt returns when the next metadata request is due, or Never while one is in flight
@@ -46,20 +52,26 @@ func (m *producerMetadata) nextUpdateAt(now sim.Time, maxAge time.Duration) sim.
 func (p *Producer) refreshMetadata(now sim.Time, out []Effect) []Effect {
 	m := &p.metadata
 	m.awaitingConnection = false
-	if p.connections.rules.Metadata == clientrules.MetadataFromLeastLoaded && m.hasReceivedMetadata && !m.needsUpdate && p.acc.nonEmptyPartitions.intersects(p.acc.leaderlessPartitions) {
+	if p.rules.Steps == clientrules.CommonSteps {
+		if m.nextUpdateAt(now, p.config.MetadataMaxAge) > now {
+			return out
+		}
+		return p.startLookup(now, out)
+	}
+	if p.rules.Metadata == clientrules.MetadataFromLeastLoaded && m.hasReceivedMetadata && !m.needsUpdate && p.acc.nonEmptyPartitions.intersects(p.acc.leaderlessPartitions) {
 		m.needsUpdate = true
 	}
 	if p.metadata.nextUpdateAt(now, p.config.MetadataMaxAge) > now {
 		return out
 	}
 	node := kafka.NoBroker
-	if p.connections.rules.Metadata == clientrules.MetadataFromLeastLoaded && m.hasReceivedMetadata {
+	if p.rules.Metadata == clientrules.MetadataFromLeastLoaded && m.hasReceivedMetadata {
 		if node, out = p.chooseMetadataNode(now, out); m.awaitingConnection {
 			return out
 		}
 	}
 	m.inFlight, m.requestBroker = true, node
-	if p.connections.rules.Metadata == clientrules.MetadataAfterMinAge {
+	if p.rules.Metadata == clientrules.MetadataAfterMinAge {
 		m.needsUpdate = false // Clear the flag on sending, so that a refresh requested while this request is in flight causes another one.
 	}
 	return append(out, Effect{Kind: RequestMetadata, Broker: node})
@@ -108,13 +120,22 @@ func (p *Producer) OnMetadataFailed(now sim.Time, out []Effect) []Effect {
 		return out
 	}
 	p.acc.recycleBatches()
-	if m.requestBroker == kafka.NoBroker {
-		p.recordMetadataFailure(now)
+	if m.requestBroker == kafka.NoBroker || p.connections.brokers[m.requestBroker].state != connectionOpen || p.rules.KeepsSilentConnection {
+		out = p.failMetadataRequest(now, out)
 	} else {
 		out = append(out, Effect{Kind: DisconnectFrom, Broker: m.requestBroker})
 		out = p.dropConnection(now, m.requestBroker, ProduceTimedOut, out)
 	}
 	return p.runDueActions(now, out)
+}
+
+// failMetadataRequest ends the metadata request in flight without a response.
+func (p *Producer) failMetadataRequest(now sim.Time, out []Effect) []Effect {
+	if p.rules.Steps == clientrules.CommonSteps {
+		return p.failLookup(now, out)
+	}
+	p.recordMetadataFailure(now)
+	return out
 }
 
 // recordMetadataFailure records a failed metadata request and starts the backoff
@@ -125,7 +146,7 @@ func (p *Producer) recordMetadataFailure(now sim.Time) {
 	m.consecutiveFailures++
 	m.unchangedResponseCount = 0
 	backOff := p.jitteredBackoff(p.config.RetryBackoff, p.config.RetryBackoffMax, m.consecutiveFailures-1)
-	if p.connections.rules.Metadata == clientrules.MetadataAfterMinAge {
+	if p.rules.Metadata == clientrules.MetadataAfterMinAge {
 		backOff = max(backOff, p.config.MetadataMinAge, kgoMinMetadataInterval)
 	}
 	m.backoffUntil = now.Add(backOff)
@@ -146,7 +167,7 @@ func (p *Producer) OnMetadata(now sim.Time, partitions []PartitionMetadata, out 
 	m.lastSuccessAt = now.Add(-m.initialAge)
 	m.initialAge = 0
 	p.knownPartitionCount, p.acc.mayAdmitRecords = len(partitions), true
-	return p.runDueActions(now, p.rules.applyMetadata(p, now, partitions, out))
+	return p.runDueActions(now, p.steps.applyMetadata(p, now, partitions, out))
 }
 
 // applyMetadataJava applies a metadata response as the Java client does (Metadata.update). The next

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -25,7 +26,7 @@ type stickyPartition struct {
 // view of partitions and brokers. It updates only the sticky partition.
 type partitionPicker struct {
 	now                 sim.Time
-	client              scenario.Client
+	keyless             clientrules.KeylessPolicy
 	partitioner         scenario.Partitioner
 	config              *scenario.ProducerConfig
 	knownPartitionCount int
@@ -36,7 +37,7 @@ type partitionPicker struct {
 }
 
 func (p *Producer) newPartitionPicker(now sim.Time) *partitionPicker {
-	return &partitionPicker{now, p.client, p.partitioner, p.config, p.knownPartitionCount, &p.acc, &p.connections, &p.stickyPartition, &p.rng}
+	return &partitionPicker{now, p.rules.Keyless, p.partitioner, p.config, p.knownPartitionCount, &p.acc, &p.connections, &p.stickyPartition, &p.rng}
 }
 
 // stickyPartitionJava returns the Java client's partition for the next record without a key
@@ -265,7 +266,7 @@ func (p *partitionPicker) bestPreferenceRank() int {
 // partitioner switches to a better-ranked partition, kgo switches to one with a leader, and Java's
 // default never switches.
 func (p *partitionPicker) shouldLeaveStickyPartitionEarly(partition int32) bool {
-	if p.client == scenario.Java && p.partitioner == scenario.DefaultPartitioner {
+	if p.keyless == clientrules.StickyByBatch && p.partitioner == scenario.DefaultPartitioner {
 		return false
 	}
 	rank := p.preferenceRank(partition)

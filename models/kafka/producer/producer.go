@@ -1,10 +1,11 @@
-// Package producer models how the Java client, franz-go (kgo) and librdkafka buffer and batch
-// records, choose their partition, and send, retry and fail them.
+// Package producer models how client libraries buffer and batch records, choose their partition, and
+// send, retry and fail them.
 //
 // Its components mirror Kafka's client: accumulator (batches and queues), connections (brokers and
 // requests in flight), sequenceTracker (idempotence) and partitionPicker (the partition of a record
 // without a key). These components only hold state. Producer handles the inputs, emits the requests
-// and applies the rules of its client library (client_rules.go).
+// and applies the rules of its client library (clientrules.Producer). The Java client, franz-go (kgo) and
+// librdkafka have steps of their own, and all other libraries share those of common*.go.
 //
 // Records either come one by one through SendRecord, or the producer draws them from a Load, many at a
 // time (load.go).
@@ -73,19 +74,22 @@ type Options struct {
 type Producer struct {
 	config      *scenario.ProducerConfig // producer settings, shared read-only with the producer's components
 	client      scenario.Client
-	rules       clientRules
+	rules       clientrules.Producer
+	steps       steps
 	partitioner scenario.Partitioner
 	rng         rng.Stream
 	crashed     bool
 
-	acc                 accumulator
-	connections         connections
-	sequenceTracker     sequenceTracker
-	metadata            producerMetadata
-	knownPartitionCount int         // number of partitions in the latest metadata
-	waitingRecords      recordQueue // records waiting for buffer memory or metadata
-	stickyPartition     stickyPartition
-	load                *load // nil unless the producer draws its records itself
+	acc                     accumulator
+	connections             connections
+	sequenceTracker         sequenceTracker
+	metadata                producerMetadata
+	knownPartitionCount     int         // number of partitions in the latest metadata
+	waitingRecords          recordQueue // records waiting for buffer memory or metadata
+	stickyPartition         stickyPartition
+	lastRoundRobinPartition int32
+	sends                   failedSends
+	load                    *load // nil unless the producer draws its records itself
 
 	wakeAt     sim.Time // time of the scheduled wake-up
 	scanTimer  ScanTimer
@@ -101,14 +105,15 @@ func New(o Options) *Producer {
 	if o.Config.MaxInFlight < 1 || o.Config.BatchSize < 1 || o.Config.Acks == 0 || o.Client == 0 || o.Partitioner == 0 {
 		panic(fmt.Sprintf("producer: incomplete producer options %+v", o))
 	}
+	rules := clientrules.ProducerOf(o.Client)
 	p := &Producer{
-		config: &o.Config, client: o.Client, rules: rulesOf(o.Client), partitioner: o.Partitioner, rng: o.RandomStream, knownPartitionCount: o.InitialPartitionCount,
-		acc: newAccumulator(o.Client, &o.Config, o.PartitionCount, o.BrokerCount),
+		config: &o.Config, client: o.Client, rules: rules, steps: stepsOf(rules.Steps), partitioner: o.Partitioner, rng: o.RandomStream, knownPartitionCount: o.InitialPartitionCount,
+		acc: newAccumulator(rules, &o.Config, o.PartitionCount, o.BrokerCount),
 		connections: connections{
-			rules: clientrules.Of(o.Client).Connection, config: &o.Config,
+			rules: rules, config: &o.Config,
 			brokers: make([]brokerConnection, o.BrokerCount+1), timedBrokers: make(indexSet, bitsetWordCount(o.BrokerCount+1)),
 		},
-		sequenceTracker: sequenceTracker{enabled: o.Config.Idempotence && o.Client != scenario.FranzGo},
+		sequenceTracker: sequenceTracker{enabled: o.Config.Idempotence && rules.Steps != clientrules.FranzGoSteps},
 	}
 	if o.InitialPartitionCount == 0 {
 		p.knownPartitionCount = o.PartitionCount
@@ -125,7 +130,7 @@ func (p *Producer) reset(id int64) {
 	p.connections.reset()
 	p.sequenceTracker = sequenceTracker{enabled: p.sequenceTracker.enabled, producerID: id}
 	p.waitingRecords.clear()
-	p.metadata = producerMetadata{}
+	p.metadata, p.sends = producerMetadata{}, failedSends{}
 	p.stickyPartition = stickyPartition{partition: AnyPartition}
 	p.wakeAt, p.nextScanAt = sim.Never, sim.Never
 }
@@ -133,7 +138,7 @@ func (p *Producer) reset(id int64) {
 // Start starts the client, which requests metadata.
 func (p *Producer) Start(now sim.Time, out []Effect) []Effect {
 	p.metadata.needsUpdate = true
-	if p.connections.rules.ScansForTimeouts {
+	if p.rules.ScansForTimeouts {
 		p.scanTimer = NewScanTimer(&p.rng)
 		p.nextScanAt = p.scanTimer.Next(now)
 	}
@@ -187,6 +192,9 @@ func (p *Producer) runDueActions(now sim.Time, out []Effect) []Effect {
 		p.sequenceTracker.resolveAndBumpEpoch(&p.acc, now)
 		out = p.admitArrivals(now, p.admitWaitingRecords(now, out))
 		p.acc.mayAdmitRecords = false
+		if p.rules.Steps == clientrules.CommonSteps {
+			out = p.handleLeaderlessBatches(now, out)
+		}
 		out = p.sendReadyBatches(now, out)
 		if !p.acc.mayAdmitRecords || p.waitingRecords.length == 0 && !p.load.isBlocked() {
 			break
@@ -212,6 +220,7 @@ func (p *Producer) OnWake(now sim.Time, out []Effect) []Effect {
 	if now >= p.nextScanAt {
 		out = p.scanLibrdkafka(now, out)
 	}
+	out = p.requeueDueSends(now, out)
 	p.acc.endExpiredLingers(now)
 	for part := range p.acc.partitionsInBackoff.members {
 		p.acc.updateReadiness(now, part)
@@ -246,11 +255,11 @@ func (p *Producer) scheduleWake(at sim.Time, out []Effect) []Effect {
 
 // nextDeadline returns the time at which the producer's next timer expires.
 func (p *Producer) nextDeadline(now sim.Time) sim.Time {
-	at := min(p.nextScanAt, p.connections.nextDeadline())
+	at := min(p.nextScanAt, p.connections.nextDeadline(), p.sends.nextRetryAt())
 	if b := p.acc.lingeringBatches.head; b != NoBatch {
 		at = min(at, p.acc.batches[b].lingerStart.Add(p.config.Linger))
 	}
-	if b := p.acc.incompleteBatches.head; b != NoBatch && p.client == scenario.Java {
+	if b := p.acc.incompleteBatches.head; b != NoBatch && p.rules.Expiry == clientrules.ExpireOnTimer {
 		at = min(at, p.acc.batches[b].CreatedAt.Add(p.config.DeliveryTimeout))
 	}
 	if p.waitingRecords.length > 0 {

@@ -17,7 +17,7 @@ func (p *Producer) sendReadyBatches(now sim.Time, out []Effect) []Effect {
 }
 
 // sendToBroker sends requests to a broker as long as it can accept them and a partition is ready.
-// Except in librdkafka, a request also carries the first batch of every other partition queued for
+// Unless it has only one partition, a request also carries the first batch of every other partition queued for
 // that broker (RecordAccumulator.drain; kgo sink.createReq).
 func (p *Producer) sendToBroker(now sim.Time, id kafka.BrokerID, out []Effect) []Effect {
 	b := &p.connections.brokers[id]
@@ -34,8 +34,10 @@ func (p *Producer) sendToBroker(now sim.Time, id kafka.BrokerID, out []Effect) [
 		}
 		switch b.state {
 		case connectionNone:
+			p.awaitConnection(now, id)
 			return p.connect(now, id, out)
 		case connectionPending:
+			p.awaitConnection(now, id)
 			return out
 		case connectionOpen:
 		}
@@ -44,7 +46,7 @@ func (p *Producer) sendToBroker(now sim.Time, id kafka.BrokerID, out []Effect) [
 		}
 		b.lastDrainedAt = now
 		var drained drainedBatches
-		drained, out = p.rules.drainBatches(p, now, id, out)
+		drained, out = p.steps.drainBatches(p, now, id, out)
 		if drained.count == 0 {
 			return out
 		}
@@ -92,7 +94,7 @@ func (p *Producer) sendRequest(now sim.Time, id kafka.BrokerID, d drainedBatches
 		p.writeToSocket(now, &p.connections.brokers[id], d.bytes)
 		return p.acc.completeAcksZeroBatches(d.first, out)
 	}
-	if p.connections.rules.ScansForTimeouts {
+	if p.rules.ScansForTimeouts {
 		p.connections.requests[p.connections.brokers[id].newestRequestIndex].deadline = p.requestDeadlineLibrdkafka(now, d.first)
 	}
 	for batch := d.first; batch != NoBatch; batch = p.acc.batches[batch].NextInRequest {
@@ -116,7 +118,7 @@ func (p *Producer) OnProduceResponse(now sim.Time, r ProduceRequestID, results [
 	p.acc.recycleBatches()
 	broker := p.connections.requests[slot].broker
 	first := p.connections.removeInFlightRequest(now, slot)
-	out = p.rules.handleResponse(p, now, broker, first, results, out)
+	out = p.steps.handleResponse(p, now, broker, first, results, out)
 	p.acc.markBrokerForDrain(broker)
 	return p.runDueActions(now, out)
 }

@@ -10,7 +10,7 @@ import (
 
 // A sequenceTracker assigns sequence numbers to the batches of an idempotent producer.
 type sequenceTracker struct {
-	enabled                  bool // true for an idempotent Java or librdkafka producer
+	enabled                  bool // true for an idempotent producer, except that franz-go numbers its batches itself
 	producerID               int64
 	epoch                    int16
 	needsEpochBump           bool // true if the Java producer must bump its epoch before the next send

@@ -36,6 +36,9 @@ func (p *Producer) isSocketFull(b *brokerConnection) bool {
 // writeToSocket accounts for an acks=0 request. A write that blocks times out like a request without
 // a response, and the client then closes the connection.
 func (p *Producer) writeToSocket(now sim.Time, b *brokerConnection, bytes unit.Bytes) {
+	if p.rules.KeepsSilentConnection { // The client queues the bytes in its own memory, without a limit.
+		return
+	}
 	if b.unreadBytes += bytes + requestHeaderBytes; p.isSocketFull(b) {
 		b.writeDeadline = now.Add(p.config.RequestTimeout).Add(p.config.RequestOverhead)
 	}

@@ -4,6 +4,7 @@ import (
 	"math"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -12,11 +13,14 @@ import (
 // before it picks the next, if each record has the given size and a batch of its own
 // (updateStickyPartition and stickyPartitionKgo).
 func RecordsPerStickyPartition(client scenario.Client, c *scenario.ProducerConfig, size unit.Bytes) float64 {
-	if client == scenario.Librdkafka { // Each record lingers and then takes about a millisecond.
+	switch clientrules.ProducerOf(client).Keyless {
+	case clientrules.RandomPerRecord, clientrules.RoundRobin:
+		return 1
+	case clientrules.StickyByTime: // Each record lingers and then takes about a millisecond.
 		return max(1, math.Ceil(float64(c.Librdkafka.StickyLinger)/float64(c.Linger+time.Millisecond)))
-	}
-	if client != scenario.Java {
+	case clientrules.StickyByBytes:
 		return math.Ceil(float64(KgoBytesPerStickyPartition) / float64(size))
+	case clientrules.StickyByBatch:
 	}
 	return max(1, math.Ceil(float64(c.BatchSize)/(float64(JavaBatchOverhead)+EstimatedCompressedSize(c, float64(size)))))
 }
@@ -25,12 +29,14 @@ func RecordsPerStickyPartition(client scenario.Client, c *scenario.ProducerConfi
 // without waiting for acknowledgements. size is the size after compression.
 func StickyRunAtRate(client scenario.Client, c *scenario.ProducerConfig, size unit.Bytes, rate float64) float64 {
 	bytes := c.BatchSize
-	switch client {
-	case scenario.Librdkafka:
+	switch clientrules.ProducerOf(client).Keyless {
+	case clientrules.RandomPerRecord, clientrules.RoundRobin:
+		return 1
+	case clientrules.StickyByTime:
 		return 1 + float64(rate*c.Librdkafka.StickyLinger.Seconds())
-	case scenario.FranzGo:
+	case clientrules.StickyByBytes:
 		bytes = KgoBytesPerStickyPartition
-	case scenario.Java:
+	case clientrules.StickyByBatch:
 	}
 	return math.Ceil(float64(bytes) / float64(max(1, size)))
 }

@@ -4,6 +4,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
@@ -51,7 +52,7 @@ func CanFillBatches(spec *scenario.Spec, p *scenario.Producer) bool {
 	for _, t := range p.TopicIndexes() {
 		partitions += min(p.Keys.Count, spec.Topics[t].Partitions)
 	}
-	return p.Client != scenario.Java || int64(partitions)*int64(p.Config.BatchSize) <= p.Config.BufferMemory
+	return !clientrules.ProducerOf(p.Client).AllocatesBatches || int64(partitions)*int64(p.Config.BatchSize) <= p.Config.BufferMemory
 }
 
 // mergeRecordsOf enlarges a producer's records by at most the given factor. A full batch keeps its size.

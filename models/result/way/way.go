@@ -49,6 +49,7 @@ const (
 	DeliveryTimeout    // delivery.timeout.ms expired
 	OutOfOrderSequence // the same, while the leader rejected the batch because a later one had overtaken it
 	RetriesExhausted   // the producer used up its retries
+	NoLeader           // the client fails records whose partition has no leader, instead of waiting for one
 	RecordTooLarge     // the client rejected the record because of max.request.size or buffer.memory
 	BatchTooLarge      // the leader rejected the batch because of max.message.bytes
 	NonRetriableError  // the leader rejected the batch with another error that the client does not retry
@@ -126,7 +127,7 @@ func names() [end]string {
 		FullBuffer: "full_buffer", NoMetadata: "no_metadata",
 
 		DeliveryTimeout: "delivery_timeout", OutOfOrderSequence: "out_of_order_sequence", RetriesExhausted: "retries_exhausted",
-		RecordTooLarge: "record_too_large", BatchTooLarge: "batch_too_large", NonRetriableError: "non_retriable_error",
+		NoLeader: "no_leader", RecordTooLarge: "record_too_large", BatchTooLarge: "batch_too_large", NonRetriableError: "non_retriable_error",
 		TransactionTimeout: "transaction_timeout", FailedTransaction: "failed_transaction",
 
 		ProducerCrash: "producer_crash", ProducerDown: "producer_down", AbandonedTransaction: "abandoned_transaction",

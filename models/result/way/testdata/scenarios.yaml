@@ -178,6 +178,16 @@ faults:
   - {at: 5 s, kind: broker_crash, target: broker 2, duration: 30 s}
   - {at: 5 s, kind: broker_crash, target: broker 3, duration: 30 s}
 ---
+# no_leader records.lost.expired batch
+duration: 20 s
+drain: 30 s
+runs: 1
+cluster: {brokers: 3, controllers: 1, hardware: container}
+topics: [{name: t, partitions: 1, replication_factor: 1, assignment: [[1]]}]
+producers: [{name: p, topic: t, client: sarama, rate: 20/s, record_size: 200 B}]
+faults:
+  - {at: 2 s, kind: broker_stop, target: broker 1, duration: 12 s}
+---
 # record_too_large records.lost.expired batch,flow
 duration: 5 s
 drain: 30 s
