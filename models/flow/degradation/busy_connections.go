@@ -63,28 +63,46 @@ func EstimateBusyConnections(p *setup.Scenario) []setup.BusyConnections {
 
 // fetcherLimitOnSharedNetwork returns the most bytes/s that one replica fetcher carries beside a cluster's peak load. A
 // response is transferred at the spare rate of the network (an M/G/1 queue with processor sharing), and is processed by
-// one thread on each broker. The result is +Inf if the network is overloaded, which package overload simulates, or if
-// an explicit assignment may spread the load unevenly.
+// one thread on each broker. The result is +Inf if the network is overloaded, which package overload simulates.
 func fetcherLimitOnSharedNetwork(p *setup.Scenario, cluster int) float64 {
-	var in, out float64 // bytes/s of all brokers
-	groupCounts, brokers := p.GroupCountsByTopic(), p.Spec.Clusters[cluster].InitialBrokers()
-	for i := range p.Streams {
-		s := &p.Streams[i]
-		if t := &p.Spec.Topics[s.TopicIndex]; t.Cluster == cluster {
-			if t.Assignment != nil {
-				return math.Inf(1)
-			}
-			bytes := peakBytesPerSecond(p, s)
-			in += float64(bytes * float64(t.ReplicationFactor))
-			out += float64(bytes * float64(t.ReplicationFactor-1+groupCounts[s.TopicIndex]))
-		}
-	}
-	h := brokers[0].Hardware
-	spare := float64(h.NetworkBurst) - max(in, out)/float64(len(brokers))
+	h := p.Spec.Clusters[cluster].Brokers[0].Hardware
+	spare := float64(h.NetworkBurst) - busiestNetworkLoad(p, cluster)
 	if spare <= 0 {
 		return math.Inf(1)
 	}
 	return 1 / (1/spare + 2*h.InlineCPUPerMB().Seconds()/float64(unit.MB))
+}
+
+// busiestNetworkLoad returns the most bytes/s that a broker receives or sends at the peak load. It assumes that topics
+// without an explicit assignment are spread evenly.
+func busiestNetworkLoad(p *setup.Scenario, cluster int) (busiest float64) {
+	type traffic struct{ in, out float64 }
+	c, groupCounts := &p.Spec.Clusters[cluster], p.GroupCountsByTopic()
+	spread, assigned := traffic{}, make([]traffic, len(c.Brokers))
+	for i := range p.Streams {
+		s := &p.Streams[i]
+		t := &p.Spec.Topics[s.TopicIndex]
+		if t.Cluster != cluster {
+			continue
+		}
+		bytes, readers := peakBytesPerSecond(p, s), float64(t.ReplicationFactor-1+groupCounts[s.TopicIndex])
+		if t.Assignment == nil {
+			spread.in += float64(bytes * float64(t.ReplicationFactor))
+			spread.out += float64(bytes * readers)
+		}
+		for n, replicas := range t.Assignment {
+			written := float64(bytes * s.RecordFractionOfPartition(n))
+			assigned[replicas[0]-1].out += float64(written * readers)
+			for _, id := range replicas {
+				assigned[id-1].in += written
+			}
+		}
+	}
+	brokers := float64(len(c.InitialBrokers()))
+	for _, own := range assigned {
+		busiest = max(busiest, own.in+spread.in/brokers, own.out+spread.out/brokers)
+	}
+	return busiest
 }
 
 // peakBytesPerSecond returns the peak load of a record stream without bursts. It returns 0 for a producer that waits
