@@ -68,11 +68,7 @@ func firstProblem(spec *scenario.Spec, problems []scenario.Problem) error {
 // limits must not change; see ModelOfEarlierReleases.
 func isSmall(spec *scenario.Spec) bool {
 	const maxEvents, maxPartitions = 20e6, 20_000
-	partitions := 0
-	for i := range spec.Topics {
-		partitions += spec.Topics[i].Partitions
-	}
-	return partitions <= maxPartitions && batch.EstimateEventsWithoutRanges(spec) <= maxEvents
+	return spec.TotalPartitions() <= maxPartitions && batch.EstimateEventsWithoutRanges(spec) <= maxEvents
 }
 
 // isQuickInBatchModel reports whether all runs of spec and the search for a fix are within the limits for choosing
@@ -123,7 +119,8 @@ func ChooseCommonModel(specs []*scenario.Spec, requested, stored string) string 
 }
 
 // ModelOfEarlierReleases returns the model that was chosen for spec before baselines recorded it. Its answers must
-// not change, even if the batch model comes to support more scenarios.
+// not change. If the batch model comes to support a further feature, this function needs its own check for that
+// feature; TestModelOfEarlierReleasesKeepsItsUnsupportedFeatures fails until it has one.
 func ModelOfEarlierReleases(spec *scenario.Spec) string {
 	switch {
 	case spec.NeedsYearlyModel():

@@ -6,8 +6,10 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/internal/golden"
+	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/work"
 )
 
 // highRateDayScenario is a 24-hour scenario at 200,000 records/s, far too large for the batch
@@ -128,6 +130,8 @@ func TestChoiceFollowsWorkAndMemory(t *testing.T) {
 		{"duration=3min topics.t.partitions=250", "flow", false}, // Each event is slower.
 		{"duration=10min", "flow", false},
 		{"consumers.g.processing.threads=2", "flow", false}, // Threads split the ranges.
+		{"consumers.g.processing.threads=64", "batch", true},
+		{"consumers.g.processing.threads=64 consumers.g.processing.distribution=exponential", "flow", false},
 		{"consumers.g.config.max.poll.records=2", "flow", false},
 		{"consumers.g.config.max.poll.records=100", "batch", true},
 	} {
@@ -160,8 +164,55 @@ func TestModelOfEarlierReleasesKeepsItsLimits(t *testing.T) {
 			}
 		}
 	}
-	if got := ModelOfEarlierReleases(busyScenario(t, "duration=10 s", "consumers.g.state={size: 1 GB}")); got != "flow" {
-		t.Errorf("a state store gets %q", got)
+}
+
+// Stored baselines depend on this list, so never remove an entry.
+func TestModelOfEarlierReleasesKeepsItsUnsupportedFeatures(t *testing.T) {
+	const small = "duration=10 s;producers.p.rate=10/s;" +
+		"topics=[{name: t, partitions: 3, replication_factor: 3}, {name: u, partitions: 3, replication_factor: 3}];"
+	if got := ModelOfEarlierReleases(busyScenario(t, strings.Split(small+"seed=1", ";")...)); got != "batch" {
+		t.Fatalf("without these features, the scenario gets %q", got)
+	}
+	for _, flags := range []string{
+		"consumers.g.state={size: 1 GB}",
+		"consumers=[{group: g-*, count: 33, topics: [t], members: 1, processing: {time: 1 ms}}]",
+		"producers=[{name: p, topics: [t, u], rate: 10/s, record_size: 100 B}]",
+		"consumers.g.forward=u;consumers.g.processing={time: 1 ms, failures: {share: 1 %, lasts: 1 s}, " +
+			"on_failure: retry_topic, retries: {after: [2 s], then: dead_letter}}",
+		"cluster.logs=full;faults=[{at: 5 s, kind: disk_loss, target: broker 1, duration: 1 s}]",
+		"cluster={brokers: 65, hardware: container}",
+	} {
+		if got := ModelOfEarlierReleases(busyScenario(t, strings.Split(small+flags, ";")...)); got != "flow" {
+			t.Errorf("%s: got %q", flags, got)
+		}
+	}
+	spec, problems := scenarios.Parse("two.yaml", []byte(`scenario: two
+duration: 10 s
+clusters: {a: {brokers: 3}, b: {brokers: 3}}
+topics: [{name: t, cluster: a, partitions: 3, replication_factor: 3}]
+producers: [{name: p, topic: t, rate: 10/s, record_size: 100 B}]
+`), nil)
+	if len(problems) > 0 {
+		t.Fatal(problems)
+	}
+	if got := ModelOfEarlierReleases(spec); got != "flow" {
+		t.Errorf("two clusters get %q", got)
+	}
+}
+
+// With keys, a request carries many batches, so the events of a run are only a quarter of its work.
+func TestKeyedBatchesAreChargedAsEstimated(t *testing.T) {
+	spec := busyScenario(t, "duration=2 s", "drain=0 s", "producers.p.keys={count: 100000}", "producers.p.config.linger.ms=50")
+	model, err := batch.New(spec)
+	if err != nil {
+		t.Fatal(err)
+	}
+	ctx, account := work.Open(t.Context())
+	if _, err := model.NewRunner().Run(ctx, 0); err != nil {
+		t.Fatal(err)
+	}
+	if ratio := float64(account.Own()) / batch.EstimateWork(spec); !(ratio > 0.5 && ratio < 2) {
+		t.Errorf("the run is charged %.2f times its estimate, want a factor of at most 2", ratio)
 	}
 }
 

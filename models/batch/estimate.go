@@ -135,16 +135,24 @@ const (
 )
 
 // estimateWorkBesideEvents returns the work of a run of the given length that has no events of its own: the sampling
-// of partitions, and the ranges that consumers split into single records.
+// of partitions, and the splitting of ranges by consumers.
 func estimateWorkBesideEvents(spec *scenario.Spec, perRange []float64, length time.Duration) float64 {
-	partitions := 0
-	for i := range spec.Topics {
-		partitions += spec.Topics[i].Partitions
-	}
-	units := float64(float64(workPerPartitionSecond*max(0, partitions-partitionsInEventCost)) * length.Seconds())
+	units := float64(float64(workPerPartitionSecond*max(0, spec.TotalPartitions()-partitionsInEventCost)) * length.Seconds())
 	for i := range spec.Producers {
-		if p := &spec.Producers[i]; perRange[i] > 1 && splitsIntoSingleRecords(spec, p.Topic) {
-			units += estimateRecords(spec, p)
+		if p := &spec.Producers[i]; perRange[i] > 1 {
+			units += float64(estimateRecords(spec, p) * splitsPerRecord(spec, p.Topic))
+		}
+	}
+	return units
+}
+
+// estimateKeyedBatchWork returns the work of writing and replicating the batches of producers that draw ranges with
+// keys. One request carries a batch for each of a leader's partitions, so the events of a run do not show this work.
+func estimateKeyedBatchWork(spec *scenario.Spec, perRange []float64) (units float64) {
+	for i := range spec.Producers {
+		if p := &spec.Producers[i]; perRange[i] > 1 && p.Keys.Count > 0 {
+			perBatch := eventsPerBatch + eventsPerBatchPerFollower*(spec.Topics[p.Topic].ReplicationFactor-1)
+			units += float64(estimateTrafficOf(spec, p, perRange[i]).batches * float64(perBatch))
 		}
 	}
 	return units
@@ -251,18 +259,22 @@ func estimateRecords(spec *scenario.Spec, p *scenario.Producer) float64 {
 // traffic holds about how many records, ranges and batches a producer creates in one run.
 type traffic struct{ records, ranges, batches float64 }
 
-// estimateTraffic returns the traffic of each producer. A batch collects records for linger.ms, and at a high rate
-// also while it waits for the previous request.
+// estimateTraffic returns the traffic of each producer.
 func estimateTraffic(spec *scenario.Spec, perRange []float64) []traffic {
 	all := make([]traffic, len(spec.Producers))
 	for i := range all {
-		p := &spec.Producers[i]
-		records := estimateRecords(spec, p)
-		rate := records / spec.Duration.Seconds() / float64(p.Instances) / openBatchCount(spec, p)
-		perBatch := max(1+float64(rate*p.Config.Linger.Seconds()), rate*minRequestInterval.Seconds())
-		all[i] = traffic{records, records / perRange[i], records / limitToBatchSize(p, perBatch)}
+		all[i] = estimateTrafficOf(spec, &spec.Producers[i], perRange[i])
 	}
 	return all
+}
+
+// estimateTrafficOf returns the traffic of one producer. A batch collects records for linger.ms, and at a high rate
+// also while it waits for the previous request.
+func estimateTrafficOf(spec *scenario.Spec, p *scenario.Producer, perRange float64) traffic {
+	records := estimateRecords(spec, p)
+	rate := records / spec.Duration.Seconds() / float64(p.Instances) / openBatchCount(spec, p)
+	perBatch := max(1+float64(rate*p.Config.Linger.Seconds()), rate*minRequestInterval.Seconds())
+	return traffic{records, records / perRange, records / limitToBatchSize(p, perBatch)}
 }
 
 // openBatchCount returns how many batches a producer instance fills at a time. With keys, it has one for each partition.
@@ -360,10 +372,7 @@ func estimateBatchMemory(spec *scenario.Spec) float64 {
 	for i := range spec.Producers {
 		p := &spec.Producers[i]
 		splits, _ := estimateSplitsByPolls(spec, p.Topic, byProducer[i])
-		ranges, batches := byProducer[i].ranges+splits, byProducer[i].batches
-		if splitsIntoSingleRecords(spec, p.Topic) {
-			ranges = byProducer[i].records
-		}
+		ranges, batches := max(byProducer[i].ranges+splits, byProducer[i].records*splitsPerRecord(spec, p.Topic)), byProducer[i].batches
 		for _, topic := range downstreamTopics(spec, p.Topic) {
 			batchBytes := float64(memoryBytesPerBatch + memoryBytesPerLogEntry*spec.Topics[topic].ReplicationFactor)
 			bytes := float64(ranges*memoryBytesPerRange) + float64(batches*batchBytes)

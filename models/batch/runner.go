@@ -143,9 +143,10 @@ func (w *world) reportProgress(ctx context.Context) error {
 // workOfRun returns the work of the most recent replication.
 func (r *Runner) workOfRun() work.Units {
 	w := &r.world
-	spec := w.topology.originalSpec
-	besideEvents := estimateWorkBesideEvents(spec, w.preparedScenario.recordsPerRange, w.engine.Now().Sub(0))
-	return work.Units(float64(r.EventCount())*workPerEvent(spec)) + work.Units(besideEvents)
+	spec, perRange, now := w.topology.originalSpec, w.preparedScenario.recordsPerRange, w.engine.Now()
+	simulatedPart := min(1, float64(now)/float64(w.loadEndTime))
+	events := max(float64(r.EventCount()), simulatedPart*estimateKeyedBatchWork(spec, perRange))
+	return work.Units(events*workPerEvent(spec)) + work.Units(estimateWorkBesideEvents(spec, perRange, now.Sub(0)))
 }
 
 // EventCount returns the number of events in the most recent replication.

@@ -47,14 +47,17 @@ func processesSingleRecords(p *scenario.Processing) bool {
 	return p.Threads > 1 && (p.Distribution == scenario.LognormalDistribution || p.Distribution == scenario.ExponentialDistribution)
 }
 
-// splitsIntoSingleRecords reports whether a group that reads a topic splits all of its ranges into single records, or
-// into as few as it has threads.
-func splitsIntoSingleRecords(spec *scenario.Spec, topic int) bool {
+// splitsPerRecord returns about how many ranges the processing of a topic's groups creates for each record. That is 1
+// for single records, and 0 if no group splits ranges. Threads with a fixed time take one record each from a range.
+func splitsPerRecord(spec *scenario.Spec, topic int) (splits float64) {
 	for i := range spec.Groups {
-		g := &spec.Groups[i]
-		if (g.IsShareGroup() || g.Processing.Threads > 1) && slices.Contains(g.Topics, topic) {
-			return true
+		switch g := &spec.Groups[i]; {
+		case !slices.Contains(g.Topics, topic):
+		case g.IsShareGroup() || processesSingleRecords(&g.Processing):
+			return 1
+		case g.Processing.Threads > 1:
+			splits = max(splits, 1/float64(g.Processing.Threads))
 		}
 	}
-	return false
+	return splits
 }

@@ -278,10 +278,7 @@ const maxProtocolStepTime = time.Second
 // Source: kafka.md A.8 (ReplicationControlManager.maybeFenceOneStaleBroker), A.12.
 func failoverDelays(spec *scenario.Spec, cluster int) []Input {
 	c := &spec.Clusters[cluster]
-	b, partitions := &c.Config, c.Config.OffsetsPartitions
-	for i := range spec.Topics {
-		partitions += spec.Topics[i].Partitions
-	}
+	b, partitions := &c.Config, c.Config.OffsetsPartitions+spec.TotalPartitions()
 	in := []Input{
 		durationInput("broker.session.timeout.ms", b.SessionTimeout), durationInput("check for expired sessions", controller.StaleBrokerCheckPeriod(b.SessionTimeout)),
 		durationInput("metadata commit and propagation", maxProtocolStepTime), durationInput("leader change for each partition", time.Duration(partitions)*10*time.Millisecond),

@@ -31,9 +31,8 @@ func (s *Spec) AffordableRuns() int {
 	if !s.IsLarge() || s.NeedsYearlyModel() {
 		return DefaultRuns
 	}
-	partitions, replicas, brokers := 0, 0, 0
+	partitions, replicas, brokers := s.TotalPartitions(), 0, 0
 	for i := range s.Topics {
-		partitions += s.Topics[i].Partitions
 		replicas += s.Topics[i].Partitions * s.Topics[i].ReplicationFactor
 	}
 	for i := range s.Clusters {

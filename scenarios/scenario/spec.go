@@ -109,6 +109,14 @@ func (s *Spec) UnsupportedBy(model ModelSet) []Problem {
 // The flow model supports everything that another model supports.
 func (s *Spec) BlockingProblems() []Problem { return s.UnsupportedBy(FlowModel) }
 
+// TotalPartitions returns the initial number of partitions of all topics, without Kafka's internal ones.
+func (s *Spec) TotalPartitions() (count int) {
+	for i := range s.Topics {
+		count += s.Topics[i].Partitions
+	}
+	return count
+}
+
 // FinalPartitionCount returns the number of partitions that a topic has after all add_partitions faults.
 func (s *Spec) FinalPartitionCount(topic int) int {
 	n := s.Topics[topic].Partitions
