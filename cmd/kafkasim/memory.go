@@ -40,9 +40,9 @@ func memoryLimitedWorkerCount(spec *scenario.Spec, options models.Options) int {
 	return workersThatFitInMemory(options.Workers, batch.EstimateMemory(spec), freeMemory(os.ReadFile))
 }
 
-// collectGarbageEagerly lowers the peak memory, unless the user has set GOGC. An event log, or the
-// runs of thousands of topics, can take hundreds of megabytes, which the heap would otherwise double.
-// Collecting more often costs little in comparison.
+// collectGarbageEagerly lowers the peak memory, unless the user has set GOGC. An event log, the
+// runs of thousands of topics or a window of --exact can take hundreds of megabytes or more, which the
+// heap would otherwise double. Collecting more often costs little in comparison.
 func collectGarbageEagerly() {
 	const gcPercent = 40
 	if os.Getenv("GOGC") == "" {

@@ -21,6 +21,7 @@ func (s *session) addExactWindows(ctx context.Context, spec *scenario.Spec, set 
 		s.logf("%s: --exact does not apply to the yearly model; schedule the fault in a scenario of a day instead", spec.Name)
 		return nil
 	}
+	collectGarbageEagerly()
 	displayed := *spec
 	displayed.Name += " --exact"
 	p := s.newProgressDisplay(&displayed, o.quiet)

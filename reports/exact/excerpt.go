@@ -120,7 +120,7 @@ func (r *longRun) newExcerpt(measured span) *excerpt {
 		spec.Topics = r.topicsAt(start)
 		x.hasMovingReplicas = !r.assignReplicas(spec.Topics, start)
 	}
-	x.work = work.Units(min(batch.EstimateWork(spec), math.MaxInt64/2))
+	x.work = work.Units(min(batch.EstimateTime(spec)*float64(work.PerCPUSecond), math.MaxInt64/2))
 	return x
 }
 
