@@ -145,6 +145,11 @@ features:
   producer instances: {producers: {app: {instances: 4}}}
   franz-go producer options: {producers: {app: {client: franz-go, client_options: {metadata_min_age: 250 ms}}}}
   small librdkafka queue: {producers: {app: {client: librdkafka, config: {queue.buffering.max.messages: 100, message.timeout.ms: 5000}}}}
+  idempotent Sarama producer:
+    producers: {app: {client: sarama, config: {Producer: {Idempotent: true, RequiredAcks: WaitForAll}, Net.MaxOpenRequests: 1}}}
+  kafka-go with acknowledgements: {producers: {app: {client: kafka-go, config: {RequiredAcks: RequireAll, BatchTimeout: 10ms, Balancer: Hash}}}}
+  KafkaJS with few retries: {producers: {app: {client: kafkajs, config: {acks: 1, retry: {retries: 2}}}}}
+  old kafka-python producer: {producers: {app: {client: kafka-python, client_version: 2.0.2}}}
   keys: {producers: {app: {keys: *keys}}}
   varying record size: {producers: {app: {record_size: {mean: 1 KiB, p99: 8 KiB}}}}
   several topics for a producer: {producers: {app: {topic: null, topics: [events, out]}}}
@@ -187,6 +192,8 @@ features:
   slow startup: {consumers: {readers: {startup: 8 s}}}
   librdkafka batches: {consumers: {readers: {client: librdkafka, processing: {batch: 50}}}}
   librdkafka offsets stored after processing: {consumers: {readers: {client: librdkafka, config: {enable.auto.offset.store: false, queued.min.messages: 20}}}}
+  kafka-go with periodic commits: {consumers: {readers: {client: kafka-go, config: {CommitInterval: 1s, MaxWait: 500ms}}}}
+  old kafka-python consumer: {consumers: {readers: {client: kafka-python, client_version: 2.0.2}}}
   processing threads: {consumers: {readers: {processing: {threads: 4}}}}
   read committed: {consumers: {readers: {config: {isolation.level: read_committed}}}}
   static members: {consumers: {readers: {config: {group.instance.id: reader}}}}

@@ -25,6 +25,10 @@ type Scenario struct {
 	IsOverloaded bool
 }
 
+// FirstLibrarySeed is the lowest seed whose clients are Sarama, kafka-go, KafkaJS, kafka-python and
+// aiokafka. Lower seeds use the Java client, librdkafka and franz-go.
+const FirstLibrarySeed = 100_000
+
 type topic struct {
 	name       string
 	partitions int
@@ -47,6 +51,7 @@ type generator struct {
 	hasLongJobs     bool
 	splitsProducers bool
 	isOverloaded    bool
+	clients         []string
 	brokers         int
 	topics          []topic
 	producers       [][]string // the name of each producer, or the names of its parts if it is split
@@ -62,6 +67,9 @@ func Generate(seed int) Scenario {
 
 func (g *generator) generate(seed int) string {
 	g.random = rng.New(uint64(seed), "ordinary", "scenario")
+	if g.clients = []string{"java", "java", "librdkafka", "franz-go"}; seed >= FirstLibrarySeed {
+		g.clients = []string{"sarama", "kafka-go", "kafkajs", "kafka-python", "aiokafka"}
+	}
 	g.hasLongJobs = g.chance(0.2)
 	g.brokers = pick(g, 3, 3, 3, 6, 6, 9)
 	g.printf("cluster: {brokers: %d, racks: 3, controllers: 3, hardware: m6i.2xlarge}\n", g.brokers)
@@ -111,9 +119,12 @@ func (g *generator) addProducers() {
 }
 
 func (g *generator) addProducer(topics []topic) {
-	client := pick(g, "java", "java", "librdkafka", "franz-go")
-	config := fmt.Sprintf("acks: %s, linger.ms: %d", pick(g, "all", "all", "1"), pick(g, 5, 20, 100))
+	client := pick(g, g.clients...)
+	acks := "acks: " + pick(g, "all", "all", "1")
+	config := fmt.Sprintf("%s, linger.ms: %d", acks, pick(g, 5, 20, 100))
 	switch {
+	case client == "kafkajs": // KafkaJS does not linger.
+		config = acks
 	case client != "java":
 	case g.chance(0.25):
 		config += ", delivery.timeout.ms: 30000, request.timeout.ms: 15000"
@@ -121,7 +132,7 @@ func (g *generator) addProducer(topics []topic) {
 		config += ", buffer.memory: 1048576, max.block.ms: 1000"
 	}
 	keys := fmt.Sprintf("client: %s, instances: %d, record_size: %s, keys: %s, config: {%s}",
-		client, pick(g, 1, 2, 4, 8), pick(g, "500 B", "2 KiB", "10 KiB"), pick(g, "none", "{count: 5000}"), config)
+		g.withVersion(client), pick(g, 1, 2, 4, 8), pick(g, "500 B", "2 KiB", "10 KiB"), pick(g, "none", "{count: 5000}"), config)
 	topicsPerPart := len(topics)
 	if g.splitsProducers {
 		topicsPerPart = 1
@@ -133,6 +144,14 @@ func (g *generator) addProducer(topics []topic) {
 		names = append(names, name)
 	}
 	g.producers = append(g.producers, names)
+}
+
+// withVersion returns the value of the client key, followed by a client_version if the defaults depend on it.
+func (g *generator) withVersion(client string) string {
+	if client != "kafka-python" {
+		return client
+	}
+	return client + ", client_version: " + pick(g, "2.0.2", "2.3.0", "3.0.0")
 }
 
 func namesOf(topics []topic) string {
@@ -156,14 +175,16 @@ func (g *generator) addGroups() {
 }
 
 func (g *generator) addGroup(name string, topics []topic) {
-	client := pick(g, "java", "java", "librdkafka", "franz-go")
+	client := pick(g, g.clients...)
 	protocol := pick(g, "eager", "cooperative", "consumer")
 	members := pick(g, 2, 3, 6) // These divide every partition count, so all members get as many partitions.
 	switch {
 	case client == "java" && g.chance(0.3):
 		protocol, members = "share", pick(g, 3, 6, 12)
-	case client == "franz-go" && protocol == "consumer":
+	case (client == "franz-go" || client == "sarama") && protocol == "consumer":
 		protocol = "cooperative"
+	case slices.Contains([]string{"kafka-go", "kafkajs", "kafka-python", "aiokafka"}, client):
+		protocol = "eager"
 	}
 	x := group{name: name, utilization: pick(g, 0.0002, 0.005, 0.1, 0.3, 0.5)}
 	if g.hasLongJobs {
@@ -191,7 +212,7 @@ func (g *generator) addGroup(name string, topics []topic) {
 	}
 	x.pollSeconds = float64(records) * seconds
 	g.printf("  - {group: %s, topics: [%s], client: %s, members: %d, protocol: %s, processing: {time: %.3f ms, batch: %d}%s}\n",
-		name, namesOf(topics), client, members, protocol, 1000*seconds, records, g.groupConfig(client, protocol, x.pollLimit))
+		name, namesOf(topics), g.withVersion(client), members, protocol, 1000*seconds, records, g.groupConfig(client, protocol, x.pollLimit))
 	g.groups = append(g.groups, x)
 }
 
@@ -217,7 +238,7 @@ func (g *generator) groupConfig(client, protocol string, pollLimit float64) stri
 	if g.chance(0.25) {
 		config = ", commit: after_each_poll"
 	}
-	if client != "franz-go" { // franz-go has no limit on the time between polls.
+	if !slices.Contains([]string{"franz-go", "sarama", "kafka-go", "kafkajs"}, client) { // These have no limit on the time between polls.
 		config += fmt.Sprintf(", config: {max.poll.interval.ms: %.0f}", 1000*pollLimit)
 	}
 	return config

@@ -17,11 +17,40 @@ func (p *panel) addTimeout(setting string, value time.Duration) {
 	}
 }
 
+// spellSetting returns a setting as the client library writes it, unless the file uses Kafka's name.
+func (p *panel) spellSetting(c *kafkaconfig.ClientCatalog, name, value string) (writtenName, writtenValue string) {
+	if p.written.Get("config", name) != nil && c.OwnName(name) != name {
+		return name, value
+	}
+	return c.Own(name, value)
+}
+
+// addSettings adds those of the named settings that the client has and that are not unlimited. rules
+// must be bound to its config.
+func (p *panel) addSettings(c *kafkaconfig.ClientCatalog, rules []kafkaconfig.SettingRule, names ...string) {
+	for _, name := range names {
+		if rule, _ := kafkaconfig.FindRule(rules, name); c.IsModelled(name) && rule.Get() != kafkaconfig.JavaLongMaxText {
+			written, value := p.spellSetting(c, name, rule.Get())
+			p.addText(written, "config."+written, value)
+		}
+	}
+}
+
 func (p *panel) addProducer(producer *scenario.Producer) {
+	catalog := producer.Client.Catalog(kafkaconfig.ProducerScope, producer.ClientVersion)
 	acks := map[kafkaconfig.Acks]string{kafkaconfig.AcksNone: "0", kafkaconfig.AcksLeader: "1", kafkaconfig.AcksAll: "all"}
-	p.addEnum("acks", "config.acks", acks[producer.Config.Acks], "0", "1", "all")
+	name, selected := p.spellSetting(catalog, "acks", acks[producer.Config.Acks])
+	values := []string{"0", "1", "all"}
+	for i := range values {
+		_, values[i] = p.spellSetting(catalog, "acks", values[i])
+	}
+	p.addEnum(name, "config."+name, selected, values...)
 	p.addTraffic()
 	p.addIfWritten("Record size", "record_size")
+	if producer.Client.HasOwnNames() {
+		p.addSettings(catalog, producer.Client.ProducerRules(&producer.Config), "retries", catalog.ResponseTimeoutName(), "delivery.timeout.ms")
+		return
+	}
 	if producer.Client == scenario.FranzGo {
 		p.addText("Request timeout", "client_options.produce_request_timeout", fmt.Sprintf("%g s", producer.Config.RequestTimeout.Seconds()))
 		p.addIfWritten("Delivery timeout", "client_options.record_delivery_timeout")
@@ -72,7 +101,7 @@ func (p *panel) addGroup(spec *scenario.Spec, g *scenario.Group) {
 	p.addIfWritten("Time per record", "processing")
 	p.addIfWritten("Time per record", "processing.time")
 	if !g.Protocol.IsBrokerAssigned() {
-		p.addTimeout("session.timeout.ms", g.Config.SessionTimeout)
+		p.addSettings(g.Client.Catalog(kafkaconfig.ConsumerScope, g.ClientVersion), g.Client.ConsumerRules(g.Protocol, &g.Config), "session.timeout.ms")
 	}
 	p.addAutoscaler(spec, g)
 }
