@@ -14,10 +14,9 @@ type settingAlias struct {
 }
 
 // settingAliases returns the settings that affect results and that have a different name in
-// librdkafka (CONFIGURATION.md) or Sarama (Config).
+// librdkafka (CONFIGURATION.md).
 func settingAliases(scope SettingScope) []settingAlias {
-	const rd, sarama = "librdkafka", "Sarama"
-	const inBytes, inMillis = "in bytes", "in milliseconds"
+	const rd, inBytes = "librdkafka", "in bytes"
 	switch scope {
 	case ProducerScope:
 		return []settingAlias{
@@ -33,16 +32,6 @@ func settingAliases(scope SettingScope) []settingAlias {
 			{rd, "max.in.flight", "max.in.flight.requests.per.connection", ""},
 			{rd, "socket.timeout.ms", "request.timeout.ms", ""},
 			{rd, "topic.metadata.refresh.interval.ms", "metadata.max.age.ms", ""},
-			{sarama, "Producer.RequiredAcks", "acks", ""},
-			{sarama, "Producer.Retry.Max", "retries", ""},
-			{sarama, "Producer.Retry.Backoff", "retry.backoff.ms", inMillis},
-			{sarama, "Producer.Flush.Frequency", "linger.ms", inMillis},
-			{sarama, "Producer.Flush.Bytes", "batch.size", ""},
-			{sarama, "Producer.Compression", "compression.type", ""},
-			{sarama, "Producer.MaxMessageBytes", "max.request.size", ""},
-			{sarama, "Producer.Timeout", "request.timeout.ms", inMillis},
-			{sarama, "Producer.Idempotent", "enable.idempotence", ""},
-			{sarama, "Net.MaxOpenRequests", "max.in.flight.requests.per.connection", ""},
 		}
 	case ConsumerScope:
 		return []settingAlias{
@@ -55,13 +44,6 @@ func settingAliases(scope SettingScope) []settingAlias {
 			{rd, "queued.min.messages", "", "which prefetches only what its next poll needs"},
 			{rd, "queued.max.messages.kbytes", "", "which prefetches only what its next poll needs"},
 			{rd, "enable.auto.offset.store", "", "which commits the offsets that poll has returned"},
-			{sarama, "Consumer.Group.Session.Timeout", "session.timeout.ms", inMillis},
-			{sarama, "Consumer.Group.Heartbeat.Interval", "heartbeat.interval.ms", inMillis},
-			{sarama, "Consumer.MaxWaitTime", "fetch.max.wait.ms", inMillis},
-			{sarama, "Consumer.Fetch.Min", "fetch.min.bytes", ""},
-			{sarama, "Consumer.Fetch.Default", "max.partition.fetch.bytes", ""},
-			{sarama, "Consumer.Offsets.Initial", "auto.offset.reset", "earliest or latest"},
-			{sarama, "Consumer.Offsets.AutoCommit.Interval", "auto.commit.interval.ms", inMillis},
 		}
 	case BrokerScope, TopicScope:
 	}
@@ -80,6 +62,11 @@ func ExplainAlias(scope SettingScope, name string) string {
 			return fmt.Sprintf("%s's %s is called %s in the Java client", a.clientLibrary, name, a.kafkaName)
 		default:
 			return fmt.Sprintf("%s's %s is called %s in the Java client, %s", a.clientLibrary, name, a.kafkaName, a.conversionNote)
+		}
+	}
+	if isField := name != strings.ToLower(name) && strings.Contains(name, "."); isField && scope >= ProducerScope {
+		if s := findByOwnName(Sarama.catalogOfNames(scope).spellings, name); s != nil {
+			return fmt.Sprintf("Sarama's %s is called %s in the Java client; to simulate Sarama, set client: sarama", name, s.kafkaName)
 		}
 	}
 	if dotted := strings.ReplaceAll(name, "_", "."); dotted != name && scope.DefinesSetting(dotted) {

@@ -40,7 +40,7 @@ func (l ClientLibrary) Catalog(scope SettingScope, version LibraryVersion) *Clie
 	c.Rules = slices.DeleteFunc(l.Rules(scope), func(rule SettingRule) bool {
 		return c.IsInOtherVersionsOnly(rule.Name) || l == FranzGo && scope.FranzGoReplacementHint(rule.Name) != ""
 	})
-	if l == KafkaPython && version.IsBefore(kafkaPythonCooperativeRelease()) {
+	if !c.SupportsProtocol(Cooperative) {
 		delete(c.dialect.assignors, cooperativeSticky)
 	}
 	if l == FranzGo && scope == ProducerScope {
@@ -208,13 +208,7 @@ func (c *ClientCatalog) IsInOtherVersionsOnly(name string) bool {
 
 // SupportsProtocol reports whether a group can use a rebalance protocol with this library.
 func (c *ClientCatalog) SupportsProtocol(protocol RebalanceProtocol) bool {
-	switch {
-	case protocol == Eager || c.Library == Java:
-		return true
-	case !c.Library.HasOwnNames():
-		return protocol != ShareProtocol
-	}
-	return protocol == Cooperative && c.dialect.assignors[cooperativeSticky] != ""
+	return slices.Contains(c.Library.Protocols(c.Version), protocol)
 }
 
 // SupportsTransactions reports whether the library has a transactional producer.

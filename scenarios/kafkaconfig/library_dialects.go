@@ -215,9 +215,6 @@ func pythonAssignors() map[string]string {
 	return map[string]string{"range": "RangePartitionAssignor", "roundrobin": "RoundRobinPartitionAssignor", "sticky": "StickyPartitionAssignor"}
 }
 
-// kafkaPythonCooperativeRelease is the release of kafka-python that added CooperativeStickyAssignor.
-func kafkaPythonCooperativeRelease() LibraryVersion { return LibraryVersion{3} }
-
 func kafkaPythonDialect() dialect {
 	assignors, transactions := pythonAssignors(), LibraryVersion{2, 2}
 	assignors[cooperativeSticky] = "CooperativeStickyAssignor"

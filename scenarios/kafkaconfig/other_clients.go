@@ -47,9 +47,12 @@ func OtherClientDefaults(library string, scope SettingScope) []string {
 // SaramaNames returns pairs of a field of Sarama's Config, without the name of its client, and the
 // Java client's setting. KafkaJS has the same names for the session, heartbeats and idempotence.
 func SaramaNames(scope SettingScope) (pairs [][2]string) {
-	for _, a := range settingAliases(scope) {
+	if scope < ProducerScope {
+		return nil
+	}
+	for _, a := range Sarama.definition().common[scope-ProducerScope] {
 		_, name, _ := strings.Cut(a.name, ".")
-		if a.clientLibrary == "Sarama" && name != "Timeout" && name != "Offsets.Initial" { // The first is too generic, and the second has other values.
+		if name != "" && name != "Timeout" && name != "Offsets.Initial" { // The first is too generic, and the second has other values.
 			pairs = append(pairs, [2]string{strings.TrimPrefix(name, "Group."), a.kafkaName})
 		}
 	}
