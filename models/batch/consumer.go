@@ -248,6 +248,7 @@ func (cl *clients) applyMemberEffect(now sim.Time, i memberID, e *groups.MemberE
 		if e.Request.Kind == groups.LeaveGroup && m.stopStage == leavingGroup && m.coordinator >= 0 {
 			m.pendingLeaveSequence = int64(e.Request.Sequence)
 		}
+		m.calls.hasHeartbeatAhead = m.calls.hasHeartbeatAhead || e.Request.Kind == groups.GroupHeartbeat && m.syncCommitID == 0
 		cl.cluster.noteGroupRequest(m)
 		cl.sendGroupRequest(now, i, &e.Request)
 	case groups.FindCoordinator:

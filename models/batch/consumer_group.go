@@ -34,7 +34,8 @@ func (cl *clients) startMember(now sim.Time, i memberID) {
 	m.kgo.reset(cl.topology.brokerCount)
 	m.java.reset()
 	m.resetLibrdkafka()
-	m.calls, m.fetchLoop = singleRecordCalls{canCombine: combinesCalls(m.config), broker: -1}, fetchLoop{}
+	m.calls = singleRecordCalls{canCombine: combinesCalls(m.config), commitsPerBatch: clientrules.CommitsPerBatch(m.config), broker: -1}
+	m.fetchLoop = fetchLoop{}
 	m.syncCommitID, m.revokeCommitID = 0, 0
 	m.metadata = metadataState{lastRequestEnd: -1, lastResponseAt: -1}
 	if now < sim.Time(prologueDuration) {

@@ -109,6 +109,9 @@ func (cl *clients) onCommitResult(now sim.Time, i memberID, requestID int64, err
 	case requestID == m.syncCommitID:
 		cl.sampleCommitLatency(now, m, err)
 		if m.awaitsCommitFirst() {
+			if cl.abandonCommit(now, i, err) {
+				return
+			}
 			cl.onAtMostOnceCommitDone(now, i, err)
 			return
 		}

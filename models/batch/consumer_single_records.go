@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
+	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -33,8 +34,9 @@ const (
 
 // singleRecordCalls holds the state of both shortcuts for one consumer.
 type singleRecordCalls struct {
-	canCombine     bool     // see combinesCalls
-	nextSlowdownAt sim.Time // when the next hang or slowdown begins; it is looked up again once it has passed
+	canCombine      bool     // see combinesCalls
+	commitsPerBatch bool     // see clientrules.CommitsPerBatch
+	nextSlowdownAt  sim.Time // when the next hang or slowdown begins; it is looked up again once it has passed
 
 	// These fields describe the current poll.
 	areCombined     bool
@@ -47,6 +49,9 @@ type singleRecordCalls struct {
 	sampleExpiresAt  sim.Time // until when commits may be implied
 	commitLatency    time.Duration
 	impliedCallCount int64 // implied commits since the latest sample
+	// hasHeartbeatAhead is true if a heartbeat has been sent, or a commit has timed out, since the last successful commit.
+	// In both cases, a heartbeat precedes the next commit on the connection.
+	hasHeartbeatAhead bool
 }
 
 // An impliedCommit is a partition's latest committed offset that is not in the offsets topic.
@@ -77,13 +82,8 @@ func (m *memberState) awaitsCommitFirst() bool {
 	return m.config.Delivery == scenario.AtMostOnce || m.commitTiming == scenario.CommitBeforeProcessing && m.rules.ReturnsSingleRecords
 }
 
-// commitsPerBatch reports whether the library commits after each partition's part of a fetch response.
-func (m *memberState) commitsPerBatch() bool {
-	return m.rules.ProcessesFetchedBatches && m.config.Commit == scenario.CommitAfterProcessing
-}
-
 // isCommitDue reports whether a consumer that commits synchronously does so for its current poll.
-func (m *memberState) isCommitDue() bool { return m.calls.endsBatch || !m.commitsPerBatch() }
+func (m *memberState) isCommitDue() bool { return m.calls.endsBatch || !m.calls.commitsPerBatch }
 
 // receivedOffset returns the offset after the last record that the application has received. The processed offsets must
 // be up to date.
@@ -130,7 +130,7 @@ func (cl *clients) planCalls(now sim.Time, m *memberState) int64 {
 		return 1
 	}
 	c.impliesCommits = now < c.sampleExpiresAt
-	if m.commitTiming != scenario.CommitAfterProcessing && !m.commitsPerBatch() {
+	if m.commitTiming != scenario.CommitAfterProcessing && !m.calls.commitsPerBatch {
 		if !c.impliesCommits {
 			return 1
 		}
@@ -148,13 +148,13 @@ func (m *memberState) planCommitWaits() {
 		return
 	}
 	calls := int64(1)
-	if !m.commitsPerBatch() {
+	if !m.calls.commitsPerBatch {
 		calls = 0
 		for k := range m.polledRecords {
 			calls += int64(m.polledRecords[k].count)
 		}
 	}
-	c.impliedCallCount += calls
+	c.impliedCallCount, c.hasHeartbeatAhead = c.impliedCallCount+calls, false
 	if d.commitWait = c.commitLatency; m.commitTiming == scenario.CommitAfterEachPoll {
 		c.finalCommitWait, d.commitWait = c.commitLatency, c.commitLatency-c.commitLatency/time.Duration(calls)
 	}
@@ -170,7 +170,7 @@ func (m *memberState) isPollFinished(now sim.Time) bool {
 // has ended the poll early, only the commits of its single records count.
 func (cl *clients) applyImpliedCommits(i memberID, isFinished bool) bool {
 	m := &cl.cluster.consumers.members[i]
-	if !m.calls.impliesCommits || !isFinished && m.commitsPerBatch() || !m.awaitsCommitFirst() && !cl.isUndisturbed(m) {
+	if !m.calls.impliesCommits || !isFinished && m.calls.commitsPerBatch || !m.awaitsCommitFirst() && !cl.isUndisturbed(m) {
 		return false
 	}
 	g := &cl.cluster.consumers.groups[m.groupIndex]
@@ -206,6 +206,7 @@ func (g *groupState) restoreImpliedCommits() {
 func (cl *clients) sampleCommitLatency(now sim.Time, m *memberState, err groups.GroupError) {
 	c := &m.calls
 	latency := now.Sub(c.commitSentAt)
+	c.hasHeartbeatAhead = c.hasHeartbeatAhead && err != groups.NoGroupError
 	if c.sampleExpiresAt = 0; !c.canCombine || err != groups.NoGroupError || latency >= maxCombinedCallTime {
 		return
 	}
@@ -218,4 +219,36 @@ func (cl *clients) sampleCommitLatency(now sim.Time, m *memberState, err groups.
 		cl.net.chargeExtraRequestLoad(now, int(m.coordinator), float64(c.impliedCallCount), groupRequestBytes, groupRequestBytes)
 	}
 	c.impliedCallCount = 0
+}
+
+// abandonCommit applies clientrules.Consumer.DropsRecordOfFailedCommit to the result of a commit, and reports whether the
+// consumer has dropped its records. A heartbeat waits for the coordinator's earlier writes, so it times out like a commit.
+// That ends the generation. The member rejoins at once, unless its coordinator lookup waits for a paused broker.
+func (cl *clients) abandonCommit(now sim.Time, i memberID, err groups.GroupError) bool {
+	m := &cl.cluster.consumers.members[i]
+	g := &cl.cluster.consumers.groups[m.groupIndex]
+	if !m.rules.DropsRecordOfFailedCommit || err != groups.CoordinatorNotAvailable || g.coordinator < 0 ||
+		now.Sub(m.calls.commitSentAt) < cl.topology.cluster.Config.OffsetsCommitTimeout || m.latestCommit.requestNumber != m.syncCommitID {
+		return false
+	}
+	if m.calls.hasHeartbeatAhead = !m.calls.hasHeartbeatAhead; m.calls.hasHeartbeatAhead {
+		return false
+	}
+	for _, p := range m.latestCommit.partitions {
+		if g.ownerByPartition[p.groupPartition] == i {
+			g.committedOffsets[p.groupPartition] = p.fromOffset
+		}
+	}
+	m.syncCommitID = 0
+	cl.rewindToCommitted(now, i)
+	cl.cluster.noteDeparture(m, wait.RebalanceAfterFailure)
+	isLookupBlocked := cl.net.processes[cl.firstBootstrapConn(now, m).broker].paused
+	cl.stepMemberStateMachine(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
+		if isLookupBlocked {
+			return machine.OnRequestFailed(now, out)
+		}
+		return machine.EnforceRebalance(now, out)
+	})
+	cl.enterPoll(now, i)
+	return true
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/batch"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
@@ -292,7 +293,7 @@ func (s *Sampler) activeMemberCount(topic, group int, rate unit.Rate) float64 {
 // groupBaselineDurationOf returns how long the baseline of a group is measured.
 func (s *Sampler) groupBaselineDurationOf(topic int, g *scenario.Group) time.Duration {
 	duration := max(groupBaselineDuration, s.longestTransaction(topic, g))
-	if c := &g.Config; g.Client == scenario.Java && c.FetchMinBytes > 1 && c.FetchMaxWait >= c.RequestTimeout { // Only fetch.min.bytes ends a fetch, so simulate several waits for it.
+	if c := &g.Config; c.FetchMinBytes > 1 && clientrules.OutwaitsFetchTimeout(g) { // Only fetch.min.bytes ends a fetch, so simulate several waits for it.
 		duration = max(duration, min(maxGroupBaselineDuration, baselineFetchCount*s.spec.EstimateFetchWait(g, g.Members).BrokerWaitTime))
 	}
 	job := min(g.Processing.Time, maxGroupBaselineDuration)

@@ -1,6 +1,7 @@
 package impact
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"hash/fnv"
@@ -106,14 +107,23 @@ func (s *Sampler) reducedSpec(k *sampleKey) *scenario.Spec {
 		keepShareStateWritable(&spec.Groups[i], k.affectedBrokerCount, len(s.spec.Clusters[original.Cluster].Brokers))
 		if g := &spec.Groups[i]; slices.ContainsFunc(k.faults, isPartition) {
 			g.Config.MetadataMaxAge = scenario.Forever // The flow model simulates the refreshes that lead consumers away from a deposed leader.
-		} else if g.Commit == scenario.CommitAfterEachPoll {
-			g.Commit = scenario.CommitAfterProcessing // The flow model blocks commits, because it has the real coordinator.
+		} else if clientrules.AwaitsCommits(g) {
+			commitPeriodically(g) // The flow model blocks commits, because it has the real coordinator.
 		}
 	}
 	if instants := batch.FaultBoundaryTimes(spec.Faults); len(instants) > 0 {
 		spec.Duration = instants[len(instants)-1] + min(maxRecoveryTime, s.spec.Duration+s.spec.Drain)
 	}
 	return spec
+}
+
+// commitPeriodically replaces a group's synchronous commits with periodic ones.
+func commitPeriodically(g *scenario.Group) {
+	if g.Commit == scenario.CommitBeforeProcessing || g.Config.Library.CommitsEachCall {
+		g.Config.AutoCommitInterval = cmp.Or(g.Config.AutoCommitInterval, time.Second)
+		g.Config.Library.CommitsEachCall, g.Config.Library.AutoOffsetStore, g.Delivery = false, false, 0
+	}
+	g.Commit = scenario.CommitAfterProcessing
 }
 
 // withoutLogCleanup disables compaction, retention and tiered storage, which the flow model simulates itself.
@@ -139,7 +149,9 @@ func keepShareStateWritable(g *scenario.Group, failedBrokers, fullClusterSize in
 func (s *Sampler) healthyBrokerCount(k *sampleKey) int {
 	topic, clients := &s.spec.Topics[k.topicIndex], &s.topicClientsByIndex[k.topicIndex]
 	hasFranzGo := slices.ContainsFunc(clients.distinctProducerConfigs, func(p scenario.Producer) bool { return clientrules.ProducerOf(p.Client).DialsPerRequest }) ||
-		slices.ContainsFunc(clients.distinctConsumerGroups, func(g scenario.Group) bool { return g.Client == scenario.FranzGo })
+		slices.ContainsFunc(clients.distinctConsumerGroups, func(g scenario.Group) bool {
+			return clientrules.OfConsumer(g.Client).Metadata == clientrules.MetadataAfterMinAge
+		})
 	isUnresponsive := func(f scenario.Fault) bool { return isPause(f) || f.Kind == scenario.MachineLoss }
 	if !hasFranzGo || !slices.ContainsFunc(k.faults, isUnresponsive) || k.unaffectedPartitionCount > 0 {
 		return topic.ReplicationFactor

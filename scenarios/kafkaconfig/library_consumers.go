@@ -32,19 +32,21 @@ type groupSupport struct {
 	cooperativeSince LibraryVersion
 	// returnsSingleRecords is true if a call returns one record, and no setting corresponds to max.poll.records.
 	returnsSingleRecords bool
+	// extendsFetchTimeout is true if the timeout of a fetch always exceeds its maximum wait.
+	extendsFetchTimeout bool
 }
 
 func (l ClientLibrary) groupSupport() groupSupport {
 	eager, classic := []RebalanceProtocol{Eager}, []RebalanceProtocol{Eager, Cooperative}
 	switch l {
 	case FranzGo:
-		return groupSupport{protocols: []RebalanceProtocol{Cooperative, Eager, ConsumerProtocol}, assignor: RangeAssignor}
+		return groupSupport{protocols: []RebalanceProtocol{Cooperative, Eager, ConsumerProtocol}, assignor: RangeAssignor, extendsFetchTimeout: true}
 	case Librdkafka:
-		return groupSupport{protocols: append(classic, ConsumerProtocol), assignor: RangeAssignor, returnsSingleRecords: true}
+		return groupSupport{protocols: append(classic, ConsumerProtocol), assignor: RangeAssignor, returnsSingleRecords: true, extendsFetchTimeout: true}
 	case Sarama:
 		return groupSupport{protocols: classic, assignor: RangeAssignor, returnsSingleRecords: true}
 	case KafkaGo:
-		return groupSupport{protocols: eager, assignor: RangeAssignor, returnsSingleRecords: true}
+		return groupSupport{protocols: eager, assignor: RangeAssignor, returnsSingleRecords: true, extendsFetchTimeout: true}
 	case KafkaJS:
 		return groupSupport{protocols: eager, assignor: RoundRobinAssignor, returnsSingleRecords: true}
 	case KafkaPython:
@@ -64,6 +66,9 @@ func (l ClientLibrary) Protocols(version LibraryVersion) []RebalanceProtocol {
 		return p == Cooperative && version.IsBefore(s.cooperativeSince)
 	})
 }
+
+// HasFixedFetchTimeout reports whether the library's request timeout applies to a fetch, whatever its maximum wait.
+func (l ClientLibrary) HasFixedFetchTimeout() bool { return !l.groupSupport().extendsFetchTimeout }
 
 // HasMaxPollRecords reports whether a setting of the library limits the records of a call. Otherwise the application
 // receives one record per thread, unless it collects more.

@@ -109,7 +109,7 @@ func (s *resolver) warnAboutSteadyStateLagAboveThreshold(g *scenario.Group, f *r
 	if g.State != nil {
 		commitInterval = g.State.Checkpoint
 	}
-	if a.Metric != "lag" && (a.Metric != "total_lag" || a.Kind == "target_tracking") || threshold == 0 || g.Commit != scenario.CommitAfterProcessing || g.Processing.TotalTimePerRecord() == 0 {
+	if a.Metric != "lag" && (a.Metric != "total_lag" || a.Kind == "target_tracking") || threshold == 0 || g.CommitTiming() != scenario.CommitAfterProcessing || g.Processing.TotalTimePerRecord() == 0 {
 		return
 	}
 	capacity := float64(g.Processing.Threads*g.ConsumersPerPod()) / g.Processing.TotalTimePerRecord().Seconds()

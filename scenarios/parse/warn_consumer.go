@@ -20,7 +20,7 @@ func (s *resolver) warnAboutConsumer(g *scenario.Group, f *yamlValue[rawConsumer
 	case c.ResetNone:
 		s.warn("group_cannot_start", f.node.Position,
 			"group %s cannot consume: it starts without committed offsets, and %s is none; use earliest or latest", g.Name, s.groupCatalog(g).OwnName("auto.offset.reset"))
-	case g.Client == scenario.Java && c.FetchMinBytes > 1 && c.FetchMaxWait >= c.RequestTimeout: // Check only the Java client, because franz-go's timeout always exceeds fetch.max.wait.ms.
+	case g.Client.HasFixedFetchTimeout() && c.FetchMinBytes > 1 && c.FetchMaxWait >= c.RequestTimeout:
 		s.warn("fetch_times_out", f.node.Position,
 			"group %s consumes nothing unless fetch.min.bytes arrive within request.timeout.ms (%s), because its fetches time out; set fetch.max.wait.ms (%s) below that timeout",
 			g.Name, format.ExactDuration(c.RequestTimeout), format.ExactDuration(c.FetchMaxWait))

@@ -10,7 +10,7 @@ import (
 // leaves the commits to the client library. CommitAfterProcessing stands for periodic commits here.
 func (g *Group) CommitTiming() CommitMode {
 	switch c := &g.Config.Library; {
-	case g.Commit == CommitAfterEachPoll && c.DefersCommits && g.Delivery != ExactlyOnce:
+	case c.DefersCommits && g.Delivery == 0:
 		return CommitAfterProcessing
 	case g.Commit != CommitAfterProcessing || !c.CommitsEachCall || g.State != nil:
 		return g.Commit
@@ -23,18 +23,13 @@ func (g *Group) CommitTiming() CommitMode {
 // StoresOffsetsBeforeProcessing reports whether the group's periodic commits include records that the application has
 // received but not yet processed, as librdkafka's do by default. A stateful group commits at its checkpoints instead.
 func (g *Group) StoresOffsetsBeforeProcessing() bool {
-	return g.SkipsRecordsByDefault() && !g.Config.Library.CommitsEachCall
+	return (g.SkipsRecordsByDefault() || g.Commit == CommitBeforeProcessing && g.State == nil) && g.CommitTiming() == CommitAfterProcessing
 }
 
 // SkipsRecordsByDefault reports whether the automatic commits of the group's client library get ahead of its processing,
 // periodically or in each call. A crash can then skip records, although the application commits nothing early.
 func (g *Group) SkipsRecordsByDefault() bool {
 	return (g.Config.Librdkafka.AutoOffsetStore || g.Config.Library.AutoOffsetStore) && g.Commit == CommitAfterProcessing && g.State == nil
-}
-
-// AwaitsCommitBeforeProcessing reports whether the application receives records only after their offsets are committed.
-func (g *Group) AwaitsCommitBeforeProcessing() bool {
-	return g.Delivery == AtMostOnce || g.Config.Library.CommitsEachCall && g.CommitTiming() == CommitBeforeProcessing
 }
 
 // missingCrashWarnings returns a caveat for the first group that can skip records in a crash, if no

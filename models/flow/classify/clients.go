@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/host"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -16,13 +17,13 @@ func BlocksOnFailingRecords(g *scenario.Group) bool {
 }
 
 // IsEvictedBySlowdown reports whether a slow_downstream fault makes a full poll of a group exceed
-// max.poll.interval.ms.
+// max.poll.interval.ms, or the session timeout of a library that sends no heartbeats meanwhile.
 func IsEvictedBySlowdown(spec *scenario.Spec, g *scenario.Group) bool {
 	pollSeconds := g.Processing.Time.Seconds() * math.Ceil(float64(g.Config.MaxPollRecords)/float64(max(1,
 		g.Processing.Threads)))
 	return slices.ContainsFunc(spec.Faults, func(f scenario.Fault) bool {
 		return f.Kind == scenario.SlowDownstream && spec.Groups[f.Target.Group].Name == g.Name &&
-			pollSeconds*f.Factor >= g.Config.MaxPollInterval.Seconds()
+			pollSeconds*f.Factor >= clientrules.ProcessingLimit(g).Seconds()
 	})
 }
 

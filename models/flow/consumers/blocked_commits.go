@@ -7,6 +7,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/faults"
 	"github.com/kafkasim/kafkasim/models/flow/incidents"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -15,7 +16,7 @@ import (
 // scheduleBlockedCommits stalls a group that commits after each poll while a broker fault delays its commits.
 // A consumer does not poll during a synchronous commit, so its healthy partitions lag too.
 func (st *Stage) scheduleBlockedCommits(g *group) {
-	if g.spec.Commit != scenario.CommitAfterEachPoll || g.spec.Delivery == scenario.ExactlyOnce || g.spec.IsShareGroup() ||
+	if !g.awaitsCommits() || g.spec.Delivery == scenario.ExactlyOnce || g.spec.IsShareGroup() ||
 		len(st.Faults.BrokerFaults()) == 0 {
 		return
 	}
@@ -27,10 +28,9 @@ func (st *Stage) scheduleBlockedCommits(g *group) {
 		switch {
 		case b.Partition != nil || b.Kind == scenario.BrokerStop:
 		case slices.Contains(b.Brokers, coordinator):
-			delay, cause = g.commitWaitForFailedCoordinator(b), wait.RequestTimeout
+			delay, cause = g.commitWaitForFailedCoordinator(b, st.Spec.Clusters[g.spec.Cluster].Config.SessionTimeout), wait.RequestTimeout
 		case b.AffectsAnyBroker(replicas): // The commit times out before the controller removes the follower from the ISR.
-			config := &st.Spec.Clusters[g.spec.Cluster].Config
-			delay = min(config.OffsetsCommitTimeout, config.SessionTimeout, b.OutOfSyncTime())
+			delay = g.commitWaitForFailedFollower(b, &st.Spec.Clusters[g.spec.Cluster].Config)
 		}
 		if delay > 0 {
 			g.scheduleAction(b.At, func() { g.blockNextCommits(b.At.Add(delay), cause) })
@@ -38,13 +38,28 @@ func (st *Stage) scheduleBlockedCommits(g *group) {
 	}
 }
 
+// commitWaitForFailedFollower returns how long a failed follower of the offsets topic holds up a member. A member that
+// commits single records or batches gets hardly any further between its timeouts.
+func (g *group) commitWaitForFailedFollower(b *faults.BrokerFault, config *scenario.BrokerConfig) time.Duration {
+	stall := min(config.SessionTimeout, b.OutOfSyncTime())
+	switch {
+	case !g.rules.ReturnsSingleRecords || stall <= config.OffsetsCommitTimeout:
+		return min(config.OffsetsCommitTimeout, stall)
+	case g.rules.FetchRetry == clientrules.RetryAllFetches && b.IsSilent(): // The error stops all fetches, and one is unanswered.
+		return max(stall, min(b.Downtime, g.spec.Config.RequestTimeout))
+	}
+	return stall
+}
+
 // commitWaitForFailedCoordinator returns how long after a fault of the coordinator a commit fails or completes.
 // It fails at once if the connection closes, and otherwise when the connection's first request times out
 // (onCoordinatorLost in models/batch). A machine that returns resets the connection at the next heartbeat,
 // but the consumer protocol sends none while one is unanswered.
-func (g *group) commitWaitForFailedCoordinator(b *faults.BrokerFault) time.Duration {
+func (g *group) commitWaitForFailedCoordinator(b *faults.BrokerFault, failover time.Duration) time.Duration {
 	timeout := g.membership.HeartbeatTimeout()
-	switch {
+	switch c := &g.spec.Config; {
+	case g.rules.RejoinsAsNewMember && (!b.IsSilent() || b.Downtime > timeout): // The new coordinator waits for the old member ids.
+		return min(failover, b.OutOfSyncTime()) + min(c.SessionTimeout, c.RebalanceTimeout+c.Library.JoinBackoff)
 	case !b.IsSilent():
 		return 0
 	case !b.KeepsRunning() && g.spec.Protocol == scenario.ConsumerProtocol:
@@ -57,6 +72,7 @@ func (g *group) commitWaitForFailedCoordinator(b *faults.BrokerFault) time.Durat
 // follows the member's next record.
 func (g *group) blockNextCommits(until sim.Time, cause wait.Event) {
 	g.waits.noteBlockedCommits(until, cause)
+	g.commitsBlockedUntil = until
 	for i := range g.members {
 		m := &g.members[i]
 		records, delay := g.arrivalsBetween(m, g.now, until), until.Sub(g.now)

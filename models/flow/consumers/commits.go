@@ -157,7 +157,7 @@ func (g *group) commitInterval() time.Duration {
 		return g.spec.Writer.CommitEvery
 	}
 	// The member commits every poll, so auto.commit.interval.ms does not apply.
-	if g.spec.Commit != scenario.CommitAfterProcessing {
+	if g.commitTiming != scenario.CommitAfterProcessing {
 		return minCommitInterval
 	}
 	return max(g.spec.Config.AutoCommitInterval, minCommitInterval)

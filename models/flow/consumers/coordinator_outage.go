@@ -11,7 +11,6 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/models/result/way"
-	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
 
@@ -34,7 +33,7 @@ func (c *groupConnectivity) updateCoordinatorConnection(g *group, member int32) 
 // awaitCommit stops a member that commits after each poll until its first commit in an outage times out.
 // Its later commits fail at once while it looks for the coordinator (commitPositions in models/batch).
 func (g *group) awaitCommit(member int32, outage timespan.Span) {
-	if g.spec.Commit == scenario.CommitAfterEachPoll && !g.spec.IsShareGroup() && g.membership.Members[member].Up {
+	if g.awaitsCommits() && !g.spec.IsShareGroup() && g.membership.Members[member].Up {
 		g.markLagging(member)
 		g.members[member].commitReturnsAt = min(outage.From.Add(g.spec.Config.RequestTimeout), outage.To)
 		g.identical.isStale = true
@@ -113,13 +112,15 @@ func (g *group) countStaleRecords(x *groupPartition, how way.Way, createdAt sim.
 
 // handleClusterOutage applies a cluster outage to a group. A franz-go member drops its partitions
 // when no broker is listening, because kgo retries a request only if another broker is available.
-// It then tries to rejoin, with a backoff that grows to retry.backoff.max.ms.
+// It then tries to rejoin, with a backoff that grows to retry.backoff.max.ms. A library that ends its
+// session with the connection to the coordinator does the same, with its own backoff.
 func (g *group) handleClusterOutage(until sim.Time) {
-	if g.spec.Client != scenario.FranzGo {
+	if !g.rules.RunsInBackground && !g.rules.EndsSessionOnDisconnect {
 		return
 	}
 	g.waits.noteRebalance(wait.CoordinatorFailover)
-	g.membership.DisconnectUntil(until.Add(time.Duration(g.random.Float64() * float64(g.spec.Config.RetryBackoffMax))))
+	backoff := cmp.Or(g.spec.Config.Library.JoinBackoff, g.spec.Config.RetryBackoffMax)
+	g.membership.DisconnectUntil(until.Add(time.Duration(g.random.Float64() * float64(backoff))))
 	g.applyOwnershipChanges()
 }
 

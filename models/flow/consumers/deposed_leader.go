@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/faults"
 	"github.com/kafkasim/kafkasim/models/flow/topology"
 	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -99,6 +100,6 @@ func (r *metadataRefresher) pickBroker(g *group, sides faults.SideSet, leaders [
 		return kafka.NoBroker
 	}
 	return brokers[kafka.LeastLoadedNode(len(brokers), g.random.IntN(len(brokers)), func(i int) kafka.NodeConnectionState {
-		return kafka.NodeConnectionState{Ready: g.spec.Client == scenario.Java && slices.Contains(leaders, brokers[i])}
+		return kafka.NodeConnectionState{Ready: g.rules.Metadata == clientrules.MetadataFromLeastLoaded && slices.Contains(leaders, brokers[i])}
 	})]
 }

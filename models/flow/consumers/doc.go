@@ -23,7 +23,7 @@
 //
 //   - group.go, streams.go and processing_cost.go: the state, the input and the speed of a group.
 //   - events.go, pause.go, rolling_restart.go and blocked_commits.go: the faults of members.
-//   - poll.go, long_polls.go, librdkafka.go and identical_members.go: the polls of lagging members.
+//   - poll.go, long_polls.go, librdkafka.go, single_records.go and identical_members.go: the polls of lagging members.
 //   - ownership.go and commits.go: partitions that move or are blocked, and uncommitted records.
 //   - share_step.go: the steps of a share group, whose backlog belongs to partitions instead of members.
 //   - producer_crash.go and read_replica.go: outages that depend on crashed producers and on followers.

@@ -54,6 +54,7 @@ type group struct {
 	hasBeenSlowed             bool          // a fault has changed the slowdownFactor of a member
 	slowedMemberCount         int           // number of members that process more slowly than usual
 	connectTaskRestartTime    time.Duration // when the tasks of lost Kafka Connect workers restart
+	commitsBlockedUntil       sim.Time      // end of the latest stall of synchronous commits
 	processingCost            processingCost
 	arrivalCache
 	identical     identicalMemberSets
@@ -95,6 +96,8 @@ type groupSettings struct {
 	periodsWithoutFetches     []timespan.Span // periods in which no broker of the group's cluster can serve its backlog
 	index                     int             // in the scenario's groups
 	rules                     clientrules.ConsumerRules
+	commitTiming              scenario.CommitMode // spec.CommitTiming()
+	processingLimit           time.Duration       // see clientrules.ProcessingLimit
 	producerSpecs             []scenario.Producer
 	faults                    []scenario.Fault
 	replicas                  replicaSelector
@@ -153,6 +156,7 @@ type member struct {
 	revokedRecordCount     float64 // records of the current poll whose partitions the member has lost
 	// period in which the application does not call poll; empty unless the group protocol notices it
 	busy                     timespan.Span
+	busyLimit                time.Duration // the length of a busy period from which the member is removed from the group
 	uncommittedPolls         backlog.Queue // the latest of the uncommitted records, if they were processed in long polls
 	hasFailedCommit          bool          // the commit that was due after the last poll was not possible
 	isLagging                bool
@@ -168,7 +172,7 @@ type member struct {
 	commitPhase              sim.Time   // offset of automatic commits within the commit interval
 	uncommittedRecords       float64    // records processed since the last commit
 	nextCommitAt             sim.Time   // time of the member's next periodic commit; valid only while the member lags
-	crashedAt                sim.Time   // time of the last crash for which skipCallInProgress has drawn the loss
+	crashedAt                sim.Time   // time of the last handover for which the progress of its call has been drawn
 	rebalanceCommitAt        sim.Time   // time of the last commit triggered by a rebalance
 	diskSecondsPerRecord     float64    // time to fetch one record from disk; 0 if the disk is no bottleneck
 	throttleSecondsPerRecord float64    // minimum time per record under the quota or a fetchLimit in the current step
@@ -182,7 +186,8 @@ func newGroup(run *setup.Run, index int) *group {
 	cluster, delay := &spec.Clusters[config.Cluster], run.NetworkDelayByCluster[config.Cluster]
 	g := &group{
 		groupSettings: groupSettings{
-			spec: config, index: index, rules: clientrules.OfConsumer(config.Client), producerSpecs: spec.Producers, faults: spec.Faults,
+			spec: config, index: index, rules: clientrules.OfConsumer(config.Client), commitTiming: config.CommitTiming(),
+			processingLimit: clientrules.ProcessingLimit(config), producerSpecs: spec.Producers, faults: spec.Faults,
 			replicas:           replicaSelector{&run.Cluster, spec.FetchesFromFollowers(config)},
 			oneWayNetworkDelay: delay, minStepLength: spec.Duration / maxGroupSteps,
 		},

@@ -22,7 +22,7 @@ import (
 // commitsInBackground reports whether the group's commits fire in the middle of a poll, as
 // librdkafka's do (commitStoredOffsets in models/batch).
 func (g *group) commitsInBackground() bool {
-	return g.rules.AutoCommit == clientrules.CommitStoredOffsets && g.spec.Commit == scenario.CommitAfterProcessing &&
+	return g.rules.AutoCommit == clientrules.CommitStoredOffsets && g.commitTiming == scenario.CommitAfterProcessing &&
 		g.state == nil
 }
 
@@ -53,12 +53,16 @@ func (g *group) committedPollFraction(m *member, v *rebalance.OwnershipChange) f
 // a backlog crashes. The model has no polls for such a member. The rest of its call is lost if a
 // commit has fired since the call returned.
 func (g *group) skipCallInProgress(m *member, v *rebalance.OwnershipChange) {
-	if !g.spec.StoresOffsetsBeforeProcessing() || g.membership.Members[v.Member].Up || v.CommitAt != sim.Never ||
+	commitsFirst := g.commitsEachRecord() && g.commitTiming == scenario.CommitBeforeProcessing
+	if !g.spec.StoresOffsetsBeforeProcessing() && !commitsFirst || g.membership.Members[v.Member].Up || v.CommitAt != sim.Never ||
 		m.pollRecordCount > 0 || m.crashedAt == v.At ||
 		g.drawn.isActive && g.drawn.isPerRecord {
 		return
 	}
-	m.crashedAt = v.At
+	if m.crashedAt = v.At; commitsFirst {
+		g.skipRecordInProgress(m, v)
+		return
+	}
 	uncommitted := g.drawUncommittedRecords(m, m.lastCommitTime(g, v.At), v.At)
 	if m.queuedRecords() <= backlog.Epsilon {
 		m.uncommittedRecords = max(0, uncommitted)
@@ -84,7 +88,7 @@ func (g *group) drawUncommittedRecords(m *member, commit, until sim.Time) (uncom
 	}
 	// Finer arrivals would not change a call.
 	burst := math.Round(max(g.burstRecords(m, until), rate*scenario.BatchCallTimeout.Seconds()/10))
-	q := callQueue{burst: burst, limit: g.maxPollRecords(), gap: timespan.Scale(time.Second, min(burst/rate, time.Hour.Seconds()))}
+	q := callQueue{waitsUntilFull: g.rules.WaitsForFullBatch, burst: burst, limit: g.maxPollRecords(), gap: timespan.Scale(time.Second, min(burst/rate, time.Hour.Seconds()))}
 	end, perRecord := max(0, commit.Add(-callHistoryBursts*q.gap)), g.secondsPerRecord(m)
 	for q.nextBurstAt = end.Add(g.random.ExpDuration(q.gap)); end <= until; {
 		start, boundary := q.waitForCall(end, &g.random), commit
@@ -110,10 +114,20 @@ type callQueue struct {
 	records, burst, limit float64       // queued records, and those of a burst and of a full call
 	gap                   time.Duration // mean time between bursts
 	nextBurstAt           sim.Time
+	waitsUntilFull        bool // otherwise a call returns as soon as there is a record
 }
 
 // waitForCall returns when a call that begins at the given time is full or times out with records.
 func (q *callQueue) waitForCall(at sim.Time, random *rng.Stream) sim.Time {
+	if !q.waitsUntilFull {
+		if q.records == 0 {
+			at = max(at, q.nextBurstAt)
+		}
+		for ; q.nextBurstAt <= at && q.records < q.limit; q.nextBurstAt = q.nextBurstAt.Add(max(1, random.ExpDuration(q.gap))) {
+			q.records += q.burst
+		}
+		return at
+	}
 	if q.records == 0 { // Skip the calls that return nothing.
 		at = at.Add(max(0, q.nextBurstAt.Sub(at)).Truncate(scenario.BatchCallTimeout))
 	}
@@ -165,7 +179,7 @@ func (g *group) starvedSecondsPerRecord(m *member) float64 {
 // another session timeout (resumeBackgroundCommits in models/batch). A static member replaces its
 // old id at once.
 func (st *Stage) blockOnSilentCoordinator(g *group) {
-	if !g.commitsInBackground() || g.spec.Protocol == scenario.ConsumerProtocol || g.spec.Config.StaticMembership {
+	if !g.commitsInBackground() || !g.rules.ResendsCommits || g.spec.Protocol == scenario.ConsumerProtocol || g.spec.Config.StaticMembership {
 		return
 	}
 	session, heartbeat := g.spec.Config.SessionTimeout, g.spec.Config.HeartbeatInterval

@@ -1,10 +1,13 @@
 package consumers
 
 import (
+	"cmp"
+	"slices"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -35,14 +38,35 @@ func (g *group) noteTimeBetweenPolls(m *member) {
 // setBusy sets the period in which a member does not call poll, unless its client does not notice it.
 func (g *group) setBusy(m *member, period timespan.Span) {
 	if m.busy = (timespan.Span{}); !g.rules.RunsInBackground && period.To.Sub(period.From) >= minLongPoll {
-		m.busy = period
+		m.busy, m.busyLimit = period, g.busyLimitOf(m)
 	}
+}
+
+// busyLimitOf returns how long a member may go without a poll. The expiry of a session without heartbeats has the same
+// effect on the group as a missed poll, so it is simulated as one.
+func (g *group) busyLimitOf(m *member) time.Duration {
+	if !g.rules.HeartbeatsBetweenRecords {
+		return g.processingLimit
+	}
+	var sources []kafka.BrokerID
+	for p := range g.partitions {
+		if x := &g.partitions[p]; x.ownerIndex != noOwner && &g.members[x.ownerIndex] == m {
+			if b := g.replicas.sourceOf(g, x); !slices.Contains(sources, b) {
+				sources = append(sources, b)
+			}
+		}
+	}
+	// The fetch loop of an idle broker sends heartbeats. A blocked commit only looks like a slow record.
+	if len(sources) < len(g.replicas.cluster.BrokersOf(g.spec.Cluster)) || g.now < g.commitsBlockedUntil {
+		return scenario.Forever
+	}
+	return g.processingLimit
 }
 
 // missedPollTime returns when a member exceeds max.poll.interval.ms in its busy period, or 0 if it
 // polls in time.
 func (g *group) missedPollTime(m *member) sim.Time {
-	if limit := g.spec.Config.MaxPollInterval; m.busy.To.Sub(m.busy.From) >= limit {
+	if limit := cmp.Or(m.busyLimit, g.spec.Config.MaxPollInterval); m.busy.To.Sub(m.busy.From) >= limit {
 		return m.busy.From.Add(limit)
 	}
 	return 0
@@ -91,5 +115,5 @@ func (g *group) limitStepToPolls(step time.Duration) time.Duration {
 	if len(g.laggingMembers) == 0 {
 		return step
 	}
-	return min(step, g.timeToAwaitedPoll(), max(g.spec.Config.MaxPollInterval, setup.ShortestGroupStep))
+	return min(step, g.timeToAwaitedPoll(), max(g.processingLimit, setup.ShortestGroupStep))
 }

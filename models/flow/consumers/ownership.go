@@ -9,6 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/rebalance"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/models/result/way"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -107,10 +108,13 @@ func (g *group) returnInFlightRecords(
 	if !alive && m.pollEnd > m.pollStart {
 		done = min(1, v.At.Sub(m.pollStart).Seconds()/m.pollEnd.Sub(m.pollStart).Seconds())
 	}
-	committed := g.spec.Commit == scenario.CommitBeforeProcessing || alive && v.CommitAt != sim.Never && !g.rules.RunsInBackground
+	committed := g.commitTiming == scenario.CommitBeforeProcessing || alive && v.CommitAt != sim.Never && !g.rules.RunsInBackground
 	committed = committed && (g.state == nil || alive && g.spec.UsesWarmupReplicas())
 	stored := 1.0
-	if !committed {
+	switch {
+	case !alive && (g.commitsEachRecord() || clientrules.CommitsPerBatch(g.spec)): // drawProcessedInBatch counts the batch.
+		stored = g.committedFractionAtCrash(m, done)
+	case !committed:
 		stored = g.committedPollFraction(m, v)
 	}
 	for i := range m.currentPollRecords {
@@ -183,9 +187,11 @@ func (g *group) processedSinceCommit(m *member, v *rebalance.OwnershipChange) (d
 		return m.uncommittedRecords, v.CommitAt
 	case v.CommitAt != sim.Never:
 		return g.arrivalsBetween(m, v.CommitAt, v.At), v.CommitAt
-	case g.spec.Commit == scenario.CommitAfterEachPoll && m.hasFailedCommit:
+	case clientrules.CommitsPerBatch(g.spec) && !m.hasFailedCommit:
+		return g.drawProcessedInBatch(m, v), since
+	case g.commitTiming == scenario.CommitAfterEachPoll && m.hasFailedCommit:
 		return m.uncommittedRecords, since
-	case g.spec.Commit != scenario.CommitAfterProcessing && g.spec.Delivery != scenario.ExactlyOnce:
+	case g.commitTiming != scenario.CommitAfterProcessing && g.spec.Delivery != scenario.ExactlyOnce:
 		return 0, since // No earlier poll is uncommitted, because the member commits each poll.
 	case g.committedPollFraction(m, v) > 0:
 		return 0, since

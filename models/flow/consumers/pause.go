@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 )
@@ -128,7 +129,7 @@ func (st *Stage) idleWhenPausedProbability(group int) (float64, error) {
 		hits := f.Target.Kind == scenario.TargetClients || f.Target.Kind == scenario.TargetGroupMember && f.Target.Group == group
 		return f.Kind == scenario.ConsumerPause && hits && f.Duration > g.Config.SessionTimeout
 	})
-	if i < 0 || g.IsShareGroup() || g.Client != scenario.Java {
+	if i < 0 || g.IsShareGroup() || !clientrules.OfConsumer(g.Client).FetchesOnlyInPoll {
 		return 0, nil
 	}
 	topic := g.Topics[0]

@@ -6,6 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/flow/effects"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/models/result/way"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -133,8 +134,7 @@ func (g *group) blockForever() {
 // neverReads reports whether a group has no offset to start from, or gives up every fetch before
 // the broker responds.
 func neverReads(spec *scenario.Spec, g *scenario.Group) bool {
-	c := &g.Config
-	return c.ResetNone || g.Client == scenario.Java && c.FetchMaxWait >= c.RequestTimeout && !canFillFetch(spec, g)
+	return g.Config.ResetNone || clientrules.OutwaitsFetchTimeout(g) && !canFillFetch(spec, g)
 }
 
 // canFillFetch reports whether the partitions of one fetch can supply fetch.min.bytes. Each counts

@@ -6,6 +6,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/host"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -43,7 +44,7 @@ func newProcessingCost(group *scenario.Group, cluster *scenario.Cluster, oneWayD
 	if group.Delivery == scenario.ExactlyOnce {
 		p.commitLatency = transactionCommitLatency(group,
 			p.maxPollRecords*(p.workSecondsPerRecord/p.threadCount+p.clientOverheadSecondsPerRecord), oneWayDelay)
-	} else if group.Commit == scenario.CommitAfterEachPoll {
+	} else if clientrules.AwaitsCommits(group) && !clientrules.CommitsPerBatch(group) { // A backlog has large batches.
 		p.commitLatency = 4 * oneWayDelay // A commit takes one round trip to the coordinator and another to replicate the offsets.
 	}
 	p.commitSecondsPerRecord = p.commitLatency.Seconds() / p.maxPollRecords

@@ -34,6 +34,8 @@ func (g *group) noteRewind(x *groupPartition, how way.Way, at sim.Time) {
 // handoverWay returns how a member loses a partition.
 func (g *group) handoverWay(v *rebalance.OwnershipChange) way.Way {
 	switch {
+	case v.HasExceededPollInterval && g.rules.HeartbeatsBetweenRecords:
+		return way.SessionExpired
 	case v.HasExceededPollInterval:
 		return way.PollIntervalExceeded
 	case v.CommitAt != sim.Never:

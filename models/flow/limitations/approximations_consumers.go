@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/flow/classify"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
@@ -97,8 +98,7 @@ func (c *conditions) groupFeatureApproximations() []approximation {
 		},
 		{
 			applies: c.query.HasGroup(func(g *scenario.Group) bool {
-				return g.Client == scenario.Java && g.Config.FetchMinBytes > 1 &&
-					g.Config.FetchMaxWait >= g.Config.RequestTimeout
+				return g.Config.FetchMinBytes > 1 && clientrules.OutwaitsFetchTimeout(g)
 			}),
 			metrics: []string{
 				metricname.LagTime, metricname.LagRecords, metricname.DeliveryLatency, metricname.RecordsInFlightAtEnd,
@@ -222,6 +222,14 @@ func (c *conditions) librdkafkaApproximations() []approximation {
 			}),
 			metrics: []string{metricname.RecordsLostSkipped},
 			reason:  "A consumer with a backlog crashes at a random point of its batch, whatever the time of the fault.",
+		},
+		{
+			applies: c.query.HasFault(failsBroker) && c.query.HasGroup(func(g *scenario.Group) bool {
+				return clientrules.OfConsumer(g.Client).EndsSessionOnDisconnect
+			}), factor: 3,
+			metrics: []string{metricname.LagTime, metricname.LagRecords, metricname.LagCommitted, metricname.DeliveryLatency},
+			reason: "After a broker failure, this client library may stop all partitions of a consumer or rejoin its group. The " +
+				"model estimates these stalls from timeouts.",
 		},
 		{
 			applies: c.query.HasFault(slowsNetwork) && c.query.HasGroup(hasSessionTimer), bias: result.TooLow, factor: 10,

@@ -128,7 +128,7 @@ func (c *conditions) linkApproximations() []approximation {
 		},
 		{
 			applies: hasLinks && (c.hasTransactions || c.query.HasGroup(func(g *scenario.Group) bool {
-				return g.Delivery == scenario.ExactlyOnce || g.Commit != scenario.CommitAfterProcessing
+				return g.Delivery == scenario.ExactlyOnce || g.CommitTiming() != scenario.CommitAfterProcessing
 			})),
 			bias: result.TooLow, metrics: []string{metricname.RegionsDelay, metricname.ProduceLatency, metricname.LagTime},
 			reason: "Transactions and synchronous offset commits take no longer across a link than within a region.",

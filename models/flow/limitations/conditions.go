@@ -70,7 +70,7 @@ func newConditions(spec *scenario.Spec, facts *Facts) *conditions {
 			record.Seconds()*float64(g.Config.MaxPollRecords) >= longPollThreshold.Seconds()
 		c.hasOverloadedGroup = c.hasOverloadedGroup ||
 			c.PeakInputRateByGroup[i]*record.Seconds() > float64(g.MaxMembers())
-		c.commitsEachPoll = c.commitsEachPoll || g.Commit != scenario.CommitAfterProcessing
+		c.commitsEachPoll = c.commitsEachPoll || g.CommitTiming() != scenario.CommitAfterProcessing
 	}
 	return c
 }

@@ -45,7 +45,7 @@ func Omissions(spec *scenario.Spec, isOverloaded bool) (list []result.Omission) 
 
 // allOmissions returns the same omissions for every scenario, each marked with whether it applies.
 func (s scopeQuery) allOmissions() []omission {
-	return slices.Concat(s.clusterOmissions(), s.producerOmissions(), s.consumerOmissions(),
+	return slices.Concat(s.clusterOmissions(), s.producerOmissions(), s.consumerOmissions(), s.consumerLibraryOmissions(),
 		s.failingRecordOmissions(), s.windowOmissions())
 }
 
@@ -257,15 +257,17 @@ func (s scopeQuery) producerOmissions() []omission {
 }
 
 func commitsEarly(g *scenario.Group) bool {
-	return g.Commit == scenario.CommitBeforeProcessing || g.StoresOffsetsBeforeProcessing()
+	return g.CommitTiming() == scenario.CommitBeforeProcessing || g.StoresOffsetsBeforeProcessing()
 }
 
 // mayBeEvictedBeforeFirstCommit reports whether a member's first poll can exceed max.poll.interval.ms while its
 // partitions have no offset, so that their next owner skips to the end of the log.
 func mayBeEvictedBeforeFirstCommit(g *scenario.Group) bool {
-	return g.Commit == scenario.CommitAfterEachPoll && !g.IsShareGroup() && !g.Config.ResetEarliest &&
+	return g.CommitTiming() == scenario.CommitAfterEachPoll && !g.IsShareGroup() && !g.Config.ResetEarliest &&
 		g.FullPollTime() >= g.Config.MaxPollInterval
 }
+
+func failsBroker(f *scenario.Fault) bool { return classify.IsBrokerFault(f.Kind) }
 
 func stopsMember(f *scenario.Fault) bool {
 	return f.Target.Kind == scenario.TargetGroupMember && f.Kind != scenario.SlowDownstream ||
@@ -290,6 +292,38 @@ func (s scopeQuery) failingRecordOmissions() []omission {
 	}
 }
 
+// consumerLibraryOmissions lists what the flow model leaves out of the consumer rules in models/kafka/clientrules.
+func (s scopeQuery) consumerLibraryOmissions() []omission {
+	hasRule := func(f func(clientrules.ConsumerRules) bool) bool {
+		return s.hasGroup(func(g *scenario.Group) bool { return f(clientrules.OfConsumer(g.Client)) })
+	}
+	losesBroker := s.HasFault(failsBroker)
+	return []omission{
+		{
+			s.HasFault(stopsMember) && s.hasGroup(func(g *scenario.Group) bool {
+				return g.Config.Library.AutoOffsetStore && commitsEarly(g) &&
+					(g.Writer != nil || g.Processing.Failing != nil || s.HasFaultOfKind(scenario.ConsumerHang))
+			}),
+			[]string{metricname.RecordsLostSkipped},
+			"the flow model does not count the loss of records that a client commits while a consumer is stuck on them",
+		},
+		{
+			losesBroker && hasRule(func(r clientrules.ConsumerRules) bool {
+				return r.EndsSessionOnDisconnect || r.RejoinsAfterLeaderChange || r.RebalancesInBackground
+			}),
+			[]string{metricname.RecordsDuplicatedConsumed, metricname.Rebalances, metricname.RebalancePause},
+			"the flow model does not count the rebalances that a broker failure causes with this client library",
+		},
+		{
+			losesBroker && s.hasGroup(func(g *scenario.Group) bool {
+				return clientrules.OfConsumer(g.Client).DropsRecordOfFailedCommit && g.CommitTiming() == scenario.CommitBeforeProcessing
+			}),
+			[]string{metricname.RecordsLostSkipped},
+			"the flow model does not count the record that a consumer drops when its commit times out",
+		},
+	}
+}
+
 func (s scopeQuery) consumerOmissions() []omission {
 	lag := []string{
 		metricname.LagTime, metricname.LagRecords, metricname.LagCommitted, metricname.LagDrain,
@@ -298,7 +332,7 @@ func (s scopeQuery) consumerOmissions() []omission {
 	return []omission{
 		{
 			s.HasFault(stopsMember) && s.hasGroup(func(g *scenario.Group) bool {
-				return g.StoresOffsetsBeforeProcessing() &&
+				return g.StoresOffsetsBeforeProcessing() && g.Config.Librdkafka.AutoOffsetStore &&
 					(g.Writer != nil || g.Processing.Failing != nil || s.HasFaultOfKind(scenario.ConsumerHang))
 			}),
 			[]string{metricname.RecordsLostSkipped},

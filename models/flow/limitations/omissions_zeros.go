@@ -108,7 +108,7 @@ type zeroRule struct {
 // generated comparisons with the batch model combine such groups with every kind of fault.
 func isBasicGroup(g *scenario.Group) bool {
 	return g.Autoscaler == nil && g.Forward == nil && g.Processing.Failing == nil && !hasQuota(g) &&
-		g.Commit != scenario.CommitBeforeProcessing
+		g.CommitTiming() != scenario.CommitBeforeProcessing
 }
 
 // clusterZeroRules returns the rules for brokers and producers. A metric must satisfy all rules that name it.
@@ -202,7 +202,7 @@ func (s scopeQuery) consumerZeroRules() []zeroRule {
 	areBasic := s.allGroups(func(g *scenario.Group) bool {
 		return isBasicGroup(g) || g.Delivery == scenario.ExactlyOnce
 	})
-	commitLate := s.allGroups(func(g *scenario.Group) bool { return g.Commit != scenario.CommitBeforeProcessing })
+	commitLate := s.allGroups(func(g *scenario.Group) bool { return g.CommitTiming() != scenario.CommitBeforeProcessing })
 	haveFixedSize := s.allGroups(func(g *scenario.Group) bool { return g.Autoscaler == nil }) &&
 		!s.HasFaultOfKind(scenario.AddPartitions)
 	neverRetry := s.allGroups(func(g *scenario.Group) bool { return g.Processing.Failing == nil })

@@ -10,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/load"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/kafka"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/kafka/tiered"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -143,7 +144,7 @@ func (r *Reader) collectDemands(readBytes float64, processingRate func(member in
 		f := &r.fetches[i]
 		bytes, seconds := tiered.EstimateFetch(r.cluster, f.partitions, readBytes, r.segmentBytes, maxBytes)
 		pause := r.responseSeconds(f.broker, bytes)
-		if r.group.Client == scenario.Java { // It fetches again only after processing the response.
+		if rules := clientrules.OfConsumer(r.group.Client); rules.FetchesOnlyInPoll || rules.ProcessesFetchedBatches { // It fetches again only after processing the response.
 			pause += bytes / processingRate(f.member)
 		}
 		f.bytesPerSecond, f.readSeconds, f.cycleSeconds = bytes/(seconds+pause), seconds, seconds+pause

@@ -48,7 +48,7 @@ func OfConsumer(client scenario.Client) ConsumerRules {
 		r.Consumer = Consumer{
 			AutoCommit: CommitStoredOffsets, ReturnsSingleRecords: true, InterleavesPartitions: true,
 			FetchRetry: RetryPartition, FetchesPerPartition: true, TimesOutAtMaxWait: true, AsksFirstBroker: true,
-			OmitsLeaderEpoch: true, IgnoresTruncation: true, WaitsForOffset: true,
+			OmitsLeaderEpoch: true, IgnoresTruncation: true, WaitsForOffset: true, DropsRecordOfFailedCommit: true,
 		}
 		r.Group = Group{RebalancesInBackground: true, SyncsInBackground: true, EndsSessionOnDisconnect: true, RejoinsAsNewMember: true}
 	case scenario.KafkaJS:
@@ -82,12 +82,32 @@ func ProcessingLimit(g *scenario.Group) time.Duration {
 	return g.Config.MaxPollInterval
 }
 
+// AwaitsCommits reports whether a group's application waits for a commit in each poll. An early commit of a single record
+// is always synchronous.
+func AwaitsCommits(g *scenario.Group) bool {
+	timing := g.CommitTiming()
+	return timing == scenario.CommitAfterEachPoll || timing == scenario.CommitBeforeProcessing && OfConsumer(g.Client).ReturnsSingleRecords
+}
+
+// CommitsPerBatch reports whether a group's library commits after each partition's part of a fetch response.
+func CommitsPerBatch(g *scenario.Group) bool {
+	return OfConsumer(g.Client).ProcessesFetchedBatches && g.Commit == scenario.CommitAfterProcessing && g.Config.Library.CommitsEachCall
+}
+
+// OutwaitsFetchTimeout reports whether a group's fetch times out before a broker has waited for its maximum time.
+func OutwaitsFetchTimeout(g *scenario.Group) bool {
+	return g.Client.HasFixedFetchTimeout() && g.Config.FetchMaxWait >= g.Config.RequestTimeout
+}
+
 // Consumer holds the rules of fetching and committing. Group.CommitTiming in package scenario determines whether a
 // library's automatic commits are periodic.
 type Consumer struct {
 	AutoCommit             CommitPolicy
 	ResendsCommits         bool // A periodic commit whose connection failed is sent again, with its original member id.
 	FailsCommitInRebalance bool // A commit during a rebalance fails instead of waiting.
+	// DropsRecordOfFailedCommit is true if a call that commits before it returns gives up its record when the commit and a
+	// heartbeat have timed out at the coordinator. The commit takes effect later, so the record is skipped.
+	DropsRecordOfFailedCommit bool
 
 	ReturnsSingleRecords  bool // A call returns one record, unless the application collects several.
 	InterleavesPartitions bool // Partitions with buffered records take turns.

@@ -1,0 +1,54 @@
+package consumers
+
+import (
+	"math"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/rebalance"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
+	"github.com/kafkasim/kafkasim/models/result/way"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// This file has the commits of libraries that return one record per call (consumer_single_records.go in models/batch).
+
+func (g *group) awaitsCommits() bool { return clientrules.AwaitsCommits(g.spec) }
+
+// commitsEachRecord reports whether each call of a single record has a synchronous commit of its own.
+func (g *group) commitsEachRecord() bool {
+	return g.rules.ReturnsSingleRecords && g.maxPollRecords() == 1 && g.commitTiming != scenario.CommitAfterProcessing &&
+		g.state == nil && g.spec.Delivery != scenario.ExactlyOnce && !clientrules.CommitsPerBatch(g.spec)
+}
+
+// committedFractionAtCrash returns the part of a poll that a member with a commit per record has committed, given the
+// part that it has processed. The poll may combine several calls.
+func (g *group) committedFractionAtCrash(m *member, done float64) float64 {
+	if g.commitTiming == scenario.CommitAfterEachPoll || m.pollRecordCount == 0 {
+		return done
+	}
+	return min(1, done+1/m.pollRecordCount)
+}
+
+// skipRecordInProgress loses a record if a member without a backlog crashes between its commit and the end of its
+// processing. The chance is the member's utilization.
+func (g *group) skipRecordInProgress(m *member, v *rebalance.OwnershipChange) {
+	from := max(0, v.At.Add(-time.Second))
+	if g.random.Float64()*v.At.Sub(from).Seconds()*g.maxThroughput(m) < g.arrivalsBetween(m, from, v.At) {
+		g.dropRecords(&backlog.Range{Count: 1, From: v.At, To: v.At, Partition: v.Partition}, m, anyTopic, way.CommittedBeforeProcessing)
+	}
+}
+
+// drawProcessedInBatch returns how many records a member that commits per batch has processed since its last commit,
+// when it loses its partitions. It is at a random point of one partition's batch, which holds a fetch of the backlog.
+func (g *group) drawProcessedInBatch(m *member, v *rebalance.OwnershipChange) float64 {
+	if m.crashedAt != v.At {
+		m.crashedAt, m.uncommittedRecords = v.At, 0
+		if g.isHung(v.Member) || g.membership.Members[v.Member].Up { // Its backlog has built up behind the current record.
+			return 0
+		}
+		batch := min(float64(g.spec.Config.PartitionFetchMax)/g.meanRecordBytes, m.queuedRecords()*g.partitionFractionOfMember(v.Partition, m))
+		m.uncommittedRecords = math.Floor(g.random.Float64() * batch)
+	}
+	return m.uncommittedRecords
+}
