@@ -110,6 +110,7 @@ func (s *Sampler) reducedSpec(k *sampleKey) *scenario.Spec {
 		} else if clientrules.AwaitsCommits(g) {
 			commitPeriodically(g) // The flow model blocks commits, because it has the real coordinator.
 		}
+		s.shortenIdleFetches(&spec.Groups[i], k.topicIndex)
 	}
 	if instants := batch.FaultBoundaryTimes(spec.Faults); len(instants) > 0 {
 		spec.Duration = instants[len(instants)-1] + min(maxRecoveryTime, s.spec.Duration+s.spec.Drain)
@@ -123,7 +124,24 @@ func commitPeriodically(g *scenario.Group) {
 		g.Config.AutoCommitInterval = cmp.Or(g.Config.AutoCommitInterval, time.Second)
 		g.Config.Library.CommitsEachCall, g.Config.Library.AutoOffsetStore, g.Delivery = false, false, 0
 	}
-	g.Commit = scenario.CommitAfterProcessing
+	g.Commit, g.KeepsSession = scenario.CommitAfterProcessing, clientrules.OfConsumer(g.Client).RejoinsAsNewMember
+}
+
+// shortenIdleFetches keeps a reduced group from waiting for brokers that are idle only in the reduced cluster. After a
+// failed fetch, some libraries wait for the fetches from all brokers, and an idle one takes the maximum wait.
+func (s *Sampler) shortenIdleFetches(g *scenario.Group, topic int) {
+	const busyFetchWait = 100 * time.Millisecond // short compared with the backoffs between the attempts
+	i := slices.IndexFunc(s.spec.Groups, func(full scenario.Group) bool { return full.Client == g.Client && slices.Contains(full.Topics, topic) })
+	if i < 0 || clientrules.OfConsumer(g.Client).FetchRetry != clientrules.RetryAllFetches {
+		return
+	}
+	partitions := 0
+	for _, t := range s.spec.Groups[i].Topics {
+		partitions += s.spec.Topics[t].Partitions
+	}
+	if partitions >= s.spec.Groups[i].Members*len(s.spec.Clusters[s.spec.Topics[topic].Cluster].Brokers) {
+		g.Config.FetchMaxWait = min(g.Config.FetchMaxWait, busyFetchWait)
+	}
 }
 
 // withoutLogCleanup disables compaction, retention and tiered storage, which the flow model simulates itself.

@@ -82,6 +82,9 @@ type Group struct {
 	// KeepsReadReplica is true if a consumer's lease on a follower never expires. Only the reduced
 	// scenarios of models/impact set it, because the flow model ends the leases itself.
 	KeepsReadReplica bool `json:",omitempty"`
+	// KeepsSession is true if a consumer keeps its partitions when it loses its coordinator, whatever its library does.
+	// Only reduced scenarios set it, because the flow model has the real coordinator.
+	KeepsSession bool `json:",omitempty"`
 	// ReadReplicaIndex, if above 0, is the position in each partition's assignment of the only replica
 	// that counts as being in the group's rack. Only reduced scenarios set it.
 	ReadReplicaIndex int `json:",omitempty"`

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/result/way"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -223,8 +224,11 @@ func (g *group) refillBuffer(m *member, at sim.Time, records float64) {
 	if g.compacted != nil {
 		read = func(l backlog.Range, count float64) (first, rest backlog.Range) { return g.compacted.read(l, m, count) }
 	}
-	m.brokerBacklog.FetchInto(max(1, float64(g.spec.Config.PartitionFetchMax)/g.meanRecordBytes, records/partitions),
-		partitions, &m.fetchBuffer, g.includeInFetch, read)
+	perPartition := float64(g.spec.Config.PartitionFetchMax) / g.meanRecordBytes
+	if g.rules.InterleavesPartitions { // Short fetches make the partitions take turns.
+		perPartition = min(perPartition, g.maxThroughput(m)*setup.ShortestGroupStep.Seconds())
+	}
+	m.brokerBacklog.FetchInto(max(1, perPartition, records/partitions), partitions, &m.fetchBuffer, g.includeInFetch, read)
 	for _, l := range m.fetchBuffer.Ranges() {
 		if l.Partition == backlog.AllPartitions {
 			continue

@@ -46,6 +46,10 @@ func newProcessingCost(group *scenario.Group, cluster *scenario.Cluster, oneWayD
 			p.maxPollRecords*(p.workSecondsPerRecord/p.threadCount+p.clientOverheadSecondsPerRecord), oneWayDelay)
 	} else if clientrules.AwaitsCommits(group) && !clientrules.CommitsPerBatch(group) { // A backlog has large batches.
 		p.commitLatency = 4 * oneWayDelay // A commit takes one round trip to the coordinator and another to replicate the offsets.
+		if clientrules.OfConsumer(group.Client).ReturnsSingleRecords {
+			// Commits follow each other so closely that the followers are usually still completing their previous fetch.
+			p.commitLatency += 2 * oneWayDelay
+		}
 	}
 	p.commitSecondsPerRecord = p.commitLatency.Seconds() / p.maxPollRecords
 	return p

@@ -232,6 +232,13 @@ func (c *conditions) librdkafkaApproximations() []approximation {
 				"model estimates these stalls from timeouts.",
 		},
 		{
+			applies: c.query.HasGroup(func(g *scenario.Group) bool {
+				return clientrules.OfConsumer(g.Client).ReturnsSingleRecords && clientrules.AwaitsCommits(g) && !clientrules.CommitsPerBatch(g)
+			}),
+			metrics: []string{metricname.LagTime, metricname.LagRecords, metricname.LagDrain, metricname.DeliveryLatency},
+			reason:  "The consumer commits each record, so its capacity depends on the commit latency, which the model estimates.",
+		},
+		{
 			applies: c.query.HasFault(slowsNetwork) && c.query.HasGroup(hasSessionTimer), bias: result.TooLow, factor: 10,
 			metrics: []string{metricname.LagTime, metricname.LagRecords}, statistics: []string{"max"},
 			reason: "On a slow network, a librdkafka consumer may lose its session and its partitions.",

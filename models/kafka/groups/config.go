@@ -27,7 +27,7 @@ func NewMemberConfig(g *scenario.Group, member int, topics []PartitionCount) Mem
 		IsShareConsumer: g.IsShareGroup(), IsStatic: c.StaticMembership, StaysInGroupOnClose: c.StaysOnClose, PartitionCounts: topics, SessionTimeout: c.SessionTimeout,
 		HeartbeatInterval: c.HeartbeatInterval, MaxPollInterval: c.MaxPollInterval,
 		RebalanceTimeout: c.RebalanceTimeout, RequestTimeout: c.RequestTimeout,
-		RetryBackoff: c.RetryBackoff, RetryBackoffMax: c.RetryBackoffMax, JoinBackoff: c.Library.JoinBackoff,
+		RetryBackoff: c.RetryBackoff, RetryBackoffMax: c.RetryBackoffMax, JoinBackoff: c.Library.JoinBackoff, KeepsSession: g.KeepsSession,
 	}
 }
 

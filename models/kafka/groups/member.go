@@ -126,6 +126,7 @@ type MemberConfig struct {
 	RetryBackoff        time.Duration     // initial delay before a retry: retry.backoff.ms for Java, 250 ms for franz-go
 	RetryBackoffMax     time.Duration     // maximum delay before a retry: retry.backoff.max.ms for Java, 5 s for franz-go
 	JoinBackoff         time.Duration     // delay before a member rejoins after the loss of its coordinator has ended its session; may be 0
+	KeepsSession        bool              // see scenario.Group.KeepsSession
 	// CustomAssignor, if not nil, replaces Assignor when the member leads a classic group.
 	CustomAssignor func(*GroupMemberList) *GroupAssignment
 
@@ -155,6 +156,7 @@ func (m *Member) Init(cfg MemberConfig) {
 		panic("groups: a group member needs positive timeouts and back-offs")
 	}
 	cfg.rules = clientrules.OfConsumer(cfg.Client).Group
+	cfg.rules.EndsSessionOnDisconnect = cfg.rules.EndsSessionOnDisconnect && !cfg.KeepsSession
 	m.cfg = cfg
 	m.Crash()
 }

@@ -1,0 +1,102 @@
+package clientrules_test
+
+import (
+	"fmt"
+	"testing"
+
+	"gonum.org/v1/gonum/stat"
+
+	"github.com/kafkasim/kafkasim/internal/effort"
+	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+)
+
+// consumerScenario has one partition on each of three brokers, each with 10 records/s.
+const consumerScenario = `scenario: consumers
+duration: 25 s
+runs: 3
+cluster: {kafka: "4.3", brokers: %d, controllers: 1, hardware: container}
+topics: [{name: t, partitions: 3, replication_factor: 3, assignment: [[1, 2, 3], [2, 3, 1], [3, 1, 2]]}]
+producers: [{name: p, topic: t, rate: 30/s, record_size: 100 B, keys: {count: 10000}}]
+consumers: [{group: g, topics: [t], members: 1, %s}]
+faults: [{at: 8 s, %s}]
+`
+
+func TestConsumerRules(t *testing.T) {
+	const (
+		crash      = "kind: consumer_crash, target: member 1 of g, duration: 1 s"
+		hang       = "kind: consumer_hang, target: member 1 of g, duration: 10 s"
+		stop       = "kind: broker_stop, target: leader of t-0, duration: 15 s"
+		kill       = "kind: broker_crash, target: leader of t-0"
+		skipped    = "records.lost.skipped"
+		duplicated = "records.duplicated.consumed"
+		busy       = "processing: 40 ms, " // 25 records/s, so the consumer is always working on a record
+		kafkaJS    = "client: kafkajs, processing: 1 ms, config: {sessionTimeout: 6000, heartbeatInterval: 1000}"
+		both       = ""
+	)
+	for _, c := range []struct {
+		name, model, group, fault, metric, statistic string
+		brokers                                      int
+		low, high                                    float64 // bounds on the mean of the runs
+	}{
+		{"ReadMessage skips the record in progress", both, busy + "client: kafka-go", crash, skipped, "value", 3, 0.99, 1.01},
+		{"FetchMessage skips nothing", both, busy + "client: kafka-go, delivery: at_least_once", crash, skipped, "value", 3, 0, 0},
+		// It repeats at most the 25 records of one commit interval, and one more for each partition.
+		{"Sarama repeats up to a second", both, busy + "client: sarama", crash, duplicated, "value", 3, 1, 28},
+		// A call takes 2 s with a backlog, and is committed within 0.1 s. It has at most 10 records.
+		{
+			"aiokafka skips the rest of a call", both,
+			"client: aiokafka, processing: {time: 200 ms, batch: 10}, config: {auto_commit_interval_ms: 100}", crash, skipped, "value", 3, 1, 10,
+		},
+		// The member is removed, and rejoins.
+		{"KafkaJS loses its session in a slow record", both, kafkaJS, hang, "rebalances", "value", 3, 1, 2},
+		{"an idle broker keeps KafkaJS in its group", both, kafkaJS, hang, "rebalances", "value", 4, 0, 0},
+		{"Sarama keeps its session in a slow record", both, "client: sarama, processing: 1 ms, config: {Consumer.Group.Session.Timeout: 6s}", hang, "rebalances", "value", 3, 0, 0},
+		// The backoff is 2.1 s. The first record follows the leader change after about 0.1 s, and may wait 0.5 s for a fetch.
+		{"Sarama backs off after a leader change", "batch", "client: sarama, processing: 1 ms", stop, "lag.time", "max", 3, 1.8, 3.1},
+		// The election takes 7 to 9 s. The attempts to connect come after 6.35 s and 12.75 s, each ± 20 %, and the metadata
+		// is refreshed only then.
+		{"kafka-python finds a new leader late", "batch", "client: kafka-python, processing: 1 ms", kill, "lag.time", "max", 3, 10, 16},
+	} {
+		for _, model := range []string{"batch", "flow"} {
+			if c.model != both && c.model != model {
+				continue
+			}
+			t.Run(c.name+"/"+model, func(t *testing.T) {
+				effort.SkipIfShort(t)
+				t.Parallel()
+				spec, problems := parse.Scenario("s.yaml", fmt.Appendf(nil, consumerScenario, c.brokers, c.group, c.fault), parse.Options{})
+				if len(problems) > 0 {
+					t.Fatal(problems)
+				}
+				set, err := models.Simulate(t.Context(), spec, models.Options{Plane: model, Workers: 1})
+				if err != nil {
+					t.Fatal(err)
+				}
+				metric, found := set.Metric(c.metric)
+				if !found {
+					t.Fatalf("the result has no metric %s", c.metric)
+				}
+				if got := stat.Mean(metric.PerRunValues(c.statistic), nil); !(c.low <= got && got <= c.high) {
+					t.Errorf("%s = %.4g, want %v to %v", c.metric, got, c.low, c.high)
+				}
+			})
+		}
+	}
+}
+
+func TestUnsupportedProtocolsAreRejected(t *testing.T) {
+	for group, isValid := range map[string]bool{ // order: the cases are independent
+		"client: sarama, protocol: cooperative":                              true,
+		"client: kafka-python, protocol: cooperative":                        true,
+		`client: kafka-python, client_version: "2.3", protocol: cooperative`: false,
+		"client: kafkajs, protocol: cooperative":                             false,
+		"client: sarama, protocol: consumer":                                 false,
+		"client: aiokafka, protocol: share":                                  false,
+	} {
+		text := fmt.Appendf(nil, consumerScenario, 3, group+", processing: 1 ms", "kind: broker_crash, target: leader of t-0")
+		if _, problems := parse.Scenario("s.yaml", text, parse.Options{}); (len(problems) == 0) != isValid {
+			t.Errorf("%s has the problems %v, want valid = %v", group, problems, isValid)
+		}
+	}
+}
