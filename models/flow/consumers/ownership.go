@@ -113,7 +113,7 @@ func (g *group) returnInFlightRecords(
 	stored := 1.0
 	switch {
 	case !alive && (g.commitsEachRecord() || clientrules.CommitsPerBatch(g.spec)): // drawProcessedInBatch counts the batch.
-		stored = g.committedFractionAtCrash(m, done)
+		done, stored = g.pollProgressAtCrash(m, done)
 	case !committed:
 		stored = g.committedPollFraction(m, v)
 	}

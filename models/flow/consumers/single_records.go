@@ -21,13 +21,14 @@ func (g *group) commitsEachRecord() bool {
 		g.state == nil && g.spec.Delivery != scenario.ExactlyOnce && !clientrules.CommitsPerBatch(g.spec)
 }
 
-// committedFractionAtCrash returns the part of a poll that a member with a commit per record has committed, given the
-// part that it has processed. The poll may combine several calls.
-func (g *group) committedFractionAtCrash(m *member, done float64) float64 {
-	if g.commitTiming == scenario.CommitAfterEachPoll || m.pollRecordCount == 0 {
-		return done
+// pollProgressAtCrash returns the parts of a poll that a member with a commit per record has processed and committed, given
+// the part of its time that has elapsed. The poll may combine several calls, and the record in progress is unprocessed.
+func (g *group) pollProgressAtCrash(m *member, elapsed float64) (processed, committed float64) {
+	n := max(1, m.pollRecordCount)
+	if processed = math.Floor(elapsed*n) / n; g.commitTiming == scenario.CommitAfterEachPoll {
+		return processed, processed
 	}
-	return min(1, done+1/m.pollRecordCount)
+	return processed, min(1, processed+1/n)
 }
 
 // skipRecordInProgress loses a record if a member without a backlog crashes between its commit and the end of its
