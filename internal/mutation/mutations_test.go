@@ -298,8 +298,8 @@ func mutations() []mutation {
 		{
 			description: "the flow model lets franz-go consumers keep their partitions when all brokers are down",
 			file:        "models/flow/consumers/coordinator_outage.go",
-			old:         "!= scenario.FranzGo",
-			new:         "== scenario.FranzGo",
+			old:         "if !g.rules.RunsInBackground && !g.rules.EndsSessionOnDisconnect {",
+			new:         "if g.rules.RunsInBackground {",
 			pkg:         flowTestPackage, testPattern: flowVsBatchTestPattern + "brokers-die-franz-go$",
 		},
 	}

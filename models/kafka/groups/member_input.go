@@ -73,7 +73,7 @@ func (m *Member) RestartAt(now, at sim.Time, out []MemberEffect) []MemberEffect 
 		return out
 	}
 	out = m.sendLeave(m.revokeAllPartitions(out))
-	m.resetGeneration(true)
+	m.resetGeneration(!m.cfg.KeepsSession)
 	m.nextRetryAt = at
 	return m.runDueActions(now, out)
 }
