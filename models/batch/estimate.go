@@ -146,11 +146,12 @@ func estimateWorkBesideEvents(spec *scenario.Spec, perRange []float64, length ti
 	return units
 }
 
-// estimateKeyedBatchWork returns the work of writing and replicating the batches of producers that draw ranges with
-// keys. One request carries a batch for each of a leader's partitions, so the events of a run do not show this work.
+// estimateKeyedBatchWork returns the work of writing and replicating the batches of producers that draw ranges for
+// many partitions at once, as with keys. One request carries several of these batches, so the events of a run do not
+// show this work.
 func estimateKeyedBatchWork(spec *scenario.Spec, perRange []float64) (units float64) {
 	for i := range spec.Producers {
-		if p := &spec.Producers[i]; perRange[i] > 1 && p.Keys.Count > 0 {
+		if p := &spec.Producers[i]; perRange[i] > 1 && openBatchCount(spec, p) > 1 {
 			perBatch := eventsPerBatch + eventsPerBatchPerFollower*(spec.Topics[p.Topic].ReplicationFactor-1)
 			units += float64(estimateTrafficOf(spec, p, perRange[i]).batches * float64(perBatch))
 		}
