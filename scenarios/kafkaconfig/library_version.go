@@ -51,3 +51,13 @@ func (l ClientLibrary) WithVersionDefaults(scope SettingScope, version LibraryVe
 	}
 	return settings
 }
+
+// ReleasesWithNewDefaults returns the releases in which the library changed a default, oldest first.
+func (l ClientLibrary) ReleasesWithNewDefaults() (releases []LibraryVersion) {
+	earlier := l.definition().earlier
+	for _, e := range slices.Concat(earlier[:]...) {
+		releases = append(releases, e.before)
+	}
+	slices.SortFunc(releases, func(a, b LibraryVersion) int { return slices.Compare(a[:], b[:]) })
+	return slices.Compact(releases)
+}

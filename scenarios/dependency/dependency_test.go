@@ -1,0 +1,83 @@
+package dependency
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/rogpeppe/go-internal/txtar"
+)
+
+func describeClients(clients []Client) string {
+	var all []string
+	for i := range clients {
+		c := &clients[i]
+		v, isGuess := c.Version()
+		text := fmt.Sprintf("%s %s %s", c.Library.Name(), v, c.VersionSource)
+		if isGuess {
+			text += " guess"
+		}
+		if c.Doubt != "" {
+			text += " doubt"
+		}
+		all = append(all, strings.TrimSpace(text+" "+c.Defaults))
+	}
+	return strings.Join(all, ", ")
+}
+
+// The archive starts with a line for each folder: its clients, their versions, and where those are written.
+func TestClientsOfFolders(t *testing.T) {
+	t.Parallel()
+	archive, err := txtar.ParseFile("testdata/repository.txtar")
+	if err != nil {
+		t.Fatal(err)
+	}
+	texts, redacted := map[string]string{}, map[string]string{}
+	for _, f := range archive.Files {
+		texts[f.Name], redacted[f.Name] = string(f.Data), Redact(f.Name, string(f.Data))
+		if !IsFile(f.Name) || strings.Contains(redacted[f.Name], "private") {
+			t.Errorf("%s is not recognized, or is redacted to %q", f.Name, redacted[f.Name])
+		}
+	}
+	for variant, read := range map[string]func(string) string{
+		"as written": func(name string) string { return texts[name] },
+		"redacted":   func(name string) string { return redacted[name] },
+		"with CRLF":  func(name string) string { return strings.ReplaceAll(texts[name], "\n", "\r\n") },
+	} {
+		finder := NewFinder(slices.Sorted(maps.Keys(texts)), read)
+		for line := range strings.Lines(string(archive.Comment)) {
+			folder, want, _ := strings.Cut(line, ":")
+			if clients, _ := finder.ClientsOf(folder); describeClients(clients) != strings.TrimSpace(want) {
+				t.Errorf("%s, %s: got %q, want %q", folder, variant, describeClients(clients), strings.TrimSpace(want))
+			}
+		}
+	}
+}
+
+func TestParseRange(t *testing.T) {
+	t.Parallel()
+	for text, want := range map[string]string{
+		"==2.0.2": "2.0.2 2.0.3", ">=2.0,<3": "2.0.0 3.0.0", "~=2.0.2": "2.0.2 2.1.0", "~=2.0": "2.0.0 3.0.0", "==2.2.*": "2.2.0 2.3.0",
+		"^2.2": "2.2.0 3.0.0", "^0.10.1": "0.10.1 0.11.0", "~1.15.0": "1.15.0 1.16.0", "1.x || ^2.1": "1.0.0 3.0.0", "1.2 - 1.4": "1.2.0 1.5.0",
+		"[1.1,2.0)": "1.1.0 2.0.0", "[3.1,)": "3.1.0 0.0.0", "3.+": "3.0.0 4.0.0", "2.2.14.RELEASE": "2.2.14 2.2.15", "(>=2.1, !=2.1.3)": "2.1.0 0.0.0",
+		"v1.38.2-0.20230327141928-9127f1c": "1.38.2 1.38.3", "<=2.0.2": "0.0.0 2.0.3", "*": "0.0.0 0.0.0", "@ git+https://host/x@2.0": "0.0.0 0.0.0",
+	} {
+		if r := parseRange(text); fmt.Sprint(r.Min, " ", r.Below) != want {
+			t.Errorf("%s: got %v %v, want %s", text, r.Min, r.Below, want)
+		}
+	}
+}
+
+// FuzzFinder checks that no dependency file crashes the reader.
+func FuzzFinder(f *testing.F) {
+	f.Add("pom.xml", "<artifactId>kafka-clients</artifactId><version>${kafka.version}</version>")
+	f.Add("requirements.txt", "kafka-python<0,^0,~=0\n")
+	f.Fuzz(func(t *testing.T, name, text string) {
+		clients, _ := NewFinder(nil, func(wanted string) string { return map[string]string{name: text}[wanted] }).ClientsOf(".")
+		if describeClients(clients); len(Redact(name, text)) > len(text)+1 {
+			t.Error("redacting added text")
+		}
+	})
+}

@@ -1,0 +1,166 @@
+package dependency
+
+import (
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/scenarios/configfile"
+)
+
+// MaxBytes is the size of the largest dependency file that is read. Lock files often exceed
+// configfile.MaxBytes.
+const MaxBytes = 16 << 20
+
+// A file is a dependency file with its format.
+type file struct {
+	format
+	name, text string
+	found      []entry
+	isParsed   bool
+}
+
+// An entry is a line that names one of the known packages.
+type entry struct {
+	pkg         clientPackage
+	requirement string // the versions or their variable as written; "" if the line has none
+	isIndirect  bool
+	at          configfile.Location
+}
+
+// IsFile reports whether a path is that of a dependency file.
+func IsFile(name string) bool { return len(formatsOf(name)) > 0 }
+
+func formatsOf(name string) []format {
+	inFolder := path.Join(path.Base(path.Dir(name)), path.Base(name))
+	return slices.DeleteFunc(formats(), func(f format) bool { return !f.matches(path.Base(name)) && !f.matches(inFolder) })
+}
+
+func (f *format) matches(name string) bool {
+	for glob := range strings.FieldsSeq(f.names) {
+		if isMatch, _ := path.Match(glob, name); isMatch { // The globs are valid.
+			return true
+		}
+	}
+	return false
+}
+
+// namesIn returns the names that the format's files may have in a folder. listed holds the folder's
+// files, if they are known. A .NET project is usually named after its folder.
+func (f *format) namesIn(folderName string, listed []string) []string {
+	names := strings.Fields(strings.ReplaceAll(f.names, "*.csproj", folderName+".csproj"))
+	names = slices.DeleteFunc(names, func(name string) bool { return strings.Contains(name, "*") })
+	for _, name := range listed {
+		if f.matches(name) && !slices.Contains(names, name) && !(f.ecosystem == python && isForDevelopment(name)) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+func isForDevelopment(name string) bool {
+	return slices.ContainsFunc([]string{"dev", "test", "lint", "doc"}, func(word string) bool { return strings.Contains(name, word) })
+}
+
+// effectiveText returns the text without the parts that the format ignores. Lines keep their numbers.
+func (f *file) effectiveText() string {
+	if f.ignored == "" {
+		return f.text
+	}
+	return regexp.MustCompile(`(?m)`+f.ignored).ReplaceAllStringFunc(f.text, lineBreaksOf)
+}
+
+func lineBreaksOf(text string) string { return strings.Repeat("\n", strings.Count(text, "\n")) }
+
+// expressions compiles the format's patterns for the packages of its ecosystem.
+func (f *format) expressions() (all []*regexp.Regexp) {
+	var names []string
+	for _, p := range packagesOf(f.ecosystem) {
+		names = append(names, strings.ReplaceAll(regexp.QuoteMeta(p.name), "-", "[-_.]"))
+	}
+	for _, pattern := range f.patterns {
+		pattern = strings.NewReplacer("PACKAGE", `(?P<package>`+strings.Join(names, "|")+`)`, "(V:", "(?P<version>").Replace(pattern)
+		all = append(all, regexp.MustCompile(`(?im)`+pattern))
+	}
+	return all
+}
+
+// entries returns the known packages that the file lists, except those for tests.
+func (f *file) entries() []entry {
+	if f.isParsed || !mentionsPackage(f.text) {
+		f.isParsed = true
+		return f.found
+	}
+	f.isParsed = true
+	text := f.effectiveText()
+	for _, pattern := range f.expressions() {
+		line, counted := 1, 0
+		for _, match := range pattern.FindAllStringSubmatchIndex(text, -1) {
+			group := func(name string) string {
+				if i := 2 * pattern.SubexpIndex(name); i > 0 && match[i] >= 0 {
+					return text[match[i]:match[i+1]]
+				}
+				return ""
+			}
+			start := match[2*pattern.SubexpIndex("package")]
+			line, counted = line+strings.Count(text[counted:start], "\n"), start
+			if pkg, isKnown := findPackage(f.ecosystem, group("package")); isKnown && group("test") == "" {
+				f.found = append(f.found, entry{pkg, strings.TrimSpace(group("version")), group("indirect") != "", configfile.Location{File: f.name, Line: line}})
+			}
+		}
+	}
+	return f.found
+}
+
+// mentionsPackage is a quick test that spares most files the regular expressions.
+func mentionsPackage(text string) bool {
+	lower := strings.ToLower(text)
+	return slices.ContainsFunc([]string{"kafka", "sarama", "franz-go", "faust", "spring"}, func(word string) bool { return strings.Contains(lower, word) })
+}
+
+// variablePattern matches the definition of a variable that may hold the version of a known package,
+// as an XML element or as an assignment.
+func variablePattern() *regexp.Regexp {
+	return regexp.MustCompile(`(?i)([\w.-]*(?:kafka|boot)(?:[._-]?clients?)?(?:[._-]?version)?)(?:>\s*|["']?\]?[ \t]*[=,][ \t]*["']?)(\d+\.[\w.+-]*)\W?`)
+}
+
+// variable returns the value of a variable that the file defines, or "".
+func (f *file) variable(name string) string {
+	if f.ecosystem != jvm && f.ecosystem != dotNet {
+		return ""
+	}
+	for _, parts := range variablePattern().FindAllStringSubmatch(f.effectiveText(), -1) {
+		if parts[1] == name || parts[1] == "ext."+name {
+			return parts[2]
+		}
+	}
+	return ""
+}
+
+// Redact removes everything from a dependency file that a Finder does not need.
+func Redact(name, text string) string {
+	var spans [][]int
+	for _, form := range formatsOf(name) {
+		text = (&file{format: form, text: text}).effectiveText()
+	}
+	for _, form := range formatsOf(name) {
+		patterns := form.expressions()
+		if form.ecosystem == jvm || form.ecosystem == dotNet {
+			patterns = append(patterns, variablePattern())
+		}
+		for _, pattern := range patterns {
+			spans = append(spans, pattern.FindAllStringIndex(text, -1)...)
+		}
+	}
+	slices.SortFunc(spans, slices.Compare)
+	var out strings.Builder
+	end := 0
+	for _, span := range spans {
+		start := max(end, span[0])
+		out.WriteString(lineBreaksOf(text[end:start]))
+		end = max(end, span[1])
+		out.WriteString(text[start:end])
+	}
+	return out.String() + "\n" // An empty text would stand for a missing file.
+}

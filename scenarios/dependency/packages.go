@@ -1,0 +1,104 @@
+package dependency
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+)
+
+// A clientPackage is a package that contains a Kafka client or determines its version.
+type clientPackage struct {
+	ecosystem ecosystem
+	name      string
+	library   kafkaconfig.ClientLibrary
+	// toLibrary converts the package's versions to the library's. It is nil if they are the same.
+	toLibrary func(Range) Range
+	defaults  string // see Client.Defaults
+	// setsVersion marks a package whose version also applies if only another package of the library is
+	// declared. With onlySetsVersion, the package also does not show that the application uses Kafka.
+	setsVersion, onlySetsVersion bool
+	rank                         int // position in the table
+}
+
+// packagesOf returns the packages of an ecosystem. For one library, the first that has a version
+// determines it. Among libraries, the one that an application more probably uses comes first: old
+// releases of aiokafka depend on kafka-python, and franz-go is often present only for its admin client.
+func packagesOf(system ecosystem) []clientPackage {
+	const java, librdkafka, aiokafka = kafkaconfig.Java, kafkaconfig.Librdkafka, kafkaconfig.AIOKafka
+	unknown := func(Range) Range { return Range{} }
+	// Faust's producer_acks is -1, and it commits the offsets of processed events itself.
+	const faust = "acks=all enable.auto.commit=false"
+	// The versions of kafka-clients come from the compatibility matrix of Spring for Apache Kafka.
+	boot := bundledVersions("1.0=0.10 2.0=1.0 2.1=2.0 2.2=2.3 2.3=2.5 2.4=2.6 2.5=2.7 2.6=3.0")
+	spring := bundledVersions("1.0=0.10 1.3=0.11 2.1=1.0 2.2=2.0 2.3=2.3 2.4=2.4 2.5=2.5 2.6=2.6 2.7=2.7 2.8=3.0")
+	all := []clientPackage{
+		{ecosystem: golang, name: "github.com/IBM/sarama", library: kafkaconfig.Sarama},
+		{ecosystem: golang, name: "github.com/Shopify/sarama", library: kafkaconfig.Sarama},
+		{ecosystem: golang, name: "github.com/segmentio/kafka-go", library: kafkaconfig.KafkaGo},
+		{ecosystem: golang, name: "github.com/confluentinc/confluent-kafka-go", library: librdkafka},
+		{ecosystem: golang, name: "github.com/twmb/franz-go", library: kafkaconfig.FranzGo},
+
+		{ecosystem: node, name: "kafkajs", library: kafkaconfig.KafkaJS},
+		{ecosystem: node, name: "@confluentinc/kafka-javascript", library: librdkafka, toLibrary: unknown},
+		{ecosystem: node, name: "node-rdkafka", library: librdkafka, toLibrary: unknown},
+
+		{ecosystem: python, name: "confluent-kafka", library: librdkafka},
+		{ecosystem: python, name: "aiokafka", library: aiokafka, setsVersion: true},
+		{ecosystem: python, name: "faust-streaming", library: aiokafka, toLibrary: unknown, defaults: faust},
+		{ecosystem: python, name: "faust", library: aiokafka, toLibrary: unknown, defaults: faust},
+		{ecosystem: python, name: "kafka-python", library: kafkaconfig.KafkaPython},
+		{ecosystem: python, name: "kafka-python-ng", library: kafkaconfig.KafkaPython, toLibrary: func(Range) Range {
+			return parseRange("2.0.2") // Every release of this fork has the defaults of kafka-python 2.0.2.
+		}},
+
+		{ecosystem: jvm, name: "kafka-clients", library: java, setsVersion: true},
+		{ecosystem: jvm, name: "kafka-streams", library: java},
+		{ecosystem: jvm, name: "kafka.version", library: java, onlySetsVersion: true},
+		{ecosystem: jvm, name: "spring-boot-starter-parent", library: java, toLibrary: boot, onlySetsVersion: true},
+		{ecosystem: jvm, name: "spring-boot-dependencies", library: java, toLibrary: boot, onlySetsVersion: true},
+		{ecosystem: jvm, name: "org.springframework.boot", library: java, toLibrary: boot, onlySetsVersion: true},
+		{ecosystem: jvm, name: "spring-kafka", library: java, toLibrary: spring},
+
+		{ecosystem: dotNet, name: "Confluent.Kafka", library: librdkafka},
+	}
+	for i := range all {
+		all[i].rank = i
+	}
+	return slices.DeleteFunc(all, func(p clientPackage) bool { return p.ecosystem != system })
+}
+
+// findPackage looks up a name in any case and with any separators, as Python's package index does.
+func findPackage(system ecosystem, name string) (clientPackage, bool) {
+	normalize := strings.NewReplacer("_", "-", ".", "-").Replace
+	for _, p := range packagesOf(system) {
+		if strings.EqualFold(normalize(p.name), normalize(name)) {
+			return p, true
+		}
+	}
+	return clientPackage{}, false
+}
+
+func (p *clientPackage) libraryVersions(own Range) Range {
+	if p.toLibrary == nil {
+		return own
+	}
+	return p.toLibrary(own)
+}
+
+// bundledVersions returns the conversion for a framework. Each step, such as 2.1=2.0, gives the release
+// line of the library from a version of the framework on. The last step also covers all later lines.
+func bundledVersions(steps string) func(Range) Range {
+	return func(own Range) (bundled Range) {
+		all := strings.Fields(steps)
+		for i, step := range all {
+			from, line, _ := strings.Cut(step, "=")
+			if own.Below == (kafkaconfig.LibraryVersion{}) || parseRange(from).Min.IsBefore(own.Below) {
+				if bundled = parseRange(line); i == len(all)-1 {
+					bundled.Below = kafkaconfig.LibraryVersion{}
+				}
+			}
+		}
+		return bundled
+	}
+}
