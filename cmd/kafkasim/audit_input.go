@@ -52,7 +52,7 @@ func (s *session) auditInputFromFiles(paths []string, o *auditOptions, overrides
 		if d, err = generateDraft(files, scan.notes, options); err != nil {
 			return nil, nil, err
 		}
-		setup = &audit.Setup{ReadFile: draftFileReader(files, options), ClusterLocation: d.Cluster.Location, ClientLocations: d.ClientLocations, Notes: d.Notes}
+		setup = audit.SetupOf(d, draftFileReader(files, options))
 		setup.Spec, err = parseAuditScenario(d.Text, overrides, setup.ReadFile)
 		return setup, d.Cluster.Files, err
 	}
@@ -61,7 +61,7 @@ func (s *session) auditInputFromFiles(paths []string, o *auditOptions, overrides
 		return nil, err
 	}
 	in := &auditInput{setup: setup, summary: d.SummaryWith(setup.Spec), assumptions: append(d.Assumptions, processingAssumption)}
-	in.setup.IsTrafficAssumed, in.isMSK = d.IsTrafficAssumed, d.Cluster.Format == inventory.FormatMSK
+	in.isMSK = d.Cluster.Format == inventory.FormatMSK
 	in.writePatch = func(r *audit.Report, out *outputFile) error { return s.writePatch(r, scan.files, read, out) }
 	if o.scenarioPath != "" {
 		if d, err = generateDraft(scan.files, scan.notes, saved); err != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/bmatcuk/doublestar/v4"
 
 	"github.com/kafkasim/kafkasim/scenarios/configfile"
+	"github.com/kafkasim/kafkasim/scenarios/dependency"
 	"github.com/kafkasim/kafkasim/scenarios/inventory"
 	"github.com/kafkasim/kafkasim/scenarios/textfile"
 )
@@ -108,11 +109,13 @@ func (sc *scanner) addFile(name string, isNamed bool) error {
 	limit := int64(configfile.MaxBytes)
 	if path.Ext(name) == ".csv" {
 		limit = maxInputBytes
+	} else if dependency.IsFile(name) {
+		limit = dependency.MaxBytes
 	}
 	source, err := sc.manager.read(name, limit)
 	if err != nil {
 		if isData := slices.Contains([]string{".json", ".txt", ".csv"}, path.Ext(name)); isData && !isNamed && exitCode(err) == exitInvalidInput {
-			return nil // Large data files and lock files are common, and are not configuration.
+			return nil // Large data files are common, and are not configuration.
 		}
 		return err
 	}

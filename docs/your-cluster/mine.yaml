@@ -70,7 +70,7 @@ producers:
     rate: 57.9/s         # 597 records in 10.314s
     record_size: 51 B  # mean size on disk: compressed, including batch overhead
     compression_ratio: 1  # record_size is already compressed
-    client: java        # a guess: java, librdkafka or franz-go
+    client: java        # a guess: Kafka does not show the library
     config: {acks: all} # a guess
   - name: clicks
     topic: clicks
@@ -78,7 +78,7 @@ producers:
     rate: 57.2/s         # 590 records in 10.314s
     record_size: 50 B  # mean size on disk: compressed, including batch overhead
     compression_ratio: 1  # record_size is already compressed
-    client: java        # a guess: java, librdkafka or franz-go
+    client: java        # a guess: Kafka does not show the library
     config: {acks: all} # a guess
   - name: invoices
     topic: invoices
@@ -86,7 +86,7 @@ producers:
     rate: 57.8/s         # 596 records in 10.314s
     record_size: 51 B  # mean size on disk: compressed, including batch overhead
     compression_ratio: 1  # record_size is already compressed
-    client: java        # a guess: java, librdkafka or franz-go
+    client: java        # a guess: Kafka does not show the library
     config: {acks: all} # a guess
   - name: orders
     topic: orders
@@ -94,7 +94,7 @@ producers:
     rate: 57.2/s         # 590 records in 10.314s
     record_size: 50 B  # mean size on disk: compressed, including batch overhead
     compression_ratio: 1  # record_size is already compressed
-    client: java        # a guess: java, librdkafka or franz-go
+    client: java        # a guess: Kafka does not show the library
     config: {acks: all} # a guess
   - name: parcels
     topic: parcels
@@ -102,7 +102,7 @@ producers:
     rate: 56.4/s         # 582 records in 10.314s
     record_size: 50 B  # mean size on disk: compressed, including batch overhead
     compression_ratio: 1  # record_size is already compressed
-    client: java        # a guess: java, librdkafka or franz-go
+    client: java        # a guess: Kafka does not show the library
     config: {acks: all} # a guess
   - name: payments
     topic: payments
@@ -110,7 +110,7 @@ producers:
     rate: 57.9/s         # 597 records in 10.314s
     record_size: 51 B  # mean size on disk: compressed, including batch overhead
     compression_ratio: 1  # record_size is already compressed
-    client: java        # a guess: java, librdkafka or franz-go
+    client: java        # a guess: Kafka does not show the library
     config: {acks: all} # a guess
 
 consumers:

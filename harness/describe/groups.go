@@ -2,9 +2,11 @@ package describe
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/writer"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -75,8 +77,8 @@ func (w *scenarioWriter) consumerGroupYAMLLines(g *Group, topics []string) []str
 		fmt.Sprintf("    members: %d", len(g.Members)),
 		"    protocol: "+protocol+remark,
 		"    "+processing,
-		"    "+clientYAMLLine(g),
 	)
+	lines = append(lines, clientYAMLLines(g)...)
 	if !slices.ContainsFunc(g.Members, func(m Member) bool { return !m.IsStatic }) {
 		lines = append(lines, "    config: {group.instance.id: given}  # static membership")
 	}
@@ -89,38 +91,69 @@ func (w *scenarioWriter) consumerGroupYAMLLines(g *Group, topics []string) []str
 	return lines
 }
 
-// clientYAMLLine returns the YAML line that sets a consumer group's client.
-func clientYAMLLine(g *Group) string {
+// clientYAMLLines returns the YAML lines that set a consumer group's client and its version.
+func clientYAMLLines(g *Group) []string {
 	if g.IsShareGroup {
-		return "client: java  # the only modelled share consumer"
+		return []string{"    client: java  # the only modelled share consumer"}
 	}
-	if slices.ContainsFunc(g.Members, func(m Member) bool { return strings.HasPrefix(m.ClientID, "rdkafka") }) {
-		return "client: librdkafka  # inferred from the client ID"
+	libraries, oldest := librariesOf(g)
+	if len(libraries) == 0 || !canBeGroupOf(kafkaconfig.ClientLibraryNamed(libraries[0]), oldest, g) {
+		return []string{"    client: java  # a guess: Kafka does not show the library"}
 	}
-	if libraries := unmodelledLibrariesOf(g); len(libraries) > 0 {
-		return "client: java  # the nearest modelled client; the group's client IDs indicate " + formatList(libraries)
+	lines := []string{"    client: " + libraries[0] + "  # inferred from the client ID"}
+	if len(libraries) > 1 {
+		lines[0] += "; other members use " + formatList(libraries[1:])
 	}
-	if slices.ContainsFunc(g.Members, func(m Member) bool { return m.ClientID == "kgo" }) {
-		return "client: franz-go  # inferred from the client ID"
+	if oldest != (kafkaconfig.LibraryVersion{}) {
+		lines = append(lines, fmt.Sprintf("    client_version: %q", oldest))
 	}
-	return "client: java  # a guess: java, librdkafka or franz-go"
+	return lines
 }
 
-// unmodelledLibrariesOf returns the client libraries that a group's members use and that kafkasim
-// does not model. It recognizes a library by the start of its default client.id, because some
-// libraries append their version. It cannot recognize a member with an unrelated client.id.
-func unmodelledLibrariesOf(g *Group) (names []string) {
-	for _, library := range []struct{ prefix, name string }{
-		{"sarama", "Sarama"},
-		{"kafkajs", "KafkaJS"},
-		{"kafka-python", "kafka-python"},
-		{"aiokafka", "aiokafka"},
+// canBeGroupOf reports whether a library has the features that a group uses. An application may set any
+// client ID, so the ID alone can mislead.
+func canBeGroupOf(library kafkaconfig.ClientLibrary, version kafkaconfig.LibraryVersion, g *Group) bool {
+	protocol := kafkaconfig.Eager
+	if g.UsesConsumerProtocol {
+		protocol = kafkaconfig.ConsumerProtocol
+	} else if strings.Contains(g.Assignor, "cooperative") {
+		protocol = kafkaconfig.Cooperative
+	}
+	isStatic := slices.ContainsFunc(g.Members, func(m Member) bool { return m.IsStatic })
+	return slices.Contains(library.Protocols(version), protocol) &&
+		(!isStatic || library.Catalog(kafkaconfig.ConsumerScope, version).IsModelled("group.instance.id"))
+}
+
+// librariesOf returns the client libraries that a group's members use, and the oldest version of the first
+// one. It recognizes a library by its default client.id, to which the Python clients append their version.
+func librariesOf(g *Group) (names []string, oldest kafkaconfig.LibraryVersion) {
+	for _, known := range []struct {
+		library kafkaconfig.ClientLibrary
+		pattern string
+	}{
+		{kafkaconfig.Librdkafka, `^rdkafka`},
+		{kafkaconfig.Sarama, `^sarama`},
+		{kafkaconfig.KafkaGo, `\(github\.com/segmentio/kafka-go\)$`},
+		{kafkaconfig.KafkaJS, `^kafkajs`},
+		{kafkaconfig.KafkaPython, `^kafka-python(?:-(\d+\.\d+\.\d+))?`},
+		{kafkaconfig.AIOKafka, `^aiokafka(?:-(\d+\.\d+\.\d+))?`},
+		{kafkaconfig.FranzGo, `^kgo$`},
 	} {
-		if slices.ContainsFunc(g.Members, func(m Member) bool { return strings.HasPrefix(m.ClientID, library.prefix) }) {
-			names = append(names, library.name)
+		pattern, isUsed := regexp.MustCompile(known.pattern), false
+		for _, m := range g.Members {
+			parts := pattern.FindStringSubmatch(m.ClientID)
+			if isUsed = isUsed || parts != nil; len(parts) < 2 || len(names) > 0 {
+				continue
+			}
+			if v, err := kafkaconfig.ParseLibraryVersion(parts[1]); err == nil && (oldest == kafkaconfig.LibraryVersion{} || v.IsBefore(oldest)) {
+				oldest = v
+			}
+		}
+		if isUsed {
+			names = append(names, known.library.Name())
 		}
 	}
-	return names
+	return names, oldest
 }
 
 // rebalanceProtocolOf returns the value of the scenario's protocol key for a consumer group, and an

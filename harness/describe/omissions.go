@@ -6,19 +6,17 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // maxListedItems is the maximum number of groups or quotas that one sentence names.
 const maxListedItems = 10
 
-// Omissions describes what the cluster has and its scenario omits or approximates: groups that are
-// not consumer groups, client quotas, and client libraries that are not modelled. Each element is a
-// complete sentence on one line, without unprintable characters, so it is safe in a YAML comment.
-// The result is empty if there is nothing to report.
+// Omissions describes what the cluster has and its scenario omits: groups that are
+// not consumer groups, and client quotas. Each element is a complete sentence on one line, without
+// unprintable characters, so it is safe in a YAML comment. The result is empty if there is nothing to report.
 func (c *Cluster) Omissions() []string {
-	return slices.Concat(c.describeOtherGroups(), c.describeQuotas(), c.describeUnmodelledLibraries())
+	return slices.Concat(c.describeOtherGroups(), c.describeQuotas())
 }
 
 // describeOtherGroups returns one sentence per protocol type.
@@ -57,24 +55,6 @@ func (c *Cluster) describeQuotas() []string {
 	return []string{"The scenario omits the client quotas of " + formatList(quotas) +
 		", because Kafka does not report which user a producer runs as; to simulate a byte rate or request quota," +
 		" add it under `users:` and set `user:` on the producers and consumer groups that it limits."}
-}
-
-// describeUnmodelledLibraries returns one sentence per client library.
-func (c *Cluster) describeUnmodelledLibraries() (sentences []string) {
-	namesByLibrary := map[string][]string{}
-	for i := range c.Groups {
-		g := &c.Groups[i]
-		for _, library := range unmodelledLibrariesOf(g) {
-			namesByLibrary[library] = append(namesByLibrary[library], strconv.Quote(g.Name))
-		}
-	}
-	for _, library := range slices.Sorted(maps.Keys(namesByLibrary)) {
-		sentences = append(sentences, fmt.Sprintf(
-			"The client IDs in consumer %s indicate %s, which is not modelled; %s.",
-			formatGroups(namesByLibrary[library]), library, kafkaconfig.DescribeNearestClient(library),
-		))
-	}
-	return sentences
 }
 
 // formatGroups returns a phrase such as `group "a"` or `groups "a" and "b"`.

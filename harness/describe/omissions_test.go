@@ -2,6 +2,7 @@ package describe
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -155,7 +156,8 @@ func TestFetchAcceptsBrokersWithoutQuotaAPI(t *testing.T) {
 	checkOmissions(t, c, 0)
 }
 
-func TestFetchReportsUnmodelledClientLibrary(t *testing.T) {
+// The consumer rebalances cooperatively, which aiokafka cannot.
+func TestClientIDThatContradictsTheProtocolIsIgnored(t *testing.T) {
 	address, _ := startFakeCluster(t)
 	consumer, err := kgo.NewClient(kgo.SeedBrokers(address), kgo.ClientID("aiokafka"), kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("events"))
 	if err != nil {
@@ -165,8 +167,8 @@ func TestFetchReportsUnmodelledClientLibrary(t *testing.T) {
 	if err := consumer.PollFetches(t.Context()).Err(); err != nil {
 		t.Fatal(err)
 	}
-	text := checkGoldenOmissions(t, fetchCluster(t, address), 1)
-	if want := clientYAMLLine(&Group{Members: []Member{{ClientID: "aiokafka"}}}) + "\n"; !strings.Contains(text, want) {
+	text := checkOmissions(t, fetchCluster(t, address), 0)
+	if want := clientYAMLLines(&Group{})[0] + "\n"; !strings.Contains(text, want) {
 		t.Errorf("no %q in\n%s", want, text)
 	}
 }
@@ -174,18 +176,20 @@ func TestFetchReportsUnmodelledClientLibrary(t *testing.T) {
 func TestClientIsInferredFromClientIDs(t *testing.T) {
 	messages := golden.NewMessages(t)
 	for ids, want := range map[string]string{
-		"app rdkafka-7":          "librdkafka",
-		"kgo sarama":             "java",
-		"kafka-python-2.0.2":     "java",
-		"aiokafka-0.1.0 kafkajs": "java",
-		"consumer-rdkafka-1":     "java",
+		"app rdkafka-7":                         "librdkafka",
+		"kgo sarama":                            "sarama",
+		"kafka-python-2.3.0 kafka-python-2.0.2": `kafka-python client_version: "2.0.2"`,
+		"aiokafka-0.12.0":                       `aiokafka client_version: "0.12.0"`,
+		"aiokafka-0.1.0 kafkajs":                "kafkajs",
+		"a@b(github.com/segmentio/kafka-go)":    "kafka-go",
+		"consumer-rdkafka-1":                    "java",
 	} {
 		var g Group
 		for id := range strings.FieldsSeq(ids) {
 			g.Members = append(g.Members, Member{ClientID: id})
 		}
-		got := clientYAMLLine(&g)
-		if !strings.HasPrefix(got, "client: "+want+" ") {
+		got := strings.Join(clientYAMLLines(&g), "\n")
+		if words := strings.Fields(regexp.MustCompile(`#.*`).ReplaceAllString(got, "")); strings.Join(words, " ") != "client: "+want {
 			t.Errorf("%s: got %q, want the client %s", ids, got, want)
 		}
 		messages.Check(t, ids, got)
@@ -207,8 +211,8 @@ func TestOmissionsKeepUserTextInsideComments(t *testing.T) {
 	c.Quotas = []ClientQuota{{Entity: []QuotaEntityPart{{Type: name, Name: name}, {Type: name, IsDefault: true}}, Values: []QuotaValue{{Key: name}}}}
 	c.Groups[0].Name, c.Groups[0].Members[0].ClientID = name, "sarama"+name
 	sentences := c.Omissions()
-	if len(sentences) != 3 || strings.ContainsAny(strings.Join(sentences, ""), "\n\r\u0085\u2028\x00") {
-		t.Errorf("want three sentences without control characters, got %q", sentences)
+	if len(sentences) != 2 || strings.ContainsAny(strings.Join(sentences, ""), "\n\r\u0085\u2028\x00") {
+		t.Errorf("want two sentences without control characters, got %q", sentences)
 	}
 	checkOmissions(t, c, len(sentences))
 }

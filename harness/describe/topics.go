@@ -129,7 +129,7 @@ func (w *scenarioWriter) producerYAMLLines(t *Topic) []string {
 		"    " + rate,
 		"    " + size,
 		"    compression_ratio: 1  # record_size is already compressed",
-		"    client: java        # a guess: java, librdkafka or franz-go",
+		"    client: java        # a guess: Kafka does not show the library",
 		"    config: {acks: all} # a guess",
 	}
 }

@@ -7,10 +7,12 @@ import (
 	"context"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/configfile"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/draft"
 	"github.com/kafkasim/kafkasim/scenarios/inventory"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -83,9 +85,19 @@ type Setup struct {
 	// ClusterLocation and ClientLocations locate the findings whose setting no file contains.
 	ClusterLocation  configfile.Location
 	ClientLocations  map[string]configfile.Location
+	Dependencies     []draft.Dependency
 	Notes            []inventory.Note
 	Address          string // bootstrap address of a live cluster; "" for files
 	IsTrafficAssumed bool   // the traffic was neither given nor measured
+	IsVersionAssumed bool   // the files do not give the version of Kafka
+}
+
+// SetupOf returns the setup of a generated scenario. The caller sets its Spec.
+func SetupOf(d *draft.Draft, read parse.ReadFile) *Setup {
+	return &Setup{
+		ReadFile: read, ClusterLocation: d.Cluster.Location, ClientLocations: d.ClientLocations, Dependencies: d.Dependencies, Notes: d.Notes,
+		IsTrafficAssumed: d.IsTrafficAssumed, IsVersionAssumed: !strings.Contains(configfile.WithDefaults(d.Cluster.Version.Value), "."),
+	}
 }
 
 // A Simulator runs a scenario. what describes the run for a progress display.

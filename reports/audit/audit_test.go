@@ -16,6 +16,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/draft"
 	"github.com/kafkasim/kafkasim/scenarios/failure"
 	"github.com/kafkasim/kafkasim/scenarios/inventory"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -27,7 +28,8 @@ import (
 //
 // These commands audit it. Their input holds --set values, one on each line:
 //
-//	audit [faults] [evidence]   prints the report without running the batch model; evidence adds the notes
+//	audit [faults] [evidence]   prints the report without running the batch model; evidence adds the notes,
+//	                            and rule=NAME prints only the findings of that rule
 //	simulate                    prints what each finding's experiment shows in the batch model
 //	patch                       prints the diff of the fixes, and the findings that remain
 func TestScripts(t *testing.T) {
@@ -66,7 +68,7 @@ func (s *script) run(t *testing.T, d *datadriven.TestData) string {
 	}
 	switch d.Cmd {
 	case "audit":
-		return formatReport(must(Run(t.Context(), setup, simulateNothing))(t), d)
+		return formatReport(t, must(Run(t.Context(), setup, simulateNothing))(t), d)
 	case "simulate":
 		effort.SkipIfShort(t)
 		return simulateFindings(t, setup)
@@ -128,10 +130,7 @@ func (s *script) useFiles(d *datadriven.TestData) {
 		if err != nil {
 			return nil, nil, err
 		}
-		setup := &Setup{
-			ReadFile: readFile, Notes: found.Notes,
-			ClusterLocation: found.Cluster.Location, ClientLocations: found.ClientLocations,
-		}
+		setup := SetupOf(found, readFile)
 		return setup, found.Cluster.Files, setup.parse(found.Text, set)
 	}
 }
@@ -141,12 +140,17 @@ func simulateNothing(context.Context, string, *scenario.Spec) (*result.Set, erro
 	return &result.Set{}, nil
 }
 
-func formatReport(r *Report, d *datadriven.TestData) string {
-	lines := []string{r.Verdict}
+func formatReport(t *testing.T, r *Report, d *datadriven.TestData) string {
+	t.Helper()
+	lines, rule := []string{r.Verdict}, ""
+	if d.MaybeScanArgs(t, "rule", &rule); rule != "" {
+		r.Findings, r.Undecided, r.Notes = slices.DeleteFunc(r.Findings, func(f Finding) bool { return f.Rule != rule }), nil, nil
+		lines = nil
+	}
 	for i := range r.Findings {
 		f := &r.Findings[i]
 		fix := f.Fix
-		if f.experiment != nil { // Omit the last sentence, the effect, which comes from simulateNothing.
+		if f.experiment != nil && f.experiment.after.topic != nil { // Omit the last sentence, the effect, which comes from simulateNothing.
 			fix = fix[:strings.LastIndex(fix, ". ")+1]
 		}
 		lines = append(lines, fmt.Sprintf("%s %s: %s", f.Severity, f.Rule, f.Title))
@@ -191,4 +195,42 @@ func simulateFindings(t *testing.T, setup *Setup) string {
 		fmt.Fprintf(&out, "%s\n  %s\n  %s\n", f.Rule, f.Evidence, f.Fix)
 	}
 	return out.String()
+}
+
+// Run parses the trial of every finding and fix, so a setting that a library lacks fails this test.
+func TestEveryLibraryAcceptsEveryTrial(t *testing.T) {
+	t.Parallel()
+	const text = `scenario: weak
+duration: 1 min
+cluster: {brokers: 4, racks: [a, b], config: {offsets.topic.replication.factor: 1}}
+topics:
+  - {name: one, partitions: 1, replication_factor: 1}
+  - {name: three, partitions: 3, replication_factor: 3, config: {min.insync.replicas: 1, unclean.leader.election.enable: true}}
+producers:
+  - {name: default, topic: three, rate: 500/s, record_size: 1 KiB, %[1]s}
+  - {name: weak, topic: three, rate: 5/s, record_size: 1 KiB, %[1]s, config: {%[2]s}}
+  - {name: single, topic: one, rate: 5/s, record_size: 1 KiB, %[1]s, config: {%[2]s}}
+consumers: [{group: g, topics: [one], members: 2, processing: 1 ms, %[1]s}]
+`
+	for _, library := range kafkaconfig.ClientLibraries() {
+		for _, version := range append(library.ReleasesWithNewDefaults(), kafkaconfig.LibraryVersion{}, kafkaconfig.LibraryVersion{0, 1}) {
+			t.Run(fmt.Sprint(library.Name(), version), func(t *testing.T) {
+				t.Parallel()
+				setup, config := &Setup{}, "acks: 1"
+				if library.Catalog(kafkaconfig.ProducerScope, version).IsModelled("retries") {
+					config += ", retries: 0"
+				}
+				if library == scenario.FranzGo {
+					config += ", enable.idempotence: false"
+				}
+				if err := setup.parse(fmt.Appendf(nil, text, clientKeys(library, version), config), nil); err != nil {
+					t.Fatal(err)
+				}
+				r := must(Run(t.Context(), setup, simulateNothing))(t)
+				if indexOfFinding(r.Findings, &Finding{Rule: "acks", Subjects: []string{"weak"}}) < 0 {
+					t.Errorf("no finding about acks in %v", r.Findings)
+				}
+			})
+		}
+	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/failure"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -17,7 +18,7 @@ import (
 // An experiment simulates one failure with the user's settings, and again with a fix.
 type experiment struct {
 	incident      incident
-	before, after trial
+	before, after trial // after has no topic if no setting fixes the finding
 }
 
 // A trial is the user's cluster with only one topic and one producer. Other topics do not change
@@ -28,7 +29,7 @@ type trial struct {
 	isUnclean                bool
 	brokers, offsetsReplicas int
 	isInThreeZones, hasGroup bool
-	client                   scenario.Client          // of the producer
+	client                   string                   // YAML keys of the producer's library
 	group                    string                   // YAML of a group under test, or ""
 	describe                 func(*result.Set) string // describes the outcome; nil for the loss and the stall
 	producerSettings         map[string]string
@@ -48,7 +49,7 @@ const (
 func (in *inspector) newTrial(index int, p *scenario.Producer) trial {
 	t := &in.Spec.Topics[index]
 	tr := trial{
-		client: scenario.Java, topic: t, replicas: t.ReplicationFactor, minISR: t.Config.MinInsyncReplicas,
+		client: "client: java", topic: t, replicas: t.ReplicationFactor, minISR: t.Config.MinInsyncReplicas,
 		brokers: len(in.cluster.Brokers), offsetsReplicas: in.cluster.Config.OffsetsReplicationFactor, producerSettings: map[string]string{},
 	}
 	for i := range in.Spec.Producers {
@@ -60,12 +61,14 @@ func (in *inspector) newTrial(index int, p *scenario.Producer) trial {
 		tr.recordsPerSecond = maxTrialRate
 	}
 	if p != nil {
-		tr.client = p.Client
+		tr.client = clientKeys(p.Client, p.ClientVersion)
 		for _, s := range p.Settings {
-			tr.producerSettings[s.Name] = s.Value
+			if s.DefaultSource == "" || p.ClientVersion == (kafkaconfig.LibraryVersion{}) { // The version implies its defaults.
+				tr.producerSettings[s.Name] = s.Value
+			}
 		}
 	}
-	if tr.client == scenario.Librdkafka && tr.recordsPerSecond > maxTrialRate { // Scale the queue with the rate, so that it fills up as soon.
+	if p != nil && p.Client == scenario.Librdkafka && tr.recordsPerSecond > maxTrialRate { // Scale the queue with the rate, so that it fills up as soon.
 		records := float64(min(p.Config.BufferRecords, p.Config.BufferMemory/int64(p.RecordSize.Mean))) * float64(p.Instances)
 		tr.producerSettings["queue.buffering.max.messages"] = fmt.Sprintf("%.0f", min(1e9, max(1, records*maxTrialRate/tr.recordsPerSecond)))
 	}
@@ -106,7 +109,8 @@ func (t *trial) overrides(cluster string, f *incident) []scenario.Override {
 	values := []string{
 		"duration", fmt.Sprint(max(120, f.runSeconds), " s"), "warmup", "5 s", "replications", fmt.Sprint(trialRuns), "objectives", "[]", "alerts", "[]", "consumers", "[" + t.group + "]", cluster + ".logs", "empty",
 		"topics", fmt.Sprintf("[{name: t, %s, config: {%s: %d, %s: %t}}]", layout, minISRSetting, t.minISR, uncleanSetting, t.isUnclean),
-		"producers", fmt.Sprintf("[{name: p, topic: t, rate: %g/s, record_size: 1 KiB, keys: {count: 10000}, client: %s, config: {%s}}]", t.simulatedRate(), t.client.Name(), strings.Join(config, ", ")),
+		"producers", fmt.Sprintf("[{name: p, topic: t, rate: %g/s, record_size: 1 KiB, keys: {count: 10000}, %s, config: {%s}}]",
+			t.simulatedRate(), t.client, strings.Join(config, ", ")),
 		"faults", failure.List(faults...),
 	}
 	if t.hasGroup {
@@ -148,19 +152,21 @@ func (l *laboratory) test(ctx context.Context, f *Finding) error {
 	if e == nil {
 		return nil
 	}
-	key := fmt.Sprint(f.statement, e.before.replicas, e.before.minISR, e.before.client)
+	key := fmt.Sprint(f.statement, e.before.replicas, e.before.minISR, e.before.client, e.before.group)
 	r, isKnown := l.results[key]
 	if !isKnown {
 		before, err := l.runTrial(ctx, f, &e.before)
 		if err != nil {
 			return err
 		}
-		after, err := l.runTrial(ctx, f, &e.after)
-		if err != nil {
-			return err
+		if e.after.topic != nil {
+			after, err := l.runTrial(ctx, f, &e.after)
+			if err != nil {
+				return err
+			}
+			r.effect = " With this fix, " + after + "."
 		}
 		r.evidence = fmt.Sprintf("If %s, %s (simulated for topic %s at %s records/s).", e.incident.description, before, e.before.topic.Name, format.RoundedCount(e.before.recordsPerSecond))
-		r.effect = " With this fix, " + after + "."
 		l.results[key] = r
 	}
 	f.Evidence, f.Fix = strings.TrimSpace(r.evidence+" "+f.Evidence), f.Fix+r.effect
@@ -186,4 +192,18 @@ func (l *laboratory) runTrial(ctx context.Context, f *Finding, t *trial) (string
 	}
 	o := outcomeOf(set, t.recordsPerSecond/t.simulatedRate())
 	return o.describe(), nil
+}
+
+// describeCount returns a function that describes the highest count of a metric in any run.
+func describeCount(metric, participle string) func(*result.Set) string {
+	return func(set *result.Set) string {
+		switch n := highest(set, metric); {
+		case n == 0:
+			return "no record is " + participle
+		case n < 1.5:
+			return "1 record is " + participle
+		default:
+			return fmt.Sprintf("up to %.0f records are %s", n, participle)
+		}
+	}
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/failure"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // An incident is a list of faults that shows the weakness of a setting.
@@ -123,4 +124,14 @@ func slowRollingRestart(brokers int) incident {
 func consumerCrashDuringBatch() incident {
 	return newIncident("a consumer crashes while it processes a batch of 500 records at 50 ms each",
 		failure.ConsumerCrash(trialGroup, period(80, 5)))
+}
+
+func consumerCrashDuringRecord() incident {
+	return newIncident("a consumer crashes while it processes a record", failure.ConsumerCrash(trialGroup, period(80, 5)))
+}
+
+// slowRecords has no fault. The run lasts for several records and rebalances.
+func slowRecords(each time.Duration) incident {
+	const records = 6
+	return incident{description: "each record takes " + format.RoundedSeconds(each.Seconds()), runSeconds: int(records * each / time.Second)}
 }

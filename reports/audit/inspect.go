@@ -27,6 +27,8 @@ type change struct {
 	owner       string // path for --set of the cluster, topic or client
 	name, value string
 	at          configfile.Location // the line that has the old value; the zero value if there is none
+	// ownName and ownValue are the setting as its library writes it. They apply if the line has that name.
+	ownName, ownValue string
 	// anchors holds other settings of the same owner, next to which a missing setting can be added.
 	anchors []configfile.Property
 	// namesByAnchor, if set, limits the anchors to exact spellings and gives the setting's name next to each.
@@ -42,10 +44,10 @@ func inspect(setup *Setup) *inspector {
 			}
 		}
 	}
-	in.checkOffsetStores()
+	in.checkClientVersions()
+	in.checkGroupClients()
 	for i := range setup.Spec.Producers {
 		in.checkProducer(&setup.Spec.Producers[i])
-		in.checkLibrdkafkaProducer(&setup.Spec.Producers[i])
 	}
 	for i := range setup.Spec.Topics {
 		in.checkTopic(i)

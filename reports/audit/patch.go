@@ -127,6 +127,9 @@ func (p *patcher) apply(edited *edit.Files, changes []change) bool {
 		if !strings.HasPrefix(c.owner, "producers.") {
 			copiesIn = p.clusterFiles
 		}
+		if c.ownName != "" && edited.HasSetting(c.at, c.ownName) {
+			c.name, c.value = c.ownName, c.ownValue
+		}
 		isDone := edited.Replace(c.at, c.name, c.value, copiesIn)
 		for _, anchor := range c.anchors {
 			isDone = isDone || c.insertNextTo(anchor, edited, copiesIn)

@@ -2,7 +2,6 @@ package audit
 
 import (
 	"fmt"
-	"math"
 	"slices"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -21,32 +20,6 @@ const (
 	uncleanSetting = "unclean.leader.election.enable"
 	reassignNote   = " An existing topic needs a partition reassignment for this."
 )
-
-// checkProducer finds a producer that does not wait for the followers, or that does not retry.
-func (in *inspector) checkProducer(p *scenario.Producer) {
-	owner, base := "producers."+p.Name, in.newTrial(p.Topic, p)
-	if p.Config.Acks != scenario.AcksAll {
-		acks, fixed := in.settings[owner+" acks"], base
-		fixed.producerSettings = withSetting(base.producerSettings, "acks", "all")
-		statement := "acks=" + acks.Value
-		if in.locationOf(owner, "acks").File == "" && acks.SourceLocation != "--set" {
-			statement += " (the " + acks.SourceLocation + ")"
-		}
-		in.add(Finding{
-			Severity: Critical, Rule: "acks", noun: "producer", statement: statement + " and can lose records without noticing", Fix: acksAllFix(p),
-			changes: []change{in.newChange(owner, "acks", "all")}, experiment: &experiment{leaderPause(), base, fixed},
-		}, p.Name, owner, "acks")
-	}
-	if p.Config.Retries == 0 && p.Config.Acks != scenario.AcksNone {
-		fixed := base
-		fixed.producerSettings = withSetting(base.producerSettings, "retries", fmt.Sprint(math.MaxInt32))
-		in.add(Finding{
-			Severity: Warning, Rule: "retries", noun: "producer", statement: "retries=0, so sends fail when a leader changes",
-			Fix:     "Set retries to 2147483647, the default, and limit the wait with delivery.timeout.ms.",
-			changes: []change{in.newChange(owner, "retries", math.MaxInt32)}, experiment: &experiment{leaderCutOff(), base, fixed},
-		}, p.Name, owner, "retries")
-	}
-}
 
 // checkTopic finds the weakest point of a topic's replication, and unclean elections.
 func (in *inspector) checkTopic(index int) {

@@ -21,10 +21,10 @@ type Client struct {
 	configfile.Location
 	Versions      Range               // the versions of Library that the files allow
 	VersionSource configfile.Location // the line that determines Versions, which may be in a lock file
-	// Defaults holds the settings that a framework gives the library, as NAME=VALUE under Kafka's names.
-	Defaults string
 	// Doubt says why the application may not use the library itself; "" if it does.
 	Doubt string
+
+	framework struct{ name, defaults string } // a declared package that changes the library's defaults
 }
 
 // Version returns the version whose defaults apply, or the zero value for the newest release. Of
@@ -44,6 +44,24 @@ func (c *Client) Version() (v kafkaconfig.LibraryVersion, isGuess bool) {
 		v = previous(c.Versions.Below)
 	}
 	return v, isGuess
+}
+
+// DefaultAcks returns the acks of a producer that does not set them.
+func (c *Client) DefaultAcks() kafkaconfig.Acks {
+	version, _ := c.Version()
+	settings := c.Library.WithVersionDefaults(kafkaconfig.ProducerScope, version, c.FrameworkDefaults(kafkaconfig.ProducerScope))
+	config, _ := kafkaconfig.DecodeProducerConfig(c.Library, settings, nil) // Defaults do not conflict.
+	return config.Acks
+}
+
+// FrameworkDefaults returns the settings that a framework gives the library's producers or consumers.
+func (c *Client) FrameworkDefaults(scope kafkaconfig.SettingScope) (settings []kafkaconfig.Setting) {
+	for pair := range strings.FieldsSeq(c.framework.defaults) {
+		if name, value, _ := strings.Cut(pair, "="); scope.DefinesSetting(name) {
+			settings = append(settings, kafkaconfig.Setting{Name: name, Value: value, DefaultSource: c.framework.name})
+		}
+	}
+	return settings
 }
 
 // A Finder reads the dependency files of a repository. It reads each file at most once.
@@ -82,9 +100,21 @@ func (f *Finder) ClientsOf(folder string) (clients []Client, root string) {
 		if k < 0 {
 			k, clients = len(clients), append(clients, f.newClient(&e, folders[i:]))
 		}
-		clients[k].Defaults = cmp.Or(clients[k].Defaults, e.pkg.defaults)
+		if e.pkg.defaults != "" {
+			clients[k].framework.name, clients[k].framework.defaults = e.pkg.name, e.pkg.defaults
+		}
 	}
 	return clients, folders[i]
+}
+
+// ClientsOfSettings returns the clients of the application that a settings file configures. A
+// .properties file further down in a project of another language usually belongs to one of Kafka's tools.
+func (f *Finder) ClientsOfSettings(file string) []Client {
+	clients, root := f.ClientsOf(path.Dir(file))
+	if path.Ext(file) == ".properties" && root != configfile.ApplicationDir(file) && root != path.Dir(file) {
+		return slices.DeleteFunc(clients, func(c Client) bool { return c.Library != kafkaconfig.Java })
+	}
+	return clients
 }
 
 // withParents returns a folder and those above it, as far as its path names them.

@@ -22,7 +22,7 @@ func describeClients(clients []Client) string {
 		if c.Doubt != "" {
 			text += " doubt"
 		}
-		all = append(all, strings.TrimSpace(text+" "+c.Defaults))
+		all = append(all, strings.TrimSpace(text+" "+c.framework.defaults))
 	}
 	return strings.Join(all, ", ")
 }

@@ -106,7 +106,8 @@ func (f *file) entries() []entry {
 			start := match[2*pattern.SubexpIndex("package")]
 			line, counted = line+strings.Count(text[counted:start], "\n"), start
 			if pkg, isKnown := findPackage(f.ecosystem, group("package")); isKnown && group("test") == "" {
-				f.found = append(f.found, entry{pkg, strings.TrimSpace(group("version")), group("indirect") != "", configfile.Location{File: f.name, Line: line}})
+				at := configfile.Location{File: f.name, Line: line}
+				f.found = append(f.found, entry{pkg, strings.TrimSpace(group("version")), group("indirect") != "", at})
 			}
 		}
 	}

@@ -14,7 +14,7 @@ type clientPackage struct {
 	library   kafkaconfig.ClientLibrary
 	// toLibrary converts the package's versions to the library's. It is nil if they are the same.
 	toLibrary func(Range) Range
-	defaults  string // see Client.Defaults
+	defaults  string // the settings that the package gives the library, as NAME=VALUE under Kafka's names
 	// setsVersion marks a package whose version also applies if only another package of the library is
 	// declared. With onlySetsVersion, the package also does not show that the application uses Kafka.
 	setsVersion, onlySetsVersion bool
@@ -29,9 +29,10 @@ func packagesOf(system ecosystem) []clientPackage {
 	unknown := func(Range) Range { return Range{} }
 	// Faust's producer_acks is -1, and it commits the offsets of processed events itself.
 	const faust = "acks=all enable.auto.commit=false"
-	// The versions of kafka-clients come from the compatibility matrix of Spring for Apache Kafka.
-	boot := bundledVersions("1.0=0.10 2.0=1.0 2.1=2.0 2.2=2.3 2.3=2.5 2.4=2.6 2.5=2.7 2.6=3.0")
-	spring := bundledVersions("1.0=0.10 1.3=0.11 2.1=1.0 2.2=2.0 2.3=2.3 2.4=2.4 2.5=2.5 2.6=2.6 2.7=2.7 2.8=3.0")
+	// The line of kafka-clients that each line of Spring Boot and spring-kafka started with, as their POMs give it.
+	boot := bundledVersions("1.0=0.10 2.0=1.0 2.1=2.0 2.2=2.3 2.3=2.5 2.4=2.6 2.5=2.7 2.6=3.0 2.7=3.1 3.0=3.3 3.1=3.4 3.2=3.6 3.3=3.7 3.4=3.8 3.5=3.9 4.0=4.1")
+	spring := bundledVersions("1.0=0.10 1.3=0.11 2.1=1.0 2.2=2.0 2.3=2.3 2.4=2.4 2.5=2.5 2.6=2.6 2.7=2.7 " +
+		"2.8=3.0 2.9=3.2 3.0=3.3 3.1=3.6 3.2=3.7 3.3=3.8 4.0=4.1")
 	all := []clientPackage{
 		{ecosystem: golang, name: "github.com/IBM/sarama", library: kafkaconfig.Sarama},
 		{ecosystem: golang, name: "github.com/Shopify/sarama", library: kafkaconfig.Sarama},

@@ -71,9 +71,6 @@ func (b *builder) addClient(all []client, pathPrefix string, c client) []client 
 		c.Location = c.application.Location
 	}
 	b.ClientLocations[pathPrefix+c.name] = c.Location
-	if library := c.OtherLibrary; library.Value != "" {
-		b.note(library.Location, false, "%s is not modelled, so the Java client is simulated with the settings that --write shows. Its stalls are only a rough figure", library.Value)
-	}
 	return append(all, c)
 }
 
@@ -183,18 +180,9 @@ func (b *builder) writeClientTopics(c *client) {
 	}
 }
 
-func (b *builder) writeClientLibrary(c *client) {
-	if c.Librdkafka != (configfile.Location{}) {
-		b.cite("    client: librdkafka", c.Librdkafka.String())
-	}
-	if library := c.OtherLibrary; library.Value != "" {
-		b.guess("    client", "java", "the nearest modelled client to "+library.Value)
-	}
-}
-
 func (c *client) settings() (all []setting) {
 	for _, s := range c.Settings {
-		converted := setting{Property: s.Property, doubt: s.Doubt}
+		converted := setting{Property: s.Property, doubt: s.Doubt, library: c.Library.Library}
 		if s.IsDefault {
 			converted.framework, converted.Location = c.Framework, c.Location
 		} else if s.Doubt != "" {
@@ -224,7 +212,8 @@ func (b *builder) writeProducers() {
 		b.writeKeys(p)
 		settings := p.settings()
 		if len(b.producers) == 1 && p.application == nil {
-			settings = []setting{{Property: inventory.Property{Name: "acks", Value: "all"}, doubt: "the files have no producer settings"}}
+			acks := inventory.Property{Name: "acks", Value: p.Library.DefaultAcks().SettingValue()}
+			settings = []setting{{Property: acks, doubt: "the files have no producer settings", library: p.Library.Library}}
 		}
 		b.writeConfig("    ", kafkaconfig.ProducerScope, settings)
 	}

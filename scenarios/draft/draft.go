@@ -42,6 +42,7 @@ type Draft struct {
 	// ClientLocations holds a line that configures each client, by its path for --set. It omits the
 	// clients that only stand in for unknown ones.
 	ClientLocations map[string]configfile.Location
+	Dependencies    []Dependency
 
 	definedTopics, definedProducers, definedGroups int // how many the files define
 }
@@ -91,11 +92,13 @@ func Generate(found *inventory.Inventory, o Options) (*Draft, error) {
 	}
 	b.collectTopics()
 	b.collectClients()
-	if b.Cluster.Format == "" && len(b.topics)+len(b.producers)+len(b.groups) == 0 && !slices.ContainsFunc(found.Applications, connectsToKafka) {
+	if b.Cluster.Format == "" && len(b.topics)+len(b.producers)+len(b.groups)+len(found.Libraries) == 0 &&
+		!slices.ContainsFunc(found.Applications, connectsToKafka) {
 		return &b.Draft, ErrNothingFound
 	}
 	b.definedTopics, b.definedProducers, b.definedGroups = len(b.topics), len(b.producers), len(b.groups)
 	b.linkClients()
+	b.collectDependencies()
 	for {
 		b.write()
 		spec, problems := parse.Scenario("scenario", b.Text, parse.Options{ReadFile: o.ReadFile})

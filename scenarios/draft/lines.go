@@ -67,8 +67,9 @@ func (b *builder) count(key string, p inventory.Property, guess int, reason stri
 // A setting is a Kafka setting to be written into a config: map.
 type setting struct {
 	inventory.Property
-	doubt     string // why the value is a guess; "" if it is not
-	framework string // the framework whose default the value is; "" if a file sets it
+	doubt     string                    // why the value is a guess; "" if it is not
+	framework string                    // the framework whose default the value is; "" if a file sets it
+	library   kafkaconfig.ClientLibrary // of a producer or group; the scenario has its name and syntax
 }
 
 func settingsOf(all []inventory.Property) (settings []setting) {
@@ -83,13 +84,19 @@ func (b *builder) writeConfig(indent string, scope kafkaconfig.SettingScope, set
 	b.out.Section(indent+"config:", func() {
 		for _, s := range settings {
 			if isRelevant(scope, s.Property) {
-				b.writeSetting(indent+"  "+s.Name, s)
+				b.writeSetting(indent+"  ", scope, s)
 			}
 		}
 	})
 }
 
-func (b *builder) writeSetting(key string, s setting) {
+func (b *builder) writeSetting(indent string, scope kafkaconfig.SettingScope, s setting) {
+	name, usual := s.Name, usualValue(s.Name, b.brokerCount)
+	if s.library.HasOwnNames() {
+		name, s.Value = s.library.ToOwnSetting(scope, s.Name, s.Value)
+		_, usual = s.library.ToOwnSetting(scope, s.Name, usual)
+	}
+	key := indent + name
 	// The guess for default.replication.factor is written in each topic that needs it.
 	isDurability := kafkaconfig.IsDurabilitySetting(s.Name) && s.Name != "default.replication.factor"
 	isUnresolved := strings.ContainsAny(configfile.WithDefaults(s.Value), "${<") || s.Value == ""
@@ -99,11 +106,11 @@ func (b *builder) writeSetting(key string, s setting) {
 	}
 	switch {
 	case !isValid && isDurability:
-		b.guess(key, usualValue(s.Name, b.brokerCount), "the value in "+s.Location.String()+" is invalid or cannot be evaluated")
+		b.guess(key, usual, "the value in "+s.Location.String()+" is invalid or cannot be evaluated")
 	case s.Name == "client.rack" && s.Value != "" && (isUnresolved || configfile.WithDefaults(s.Value) == ""):
 		b.guess(key, kafkaconfig.OwnRack, "the placeholder in "+s.Location.String()+" is assumed to be each consumer's zone")
 	case isUnresolved && !isValid:
-		b.note(s.Location, false, "%s is ignored, because its value cannot be determined from the files", s.Name)
+		b.note(s.Location, false, "%s is ignored, because its value cannot be determined from the files", name)
 	case !isValid:
 	case s.doubt != "":
 		b.guess(key, writer.Value(configfile.WithDefaults(s.Value)), s.doubt)

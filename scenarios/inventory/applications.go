@@ -13,7 +13,7 @@ import (
 // for the profiles of a Spring, Quarkus or .NET application share a directory.
 func (r *reader) addApplicationFile(f File, all []Property) {
 	a := Application{Name: strings.TrimSuffix(path.Base(f.Path), path.Ext(f.Path)), Location: configfile.Location{File: f.Path}, Properties: all}
-	a.Library = configfile.FindClientLibrary(f.Path, r.textOf)
+	a.Libraries = r.dependencies.ClientsOfSettings(f.Path)
 	folder := strings.Trim(path.Base(configfile.ApplicationDir(f.Path)), "./")
 	isGenericName := slices.Contains([]string{"config", "configuration", "settings", "default", "development", "prod", "production", "staging", "test"}, a.Name)
 	if isGenericName && len(r.files) > 1 {
@@ -36,14 +36,6 @@ func (r *reader) addApplicationFile(f File, all []Property) {
 		}
 	}
 	r.addApplication(a)
-}
-
-// textOf returns the text of an input file, or "" if there is no such file.
-func (r *reader) textOf(name string) string {
-	if i := slices.IndexFunc(r.files, func(f File) bool { return f.Path == name }); i >= 0 {
-		return r.files[i].Text
-	}
-	return ""
 }
 
 func (r *reader) addApplication(a Application) {
@@ -76,7 +68,9 @@ func (r *reader) mergeDeployments() {
 		}
 		i := slices.IndexFunc(merged[:fileCount], func(source Application) bool { return source.isCalled(a.Name) })
 		if i >= 0 { // Each deployment of an application is a client of its own.
-			a.Properties, a.Library, isDeployed[i] = configfile.Override(merged[i].Properties, a.Properties), merged[i].Library, true
+			a.Properties, a.Libraries, isDeployed[i] = configfile.Override(merged[i].Properties, a.Properties), merged[i].Libraries, true
+		} else {
+			a.Libraries = r.librariesOfContainer(&a)
 		}
 		merged = append(merged, a)
 	}

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/configfile"
+	"github.com/kafkasim/kafkasim/scenarios/dependency"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
@@ -23,6 +24,7 @@ type Inventory struct {
 	Clusters     []*Cluster
 	Topics       []Topic
 	Applications []Application
+	Libraries    []dependency.Client // the Kafka clients in all dependency files
 	Autoscalers  []Autoscaler
 	AlertFiles   []string // paths of Prometheus rule files
 	TrafficFiles []File   // CSV files, which may hold a traffic trace
@@ -77,9 +79,9 @@ type Application struct {
 	Alias string // name of the application's directory, if it differs from Name
 	// Location is where a container is defined. For an application's own files, it has no line.
 	configfile.Location
-	Properties []Property // the properties of all profiles, with later ones taking precedence
-	Replicas   Property   // number of processes
-	Library    Property   // the Kafka client among its dependencies, if known
+	Properties []Property          // the properties of all profiles, with later ones taking precedence
+	Replicas   Property            // number of processes
+	Libraries  []dependency.Client // the Kafka clients among its dependencies
 }
 
 // An Autoscaler is a KEDA ScaledObject for a consumer group.

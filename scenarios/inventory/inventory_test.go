@@ -60,7 +60,9 @@ func (p *printer) printInventory(v *Inventory) {
 	for _, a := range v.Applications {
 		p.printHeading(a.Location, "application %s", a.Name)
 		p.printValues("replicas", a.Replicas)
-		p.printValues("library", a.Library)
+		for _, c := range a.Libraries {
+			p.printValues("library", Property{Value: c.Library.Name(), Location: c.Location})
+		}
 		p.printSettings("", a.Properties)
 		for _, t := range a.Topics("") {
 			p.printTopic("its topic", t)

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/configfile"
+	"github.com/kafkasim/kafkasim/scenarios/dependency"
 	"github.com/kafkasim/kafkasim/scenarios/yamltree"
 )
 
@@ -23,6 +24,9 @@ type reader struct {
 	alterations []Topic  // settings that kafka-configs commands give to topics
 	imported    map[string]bool
 
+	dependencies *dependency.Finder
+	projectRoots []string // the folders of the applications that depend on a Kafka client
+
 	ansibleScopes []*yamltree.Node    // maps of Ansible variables
 	composeNodes  map[*Cluster][]node // the nodes of each cluster in Compose files
 
@@ -31,9 +35,10 @@ type reader struct {
 
 // Read returns the inventory of a set of files.
 func Read(files []File) *Inventory {
-	r := &reader{files: files, imported: map[string]bool{}, composeNodes: map[*Cluster][]node{}}
+	r := &reader{files: slices.Clone(files), imported: map[string]bool{}, composeNodes: map[*Cluster][]node{}}
+	r.importDependencies()
 	r.collectAnsibleScopes()
-	for _, f := range files {
+	for _, f := range r.files {
 		r.importTopicCommands(f)
 		if err := r.readFile(f); err != nil {
 			r.noteUnreadable(f, err)
@@ -52,13 +57,9 @@ func Read(files []File) *Inventory {
 
 // IsCandidate reports whether a file in a folder may be worth reading, judging by its name.
 func IsCandidate(name string) bool {
-	return isEnvFile(name) || isDependencyFile(name) || path.Base(name) == "hosts" || path.Base(name) == "inventory" || slices.Contains([]string{
+	return isEnvFile(name) || dependency.IsFile(name) || path.Base(name) == "hosts" || path.Base(name) == "inventory" || slices.Contains([]string{
 		".yml", ".yaml", ".json", ".properties", ".tf", ".tfvars", ".txt", ".csv", ".conf", ".cfg", ".config", ".ini", ".j2", ".tpl", ".tftpl", ".template", ".sh",
 	}, strings.ToLower(path.Ext(name)))
-}
-
-func isDependencyFile(name string) bool {
-	return slices.Contains(configfile.DependencyFileNames(), path.Base(name))
 }
 
 func isEnvFile(name string) bool {
@@ -67,7 +68,8 @@ func isEnvFile(name string) bool {
 
 // IsRelevant reports whether a candidate file may concern Kafka, or supply values to a file that does.
 func IsRelevant(f File) bool {
-	if _, ok := configfile.ProfileOfFile(f.Path); ok || isEnvFile(f.Path) || slices.Contains([]string{".tf", ".tfvars", ".csv"}, path.Ext(f.Path)) {
+	if _, ok := configfile.ProfileOfFile(f.Path); ok || isEnvFile(f.Path) || dependency.IsFile(f.Path) ||
+		slices.Contains([]string{".tf", ".tfvars", ".csv"}, path.Ext(f.Path)) {
 		return true
 	}
 	text := strings.ToLower(f.Text)
@@ -84,7 +86,7 @@ func (r *reader) readFile(f File) error {
 		return errors.New("the file is larger than 1 MiB")
 	case extension == ".tf" || extension == ".tfvars":
 		r.terraform = append(r.terraform, f)
-	case isDependencyFile(f.Path): // addApplicationFile reads it.
+	case dependency.IsFile(f.Path): // importDependencies has read it.
 	case extension == ".csv":
 		r.TrafficFiles = append(r.TrafficFiles, f)
 	case r.importToolOutput(f), r.importAnsibleInventory(f), r.importAnsibleTemplate(f):

@@ -61,6 +61,11 @@ const (
 	AcksAll
 )
 
+// SettingValue returns the value of the acks setting that selects the level.
+func (a Acks) SettingValue() string {
+	return [...]string{AcksNone: "0", AcksLeader: "1", AcksAll: "all"}[a]
+}
+
 // RebalanceProtocol is a consumer group's rebalance protocol.
 type RebalanceProtocol uint8
 

@@ -2,6 +2,7 @@ package kafkaconfig
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -199,4 +200,13 @@ func (l ClientLibrary) ToKafkaSetting(scope SettingScope, name, value string) (k
 // ToOwnSetting is the inverse of ToKafkaSetting.
 func (l ClientLibrary) ToOwnSetting(scope SettingScope, kafkaName, kafkaValue string) (name, value string) {
 	return l.catalogOfNames(scope).Own(kafkaName, kafkaValue)
+}
+
+// ShortSettingName returns the part of a library's setting name that an application's settings file
+// is likely to have, such as Retry.Max for Sarama's Producer.Retry.Max.
+func ShortSettingName(name string) string {
+	if strings.EqualFold(strings.TrimPrefix(name, "Producer."), "timeout") { // The word alone is too general.
+		return "Producer.Timeout"
+	}
+	return regexp.MustCompile(`^(?:Consumer\.Offsets\.(AutoCommit)|(?:Producer|Consumer(?:\.Group)?|Net|Transport)\.)`).ReplaceAllString(name, "$1")
 }

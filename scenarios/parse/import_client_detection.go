@@ -6,18 +6,21 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/configfile"
+	"github.com/kafkasim/kafkasim/scenarios/dependency"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
 
-// storedClientKey is the name under which a file that is stored with a result records the client
-// library that its original selected.
-const storedClientKey = "client"
+// The names under which a file that is stored with a result records the client library that its
+// original selected.
+const (
+	storedClientKey  = "client"
+	storedVersionKey = "client_version"
+)
 
 // A clientDetection describes which client library an imported file configures.
 type clientDetection struct {
-	evidence      string              // a clause that says what shows librdkafka; "" if nothing does
-	otherLibrary  configfile.Property // a dependency on a client that is not modelled
-	storedClients []string            // in a stored file, the prefixes of the clients that use librdkafka
+	LibraryChoice
+	stored []property // the properties of a stored file
 }
 
 func isJavaApplication(all []property) bool {
@@ -54,51 +57,99 @@ func (r *parser) detectClient(f *importedFile) *clientDetection {
 	}
 	read, _ := r.readWithProfileFiles(f, "")
 	all := toProperties(read)
-	for _, p := range all {
-		if prefix, isMarker := strings.CutSuffix(p.name, "/"+storedClientKey); isMarker {
-			f.detection.storedClients = append(f.detection.storedClients, prefix)
-		}
-	}
-	if isStoredFile(f.text) || isJavaApplication(all) {
+	if isStoredFile(f.text) {
+		f.detection.stored = all
 		return f.detection
 	}
-	library := configfile.FindClientLibrary(f.name, r.readOptionalFile)
-	switch p, found := findLibrdkafkaEvidence(all); {
-	case isUnmodelledLibrary(library):
-		f.detection.otherLibrary = library
-	case found:
-		f.detection.evidence = p.file + " sets " + p.name
-	case library.Value != "":
-		f.detection.evidence = library.File + " lists a client that is built on it"
-	}
+	finder := dependency.NewFinder(nil, func(name string) string { return r.readOptionalFile(name, dependency.MaxBytes) })
+	f.detection.LibraryChoice = chooseLibrary(all, finder.ClientsOfSettings(f.name))
 	return f.detection
 }
 
-// selectClient returns the client key of a producer or group, or nil. If the scenario names no
-// client and the imported file configures librdkafka, it adds client: librdkafka.
+// selectClient returns the client key of a producer or group, or nil. If the scenario does not name the
+// client or its version, it adds those of the application whose file is imported.
 func (r *parser) selectClient(scope kafkaconfig.SettingScope, owner *node, name string) *node {
 	config := owner.Use("config")
-	if owner.Use("client") != nil || owner.Use("framework") != nil || config == nil || config.Use("file") == nil || r.readFile == nil {
+	if owner.Use("framework") != nil || config == nil || config.Use("file") == nil || r.readFile == nil {
 		return owner.Use("client")
 	}
 	from := config.Use("file")
 	if r.importedFileByName(from.Text) == nil {
 		if _, err := r.readFile(from.Text); err != nil {
-			return nil
+			return owner.Use("client")
 		}
 	}
-	switch d := r.detectClient(r.importedFileByName(from.Text)); {
-	case slices.Contains(d.storedClients, scope.String()+"."+name):
-	case d.evidence == "":
-		return nil
-	case r.librdkafkaConflict != "":
-		r.addCaveat(from.Position, "%s configures librdkafka, but the Java client is simulated, which loses records in different ways. To simulate librdkafka, correct this: %s", from.Text, r.librdkafkaConflict)
+	file, prefix := r.importedFileByName(from.Text), scope.String()+"."+name+"/"
+	d := r.detectClient(file)
+	library, version := d.clientAndVersion(prefix)
+	switch client := owner.Use("client"); {
+	case library == "" || client != nil && client.Text != library:
+		return client
+	case client != nil || d.stored != nil:
+	case r.detectedClientProblem != "":
+		r.addCaveat(from.Position, "%s configures %s, but the Java client is simulated, which loses records in different ways. "+
+			"To simulate %[2]s, correct this: %s", from.Text, library, r.detectedClientProblem)
 		return nil
 	default:
 		r.hasDetectedClient = true
-		r.minorWarnings = append(r.minorWarnings, positionedMessage{pos: from.Position, text: "client: librdkafka is simulated for " + name + ", because " + d.evidence})
+		text := "client: " + strings.TrimSpace(library+" "+version) + " is simulated for " + name + ", because " + d.evidence
+		r.minorWarnings = append(r.minorWarnings, positionedMessage{pos: from.Position, text: text})
 	}
-	client := &node{Kind: scalarNode, Position: from.Position, Text: kafkaconfig.Librdkafka.Name()}
-	owner.Entries = append(owner.Entries, mapEntry{Key: "client", Position: from.Position, Value: client})
-	return client
+	file.hasFrameworkNames = true
+	for _, pair := range [][2]string{{storedClientKey, library}, {storedVersionKey, version}} {
+		if pair[1] != "" {
+			file.detectedKeys = append(file.detectedKeys, [2]string{prefix + pair[0], pair[1]})
+		}
+		if owner.Use(pair[0]) == nil && pair[1] != "" {
+			value := &node{Kind: scalarNode, Position: from.Position, Text: pair[1]}
+			value.ImportedFrom = from.Text
+			owner.Entries = append(owner.Entries, mapEntry{Key: pair[0], Position: from.Position, Value: value})
+		}
+	}
+	return owner.Use("client")
+}
+
+// clientAndVersion returns the values of the keys client and client_version. Each is "" if its default
+// applies. prefix identifies the producer or group in a stored file.
+func (d *clientDetection) clientAndVersion(prefix string) (client, version string) {
+	if d.stored != nil {
+		lookUp := func(key string) string {
+			if i := slices.IndexFunc(d.stored, func(p property) bool { return p.name == prefix+key }); i >= 0 {
+				return d.stored[i].value
+			}
+			return ""
+		}
+		return lookUp(storedClientKey), lookUp(storedVersionKey)
+	}
+	return d.ScenarioKeys()
+}
+
+// applyLibraryDefaults adds the defaults of a framework among the application's dependencies to the
+// settings of a file. It reports acks as unread if their default depends on a guess.
+func (s *settingsImporter) applyLibraryDefaults(owner *node, settings []settingMatch) []settingMatch {
+	if s.filter.library == 0 || s.detectClient(s.file).Library != s.filter.library {
+		return settings
+	}
+	c := &s.detectClient(s.file).LibraryChoice
+	isSet := func(name string) bool {
+		return owner.Use("config").Use(name) != nil || slices.ContainsFunc(settings, func(h settingMatch) bool { return h.kafkaName == name })
+	}
+	for _, d := range c.FrameworkDefaults(s.filter.scope) {
+		if !isSet(d.Name) {
+			settings = append(settings, settingMatch{property: property{value: d.Value}, scope: s.filter.scope, kafkaName: d.Name})
+		}
+	}
+	isDetected := func(key string) bool { return owner.Use(key) != nil && owner.Use(key).ImportedFrom != "" }
+	if _, isGuess := c.Version(); isGuess && isDetected(storedVersionKey) {
+		s.addCaveat(s.pos, "%s allows versions of %s with different defaults, and the newest is simulated; set client_version",
+			c.VersionSource, c.Library.Name())
+	} else if c.Doubt != "" && isDetected(storedClientKey) {
+		s.addCaveat(s.pos, "%s, and %s is simulated; set client", c.Doubt, c.Library.Name())
+	} else {
+		return settings
+	}
+	if doubt := c.acksDoubt(); doubt != "" && s.filter.scope == kafkaconfig.ProducerScope && !isSet("acks") {
+		s.addUnreadSetting("acks", doubt)
+	}
+	return settings
 }

@@ -29,7 +29,7 @@ func valueWhenSet(n, other *node) *node {
 // one that an override has selected.
 func dropVersionOfReplacedLibrary(owner, library *node) {
 	version := owner.Use("client_version")
-	if version == nil || !isOverriddenAfter(library, version) {
+	if version == nil || version.ImportedFrom != "" || !isOverriddenAfter(library, version) {
 		return
 	}
 	// An override of the version belongs to the new library, unless an earlier override selected another.

@@ -16,10 +16,7 @@ import (
 type ApplicationClient struct {
 	Channel   string // the framework's name for this client, if the application has several
 	Framework string // "" if the properties have Kafka's own names
-	// Librdkafka is a line which shows that the application uses librdkafka; the zero value otherwise.
-	Librdkafka configfile.Location
-	// OtherLibrary is the application's dependency on a client that is not modelled, if it has one.
-	OtherLibrary configfile.Property
+	Library   LibraryChoice
 	// ShareGroup is a line which shows that the group is a share group; the zero value otherwise.
 	ShareGroup configfile.Location
 	// Location is a line that configures the client.
@@ -43,20 +40,21 @@ type ClientSetting struct {
 // the Spring or Quarkus profile, and may be "".
 func ApplicationClients(scope kafkaconfig.SettingScope, a *inventory.Application, profile string) (clients []ApplicationClient) {
 	effective, skipped := configfile.SelectProfile(a.Properties, profile)
-	filter, index := newSettingFilter(scope), newKafkaSettingIndex()
 	all := toProperties(effective)
-	librdkafka, other := identifyLibrary(all, a.Library)
-	if other.Value != "" {
-		all = translateSaramaNames(scope, all)
-	} else if librdkafka.File != "" {
-		filter, index = newLibraryFilter(kafkaconfig.Librdkafka.Catalog(scope, kafkaconfig.LibraryVersion{})), newLibrdkafkaSettingIndex()
+	library := chooseLibrary(all, a.Libraries)
+	if i := slices.IndexFunc(all, isLibrdkafkaAssignor); i >= 0 && library.Library == 0 && !isJavaApplication(all) {
+		library = librdkafkaShownBy(all[i])
 	}
-	f := applicationFile{all: all, owner: settingsOwner{scope: scope, modelledSettings: filter.settingsToImport(), kafkaSettings: index}}
+	version, _ := library.Version()
+	filter := newSettingFilter(scope).forLibrary(cmp.Or(library.Library, kafkaconfig.Java).Catalog(scope, version))
+	index := filter.newIndex()
+	f := applicationFile{all: all, library: library, filter: filter}
+	f.owner = settingsOwner{scope: scope, modelledSettings: filter.settingsToImport(), kafkaSettings: index}
 	f.classified = classifyProperties(filter, f.all, index)
 	for _, channel := range f.channels() {
 		f.owner.identifyingNames = []string{cmp.Or(channel, "default")}
 		c, isConfigured := f.client(channel)
-		c.Librdkafka, c.OtherLibrary, c.ShareGroup = librdkafka, other, f.findShareGroupEvidence(&c)
+		c.ShareGroup = f.findShareGroupEvidence(&c)
 		c.addLibraryDefaults(scope)
 		if p, found := findAcksOfUnknownProfile(skipped); found && profile == "" && scope == kafkaconfig.ProducerScope {
 			c.doubt("acks", p.Location, "the profile "+p.Profile+" sets acks; select the profile with --profile")
@@ -69,31 +67,55 @@ func ApplicationClients(scope kafkaconfig.SettingScope, a *inventory.Application
 	return clients
 }
 
-// identifyLibrary returns a line which shows that an application uses librdkafka, or else its
-// dependency on a client that is not modelled. Both are zero for the Java client.
-func identifyLibrary(all []property, dependency configfile.Property) (librdkafka configfile.Location, other configfile.Property) {
-	assignor := slices.IndexFunc(all, func(p property) bool { // The Java client takes class names.
-		return strings.HasSuffix(p.name, "partition.assignment.strategy") && p.value == "cooperative-sticky"
-	})
-	switch evidence, found := findLibrdkafkaEvidence(all); {
-	case isJavaApplication(all):
-	case isUnmodelledLibrary(dependency):
-		other = dependency
-	case found:
-		librdkafka = evidence.exported("").Location
-	case assignor >= 0:
-		librdkafka = all[assignor].exported("").Location
-	default:
-		librdkafka = dependency.Location
+// isLibrdkafkaAssignor reports whether a property names an assignor as librdkafka does. The Java client
+// takes class names.
+func isLibrdkafkaAssignor(p property) bool {
+	return strings.HasSuffix(p.name, "partition.assignment.strategy") && p.value == "cooperative-sticky"
+}
+
+// addLibraryDefaults adds the defaults of a framework among the dependencies, and marks acks as uncertain
+// if their default depends on a guess.
+func (c *ApplicationClient) addLibraryDefaults(scope kafkaconfig.SettingScope) {
+	isSet := func(name, value string) bool {
+		return slices.ContainsFunc(c.Settings, func(s ClientSetting) bool { return s.Name == name && (value == "" || s.Value == value) })
 	}
-	return librdkafka, other
+	for _, d := range c.Library.FrameworkDefaults(scope) {
+		if !isSet(d.Name, "") {
+			c.Framework = d.DefaultSource
+			c.Settings = append(c.Settings, ClientSetting{Property: configfile.Property{Name: d.Name, Value: d.Value}, IsDefault: true})
+		}
+	}
+	if doubt := c.Library.acksDoubt(); doubt != "" && scope == kafkaconfig.ProducerScope && !isSet("acks", "") && !isSet("enable.idempotence", "true") {
+		c.Settings = append(c.Settings, ClientSetting{configfile.Property{Name: "acks", Value: c.Library.DefaultAcks().SettingValue()}, true, doubt})
+	}
 }
 
 // An applicationFile holds an application's properties, classified for one kind of client.
 type applicationFile struct {
 	all        []property
+	library    LibraryChoice
+	filter     settingFilter
 	classified *classifiedProperties
 	owner      settingsOwner
+}
+
+// findShareGroupEvidence returns a line which shows that a group is a share group: a setting that
+// only share consumers have, or SmallRye's share-group switch. It removes group.protocol=share, which
+// is no valid setting of a client.
+func (f *applicationFile) findShareGroupEvidence(c *ApplicationClient) (at configfile.Location) {
+	isShareProtocol := func(s ClientSetting) bool { return s.Name == "group.protocol" && strings.EqualFold(s.Value, "share") }
+	for _, s := range c.Settings {
+		if kafkaconfig.IsShareSetting(s.Name) || isShareProtocol(s) {
+			at = s.Location
+		}
+	}
+	c.Settings = slices.DeleteFunc(c.Settings, isShareProtocol)
+	for _, p := range f.all {
+		if p.name == "mp.messaging.incoming."+c.Channel+".share-group" && p.value == "true" {
+			at = p.exported("").Location
+		}
+	}
+	return at
 }
 
 func (p property) exported(name string) configfile.Property {
@@ -130,12 +152,13 @@ func (f *applicationFile) channelProperty(channel, kafkaName string) (settingMat
 
 // client returns one client, and reports whether the properties show that it exists.
 func (f *applicationFile) client(channel string) (c ApplicationClient, exists bool) {
-	c = ApplicationClient{Channel: channel, Framework: f.classified.framework.name}
+	c = ApplicationClient{Channel: channel, Library: f.library, Framework: f.classified.framework.name}
 	extracted := f.owner.extractSettings(f.classified)
 	f.linkClient(&c)
 	exists = channel != "" || c.Group.Value != "" || c.Framework == kafkaStreamsName || len(c.Topics) > 0 && c.Topics[0].Name == explicitTopic
 	for _, h := range f.classified.framework.addDefaults(f.owner.scope, extracted.settings) {
 		f.expand(&h.property)
+		h.value = f.filter.toKafkaValue(h)
 		isOwn := h.line > 0 && h.kafkaName != membersKey && (h.scope == f.owner.scope && h.precedence >= 0 || f.owner.scope.IsExclusiveSetting(h.kafkaName))
 		if exists = exists || isOwn; isOwn && c.Line == 0 {
 			c.Location = h.exported("").Location
@@ -186,9 +209,9 @@ func (c *ApplicationClient) doubt(name string, at configfile.Location, reason st
 	i := slices.IndexFunc(c.Settings, func(s ClientSetting) bool { return s.Name == name })
 	if i < 0 {
 		i = len(c.Settings)
-		c.Settings = append(c.Settings, ClientSetting{Property: configfile.Property{Name: name, Value: "all"}})
+		c.Settings = append(c.Settings, ClientSetting{Property: configfile.Property{Name: name, Value: c.Library.DefaultAcks().SettingValue()}})
 	}
-	if s := &c.Settings[i]; s.Value != "0" && s.Value != "1" {
+	if s := &c.Settings[i]; s.Value != "0" && s.Value != "1" || s.File == "" && !s.IsDefault {
 		s.Doubt, s.Location = reason, at
 	}
 }

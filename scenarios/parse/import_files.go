@@ -44,6 +44,7 @@ type importedFile struct {
 	name, text             string
 	views                  map[fileViewKey]*fileView
 	detection              *clientDetection  // nil until it is needed
+	detectedKeys           [][2]string       // the client and version of each producer and group, as a stored file has them
 	usedSettings           map[string]string // values of the settings that affect the results, keyed by their name in the file
 	usedSettingsByClient   map[string]string // values of the settings that affect the results, keyed by "<client>/<Kafka setting>"
 	hasFrameworkNames      bool              // whether the file uses application or framework names instead of Kafka's setting names
@@ -57,9 +58,9 @@ type fileView struct {
 }
 
 type fileViewKey struct {
-	scope        kafkaconfig.SettingScope
-	profile      string
-	isLibrdkafka bool
+	scope   kafkaconfig.SettingScope
+	profile string
+	library kafkaconfig.ClientLibrary
 }
 
 // recordUsedSetting records that a client uses a setting of the file.
@@ -173,6 +174,9 @@ func (r *parser) filesToStore() []scenario.File {
 	for _, f := range r.importedFiles {
 		switch {
 		case f.hasFrameworkNames:
+			for _, pair := range f.detectedKeys {
+				f.usedSettingsByClient[pair[0]] = pair[1]
+			}
 			f.text = formatProperties(f.usedSettingsByClient)
 		case f.usedSettings != nil:
 			f.text = formatProperties(f.usedSettings)

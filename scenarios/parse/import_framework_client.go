@@ -282,7 +282,8 @@ func isOnlyRole(prefix string) bool {
 // IsWeakAcks reports whether a property looks like acks=0 or acks=1 under any name, such as
 // AcksSetting or required_acks.
 func IsWeakAcks(name, value string) bool {
-	return slices.Contains([]string{"0", "1", "leader", "none", "waitforlocal", "noresponse"}, strings.ToLower(configfile.WithDefaults(value))) &&
+	weak := strings.Fields("0 1 leader none one waitforlocal noresponse requirenone requireone")
+	return slices.Contains(weak, strings.ToLower(configfile.WithDefaults(value))) &&
 		regexp.MustCompile(`(?i:(^|[^a-z]|required|producer|kafka)(acks|acknowledge?ments?|ack$))|[a-z]Acks`).MatchString(name)
 }
 

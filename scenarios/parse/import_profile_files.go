@@ -13,9 +13,9 @@ import (
 
 // readOptionalFile returns the text of a file that the scenario does not name, or "" if it cannot be
 // read. The file is not stored with the result.
-func (r *parser) readOptionalFile(name string) string {
+func (r *parser) readOptionalFile(name string, maxBytes int) string {
 	source, err := r.readUnrecordedFile(name)
-	if err != nil || len(source) > configfile.MaxBytes {
+	if err != nil || len(source) > maxBytes {
 		return ""
 	}
 	return textfile.Decode(source)
@@ -52,7 +52,7 @@ func (r *parser) readWithProfileFiles(f *importedFile, profile string) ([]config
 // readProfileFile returns the properties in the file for a profile of f's application, if it has one.
 func (r *parser) readProfileFile(f *importedFile, profile string) ([]configfile.Property, error) {
 	for _, name := range configfile.ProfileFileNames(f.name, profile) {
-		text := r.readOptionalFile(name)
+		text := r.readOptionalFile(name, configfile.MaxBytes)
 		if name == f.name || text == "" || isStoredFile(text) {
 			continue
 		}

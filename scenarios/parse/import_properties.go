@@ -59,11 +59,6 @@ func (r *parser) loadProperties(f *importedFile, scope kafkaconfig.SettingScope,
 	if p, found := findAcksOfUnknownProfile(skipped); found && profile == "" && scope == kafkaconfig.ProducerScope {
 		r.addUnreadSetting("acks", p.Location.String()+" sets it in the profile "+p.Profile+", which may be the one in production")
 	}
-	if library := r.detectClient(f).otherLibrary; library.Value != "" && (scope == kafkaconfig.ProducerScope || scope == kafkaconfig.ConsumerScope) {
-		f.hasFrameworkNames = true
-		r.addCaveat(pos, "%s shows that the application uses %s, which is not modelled; %s", library.File, library.Value, kafkaconfig.DescribeNearestClient(library.Value))
-		return translateSaramaNames(scope, toProperties(effective)), true
-	}
 	return toProperties(effective), true
 }
 

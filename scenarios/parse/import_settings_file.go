@@ -25,10 +25,13 @@ func (r *parser) importConfigFile(filter settingFilter, owner *node, name string
 		return nil, recordUsed
 	}
 	s := &settingsImporter{parser: r, filter: filter, pos: from.Position, file: r.importedFileByName(file)}
+	if filter.library != 0 && r.detectClient(s.file).Library.HasOwnNames() {
+		s.filter.fileNames = r.catalogOf(s.file.detection.Library, filter.scope, kafkaconfig.LibraryVersion{})
+	}
 	if s.file.usedSettings == nil {
 		s.file.usedSettings, s.file.usedSettingsByClient, s.file.views = make(map[string]string), make(map[string]string), make(map[fileViewKey]*fileView)
 	}
-	key := fileViewKey{filter.scope, textOrEmpty(owner.Use("config").Use("profile")), filter.isLibrdkafka}
+	key := fileViewKey{filter.scope, textOrEmpty(owner.Use("config").Use("profile")), filter.library}
 	s.file.hasFrameworkNames = s.file.hasFrameworkNames || key.profile != ""
 	r.importingPath = overridePathOf(filter.scope, name)
 	if s.view = s.file.views[key]; s.view == nil {
@@ -43,9 +46,7 @@ func (r *parser) importConfigFile(filter settingFilter, owner *node, name string
 	if s.file.hasFrameworkNames = s.file.hasFrameworkNames || stored; !stored {
 		found = s.importSettings(owner)
 	}
-	if filter.isLibrdkafka {
-		s.file.hasFrameworkNames, s.file.usedSettingsByClient[s.owner.storedSettingPrefix+"/"+storedClientKey] = true, kafkaconfig.Librdkafka.Name()
-	}
+	s.file.hasFrameworkNames = s.file.hasFrameworkNames || s.filter.fileNames != nil || filter.catalog != nil
 	found = s.applyGroupSize(owner, found, stored)
 	for _, h := range found {
 		entries = append(entries, s.newConfigEntry(h))
@@ -73,7 +74,7 @@ func overridePathOf(scope kafkaconfig.SettingScope, name string) string {
 func (s *settingsImporter) newConfigEntry(h settingMatch) mapEntry {
 	pos := s.positionOf(h.property)
 	if h.line == 0 {
-		pos.DefaultOfFramework = s.classifiedFileProperties().framework.name
+		pos.DefaultOfFramework = cmp.Or(s.classifiedFileProperties().framework.name, s.detectClient(s.file).Package)
 	}
 	return mapEntry{Key: h.kafkaName, Position: pos, Value: &node{Kind: scalarNode, Position: pos, Text: h.value}}
 }
@@ -121,7 +122,7 @@ func (s *settingsImporter) storedSettings() (found []settingMatch, ok bool) {
 		if !clientPrefix.MatchString(p.name) {
 			return nil, false
 		}
-		if clientKey, name, _ := strings.Cut(p.name, "/"); clientKey == s.owner.storedSettingPrefix && name != storedClientKey {
+		if clientKey, name, _ := strings.Cut(p.name, "/"); clientKey == s.owner.storedSettingPrefix && name != storedClientKey && name != storedVersionKey {
 			found = append(found, settingMatch{property: p, kafkaName: name})
 		}
 	}
@@ -140,10 +141,10 @@ func (s *settingsImporter) importSettings(owner *node) (settings []settingMatch)
 			settings = append(settings, h)
 		}
 	}
-	if !owner.Use("client").HasText("franz-go") && !s.filter.isLibrdkafka { // Add framework defaults only for the Java client, which all frameworks use.
+	if s.filter.library <= kafkaconfig.Java { // Add framework defaults only for the Java client, which all frameworks use.
 		settings = file.framework.addDefaults(s.owner.scope, settings)
 	}
-	settings = slices.DeleteFunc(settings, func(h settingMatch) bool {
+	settings = slices.DeleteFunc(s.applyLibraryDefaults(owner, settings), func(h settingMatch) bool {
 		return inline.Use(h.kafkaName) != nil || s.isOverriddenByProtocol(h, owner.Use("protocol"))
 	})
 	s.warnAboutAmbiguities(&extracted, settings)
@@ -157,8 +158,8 @@ func (s *settingsImporter) classifiedFileProperties() *classifiedProperties {
 	if s.kafkaSettings == nil {
 		s.kafkaSettings = newKafkaSettingIndex()
 	}
-	if s.owner.kafkaSettings = s.kafkaSettings; s.filter.isLibrdkafka {
-		s.owner.kafkaSettings = newLibrdkafkaSettingIndex()
+	if s.owner.kafkaSettings = s.kafkaSettings; s.filter.fileNames != nil || s.filter.catalog != nil {
+		s.owner.kafkaSettings = s.filter.newIndex()
 	}
 	if s.view.classified == nil {
 		s.view.classified = classifyProperties(s.filter, s.view.properties, s.owner.kafkaSettings)
@@ -238,7 +239,8 @@ func (s *settingsImporter) validateSetting(h *settingMatch) bool {
 		s.addCaveat(s.positionOf(h.property), "%s is not modelled: %s", h.name, effect)
 		return false
 	}
-	if s.expandPlaceholders(h); s.shouldDowngradeErrorToWarning(*h) && h.kafkaName != membersKey && h.kafkaName != concurrencyKey {
+	s.expandPlaceholders(h)
+	if h.value = s.filter.toKafkaValue(*h); s.shouldDowngradeErrorToWarning(*h) && h.kafkaName != membersKey && h.kafkaName != concurrencyKey {
 		if message := s.filter.validationError(h.kafkaName, h.value); message != "" {
 			s.addCaveat(s.positionOf(h.property), "ignored: %s", message)
 			s.addUnreadSetting(h.kafkaName, "the value in "+s.positionOf(h.property).ImportedFrom+" could not be read")

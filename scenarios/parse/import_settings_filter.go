@@ -10,10 +10,13 @@ import (
 
 // A settingFilter determines which settings of a scope can affect the results.
 type settingFilter struct {
-	scope               kafkaconfig.SettingScope
-	catalog             *kafkaconfig.ClientCatalog // nil if the settings have Kafka's names
-	isKafka3            bool                       // whether the settings are those of brokers that run Kafka 3.x
-	isLibrdkafka        bool
+	scope   kafkaconfig.SettingScope
+	catalog *kafkaconfig.ClientCatalog // nil if the settings have Kafka's names
+	library kafkaconfig.ClientLibrary  // 0 for a cluster or topic
+	// fileNames is the library with its own names for which an imported file is written, or nil. It differs
+	// from catalog if the scenario names another client than the application uses.
+	fileNames           *kafkaconfig.ClientCatalog
+	isKafka3            bool // whether the settings are those of brokers that run Kafka 3.x
 	rules               []kafkaconfig.SettingRule
 	modelledSettings    []string        // names of the Kafka settings that the simulation uses
 	affectsResultsCache map[string]bool // results of affectsResults for unmodelled settings, keyed by name and value

@@ -70,20 +70,23 @@ func (r *parser) clientOfProducer(root, producer *node, producerName string) cli
 	return client
 }
 
-// newLibraryFilter returns the filter for the settings of librdkafka or of a library with its own names.
-func newLibraryFilter(c *kafkaconfig.ClientCatalog) settingFilter {
-	return settingFilter{
-		scope: c.Scope, catalog: c, isLibrdkafka: c.Library == kafkaconfig.Librdkafka, rules: c.Rules, modelledSettings: c.ModelledNames(),
+// forLibrary returns the filter for the settings of a library. f is the Java client's, which franz-go shares.
+func (f settingFilter) forLibrary(c *kafkaconfig.ClientCatalog) settingFilter {
+	if f.library = c.Library; c.Library == kafkaconfig.Librdkafka || c.Library.HasOwnNames() {
+		f.catalog, f.rules, f.modelledSettings = c, c.Rules, c.ModelledNames()
 	}
+	if c.Library.HasOwnNames() {
+		f.fileNames = c
+	}
+	return f
 }
 
 // preprocessClientConfig is preprocessConfig for a producer or group, whose setting names depend on
 // its client library. filter is the Java client's.
 func (r *parser) preprocessClientConfig(filter settingFilter, owner *node, client clientKeys, name string) {
-	catalog := r.catalogFor(filter.scope, client)
-	if config := owner.Use("config"); config.IsMap() && (catalog.Library == kafkaconfig.Librdkafka || catalog.Library.HasOwnNames()) {
-		filter = newLibraryFilter(catalog)
-		config.Entries = r.canonicalEntries(catalog, flattenSettings(catalog, config.Entries))
+	filter = filter.forLibrary(r.catalogFor(filter.scope, client))
+	if config := owner.Use("config"); config.IsMap() && filter.catalog != nil {
+		config.Entries = r.canonicalEntries(filter.catalog, flattenSettings(filter.catalog, config.Entries))
 	}
 	r.preprocessConfig(filter, owner, name)
 }

@@ -19,9 +19,9 @@ func newLibrdkafkaSettingIndex() settingNameIndex {
 	return index
 }
 
-// librdkafkaMatch is matchProperty for a librdkafka client, which also has synonyms and accepts the
+// matchWithSynonyms is matchProperty for a client that has other names than Kafka's. librdkafka accepts the
 // prefix "topic." before a topic-level setting (rd_kafka_conf_set).
-func (f *clientFramework) librdkafkaMatch(p property, names settingNameIndex) (settingMatch, bool) {
+func (f *clientFramework) matchWithSynonyms(p property, names settingNameIndex) (settingMatch, bool) {
 	h, ok := f.matchProperty(p)
 	if before, setting := names.cutSettingSuffix(h.wildcardText); setting != "" && h.kafkaName != noEffectMarker && (before == "" || before == "topic.") {
 		h.kafkaName = setting
@@ -49,7 +49,7 @@ func normalizeLibrdkafkaValues(all []property, names settingNameIndex) []propert
 // librdkafka, they include those that only cause a warning.
 func (f settingFilter) settingsToImport() []string {
 	names := slices.Clone(f.modelledSettings)
-	if f.isLibrdkafka {
+	if f.library == kafkaconfig.Librdkafka {
 		names = append(names, "socket.max.fails", "queue.buffering.backpressure.threshold", "enable.gapless.guarantee")
 	}
 	return names
@@ -58,13 +58,18 @@ func (f settingFilter) settingsToImport() []string {
 // adaptToClient rewrites a file's properties for the filter's client library, and returns the
 // function that finds the setting of a property.
 func (f *clientFramework) adaptToClient(filter settingFilter, all []property, names settingNameIndex) ([]property, func(property) (settingMatch, bool)) {
-	if !filter.isLibrdkafka {
-		return f.translateLibrdkafka(filter.scope, all, names), f.matchProperty
+	match := func(p property) (settingMatch, bool) { return f.matchWithSynonyms(p, names) }
+	switch {
+	case filter.fileNames != nil:
+		return filter.adaptOwnNames(all, names), match
+	case filter.library == kafkaconfig.Librdkafka:
+		return normalizeLibrdkafkaValues(all, names), match
 	}
-	return normalizeLibrdkafkaValues(all, names), func(p property) (settingMatch, bool) { return f.librdkafkaMatch(p, names) }
+	return f.translateLibrdkafka(filter.scope, all, names), f.matchProperty
 }
 
 // isClientSetting reports whether the producer or the consumer of the filter's library has a setting.
 func (f settingFilter) isClientSetting(name string) bool {
-	return kafkaconfig.SettingScope(0).IsKnownSetting(name) || f.isLibrdkafka && name != "" && slices.Contains(kafkaconfig.LibrdkafkaSettingNames(), name)
+	return kafkaconfig.SettingScope(0).IsKnownSetting(name) ||
+		f.library == kafkaconfig.Librdkafka && name != "" && slices.Contains(kafkaconfig.LibrdkafkaSettingNames(), name)
 }

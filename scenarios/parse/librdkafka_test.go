@@ -127,6 +127,10 @@ func TestFileIsReadWithItsProfileFilesAndDependencies(t *testing.T) {
 		{Name: "py/requirements.txt", Text: "confluent-kafka==2.6.0\n"},
 		{Name: "go/config.yaml", Text: "kafka:\n  producer: {required_acks: WaitForLocal, flush_frequency: 7ms}\n"},
 		{Name: "go/go.mod", Text: "require github.com/IBM/sarama v1.43.0\n"},
+		{Name: "old/settings/kafka.env", Text: "KAFKA_LINGER_MS=7\n"},
+		{Name: "old/requirements.txt", Text: "kafka-python==2.0.2\n"},
+		{Name: "any/config.yaml", Text: "kafka: {linger_ms: 7}\n"},
+		{Name: "any/requirements.txt", Text: "kafka-python\n"},
 	}
 	for config, want := range map[string]struct {
 		values string
@@ -139,7 +143,9 @@ func TestFileIsReadWithItsProfileFilesAndDependencies(t *testing.T) {
 		"{file: application.properties, profile: eu}":       {"java true 7ms", ""},
 		"{file: js/config/default.json}":                    {"librdkafka true 7ms", ""},
 		"{file: py/config.ini}":                             {"librdkafka true 7ms", ""},
-		"{file: go/config.yaml}":                            {"java true 7ms", importCaveat},
+		"{file: go/config.yaml}":                            {"sarama true 7ms", ""},
+		"{file: old/settings/kafka.env}":                    {"kafka-python true 7ms", ""},
+		"{file: any/config.yaml}":                           {"kafka-python false 7ms", importCaveat},
 	} {
 		s := parseProducerConfig(t, config, files)
 		p := &s.Producers[0]

@@ -44,7 +44,7 @@ func Scenario(name string, source []byte, o Options) (*scenario.Spec, []scenario
 	spec, problems := r.parseScenario(source, o)
 	if len(problems) > 0 && r.hasDetectedClient {
 		// Earlier releases simulated such a file with the Java client, and those scenarios must still run.
-		if withJava, _ := (&parser{fileName: name, librdkafkaConflict: problems[0].Message}).parseScenario(source, o); withJava != nil {
+		if withJava, _ := (&parser{fileName: name, detectedClientProblem: problems[0].Message}).parseScenario(source, o); withJava != nil {
 			return withJava, nil
 		}
 	}

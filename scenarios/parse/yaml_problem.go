@@ -102,8 +102,8 @@ type parser struct {
 	importingPath  string           // path of the cluster, topic or client whose file is being imported
 	unreadSettings []scenario.Guess // durability settings of imported files that could not be used
 
-	hasDetectedClient  bool   // whether an imported file selected client: librdkafka
-	librdkafkaConflict string // why imported files must not select it; "" if they may
+	hasDetectedClient     bool   // whether an imported file selected a client library
+	detectedClientProblem string // why imported files must not select one; "" if they may
 
 	ignoredSettings       []ignoredSetting
 	compactedConfigs      []*node

@@ -6,12 +6,12 @@ import (
 	"io/fs"
 	"net/http"
 	"net/url"
-	"path"
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios/configfile"
+	"github.com/kafkasim/kafkasim/scenarios/dependency"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/textfile"
 )
 
 // contentSecurityPolicy allows only the server's own scripts. Charts need style attributes.
@@ -52,7 +52,7 @@ func requestToken(r *http.Request) string {
 
 // restrictFiles returns a reader that accepts only the exact file names in the served scenario.
 // The parser also looks for the client library in dependency files. The scenario does not name those,
-// so the reader returns only the names of the Kafka clients in them.
+// so the reader returns only the Kafka clients and their versions.
 func restrictFiles(config *Config) parse.ReadFile {
 	isNamed := map[string]bool{}
 	if config.ReadFile != nil {
@@ -66,8 +66,8 @@ func restrictFiles(config *Config) parse.ReadFile {
 			return nil, &fs.PathError{Op: "open", Path: name, Err: errors.New("the playground reads only the files that the served scenario names; save this scenario and run kafkasim serve FILE")}
 		}
 		text, err := config.ReadFile(name)
-		if slices.Contains(configfile.DependencyFileNames(), path.Base(name)) {
-			text = []byte(configfile.KeepClientLibraries(string(text)))
+		if dependency.IsFile(name) {
+			text = []byte(dependency.Redact(name, textfile.Decode(text)))
 		}
 		return text, err
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"net/http"
 	"net/http/httptest"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -13,7 +12,7 @@ import (
 	"github.com/kafkasim/kafkasim/internal/golden"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios/configfile"
+	"github.com/kafkasim/kafkasim/scenarios/dependency"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -47,7 +46,7 @@ func TestOnlyTheServedScenariosFilesAreRead(t *testing.T) {
 	config, text := testConfig(), strings.Replace(healthyScenario, "acks: 1", "file: app.properties", 1)
 	config.Source = []byte(text)
 	config.ReadFile = func(name string) ([]byte, error) {
-		if slices.Contains(configfile.DependencyFileNames(), name) {
+		if dependency.IsFile(name) {
 			return []byte("private-package==1\nconfluent-kafka==2.6\n"), nil
 		}
 		if name != "app.properties" {
@@ -56,8 +55,8 @@ func TestOnlyTheServedScenariosFilesAreRead(t *testing.T) {
 		return []byte("acks=0\n"), nil
 	}
 	s := New(config)
-	if got, _ := s.readFile("requirements.txt"); string(got) != "\nconfluent-kafka\n" {
-		t.Errorf("the page can read %q from a dependency file, want only the client's name", got)
+	if got, _ := s.readFile("requirements.txt"); string(got) != "\nconfluent-kafka==2.6\n" {
+		t.Errorf("the page can read %q from a dependency file, want only the client", got)
 	}
 	for _, name := range []string{"other.properties", "../app.properties", "/app.properties"} {
 		typed := post(t, s, request{Text: strings.Replace(text, "app.properties", name, 1)})

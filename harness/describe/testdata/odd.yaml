@@ -55,7 +55,7 @@ producers:
     rate: fill-in       # records per second
     record_size: 300 B  # mean size on disk: compressed, including batch overhead
     compression_ratio: 1  # record_size is already compressed
-    client: java        # a guess: java, librdkafka or franz-go
+    client: java        # a guess: Kafka does not show the library
     config: {acks: all} # a guess
   - name: moving
     topic: moving
@@ -63,7 +63,7 @@ producers:
     rate: fill-in       # records per second
     record_size: 300 B  # mean size on disk: compressed, including batch overhead
     compression_ratio: 1  # record_size is already compressed
-    client: java        # a guess: java, librdkafka or franz-go
+    client: java        # a guess: Kafka does not show the library
     config: {acks: all} # a guess
   - name: on-a-dead-one
     topic: on-a-dead-one
@@ -71,7 +71,7 @@ producers:
     rate: fill-in       # records per second
     record_size: 300 B  # mean size on disk: compressed, including batch overhead
     compression_ratio: 1  # record_size is already compressed
-    client: java        # a guess: java, librdkafka or franz-go
+    client: java        # a guess: Kafka does not show the library
     config: {acks: all} # a guess
 
 consumers:
@@ -90,7 +90,7 @@ consumers:
     members: 1
     protocol: consumer  # KIP-848
     processing: {time: 0.5 ms, distribution: exponential}  # a guess: processing time per record
-    client: java  # a guess: java, librdkafka or franz-go
+    client: java  # a guess: Kafka does not show the library
   # Group "left long ago" has no members, and has read moving; its lag is 77 records.
   # Group "elsewhere" reads none of these topics.
 

@@ -31,7 +31,7 @@ producers:
     rate: 3000/s         # 30000 records in 10s
     record_size: 300 B  # mean size on disk: compressed, including batch overhead
     compression_ratio: 1  # record_size is already compressed
-    client: java        # a guess: java, librdkafka or franz-go
+    client: java        # a guess: Kafka does not show the library
     config: {acks: all} # a guess
 
 consumers:
@@ -40,7 +40,7 @@ consumers:
     members: 2
     protocol: eager
     processing: {time: 0.5 ms, distribution: exponential}  # a guess: processing time per record
-    client: java  # a guess: java, librdkafka or franz-go
+    client: java  # a guess: Kafka does not show the library
     # Its lag is 15 records, 12 of them in events-1.
 
 # Uncomment to inject a fault and set objectives:

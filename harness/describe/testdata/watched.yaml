@@ -33,7 +33,7 @@ producers:
     rate: {shape: trace, file: "mine.measured.csv", column: 'topic="events"'}  # 600/s on average
     record_size: 300 B  # mean size on disk: compressed, including batch overhead
     compression_ratio: 1  # record_size is already compressed
-    client: java        # a guess: java, librdkafka or franz-go
+    client: java        # a guess: Kafka does not show the library
     config: {acks: all} # a guess
   # No records were written to idle within 24 h.
 
@@ -43,7 +43,7 @@ consumers:
     members: 2
     protocol: eager
     processing: {time: 2 ms, distribution: exponential}  # estimated from 57 min of falling lag: 2 ms to 2 ms
-    client: java  # a guess: java, librdkafka or franz-go
+    client: java  # a guess: Kafka does not show the library
     # Its lag is 15 records, 12 of them in events-1.
 
 # Uncomment to inject a fault and set objectives:

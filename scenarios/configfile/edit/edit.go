@@ -79,9 +79,10 @@ func (f *Files) Replace(at configfile.Location, name, value string, copiesIn []s
 		"min.insync.replicas": `sync[._-]?replicas|isr`, "unclean.leader.election.enable": `unclean[\w.-]*`,
 	}
 	// A variable has its value on a line of its own, or under a name of its own.
-	for _, key := range []string{cmp.Or(keys[name], strings.ReplaceAll(name, ".", "[._-]?")), `value|default`, `^\s*(?:- )?\w+`} {
-		pattern := regexp.MustCompile(`(?i)^([^#]*?(?:` + key + `)["'\]]*\s*(?:,\s*value\s*)?[:= ]\s*["']?(?:\$\{[\w.-]+:-?)?)` +
-			`(-?\d+|true|yes|on|leader|none|waitforlocal|noresponse)(\s*(?:["',;#})\]\\&]|//|--|-D|$))`) // Only a literal is replaced, never part of an expression.
+	for _, key := range []string{cmp.Or(keys[name], keyPattern(name)), `value|default`, `^\s*(?:- )?\w+`} {
+		pattern := regexp.MustCompile(`(?i)^([^#]*?(?:` + key + `)["'\]]*\s*(?:,\s*value\s*)?[:= ]\s*["']?(?:\$\{[\w.-]+:-?)?(?:sarama\.|kafka\.)?)` +
+			`(-?\d+|true|false|yes|on|leader|local|(?:require_?)?n?one|wait_?for_?local|no_?response)` +
+			`(\s*(?:["',;#})\]\\&]|//|--|-D|$))`) // Only a literal is replaced, never part of an expression.
 		parts := pattern.FindStringSubmatch(old)
 		if parts == nil {
 			continue
@@ -93,13 +94,31 @@ func (f *Files) Replace(at configfile.Location, name, value string, copiesIn []s
 	return false
 }
 
+// HasSetting reports whether an editable line has a key that ends with the name, in any style.
+func (f *Files) HasSetting(at configfile.Location, name string) bool {
+	return regexp.MustCompile(`(?i)` + keyPattern(name) + `\b`).MatchString(f.lineAt(at))
+}
+
+// keyPattern returns a regular expression for a name with any separators between its words.
+func keyPattern(name string) string {
+	return strings.ReplaceAll(regexp.MustCompile(`([a-z])_?([A-Z])|_`).ReplaceAllString(name, "$1.$2"), ".", "[._-]?")
+}
+
 // formatLike adapts a new value to the spelling of the old one, which follows the text before.
 func formatLike(old, value, before, file string) string {
+	if isNumber := old[0] <= '9'; value == "-1" && !isNumber { // For acks, both mean the same.
+		value = "all"
+	}
+	named := regexp.MustCompile(`(?i)^(?:(require_?)n?one|(wait_?for_?)local|no(_?)response)$`).FindStringSubmatch(old)
 	switch {
-	case value == "all" && strings.HasSuffix(file, ".json") && !strings.HasSuffix(before, `"`):
+	case value == "all" && strings.HasSuffix(file, ".json") && !strings.HasSuffix(before, `"`) && old[0] <= '9':
 		return "-1"
-	case value == "all" && (strings.EqualFold(old, "WaitForLocal") || strings.EqualFold(old, "NoResponse")): // Sarama's RequiredAcks
-		return "WaitForAll"
+	case value == "all" && named != nil: // The RequiredAcks of kafka-go and Sarama
+		prefix := cmp.Or(named[1], named[2], "Wait"+named[3]+"For"+named[3])
+		if old == strings.ToLower(old) {
+			return strings.ToLower(prefix) + value
+		}
+		return prefix + "All"
 	case old[0] >= 'A' && old[0] <= 'Z' && value[0] >= 'a':
 		return strings.ToUpper(value[:1]) + value[1:]
 	}

@@ -1,0 +1,108 @@
+package audit
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/scenarios/configfile"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/sim/format"
+)
+
+// A client is a producer or group with the settings of its library. The rules use Kafka's names and
+// syntax, and a client translates them for findings and fixes.
+type client struct {
+	*kafkaconfig.ClientCatalog
+	in          *inspector
+	name, owner string // owner is the path for --set
+}
+
+func (in *inspector) producerClient(p *scenario.Producer) client {
+	return client{p.Client.Catalog(kafkaconfig.ProducerScope, p.ClientVersion), in, p.Name, "producers." + p.Name}
+}
+
+func (in *inspector) groupClient(g *scenario.Group) client {
+	return client{g.Client.Catalog(kafkaconfig.ConsumerScope, g.ClientVersion), in, g.Name, "consumers." + g.Name}
+}
+
+// assignment returns NAME=VALUE as the library writes it.
+func (c client) assignment(name string, value any) string {
+	ownName, ownValue := c.Own(name, fmt.Sprint(value))
+	return ownName + "=" + ownValue
+}
+
+// isDefault reports whether the library chooses the value of a setting.
+func (c client) isDefault(name string) bool {
+	return c.in.settings[c.owner+" "+name].SourceLocation == ""
+}
+
+// origin returns a remark in parentheses if a setting has a default, and otherwise "". The audit reads no
+// source code, in which the application may set another value.
+func (c client) origin(name string) string {
+	switch source := c.in.settings[c.owner+" "+name].SourceLocation; {
+	case source == "":
+		return " (the default of " + c.String() + ", unless the code overrides it)"
+	case source != "--set" && parseLocation(source).File == "": // a framework's default
+		return " (the " + source + ")"
+	}
+	return ""
+}
+
+// add records a finding at a setting of the client. It drops one that rests on the default of a library
+// which is only a guess.
+func (c client) add(f Finding, setting string) {
+	if _, isGuess := c.in.Spec.FindGuess(c.owner + ".client"); isGuess && c.isDefault(setting) {
+		return
+	}
+	f.noun = map[kafkaconfig.SettingScope]string{kafkaconfig.ProducerScope: "producer", kafkaconfig.ConsumerScope: "group"}[c.Scope]
+	c.in.add(f, c.name, c.owner, setting)
+}
+
+// change returns the edit that sets a value. An application whose library has its own names reads only
+// the settings that it already has, so a missing one is not added.
+func (c client) change(name string, value any) change {
+	switch {
+	case c.Library == scenario.Librdkafka && name != "acks" && name != "retries":
+		return c.in.newLibrdkafkaChange(c.owner, name, fmt.Sprint(value))
+	case !c.Library.HasOwnNames():
+		return c.in.newChange(c.owner, name, value)
+	case name == "acks": // Every library accepts the number, and the application may parse the value as one.
+		return change{owner: c.owner, name: name, value: "-1", at: c.in.locationOf(c.owner, name)}
+	}
+	ownName, ownValue := c.Own(name, fmt.Sprint(value))
+	return change{
+		owner: c.owner, name: name, value: fmt.Sprint(value), at: c.in.locationOf(c.owner, name),
+		ownName: kafkaconfig.ShortSettingName(ownName), ownValue: ownValue,
+	}
+}
+
+// clientKeys returns the YAML keys that select a library and its version in a trial.
+func clientKeys(library scenario.Client, version kafkaconfig.LibraryVersion) string {
+	if version == (kafkaconfig.LibraryVersion{}) {
+		return "client: " + library.Name()
+	}
+	return fmt.Sprintf("client: %s, client_version: %q", library.Name(), version)
+}
+
+// newLibrdkafkaChange returns the edit that sets a value. A missing setting is added only next to an
+// anchor in librdkafka's or .NET's spelling, because an application with names of its own would not
+// read it.
+func (in *inspector) newLibrdkafkaChange(owner, setting, value string) change {
+	const anchor = "acks"
+	at := in.locationOf(owner, anchor)
+	return change{
+		owner: owner, name: setting, value: value, at: in.locationOf(owner, setting),
+		anchors:       []configfile.Property{{Name: anchor, Location: at}, {Name: dotNetName(anchor), Location: at}},
+		namesByAnchor: map[string]string{anchor: setting, dotNetName(anchor): dotNetName(setting)},
+	}
+}
+
+// dotNetName converts a name such as group.id to GroupId.
+func dotNetName(setting string) string {
+	words := strings.Split(setting, ".")
+	for i := range words {
+		words[i] = format.Capitalize(words[i])
+	}
+	return strings.Join(words, "")
+}

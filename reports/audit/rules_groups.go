@@ -1,0 +1,97 @@
+package audit
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/sim/format"
+)
+
+// checkGroupClients applies the rules for the client libraries of groups.
+func (in *inspector) checkGroupClients() {
+	for i := range in.Spec.Groups {
+		g := &in.Spec.Groups[i]
+		c, base := in.groupClient(g), in.newTrial(g.Topics[0], nil)
+		base.recordsPerSecond = maxTrialRate / 4
+		if g.SkipsRecordsByDefault() {
+			c.addEarlyCommit(g, base)
+		}
+		if clientrules.OfConsumer(g.Client).HeartbeatsBetweenRecords {
+			c.checkHeartbeats(g, base)
+		}
+	}
+}
+
+// withGroup returns the trial with one consumer of the client's library. keys are its other keys in YAML.
+func (c client) withGroup(t trial, keys string) trial {
+	t.group = fmt.Sprintf("{group: %s, topics: [%s], members: 1, %s, %s}", trialGroup, trialTopic, clientKeys(c.Library, c.Version), keys)
+	return t
+}
+
+// addEarlyCommit reports a group whose library commits records before they are processed. There is no
+// patch: without a change to the code, turning that off would stop all commits.
+func (c client) addEarlyCommit(g *scenario.Group, base trial) {
+	const storeSetting, batch = "enable.auto.offset.store", "processing: {time: 50 ms, batch: 500}"
+	const consequence = ", so a crash can skip records"
+	base.describe = describeCount(metricname.RecordsLostSkipped, "skipped")
+	f, setting, failure := Finding{Severity: Critical, Rule: "offset-store"}, "enable.auto.commit", consumerCrashDuringBatch()
+	var before, after string
+	switch {
+	case c.IsModelled(storeSetting):
+		setting, before, after = storeSetting, batch+", config: {"+storeSetting+": true}", batch+", config: {"+storeSetting+": false}"
+		f.statement = storeSetting + "=true" + consequence
+		f.Fix = "Set " + storeSetting + "=false, and store each offset after processing (store_offsets in Python, StoreOffset in .NET)."
+		f.Evidence = "An application that takes one record per call, as with Consume() in .NET, skips at most that record."
+		if c.isDefault(setting) {
+			f.statement = "librdkafka's automatic offset store" + consequence + " unless the code turns it off"
+		}
+	case c.Library.HasMaxPollRecords():
+		before = "processing: 50 ms, config: {max.poll.records: 500}"
+		after = before + ", commit: after_each_poll"
+		f.statement = c.assignment(setting, true) + c.origin(setting) + consequence
+		f.Fix = "Set " + c.assignment(setting, false) + ", and call commit() after processing."
+		f.Evidence = "The automatic commits run in the background. An application that takes one record per call skips at most that record."
+	default: // No setting changes how kafka-go's Reader commits.
+		before = fmt.Sprintf("processing: 7 s, config: {auto.commit.interval.ms: %d}", g.Config.AutoCommitInterval.Milliseconds())
+		after, failure = before+", commit: after_each_poll", consumerCrashDuringRecord()
+		f.statement = c.String() + "'s commit before processing" + consequence + " unless the code uses FetchMessage"
+		f.Fix = "Replace ReadMessage with FetchMessage, and call CommitMessages after processing."
+	}
+	f.experiment = &experiment{failure, c.withGroup(base, before), c.withGroup(base, after)}
+	c.add(f, setting)
+}
+
+// checkHeartbeats reports a group whose library sends no heartbeats during a record, unless its session
+// is as long as the time that the Java client allows for a poll.
+func (c client) checkHeartbeats(g *scenario.Group, base trial) {
+	const setting, javaPollInterval = "session.timeout.ms", 5 * time.Minute
+	session := g.Config.SessionTimeout
+	slow, advised := session*3/2, min(2*session, c.in.cluster.Config.GroupMaxSessionTimeout)
+	if session >= javaPollInterval {
+		return
+	}
+	topic := *base.topic
+	topic.Partitions, topic.Assignment = max(topic.Partitions, base.brokers), nil
+	base.topic, base.describe = &topic, func(set *result.Set) string {
+		if highest(set, metricname.Rebalances) == 0 {
+			return "the consumer stays in its group"
+		}
+		return "the consumer loses its session, and the group rebalances " + format.Count(int(highest(set, metricname.Rebalances)), "time")
+	}
+	withSession := func(d time.Duration) trial {
+		return c.withGroup(base, fmt.Sprintf("processing: %d ms, config: {%s: %d}", slow.Milliseconds(), setting, d.Milliseconds()))
+	}
+	c.add(Finding{
+		Severity: Warning, Rule: "heartbeats",
+		statement: c.assignment(setting, session.Milliseconds()) + c.origin(setting) +
+			" and no heartbeats during a record, so a slower record causes a rebalance",
+		Evidence: "This affects a consumer that fetches from every broker.",
+		Fix: "Call heartbeat() in a slow handler, or raise " + c.OwnName(setting) + " above the longest processing time, here to " +
+			format.RoundedSeconds(advised.Seconds()) + ".",
+		experiment: &experiment{slowRecords(slow), withSession(session), withSession(advised)},
+	}, setting)
+}

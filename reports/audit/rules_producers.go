@@ -1,0 +1,154 @@
+package audit
+
+import (
+	"fmt"
+	"math"
+	"time"
+
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/sim/format"
+)
+
+const (
+	idempotenceSetting = "enable.idempotence"
+	inFlightSetting    = "max.in.flight.requests.per.connection"
+)
+
+// checkProducer applies the rules for producers. Most of those for the weaker defaults of a library are
+// tested with acks=all, so that fixing acks uncovers no further findings.
+func (in *inspector) checkProducer(p *scenario.Producer) {
+	c, base := in.producerClient(p), in.newTrial(p.Topic, p)
+	withAcksAll := base
+	withAcksAll.producerSettings = withSetting(base.producerSettings, "acks", "all")
+	if p.Config.Acks != scenario.AcksAll {
+		c.checkAcks(p, &experiment{leaderPause(), base, withAcksAll})
+	}
+	switch {
+	case p.Config.Retries == 0 && p.Config.Acks != scenario.AcksNone:
+		c.addRetriesFinding(p, "when a leader changes", leaderCutOff(), base)
+	case p.Config.Retries == 0 || base.replicas < safeReplicationFactor || base.minISR >= base.replicas:
+		// Other rules report the more serious problems first.
+	default:
+		if p.Config.Acks == scenario.AcksLeader {
+			c.checkRetryTime(p, base)
+		} else if !clientrules.ProducerOf(p.Client).PrefersConnectedBroker { // Its lookup would wait behind a stalled write, which pauses the retries.
+			c.checkRetryTime(p, withAcksAll)
+		}
+		c.checkIdempotence(p, withAcksAll)
+		c.checkSocketTimeout(p, withAcksAll)
+	}
+}
+
+// checkAcks reports a producer that does not wait for the followers.
+func (c client) checkAcks(p *scenario.Producer, e *experiment) {
+	f := Finding{
+		Severity: Critical, Rule: "acks", Fix: "Set " + c.assignment("acks", "all") + ".", changes: []change{c.change("acks", "all")}, experiment: e,
+		statement: c.assignment("acks", p.Config.Acks.SettingValue()) + c.origin("acks") + " and can lose records without noticing",
+	}
+	if p.Config.Librdkafka.SocketTimeout >= time.Minute {
+		f.Fix += " Records then wait for failed followers too, so also lower socket.timeout.ms, or more sends fail in an outage."
+	}
+	if p.Client == scenario.KafkaGo && c.isDefault("acks") {
+		f.Evidence = "This is the default of &kafka.Writer{}. The deprecated kafka.NewWriter waits for all replicas."
+	}
+	c.add(f, "acks")
+}
+
+// checkRetryTime finds a producer that uses up its retries on a crashed leader before another is elected.
+// The controller notices the end of a broker's session up to an eighth of its length late.
+func (c client) checkRetryTime(p *scenario.Producer, base trial) {
+	session := c.in.cluster.Config.SessionTimeout
+	if retries, _ := retriesLasting(p, session+session/8); clientrules.ProducerOf(p.Client).ConnectUsesRetry && p.Config.Retries < retries {
+		c.addRetriesFinding(p, "before a crashed leader is replaced", leaderCrash(), base)
+	}
+}
+
+// advisedRetryTime covers the default session of a broker, an election and a late metadata refresh about twice.
+const advisedRetryTime = 30 * time.Second
+
+// addRetriesFinding reports too few retries. when completes "so sends fail".
+func (c client) addRetriesFinding(p *scenario.Producer, when string, failure incident, base trial) {
+	advised, fix := int64(math.MaxInt32), "Set %s, and limit the wait with "+c.OwnName(c.Library.SettingName(c.Scope, "delivery.timeout.ms"))+"."
+	if c.Library.HasOwnNames() && !c.IsModelled("delivery.timeout.ms") { // Only the count ends the retries.
+		var total time.Duration
+		advised, total = retriesLasting(p, max(advisedRetryTime, 2*c.in.cluster.Config.SessionTimeout))
+		fix = "Set %s, which retries for at least " + format.RoundedSeconds(total.Seconds()) + "."
+	}
+	fixed := base
+	fixed.producerSettings = withSetting(base.producerSettings, "retries", fmt.Sprint(advised))
+	c.add(Finding{
+		Severity: Warning, Rule: "retries", statement: c.assignment("retries", p.Config.Retries) + c.origin("retries") + ", so sends fail " + when,
+		Fix: fmt.Sprintf(fix, c.assignment("retries", advised)), changes: []change{c.change("retries", advised)}, experiment: &experiment{failure, base, fixed},
+	}, "retries")
+}
+
+// retriesLasting returns the smallest number of retries whose mean backoffs add up to a duration, and their sum.
+func retriesLasting(p *scenario.Producer, d time.Duration) (retries int64, total time.Duration) {
+	policy, initial := clientrules.ProducerOf(p.Client).Backoff, max(p.Config.RetryBackoff, time.Millisecond)
+	for total < d {
+		retries++
+		factor := 1.0
+		switch policy {
+		case clientrules.QuadraticBackoff:
+			factor = float64(retries * retries)
+		case clientrules.CompoundingBackoff:
+			factor = math.Ldexp(1, int(retries-1))
+		case clientrules.ConstantBackoff:
+		}
+		total += time.Duration(min(float64(initial)*factor, float64(max(initial, p.Config.RetryBackoffMax))))
+	}
+	return retries, total
+}
+
+// checkIdempotence finds a producer that is not idempotent, if that is the default of its library.
+func (c client) checkIdempotence(p *scenario.Producer, base trial) {
+	defaults, _ := kafkaconfig.DecodeProducerConfig(p.Client, p.Client.WithVersionDefaults(c.Scope, p.ClientVersion, nil), nil) // Defaults do not conflict.
+	if p.Config.Idempotence || defaults.Idempotence {
+		return
+	}
+	base.recordsPerSecond, base.describe = base.simulatedRate(), describeCount(metricname.RecordsDuplicatedProduced, "written twice")
+	f := Finding{Severity: Warning, Rule: "idempotence", experiment: &experiment{incident: leaderCrashWithSlowFollower(), before: base}}
+	if !c.IsModelled(idempotenceSetting) {
+		f.statement = "no idempotence, which " + c.String() + " lacks, so retries can duplicate records"
+		f.Fix = "Make the consumers tolerate duplicates, or use a library or release with an idempotent producer."
+		c.add(f, idempotenceSetting)
+		return
+	}
+	fixed := base
+	fixed.producerSettings = withSetting(base.producerSettings, idempotenceSetting, "true")
+	delete(fixed.producerSettings, inFlightSetting)
+	f.statement, f.changes = "idempotence disabled, so retries can duplicate and reorder records", []change{c.change(idempotenceSetting, true)}
+	companions := []string{c.assignment("acks", "all"), "at most 5 requests in flight"}
+	if c.Library.HasOwnNames() {
+		f.statement, companions = c.assignment(idempotenceSetting, false)+c.origin(idempotenceSetting)+", so retries can duplicate records", companions[:1]
+		required := []kafkaconfig.Setting{{Name: idempotenceSetting, Value: "true"}, {Name: "acks", Value: "all"}}
+		for _, s := range c.RequiredCompanions(required, func(kafkaconfig.Setting) bool { return false }) {
+			fixed.producerSettings[s.Name] = s.Value
+			companions, f.changes = append(companions, c.assignment(s.Name, s.Value)), append(f.changes, c.change(s.Name, s.Value))
+		}
+	}
+	f.Fix, f.experiment.after = "Set "+c.assignment(idempotenceSetting, true)+", with "+format.List(companions)+".", fixed
+	c.add(f, idempotenceSetting)
+}
+
+// checkSocketTimeout finds a librdkafka producer that waits long for an unresponsive broker.
+func (c client) checkSocketTimeout(p *scenario.Producer, base trial) {
+	const setting = "socket.timeout.ms"
+	wait := p.Config.Librdkafka.SocketTimeout
+	if wait < time.Minute {
+		return
+	}
+	fixed, advised, outage := base, fmt.Sprint(kafkaconfig.AdvisedSocketTimeout.Milliseconds()), leaderCutOff()
+	fixed.producerSettings = withSetting(base.producerSettings, setting, advised)
+	if racks := c.in.cluster.Racks(); len(racks) >= safeReplicationFactor {
+		outage = zoneLoss(racks[0])
+	}
+	c.add(Finding{
+		Severity: Warning, Rule: "socket-timeout", Fix: "Set socket.timeout.ms=" + advised + ", and make the application handle a full queue.",
+		statement:  fmt.Sprintf("a %.0f s timeout for an unresponsive broker, and sends fail at once if the queue fills up meanwhile", wait.Seconds()),
+		experiment: &experiment{outage, base, fixed}, changes: []change{c.change(setting, advised)},
+	}, setting)
+}

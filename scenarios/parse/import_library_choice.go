@@ -1,0 +1,91 @@
+package parse
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/kafkasim/kafkasim/scenarios/dependency"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/sim/format"
+)
+
+// A LibraryChoice is the client library that reads an application's settings. Its Library is 0 if
+// nothing shows one, which stands for the newest Java client. Its Package is "" if a setting shows the
+// library, and its Location is then that of the setting.
+type LibraryChoice struct {
+	dependency.Client
+	evidence     string              // a clause that says what shows the library
+	alternatives []dependency.Client // what else the application may use, if there is a Doubt
+}
+
+// chooseLibrary returns the library that an application's properties are for. Of several dependencies,
+// it takes the one whose own setting names occur most often.
+func chooseLibrary(all []property, dependencies []dependency.Client) LibraryChoice {
+	only := func(library kafkaconfig.ClientLibrary) []dependency.Client {
+		return slices.DeleteFunc(slices.Clone(dependencies), func(c dependency.Client) bool { return c.Library != library })
+	}
+	switch p, found := findLibrdkafkaEvidence(all); {
+	case isJavaApplication(all):
+		dependencies = only(kafkaconfig.Java)
+	case found && len(only(kafkaconfig.Librdkafka)) > 0:
+		dependencies = only(kafkaconfig.Librdkafka)
+		dependencies[0].Doubt = ""
+	case found && !slices.ContainsFunc(dependencies, func(c dependency.Client) bool { return c.Library != kafkaconfig.Java && c.Doubt == "" }):
+		return librdkafkaShownBy(p)
+	}
+	if len(dependencies) == 0 {
+		return LibraryChoice{}
+	}
+	counts := make([]int, len(dependencies))
+	for i := range dependencies {
+		if len(dependencies) > 1 {
+			counts[i] = countOwnNames(all, dependencies[i].Library)
+		}
+	}
+	var likeliest []dependency.Client
+	var names []string
+	for i := range dependencies {
+		if counts[i] == slices.Max(counts) {
+			likeliest, names = append(likeliest, dependencies[i]), append(names, dependencies[i].Package)
+		}
+	}
+	c := LibraryChoice{Client: likeliest[0], evidence: likeliest[0].File + " lists " + names[0], alternatives: likeliest[1:]}
+	if c.Doubt != "" {
+		c.alternatives = append(c.alternatives, dependency.Client{Library: kafkaconfig.Java})
+	} else if len(names) > 1 {
+		c.Doubt = "the application depends on " + format.List(names)
+	}
+	return c
+}
+
+func librdkafkaShownBy(p property) LibraryChoice {
+	return LibraryChoice{Client: dependency.Client{Library: kafkaconfig.Librdkafka, Location: p.exported("").Location}, evidence: p.file + " sets " + p.name}
+}
+
+// acksDoubt returns why the default of acks is uncertain, or "" if it is not.
+func (c *LibraryChoice) acksDoubt() string {
+	acks := c.DefaultAcks()
+	if slices.ContainsFunc(c.alternatives, func(other dependency.Client) bool { return other.DefaultAcks() != acks }) {
+		return c.Doubt + ", and the default depends on the library"
+	}
+	oldest := c.Client
+	oldest.Versions = dependency.Exactly(cmp.Or(c.Versions.Min, kafkaconfig.LibraryVersion{0, 0, 1}))
+	if _, isGuess := c.Version(); isGuess && oldest.DefaultAcks() != acks {
+		return c.VersionSource.String() + " allows versions of " + c.Library.Name() + " with different defaults"
+	}
+	return ""
+}
+
+// ScenarioKeys returns the values of the keys client and client_version. The version is "" if it is
+// unknown or cannot affect a simulation, and both are "" for a Java client with the current defaults.
+func (c *LibraryChoice) ScenarioKeys() (client, version string) {
+	v, _ := c.Version()
+	isEarlier := slices.ContainsFunc(c.Library.ReleasesWithNewDefaults(), v.IsBefore)
+	switch {
+	case isEarlier || c.Library.HasOwnNames() && v != kafkaconfig.LibraryVersion{}:
+		return c.Library.Name(), v.String()
+	case c.Library == 0 || c.Library == kafkaconfig.Java:
+		return "", ""
+	}
+	return c.Library.Name(), ""
+}

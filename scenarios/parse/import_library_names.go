@@ -1,0 +1,118 @@
+package parse
+
+import (
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/kafkasim/kafkasim/scenarios/configfile"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+)
+
+// Libraries such as Sarama are configured in code, so an application chooses the names in its settings
+// file. It usually follows the library's names, as in kafka.producer.retry_max, or Kafka's.
+
+// ownNameIndex maps the spellings of a library's own setting names to the names that a Spec has.
+func ownNameIndex(c *kafkaconfig.ClientCatalog) settingNameIndex {
+	index := settingNameIndex{}
+	for _, setting := range c.ModelledNames() {
+		name := stripSeparators(kafkaconfig.ShortSettingName(c.OwnName(setting)))
+		if index[name] = setting; takesGoDuration(c, setting) {
+			index[name+"ms"] = setting
+		}
+	}
+	return index
+}
+
+// takesGoDuration reports whether the library writes a setting with a unit, as in 10s.
+func takesGoDuration(c *kafkaconfig.ClientCatalog, setting string) bool {
+	rule, _ := kafkaconfig.FindRule(c.Rules, setting)
+	_, value := c.Own(setting, rule.Default)
+	_, err := time.ParseDuration(value)
+	return err == nil && value != "0"
+}
+
+// newIndex returns the index of the setting names that a file may use for the filter's client.
+func (f settingFilter) newIndex() settingNameIndex {
+	index := newKafkaSettingIndex()
+	if f.library == kafkaconfig.Librdkafka {
+		index = newLibrdkafkaSettingIndex()
+	}
+	if f.fileNames != nil {
+		maps.Copy(index, ownNameIndex(f.fileNames))
+	}
+	return index
+}
+
+// countOwnNames returns how many properties have one of a library's setting names that is not Kafka's.
+func countOwnNames(all []property, library kafkaconfig.ClientLibrary) (n int) {
+	if !library.HasOwnNames() {
+		return 0
+	}
+	for _, scope := range []kafkaconfig.SettingScope{kafkaconfig.ProducerScope, kafkaconfig.ConsumerScope} {
+		index := ownNameIndex(library.Catalog(scope, kafkaconfig.LibraryVersion{}))
+		for _, p := range all {
+			before, setting := index.cutSettingSuffix(normalizePropertyName(p.name))
+			if setting != "" && setting != "acks" && !hasKafkaName(p, before, setting) && isKafkaSection(all, before) {
+				n++
+			}
+		}
+	}
+	return n
+}
+
+// hasKafkaName reports whether the name of a property after its prefix is Kafka's name of a setting.
+func hasKafkaName(p property, prefix, setting string) bool {
+	return stripSeparators(normalizePropertyName(p.name)[len(prefix):]) == stripSeparators(setting) && kafkaconfig.SettingScope(0).IsKnownSetting(setting)
+}
+
+// isKafkaSection reports whether the properties under a prefix configure a Kafka client.
+func isKafkaSection(all []property, prefix string) bool {
+	return mentionsKafka(prefix) || isOnlyRole(prefix) || listsBrokers(all, prefix) ||
+		slices.ContainsFunc(all, func(p property) bool { return normalizePropertyName(p.name) == prefix+"brokers" })
+}
+
+// adaptOwnNames prepares the properties for a library with its own names. Many of those names are common
+// elsewhere, as in db.connectionTimeout, so they count only in a section about Kafka. A small number for
+// a Go duration may be in any unit, so it is marked as unreadable.
+func (f settingFilter) adaptOwnNames(all []property, names settingNameIndex) (adapted []property) {
+	const smallestMillis = 1000
+	for _, p := range all {
+		before, setting := names.cutSettingSuffix(normalizePropertyName(p.name))
+		if setting != "" && setting != "acks" && !hasKafkaName(p, before, setting) && !isKafkaSection(all, before) {
+			continue
+		}
+		if setting != "" && f.fileNames.SelectsDefault(f.fileNames.OwnName(setting), configfile.WithDefaults(p.value)) {
+			continue
+		}
+		n, _ := strconv.Atoi(configfile.WithDefaults(p.value))
+		if n > 0 && n < smallestMillis && takesGoDuration(f.fileNames, setting) && !strings.HasSuffix(stripSeparators(p.name), "ms") {
+			p.value = "<" + strconv.Itoa(n) + " without a unit>"
+		}
+		adapted = append(adapted, p)
+	}
+	return adapted
+}
+
+// toKafkaValue converts the value of a matched property from the syntax of the filter's library.
+func (f settingFilter) toKafkaValue(h settingMatch) string {
+	if f.fileNames == nil {
+		return h.value
+	}
+	if _, err := strconv.Atoi(h.value); err == nil && strings.HasSuffix(stripSeparators(h.name), stripSeparators(h.kafkaName)) {
+		return h.value // Kafka's retries do not count the first attempt, unlike kafka-go's MaxAttempts.
+	}
+	_, value := f.fileNames.Canonical(f.fileNames.OwnName(h.kafkaName), h.value)
+	levels := regexp.MustCompile(`^(?:waitfor|require)?(?:(none|noresponse)|(one|local|leader)|(all))$`)
+	if acks := levels.FindStringSubmatch(stripSeparators(value)); acks != nil && h.kafkaName == "acks" {
+		return []string{"0", "1", "all"}[slices.IndexFunc(acks[1:], func(s string) bool { return s != "" })]
+	}
+	resets := map[string]string{"oldest": "earliest", "first": "earliest", "newest": "latest", "last": "latest"}
+	if reset := resets[strings.ToLower(value)]; reset != "" && h.kafkaName == "auto.offset.reset" {
+		return reset
+	}
+	return translateLibrdkafkaValue(h.kafkaName, value)
+}
