@@ -125,17 +125,6 @@ func TestLibrdkafkaFullPrefetchQueueStarvesConsumer(t *testing.T) {
 	}
 }
 
-// BenchmarkLibrdkafkaOverhead reports the cost of a record relative to the Java client.
-func BenchmarkLibrdkafkaOverhead(b *testing.B) {
-	const keys = ", keys: {count: 10000}"
-	for _, load := range [][2]string{{"no keys", "2000/s"}, {"keys", "2000/s" + keys}, {"no keys at high rate", "20000/s"}, {"keys at high rate", "20000/s" + keys}} {
-		b.Run(load[0], func(b *testing.B) {
-			java := strings.Replace(steadyScenario, "2000/s", load[1], 1)
-			b.ReportMetric(relativeRunTime(b, java, strings.ReplaceAll(java, "client: java", "client: librdkafka")), "x-java")
-		})
-	}
-}
-
 // The consumer gives up its partition one session timeout (15 s) after its last heartbeat. The next
 // heartbeat times out 3 s later, and the resent commit keeps the old member in the group for 15 s more.
 func TestLibrdkafkaLosesPartitionsToSilentCoordinator(t *testing.T) {

@@ -37,6 +37,8 @@ type PartitionImpact struct {
 	LostUnconfirmed                                                              int64 // number of lost records that were sent with acks=0
 	CleanElections, PreferredElections, UncleanElections, ISRShrinks, ISRExpands int64 // numbers of elections and ISR changes
 
+	FailedSends []FailedSends // one entry for each producer that has any
+
 	Ways way.Writes // how the records of LostAcked, LostUnconfirmed, Truncated and Duplicated were lost or duplicated
 
 	// SteadyStateLosses counts lost records in one time window for each start or end of an injected
@@ -464,6 +466,7 @@ func (m *partitionMeter) countLosses(w *world, impact *PartitionImpact, id batch
 		}
 		return
 	}
+	w.countFailedSends(impact, b)
 	if b.outcome != batchAcked || b.deletedByRetention || b.aborted {
 		return
 	}

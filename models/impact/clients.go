@@ -89,6 +89,9 @@ func (c *topicClients) addProducer(p scenario.Producer) {
 	c.configIndexByProducer = append(c.configIndexByProducer, kind)
 	c.producerInstanceCount += p.Instances
 	c.maxRequestTimeout = max(c.maxRequestTimeout, p.Config.RequestTimeout+p.Config.RequestOverhead)
+	if clientrules.ProducerOf(p.Client).KeepsSilentConnection { // Only a periodic refresh ends its wait.
+		c.maxRequestTimeout = max(c.maxRequestTimeout, min(p.Config.MetadataMaxAge, simulatedWaitLimit)+p.Config.RequestTimeout)
+	}
 	c.maxMetadataAge = max(c.maxMetadataAge, p.Config.MetadataMaxAge)
 }
 

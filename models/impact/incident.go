@@ -90,6 +90,8 @@ type Outcome struct {
 
 	// Ways holds the proportions in which the record counts divide among ways, and when those began.
 	Ways way.Writes
+
+	failedSends []FailedSends
 }
 
 // A GroupOutcome is the effect of an incident on the consumers of one group. Its slices have one

@@ -163,15 +163,22 @@ func keepShareStateWritable(g *scenario.Group, failedBrokers, fullClusterSize in
 
 // healthyBrokerCount returns how many unaffected brokers hold replicas in a reduced scenario. With one for each
 // replica, the reduced cluster can be larger than the full one. That matters to franz-go, which requests metadata
-// from all brokers in turn, and would meet an unresponsive one too rarely.
+// from all brokers in turn, and would meet an unresponsive one too rarely. It also matters to producers whose metadata
+// requests wait behind stalled writes, because they would find an idle broker too often.
 func (s *Sampler) healthyBrokerCount(k *sampleKey) int {
 	topic, clients := &s.spec.Topics[k.topicIndex], &s.topicClientsByIndex[k.topicIndex]
-	hasFranzGo := slices.ContainsFunc(clients.distinctProducerConfigs, func(p scenario.Producer) bool { return clientrules.ProducerOf(p.Client).DialsPerRequest }) ||
+	hasFranzGo := slices.ContainsFunc(clients.distinctProducerConfigs, func(p scenario.Producer) bool {
+		return clientrules.ProducerOf(p.Client).DialsPerRequest
+	}) ||
 		slices.ContainsFunc(clients.distinctConsumerGroups, func(g scenario.Group) bool {
 			return clientrules.OfConsumer(g.Client).Metadata == clientrules.MetadataAfterMinAge
 		})
 	isUnresponsive := func(f scenario.Fault) bool { return isPause(f) || f.Kind == scenario.MachineLoss }
-	if !hasFranzGo || !slices.ContainsFunc(k.faults, isUnresponsive) || k.unaffectedPartitionCount > 0 {
+	sharesConnections := slices.ContainsFunc(clients.distinctProducerConfigs, func(p scenario.Producer) bool {
+		rules := clientrules.ProducerOf(p.Client)
+		return rules.Steps == clientrules.CommonSteps && !rules.OnlyOnTimer
+	})
+	if !sharesConnections && (!hasFranzGo || !slices.ContainsFunc(k.faults, isUnresponsive)) || k.unaffectedPartitionCount > 0 {
 		return topic.ReplicationFactor
 	}
 	count := max(1, len(s.spec.Clusters[topic.Cluster].Brokers)-k.affectedBrokerCount)
@@ -384,6 +391,7 @@ func (s *Sampler) reducedProducers(k *sampleKey, rate unit.Rate) []scenario.Prod
 			}
 			p.RecordSize = scenario.RecordSize{Mean: size, Fixed: true}
 			p.RecordSize.P99 = p.RecordSize.Mean
+			shrinkBatches(p, k.log2PartitionLoad)
 		}
 		total += p.Rate.Peak
 	}

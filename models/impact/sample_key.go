@@ -29,6 +29,7 @@ type sampleKey struct {
 	realRateFraction          float64       // simulated over real rate per partition, if instances keep their real rate; otherwise 0
 	log2Rate                  int           // base-2 logarithm of the rate in records/s per partition
 	log2ConnectionLoad        int           // base-2 logarithm of the real load on a connection over the simulated one
+	log2PartitionLoad         int           // the same for the load of a producer instance on a partition
 	utilizationPercent        int           // percentage of broker capacity used by other load
 	warmup                    time.Duration // simulated time before the first fault
 	startsWithFirstController bool
@@ -106,7 +107,8 @@ func (s *Sampler) recordRateBracketFor(incident *Incident, t *compressedTimeline
 	}
 	if !s.isRateSensitive(incident) {
 		s.scaleUpShutdown(incident, &low)
-		low.log2ConnectionLoad = s.log2ConnectionLoad(incident, &low)
+		s.matchConnectionLoad(incident, &low)
+		low.log2ConnectionLoad, low.log2PartitionLoad = s.log2ConnectionLoad(incident, &low), s.log2PartitionLoad(incident, &low)
 		return recordRateBracket{lowerRateKey: low, recordCountMultiplier: float64(incident.RatePerPartition / low.rate())}
 	}
 	even := low

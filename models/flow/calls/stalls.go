@@ -42,7 +42,7 @@ func (st *Stage) addServiceWaitsForKafka(services *timelapse.DayInput, service i
 	for _, x := range w.WriteStalls {
 		services.ProduceStalls = append(services.ProduceStalls, timelapse.ProduceStall{
 			ServiceIndex: service, From: x.From, Until: x.StallsNewRecordsUntil, ResumeAt: x.To,
-			StalledFraction: x.RecordFraction, Timeout: w.Spec.Config.DeliveryTimeout,
+			StalledFraction: x.RecordFraction, Timeout: x.Timeout(&w.Spec.Config),
 		})
 	}
 	mean := w.OfferedRecords(0, w.RateCurve.End()) / st.Spec.Duration.Seconds() / float64(st.Spec.Topics[w.Spec.Topic].Partitions)

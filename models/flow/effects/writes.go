@@ -18,7 +18,11 @@ const (
 	WaitsInBuffer      StallKind = iota // the records fill the client's buffer and expire after delivery.timeout.ms
 	WaitsForCommit                      // the application holds the records back, without a limit
 	FailsInTransaction                  // the records are lost when their transaction is aborted
+	FailsInClient                       // the client gives the records up, because it has no retries left or finds no leader
 )
+
+// Fails reports whether all records of such a stall are lost.
+func (k StallKind) Fails() bool { return k == FailsInTransaction || k == FailsInClient }
 
 // PendingRequests describes the produce requests that get no response during a stall.
 type PendingRequests struct {
@@ -37,7 +41,7 @@ type StreamStall struct {
 	RecordFraction        float64
 	Kind                  StallKind
 	Cause                 *breakdown.Cause // required in a run that measures waits
-	AbortWay              way.Way          // how the transaction of FailsInTransaction is aborted
+	FailureWay            way.Way          // how the records are lost if Kind.Fails
 	KeepsLeader           bool             // whether the leader only waited for a follower, so that no producer has to look for it
 	PartitionNumber       int              // the stalled partition, or NoIndex if the stall covers several
 	Requests              PendingRequests

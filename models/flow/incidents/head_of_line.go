@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/faults"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
 	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -61,7 +62,7 @@ func (st *Stage) applyHeadOfLineBlocking(at sim.Time, classes []partitionClass, 
 func (st *Stage) stallUnaffectedPartitions(topic int, at sim.Time, leaders []*blockedLeader, affected map[int32]bool) {
 	for _, i := range st.StreamIndexesByTopic[topic] {
 		s := &st.Streams[i]
-		if s.Config.Acks != scenario.AcksAll {
+		if s.Config.Acks != scenario.AcksAll || clientrules.ProducerOf(st.Spec.Producers[s.ProducerIndex].Client).ConnectionPerRequest {
 			continue
 		}
 		for n := range s.PartitionCount() {

@@ -34,11 +34,15 @@ func (st *Stage) applyIncidentOutcome(
 		reroute := st.rerouteTimesFor(at, class, o, stall, othersWritable)
 		recovery := stallRecovery{
 			cause: class.stallCause, keepsLeader: class.placement[0] == 0, slack: st.timeoutSlack(at, class, o, stall),
+			outcome: o, incidentStart: at,
 		}
 		if stall == o.ProduceStall {
 			recovery.flushStarts = o.Backlog.FlushStarts
 		}
 		reroute.leaderlessAt = st.advanceForShutdown(class, at.Add(stall.From), reroute.leaderlessAt)
+		if stall == o.ProduceStall {
+			st.addFailedSends(at, class, o, reroute)
+		}
 		for _, p := range class.partitions {
 			recovery.lostUntil = st.leaderMachineLostUntil(p, at.Add(stall.From))
 			recovery.requests = st.pendingRequestsOf(p, at.Add(stall.From), recovery.keepsLeader, o.UnderMinISRTime > 0)
@@ -129,8 +133,13 @@ func (st *Stage) stallPartition(p int32, gap timespan.Span, others partitionRero
 				waited = waited.Capped(until.Sub(st.MeasuredPartOf(gap).From) + limit)
 			}
 		}
+		waiting := gap // without the records of addFailedSends
+		if failed, _ := st.failurePeriod(s, recovery.incidentStart, recovery.outcome); failed.To > failed.From && failed.Overlaps(gap) {
+			waiting.From = min(gap.To, failed.To)
+			until = max(until, waiting.From)
+		}
 		st.Effects.AddWriteStall(effects.StreamStall{
-			Span: gap, StallsNewRecordsUntil: until, StreamIndex: i, RecordFraction: s.RecordFractionOfPartition(number),
+			Span: waiting, StallsNewRecordsUntil: until, StreamIndex: i, RecordFraction: s.RecordFractionOfPartition(number),
 			Kind: effects.WaitsInBuffer, KeepsLeader: recovery.keepsLeader, PartitionNumber: number, Requests: recovery.requests,
 			Cause: recovery.cause,
 		})

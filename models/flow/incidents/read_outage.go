@@ -82,6 +82,10 @@ func (st *Stage) addReadOutagesOfGroup(r groupReading, at sim.Time, o *impact.Ou
 		if x.RecordsVisibleAt > writes.From { // Otherwise the write stall belongs to a later fault.
 			x.ProducerExpiryCutoff = max(x.ProducerExpiryCutoff, st.recordExpiryCutoff(topic, number, writes))
 		}
+		if cutoff := st.failureCutoff(topic, at, o); cutoff > x.From { // Records that fail at once are in no write stall.
+			cutoff = min(cutoff, effects.MedianResumeTime(x.MemberResumeTimes).At)
+			x.ProducerExpiryCutoff, x.RecordsVisibleAt = max(x.ProducerExpiryCutoff, cutoff), max(x.RecordsVisibleAt, cutoff)
+		}
 		if x.ProducerExpiryCutoff > x.From {
 			x.AppendedRecords = 0
 		}

@@ -45,12 +45,14 @@ func (st *Stage) newStallRandom(s *recordstream.Stream, partition int, at sim.Ti
 
 // A stallRecovery describes when the instances of a producer get past a sampled stall.
 type stallRecovery struct {
-	keepsLeader bool                  // whether the leader only waits for a follower
-	slack       time.Duration         // the result of timeoutSlack
-	lostUntil   sim.Time              // the result of leaderMachineLostUntil
-	flushStarts []impact.TimeInterval // see impact.Backlog; empty if all instances resume together
-	requests    effects.PendingRequests
-	cause       *breakdown.Cause
+	keepsLeader   bool                  // whether the leader only waits for a follower
+	slack         time.Duration         // the result of timeoutSlack
+	lostUntil     sim.Time              // the result of leaderMachineLostUntil
+	flushStarts   []impact.TimeInterval // see impact.Backlog; empty if all instances resume together
+	requests      effects.PendingRequests
+	cause         *breakdown.Cause
+	outcome       *impact.Outcome // of the incident that has the stall
+	incidentStart sim.Time
 }
 
 const (

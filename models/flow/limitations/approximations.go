@@ -20,7 +20,8 @@ import (
 func Approximations(spec *scenario.Spec, facts *Facts) (list []result.Approximation) {
 	c := newConditions(spec, facts)
 	for _, a := range slices.Concat(
-		c.brokerApproximations(), c.producerApproximations(), c.sourceApproximations(), c.consumerApproximations(),
+		c.brokerApproximations(), c.producerLibraryApproximations(),
+		c.producerApproximations(), c.sourceApproximations(), c.consumerApproximations(),
 		c.tieredApproximations(), c.groupFeatureApproximations(), c.compactionApproximations(),
 		c.outageApproximations(), c.clientAndTopicFaultApproximations(), c.operatorApproximations(),
 		c.linkApproximations(), c.rackApproximations(), c.overloadApproximations(),

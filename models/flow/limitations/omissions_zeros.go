@@ -140,6 +140,7 @@ func (s scopeQuery) clusterZeroRules(allMetrics []string) []zeroRule {
 			[]string{metricname.RecordsPhantom, metricname.RecordsLostBuffer},
 			withoutOutage | when(!expiresInFailover, serverFaults),
 		},
+		{"exhausted retries", []string{metricname.RecordsLostExpired}, withoutOutage | when(!s.hasUncountedFailures(), serverFaults)},
 		{
 			"retransmitted requests",
 			[]string{metricname.RecordsDuplicatedProduced, metricname.RecordsDuplicatedConsumed},

@@ -69,6 +69,7 @@ func (p *Producer) stalledRecords(before, now sim.Time) (waiting, failed float64
 			effects.WaitsInBuffer:      sim.Time(p.Spec.Config.DeliveryTimeout),
 			effects.WaitsForCommit:     sim.Never,
 			effects.FailsInTransaction: 0,
+			effects.FailsInClient:      0,
 		}[x.kind]
 		joinedBy := func(at sim.Time) float64 {
 			return float64(x.RecordFraction * p.OfferedRecords(x.From, max(x.From, min(at, x.StallsNewRecordsUntil))))

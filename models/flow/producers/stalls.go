@@ -2,6 +2,7 @@ package producers
 
 import (
 	"slices"
+	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/batching"
 	"github.com/kafkasim/kafkasim/models/flow/breakdown"
@@ -20,7 +21,7 @@ type WriteStall struct {
 	RecordFraction        float64  // fraction of the producer's records that stall
 	kind                  effects.StallKind
 	cause                 *breakdown.Cause
-	abortWay              way.Way // see effects.StreamStall
+	failureWay            way.Way // see effects.StreamStall
 	topics                topicMix
 	batches               stalledBatches
 }
@@ -29,13 +30,21 @@ type WriteStall struct {
 func newWriteStall(x *effects.StreamStall, share float64) WriteStall {
 	return WriteStall{
 		Span: x.Span, StallsNewRecordsUntil: x.StallsNewRecordsUntil, RecordFraction: share * x.RecordFraction, kind: x.Kind,
-		abortWay: x.AbortWay, cause: x.Cause,
+		failureWay: x.FailureWay, cause: x.Cause,
 	}
 }
 
 // HasSameTimesAs reports whether two stalls delay their records in the same way.
 func (x WriteStall) HasSameTimesAs(other *WriteStall) bool {
 	return x.Span == other.Span && x.StallsNewRecordsUntil == other.StallsNewRecordsUntil && x.kind == other.kind
+}
+
+// Timeout returns how long a record of the stall waits before its producer gives it up.
+func (x WriteStall) Timeout(c *scenario.ProducerConfig) time.Duration {
+	if x.kind == effects.FailsInClient { // The sample does not measure the time, so this is its lower bound.
+		return c.RetryBackoff
+	}
+	return c.DeliveryTimeout
 }
 
 // clampTo returns the part of the stall before end.

@@ -86,8 +86,12 @@ func (p *Producer) computeStalledRecordOutcomes(warmupEnd, loadEnd, last sim.Tim
 
 // expiryOf returns how the expired records of a stall are lost.
 func (p *Producer) expiryOf(x *WriteStall, records float64) way.Count {
-	if x.kind == effects.FailsInTransaction {
-		return way.Count{Way: x.abortWay, Records: records, First: x.To.Sub(0)}
+	switch x.kind {
+	case effects.FailsInTransaction:
+		return way.Count{Way: x.failureWay, Records: records, First: x.To.Sub(0)}
+	case effects.FailsInClient:
+		return way.Count{Way: x.failureWay, Records: records, First: x.From.Sub(0)}
+	case effects.WaitsInBuffer, effects.WaitsForCommit:
 	}
 	return way.Count{Way: way.DeliveryTimeout, Records: records, First: x.From.Add(p.Spec.Config.DeliveryTimeout).Sub(0)}
 }
@@ -95,7 +99,7 @@ func (p *Producer) expiryOf(x *WriteStall, records float64) way.Count {
 // expiredRecords returns how many records expire during a stall. Records offered in the given drop
 // periods, which are sorted, never enter the buffer.
 func (p *Producer) expiredRecords(x *WriteStall, drops []timespan.Span) float64 {
-	if x.kind == effects.FailsInTransaction {
+	if x.kind.Fails() {
 		return float64(x.RecordFraction*p.OfferedRecords(x.From, x.StallsNewRecordsUntil)) - p.droppedDuring(x)
 	}
 	limit := p.Spec.Config.DeliveryTimeout

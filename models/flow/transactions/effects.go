@@ -52,7 +52,7 @@ func (st *Stage) recordTransactionStalls(stream int, h instanceHistory, share fl
 		st.Effects.AddWriteStall(effects.StreamStall{
 			Span: timespan.Span{From: from, To: x.flushedAt}, StallsNewRecordsUntil: min(x.records.To, x.flushedAt),
 			StreamIndex: stream, RecordFraction: share * stalled, Kind: kind, PartitionNumber: setup.NoIndex,
-			AbortWay: x.abortWay, Cause: x.cause,
+			FailureWay: x.failureWay, Cause: x.cause,
 		})
 		if x.records.To <= x.sentAt { // The other records have waited for the previous transaction.
 			st.Effects.AddWriteStall(effects.StreamStall{

@@ -43,7 +43,7 @@ type delayedTransaction struct {
 	endedAt            sim.Time         // when the application can begin the next transaction
 	cause              *breakdown.Cause // what the instance waits for at any time
 	isAborted          bool
-	abortWay           way.Way
+	failureWay         way.Way
 }
 
 // stallTimingError is the precision of the sampled start of a stall (maxHealthyResponseGap in
@@ -145,7 +145,7 @@ func (t *instance) flush(x *delayedTransaction, trigger *producers.WriteStall) {
 		}
 	}
 	if expiresAt := x.stalledAt.Add(t.client.Spec.Config.DeliveryTimeout); expiresAt < min(x.flushedAt, t.runEnd) {
-		x.flushedAt, x.isAborted, x.abortWay = expiresAt, true, way.FailedTransaction
+		x.flushedAt, x.isAborted, x.failureWay = expiresAt, true, way.FailedTransaction
 	}
 }
 
@@ -158,7 +158,7 @@ func (t *instance) end(x *delayedTransaction) {
 	timesOutAt := t.coordinatorAvailableAt(deadline).Add(t.random.UniformDuration(0, t.checkInterval))
 	x.endedAt = x.decidedAt
 	if timesOutAt < min(x.flushedAt, t.runEnd) {
-		x.decidedAt, x.isAborted, x.abortWay = timesOutAt, true, way.TransactionTimeout
+		x.decidedAt, x.isAborted, x.failureWay = timesOutAt, true, way.TransactionTimeout
 	}
 	if x.isAborted {
 		pendingMarkers := timespan.Span{From: x.decidedAt + 1, To: t.markersWrittenAt(x)}

@@ -73,10 +73,10 @@ func (st *Stage) stallDisturbances(path streamPath, x *effects.StreamStall, posi
 		Kind: windows.Loss, From: x.From, To: x.From, FirstPosition: position, SessionShare: min(1, x.RecordFraction),
 		RecordShare: 1,
 	}
-	if x.Kind != effects.WaitsInBuffer { // Transactions stall whole instances, which serve all sessions.
+	if x.Kind == effects.WaitsForCommit || x.Kind == effects.FailsInTransaction { // Transactions stall whole instances, which serve all sessions.
 		lost.SessionShare, lost.RecordShare = 1, lost.SessionShare
 	}
-	if timeout := path[0].Config.DeliveryTimeout; x.Kind == effects.FailsInTransaction {
+	if timeout := path[0].Config.DeliveryTimeout; x.Kind.Fails() {
 		lost.To = x.StallsNewRecordsUntil
 	} else if x.Kind == effects.WaitsInBuffer && timeout != scenario.Forever {
 		lost.To = max(x.From, min(x.StallsNewRecordsUntil, min(x.To, last).Add(-timeout)))

@@ -1,7 +1,6 @@
-// Package clientrules is the table of how the client libraries differ in connecting, consuming and
+// Package clientrules is the table of how the client libraries differ in connecting, producing, consuming and
 // group membership. The models read these rules instead of checking which library a client uses.
-// docs/kafka.md B cites the sources. A library's settings are in scenarios/kafkaconfig, and its steps
-// of producing in models/kafka/producer.
+// docs/kafka.md B cites the sources. A library's settings are in scenarios/kafkaconfig.
 package clientrules
 
 import "github.com/kafkasim/kafkasim/scenarios/scenario"

@@ -58,7 +58,8 @@ func (p *Producer) refreshMetadata(now sim.Time, out []Effect) []Effect {
 		}
 		return p.startLookup(now, out)
 	}
-	if p.rules.Metadata == clientrules.MetadataFromLeastLoaded && m.hasReceivedMetadata && !m.needsUpdate && p.acc.nonEmptyPartitions.intersects(p.acc.leaderlessPartitions) {
+	if p.rules.Metadata == clientrules.MetadataFromLeastLoaded && m.hasReceivedMetadata && !m.needsUpdate &&
+		p.acc.nonEmptyPartitions.intersects(p.acc.leaderlessPartitions) {
 		m.needsUpdate = true
 	}
 	if p.metadata.nextUpdateAt(now, p.config.MetadataMaxAge) > now {

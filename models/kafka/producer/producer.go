@@ -107,7 +107,8 @@ func New(o Options) *Producer {
 	}
 	rules := clientrules.ProducerOf(o.Client)
 	p := &Producer{
-		config: &o.Config, client: o.Client, rules: rules, steps: stepsOf(rules.Steps), partitioner: o.Partitioner, rng: o.RandomStream, knownPartitionCount: o.InitialPartitionCount,
+		config: &o.Config, client: o.Client, rules: rules, steps: stepsOf(rules.Steps), partitioner: o.Partitioner,
+		rng: o.RandomStream, knownPartitionCount: o.InitialPartitionCount,
 		acc: newAccumulator(rules, &o.Config, o.PartitionCount, o.BrokerCount),
 		connections: connections{
 			rules: rules, config: &o.Config,

@@ -10,6 +10,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/kafkatest"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -21,7 +22,7 @@ import (
 // Every command except new accepts at=TIME, and first processes everything that is due by then. The
 // commands are:
 //
-//	new client=java|kgo [partitions=2] [brokers=2] [partitioner=..] [cold] [SETTING=VALUE ..]
+//	new client=java|kgo|LIBRARY [partitions=2] [brokers=2] [partitioner=..] [cold] [SETTING=VALUE ..]
 //	records n=1 [partition=P] [size=BYTES]: send records
 //	answer request=N [ERROR ..]: respond with one error (or ok) per batch
 //	lose broker=B: reset the connection
@@ -79,6 +80,11 @@ func newProducerScript(t *testing.T, d *datadriven.TestData) *producerScript {
 		d.ScanArgs(t, "client", &client)
 		if client == "kgo" {
 			o.Client, o.Config = scenario.FranzGo, kgoConfig()
+		}
+		for library := scenario.Sarama; library <= scenario.AIOKafka; library++ {
+			if library.Name() == client {
+				o.Client, o.Config = library, kafkaconfig.DefaultProducerConfig(library)
+			}
 		}
 	}
 	cold := false
@@ -407,6 +413,8 @@ func (s *producerScript) printEffects(effects []Effect) {
 			s.logf("connects to broker %d", e.Broker)
 		case DisconnectFrom:
 			s.logf("disconnects from broker %d", e.Broker)
+		case BatchMoved:
+			s.logf("batch %d moves to partition %d", e.Batch, s.producer.Batch(e.Batch).Partition)
 		case BatchOpened, RangeCreated: // Scripts send single records.
 		}
 	}
@@ -438,7 +446,7 @@ func outcomeName(o DeliveryOutcome) string {
 	return map[DeliveryOutcome]string{
 		OutcomeAcked: "acknowledged", OutcomeExpired: "expired", OutcomeRetriesExhausted: "out of retries",
 		OutcomeFatal: "failed", OutcomeBufferFull: "buffer full", OutcomeNoMetadata: "no metadata",
-		OutcomeTooLarge: "too large", OutcomeCrashed: "crashed", OutcomeSplit: "split",
+		OutcomeTooLarge: "too large", OutcomeCrashed: "crashed", OutcomeSplit: "split", OutcomeNoLeader: "has no leader",
 	}[o]
 }
 

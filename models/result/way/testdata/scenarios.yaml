@@ -178,7 +178,7 @@ faults:
   - {at: 5 s, kind: broker_crash, target: broker 2, duration: 30 s}
   - {at: 5 s, kind: broker_crash, target: broker 3, duration: 30 s}
 ---
-# no_leader records.lost.expired batch
+# no_leader records.lost.expired batch,flow
 duration: 20 s
 drain: 30 s
 runs: 1

@@ -1,0 +1,66 @@
+package incidents
+
+import (
+	"math"
+
+	"github.com/kafkasim/kafkasim/models/flow/classify"
+	"github.com/kafkasim/kafkasim/models/flow/effects"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/setup"
+	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/impact"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
+	"github.com/kafkasim/kafkasim/models/result/way"
+	"github.com/kafkasim/kafkasim/sim"
+)
+
+// failurePeriod returns when a stream sends the records that its producer gives up during an incident, and how it does.
+// If the period overlaps a write stall, it begins with that stall.
+func (st *Stage) failurePeriod(s *recordstream.Stream, at sim.Time, o *impact.Outcome) (timespan.Span, way.Way) {
+	p := &st.Spec.Producers[s.ProducerIndex]
+	failed := o.FailedSendsOf(p)
+	if failed.Sent.To <= failed.Sent.From || s.ForwardingGroupIndex != setup.NoIndex || !classify.SendsIndependently(p) {
+		return timespan.Span{}, way.None
+	}
+	_, last := st.LoadAndRunEnd()
+	from, length := failed.Sent.From, min(failed.Sent.To-failed.Sent.From, last.Sub(0))
+	for _, stall := range o.ProduceStalls() {
+		if stall.From < from && from < stall.To {
+			from = stall.From
+		}
+	}
+	return timespan.Span{From: min(last, at.Add(from)), To: min(last, at.Add(from+length))}, failed.Way
+}
+
+// failureCutoff returns the time before which the producers of a topic give up all records of an incident, or 0.
+func (st *Stage) failureCutoff(topic int, at sim.Time, o *impact.Outcome) (cutoff sim.Time) {
+	for k, i := range st.StreamIndexesByTopic[topic] {
+		if period, _ := st.failurePeriod(&st.Streams[i], at, o); k == 0 || period.To < cutoff {
+			cutoff = period.To
+		}
+	}
+	return cutoff
+}
+
+// addFailedSends records the sends to a class of partitions that their producers give up.
+func (st *Stage) addFailedSends(at sim.Time, class *partitionClass, o *impact.Outcome, reroute partitionRerouteTimes) {
+	for _, p := range class.partitions {
+		topic, number := st.Cluster.TopicOf(p)
+		for _, i := range st.StreamIndexesByTopic[topic] {
+			s := &st.Streams[i]
+			period, how := st.failurePeriod(s, at, o)
+			if period.To <= period.From {
+				continue
+			}
+			spec, fraction := &st.Spec.Producers[s.ProducerIndex], s.RecordFractionOfPartition(number)
+			if spec.Keys.Count == 0 && how == way.RetriesExhausted && clientrules.ProducerOf(spec.Client).RetriesEachSend && class.placement[0] != 0 {
+				// The sample has keys. Without them, a send fails only if each retry picks such a partition again.
+				fraction *= math.Pow(min(1, fraction*float64(len(class.partitions))), float64(spec.Config.Retries))
+			}
+			st.Effects.AddWriteStall(effects.StreamStall{
+				Span: period, StallsNewRecordsUntil: max(period.From, min(period.To, reroute.rerouteTimeFor(spec))), StreamIndex: i,
+				RecordFraction: fraction, Kind: effects.FailsInClient, FailureWay: how, PartitionNumber: number, Cause: class.stallCause,
+			})
+		}
+	}
+}
