@@ -149,7 +149,11 @@ func (s *servers) onGroupTimer(now sim.Time, group int, timer int64) {
 	s.runCoordinatorStateMachine(now, group, func(g *groups.Group, out []groups.GroupEffect) []groups.GroupEffect {
 		before := g.MemberCount()
 		if out = g.OnTimer(now, t, out); t.Kind == groups.SessionTimer && g.MemberCount() < before {
-			s.cluster.noteDeparture(&s.cluster.consumers.members[s.topology.groups[group].firstMember+int(t.Key.Member)], wait.RebalanceAfterFailure)
+			m, trigger := &s.cluster.consumers.members[s.topology.groups[group].firstMember+int(t.Key.Member)], wait.RebalanceAfterFailure
+			if m.stateMachine.HoldsHeartbeats() && !m.down && !m.fetchLoop.isStopped && !s.net.processes[m.node].paused { // It is busy with a record.
+				trigger, m.waits.wasEvictedWhileBusy = wait.RebalanceAfterEviction, true
+			}
+			s.cluster.noteDeparture(m, trigger)
 		}
 		return out
 	})

@@ -67,8 +67,10 @@ type memberWaits struct {
 
 	// departure is the trigger of the rebalances in which the consumer leaves and returns. It is empty
 	// while the consumer is an established member.
-	departure    wait.Event
-	startingFrom sim.Time // when the process begins to restart; 0 if no restart is planned
+	departure wait.Event
+	// wasEvictedWhileBusy is true from the expiry of a session during a slow record until the consumer notices it.
+	wasEvictedWhileBusy bool
+	startingFrom        sim.Time // when the process begins to restart; 0 if no restart is planned
 }
 
 // groupWaits holds the accounting of one group.
@@ -205,7 +207,7 @@ func (c *cluster) noteExit(now sim.Time, m *memberState, trigger wait.Event) {
 	if m.indexInGroup >= c.consumers.scalerByGroup[m.groupIndex].desiredMemberCount {
 		trigger = wait.RebalanceAfterScaling
 	}
-	m.waits.departure, m.waits.startingFrom = trigger, 0
+	m.waits.departure, m.waits.startingFrom, m.waits.wasEvictedWhileBusy = trigger, 0, false
 	c.noteDeparture(m, trigger)
 	c.setActivity(now, m, polling)
 }
@@ -213,7 +215,9 @@ func (c *cluster) noteExit(now sim.Time, m *memberState, trigger wait.Event) {
 // noteLostPartitions records that a consumer has noticed that it is no longer a member.
 func (cl *clients) noteLostPartitions(m *memberState) {
 	trigger := wait.RebalanceAfterFailure
-	if m.coordinator < 0 || cl.servers.isUnresponsiveTo(m.coordinator, m.node) {
+	if m.waits.wasEvictedWhileBusy {
+		trigger, m.waits.wasEvictedWhileBusy = wait.RebalanceAfterEviction, false
+	} else if m.coordinator < 0 || cl.servers.isUnresponsiveTo(m.coordinator, m.node) {
 		trigger = wait.CoordinatorFailover
 	}
 	cl.cluster.noteDeparture(m, trigger)

@@ -210,7 +210,7 @@ func (tp *topicProducer) produceStallTerm(spec *scenario.Spec) Term {
 			return unknownTerm(tp.Name)
 		}
 		in := append(failoverDelays(spec, t.Cluster), durationInput("client metadata refresh and backoff", 2*max(c.MetadataMinAge, c.RetryBackoffMax)),
-			durationInput("linger.ms", c.Linger), durationInput("produce request", maxProtocolStepTime))
+			durationInput(tp.Vocabulary().Cite("linger.ms"), c.Linger), durationInput("produce request", maxProtocolStepTime))
 		in = append(in, tp.leaderSearchDelays()...)
 		if sum := sumInputs(in); sum > longest.Result {
 			longest = Term{Name: "leader failover and client recovery", Of: tp.Name, Fault: rf.faultRef(), Formula: "the sum of these delays", Inputs: in, Result: sum}
@@ -222,13 +222,13 @@ func (tp *topicProducer) produceStallTerm(spec *scenario.Spec) Term {
 // leaderSearchDelays returns the delays that some libraries add before they look for a new leader.
 func (tp *topicProducer) leaderSearchDelays() []Input {
 	c, rules := &tp.Config, clientrules.ProducerOf(tp.Client)
-	reconnect := durationInput("reconnect.backoff.max.ms", c.ReconnectBackoffMax)
+	reconnect := durationInput(tp.Vocabulary().Cite("reconnect.backoff.max.ms"), c.ReconnectBackoffMax)
 	switch {
 	case rules.ScansForTimeouts:
 		return []Input{durationInput("two scans for unreachable leaders", 2*producer.ScanInterval), reconnect}
 	case rules.OnlyOnTimer: // The first refresh may go to the failed broker.
 		return []Input{durationInput("two periodic metadata refreshes", 2*min(c.MetadataMaxAge, scenario.Forever/2))}
-	case rules.Steps == clientrules.CommonSteps && !rules.ConnectUsesRetry: // Only a failed connection causes a refresh.
+	case rules.RefreshesAfterReconnect():
 		return []Input{reconnect}
 	}
 	return nil

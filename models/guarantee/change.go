@@ -154,10 +154,10 @@ func (c *setupComparison) diffWriteGuarantees(was, is producerTraits, t Pair) []
 	// min.insync.replicas=1, acks=all guarantees no more than acks=1, but in practice it loses far
 	// fewer records.
 	if is.acks < was.acks && !slices.ContainsFunc(deltas, func(d guaranteeDelta) bool { return d.Kind == AckedReplicas }) {
-		setting := acksSetting(is.acks)
+		setting := is.acksSetting()
 		deltas = append(deltas, guaranteeDelta{true, Change{
 			Kind: AckedReplicas, Settings: []string{setting},
-			Description: "the leader acknowledges a record without waiting for its in-sync followers (" + setting + "); before: " + acksSetting(was.acks),
+			Description: "the leader acknowledges a record without waiting for its in-sync followers (" + setting + "); before: " + was.acksSetting(),
 		}})
 	}
 	c.writeDeltaCache[id] = deltas

@@ -91,7 +91,7 @@ func (l *guaranteeListBuilder) addProducerGuarantees(spec *scenario.Spec, topics
 		for k := range targets {
 			if subject := names[i] + " → " + labels[k]; !l.seenTopicAndClientLabels[subject] {
 				t := &targets[k]
-				l.add(subject, writeGuaranteesFor(producers[i].acks, t, &clusters[t.clusterIndex])...)
+				l.add(subject, writeGuaranteesFor(&producers[i], t, &clusters[t.clusterIndex])...)
 			}
 		}
 	}

@@ -3,19 +3,21 @@ package guarantee
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // writeGuaranteesFor returns the durability and availability guarantees for writes to a topic with
-// the given acks.
-func writeGuaranteesFor(acks scenario.Acks, t *topicTraits, c *clusterTraits) []Guarantee {
-	acked := ackedReplicasGuarantee(acks, t)
-	all := []Guarantee{acked, brokerOutageGuarantee(acks, t, c), rackOutageGuarantee(acks, t, c)}
-	if acks == scenario.AcksNone {
+// a producer's acks.
+func writeGuaranteesFor(p *producerTraits, t *topicTraits, c *clusterTraits) []Guarantee {
+	acked := ackedReplicasGuarantee(p, t)
+	all := []Guarantee{acked, brokerOutageGuarantee(p, t, c), rackOutageGuarantee(p, t, c)}
+	if p.acks == scenario.AcksNone {
 		return all // Omit the durability guarantees, because with acks=0 no record is acknowledged.
 	}
 	return append(all, rackLossGuarantee(&acked, t, c), powerLossGuarantee(&acked, t, c))
@@ -28,9 +30,9 @@ func writeGuaranteesFor(acks scenario.Acks, t *topicTraits, c *clusterTraits) []
 //
 // Source: kafka.md A.6 (core/.../cluster/Partition.scala, appendRecordsToLeader,
 // checkEnoughReplicasReachOffset).
-func ackedReplicasGuarantee(acks scenario.Acks, t *topicTraits) Guarantee {
-	g := Guarantee{Kind: AckedReplicas, Settings: []string{acksSetting(acks)}}
-	switch acks {
+func ackedReplicasGuarantee(p *producerTraits, t *topicTraits) Guarantee {
+	g := Guarantee{Kind: AckedReplicas, Settings: []string{p.acksSetting()}}
+	switch p.acks {
 	case scenario.AcksNone:
 		g.Words = "records are not acknowledged, so they can be silently lost in transit"
 		return g
@@ -85,9 +87,9 @@ func placementSettings(t *topicTraits, c *clusterTraits) []string {
 // that acks requires, and the controllers must keep the majority that leader elections need.
 //
 // Source: kafka.md A.6, A.8, A.12.
-func brokerOutageGuarantee(acks scenario.Acks, t *topicTraits, c *clusterTraits) Guarantee {
-	g := Guarantee{Kind: BrokerOutageTolerance, Level: t.replicationFactor - 1, Settings: []string{acksSetting(acks), replicationFactorSetting(t)}}
-	if acks == scenario.AcksAll {
+func brokerOutageGuarantee(p *producerTraits, t *topicTraits, c *clusterTraits) Guarantee {
+	g := Guarantee{Kind: BrokerOutageTolerance, Level: t.replicationFactor - 1, Settings: []string{p.acksSetting(), replicationFactorSetting(t)}}
+	if p.acks == scenario.AcksAll {
 		g.Level = t.replicationFactor - t.effectiveMinISR()
 		g.Settings = append(g.Settings, minISRSetting(t))
 	}
@@ -96,9 +98,9 @@ func brokerOutageGuarantee(acks scenario.Acks, t *topicTraits, c *clusterTraits)
 
 // rackOutageGuarantee returns the guarantee on how many racks can be down while writes are
 // acknowledged.
-func rackOutageGuarantee(acks scenario.Acks, t *topicTraits, c *clusterTraits) Guarantee {
-	g := Guarantee{Kind: RackOutageTolerance, Level: t.maxRacksDownKeepingOneReplica, Settings: []string{acksSetting(acks)}}
-	if acks == scenario.AcksAll {
+func rackOutageGuarantee(p *producerTraits, t *topicTraits, c *clusterTraits) Guarantee {
+	g := Guarantee{Kind: RackOutageTolerance, Level: t.maxRacksDownKeepingOneReplica, Settings: []string{p.acksSetting()}}
+	if p.acks == scenario.AcksAll {
 		g.Level = t.maxRacksDownKeepingMinISR
 		g.Settings = append(g.Settings, minISRSetting(t))
 	}
@@ -171,6 +173,7 @@ func electionGuarantee(t *topicTraits) Guarantee {
 
 // producerTraits holds the properties of a producer that guarantees depend on.
 type producerTraits struct {
+	names       kafkaconfig.Vocabulary // see namesOf
 	acks        scenario.Acks
 	idempotence bool
 	canRetry    bool
@@ -184,9 +187,26 @@ type producerTraits struct {
 func producerTraitsOf(p *scenario.Producer) producerTraits {
 	rules := clientrules.ProducerOf(p.Client)
 	return producerTraits{
-		acks: p.Config.Acks, idempotence: p.Config.Idempotence, canRetry: p.Config.Retries > 0, maxInFlight: p.Config.MaxInFlight,
+		names: namesOf(p.Vocabulary()), acks: p.Config.Acks, idempotence: p.Config.Idempotence, canRetry: p.Config.Retries > 0, maxInFlight: p.Config.MaxInFlight,
 		resendsToNewLeader: rules.ResendsToNewLeader, retriesEachSend: rules.RetriesEachSend,
 	}
+}
+
+// namesOf returns the zero value for the libraries that use Kafka's names, so that their clients can have equal traits.
+func namesOf(v kafkaconfig.Vocabulary) kafkaconfig.Vocabulary {
+	if !v.Library.HasOwnNames() {
+		return kafkaconfig.Vocabulary{}
+	}
+	return v
+}
+
+// cite returns a setting of the Java client as a library writes it. If the library lacks it, the guarantee follows
+// from the choice of the library.
+func cite(names kafkaconfig.Vocabulary, javaName, value string) string {
+	if names.Lacks(javaName) {
+		return "client=" + names.Library.Name()
+	}
+	return names.Cite(javaName + "=" + value)
 }
 
 // retryGuarantees returns the guarantees on whether retries can duplicate or reorder records. A
@@ -203,16 +223,16 @@ func retryGuarantees(p *producerTraits) []Guarantee {
 	noDuplicates.Words, order.Words = "retries never duplicate a record", "retries never reorder the records of a partition"
 	switch {
 	case p.idempotence:
-		noDuplicates.Settings = []string{"enable.idempotence=true"}
+		noDuplicates.Settings = []string{cite(p.names, "enable.idempotence", "true")}
 	case p.acks == scenario.AcksNone:
-		noDuplicates.Settings = []string{acksSetting(p.acks)}
+		noDuplicates.Settings = []string{p.acksSetting()}
 	case !p.canRetry && !p.resendsToNewLeader:
-		noDuplicates.Settings = []string{"retries=0"}
+		noDuplicates.Settings = []string{cite(p.names, "retries", "0")}
 	default:
 		noDuplicates.Level, noDuplicates.Words = 0, "a retry may duplicate a record"
-		noDuplicates.Settings = []string{"enable.idempotence=false"}
+		noDuplicates.Settings = []string{cite(p.names, "enable.idempotence", "false")}
 		if p.acks != scenario.AcksAll {
-			noDuplicates.Settings = []string{acksSetting(p.acks)}
+			noDuplicates.Settings = []string{p.acksSetting()}
 		}
 	}
 	order.Settings = noDuplicates.Settings
@@ -220,7 +240,7 @@ func retryGuarantees(p *producerTraits) []Guarantee {
 		order.Level, order.Words = 0, "a reconnect may reorder records"
 	}
 	if noDuplicates.Level == 0 {
-		order.Settings = append(slices.Clone(noDuplicates.Settings), fmt.Sprintf("max.in.flight.requests.per.connection=%d", p.maxInFlight))
+		order.Settings = slices.Compact(append(slices.Clone(noDuplicates.Settings), cite(p.names, "max.in.flight.requests.per.connection", strconv.Itoa(p.maxInFlight))))
 		if p.maxInFlight > 1 || p.resendsToNewLeader || p.retriesEachSend {
 			order.Level, order.Words = 0, "a retry may reorder records"
 		}
@@ -230,6 +250,7 @@ func retryGuarantees(p *producerTraits) []Guarantee {
 
 // groupTraits holds the properties of a consumer group that guarantees depend on.
 type groupTraits struct {
+	names                    kafkaconfig.Vocabulary // see namesOf
 	commitMode               scenario.CommitMode
 	client                   scenario.Client
 	isLibraryDefault         bool // whether the library commits early without a setting or code that asks for it
@@ -247,7 +268,10 @@ func groupTraitsOf(g *scenario.Group) groupTraits {
 	out := groupTraits{commitMode: g.CommitTiming(), client: g.Client, delivery: g.Delivery, commitInterval: c.AutoCommitInterval, resetEarliest: c.ResetEarliest, resetNone: c.ResetNone, resetDuration: c.ResetDuration}
 	out.storesOffsetsEarly = g.StoresOffsetsBeforeProcessing()
 	out.isLibraryDefault = g.SkipsRecordsByDefault() && !g.Config.Librdkafka.AutoOffsetStore
-	out.deliveryLimit = c.Share.DeliveryLimit
+	out.names, out.deliveryLimit = namesOf(g.Vocabulary()), c.Share.DeliveryLimit
+	if g.Commit == scenario.CommitBeforeProcessing { // The library may defer the commit, but not until the record is processed.
+		out.commitMode = g.Commit
+	}
 	if g.State != nil {
 		out.isStateful, out.commitInterval = true, g.State.Checkpoint
 	}
@@ -288,7 +312,7 @@ func commitGuarantee(g *groupTraits) Guarantee {
 		out.Settings = []string{"commit=after_each_poll"}
 	default:
 		out.Words = fmt.Sprintf(repeats, "commit", format.Duration(g.commitInterval))
-		out.Settings = []string{"commit=after_processing", fmt.Sprintf("auto.commit.interval.ms=%d", g.commitInterval.Milliseconds())}
+		out.Settings = []string{"commit=after_processing", cite(g.names, "auto.commit.interval.ms", strconv.FormatInt(g.commitInterval.Milliseconds(), 10))}
 	}
 	return out
 }
@@ -312,23 +336,14 @@ func offsetResetGuarantee(g *groupTraits) Guarantee {
 		out.Level, reset = 0, "latest"
 		out.Words = "in a partition without a committed offset, such as a new one, existing records are skipped"
 	}
-	out.Settings = []string{"auto.offset.reset=" + reset}
+	out.Settings = []string{cite(g.names, "auto.offset.reset", reset)}
 	if g.deliveryLimit > 0 {
 		out.Settings[0] = "share." + out.Settings[0]
 	}
 	return out
 }
 
-func acksSetting(acks scenario.Acks) string {
-	switch acks {
-	case scenario.AcksNone:
-		return "acks=0"
-	case scenario.AcksLeader:
-		return "acks=1"
-	case scenario.AcksAll:
-	}
-	return "acks=all"
-}
+func (p *producerTraits) acksSetting() string { return p.names.Cite(p.acks.Setting()) }
 
 func minISRSetting(t *topicTraits) string { return fmt.Sprintf("min.insync.replicas=%d", t.minISR) }
 func replicationFactorSetting(t *topicTraits) string {

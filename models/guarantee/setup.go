@@ -140,7 +140,7 @@ func (s *Setup) TopicName(index int) string {
 // writeGuarantees returns the guarantees of a producer for its writes to a topic.
 func (s *Setup) writeGuarantees(p producerTraits, topic int) []Guarantee {
 	t := &s.topics[topic]
-	return append(writeGuaranteesFor(p.acks, t, &s.clusters[t.clusterIndex]), retryGuarantees(&p)...)
+	return append(writeGuaranteesFor(&p, t, &s.clusters[t.clusterIndex]), retryGuarantees(&p)...)
 }
 
 func consumerGroupGuarantees(g *groupTraits) []Guarantee {

@@ -53,13 +53,13 @@ func (s situation) describeFollowerFetches() string {
 func (s situation) describeReadReplica() string {
 	namesFollower := s.wait.Broker != 0 && len(s.wait.Users) == 0 && largestEvent(s.wait) == wait.FollowerFetch
 	text := s.groupNoun + " fetches from a follower" + textIf(namesFollower, " on "+s.wait.BrokerName()) +
-		" (client.rack), which serves only the records that it has replicated"
+		" (" + s.group.Vocabulary().Name("client.rack") + "), which serves only the records that it has replicated"
 	lease := s.group.ReadReplicaLease()
 	if s.wait.Seconds < MinReportedDelay.Seconds() || lease == scenario.Forever {
 		return text
 	}
 	limit := duration(lease)
-	if s.group.Client == scenario.Java {
+	if rules := s.consumerRules(); !rules.KeepsFailedFollower && !rules.SpacesReplicaChanges { // These have a lease of their own.
 		limit = s.metadataMaxAge()
 	}
 	return text + ". A consumer returns to the leader only when a fetch fails, or after " + limit

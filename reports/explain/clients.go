@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -25,7 +26,7 @@ func (s situation) describeOpenTransaction() string {
 		return reads + p.Name + " keeps each transaction open for " + duration(p.CommitEvery)
 	}
 	return reads + "an unfinished transaction of " + p.Name + " stays open for up to " +
-		setting("transaction.timeout.ms", duration(p.Config.TransactionTimeout))
+		setting(p.Vocabulary().Name("transaction.timeout.ms"), duration(p.Config.TransactionTimeout))
 }
 
 func (s situation) describeRequestQueue() string {
@@ -43,8 +44,11 @@ func (s situation) describeRequestQueue() string {
 // of them ends a batch.
 func (s situation) describeBatching() string {
 	c := &s.producer.Config
+	if c.Library.BatchRecords == 1 {
+		return s.client() + " sends one request per record"
+	}
 	return fmt.Sprintf("%s and %s determine how many requests %s sends", s.producerSetting("linger.ms", duration(c.Linger)),
-		s.producerSetting("batch.size", size(c.BatchSize)), s.client())
+		s.batchLimit(), s.client())
 }
 
 // describeQueueForReplication returns the end of a clause about a write that has queued behind earlier requests, and
@@ -90,7 +94,7 @@ func (s situation) roundTrip() string {
 const minQueuedRoundTrips = 5
 
 func (s situation) describeRoundTrip() string {
-	rtt, c := s.clientRoundTrip(), &s.producer.Config
+	rtt, c, rules := s.clientRoundTrip(), &s.producer.Config, s.producerRules()
 	switch {
 	case s.wait.Seconds < minQueuedRoundTrips*rtt.Seconds():
 		return s.roundTrip()
@@ -98,21 +102,23 @@ func (s situation) describeRoundTrip() string {
 		return s.roundTrip() + ", and each fetches at most " +
 			s.consumerSetting("max.partition.fetch.bytes", size(s.group.Config.PartitionFetchMax)) + " per partition" +
 			s.describeLinkShortfall()
-	}
-	if s.producer.Client == scenario.Librdkafka { // Its limit on requests in flight is rarely reached.
-		return s.roundTrip() + ", and a request holds one partition's batch of at most " +
-			s.producerSetting("batch.size", size(c.BatchSize))
+	case c.Library.BatchRecords == 1:
+		return s.roundTrip() + ", and " + s.describeBatching()
+	case rules.FillsSocket: // Its limit on requests in flight is rarely reached.
+		return s.roundTrip() + ", and a request holds one partition's batch of at most " + s.batchLimit()
+	case rules.OneBatchInFlight:
+		return s.roundTrip() + ", and each partition has only one batch of at most " + s.batchLimit() + " in flight"
 	}
 	return fmt.Sprintf("%s, with only %s in flight and at most %s per partition", s.roundTrip(),
-		format.Count(c.MaxInFlight, "request"), s.producerSetting("batch.size", size(c.BatchSize)))
+		format.Count(c.MaxInFlight, "request"), s.batchLimit())
 }
 
 // describeSocketBuffers names the buffers of the client's connection, of those between brokers, or both. The models
 // charge both to one event, so it names each that is slow.
 func (s situation) describeSocketBuffers() string {
-	name := s.producer.Client.SettingName(kafkaconfig.ProducerScope, "send.buffer.bytes") + " and socket.receive.buffer.bytes"
+	name := s.producer.Vocabulary().Name("send.buffer.bytes") + " and socket.receive.buffer.bytes"
 	if s.isConsumerSide() {
-		name = s.group.Client.SettingName(kafkaconfig.ConsumerScope, "receive.buffer.bytes") + " and socket.send.buffer.bytes"
+		name = s.group.Vocabulary().Name("receive.buffer.bytes") + " and socket.send.buffer.bytes"
 	}
 	ofClient := s.roundTrip() + ", and " + name + " limit the data in flight"
 	replication := s.spec.ReplicationLoad(s.topic.Cluster)
@@ -147,19 +153,19 @@ func (s situation) describeLinkShortfall() string {
 
 // requestTimeout returns the time after which the client closes a connection that does not respond, and its setting.
 func (s situation) requestTimeout() (timeout time.Duration, text string) {
-	c, name := &s.producer.Config, "request.timeout.ms"
-	switch timeout = c.RequestTimeout; {
-	case s.isConsumerSide() && s.group.Client == scenario.Librdkafka:
-		name, timeout = "socket.timeout.ms", s.group.Config.RequestTimeout
+	const name = "request.timeout.ms"
+	switch c, g := &s.producer.Config, &s.group.Config; {
+	case s.isConsumerSide() && s.consumerRules().TimesOutAtMaxWait:
+		return g.FetchMaxWait, s.consumerSetting("fetch.max.wait.ms", duration(g.FetchMaxWait))
 	case s.isConsumerSide():
-		timeout = s.group.Config.RequestTimeout
-	case s.producer.Client == scenario.Librdkafka:
-		name, timeout = "socket.timeout.ms", c.Librdkafka.SocketTimeout
-	case s.producer.Client == scenario.FranzGo:
-		return timeout + c.RequestOverhead, setting("produce_request_timeout", duration(timeout)) + " and a further " +
-			duration(c.RequestOverhead)
+		return g.RequestTimeout, s.consumerSetting(name, duration(g.RequestTimeout))
+	case c.Librdkafka.SocketTimeout > 0 || c.Library.ResponseTimeout > 0: // RequestTimeout is only the broker's limit.
+		timeout = max(c.Librdkafka.SocketTimeout, c.Library.ResponseTimeout)
+		return timeout, s.producerSetting(name, duration(timeout))
+	default:
+		return c.RequestTimeout + c.RequestOverhead, s.producerSetting(name, duration(c.RequestTimeout)) +
+			textIf(c.RequestOverhead > 0, " and a further "+duration(c.RequestOverhead))
 	}
-	return timeout, setting(name, duration(timeout))
 }
 
 func (s situation) describeQuota() string {
@@ -179,29 +185,31 @@ func (s situation) describeQuota() string {
 }
 
 func (s situation) describeMetadataRefresh() string {
-	library, minAge, backoff := s.producer.Client, s.producer.Config.MetadataMinAge, s.producer.Config.RetryBackoff
-	if c := &s.group.Config; s.isConsumerSide() {
-		library, minAge, backoff = s.group.Client, c.MetadataMinAge, c.RetryBackoff
-	}
+	c, rules := &s.producer.Config, s.producerRules()
+	names, policy, minAge, backoff := s.producer.Vocabulary(), rules.Metadata, c.MetadataMinAge, c.RetryBackoff
 	text := s.client() + " finds the new leader only by refreshing its metadata"
-	if library == scenario.FranzGo {
+	switch g := &s.group.Config; {
+	case s.isConsumerSide():
+		names, policy, minAge, backoff = s.group.Vocabulary(), s.consumerRules().Metadata, g.MetadataMinAge, g.RetryBackoff
+	case rules.OnlyOnTimer:
+		return text + ", on a timer of up to " + s.producerSetting("metadata.max.age.ms", duration(c.MetadataMaxAge))
+	case rules.RefreshesAfterReconnect():
+		return text + ", after an error or a reconnect backoff of up to " + s.producerSetting("reconnect.backoff.max.ms", duration(c.ReconnectBackoffMax))
+	}
+	if policy == clientrules.MetadataAfterMinAge {
 		return text + ", at most once per " + setting("metadata_min_age", duration(minAge))
 	}
-	return text + ", after an error and " + setting("retry.backoff.ms", duration(backoff))
+	return text + ", after an error and " + setting(names.Cite("retry.backoff.ms"), duration(backoff))
 }
 
 // bufferLimit formats the setting that limits the producer's buffer.
 func (s situation) bufferLimit() string {
 	c := &s.producer.Config
-	isLimitedByCount := c.BufferMemory == scenario.Unbounded ||
-		float64(c.BufferRecords)*float64(s.producer.RecordSize.Mean) < float64(c.BufferMemory)
 	switch {
-	case isLimitedByCount && s.producer.Client == scenario.FranzGo:
-		return setting("max_buffered_records", format.Int(c.BufferRecords))
-	case isLimitedByCount:
-		return setting("queue.buffering.max.messages", format.Int(c.BufferRecords))
-	case s.producer.Client == scenario.FranzGo:
-		return setting("max_buffered_bytes", size(c.BufferMemory))
+	case s.producer.Vocabulary().Lacks("buffer.memory"):
+		return "its queue"
+	case c.BufferMemory == scenario.Unbounded || float64(c.BufferRecords)*float64(s.producer.RecordSize.Mean) < float64(c.BufferMemory):
+		return s.producerSetting(kafkaconfig.BufferRecordsSetting, format.Int(c.BufferRecords))
 	}
 	return s.producerSetting("buffer.memory", size(c.BufferMemory))
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/models/result/way"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -16,7 +17,10 @@ import (
 
 func (s situation) describeLongPoll() string {
 	g, perRecord := s.group, s.timePerRecord()
-	limit := setting("max.poll.interval.ms", duration(g.Config.MaxPollInterval))
+	if s.consumerRules().HeartbeatsBetweenRecords {
+		return "a consumer" + s.ofGroupUnlessNamed() + " sends no heartbeats during a slow record, and is evicted after " + s.sessionTimeout()
+	}
+	limit := s.consumerSetting("max.poll.interval.ms", duration(g.Config.MaxPollInterval))
 	poll := toDuration(float64(g.Config.MaxPollRecords) * perRecord.Seconds() / float64(max(1, g.Processing.Threads)))
 	if poll < g.Config.MaxPollInterval || g.Config.MaxPollRecords == scenario.Unbounded {
 		return "a consumer" + s.ofGroupUnlessNamed() + " does not poll again within " + limit + " and is evicted"
@@ -122,18 +126,25 @@ func (s situation) describeFetchWait() string {
 func (s situation) describeCommits() string {
 	g := s.group
 	when, records := "after", "poll"
-	if g.Commit == scenario.CommitBeforeProcessing {
+	if g.CommitTiming() == scenario.CommitBeforeProcessing {
 		when = "before"
 	}
-	if n := g.Config.MaxPollRecords; n == 1 {
+	switch n := g.Config.MaxPollRecords; {
+	case clientrules.CommitsPerBatch(g):
+		records = "batch that it has fetched from a partition"
+	case n == 1:
 		records = "record"
-	} else if n != scenario.Unbounded {
+	case n != scenario.Unbounded:
 		records = "poll of up to " + format.Count(n, "record")
 	}
 	if g.IsShareGroup() {
 		return s.groupNoun + " waits for its acknowledgements to be stored after every " + records
 	}
-	return fmt.Sprintf("%s commits synchronously %s every %s", s.groupNoun, when, records)
+	text := fmt.Sprintf("%s commits synchronously %s every %s", s.groupNoun, when, records)
+	if v := g.Vocabulary(); g.Config.Library.CommitsEachCall && v.Has("auto.commit.interval.ms") {
+		return text + " (" + v.Cite("auto.commit.interval.ms=0") + ")"
+	}
+	return text
 }
 
 func (s situation) describeRetries() string {
@@ -174,13 +185,14 @@ func (s situation) describeExpiredLocks() string {
 
 // describeReset names the auto.offset.reset strategy of the group.
 func (s situation) describeReset() string {
+	strategy := "latest"
 	switch c := &s.group.Config; {
 	case c.ResetEarliest:
-		return "auto.offset.reset=earliest"
+		strategy = "earliest"
 	case c.ResetDuration > 0:
-		return "auto.offset.reset=by_duration"
+		strategy = "by_duration"
 	}
-	return "auto.offset.reset=latest"
+	return s.group.Vocabulary().Cite("auto.offset.reset=" + strategy)
 }
 
 // resumesAtCommit returns the end of a sentence about a partition that lost its owner.
@@ -190,7 +202,7 @@ func (s situation) resumesAtCommit() string {
 		return "its unacknowledged records were delivered again"
 	case g.State != nil:
 		return "the next owner resumed at the last checkpoint, which is due every " + duration(g.State.Checkpoint)
-	case g.Commit == scenario.CommitAfterProcessing && g.Delivery != scenario.ExactlyOnce:
+	case g.CommitTiming() == scenario.CommitAfterProcessing && g.Delivery != scenario.ExactlyOnce:
 		return "the next owner resumed at the last commit, which is due every " +
 			s.consumerSetting("auto.commit.interval.ms", duration(g.Config.AutoCommitInterval))
 	}

@@ -6,6 +6,9 @@
 // the origin of the wait, and the decisions of an autoscaler from its run. The sentences are the same for all models:
 // events.go and ways.go have one for each event and way, and objectives.go maps each metric to what explains it.
 //
+// Sentences and rules are written with the Java client's settings, and get the names of the client's library from a
+// kafkaconfig.Vocabulary. Where libraries behave differently, they read package clientrules (libraries.go).
+//
 // Some text is inferred from settings and metrics instead:
 //   - The causes of figures that have neither a wait nor ways, such as reordering, the loss bound, recovery times,
 //     disk usage, wrong results and windows (figures.go and services.go).
@@ -93,7 +96,7 @@ func (s situation) explain() *Explanation {
 		d = s.describeWait(mapping.reasons, true)
 		d.why, d.startsWithName = d.after(mapping.intro), d.startsWithName && mapping.intro == ""
 		if catchUp := s.describeRemoteCatchUp(); catchUp != "" {
-			d.add(catchUp, []rule{remoteReadRule})
+			d.add(catchUp, s.forClients(remoteReadRule))
 		}
 		if s.wait.Statistic == wait.Max {
 			e.At, _ = s.period()

@@ -104,8 +104,8 @@ func (s situation) describeAlert(o *scenario.AlertObjective) string {
 }
 
 func (s situation) describeLossBound() string {
-	if s.worst().producer.Config.Acks != scenario.AcksAll {
-		return "without acks=all, a record can be acknowledged while only the leader has it"
+	if p := s.worst().producer; p.Config.Acks != scenario.AcksAll {
+		return p.Vocabulary().Fill("without <acks=all>, a record can be acknowledged while only the leader has it")
 	}
 	return "the faults can destroy every in-sync replica of a record, or make an out-of-sync replica the leader"
 }
@@ -117,10 +117,12 @@ func (s situation) describeReordering() string {
 		return "share group " + s.group.Name + " delivers the records of a partition to several consumers at once"
 	case s.set.MeanOrZero(metricname.RecordsRetried) > 0:
 		return "records that failed were retried after later ones had been processed"
+	case s.producerRules().RetriesEachSend:
+		return "producer " + s.producer.Name + " retries each send on its own, so later records can overtake it"
 	case !c.Idempotence && c.MaxInFlight > 1:
-		return "without enable.idempotence, a batch that producer " + s.producer.Name +
-			" retries can arrive after later ones (" +
-			"max.in.flight.requests.per.connection is " + format.Int(c.MaxInFlight) + ")"
+		v := s.producer.Vocabulary()
+		return "without " + v.Name("enable.idempotence") + ", a batch that producer " + s.producer.Name +
+			" retries can arrive after later ones (" + v.Name("max.in.flight.requests.per.connection") + " is " + format.Int(c.MaxInFlight) + ")"
 	}
 	return "Kafka orders records only within a partition and one consumer thread, and records of one key took different paths"
 }

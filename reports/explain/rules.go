@@ -7,7 +7,7 @@ import (
 )
 
 // A rule is a behaviour of Kafka or its clients that the tables of events and ways cite. Its text is followed by
-// definedIn and the place that defines it.
+// definedIn and the place that defines it. situation.forClients fills in the settings in angle brackets.
 type rule string
 
 const definedIn = "\n"
@@ -21,24 +21,24 @@ func toBehaviors(rules []rule) (all []result.KafkaBehavior) {
 }
 
 const (
-	lingerRule rule = "A producer holds a batch until it is full or linger.ms has passed." + definedIn +
+	lingerRule rule = "A producer holds a batch until it is full or <linger.ms> has passed." + definedIn +
 		"clients/.../producer/internals/RecordAccumulator.java"
-	lastStableOffsetRule rule = "A consumer with isolation.level=read_committed reads only up to the oldest open " +
-		"transaction. The coordinator aborts the transaction of a dead producer after transaction.timeout.ms, or when its " +
-		"transactional.id starts again." + definedIn +
+	lastStableOffsetRule rule = "A consumer with <isolation.level=read_committed> reads only up to the oldest open " +
+		"transaction. The coordinator aborts the transaction of a dead producer after <transaction.timeout.ms>, or when its " +
+		"<transactional.id> starts again." + definedIn +
 		"core/.../coordinator/transaction/TransactionCoordinator.scala; storage/.../log/UnifiedLog.java, lastStableOffset"
 	transactionCommitRule rule = "A commit waits for all records of its transaction and for the transaction coordinator. " +
 		"The producer cannot send to any partition until then." + definedIn +
 		"clients/.../producer/KafkaProducer.java, commitTransaction"
-	transactionTimeoutRule rule = "The coordinator aborts a transaction that exceeds transaction.timeout.ms and fences " +
-		"its producer. Consumers with isolation.level=read_committed skip its records." + definedIn +
+	transactionTimeoutRule rule = "The coordinator aborts a transaction that exceeds <transaction.timeout.ms> and fences " +
+		"its producer. Consumers with <isolation.level=read_committed> skip its records." + definedIn +
 		"core/.../coordinator/transaction/TransactionCoordinator.scala, abortTimedOutTransactions"
 	failedTransactionRule rule = "A transaction cannot commit after one of its batches has failed. Consumers with " +
-		"isolation.level=read_committed skip all of its records." + definedIn +
+		"<isolation.level=read_committed> skip all of its records." + definedIn +
 		"clients/.../producer/internals/TransactionManager.java, maybeTransitionToErrorState"
 	oneRequestRule rule = "A broker processes one request per connection at a time, so a slow request delays every later " +
 		"one." + definedIn + "core/.../network/SocketServer.scala (a channel is muted while its request is processed)"
-	inFlightRule rule = "A producer has at most max.in.flight.requests.per.connection requests in flight per broker, and " +
+	inFlightRule rule = "A producer has at most <max.in.flight.requests.per.connection> requests in flight per broker, and " +
 		"a consumer one fetch. Their throughput falls as the round-trip time grows." + definedIn +
 		"clients/.../producer/internals/RecordAccumulator.java; clients/.../consumer/internals/AbstractFetch.java"
 	tcpWindowRule rule = "A TCP connection carries at most one window per round trip. The smaller of the send and " +
@@ -64,25 +64,25 @@ const (
 		"core/.../log/LogManager.scala, handleLogDirFailure"
 	localDeletionRule rule = "With tiered storage, a broker deletes a local segment only after it has been uploaded, " +
 		"regardless of the retention settings." + definedIn + "storage/.../log/UnifiedLog.java, isSegmentEligibleForDeletion"
-	minISRRule rule = "While the ISR is smaller than min.insync.replicas, writes with acks=all are rejected " +
+	minISRRule rule = "While the ISR is smaller than min.insync.replicas, writes with <acks=all> are rejected " +
 		"(NOT_ENOUGH_REPLICAS) and the high watermark does not advance, so consumers get no new records." + definedIn +
 		"core/.../cluster/Partition.scala, appendRecordsToLeader and maybeIncrementLeaderHW; KAFKA-15583"
 	wholeISRRule rule = "The high watermark waits for the whole ISR, not just for min.insync.replicas. Writes with " +
-		"acks=all and consumers wait for the high watermark." + definedIn +
+		"<acks=all> and consumers wait for the high watermark." + definedIn +
 		"core/.../cluster/Partition.scala, maybeIncrementLeaderHW and maybeShrinkIsr"
 	sharedFetcherRule rule = "A follower has one fetcher per leader, with one request in flight. New records share its " +
-		"responses and links with re-replication traffic, which delays writes with acks=all." + definedIn +
+		"responses and links with re-replication traffic, which delays writes with <acks=all>." + definedIn +
 		"core/.../server/AbstractFetcherThread.scala; replica.fetch.response.max.bytes, num.replica.fetchers"
-	remoteReadRule rule = "A fetch below the local log start reads at most max.partition.fetch.bytes per partition from " +
+	remoteReadRule rule = "A fetch below the local log start reads at most <max.partition.fetch.bytes> per partition from " +
 		"the object store. Before Kafka 4.2, it reads only one partition." + definedIn +
 		"core/.../server/ReplicaManager.scala, processRemoteFetches"
-	pollIntervalRule rule = "A consumer that does not poll again within max.poll.interval.ms leaves its group, even if " +
+	pollIntervalRule rule = "A consumer that does not poll again within <max.poll.interval.ms> leaves its group, even if " +
 		"its heartbeats are on time. Its partitions are reassigned, its commit fails, and the records are delivered again." + definedIn +
 		"clients/.../consumer/internals/AbstractCoordinator.java, HeartbeatThread"
-	oversizedRecordRule rule = "A record above max.request.size or the topic's max.message.bytes is rejected and not " +
+	oversizedRecordRule rule = "A record above <max.request.size> or the topic's max.message.bytes is rejected and not " +
 		"retried. A MirrorMaker 2 task then fails, and keeps its partitions until it is restarted." + definedIn +
 		"connect/.../runtime/WorkerSourceTask.java, producerSendFailed"
-	rebalanceRule rule = "When a consumer joins, leaves or exceeds session.timeout.ms, the partitions that move have no " +
+	rebalanceRule rule = "When a consumer joins, leaves or exceeds <session.timeout.ms>, the partitions that move have no " +
 		"owner until the members have received their new assignments." + definedIn +
 		"clients/.../consumer/internals/AbstractCoordinator.java"
 	cooperativeRule rule = "An eager consumer commits and stops before it rejoins the group. A cooperative consumer " +
@@ -93,7 +93,7 @@ const (
 		"partition has no leader, the group cannot commit or rebalance." + definedIn +
 		"group-coordinator/.../GroupCoordinatorService.java, partitionFor"
 	newPartitionRule rule = "Producers and consumers learn of added partitions independently, each with its next " +
-		"metadata refresh." + definedIn + "clients/.../Metadata.java; metadata.max.age.ms"
+		"metadata refresh." + definedIn + "clients/.../Metadata.java; <metadata.max.age.ms>"
 	restoreRule rule = "A stateful consumer processes a partition only after it has restored that partition's state." + definedIn +
 		"streams/.../processor/internals/StoreChangelogReader.java"
 	cleanerRule rule = "The log cleaner keeps only the latest record of each key. It skips the active segment, and waits " +
@@ -106,7 +106,7 @@ const (
 		"unacknowledged record." + definedIn + "core/.../share/SharePartition.java, canAcquireRecords"
 	shareStateRule rule = "Acknowledgements are written to __share_group_state, and a new leader reads that state first. " +
 		"Locks are not stored." + definedIn + "server-common/.../persister/PersisterStateManager.java"
-	fetchWaitRule rule = "A broker responds to a fetch once it has fetch.min.bytes of data, or after fetch.max.wait.ms." + definedIn +
+	fetchWaitRule rule = "A broker responds to a fetch once it has <fetch.min.bytes> of data, or after <fetch.max.wait.ms>." + definedIn +
 		"core/.../server/DelayedFetch.scala, tryComplete"
 	batchCallRule rule = "A batch call of librdkafka returns only when the batch is full or its timeout expires." + definedIn +
 		"src/rdkafka_queue.c of librdkafka, rd_kafka_q_serve_rkmessages"
@@ -125,7 +125,7 @@ const (
 	offsetStoreRule rule = "With enable.auto.offset.store=true, librdkafka stores an offset when the application " +
 		"receives the record. A background timer commits it, even if the record is still being processed." + definedIn +
 		"src/rdkafka_op.c of librdkafka, rd_kafka_fetch_op_app_prepare"
-	offsetResetRule rule = "If a group has no committed offset, or the offset is out of range, auto.offset.reset " +
+	offsetResetRule rule = "If a group has no committed offset, or the offset is out of range, <auto.offset.reset> " +
 		"applies. With latest, the consumer skips all existing records." + definedIn +
 		"clients/.../consumer/internals/SubscriptionState.java; ConsumerCoordinator.java, refreshCommittedOffsetsIfNeeded"
 	reusedOffsetRule rule = "If a log is truncated below a group's committed offset and then grows again, new records " +
@@ -133,12 +133,12 @@ const (
 		"leader epoch." + definedIn +
 		"clients/.../consumer/internals/SubscriptionState.java, maybeCompleteValidation; KIP-320; KAFKA-20507"
 	offsetTranslationRule rule = "Offsets are not valid across clusters. MirrorMaker 2 periodically translates committed " +
-		"offsets and writes them to the target cluster. Without them, a group starts according to auto.offset.reset." + definedIn +
+		"offsets and writes them to the target cluster. Without them, a group starts according to <auto.offset.reset>." + definedIn +
 		"connect/mirror/.../MirrorCheckpointTask.java, OffsetSyncStore.java"
 	mirrorRule rule = "Mirroring is asynchronous, so the other cluster lacks the latest records even if the mirror keeps " +
 		"up." + definedIn + "connect/mirror/.../MirrorSourceTask.java"
-	acksRule rule = "With acks=1, the leader responds as soon as the batch is in its own page cache, without waiting for " +
-		"any follower. With acks=0, a batch counts as delivered once it is written to the socket." + definedIn +
+	acksRule rule = "With <acks=1>, the leader responds as soon as the batch is in its own page cache, without waiting for " +
+		"any follower. With <acks=0>, a batch counts as delivered once it is written to the socket." + definedIn +
 		"core/.../cluster/Partition.scala, appendRecordsToLeader; core/.../server/KafkaApis.scala, handleProduceRequest"
 	electionRule rule = "The controller elects the first replica in the assignment that is in the ISR (or in the ELR, if " +
 		"the ISR is empty), unfenced and not shutting down. It does not compare log lengths, and an ISR member can lag by up " +
@@ -151,7 +151,7 @@ const (
 		"nor a preferred election waits for followers to catch up." + definedIn +
 		"core/.../server/metadata/BrokerMetadataPublisher.scala; KAFKA-20554"
 	zombieRule rule = "A broker never fences itself. If it is paused or cut off from the controller, it keeps " +
-		"acknowledging writes with acks=1 until it receives the new leader epoch." + definedIn +
+		"acknowledging writes with <acks=1> until it receives the new leader epoch." + definedIn +
 		"server/.../BrokerLifecycleManager.java; core/.../cluster/Partition.scala, appendRecordsToLeader"
 	uncleanElectionRule rule = "With unclean.leader.election.enable=true, a partition whose whole ISR is down elects its " +
 		"first live replica, however far behind it is." + definedIn +
@@ -175,12 +175,12 @@ const (
 		"clients/.../producer/internals/Sender.java, canRetry"
 	noLeaderFailureRule rule = "Some client libraries fail a send within seconds if its partition has no leader, " +
 		"however many retries it has left." + definedIn +
-		"async_producer.go of Sarama; writer.go of kafka-go; src/cluster/brokerPool.js of KafkaJS"
+		clientsPage
 	bufferRule rule = "When its buffer is full, the Java producer blocks for up to max.block.ms and then fails the send. " +
 		"librdkafka fails at once with QUEUE_FULL, and franz-go blocks unless the application does not wait." + definedIn +
 		"clients/.../producer/KafkaProducer.java; rd_kafka_curr_msgs_add of librdkafka; pkg/kgo/producer.go of franz-go"
 	noMetadataRule rule = "A producer needs the topic's metadata before it can buffer a record. send() waits up to " +
-		"max.block.ms for it, and then fails." + definedIn + "clients/.../producer/KafkaProducer.java, waitOnMetadata"
+		"<max.block.ms> for it, and then fails." + definedIn + "clients/.../producer/KafkaProducer.java, waitOnMetadata"
 	expiryRule rule = "A producer fails a record once its delivery timeout has expired. A record that was in flight may " +
 		"still be written." + definedIn +
 		"clients/.../producer/internals/Sender.java, failExpiredBatches; rd_kafka_broker_toppar_msgq_scan of librdkafka"
@@ -194,4 +194,26 @@ const (
 		"clients/.../producer/internals/RecordAccumulator.java; KafkaProducer.send"
 	threadRule rule = "A thread is blocked until the downstream service responds or the call times out. Calls queue when " +
 		"no thread is free, and a timeout does not cancel the downstream work." + definedIn + "docs/services.md"
+)
+
+// clientsPage cites the sources of each client library.
+const clientsPage = "docs/clients.md"
+
+// These rules replace others for the libraries that behave differently; see situation.variantOf.
+const (
+	metadataTimerRule rule = "This client library refreshes its metadata only on a timer. An error does not cause a " +
+		"refresh, so it keeps sending to the former leader until then." + definedIn + clientsPage
+	connectRetryRule rule = "This client library has no delivery timeout, and gives up when it reaches <retries>. A refused " +
+		"connection counts as an attempt. A timeout or a lost connection does not show whether an attempt was written." +
+		definedIn + clientsPage
+	timedRetryRule rule = "This client library retries a batch for <delivery.timeout.ms>. A timeout or a lost connection " +
+		"does not show whether the first attempt was written." + definedIn + clientsPage
+	blockingSendRule rule = "When the producer cannot take more records, a send blocks. The record is lost if the send " +
+		"times out or the application does not wait." + definedIn + clientsPage
+	heartbeatBetweenRecordsRule rule = "This client library sends heartbeats between records, so a record that takes longer than " +
+		"<session.timeout.ms> can evict its consumer. The record is then delivered again." + definedIn + clientsPage
+	noPollIntervalRule rule = "This client library has no poll interval. It keeps sending heartbeats however long " +
+		"processing takes." + definedIn + clientsPage
+	backgroundCommitRule rule = "This client library commits on a timer, up to the last record that the application has " +
+		"received, even if that record is still being processed." + definedIn + clientsPage
 )

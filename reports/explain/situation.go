@@ -9,7 +9,6 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/models/result/way"
-	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -40,7 +39,11 @@ type situation struct {
 func newSituation(spec *scenario.Spec, set *result.Set, subject result.Subject) situation {
 	s := situation{spec: spec, set: set, subject: subject, wait: subject.Wait}
 	if len(subject.Ways) > 0 {
-		return s.withWay(subject.Ways[0])
+		s = s.withWay(subject.Ways[0])
+		if s.givesUpEarly() && s.wait != nil && s.wait.Seconds < MinReportedDelay.Seconds() && !isOutage(largestEvent(s.wait)) {
+			s.wait = nil
+		}
+		return s
 	}
 	return s.atOrigin()
 }
@@ -219,16 +222,12 @@ func (s situation) atTime() string {
 
 // producerSetting formats a setting of the Java producer under the name that the producer's library has for it.
 func (s situation) producerSetting(javaName, value string) string {
-	name := s.producer.Client.SettingName(kafkaconfig.ProducerScope, javaName)
-	if s.producer.Client == scenario.FranzGo && javaName == "delivery.timeout.ms" {
-		name = "record_delivery_timeout"
-	}
-	return setting(name, value)
+	return setting(s.producer.Vocabulary().Name(javaName), value)
 }
 
 // consumerSetting is producerSetting for the group.
 func (s situation) consumerSetting(javaName, value string) string {
-	return setting(s.group.Client.SettingName(kafkaconfig.ConsumerScope, javaName), value)
+	return setting(s.group.Vocabulary().Name(javaName), value)
 }
 
 // setting formats a setting with its value, as in "linger.ms (5 ms)".

@@ -28,13 +28,16 @@ func (s situation) canBrokerSessionHaveExpired() bool {
 
 func (s situation) describeSilentBroker() string {
 	if timeout, text := s.requestTimeout(); s.canHaveExpired(timeout, 0) {
+		if !s.isConsumerSide() && s.producerRules().KeepsSilentConnection {
+			return s.client() + " gets no error, and gives up on each request only after " + text
+		}
 		return s.client() + " gets no error, and gives up on the connection only after " + text
 	}
 	return s.client() + " gets no error, and keeps waiting for a response"
 }
 
 func (s situation) describeLeaderFailover() string {
-	if !s.canBrokerSessionHaveExpired() {
+	if !s.canBrokerSessionHaveExpired() && !s.givesUpEarly() {
 		return s.fullDiskFirst() + "a partition is unavailable until its leader returns or is replaced"
 	}
 	return s.fullDiskFirst() + "the controller replaces a failed leader only after " + s.brokerSessionTimeout()
@@ -54,11 +57,14 @@ func (s situation) describeSilentMember() string {
 	if !s.canHaveExpired(c.SessionTimeout, c.HeartbeatInterval) {
 		return "it keeps its partitions until it returns or is replaced"
 	}
-	return "its partitions are reassigned only after " + s.consumerSetting("session.timeout.ms", duration(c.SessionTimeout))
+	return "its partitions are reassigned only after " + s.sessionTimeout()
 }
 
 func (s situation) describeStuckMember() string {
+	if s.consumerRules().HeartbeatsBetweenRecords {
+		return "a consumer that is stuck on a record keeps its partitions until it has missed its heartbeats for " + s.sessionTimeout()
+	}
 	limit := s.group.Config.MaxPollInterval
 	return "a consumer that has stopped polling still sends heartbeats, and keeps its partitions" +
-		textIf(limit != scenario.Forever && s.canHaveExpired(limit, 0), " for up to "+setting("max.poll.interval.ms", duration(limit)))
+		textIf(limit != scenario.Forever && s.canHaveExpired(limit, 0), " for up to "+s.consumerSetting("max.poll.interval.ms", duration(limit)))
 }

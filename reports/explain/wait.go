@@ -95,7 +95,8 @@ func isEviction(p wait.ReasonPart) bool {
 // describeEvent returns the clause that gives the cause of an event, and its rules.
 func (s situation) describeEvent(state wait.State) (string, []rule) {
 	row := eventTable()[state.Event]
-	return row.because(s.on(state.Side)), row.rules
+	s = s.on(state.Side)
+	return row.because(s), s.forClients(row.rules...)
 }
 
 // openSentence returns the start of a sentence about a share of the wait, which an activity completes.

@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"math"
 	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/models/result/way"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -55,7 +55,7 @@ func (r wayRow) like(events ...wait.Event) wayRow {
 func (s situation) describeWays() description {
 	ways, table := s.subject.Ways, wayTable()
 	d := description{kind: s.way.Way.String(), startsWithName: true}
-	d.add(table[s.way.Way].sentence(s), table[s.way.Way].rules)
+	d.add(table[s.way.Way].sentence(s), s.forClients(table[s.way.Way].rules...))
 	if s.wait != nil && table[s.way.Way].endsInOutage {
 		s.wait = beforeOutage(s.wait)
 	}
@@ -69,9 +69,9 @@ func (s situation) describeWays() description {
 	}
 	i := slices.IndexFunc(ways, func(x way.Count) bool { return x.Way != s.way.Way })
 	if i >= 0 && ways[i].Records >= minSecondShare*ways.Total() {
-		row := table[ways[i].Way]
-		d.add("for another "+format.WholePercent(ways[i].Records/ways.Total())+", "+row.sentence(s.withWay(ways[i])),
-			row.rules)
+		row, other := table[ways[i].Way], s.withWay(ways[i])
+		d.add("for another "+format.WholePercent(ways[i].Records/ways.Total())+", "+row.sentence(other),
+			other.forClients(row.rules...))
 	}
 	return d
 }
@@ -110,8 +110,9 @@ func wayTable() map[way.Way]wayRow {
 // withAcks returns a sentence that starts with the producer's acks, unless those are all.
 func withAcks(text string) func(situation) string {
 	return func(s situation) string {
-		acks := map[scenario.Acks]string{scenario.AcksNone: "with acks=0, ", scenario.AcksLeader: "with acks=1, "}
-		return s.fullDiskFirst() + acks[s.producer.Config.Acks] + text
+		acks := s.producer.Config.Acks
+		isWeak := acks == scenario.AcksNone || acks == scenario.AcksLeader
+		return s.fullDiskFirst() + textIf(isWeak, "with "+s.producer.Vocabulary().Cite(acks.Setting())+", ") + text
 	}
 }
 
@@ -146,12 +147,15 @@ func logWays() map[way.Way]wayRow {
 			if s.producer.Config.Idempotence { // Another producer has written the records, such as that of a retry topic.
 				return "a producer got no response, and retried a batch that the leader had already written"
 			}
-			return s.client() + " got no response and, without enable.idempotence, retried a batch that the " +
-				"leader had already written"
+			return s.describeResend()
 		}, retryRule),
 		way.SentAgainToNewLeader: how(func(s situation) string {
-			return "after a leader change, " + s.client() +
-				" retried a batch that the new leader already had, and enable.idempotence is off"
+			v := s.producer.Vocabulary()
+			text := "after a leader change, " + s.client() + " retried a batch that the new leader already had, and "
+			if v.Lacks("enable.idempotence") {
+				return text + "its library has no idempotence"
+			}
+			return text + v.Name("enable.idempotence") + " is off"
 		}, retryRule),
 		way.SentAgainDespiteIdempotence: how(func(s situation) string {
 			return s.client() + " retried a batch that was already written, and the leader no longer recognized " +
@@ -196,13 +200,8 @@ func producerWays() map[way.Way]wayRow {
 			return "a new leader accepted a later batch first, and rejected the earlier ones as out of order until " +
 				timeout(s) + " expired (KAFKA-14359)"
 		}, outOfOrderRule).like(wait.OutOfOrderBatches),
-		way.RetriesExhausted: how(func(s situation) string {
-			return s.client() + " used up its " +
-				s.producerSetting("retries", format.Int(min(s.producer.Config.Retries, math.MaxInt32)))
-		}, retryRule).afterStall(),
-		way.NoLeader: how(func(s situation) string {
-			return s.client() + " does not wait for a leader, and failed the records of a partition that had none"
-		}, noLeaderFailureRule).afterStall(),
+		way.RetriesExhausted: how(situation.describeExhaustedRetries, retryRule).afterStall(),
+		way.NoLeader:         how(situation.describeLeaderlessFailure, noLeaderFailureRule).afterStall(),
 		way.RecordTooLarge: how(func(s situation) string {
 			name, limit := s.producer.SendSizeLimit()
 			return s.client() + " rejects records that are larger than " + setting(name, size(limit)) + " or its buffer"
@@ -219,7 +218,7 @@ func producerWays() map[way.Way]wayRow {
 			return textIf(p.CommitEvery >= p.Config.TransactionTimeout,
 				s.client()+" commits every "+duration(p.CommitEvery)+", but ") +
 				"the coordinator aborts a transaction after " +
-				setting("transaction.timeout.ms", duration(p.Config.TransactionTimeout))
+				s.producerSetting("transaction.timeout.ms", duration(p.Config.TransactionTimeout))
 		}, transactionTimeoutRule),
 		way.FailedTransaction: how(func(s situation) string {
 			return s.client() + " had to abort a transaction, because one of its batches failed"
@@ -236,21 +235,20 @@ func producerWays() map[way.Way]wayRow {
 	}
 }
 
+func (s situation) groupName() string { return cmp.Or(s.group.Name, "the group") }
+
 // ofGroup returns a sentence in which $group stands for the group, and $reset for its auto.offset.reset.
 func ofGroup(text string) func(situation) string {
 	return func(s situation) string {
-		return strings.NewReplacer("$group", cmp.Or(s.group.Name, "the group"), "$reset", s.describeReset()).Replace(text)
+		return strings.NewReplacer("$group", s.groupName(), "$reset", s.describeReset()).Replace(text)
 	}
 }
 
 func skipWays() map[way.Way]wayRow {
 	return map[way.Way]wayRow{
-		way.CommittedBeforeProcessing: how(ofGroup("$group commits offsets before it processes the records, and a "+
-			"consumer stopped in between"), resumeRule),
-		way.StoredBeforeProcessing: how(ofGroup("with enable.auto.offset.store=true, $group commits records that "+
-			"it is still processing, "+
-			"and a consumer stopped before it had finished them"), offsetStoreRule, resumeRule),
-		way.ProcessingFailed: how(ofGroup("$group skips the records that it fails to process"), resumeRule),
+		way.CommittedBeforeProcessing: how(situation.describeEarlyCommit, resumeRule),
+		way.StoredBeforeProcessing:    how(situation.describeBackgroundCommit, offsetStoreRule, resumeRule),
+		way.ProcessingFailed:          how(ofGroup("$group skips the records that it fails to process"), resumeRule),
 		way.DeliveryLimit: how(func(s situation) string {
 			return fmt.Sprintf("share group %s archives a record that is not accepted within %s deliveries",
 				s.group.Name, setting("share.delivery.count.limit", format.Int(s.group.Config.Share.DeliveryLimit)))
@@ -282,17 +280,14 @@ func redeliveryWays() map[way.Way]wayRow {
 		}, resumeRule),
 		way.PollIntervalExceeded: how(situation.describeLongPoll, pollIntervalRule, resumeRule).
 			like(wait.RebalanceAfterEviction, wait.ReprocessingAfterEviction),
-		way.SessionExpired: how(func(s situation) string {
-			return fmt.Sprintf("a consumer of %s did not reach its coordinator for %s, and %s", s.group.Name,
-				s.consumerSetting("session.timeout.ms", duration(s.group.Config.SessionTimeout)), s.resumesAtCommit())
-		}, resumeRule),
+		way.SessionExpired: how(situation.describeExpiredSession, resumeRule),
 		way.RebalanceTimeout: how(func(s situation) string {
-			c, name := &s.group.Config, "the rebalance timeout"
-			if c.RebalanceTimeout == c.MaxPollInterval {
+			c, name := &s.group.Config, kafkaconfig.RebalanceTimeoutSetting
+			if c.RebalanceTimeout == c.MaxPollInterval && c.Library.RebalanceTimeout == 0 {
 				name = "max.poll.interval.ms"
 			}
 			return fmt.Sprintf("a consumer of %s did not take part in a rebalance within %s, and %s", s.group.Name,
-				setting(name, duration(c.RebalanceTimeout)), s.resumesAtCommit())
+				s.consumerSetting(name, duration(c.RebalanceTimeout)), s.resumesAtCommit())
 		}, rebalanceRule, resumeRule),
 		way.CoordinatorLost: how(func(s situation) string {
 			return "a consumer of " + s.group.Name + " lost its coordinator and dropped its partitions without a commit, and " +

@@ -70,6 +70,11 @@ func (c *candidate) describeFurtherFlags(rung int, flags, described []string) st
 	valuesByKey := map[string][]string{}
 	for i := range c.changes {
 		x := &c.changes[i]
+		for _, key := range c.namedKeys {
+			if own := x.target.vocabulary().Cite(key); !slices.Contains(described, own) {
+				described = append(described, own)
+			}
+		}
 		for k, o := range x.row.overridesFor(x.target, x.valueAt(rung)) {
 			key := x.target.keyOf(o)
 			isKept := func(flag string) bool { return strings.HasSuffix(flag, "."+key+"="+o.Value) }
@@ -177,14 +182,21 @@ func (c *change) fillIn(rung int) string {
 			key = cmp.Or(autoscalerKeyNames()[g.Autoscaler.Kind][name], bound+name)
 		}
 	}
-	return strings.NewReplacer("{key}", key, "{from}", c.row.unit.describe(value{number: c.from}), "{to}", c.row.unit.describe(v),
-		"{members}", c.target.describeGroupSize(v.number)).Replace(action)
+	t, row := c.target, c.row
+	return strings.NewReplacer("{key}", key, "{from}", t.describeValue(row.key, row.unit, value{number: c.from}), "{to}", t.describeValue(row.key, row.unit, v),
+		"{members}", t.describeGroupSize(v.number)).Replace(t.vocabulary().Fill(action))
+}
+
+// setsAcks reports whether a candidate changes the acks of a producer at a rung.
+func (c *candidate) setsAcks(rung int) bool {
+	all := c.overridesAt(rung)
+	return slices.ContainsFunc(c.changes, func(x change) bool { return x.target.isSetBy(all, "config.acks") })
 }
 
 func (c *candidate) describeTradeOff() string {
 	text := c.tradeOff
-	if c.acksTradeOff != "" && setsKey(c.overridesAt(c.top), "acks") {
-		text = c.acksTradeOff
+	if c.acksTradeOff != "" && c.setsAcks(c.top) {
+		text = c.changes[0].target.vocabulary().Fill(c.acksTradeOff)
 	}
 	if c.weakens == "" || text == "" {
 		return c.weakens + text
@@ -197,7 +209,7 @@ func (c *candidate) describeTradeOff() string {
 func describeAckLatency(st *step) string {
 	const median, p99 = 0.5, 0.99
 	c, from := st.candidate, st.round.from
-	if c.acksTradeOff == "" || !setsKey(c.overridesAt(st.rung), "acks") || st.variant.isQuick || from.isQuick {
+	if c.acksTradeOff == "" || !c.setsAcks(st.rung) || st.variant.isQuick || from.isQuick {
 		return ""
 	}
 	metric := metricname.ProduceLatency

@@ -38,6 +38,7 @@ type setting struct {
 	// their choice, because each key also has a row of its own.
 	choices []setting
 	// key is the path below the target. A client's setting has the Java client's name; see target.keyFor.
+	// The row does not apply to a library that lacks the setting.
 	key     string
 	unit    valueUnit
 	current func(*target) float64 // nil for a Kafka setting
@@ -48,6 +49,7 @@ type setting struct {
 
 	// action replaces the description "raise {key} from {from} to {to} for {target}". It may use these
 	// placeholders, {name} for the target without its noun, and {members} for the new size of a group.
+	// It and acksTradeOff cite a client's settings as <acks=all>; see kafkaconfig.Vocabulary.Fill.
 	action    string
 	actionFor func(*target) string // replaces action if that depends on the target
 	benefit   string
@@ -65,9 +67,11 @@ type setting struct {
 // earlier one is tried first.
 func settings() []setting {
 	return slices.Concat(
-		batchingSettings(), socketSettings(), quotaSettings(), durabilitySettings(), producerTimeoutSettings(), producerBufferSettings(),
+		batchingSettings(), socketSettings(), quotaSettings(), durabilitySettings(),
+		libraryProducerSettings(), producerTimeoutSettings(), producerBufferSettings(),
 		transactionSettings(), failoverSettings(), availabilitySettings(), replicationSettings(), operationSettings(), operatorSettings(),
-		windowSettings(), pollSettings(), membershipSettings(), rebalanceSettings(), fetchSettings(), commitSettings(), offsetSettings(),
+		windowSettings(), libraryCommitSettings(), libraryGroupSettings(),
+		pollSettings(), membershipSettings(), rebalanceSettings(), fetchSettings(), commitSettings(), offsetSettings(),
 		failingRecordSettings(), stateSettings(), shareSettings(),
 		autoscalerLimitSettings(), autoscalerSpeedSettings(), groupSizeSettings(), podSettings(), parallelismSettings(),
 		brokerLoadSettings(), hardwareSettings(), cleanerSettings(), tieredSettings(), retentionSettings(),
@@ -271,7 +275,7 @@ func (l ladder) where(suits func(t *target, n float64) bool) ladder {
 
 // rowFor returns the setting or the choice that applies to a target, or nil.
 func (s *setting) rowFor(t *target) *setting {
-	if s.when != nil && !s.when(t) {
+	if s.when != nil && !s.when(t) || t.lacks(s.key) {
 		return nil
 	}
 	if s.choices == nil {
@@ -309,7 +313,7 @@ func (s *setting) overridesFor(t *target, v value) (all overrides) {
 	if s.with != nil {
 		all = append(all, s.with(t, v)...)
 	}
-	return all
+	return slices.DeleteFunc(all, func(o scenario.Override) bool { return o.Path == "" }) // The library lacks these.
 }
 
 func (s *setting) class() result.FixClass {

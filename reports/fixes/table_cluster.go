@@ -118,7 +118,7 @@ func availabilitySettings() []setting {
 			},
 			key: "config.acks", ladder: to("1"),
 			with: func(t *target, _ value) overrides {
-				if isFranzGo(t) || kafkaconfig.HasSetting(t.producer.Settings, "enable.idempotence") {
+				if kafkaconfig.HasSetting(t.producer.Settings, "enable.idempotence") || t.rejects("acks", "1") {
 					return overrides{t.set("config.enable.idempotence", "false")}
 				}
 				return nil

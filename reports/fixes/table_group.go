@@ -1,6 +1,8 @@
 package fixes
 
 import (
+	"slices"
+
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/models/result/way"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -10,28 +12,38 @@ import (
 // heartbeatsPerSession is the usual ratio of a session timeout to its heartbeat interval.
 const heartbeatsPerSession = 3
 
+const repeatsUncommitted = "a crash repeats the records since the last commit, so processing must be idempotent"
+
 func isClassic(t *target) bool    { return !t.group.Protocol.IsBrokerAssigned() }
 func isShareGroup(t *target) bool { return t.group.IsShareGroup() }
+
+func supportsProtocol(t *target, protocol scenario.Protocol) bool {
+	return slices.Contains(t.group.Client.Protocols(t.group.ClientVersion), protocol)
+}
+
+func canCooperate(t *target) bool {
+	return t.group.Protocol == scenario.Eager && supportsProtocol(t, scenario.Cooperative)
+}
 
 func recordsPerPoll(t *target) float64 { return float64(t.group.Config.MaxPollRecords) }
 
 func pollSettings() []setting {
-	evictions := events{wait.RebalanceAfterEviction, wait.ReprocessingAfterEviction}
 	larger := setting{
 		events: events{wait.SyncCommit}, scope: ofGroup, key: "config.max.poll.records", current: recordsPerPoll,
+		when:   func(t *target) bool { return !commitsInEachCall(t) || t.group.Commit != scenario.CommitAfterProcessing },
 		ladder: up(20, 100, 500), benefit: "each commit then covers more records", tradeOff: "a crash repeats more records",
 	}
 	largerBatch := larger
-	largerBatch.key = "processing.batch" // The smaller of the two keys applies.
+	largerBatch.key = recordsPerCallKey // The smaller of the two keys applies.
 	return []setting{
 		{
-			events: append(evictions, wait.RebalanceAfterRestart, wait.RebalanceAfterScaling, wait.RebalanceAfterFailure),
+			events: append(evictions(), wait.RebalanceAfterRestart, wait.RebalanceAfterScaling, wait.RebalanceAfterFailure),
 			ways:   ways{way.PollIntervalExceeded}, scope: ofGroup,
 			key: "config.max.poll.records", current: recordsPerPoll, ladder: down(100, 20, 5, 1).first(2),
 			benefit: "each poll then finishes sooner", tradeOff: "more polls and commits",
 		},
 		{
-			events: evictions, ways: ways{way.PollIntervalExceeded, way.RebalanceTimeout}, scope: ofGroup,
+			events: evictions(), ways: ways{way.PollIntervalExceeded, way.RebalanceTimeout}, scope: ofGroup,
 			key: "config.max.poll.interval.ms", unit: millis, ladder: times(2, 4, 10), benefit: "a slow poll then finishes in time",
 			tradeOff: "a hung consumer keeps its partitions longer, and rebalances wait longer for busy consumers",
 		},
@@ -39,7 +51,7 @@ func pollSettings() []setting {
 			events: events{wait.StuckMember}, scope: ofGroup,
 			key: "config.max.poll.interval.ms", unit: millis, ladder: down(2*minute, 1*minute, 30*second, 10*second),
 			with: func(t *target, v value) overrides { // librdkafka requires a session that is no longer.
-				if isLibrdkafka(t) && t.group.Config.SessionTimeout.Seconds() > v.number {
+				if t.group.Config.SessionTimeout.Seconds() > v.number && t.rejects("max.poll.interval.ms", millis.write(v)) {
 					return overrides{t.override("config.session.timeout.ms", millis, v)}
 				}
 				return nil
@@ -48,7 +60,10 @@ func pollSettings() []setting {
 			tradeOff: "a consumer that needs longer for one poll loses its partitions, and its records are processed again",
 		},
 		{
-			events: events{wait.SyncCommit}, scope: ofGroup, when: func(t *target) bool { return t.group.Commit == scenario.CommitAfterEachPoll },
+			events: events{wait.SyncCommit}, scope: ofGroup,
+			when: func(t *target) bool {
+				return t.group.Commit == scenario.CommitAfterEachPoll && !commitsEarlyByDefault(t) && !commitsInEachCall(t)
+			},
 			key: "config.enable.auto.commit", ladder: to("true"),
 			with: func(t *target, v value) overrides { // A scenario can use either key.
 				return append(storeOffsetsAfterProcessing(t, v), t.set("commit", "after_processing"))
@@ -61,7 +76,7 @@ func pollSettings() []setting {
 
 // storeOffsetsAfterProcessing keeps librdkafka from committing records that are still being processed.
 func storeOffsetsAfterProcessing(t *target, _ value) overrides {
-	if isLibrdkafka(t) && t.group.Config.Librdkafka.AutoOffsetStore {
+	if t.group.Config.Librdkafka.AutoOffsetStore {
 		return overrides{t.set("config.enable.auto.offset.store", "false")}
 	}
 	return nil
@@ -116,7 +131,8 @@ func membershipSettings() []setting {
 		brokerSideSetting(deadMember, scenario.ConsumerProtocol, "session.timeout.ms", down(30*second, 20*second, 10*second), sooner, pauses),
 		brokerSideSetting(deadMember, scenario.ShareProtocol, "session.timeout.ms", down(30*second, 20*second, 10*second), sooner, pauses),
 		{
-			ways: ways{way.SessionExpired}, scope: ofGroup, when: isClassic, key: "config.session.timeout.ms", unit: millis, ladder: times(2, 4),
+			ways: ways{way.SessionExpired}, scope: ofGroup, when: func(t *target) bool { return isClassic(t) && !heartbeatsBetweenRecords(t) },
+			key: "config.session.timeout.ms", unit: millis, ladder: times(2, 4),
 			benefit: "a consumer then keeps its partitions through a pause", tradeOff: "the partitions of a dead consumer wait longer",
 		},
 		{
@@ -138,7 +154,7 @@ func rebalanceSettings() []setting {
 	return []setting{
 		{
 			events: rebalances, metrics: metrics{metricname.RebalancePause}, scope: ofGroup,
-			when: func(t *target) bool { return t.group.Protocol == scenario.Eager },
+			when: canCooperate,
 			key:  "protocol", ladder: to("cooperative"), action: "use the cooperative-sticky assignor for {target}",
 			benefit: "consumers keep processing during a rebalance", tradeOff: "switching takes two rolling restarts of the group",
 		},
@@ -158,7 +174,7 @@ func rebalanceSettings() []setting {
 			when: func(t *target) bool {
 				return !t.group.Config.StaticMembership && !isShareGroup(t) && len(t.spec.Faults) > 0
 			},
-			key: "config.group.instance.id", ladder: to("pod-name"), action: "give each consumer of {target} a fixed group.instance.id",
+			key: "config.group.instance.id", ladder: to("pod-name"), action: "give each consumer of {target} a fixed <group.instance.id>",
 			benefit: "a restart then causes no rebalance", tradeOff: "the partitions of a stopped consumer wait until it returns or its session expires",
 		},
 		{
@@ -168,7 +184,7 @@ func rebalanceSettings() []setting {
 		},
 		{
 			events: events{wait.ProcessingRecords}, scope: ofGroup,
-			when: func(t *target) bool { return t.group.Protocol == scenario.Eager && len(t.group.Topics) > 1 },
+			when: func(t *target) bool { return canCooperate(t) && len(t.group.Topics) > 1 },
 			key:  "protocol", ladder: to("cooperative"), action: "use the cooperative-sticky assignor for {target}",
 			benefit: "it spreads the partitions of several topics evenly", tradeOff: "switching takes two rolling restarts of the group",
 		},
@@ -211,7 +227,7 @@ func fetchSettings() []setting {
 			benefit: "its consumers stop waiting for an unresponsive broker sooner", tradeOff: "slow fetches time out and are repeated",
 		},
 		{
-			events: append(deadBroker, wait.LeaderFailover), scope: ofGroup, when: isFranzGo,
+			events: append(deadBroker, wait.LeaderFailover), scope: ofGroup, when: hasSetting("metadata_min_age"),
 			key: "client_options.metadata_min_age", unit: duration, ladder: down(1*second, 250*ms),
 			current: func(t *target) float64 { return t.group.Config.MetadataMinAge.Seconds() },
 			benefit: "its consumers find a new leader sooner", tradeOff: "more metadata requests during an outage",
@@ -233,7 +249,9 @@ func commitSettings() []setting {
 	repeats := events{wait.ReprocessingAfterFailure}
 	resumed := ways{way.ConsumerCrash, way.SessionExpired, way.RebalanceTimeout, way.CoordinatorLost, way.Rebalance}
 	commits := func(mode scenario.CommitMode) func(*target) bool {
-		return func(t *target) bool { return t.group.Commit == mode && t.group.State == nil && !isShareGroup(t) }
+		return func(t *target) bool {
+			return t.group.CommitTiming() == mode && t.group.State == nil && !isShareGroup(t)
+		}
 	}
 	return []setting{
 		{
@@ -263,7 +281,6 @@ func commitSettings() []setting {
 
 func offsetSettings() []setting {
 	resets := ways{way.NewPartitions, way.NoCommittedOffset, way.OffsetOutOfRange, way.UntranslatedOffsets}
-	const repeats = "a crash repeats the records since the last commit, so processing must be idempotent"
 	return []setting{
 		{
 			ways: resets, scope: ofGroup, when: func(t *target) bool { return !t.group.Config.ResetEarliest && !isShareGroup(t) },
@@ -276,18 +293,19 @@ func offsetSettings() []setting {
 		},
 		{
 			ways: ways{way.CommittedBeforeProcessing}, scope: ofGroup, ladder: to("after_processing"),
+			when: func(t *target) bool { return !commitsEarlyByDefault(t) },
 			with: func(t *target, v value) overrides {
 				if t.group.Delivery == scenario.AtMostOnce {
 					return append(overrides{t.set("delivery", "at_least_once")}, storeOffsetsAfterProcessing(t, v)...)
 				}
 				return append(overrides{t.override("commit", count, v)}, storeOffsetsAfterProcessing(t, v)...)
 			},
-			action: "commit offsets after processing instead of before in {target}", tradeOff: repeats,
+			action: "commit offsets after processing instead of before in {target}", tradeOff: repeatsUncommitted,
 		},
 		{
 			ways: ways{way.StoredBeforeProcessing}, scope: ofGroup, key: "config.enable.auto.offset.store", ladder: to("false"),
 			action:   "set enable.auto.offset.store=false for {target}, and store each offset after processing",
-			tradeOff: "the application must call store_offsets (StoreOffset in .NET), and " + repeats,
+			tradeOff: "the application must call store_offsets (StoreOffset in .NET), and " + repeatsUncommitted,
 		},
 	}
 }

@@ -19,6 +19,8 @@ const (
 	// maxBufferMemory is the largest buffer that a longer timeout may bring with it.
 	maxBufferMemory = 4 * gib
 
+	maxInFlight = "max.in.flight.requests.per.connection"
+
 	retriesDuplicate = "slow requests time out and are retried, which can cause duplicates without idempotence"
 	waitsForReplicas = "each acknowledgement waits for the slowest in-sync replica"
 	largerBuffer     = "more memory per instance, and more records to lose if the producer crashes"
@@ -44,14 +46,14 @@ func batchingSettings() []setting {
 		},
 		{
 			events: events{wait.EarlierRequests, wait.RoundTrip}, scope: ofProducer,
-			when: func(t *target) bool { return t.producer.Config.Idempotence },
-			key:  "config.max.in.flight.requests.per.connection", ladder: up(5),
+			when: func(t *target) bool { return t.producer.Config.Idempotence && !t.rejects(maxInFlight, "5") },
+			key:  "config." + maxInFlight, ladder: up(5),
 			benefit: "requests no longer wait for each other's round trips", tradeOff: "more requests to repeat after an error",
 		},
 		{
 			events: events{wait.EarlierRequests, wait.RoundTrip}, scope: ofProducer,
 			when: func(t *target) bool { return !t.producer.Config.Idempotence },
-			key:  "config.max.in.flight.requests.per.connection", ladder: up(5),
+			key:  "config." + maxInFlight, ladder: up(5),
 			benefit: "requests no longer wait for each other's round trips", weakens: "without idempotence, a retry can reorder records",
 		},
 		{
@@ -106,7 +108,7 @@ func producerTimeoutSettings() []setting {
 			benefit: "it gives up connecting to a dead broker sooner", tradeOff: "connections over a slow network fail more often",
 		},
 		{
-			events: events{wait.StaleMetadata, wait.LeaderFailover}, scope: ofProducer, when: isFranzGo,
+			events: events{wait.StaleMetadata, wait.LeaderFailover}, scope: ofProducer, when: hasSetting("metadata_min_age"),
 			key: "client_options.metadata_min_age", unit: duration, ladder: down(1*second, 250*ms),
 			current: func(t *target) float64 { return t.producer.Config.MetadataMinAge.Seconds() },
 			benefit: "it finds a new leader sooner", tradeOff: "more metadata requests during an outage",
@@ -122,14 +124,14 @@ func producerTimeoutSettings() []setting {
 			benefit: "slow requests are not retried", tradeOff: "the producer takes longer to detect an unresponsive broker",
 		},
 		{
-			ways: ways{way.RetriesExhausted}, scope: ofProducer, key: "config.retries", ladder: up(math.MaxInt32),
-			action: "leave retries unlimited for {target}", benefit: "the delivery timeout is then the only limit",
+			ways: ways{way.RetriesExhausted}, scope: ofProducer, when: hasDeliveryTimeout, key: "config.retries", ladder: up(math.MaxInt32),
+			action: "leave <retries> unlimited for {target}", benefit: "the delivery timeout is then the only limit",
 			tradeOff: "failures are reported later, and the producer's buffer can fill up in the meantime",
 		},
 		{
 			events: events{wait.OutOfOrderBatches}, ways: ways{way.OutOfOrderSequence}, metrics: metrics{metricname.RecordsOutOfOrder},
 			scope: ofProducer, when: func(t *target) bool { return len(t.spec.Faults) > 0 }, // Only retries reorder batches.
-			key: "config.max.in.flight.requests.per.connection", ladder: down(1),
+			key: "config." + maxInFlight, ladder: down(1),
 			benefit: "batches then cannot overtake each other", tradeOff: "lower throughput, especially with long round trips",
 		},
 		{
@@ -152,12 +154,12 @@ func producerBufferSettings() []setting {
 	records := func(t *target) float64 { return float64(t.producer.Config.BufferRecords) }
 	return []setting{
 		{
-			ways: ways{way.FullBuffer}, scope: ofProducer, when: isJava,
+			ways: ways{way.FullBuffer}, scope: ofProducer, when: hasSetting("buffer.memory"),
 			key: "config.buffer.memory", unit: bytes, ladder: times(2, 4, 8, 16, 32),
 			benefit: "the buffer then holds the records of the stall", tradeOff: largerBuffer,
 		},
 		{
-			ways: ways{way.FullBuffer}, scope: ofProducer, when: isLibrdkafka,
+			ways: ways{way.FullBuffer}, scope: ofProducer, when: hasSetting("queue.buffering.max.messages"),
 			key: "config.queue.buffering.max.messages", current: records, ladder: times(2, 4, 8, 16, 32),
 			with: func(t *target, v value) overrides {
 				return bufferFor(t, v.number*float64(t.producer.RecordSize.Mean))
@@ -165,7 +167,7 @@ func producerBufferSettings() []setting {
 			benefit: "the queue then holds the records of the stall", tradeOff: largerBuffer,
 		},
 		{
-			ways: ways{way.FullBuffer}, scope: ofProducer, when: isFranzGo,
+			ways: ways{way.FullBuffer}, scope: ofProducer, when: hasSetting("max_buffered_records"),
 			key: "client_options.max_buffered_records", current: records, ladder: times(2, 4, 8, 16, 32),
 			benefit: "the buffer then holds the records of the stall", tradeOff: largerBuffer,
 		},
@@ -179,7 +181,7 @@ func producerBufferSettings() []setting {
 			benefit: "records then outlast the outage", tradeOff: "failures are reported later, and the buffer must hold the records until then",
 		},
 		{
-			ways: ways{way.FullBuffer, way.NoMetadata}, scope: ofProducer, when: isJava,
+			ways: ways{way.FullBuffer, way.NoMetadata}, scope: ofProducer, when: hasSetting("max.block.ms"),
 			key: "config.max.block.ms", unit: millis, ladder: up(1*second, 10*second, 1*minute, 5*minute).first(3),
 			benefit: "send() then waits instead of dropping the record", tradeOff: "the application blocks for longer",
 		},
@@ -221,13 +223,8 @@ func largerRequests(t *target, from float64, u valueUnit) []value {
 
 // bufferFor returns the override that lets a producer's buffer hold a number of bytes, if it needs one.
 func bufferFor(t *target, size float64) overrides {
-	switch size = bytes.round(size); {
-	case size <= float64(t.producer.Config.BufferMemory) || size > maxBufferMemory:
+	if size = bytes.round(size); size <= float64(t.producer.Config.BufferMemory) || size > maxBufferMemory {
 		return nil
-	case isLibrdkafka(t):
-		return overrides{t.setNumber("config.queue.buffering.max.kbytes", count, size/kib)}
-	case isFranzGo(t):
-		return overrides{t.setNumber("client_options.max_buffered_bytes", count, size)}
 	}
 	return overrides{t.setNumber("config.buffer.memory", bytes, size)}
 }
@@ -239,13 +236,10 @@ func bufferForOutage(t *target, seconds float64) overrides {
 	size := headroom * peakByteRate(t.spec, p) * seconds / float64(max(1, p.Instances))
 	all := bufferFor(t, size)
 	records := count.round(size / max(1, float64(p.RecordSize.Mean)*p.Config.CompressionRatio))
-	switch {
-	case records <= float64(p.Config.BufferRecords) || size > maxBufferMemory:
+	if records <= float64(p.Config.BufferRecords) || size > maxBufferMemory {
 		return all
-	case isFranzGo(t):
-		return append(all, t.setNumber("client_options.max_buffered_records", count, records))
 	}
-	return append(all, t.setNumber("config.queue.buffering.max.messages", count, records))
+	return append(all, t.setNumber("config."+kafkaconfig.BufferRecordsSetting, count, records))
 }
 
 func durabilitySettings() []setting {
@@ -289,7 +283,7 @@ func durabilitySettings() []setting {
 			key:  "config.enable.idempotence", ladder: to("true"), with: idempotentWrites,
 			benefit:      "the leader recognizes a retried batch and discards it",
 			tradeOff:     "the brokers keep a little state for each producer",
-			acksTradeOff: "it requires acks=all, so " + waitsForReplicas,
+			acksTradeOff: "it requires <acks=all>, so " + waitsForReplicas,
 			namedKeys:    []string{"acks"},
 		},
 	}
@@ -328,20 +322,23 @@ func describeDurableWrites(t *target) string {
 	}
 	switch {
 	case len(items) == 0:
-		return "use acks=all for {target}"
-	case setsKey(all, "acks"):
-		return "use acks=all for {target}, with " + format.List(items) + " in the topic settings"
+		return "use <acks=all> for {target}"
+	case t.isSetBy(all, "config.acks"):
+		return "use <acks=all> for {target}, with " + format.List(items) + " in the topic settings"
 	}
 	return "use " + format.List(items) + " for the topics of {target}"
 }
 
 func idempotentWrites(t *target, _ value) (all overrides) {
-	const maxInFlight = 5
+	const maxIdempotentRequests = 5
 	if t.producer.Config.Acks != scenario.AcksAll {
 		all = overrides{t.set("config.acks", "all")}
 	}
-	if t.producer.Config.MaxInFlight > maxInFlight && !isLibrdkafka(t) { // librdkafka lowers it itself.
-		all = append(all, t.setNumber("config.max.in.flight.requests.per.connection", count, maxInFlight))
+	switch {
+	case t.rejects("enable.idempotence", "true", "acks", "all", maxInFlight, "2") && !t.rejects("enable.idempotence", "true", "acks", "all", maxInFlight, "1"):
+		all = append(all, t.setNumber("config."+maxInFlight, count, 1))
+	case t.producer.Config.MaxInFlight > maxIdempotentRequests && !producerRules(t).FillsSocket: // Those lower it themselves.
+		all = append(all, t.setNumber("config."+maxInFlight, count, maxIdempotentRequests))
 	}
 	return all
 }

@@ -241,7 +241,8 @@ func canShare(t *target) bool {
 	g := t.group
 	needsOwnership := g.State != nil || g.Windows != nil || g.Config.Streams != scenario.StreamsConfig{} || g.Config.TaskDelay > 0
 	isAtLeastOnce := g.Delivery != scenario.ExactlyOnce && g.Commit != scenario.CommitBeforeProcessing
-	return !g.IsShareGroup() && isJava(t) && !isAutoscaled(t) && !t.cluster.Version.IsBefore(scenario.V42) && !needsOwnership && isAtLeastOnce
+	isSupported := supportsProtocol(t, scenario.ShareProtocol) && !t.cluster.Version.IsBefore(scenario.V42)
+	return !g.IsShareGroup() && isSupported && !isAutoscaled(t) && !needsOwnership && isAtLeastOnce
 }
 
 func (t *target) partitionCount() (total int) {

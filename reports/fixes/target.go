@@ -1,7 +1,6 @@
 package fixes
 
 import (
-	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -128,37 +127,63 @@ func slowBrokers(spec *scenario.Spec) (all []*target) {
 	return all
 }
 
-// client returns the library of a producer or group.
-func (t *target) client() scenario.Client {
+// vocabulary returns the names that the library of a producer or group has for its settings. For any other target, it
+// keeps every name.
+func (t *target) vocabulary() kafkaconfig.Vocabulary {
 	switch {
 	case t.producer != nil:
-		return t.producer.Client
+		return t.producer.Vocabulary()
 	case t.group != nil:
-		return t.group.Client
+		return t.group.Vocabulary()
 	}
-	return scenario.Java
+	return kafkaconfig.Vocabulary{}
 }
 
-// keyFor translates the key of a setting of the Java client to the target's library.
+// recordsPerCallKey limits the records of a call if the library has no max.poll.records.
+const recordsPerCallKey = "processing.batch"
+
+// javaNameOf returns the name of the Kafka setting that a key of the table stands for. found is false for a key of the
+// scenario.
+func (t *target) javaNameOf(key string) (name string, found bool) {
+	name, found = strings.CutPrefix(key, "config.")
+	return name, found && (name != "max.poll.records" || t.vocabulary().Library.HasMaxPollRecords())
+}
+
+// keyFor translates a key of the table to the target's library.
 func (t *target) keyFor(key string) string {
-	name, isKafkaSetting := strings.CutPrefix(key, "config.")
-	client := t.client()
-	switch {
-	case !isKafkaSetting || client == scenario.Java:
-		return key
-	case client == scenario.FranzGo && t.producer != nil:
-		return cmp.Or(map[string]string{
-			"request.timeout.ms":  "client_options.produce_request_timeout",
-			"delivery.timeout.ms": "client_options.record_delivery_timeout",
-		}[name], key)
-	case client == scenario.Librdkafka && name == "max.poll.records":
-		return "processing.batch"
-	case client == scenario.Librdkafka && name == "request.timeout.ms": // Its setting of that name is the broker's timeout.
-		return "config.socket.timeout.ms"
-	case t.producer != nil:
-		return "config." + client.SettingName(kafkaconfig.ProducerScope, name)
+	switch name, isSetting := t.javaNameOf(key); {
+	case isSetting && t.vocabulary().IsOption(name):
+		return "client_options." + t.vocabulary().Name(name)
+	case isSetting:
+		return "config." + t.vocabulary().Name(name)
+	case name != key:
+		return recordsPerCallKey
 	}
-	return "config." + client.SettingName(kafkaconfig.ConsumerScope, name)
+	return key
+}
+
+// lacks reports whether the target's library or version has no equivalent of a key of the table.
+func (t *target) lacks(key string) bool {
+	name, isSetting := t.javaNameOf(key)
+	return isSetting && t.vocabulary().Lacks(name)
+}
+
+// hasSetting returns the condition that a target's library has a setting or client option with exactly this name.
+func hasSetting(name string) func(*target) bool {
+	return func(t *target) bool { return t.vocabulary().IsModelled(name) }
+}
+
+// rejects reports whether the library of a producer or group rejects its settings after some changes, which are given
+// as pairs of Kafka's names and values.
+func (t *target) rejects(pairs ...string) bool {
+	var changes []scenario.Setting
+	for pair := range slices.Chunk(pairs, 2) {
+		changes = append(changes, scenario.Setting{Name: pair[0], Value: pair[1]})
+	}
+	if t.producer != nil {
+		return t.vocabulary().Rejects(t.producer.Settings, changes...)
+	}
+	return t.vocabulary().Rejects(t.group.Settings, changes...)
 }
 
 // kafkaSetting returns the current value of one of the target's Kafka settings, or "" if it is unknown.
@@ -166,7 +191,7 @@ func (t *target) kafkaSetting(javaName string) string {
 	var own, java []kafkaconfig.SettingRule
 	switch {
 	case t.producer != nil:
-		own, java = t.client().ProducerRules(&t.producer.Config), kafkaconfig.ProducerSettingRules(&t.producer.Config)
+		own, java = t.producer.Client.ProducerRules(&t.producer.Config), kafkaconfig.ProducerSettingRules(&t.producer.Config)
 	case t.group != nil:
 		g := t.group
 		own, java = g.Client.ConsumerRules(g.Protocol, &g.Config), kafkaconfig.ConsumerSettingRules(g.Protocol, &g.Config)
@@ -175,22 +200,47 @@ func (t *target) kafkaSetting(javaName string) string {
 	default:
 		java = kafkaconfig.BrokerSettingRules(&t.cluster.Config)
 	}
-	rule, found := kafkaconfig.FindRule(own, strings.TrimPrefix(t.keyFor("config."+javaName), "config."))
-	if !found || rule.Get == nil {
-		rule, found = kafkaconfig.FindRule(java, javaName)
+	if text, found := t.vocabulary().ValueIn(own, javaName); found {
+		return text
 	}
-	if !found || rule.Get == nil {
-		return ""
+	if rule, found := kafkaconfig.FindRule(java, javaName); found && rule.Get != nil {
+		return rule.Get()
 	}
-	return rule.Get()
+	return ""
 }
 
-// override returns the override that sets one of the target's keys.
+// override returns the override that sets one of the target's keys, in the name and syntax of its library. It returns
+// the zero value if the library lacks the setting.
 func (t *target) override(key string, u valueUnit, v value) scenario.Override {
-	if key = t.keyFor(key); u == millis && strings.HasPrefix(key, "client_options.") {
-		u = duration
+	text := u.write(v)
+	switch name, isSetting := t.javaNameOf(key); {
+	case !isSetting:
+	case t.lacks(key):
+		return scenario.Override{}
+	case !t.vocabulary().IsOption(name):
+		_, text = t.vocabulary().Translate(name, text)
+	case u == millis: // A client option takes a value of the scenario.
+		text = duration.write(v)
 	}
-	return scenario.Override{Path: t.path + "." + key, Value: u.write(v)}
+	return scenario.Override{Path: t.path + "." + t.keyFor(key), Value: text}
+}
+
+// describeValue returns the value of a key for a sentence. Names and counts are as the target's library writes them.
+func (t *target) describeValue(key string, u valueUnit, v value) string {
+	if name, isSetting := t.javaNameOf(key); isSetting && u == count && v.number < unlimited {
+		_, text := t.vocabulary().Translate(name, u.write(v))
+		n, err := strconv.ParseFloat(text, 64)
+		if err != nil || v.text != "" {
+			return text
+		}
+		v.number = n
+	}
+	return u.describe(v)
+}
+
+// isSetBy reports whether some overrides set one of the target's keys.
+func (t *target) isSetBy(all overrides, key string) bool {
+	return setsPath(all, t.path+"."+t.keyFor(key))
 }
 
 // keyOf returns the name of the key that an override sets. The override may belong to a related target.
@@ -236,7 +286,3 @@ func (t *target) topics() (all []*target) {
 }
 
 func (t *target) hardware() *scenario.Hardware { return t.cluster.Brokers[0].Hardware }
-
-func isJava(t *target) bool       { return t.client() == scenario.Java }
-func isFranzGo(t *target) bool    { return t.client() == scenario.FranzGo }
-func isLibrdkafka(t *target) bool { return t.client() == scenario.Librdkafka }

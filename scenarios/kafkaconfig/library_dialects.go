@@ -20,6 +20,10 @@ type dialect struct {
 	// counterparts pairs the library's own settings with the nearest setting of Kafka, or with a
 	// description that several libraries share. They are used to switch libraries and in hints.
 	counterparts []commonSetting
+	// substitutes maps a setting of Kafka that the library lacks to another one of Kafka that also does its job there.
+	substitutes map[string]string
+	// manualCommitHint says how to commit after processing, if the library commits earlier by default.
+	manualCommitHint string
 	// assignors maps the protocol names of the library's assignors to its own names.
 	assignors map[string]string
 	// lifetimes lists the settings that only some versions have.
@@ -35,13 +39,6 @@ type settingLifetime struct {
 	kafkaName      string
 	added, removed LibraryVersion
 }
-
-// Descriptions that pair settings which the Java client lacks.
-const (
-	rebalanceTimeoutCounterpart = "the rebalance timeout"
-	batchRecordsCounterpart     = "the records per batch"
-	bufferRecordsCounterpart    = "the records in the buffer"
-)
 
 func (l ClientLibrary) dialect(scope SettingScope) dialect {
 	switch l {
@@ -85,7 +82,7 @@ func franzGoDialect() dialect {
 	}
 	return dialect{displayName: "franz-go", counterparts: []commonSetting{
 		{"max_buffered_bytes", "buffer.memory", "", size},
-		{"max_buffered_records", bufferRecordsCounterpart, "", sameSyntax()},
+		{"max_buffered_records", BufferRecordsSetting, "", sameSyntax()},
 		{"produce_request_timeout", "request.timeout.ms", "", duration},
 		{"record_delivery_timeout", "delivery.timeout.ms", "", duration},
 		{"retry_backoff", "retry.backoff.ms", "", duration},
@@ -114,11 +111,11 @@ func librdkafkaDialect(scope SettingScope) dialect {
 	d := dialect{displayName: "librdkafka", counterparts: []commonSetting{
 		{"auto.offset.reset", "auto.offset.reset", "", namedValues(
 			"earliest", "earliest", "latest", "latest", "error", "none", "smallest", "earliest", "beginning", "earliest", "largest", "latest", "end", "latest")},
-		{"batch.num.messages", batchRecordsCounterpart, "", sameSyntax()},
+		{"batch.num.messages", BatchRecordsSetting, "", sameSyntax()},
 		{"linger.ms", "linger.ms", "", wholeMillis},
 		{"message.timeout.ms", "delivery.timeout.ms", "", namedValues("0", unlimited)},
 		{"queue.buffering.max.kbytes", "buffer.memory", "", kibibytes},
-		{"queue.buffering.max.messages", bufferRecordsCounterpart, "", sameSyntax()},
+		{"queue.buffering.max.messages", BufferRecordsSetting, "", sameSyntax()},
 		{"socket.receive.buffer.bytes", "receive.buffer.bytes", "", namedValues("0", "-1")},
 		{"socket.send.buffer.bytes", "send.buffer.bytes", "", namedValues("0", "-1")},
 	}}
@@ -143,7 +140,8 @@ func saramaDialect() dialect {
 			"Metadata.RefreshFrequency=0": never, "Metadata.RefreshFrequency=0s": never,
 		},
 		counterparts: []commonSetting{
-			{"Consumer.Group.Rebalance.Timeout", rebalanceTimeoutCounterpart, "", goDuration()},
+			{"Consumer.Group.Rebalance.Timeout", RebalanceTimeoutSetting, "", goDuration()},
+			{"Metadata.Retry.Max", LookupRetriesSetting, "", sameSyntax()},
 			{"Net.ReadTimeout", "request.timeout.ms", "", goDuration()},
 		},
 		assignors: map[string]string{
@@ -175,11 +173,13 @@ func kafkaGoDialect(scope SettingScope) dialect {
 			"linger.ms=0":            "1",          // A BatchTimeout of 0 would select the default.
 		},
 		counterparts: []commonSetting{
-			{"BatchSize", batchRecordsCounterpart, "", sameSyntax()},
-			{"RebalanceTimeout", rebalanceTimeoutCounterpart, "", goDuration()},
+			{"BatchSize", BatchRecordsSetting, "", sameSyntax()},
+			{"RebalanceTimeout", RebalanceTimeoutSetting, "", goDuration()},
 			{"WriteTimeout", "request.timeout.ms", "", goDuration()},
 		},
-		assignors: map[string]string{"range": "RangeGroupBalancer", "roundrobin": "RoundRobinGroupBalancer"},
+		substitutes:      map[string]string{"max.request.size": "batch.size"},
+		manualCommitHint: "read with FetchMessage and call CommitMessages after processing",
+		assignors:        map[string]string{"range": "RangeGroupBalancer", "roundrobin": "RoundRobinGroupBalancer"},
 		hints: map[string]string{
 			"delivery.timeout.ms": "it gives up after MaxAttempts attempts, so set that instead",
 			"enable.idempotence":  "it cannot produce idempotently, so remove it or use another client",
@@ -198,10 +198,11 @@ func kafkaJSDialect() dialect {
 			"compression=0": "none", "compression=1": "gzip", "compression=2": "snappy", "compression=3": "lz4", "compression=4": "zstd",
 		},
 		counterparts: []commonSetting{
-			{"rebalanceTimeout", rebalanceTimeoutCounterpart, "", sameSyntax()},
+			{"rebalanceTimeout", RebalanceTimeoutSetting, "", sameSyntax()},
 			{"requestTimeout", "request.timeout.ms", "", sameSyntax()},
 		},
-		assignors: map[string]string{"roundrobin": "roundRobin"},
+		substitutes: map[string]string{LookupRetriesSetting: "retries"},
+		assignors:   map[string]string{"roundrobin": "roundRobin"},
 		hints: map[string]string{
 			"batch.size":           "it sends each call of send() at once, so remove it",
 			"delivery.timeout.ms":  "it gives up after retry.retries retries, so set that instead",
@@ -233,9 +234,11 @@ func kafkaPythonDialect() dialect {
 func aiokafkaDialect() dialect {
 	const retryHint = "it retries a batch for request_timeout_ms, so set that instead"
 	return dialect{
-		displayName:  "aiokafka",
-		counterparts: []commonSetting{{"rebalance_timeout_ms", rebalanceTimeoutCounterpart, "", sameSyntax()}},
-		assignors:    pythonAssignors(),
-		hints:        map[string]string{"delivery.timeout.ms": retryHint, "retries": retryHint},
+		displayName:      "aiokafka",
+		counterparts:     []commonSetting{{"rebalance_timeout_ms", RebalanceTimeoutSetting, "", sameSyntax()}},
+		substitutes:      map[string]string{"delivery.timeout.ms": "request.timeout.ms", "max.block.ms": "request.timeout.ms"},
+		manualCommitHint: "set enable_auto_commit=False and call commit() after processing",
+		assignors:        pythonAssignors(),
+		hints:            map[string]string{"delivery.timeout.ms": retryHint, "retries": retryHint},
 	}
 }

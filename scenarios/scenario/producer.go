@@ -101,6 +101,16 @@ type KeyDistribution struct {
 // BatchOverheadBytes is the overhead in bytes of a batch with one record, rounded up.
 const BatchOverheadBytes = 100
 
+// Vocabulary returns the names that the producer's library has for its settings.
+func (p *Producer) Vocabulary() kafkaconfig.Vocabulary {
+	return kafkaconfig.Vocabulary{Library: p.Client, Scope: kafkaconfig.ProducerScope, Version: p.ClientVersion}
+}
+
+// Vocabulary returns the names that the group's library has for its settings.
+func (g *Group) Vocabulary() kafkaconfig.Vocabulary {
+	return kafkaconfig.Vocabulary{Library: g.Client, Scope: kafkaconfig.ConsumerScope, Version: g.ClientVersion}
+}
+
 // SendSizeLimit returns the name and value of the setting that limits how many bytes the producer's
 // client sends at once.
 func (p *Producer) SendSizeLimit() (name string, limit unit.Bytes) {

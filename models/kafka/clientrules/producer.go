@@ -83,6 +83,12 @@ func ProducerOf(client scenario.Client) Producer {
 	}
 }
 
+// RefreshesAfterReconnect reports whether the producer looks for the successor of a dead leader only when another
+// connection attempt has failed.
+func (p *Producer) RefreshesAfterReconnect() bool {
+	return p.Steps == CommonSteps && !p.ConnectUsesRetry
+}
+
 // Steps selects the code in models/kafka/producer that appends, sends and retries records. A new library needs
 // only CommonSteps. The others also follow the details of their library's idempotence and leader hints, and
 // do not read the rules that are marked "common".

@@ -47,7 +47,7 @@ func (tl *builder) addRetentionSteps(id int32) {
 	r := &tl.Records[id]
 	p, at := tl.Batches[r.Batch].Partition, r.At
 	tl.addAppendSteps(tl.leaderAppendsOfBatch(r.Batch), r.IndexInBatch)
-	tl.addAckStep(r.Batch, tl.producerOf(id).Config.Acks)
+	tl.addAckStep(r.Batch, tl.producerOf(id))
 	for _, c := range tl.trackBatchReplicas(r.Batch) {
 		if !c.wasAppended && c.truncationReason == 0 {
 			at = c.at
@@ -81,7 +81,7 @@ func (tl *builder) addSkipSteps(id int32) {
 	r := &tl.Records[id]
 	p, offset := tl.Batches[r.Batch].Partition, tl.recordOffset(id)
 	tl.addAppendSteps(tl.leaderAppendsOfBatch(r.Batch), r.IndexInBatch)
-	tl.addAckStep(r.Batch, tl.producerOf(id).Config.Acks)
+	tl.addAckStep(r.Batch, tl.producerOf(id))
 	group, found := tl.findGroupThatMissedRecord(id)
 	if !found {
 		return
@@ -184,8 +184,8 @@ func (tl *builder) addDuplicateProcessing() bool {
 		from = min(from, poll.At)
 		tl.addStep(poll.At, "%s polls %s", tl.MemberName(poll.Member), format.Count(tl.polledRecordCount(poll), "record"))
 		tl.addStep(poll.At+config.MaxPollInterval,
-			"max.poll.interval.ms (%s) expires before the next poll, so %s leaves the group",
-			format.Duration(config.MaxPollInterval), tl.MemberName(poll.Member))
+			"%s (%s) expires before the next poll, so %s leaves the group",
+			tl.Spec.Groups[group].Vocabulary().Name("max.poll.interval.ms"), format.Duration(config.MaxPollInterval), tl.MemberName(poll.Member))
 	}
 	tl.addOffsetCommitSteps(group, p, tl.rereadStartTime(again, first.At))
 	tl.addStep(again.At, "processed again, by %s, at offset %s", tl.MemberName(again.Member), format.Int(again.Offset))

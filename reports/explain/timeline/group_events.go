@@ -31,7 +31,7 @@ func (tl *builder) addConsumerGroupSteps(group, p int32, from, to time.Duration)
 	for i := range tl.ConsumerPositionChanges {
 		if x := &tl.ConsumerPositionChanges[i]; w.contains(x.At) && x.Partition == p && tl.Members[x.Member].Group == group {
 			tl.addBackgroundStep(x.At, "%s starts reading %s at offset %s: %s", tl.MemberName(x.Member),
-				tl.Partitions[p].Name, format.Int(x.Offset), describePositionSource(x.Source))
+				tl.Partitions[p].Name, format.Int(x.Offset), tl.Spec.Groups[group].Vocabulary().Fill(describePositionSource(x.Source)))
 		}
 	}
 }
@@ -64,14 +64,15 @@ func (tl *builder) addGroupMemberSteps(group int32, w timeWindow) {
 	}
 }
 
+// describePositionSource returns a template for kafkaconfig.Vocabulary.Fill.
 func describePositionSource(why eventlog.StartOffsetSource) string {
 	switch why {
 	case eventlog.FromCommittedOffset:
 		return "the group's committed offset"
 	case eventlog.FromEarliest:
-		return "no valid offset, and auto.offset.reset=earliest"
+		return "no valid offset, and <auto.offset.reset=earliest>"
 	case eventlog.FromLatest, eventlog.FromAutoOffsetReset:
-		return "no valid offset, and auto.offset.reset=latest"
+		return "no valid offset, and <auto.offset.reset=latest>"
 	case eventlog.FromTruncationOffset:
 		return "the log was truncated at that offset"
 	case eventlog.FromLogStart:

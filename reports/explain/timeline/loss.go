@@ -25,12 +25,16 @@ func (tl *builder) addLoss(outcome eventlog.RecordOutcome) bool {
 		subject, id = "The copy of "+tl.recordName(id), copied
 		tl.addStep(tl.Records[id].At, "a consumer forwards it to another topic as %s", tl.recordName(id))
 	}
+	unconfirmed := "was sent with <acks=0> and is not in the log"
+	if outcome == eventlog.LostUnconfirmed {
+		unconfirmed = tl.producerOf(id).Vocabulary().Fill(unconfirmed)
+	}
 	kind := map[eventlog.RecordOutcome]struct {
 		fate     string
 		addSteps func(id int32)
 	}{
 		eventlog.LostAcked:         {"was acknowledged, but later disappeared from the log", tl.addLogLossSteps},
-		eventlog.LostUnconfirmed:   {"was sent with acks=0 and is not in the log", tl.addLogLossSteps},
+		eventlog.LostUnconfirmed:   {unconfirmed, tl.addLogLossSteps},
 		eventlog.LostToFullBuffer:  {"was dropped by its producer", tl.addDropSteps},
 		eventlog.LostExpired:       {"failed in its producer and was not delivered", tl.addFailedSendSteps},
 		eventlog.LostToClientCrash: {"was lost when its producer crashed", tl.addProducerCrashSteps},
@@ -57,7 +61,7 @@ func (tl *builder) addLogLossSteps(id int32) {
 	end, _ := tl.findBatchCompletion(r.Batch)
 	tl.addSendSteps(r.Batch, end.At)
 	tl.addAppendSteps(appends, r.IndexInBatch)
-	tl.addAckStep(r.Batch, tl.producerOf(id).Config.Acks)
+	tl.addAckStep(r.Batch, tl.producerOf(id))
 	if len(appends) == 0 {
 		text := "the leader of %s never appends it, and the producer gets no error"
 		if r.Way == way.FalseDuplicate {
@@ -137,7 +141,7 @@ func (tl *builder) addDropSteps(id int32) {
 		return
 	}
 	drop := &tl.DroppedRecords[i]
-	blocked := drop.At - tl.Records[id].At
+	blocked, maxBlock := drop.At-tl.Records[id].At, tl.producerOf(id).Vocabulary().Name("max.block.ms")
 	held := fmt.Sprintf("the producer has buffered %s (%s)",
 		format.Count(drop.BufferedRecords, "record"), format.Bytes(float64(drop.BufferedBytes)))
 	switch {
@@ -146,9 +150,9 @@ func (tl *builder) addDropSteps(id int32) {
 		tl.addStep(drop.At, "rejected: it is larger than %s (%s) or the whole buffer", name, format.Bytes(float64(limit)))
 		return
 	case drop.Reason == eventlog.NoMetadata:
-		tl.addStep(drop.At, "dropped: the producer received no metadata within %s (max.block.ms)", format.Duration(blocked))
+		tl.addStep(drop.At, "dropped: the producer received no metadata within %s (%s)", format.Duration(blocked), maxBlock)
 	case blocked > 0:
-		tl.addStep(drop.At, "dropped after the buffer stayed full for %s (max.block.ms); %s", format.Duration(blocked), held)
+		tl.addStep(drop.At, "dropped after the buffer stayed full for %s (%s); %s", format.Duration(blocked), maxBlock, held)
 	default:
 		tl.addStep(drop.At, "dropped immediately, because the buffer is full and the application does not block; %s", held)
 	}
@@ -209,7 +213,8 @@ func (tl *builder) findFailure(r *eventlog.Record) (at time.Duration, text strin
 	batch := &tl.Batches[r.Batch]
 	for _, x := range tl.TransactionTimeouts {
 		if batch.TransactionTimedOut && x.Producer == r.Producer && x.ProducerEpoch == batch.TransactionEpoch {
-			return x.At, "the coordinator aborts the transaction, because transaction.timeout.ms has expired", batch.Partition
+			names := tl.Spec.Producers[tl.Producers[r.Producer].ScenarioProducerIndex].Vocabulary()
+			return x.At, names.Fill("the coordinator aborts the transaction, because <transaction.timeout.ms> has expired"), batch.Partition
 		}
 	}
 	for _, c := range tl.BatchCompletions {
@@ -301,7 +306,7 @@ func (tl *builder) addDuplicateWrite() bool {
 		format.Capitalize(tl.recordName(id)), batch.OccurrencesInFinalLog, formatRecordCountPhrase(count), tl.runNoun())
 	tl.addStep(r.At, "the application produces %s", tl.recordName(id))
 	tl.addWriteSteps(r, tl.EndTime)
-	tl.addAckStep(r.Batch, tl.producerOf(id).Config.Acks)
+	tl.addAckStep(r.Batch, tl.producerOf(id))
 	tl.addClusterSteps(batch.Partition, r.At, until, -1)
 	return true
 }

@@ -118,18 +118,19 @@ func (tl *builder) addAppendSteps(appends []eventlog.LeaderAppend, index int32) 
 }
 
 // addAckStep adds the acknowledgement of a batch, if there was one.
-func (tl *builder) addAckStep(batch int32, acks scenario.Acks) {
+func (tl *builder) addAckStep(batch int32, p *scenario.Producer) {
 	end, ok := tl.findBatchCompletion(batch)
 	if !ok || end.Outcome != eventlog.Acked {
 		return
 	}
-	switch acks {
+	acks := p.Vocabulary().Cite(p.Config.Acks.Setting())
+	switch p.Config.Acks {
 	case scenario.AcksNone:
-		tl.addStep(end.At, "the record counts as sent, because acks=0 does not wait for a response")
+		tl.addStep(end.At, "the record counts as sent, because %s does not wait for a response", acks)
 	case scenario.AcksLeader:
-		tl.addStep(end.At, "the record is acknowledged to the producer, because acks=1 waits only for the leader")
+		tl.addStep(end.At, "the record is acknowledged to the producer, because %s waits only for the leader", acks)
 	case scenario.AcksAll:
-		tl.addStep(end.At, "the record is acknowledged to the producer, because the whole ISR has it (acks=all)")
+		tl.addStep(end.At, "the record is acknowledged to the producer, because the whole ISR has it (%s)", acks)
 	}
 }
 
