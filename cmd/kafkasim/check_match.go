@@ -11,6 +11,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
 	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
 // A scenarioFileState describes whether the source file of a scenario in the baseline still exists,
@@ -68,7 +69,7 @@ func (s *session) matchBaseline(baseline *gate.Baseline, o *checkOptions, args [
 		spec, err := baselineEntrySpec(e)
 		switch {
 		case err == nil:
-			stored = append(stored, gate.StoredScenario{Entry: e, Spec: spec})
+			stored = append(stored, withDetectedClients(gate.StoredScenario{Entry: e, Spec: spec}, candidates))
 		case nameMatches && !o.updateBaseline: // An unreadable baseline entry is an error, unless --update-baseline is about to replace it.
 			return nil, usageError(fmt.Errorf("%s: %s: %w", o.baselinePath, e.Name, err))
 		}
@@ -85,6 +86,25 @@ func (s *session) matchBaseline(baseline *gate.Baseline, o *checkOptions, args [
 		}
 	}
 	return r, nil
+}
+
+// withDetectedClients updates a scenario that was stored before dependency files selected client libraries.
+func withDetectedClients(stored gate.StoredScenario, candidates []checkedScenario) gate.StoredScenario {
+	i := slices.IndexFunc(candidates, func(c checkedScenario) bool { return c.spec.Name == stored.Entry.Name })
+	if i < 0 || stored.Entry.HasDetectedClients || len(stored.Entry.Files) == 0 {
+		return stored
+	}
+	text := candidates[i].text
+	text.readFile = parse.WithoutDependencyFiles(text.readFile)
+	undetected, _ := text.parseWithAllRuns()
+	if undetected == nil {
+		return stored
+	}
+	e := stored.EntryWithDetectedClients(candidates[i].spec, undetected)
+	if spec, err := baselineEntrySpec(e); err == nil {
+		return gate.StoredScenario{Entry: e, Spec: spec}
+	}
+	return stored
 }
 
 // attachBaselineChanges stores changes[i], the difference from the baseline, in candidates[i]. It

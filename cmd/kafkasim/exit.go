@@ -7,7 +7,7 @@ const (
 	exitOK              = 0   // success; no objective failed
 	exitRuntimeError    = 1   // an I/O or internal error occurred
 	exitUsage           = 2   // invalid flags or arguments
-	exitInconclusive    = 98  // an objective is inconclusive or has no data
+	exitInconclusive    = 98  // an objective, a check or an audit is inconclusive
 	exitObjectiveFailed = 99  // an objective failed
 	exitInvalidInput    = 104 // the scenario is invalid
 	exitInterrupted     = 130 // the program was interrupted by a signal

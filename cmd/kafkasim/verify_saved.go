@@ -11,6 +11,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/verify"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
@@ -41,11 +42,12 @@ func (s *session) readSavedMeasurements(names []string, o *verifyOptions) ([]*sc
 	}
 	sets := make([]*result.Set, len(texts))
 	for i := range texts {
-		set, changes, err := s.readSavedMeasurement(filepath.Join(o.savedMeasurementDir, sanitizeFileName(specs[i].Name), "measured.json"), texts[i])
+		set, measured, err := s.readSavedMeasurement(filepath.Join(o.savedMeasurementDir, sanitizeFileName(specs[i].Name), "measured.json"), texts[i])
 		if err != nil {
 			return nil, nil, err
 		}
-		sets[i], texts[i].overrides = set, append(changes, texts[i].overrides...)
+		measured.overrides = append(measured.overrides, texts[i].overrides...)
+		sets[i], texts[i] = set, measured
 	}
 	if specs, err = s.parseScenarios(texts, scenarioText.parse); err != nil {
 		return nil, nil, err
@@ -58,33 +60,37 @@ func (s *session) readSavedMeasurements(names []string, o *verifyOptions) ([]*sc
 	return specs, saved, checkModelSupport(specs, modelname.Auto)
 }
 
-// readSavedMeasurement reads a scenario's saved measurement, and returns it with the overrides that
-// turn t into the scenario that was measured.
-func (s *session) readSavedMeasurement(path string, t scenarioText) (*result.Set, []scenario.Override, error) {
+// readSavedMeasurement reads a scenario's saved measurement, and returns it with the form of t that
+// was measured.
+func (s *session) readSavedMeasurement(path string, t scenarioText) (*result.Set, scenarioText, error) {
 	source, err := s.readPlainOrGzip(path)
 	if err != nil {
-		return nil, nil, fmt.Errorf("cannot read the measurements: %w", err)
+		return nil, t, fmt.Errorf("cannot read the measurements: %w", err)
 	}
 	set, err := result.Read(bytes.NewReader(source))
 	if err != nil {
-		return nil, nil, fmt.Errorf("%s: %w", path, err)
+		return nil, t, fmt.Errorf("%s: %w", path, err)
 	}
 	if set.Origin != result.Measured {
-		return nil, nil, fmt.Errorf("%s is a %s result, not a measured one", path, set.Origin)
+		return nil, t, fmt.Errorf("%s is a %s result, not a measured one", path, set.Origin)
 	}
 	savedOverrides, err := parseOverrides(set.About.Overrides)
 	if err != nil {
-		return nil, nil, fmt.Errorf("%s: %w", path, err)
+		return nil, t, fmt.Errorf("%s: %w", path, err)
 	}
-	changes, found := verify.MatchOverrides(set, savedOverrides, func(changes []scenario.Override) *scenario.Spec {
-		t.overrides = changes
-		spec, _ := t.parse()
-		return spec
-	})
-	if !found {
-		return nil, nil, fmt.Errorf("%s was measured with a different version of scenario %s (spec %.12s)", path, set.Scenario, set.SpecSHA256)
+	for _, read := range []parse.ReadFile{t.readFile, parse.WithoutDependencyFiles(t.readFile)} { // Earlier releases did not read those files.
+		t.readFile = read
+		changes, found := verify.MatchOverrides(set, savedOverrides, func(changes []scenario.Override) *scenario.Spec {
+			t.overrides = changes
+			spec, _ := t.parse()
+			return spec
+		})
+		if found {
+			t.overrides = changes
+			return set, t, nil
+		}
 	}
-	return set, changes, nil
+	return nil, t, fmt.Errorf("%s was measured with a different version of scenario %s (spec %.12s)", path, set.Scenario, set.SpecSHA256)
 }
 
 // readPlainOrGzip reads the file at path. If it does not exist, it decompresses path.gz instead.

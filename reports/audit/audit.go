@@ -24,7 +24,7 @@ type Severity string
 
 // The severities, worst first.
 const (
-	Critical Severity = "critical" // one ordinary failure can lose acknowledged records or stop writes
+	Critical Severity = "critical" // one ordinary failure can lose acknowledged records or stop writes, or a client cannot connect
 	Warning  Severity = "warning"  // it takes two failures, or the damage is visible to the producer
 	Info     Severity = "info"
 )

@@ -50,9 +50,12 @@ func (c client) origin(name string) string {
 }
 
 // add records a finding at a setting of the client. It drops one that rests on the default of a library
-// which is only a guess.
+// which is only a guess, and a critical one then leaves the audit undecided.
 func (c client) add(f Finding, setting string) {
-	if _, isGuess := c.in.Spec.FindGuess(c.owner + ".client"); isGuess && c.isDefault(setting) {
+	if g, isGuess := c.in.Spec.FindGuess(c.owner + ".client"); isGuess && c.isDefault(setting) {
+		if f.Severity == Critical && !c.in.isGuess(c.owner, setting) { // collectUndecided reports a guessed setting.
+			c.in.undecided = append(c.in.undecided, describeGuess(g))
+		}
 		return
 	}
 	f.noun = map[kafkaconfig.SettingScope]string{kafkaconfig.ProducerScope: "producer", kafkaconfig.ConsumerScope: "group"}[c.Scope]

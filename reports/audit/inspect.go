@@ -141,8 +141,7 @@ func (in *inspector) collectUndecided() {
 		}
 	}
 	for _, key := range keys {
-		first := byKey[key][0]
-		text := fmt.Sprintf("The value of %s is a guess, because %s. Supply it with --set %s=VALUE.", key, first.Reason, result.ShellQuote(first.Path))
+		text := describeGuess(byKey[key][0])
 		if n := len(byKey[key]) - 1; n > 0 {
 			text += fmt.Sprintf(" %s is also guessed in %s, which the scenario from --write marks.", key, format.Count(n, "other place"))
 		}
@@ -153,4 +152,8 @@ func (in *inspector) collectUndecided() {
 			in.undecided = append(in.undecided, n.String()+".")
 		}
 	}
+}
+
+func describeGuess(g scenario.Guess) string {
+	return fmt.Sprintf("The value of %s is a guess, because %s. Supply it with --set %s=VALUE.", g.Key(), g.Reason, result.ShellQuote(g.Path))
 }

@@ -71,7 +71,7 @@ const advisedRetryTime = 30 * time.Second
 
 // addRetriesFinding reports too few retries. when completes "so sends fail".
 func (c client) addRetriesFinding(p *scenario.Producer, when string, failure incident, base trial) {
-	advised, fix := int64(math.MaxInt32), "Set %s, and limit the wait with "+c.OwnName(c.Library.SettingName(c.Scope, "delivery.timeout.ms"))+"."
+	advised, fix := int64(math.MaxInt32), "Set %s, and limit the wait with "+p.Vocabulary().Name("delivery.timeout.ms")+"."
 	if c.Library.HasOwnNames() && !c.IsModelled("delivery.timeout.ms") { // Only the count ends the retries.
 		var total time.Duration
 		advised, total = retriesLasting(p, max(advisedRetryTime, 2*c.in.cluster.Config.SessionTimeout))
@@ -125,7 +125,10 @@ func (c client) checkIdempotence(p *scenario.Producer, base trial) {
 	if c.Library.HasOwnNames() {
 		f.statement, companions = c.assignment(idempotenceSetting, false)+c.origin(idempotenceSetting)+", so retries can duplicate records", companions[:1]
 		required := []kafkaconfig.Setting{{Name: idempotenceSetting, Value: "true"}, {Name: "acks", Value: "all"}}
-		for _, s := range c.RequiredCompanions(required, func(kafkaconfig.Setting) bool { return false }) {
+		if inFlight, isSet := kafkaconfig.FindSetting(p.Settings, inFlightSetting); isSet {
+			required = append(required, inFlight)
+		}
+		for _, s := range c.RequiredCompanions(required, func(s kafkaconfig.Setting) bool { return s.Name == inFlightSetting }) {
 			fixed.producerSettings[s.Name] = s.Value
 			companions, f.changes = append(companions, c.assignment(s.Name, s.Value)), append(f.changes, c.change(s.Name, s.Value))
 		}

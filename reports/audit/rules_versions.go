@@ -10,6 +10,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
+// ClientVersionRule names the findings about a client library that cannot talk to the cluster.
+const ClientVersionRule = "client-version"
+
 // An incompatibility describes the releases of a client library that send a request version which
 // Kafka 4 has removed. KIP-896 removed Produce v0 to v2, Fetch v0 to v3, ListOffsets v0, OffsetCommit
 // v0 and v1, and OffsetFetch v0.
@@ -101,7 +104,7 @@ func (in *inspector) isVersionKnown() bool {
 // addIncompatibility adds the finding for the rows that apply to a dependency. It is critical only if
 // the application is certain to be affected.
 func (in *inspector) addIncompatibility(d *draft.Dependency, rows []incompatibility) {
-	library := d.Library.Catalog(kafkaconfig.ProducerScope, kafkaconfig.LibraryVersion{}).String()
+	library := d.Library.DisplayName()
 	row, name := rows[0], "The dependency on "+library+" "+d.Versions.String()
 	isCertain := func(row incompatibility) bool {
 		return d.Doubt == "" && !row.isAvoidable && !row.isOnlyIn400 && (!row.isForGroups || len(d.Groups) > 0)
@@ -110,7 +113,7 @@ func (in *inspector) addIncompatibility(d *draft.Dependency, rows []incompatibil
 		row = rows[i]
 	}
 	f := Finding{
-		Severity: Warning, Rule: "client-version", statement: name + " may not work with Kafka 4",
+		Severity: Warning, Rule: ClientVersionRule, statement: name + " may not work with Kafka 4",
 		File: d.File, Line: d.Line, Subjects: slices.Compact(slices.Concat(d.Producers, d.Groups)),
 		Evidence: fmt.Sprintf("Kafka 4 removed old request versions (KIP-896). Before version %s of the client, %s.", row.fixedIn, row.problem),
 		Fix:      fmt.Sprintf("Upgrade %s to %s or later.", library, rows[len(rows)-1].fixedIn),
@@ -120,6 +123,10 @@ func (in *inspector) addIncompatibility(d *draft.Dependency, rows []incompatibil
 		f.Severity, f.statement = Info, name+" must be upgraded before the cluster moves to Kafka 4"
 	case !in.isVersionKnown():
 		f.Evidence += " The files do not give the cluster's version."
+		if isCertain(row) {
+			in.undecided = append(in.undecided, fmt.Sprintf("The version of Kafka is a guess, and %s %s does not work with Kafka 4. Supply it with --set %s.kafka=VERSION.",
+				library, d.Versions, in.cluster.OverridePath()))
+		}
 	case isCertain(row):
 		f.Severity, f.statement = Critical, name+" does not work with Kafka "+in.cluster.Version.String()
 	case row.isOnlyIn400:

@@ -59,7 +59,7 @@ func checkChanges(t *testing.T, c *candidate) (checked int) {
 			t.Errorf("%s: %v is invalid", action, all)
 		}
 		for _, o := range slices.DeleteFunc(all, func(o scenario.Override) bool { return !strings.HasPrefix(o.Path, x.target.path+".config.") }) {
-			canonical, canonicalValue := v.Library.ToKafkaSetting(v.Scope, x.target.keyOf(o), o.Value)
+			canonical, canonicalValue := v.Library.Catalog(v.Scope, v.Version).Canonical(x.target.keyOf(o), o.Value)
 			if name, value := v.Library.ToOwnSetting(v.Scope, canonical, canonicalValue); name != x.target.keyOf(o) || value != o.Value {
 				t.Errorf("%s: the library writes %v as %s=%s", action, o, name, value)
 			}

@@ -71,6 +71,22 @@ func countBySeverity(groups []audit.Group, s audit.Severity) int {
 	return len(slices.DeleteFunc(slices.Clone(groups), func(g audit.Group) bool { return g.Findings[0].Severity != s }))
 }
 
+// describeCritical summarizes the critical findings. An incompatible client fails without any fault.
+func describeCritical(r *audit.Report) string {
+	const failure, client = "one ordinary failure can lose records or stop writes", "a client library does not work with this version of Kafka"
+	var problems []string
+	for i := range r.Findings {
+		problem := failure
+		if r.Findings[i].Rule == audit.ClientVersionRule {
+			problem = client
+		}
+		if r.Findings[i].Severity == audit.Critical && !slices.Contains(problems, problem) {
+			problems = append(problems, problem)
+		}
+	}
+	return format.Capitalize(strings.Join(problems, ", and "))
+}
+
 func auditVerdict(r *audit.Report, groups []audit.Group) verdict {
 	count := func(s audit.Severity) int { return countBySeverity(groups, s) }
 	details := ""
@@ -79,7 +95,7 @@ func auditVerdict(r *audit.Report, groups []audit.Group) verdict {
 	}
 	switch {
 	case count(audit.Critical) > 0:
-		return verdict{headline: "One ordinary failure can lose records or stop writes: " + format.Count(count(audit.Critical), "critical finding") + ".", details: details, style: styleError}
+		return verdict{headline: describeCritical(r) + ": " + format.Count(count(audit.Critical), "critical finding") + ".", details: details, style: styleError}
 	case len(r.Undecided) > 0:
 		return verdict{headline: "The audit is inconclusive: there is no critical finding, but some settings are unknown.", details: details, style: styleWarning}
 	case slices.ContainsFunc(r.Findings, func(f audit.Finding) bool { return f.Rule == audit.DiskSpaceRule }):

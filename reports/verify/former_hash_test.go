@@ -33,21 +33,27 @@ cluster: {brokers: 3, hardware: `+hardware+"}"), overrides)
 	}
 }
 
-// The hash was computed by commit fe3d8a6, which measured and simulated Kafka 3.x as 4.0.
+// The hashes were computed by commit fe3d8a6, which measured and simulated Kafka 3.x as 4.0.
 func TestKafka3MeasurementOfEarlierReleaseMatchesAsKafka40(t *testing.T) {
-	parse := func(overrides []scenario.Override) *scenario.Spec {
-		spec, _ := scenarios.Parse("s.yaml", []byte(`
+	for _, c := range []struct{ cluster, topicKeys, hash string }{
+		{`cluster: {brokers: 3, kafka: "3.9"}`, "", "1170b358205b11b8d600afdbed1fda0df9fe98e16fd29ffaa09abd7d829ead97"},
+		{`cluster: {brokers: 3, config: {zookeeper.connect: "z:2181"}}`, "", "250961c73f7dff3fa00c06f11b106ef9973d832f5ef4ae77201d076b73217737"},
+		{`clusters: {eu: {brokers: 3, kafka: "3.8"}, us: {brokers: 3}}`, ", cluster: eu", "2004efd822f68fff9d7e3639e5c3d7e123a988bb81d11d7e34dcbf42e9866cf6"},
+	} {
+		parse := func(overrides []scenario.Override) *scenario.Spec {
+			spec, _ := scenarios.Parse("s.yaml", []byte(`
 scenario: s
 duration: 1 s
 runs: 1
-topics: [{name: t, partitions: 1, replication_factor: 3}]
+topics: [{name: t, partitions: 1, replication_factor: 3`+c.topicKeys+`}]
 producers: [{name: p, topic: t, rate: 1/s, record_size: 1 KiB}]
-cluster: {brokers: 3, kafka: "3.9"}`), overrides)
-		return spec
-	}
-	var measured result.Set
-	measured.SpecSHA256 = "1170b358205b11b8d600afdbed1fda0df9fe98e16fd29ffaa09abd7d829ead97"
-	if changes, found := MatchOverrides(&measured, nil, parse); !found || parse(changes).Clusters[0].Version != scenario.V40 {
-		t.Errorf("found is %t with the overrides %v, want Kafka 4.0", found, changes)
+`+c.cluster), overrides)
+			return spec
+		}
+		var measured result.Set
+		measured.SpecSHA256 = c.hash
+		if changes, found := MatchOverrides(&measured, nil, parse); !found || parse(changes).Clusters[0].Version != scenario.V40 {
+			t.Errorf("%s: found is %t with the overrides %v, want Kafka 4.0", c.cluster, found, changes)
+		}
 	}
 }

@@ -95,9 +95,9 @@ func toComparisons(text string) string {
 // parseConstraints returns the versions that meet all comparisons. A version without its last parts,
 // such as 2.2 or 2.2.*, stands for all that start with it.
 func parseConstraints(text string) (r Range) {
-	constraint := regexp.MustCompile(`([<>=~^!]*) *v?(\d{1,6}(?:\.\d{1,6}){0,2})[\w.*+-]*`)
+	constraint := regexp.MustCompile(`([<>=~^!]*) *v?(\d{1,6}(?:\.\d{1,6}){0,2})(-ccs|-ce)?[\w.*+-]*`)
 	for _, parts := range constraint.FindAllStringSubmatch(text, -1) {
-		v, _ := kafkaconfig.ParseLibraryVersion(parts[2]) // It fails only for version 0, which sets no limit.
+		v, _ := kafkaconfig.ParseLibraryVersion(parts[2] + parts[3]) // It fails only for version 0, which sets no limit.
 		n := strings.Count(parts[2], ".") + 1
 		c := Range{v, next(v, n)}
 		switch parts[1] {

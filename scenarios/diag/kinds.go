@@ -80,6 +80,14 @@ const (
 	ZonesNotListed  Kind = "zones_not_listed"
 )
 
+// Kinds of warnings about a client library.
+const (
+	ClientVersionAssumed Kind = "client_version_assumed"
+	ClientVersionUnknown Kind = "client_version_unknown"
+	ClientVersionDiffers Kind = "client_version_differs" // an earlier release is simulated with the rules of the newest
+	FlushWithoutTimer    Kind = "flush_without_timer"
+)
+
 // Kinds that stand in for others.
 const (
 	MoreWarnings Kind = "more_warnings" // counts the warnings that a result does not list

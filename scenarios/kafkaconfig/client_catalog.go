@@ -6,7 +6,9 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
+	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -214,13 +216,23 @@ func (c *ClientCatalog) SupportsProtocol(protocol RebalanceProtocol) bool {
 // SupportsTransactions reports whether the library has a transactional producer.
 func (c *ClientCatalog) SupportsTransactions() bool { return c.IsModelled("transactional.id") }
 
+// TakesGoDuration reports whether the library writes the setting with a canonical name as a duration, such as 10s.
+func (c *ClientCatalog) TakesGoDuration(name string) bool {
+	rule, _ := FindRule(c.Rules, name)
+	_, value := c.Own(name, rule.Default)
+	_, err := time.ParseDuration(value)
+	return c.Library.HasOwnNames() && err == nil && value != "0"
+}
+
 // CheckValue returns an error, in the library's own syntax, if the value of a modelled setting is invalid.
 // name and value are as written.
 func (c *ClientCatalog) CheckValue(name, value string) error {
 	canonicalName, canonicalValue := c.Canonical(name, value)
 	rule, hasRule := FindRule(slices.Concat(c.Rules, c.options), canonicalName)
 	var err error
-	switch {
+	switch number, numberErr := strconv.ParseFloat(normalizeLiteral(value), 64); {
+	case numberErr == nil && number != 0 && !c.Scope.DefinesSetting(name) && c.TakesGoDuration(canonicalName): // Go would read it as nanoseconds.
+		return fmt.Errorf("%q has no unit; use %s", value, goDuration().description)
 	case canonicalName == "enable.auto.commit":
 		err = BindBool(new(bool)).Set(canonicalValue)
 	case !hasRule:

@@ -89,7 +89,7 @@ func (c *ClientCatalog) Conflicts(all []Setting) []diag.Problem {
 	settings = c.Library.WithVersionDefaults(c.Scope, c.Version, settings)
 	if c.Scope == ProducerScope {
 		_, problems := DecodeProducerConfig(c.Library, settings, options)
-		return problems
+		return append(problems, c.VersionConflicts(settings)...)
 	}
 	protocol := Eager
 	if s, isSet := FindSetting(settings, assignorSetting); isSet {

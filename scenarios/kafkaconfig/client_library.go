@@ -30,15 +30,15 @@ func (l ClientLibrary) definition() clientDefinition {
 			finalizeProducer: finalizeLibrdkafkaProducerConfig, finalizeConsumer: finalizeLibrdkafkaConsumerConfig,
 		}
 	case Sarama:
-		return tabledDefinition(l.Name(), saramaProducer(), saramaConsumer())
+		return definitionFromTables(l.Name(), saramaProducer(), saramaConsumer())
 	case KafkaGo:
-		return tabledDefinition(l.Name(), kafkaGoProducer(), kafkaGoConsumer())
+		return definitionFromTables(l.Name(), kafkaGoProducer(), kafkaGoConsumer())
 	case KafkaJS:
-		return tabledDefinition(l.Name(), kafkaJSProducer(), kafkaJSConsumer())
+		return definitionFromTables(l.Name(), kafkaJSProducer(), kafkaJSConsumer())
 	case KafkaPython:
-		return tabledDefinition(l.Name(), kafkaPythonProducer(), kafkaPythonConsumer())
+		return definitionFromTables(l.Name(), kafkaPythonProducer(), kafkaPythonConsumer())
 	case AIOKafka:
-		return tabledDefinition(l.Name(), aiokafkaProducer(), aiokafkaConsumer())
+		return definitionFromTables(l.Name(), aiokafkaProducer(), aiokafkaConsumer())
 	case Java:
 	}
 	return clientDefinition{
@@ -55,6 +55,9 @@ func (l ClientLibrary) Name() string {
 		Sarama: "sarama", KafkaGo: "kafka-go", KafkaJS: "kafkajs", KafkaPython: "kafka-python", AIOKafka: "aiokafka",
 	}[l]
 }
+
+// DisplayName returns the library's name for messages.
+func (l ClientLibrary) DisplayName() string { return l.dialect(ProducerScope).displayName }
 
 // ProducerRules returns the rules for the library's producer settings, bound to c.
 func (l ClientLibrary) ProducerRules(c *ProducerConfig) []SettingRule {

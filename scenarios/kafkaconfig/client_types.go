@@ -66,6 +66,9 @@ func (a Acks) SettingValue() string {
 	return [...]string{AcksNone: "0", AcksLeader: "1", AcksAll: "all"}[a]
 }
 
+// Setting returns the level as a setting of the Java client, such as acks=all.
+func (a Acks) Setting() string { return "acks=" + a.SettingValue() }
+
 // RebalanceProtocol is a consumer group's rebalance protocol.
 type RebalanceProtocol uint8
 

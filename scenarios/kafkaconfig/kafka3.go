@@ -109,14 +109,12 @@ func ClassifyKafka3Setting(name, value string) (c SettingClassification, ok bool
 func earlierJavaDefaults() [2][]earlierDefaults {
 	return [2][]earlierDefaults{
 		{
-			{before: java3(), settings: "acks=1 enable.idempotence=false"},
+			{before: LibraryVersion{3}, settings: "acks=1 enable.idempotence=false", only: withoutIdempotence},
 			{before: LibraryVersion{4}, settings: "linger.ms=0"},
 		},
-		{{before: java3(), settings: "session.timeout.ms=10000"}},
+		{{before: LibraryVersion{3}, settings: "session.timeout.ms=10000"}},
 	}
 }
-
-func java3() LibraryVersion { return LibraryVersion{3} }
 
 // asksForIdempotence reports whether a producer's settings enable idempotence or transactions, which
 // also selects acks=all.

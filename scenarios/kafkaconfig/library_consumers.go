@@ -9,7 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 )
 
-// LibraryConsumerConfig holds the consumer settings of the tabled libraries that the Java client lacks.
+// LibraryConsumerConfig holds the consumer settings that the Java client lacks, for the libraries with their own names.
 type LibraryConsumerConfig struct {
 	RebalanceTimeout time.Duration `json:",omitempty"` // the library's own setting; 0 if it derives the timeout from another one
 	// JoinBackoff is the time from the loss of the coordinator to the next attempt to join the group.
@@ -44,7 +44,7 @@ func (l ClientLibrary) groupSupport() groupSupport {
 	case Librdkafka:
 		return groupSupport{protocols: append(classic, ConsumerProtocol), assignor: RangeAssignor, returnsSingleRecords: true, extendsFetchTimeout: true}
 	case Sarama:
-		return groupSupport{protocols: classic, assignor: RangeAssignor, returnsSingleRecords: true}
+		return groupSupport{protocols: classic, assignor: RangeAssignor, cooperativeSince: LibraryVersion{1, 61}, returnsSingleRecords: true}
 	case KafkaGo:
 		return groupSupport{protocols: eager, assignor: RangeAssignor, returnsSingleRecords: true, extendsFetchTimeout: true}
 	case KafkaJS:
@@ -74,8 +74,8 @@ func (l ClientLibrary) HasFixedFetchTimeout() bool { return !l.groupSupport().ex
 // receives one record per thread, unless it collects more.
 func (l ClientLibrary) HasMaxPollRecords() bool { return !l.groupSupport().returnsSingleRecords }
 
-// withoutPollInterval sets the fields of a library that has no max.poll.interval.ms.
-func (c *ConsumerConfig) withoutPollInterval() {
+// setFieldsWithoutPoll sets the fields of a library that delivers single records and has no poll loop.
+func (c *ConsumerConfig) setFieldsWithoutPoll() {
 	c.MaxPollInterval, c.RebalanceTimeout, c.ReceiveBuffer = quantity.Forever, c.Library.RebalanceTimeout, AutotunedBuffer
 	c.MaxPollRecords = 1
 }
@@ -108,7 +108,7 @@ func saramaConsumer() *libraryTable[ConsumerConfig] {
 			return []SettingRule{{"Consumer.Group.Rebalance.Timeout", "1m", rebalanceTimeoutDescription, bindGoDuration(&c.Library.RebalanceTimeout)}}
 		},
 		derive: func(c *ConsumerConfig, _ []Setting) {
-			c.withoutPollInterval()
+			c.setFieldsWithoutPoll()
 			c.RetryBackoffMax, c.AutoCommitInterval = c.RetryBackoff, max(c.AutoCommitInterval, time.Millisecond)
 		},
 	}
@@ -130,7 +130,7 @@ func kafkaGoConsumer() *libraryTable[ConsumerConfig] {
 	return &libraryTable[ConsumerConfig]{
 		common: []commonSetting{
 			{"CommitInterval", "auto.commit.interval.ms", "0s", goDuration()},
-			{"GroupBalancers", "partition.assignment.strategy", "", namedValues("RangeGroupBalancer", "range", "RoundRobinGroupBalancer", "roundrobin")},
+			{"GroupBalancers", "partition.assignment.strategy", "", sameSyntax()},
 			{"HeartbeatInterval", "heartbeat.interval.ms", "3s", goDuration()},
 			{"IsolationLevel", "isolation.level", "ReadUncommitted", isolationLevelNames()},
 			{"MaxBytes", "max.partition.fetch.bytes", "1000000", sameSyntax()},
@@ -148,7 +148,7 @@ func kafkaGoConsumer() *libraryTable[ConsumerConfig] {
 			}
 		},
 		derive: func(c *ConsumerConfig, _ []Setting) {
-			c.withoutPollInterval()
+			c.setFieldsWithoutPoll()
 			c.FetchMaxWait = cmp.Or(c.FetchMaxWait, kafkaGoDefaultMaxWait)
 			c.FetchMaxBytes = math.MaxInt32 // Each partition has its own requests.
 			c.RequestTimeout = kafkaGoCoordinatorTimeout + c.HeartbeatInterval
@@ -188,7 +188,7 @@ func kafkaJSConsumer() *libraryTable[ConsumerConfig] {
 			}
 		},
 		derive: func(c *ConsumerConfig, _ []Setting) {
-			c.withoutPollInterval()
+			c.setFieldsWithoutPoll()
 			c.Library.CommitsEachCall = true
 			// The consumer looks up its coordinator only when it joins. It first uses up its retries on the old one, and
 			// restarts after one more backoff (runner.js, index.js).
@@ -216,9 +216,7 @@ func pythonConsumerSettings() []commonSetting {
 		{"max_partition_fetch_bytes", "max.partition.fetch.bytes", "1048576", sameSyntax()},
 		{"max_poll_interval_ms", "max.poll.interval.ms", "300000", sameSyntax()},
 		{"metadata_max_age_ms", "metadata.max.age.ms", "300000", sameSyntax()},
-		{"partition_assignment_strategy", "partition.assignment.strategy", "", namedValues(
-			"CooperativeStickyAssignor", "cooperative-sticky",
-			"RangePartitionAssignor", "range", "RoundRobinPartitionAssignor", "roundrobin", "StickyPartitionAssignor", "sticky")},
+		{"partition_assignment_strategy", "partition.assignment.strategy", "", sameSyntax()},
 		{"retry_backoff_ms", "retry.backoff.ms", "100", sameSyntax()},
 		{"security_protocol", "security.protocol", "PLAINTEXT", sameSyntax()},
 	}
@@ -243,8 +241,8 @@ func kafkaPythonConsumer() *libraryTable[ConsumerConfig] {
 			c.RetryBackoffMax, c.ReceiveBuffer = c.RetryBackoff, AutotunedBuffer
 		},
 		earlier: []earlierDefaults{
-			{LibraryVersion{2, 1}, "reconnect.backoff.max.ms=1000"},
-			{LibraryVersion{3}, "session.timeout.ms=10000 request.timeout.ms=305000"},
+			{before: LibraryVersion{2, 1}, settings: "reconnect.backoff.max.ms=1000"},
+			{before: LibraryVersion{3}, settings: "session.timeout.ms=10000 request.timeout.ms=305000"},
 		},
 	}
 }

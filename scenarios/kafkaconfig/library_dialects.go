@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
 )
 
@@ -13,6 +14,9 @@ import (
 // and to convert them to another library. The models do not depend on it.
 type dialect struct {
 	displayName string
+	newestMajor int // the major version that is modelled
+	// caveats returns the library's own warnings for ClientCatalog.Caveats. It may be nil.
+	caveats func(*ClientCatalog, []Setting) []diag.Warning
 	// synonyms are further names for Kafka's settings. They are converted like the common settings.
 	synonyms []commonSetting
 	// valueAliases maps NAME=VALUE, as the library also accepts it, to Kafka's value.
@@ -58,7 +62,7 @@ func (l ClientLibrary) dialect(scope SettingScope) dialect {
 		return aiokafkaDialect()
 	case Java:
 	}
-	return dialect{displayName: "the Java client"}
+	return dialect{displayName: "the Java client", newestMajor: 4}
 }
 
 func franzGoDialect() dialect {
@@ -80,7 +84,7 @@ func franzGoDialect() dialect {
 		},
 		toOwn: func(text string) string { return text + " B" },
 	}
-	return dialect{displayName: "franz-go", counterparts: []commonSetting{
+	return dialect{displayName: "franz-go", newestMajor: 1, counterparts: []commonSetting{
 		{"max_buffered_bytes", "buffer.memory", "", size},
 		{"max_buffered_records", BufferRecordsSetting, "", sameSyntax()},
 		{"produce_request_timeout", "request.timeout.ms", "", duration},
@@ -108,7 +112,7 @@ func librdkafkaDialect(scope SettingScope) dialect {
 	}
 	wholeMillis := sameSyntax()
 	wholeMillis.toKafka = func(text string) string { return goDuration().toKafka(text + "ms") }
-	d := dialect{displayName: "librdkafka", counterparts: []commonSetting{
+	d := dialect{displayName: "librdkafka", newestMajor: 2, counterparts: []commonSetting{
 		{"auto.offset.reset", "auto.offset.reset", "", namedValues(
 			"earliest", "earliest", "latest", "latest", "error", "none", "smallest", "earliest", "beginning", "earliest", "largest", "latest", "end", "latest")},
 		{"batch.num.messages", BatchRecordsSetting, "", sameSyntax()},
@@ -130,7 +134,7 @@ func librdkafkaDialect(scope SettingScope) dialect {
 func saramaDialect() dialect {
 	never := strconv.Itoa(math.MaxInt32)
 	return dialect{
-		displayName: "Sarama",
+		displayName: "Sarama", newestMajor: 1, caveats: saramaCaveats,
 		synonyms: []commonSetting{
 			{"Consumer.Group.Rebalance.Strategy", assignorSetting, "", sameSyntax()},
 			{"Net.TLS.Enable", "security.protocol", "false", tlsOption("true", "false")},
@@ -151,6 +155,22 @@ func saramaDialect() dialect {
 		hints:              map[string]string{"delivery.timeout.ms": "it gives up after Producer.Retry.Max retries, so set that instead"},
 		zeroSelectsDefault: func(name string) bool { return name == "Producer.Flush.Bytes" },
 	}
+}
+
+func saramaCaveats(c *ClientCatalog, settings []Setting) (all []diag.Warning) {
+	if c.Scope == ProducerScope && c.Version.IsBefore(LibraryVersion{1, 48}) { // CHANGELOG.md, "partition muting"
+		all = append(all, diag.ClientVersionDiffers.Warningf("%s is simulated with one batch per partition in flight, as since version 1.48. "+
+			"The real one sends several, so its retries can also reorder records", c))
+	}
+	isPositive := func(name string) bool {
+		n, _ := (&conflictList{settings: settings}).number(name)
+		return n > 0
+	}
+	if (isPositive("batch.size") || isPositive("Producer.Flush.Messages")) && !isPositive("linger.ms") { // readyToFlush in produce_set.go
+		all = append(all, diag.FlushWithoutTimer.Warning("Sarama holds records until Producer.Flush.Bytes or Producer.Flush.Messages is reached, "+
+			"however long that takes, but the simulation sends them at once; set Producer.Flush.Frequency"))
+	}
+	return all
 }
 
 func kafkaGoDialect(scope SettingScope) dialect {
@@ -192,8 +212,8 @@ func kafkaGoDialect(scope SettingScope) dialect {
 
 func kafkaJSDialect() dialect {
 	return dialect{
-		displayName: "KafkaJS",
-		synonyms:    []commonSetting{{"ssl", "security.protocol", "false", tlsOption("true", "false")}},
+		displayName: "KafkaJS", newestMajor: 2,
+		synonyms: []commonSetting{{"ssl", "security.protocol", "false", tlsOption("true", "false")}},
 		valueAliases: map[string]string{
 			"compression=0": "none", "compression=1": "gzip", "compression=2": "snappy", "compression=3": "lz4", "compression=4": "zstd",
 		},
@@ -219,7 +239,7 @@ func pythonAssignors() map[string]string {
 func kafkaPythonDialect() dialect {
 	assignors, transactions := pythonAssignors(), LibraryVersion{2, 2}
 	assignors[cooperativeSticky] = "CooperativeStickyAssignor"
-	return dialect{displayName: "kafka-python", assignors: assignors, lifetimes: []settingLifetime{
+	return dialect{displayName: "kafka-python", newestMajor: 3, caveats: kafkaPythonCaveats, assignors: assignors, lifetimes: []settingLifetime{
 		{kafkaName: "buffer.memory", removed: LibraryVersion{2, 1}},
 		{kafkaName: "client.rack", added: LibraryVersion{3}},
 		{kafkaName: "delivery.timeout.ms", added: transactions},
@@ -229,6 +249,15 @@ func kafkaPythonDialect() dialect {
 		{kafkaName: "transaction.timeout.ms", added: transactions},
 		{kafkaName: "transactional.id", added: transactions},
 	}}
+}
+
+// kafkaPythonCaveats warns about a missing version, because the defaults of earlier ones are much less safe.
+func kafkaPythonCaveats(c *ClientCatalog, _ []Setting) []diag.Warning {
+	if c.Version != (LibraryVersion{}) {
+		return nil
+	}
+	example := map[SettingScope]string{ProducerScope: "acks=1", ConsumerScope: "session_timeout_ms=10000"}[c.Scope]
+	return []diag.Warning{diag.ClientVersionAssumed.Warningf("kafka-python 3 is assumed; earlier versions default to %s. Set client_version", example)}
 }
 
 func aiokafkaDialect() dialect {

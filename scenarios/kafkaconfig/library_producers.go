@@ -9,7 +9,7 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// LibraryProducerConfig holds the producer settings of the tabled libraries that the Java client lacks.
+// LibraryProducerConfig holds the producer settings that the Java client lacks, for the libraries with their own names.
 type LibraryProducerConfig struct {
 	BatchRecords    int           `json:",omitempty"` // number of records at which a batch is full; 0 if only bytes count
 	FlushRecords    int           `json:",omitempty"` // number of records at which a batch stops lingering; 0 if there is none
@@ -25,12 +25,12 @@ func (c *ProducerConfig) KeyHash() KeyHash {
 	if c.Library.IgnoresKeys {
 		return NoKeyHash
 	}
-	return max(c.Librdkafka.KeyHash, c.Library.KeyHash) // At most one of them is set.
+	return cmp.Or(c.Librdkafka.KeyHash, c.Library.KeyHash)
 }
 
-// withUnboundedQueue sets what the tabled libraries have in common: no limit on buffered records, no
-// adaptive partitioner, and socket buffers that the kernel sizes.
-func (c *ProducerConfig) withUnboundedQueue() {
+// setSharedLibraryFields sets what the libraries with their own names have in common: no limit on buffered
+// records, no adaptive partitioner, and socket buffers that the kernel sizes.
+func (c *ProducerConfig) setSharedLibraryFields() {
 	c.BufferMemory, c.AdaptivePartitioner, c.SendBuffer = quantity.Unbounded, false, AutotunedBuffer
 	c.ConnectTimeoutMax, c.MetadataMinAge = c.ConnectTimeout, 0
 	c.BatchSize = max(1, c.BatchSize)
@@ -65,7 +65,7 @@ func saramaProducer() *libraryTable[ProducerConfig] {
 			}
 		},
 		derive: func(c *ProducerConfig, _ []Setting) {
-			c.withUnboundedQueue()
+			c.setSharedLibraryFields()
 			c.DeliveryTimeout, c.MaxBlock, c.RetryBackoffMax = quantity.Forever, quantity.Forever, c.RetryBackoff
 			c.RequestOverhead, c.Library.KeyHash = c.Library.ResponseTimeout-c.RequestTimeout, FNV1a
 			c.MetadataMaxAge = cmp.Or(c.MetadataMaxAge, quantity.Forever) // Zero disables the refresh.
@@ -77,6 +77,10 @@ func saramaProducer() *libraryTable[ProducerConfig] {
 	}
 }
 
+// kafkaGoMaxDialTime is the timeout of the net.Dialer in transport.go. It ends a dial before Transport.DialTimeout,
+// whose own default is 5 s.
+const kafkaGoMaxDialTime = 3 * time.Second
+
 // kafkaGoProducer follows the type Writer in writer.go, and transport.go, of kafka-go 0.4.51.
 func kafkaGoProducer() *libraryTable[ProducerConfig] {
 	return &libraryTable[ProducerConfig]{
@@ -86,7 +90,7 @@ func kafkaGoProducer() *libraryTable[ProducerConfig] {
 			{"Compression", "compression.type", "none", namedValues("Gzip", "gzip", "Snappy", "snappy", "Lz4", "lz4", "Zstd", "zstd")},
 			{"MaxAttempts", "retries", "10", attemptCount()},
 			{"RequiredAcks", "acks", "RequireNone", namedValues("RequireNone", "0", "RequireOne", "1", "RequireAll", "all", "RequireAll", "-1")},
-			{"Transport.DialTimeout", "socket.connection.setup.timeout.ms", "5s", goDuration()},
+			{"Transport.DialTimeout", "socket.connection.setup.timeout.ms", "3s", goDuration()},
 			{"Transport.MetadataTTL", "metadata.max.age.ms", "6s", goDuration()},
 			{"WriteBackoffMax", "retry.backoff.max.ms", "1s", goDuration()},
 			{"WriteBackoffMin", "retry.backoff.ms", "100ms", goDuration()},
@@ -96,14 +100,17 @@ func kafkaGoProducer() *libraryTable[ProducerConfig] {
 				{"Balancer", "RoundRobin", "how records are assigned to partitions; RoundRobin ignores their keys", bindEnum(
 					[]string{Murmur2: "Murmur2Balancer", CRC32: "CRC32Balancer", FNV1a: "Hash", NoKeyHash: "RoundRobin"},
 					func(i int) {
-						c.Library.KeyHash, c.Library.IgnoresKeys = min(KeyHash(i), FNV1a), KeyHash(i) == NoKeyHash
+						if c.Library.KeyHash, c.Library.IgnoresKeys = KeyHash(i), KeyHash(i) == NoKeyHash; c.Library.IgnoresKeys {
+							c.Library.KeyHash = FNV1a // Scenario hashes include this value.
+						}
 					})},
 				{"BatchSize", "100", "maximum number of records in a batch", BindInt(intRangeAtLeast(1), &c.Library.BatchRecords)},
 				{"WriteTimeout", "10s", "how long the client waits for a response; the broker gets half of it", bindGoDuration(&c.Library.ResponseTimeout)},
 			}
 		},
 		derive: func(c *ProducerConfig, _ []Setting) {
-			c.withUnboundedQueue()
+			c.ConnectTimeout = min(c.ConnectTimeout, kafkaGoMaxDialTime)
+			c.setSharedLibraryFields()
 			c.Idempotence, c.DeliveryTimeout, c.MaxBlock, c.MaxRequestSize = false, quantity.Forever, quantity.Forever, c.BatchSize
 			c.Linger, c.MetadataMaxAge = cmp.Or(c.Linger, time.Second), cmp.Or(c.MetadataMaxAge, 6*time.Second) // Zero selects the default.
 			c.MaxInFlight = 1                                                                                   // Each request has its own connection.
@@ -136,7 +143,7 @@ func kafkaJSProducer() *libraryTable[ProducerConfig] {
 			}
 		},
 		derive: func(c *ProducerConfig, _ []Setting) {
-			c.withUnboundedQueue()
+			c.setSharedLibraryFields()
 			c.Library.MetadataRetries, c.Library.MetadataBackoff = c.Retries, c.RetryBackoff
 			c.Linger, c.Library.BatchRecords, c.MaxRequestSize = 0, 1, 100*unit.MiB
 			c.DeliveryTimeout, c.MaxBlock, c.RequestOverhead = quantity.Forever, quantity.Forever, c.Library.ResponseTimeout-c.RequestTimeout
@@ -167,6 +174,10 @@ func pythonProducerSettings() []commonSetting {
 
 // kafkaPythonProducer follows DEFAULT_CONFIG in kafka/producer/kafka.py of kafka-python 3.0.13.
 func kafkaPythonProducer() *libraryTable[ProducerConfig] {
+	const maxIdempotentInFlight = 5
+	allowsIdempotence := func(c *ProducerConfig) bool {
+		return c.Acks == AcksAll && c.Retries > 0 && c.MaxInFlight <= maxIdempotentInFlight
+	}
 	return &libraryTable[ProducerConfig]{
 		common: slices.Concat(pythonProducerSettings(), []commonSetting{
 			{"acks", "acks", "all", sameSyntax()},
@@ -183,18 +194,22 @@ func kafkaPythonProducer() *libraryTable[ProducerConfig] {
 		}),
 		derive: func(c *ProducerConfig, settings []Setting) {
 			buffer := c.BufferMemory
-			c.withUnboundedQueue()
+			c.setSharedLibraryFields()
 			c.BufferMemory, c.RetryBackoffMax, c.MetadataMinAge, c.ConnectTimeoutMax = buffer, c.RetryBackoff, c.RetryBackoff, 30*time.Second
-			if isSetByUser := func(s Setting) bool { return s.Name == "acks" && s.DefaultSource == "" }; (c.Idempotence || c.Transactional) &&
-				!slices.ContainsFunc(settings, isSetByUser) {
-				c.Acks = AcksAll
+			if timeout, _ := FindSetting(settings, "delivery.timeout.ms"); timeout.DefaultSource != "" {
+				c.DeliveryTimeout = c.RequestTimeout // Before 2.2, a queued batch expired after request_timeout_ms.
 			}
-			c.Idempotence = (c.Idempotence || c.Transactional) && c.Acks == AcksAll && c.Retries > 0
+			c.Idempotence = c.Idempotence && allowsIdempotence(c)
+		},
+		check: func(c *ProducerConfig, l *conflictList) {
+			l.addIf(asksForIdempotence(l.settings) && !allowsIdempotence(c), "enable.idempotence transactional.id",
+				"acks: all, at least one retry and at most 5 requests in flight in an idempotent producer")
 		},
 		earlier: []earlierDefaults{
-			{LibraryVersion{2, 1}, "buffer.memory=33554432 reconnect.backoff.max.ms=1000"},
-			{LibraryVersion{2, 2}, "retries=0 delivery.timeout.ms=30000"}, // A queued batch expired after request_timeout_ms.
-			{LibraryVersion{3}, "acks=1 enable.idempotence=false"},
+			{before: LibraryVersion{2, 1}, settings: "buffer.memory=33554432 reconnect.backoff.max.ms=1000"},
+			{before: LibraryVersion{2, 2}, settings: "retries=0 delivery.timeout.ms=30000"},
+			{before: LibraryVersion{3}, settings: "acks=1 enable.idempotence=false", only: withoutIdempotence},
+			{before: LibraryVersion{3}, settings: "max.in.flight.requests.per.connection=1", only: withIdempotence},
 		},
 	}
 }
@@ -210,7 +225,7 @@ func aiokafkaProducer() *libraryTable[ProducerConfig] {
 		}),
 		derive: func(c *ProducerConfig, settings []Setting) {
 			c.ConnectTimeout = c.RequestTimeout
-			c.withUnboundedQueue()
+			c.setSharedLibraryFields()
 			c.MaxInFlight, c.RetryBackoffMax, c.MaxBlock, c.DeliveryTimeout = 1, c.RetryBackoff, c.RequestTimeout, c.RequestTimeout
 			if c.Idempotence = c.Idempotence || c.Transactional; c.Idempotence {
 				setUnlessExplicit(settings, "acks", &c.Acks, AcksAll)

@@ -57,7 +57,7 @@ func (c *ClientCatalog) describeEarlierVersions(name string) string {
 		for pair := range strings.FieldsSeq(e.settings) {
 			if value, matches := strings.CutPrefix(pair, name+"="); matches && e.before != lifetime.added {
 				_, value = c.Own(name, value)
-				parts = append(parts, fmt.Sprintf("`%s` before %s", value, e.before))
+				parts = append(parts, fmt.Sprintf("`%s` before %s%s", value, e.before, map[producerCondition]string{withIdempotence: " if idempotent"}[e.only]))
 			}
 		}
 	}

@@ -16,7 +16,7 @@ import (
 // not Kafka's. C is ProducerConfig or ConsumerConfig.
 //
 // A Spec holds each common setting under Kafka's name and in Kafka's syntax. The parser converts
-// the library's spelling with ToKafkaSetting, and reports convert it back with ToOwnSetting.
+// the library's spelling with a ClientCatalog, and reports convert it back with a Vocabulary.
 type libraryTable[C any] struct {
 	common []commonSetting
 	// own returns the rules of the settings that the Java client lacks. It may be nil.
@@ -33,15 +33,24 @@ type libraryTable[C any] struct {
 type commonSetting struct {
 	name         string // the library's name
 	kafkaName    string
-	defaultValue string // in the library's syntax
-	syntax       valueSyntax
+	defaultValue string      // in the library's syntax
+	syntax       valueSyntax // catalogOfNames replaces that of the assignors
 }
 
 // earlierDefaults holds the defaults that differ in the versions before a release.
 type earlierDefaults struct {
 	before   LibraryVersion
 	settings string // NAME=VALUE under Kafka's names, separated by spaces
+	only     producerCondition
 }
+
+// A producerCondition limits earlier defaults to some producers. The zero value applies to all clients.
+type producerCondition uint8
+
+const (
+	withoutIdempotence producerCondition = iota + 1 // the settings enable neither idempotence nor transactions
+	withIdempotence                                 // they enable one, and the library rejects any other value
+)
 
 // A valueSyntax converts between a library's and Kafka's way to write a value. Both functions
 // return a value that they do not recognize unchanged, so that the setting's rule reports it.
@@ -157,8 +166,8 @@ func (t *libraryTable[C]) finalize(library string, c *C, settings []Setting) []d
 	return l.problems
 }
 
-// tabledDefinition returns the definition of a library from its two tables.
-func tabledDefinition(name string, producer *libraryTable[ProducerConfig], consumer *libraryTable[ConsumerConfig]) clientDefinition {
+// definitionFromTables returns the definition of a library from its two tables.
+func definitionFromTables(name string, producer *libraryTable[ProducerConfig], consumer *libraryTable[ConsumerConfig]) clientDefinition {
 	d := clientDefinition{
 		common:        [2][]commonSetting{producer.common, consumer.common},
 		earlier:       [2][]earlierDefaults{producer.earlier, consumer.earlier},
@@ -188,16 +197,8 @@ func tabledDefinition(name string, producer *libraryTable[ProducerConfig], consu
 // HasOwnNames reports whether the library's settings are converted to Kafka's names in a Spec.
 func (l ClientLibrary) HasOwnNames() bool { return l > Librdkafka }
 
-// ToKafkaSetting converts one of the library's settings to Kafka's name and syntax. Any other
-// setting keeps its name. To convert many settings, use a ClientCatalog.
-func (l ClientLibrary) ToKafkaSetting(scope SettingScope, name, value string) (kafkaName, kafkaValue string) {
-	if !l.HasOwnNames() {
-		return name, value
-	}
-	return l.catalogOfNames(scope).Canonical(name, value)
-}
-
-// ToOwnSetting is the inverse of ToKafkaSetting.
+// ToOwnSetting converts a setting from its canonical name and syntax to the library's. To convert many
+// settings, use a ClientCatalog.
 func (l ClientLibrary) ToOwnSetting(scope SettingScope, kafkaName, kafkaValue string) (name, value string) {
 	return l.catalogOfNames(scope).Own(kafkaName, kafkaValue)
 }

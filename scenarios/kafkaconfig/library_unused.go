@@ -1,6 +1,6 @@
 package kafkaconfig
 
-// This file lists the settings of the tabled libraries for which the models have no rule. The names
+// This file lists the settings without a rule in the models, for the libraries with their own names. The names
 // come from Config of Sarama 1.62.0, from Writer, WriterConfig, ReaderConfig, Transport and Dialer of
 // kafka-go 0.4.51, from types/index.d.ts of KafkaJS 2.2.4, from DEFAULT_CONFIG of kafka-python 2.0 to 3.0,
 // and from the constructors of aiokafka 0.15.0.

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
 // A LibraryVersion is the major, minor and patch version of a client library. The zero value stands
@@ -14,6 +16,7 @@ import (
 type LibraryVersion [3]int
 
 // ParseLibraryVersion parses a version such as 2.0.2, v1.46 or 3. It ignores a suffix such as -rc1.
+// A version of Confluent Platform, such as 7.5.0-ccs, becomes that of the Kafka release which it contains.
 func ParseLibraryVersion(text string) (LibraryVersion, error) {
 	var v LibraryVersion
 	parts := regexp.MustCompile(`^v?(\d{1,6})(?:\.(\d{1,6}))?(?:\.(\d{1,6}))?(?:[-+.a-zA-Z].*)?$`).FindStringSubmatch(strings.TrimSpace(text))
@@ -23,7 +26,19 @@ func ParseLibraryVersion(text string) (LibraryVersion, error) {
 	if v == (LibraryVersion{}) {
 		return v, errors.New(`is not a version; write it as in "2.3.0"`)
 	}
+	if strings.HasSuffix(parts[0], "-ccs") || strings.HasSuffix(parts[0], "-ce") {
+		return kafkaOfConfluentPlatform(v), nil
+	}
 	return v, nil
+}
+
+// kafkaOfConfluentPlatform follows "Supported Versions and Interoperability" at docs.confluent.io.
+func kafkaOfConfluentPlatform(v LibraryVersion) LibraryVersion {
+	first, isKnown := map[int]LibraryVersion{5: {2, 0}, 6: {2, 6}, 7: {3, 0}, 8: {4, 0}}[v[0]]
+	if !isKnown {
+		return v
+	}
+	return LibraryVersion{first[0], first[1] + v[1]}
 }
 
 func (v LibraryVersion) String() string { return fmt.Sprintf("%d.%d.%d", v[0], v[1], v[2]) }
@@ -36,20 +51,48 @@ func (v LibraryVersion) IsBefore(release LibraryVersion) bool {
 // WithVersionDefaults returns settings followed by the defaults in which a version of the library
 // differs from its newest release.
 func (l ClientLibrary) WithVersionDefaults(scope SettingScope, version LibraryVersion, settings []Setting) []Setting {
-	if version == (LibraryVersion{}) {
-		return settings
-	}
-	for _, e := range l.definition().earlier[scope-ProducerScope] {
-		if l == Java && e.before == java3() && asksForIdempotence(settings) {
-			continue
-		}
+	for _, e := range l.earlierDefaultsFor(scope, version, settings) {
 		for pair := range strings.FieldsSeq(e.settings) {
-			if name, value, _ := strings.Cut(pair, "="); version.IsBefore(e.before) && !HasSetting(settings, name) {
-				settings = append(slices.Clip(settings), Setting{Name: name, Value: value, DefaultSource: l.Name() + " " + version.String()})
+			if name, value, _ := strings.Cut(pair, "="); !HasSetting(settings, name) {
+				settings = append(slices.Clip(settings), Setting{Name: name, Value: value, DefaultSource: l.DisplayName() + " " + version.String()})
 			}
 		}
 	}
 	return settings
+}
+
+// earlierDefaultsFor returns the earlier defaults that apply to a client with the given settings.
+func (l ClientLibrary) earlierDefaultsFor(scope SettingScope, version LibraryVersion, settings []Setting) []earlierDefaults {
+	if version == (LibraryVersion{}) {
+		return nil
+	}
+	return slices.DeleteFunc(l.definition().earlier[scope-ProducerScope], func(e earlierDefaults) bool {
+		return !version.IsBefore(e.before) || e.only != 0 && (e.only == withIdempotence) != asksForIdempotence(settings)
+	})
+}
+
+// VersionConflicts returns the problems with settings that only this earlier version of the library rejects.
+func (c *ClientCatalog) VersionConflicts(settings []Setting) []diag.Problem {
+	l := conflictList{library: c.String(), settings: settings}
+	for _, e := range c.Library.earlierDefaultsFor(c.Scope, c.Version, settings) {
+		for pair := range strings.FieldsSeq(e.settings) {
+			name, value, _ := strings.Cut(pair, "=")
+			l.addIf(e.only == withIdempotence && HasSetting(settings, name) && !l.hasValue(name, value), name, name+": "+value+" in an idempotent producer")
+		}
+	}
+	return l.problems
+}
+
+// Caveats returns the ways in which a real client with these settings may differ from the simulated one.
+func (c *ClientCatalog) Caveats(settings []Setting) (all []diag.Warning) {
+	if c.Version[0] > c.dialect.newestMajor {
+		all = append(all, diag.ClientVersionUnknown.Warningf("%s is newer than any known release, so version %d is simulated; check client_version",
+			c, c.dialect.newestMajor))
+	}
+	if c.dialect.caveats != nil {
+		all = append(all, c.dialect.caveats(c, settings)...)
+	}
+	return all
 }
 
 // ReleasesWithNewDefaults returns the releases in which the library changed a default, oldest first.

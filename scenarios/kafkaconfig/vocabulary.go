@@ -141,15 +141,3 @@ func (v Vocabulary) Rejects(settings []Setting, changes ...Setting) bool {
 
 // ManualCommitHint returns how an application commits after processing, if the library commits earlier by default.
 func (v Vocabulary) ManualCommitHint() string { return v.Library.dialect(v.Scope).manualCommitHint }
-
-// Setting returns the level as a setting of the Java client, such as acks=all.
-func (a Acks) Setting() string {
-	switch a {
-	case AcksNone:
-		return "acks=0"
-	case AcksLeader:
-		return "acks=1"
-	case AcksAll:
-	}
-	return "acks=all"
-}

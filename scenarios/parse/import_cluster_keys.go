@@ -1,6 +1,7 @@
 package parse
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -32,7 +33,10 @@ func (r *parser) deriveClusterKeys(cluster *node, name string) {
 	if session := config.Use(kafkaconfig.ZooKeeperSessionSetting); session != nil && roles == nil && declaresKafka3(cluster) {
 		// The setting states that a 3.x cluster uses ZooKeeper, so it needs no warning. Kafka 4 ignores it.
 		r.zooKeeperClusters = append(r.zooKeeperClusters, name)
-		setDefault(config, "broker.session.timeout.ms", session.Text, session.Position)
+		setDefault(config, "broker.session.timeout.ms", r.zooKeeperSession(config), session.Position)
+	}
+	if cmp.Or(roles, voters, servers) != nil {
+		r.kraftClusters = append(r.kraftClusters, name)
 	}
 	switch {
 	case controllers != nil && !controllers.HasText("0"):
@@ -49,6 +53,19 @@ func (r *parser) deriveClusterKeys(cluster *node, name string) {
 	case servers != nil: // Only warn, because one DNS name may stand for any number of controllers.
 		r.caveats = append(r.caveats, positionedMessage{pos: servers.Position, text: "controller.quorum.bootstrap.servers does not give the number of controllers, so 1 is simulated; add the number next to config, such as `controllers: 3`"})
 	}
+}
+
+// zooKeeperSession returns the ZooKeeper session timeout in a cluster's config, or the default if it is
+// missing or invalid.
+func (r *parser) zooKeeperSession(config *node) (millis string) {
+	if n := config.Use(kafkaconfig.ZooKeeperSessionSetting); n != nil {
+		if v, err := strconv.ParseInt(strings.TrimSpace(n.Text), 10, 32); err == nil && v > 0 {
+			return n.Text
+		}
+		r.addCaveat(n.Position, "%s=%s is invalid, so %s is simulated. The value must be a positive whole number",
+			kafkaconfig.ZooKeeperSessionSetting, formatSettingValue(n.Text), kafkaconfig.DefaultZooKeeperSessionMillis)
+	}
+	return kafkaconfig.DefaultZooKeeperSessionMillis
 }
 
 // countCommaSeparatedItems returns the number of items in a comma-separated setting, or 0 if n is nil.
@@ -71,18 +88,14 @@ func setDefault(n *node, key, text string, pos position) {
 // version defaults to the last one that supports ZooKeeper.
 func (r *parser) convertZooKeeperToKRaft(cluster *node, name string, pos position, servers int) {
 	r.zooKeeperClusters = append(r.zooKeeperClusters, name)
-	session := kafkaconfig.DefaultZooKeeperSessionMillis
 	config := cluster.Use("config")
 	if config == nil {
 		config = &node{Kind: mapNode, Position: pos}
 		cluster.Entries = append(cluster.Entries, mapEntry{Key: "config", Position: pos, Value: config})
 	}
-	if timeout := config.Use(kafkaconfig.ZooKeeperSessionSetting); timeout != nil {
-		session = timeout.Text
-	}
 	setDefault(cluster, "kafka", scenario.V39.String(), pos)
 	setDefault(cluster, "controllers", strconv.Itoa(min(max(1, servers), maxControllers)), pos)
-	setDefault(config, "broker.session.timeout.ms", session, pos)
+	setDefault(config, "broker.session.timeout.ms", r.zooKeeperSession(config), pos)
 	r.caveats = append(r.caveats, positionedMessage{pos: pos, text: fmt.Sprintf("this ZooKeeper cluster is simulated as a KRaft cluster with dedicated controllers, so a dead broker is detected after "+
 		"broker.session.timeout.ms (%s ms) instead of zookeeper.session.timeout.ms", config.Use("broker.session.timeout.ms").Text)})
 }

@@ -77,12 +77,10 @@ func (c *LibraryChoice) acksDoubt() string {
 }
 
 // ScenarioKeys returns the values of the keys client and client_version. The version is "" if it is
-// unknown or cannot affect a simulation, and both are "" for a Java client with the current defaults.
+// unknown or cannot affect a simulation, and both are "" for a Java client of an unknown version.
 func (c *LibraryChoice) ScenarioKeys() (client, version string) {
-	v, _ := c.Version()
-	isEarlier := slices.ContainsFunc(c.Library.ReleasesWithNewDefaults(), v.IsBefore)
-	switch {
-	case isEarlier || c.Library.HasOwnNames() && v != kafkaconfig.LibraryVersion{}:
+	switch v, _ := c.Version(); {
+	case v != kafkaconfig.LibraryVersion{} && (c.Library == kafkaconfig.Java || c.Library.HasOwnNames()):
 		return c.Library.Name(), v.String()
 	case c.Library == 0 || c.Library == kafkaconfig.Java:
 		return "", ""

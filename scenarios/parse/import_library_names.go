@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/configfile"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
@@ -20,19 +19,11 @@ func ownNameIndex(c *kafkaconfig.ClientCatalog) settingNameIndex {
 	index := settingNameIndex{}
 	for _, setting := range c.ModelledNames() {
 		name := stripSeparators(kafkaconfig.ShortSettingName(c.OwnName(setting)))
-		if index[name] = setting; takesGoDuration(c, setting) {
+		if index[name] = setting; c.TakesGoDuration(setting) {
 			index[name+"ms"] = setting
 		}
 	}
 	return index
-}
-
-// takesGoDuration reports whether the library writes a setting with a unit, as in 10s.
-func takesGoDuration(c *kafkaconfig.ClientCatalog, setting string) bool {
-	rule, _ := kafkaconfig.FindRule(c.Rules, setting)
-	_, value := c.Own(setting, rule.Default)
-	_, err := time.ParseDuration(value)
-	return err == nil && value != "0"
 }
 
 // newIndex returns the index of the setting names that a file may use for the filter's client.
@@ -89,7 +80,7 @@ func (f settingFilter) adaptOwnNames(all []property, names settingNameIndex) (ad
 			continue
 		}
 		n, _ := strconv.Atoi(configfile.WithDefaults(p.value))
-		if n > 0 && n < smallestMillis && takesGoDuration(f.fileNames, setting) && !strings.HasSuffix(stripSeparators(p.name), "ms") {
+		if n > 0 && n < smallestMillis && f.fileNames.TakesGoDuration(setting) && !strings.HasSuffix(stripSeparators(p.name), "ms") {
 			p.value = "<" + strconv.Itoa(n) + " without a unit>"
 		}
 		adapted = append(adapted, p)
@@ -102,7 +93,11 @@ func (f settingFilter) toKafkaValue(h settingMatch) string {
 	if f.fileNames == nil {
 		return h.value
 	}
-	if _, err := strconv.Atoi(h.value); err == nil && strings.HasSuffix(stripSeparators(h.name), stripSeparators(h.kafkaName)) {
+	switch _, err := strconv.Atoi(h.value); {
+	case err != nil:
+	case !f.scope.DefinesSetting(h.kafkaName) && f.fileNames.TakesGoDuration(h.kafkaName):
+		return h.value + "ms" // A scenario needs a unit under the library's own name.
+	case strings.HasSuffix(stripSeparators(h.name), stripSeparators(h.kafkaName)):
 		return h.value // Kafka's retries do not count the first attempt, unlike kafka-go's MaxAttempts.
 	}
 	_, value := f.fileNames.Canonical(f.fileNames.OwnName(h.kafkaName), h.value)

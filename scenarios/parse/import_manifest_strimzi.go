@@ -54,6 +54,8 @@ func (r *parser) importStrimziCluster(cluster *node, name string) {
 	if zookeeper := zooKeeperReplicas(kafka); zookeeper != nil && zookeeper.Kind == scalarNode {
 		servers, _ := strconv.Atoi(zookeeper.Text) // An invalid replica count parses as 0, which later becomes one server.
 		r.convertZooKeeperToKRaft(merged, name, zookeeper.Position, servers)
+	} else {
+		r.kraftClusters = append(r.kraftClusters, name)
 	}
 	switch {
 	case merged.Use("brokers") != nil:

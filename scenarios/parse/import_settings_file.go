@@ -133,7 +133,11 @@ func (s *settingsImporter) storedSettings() (found []settingMatch, ok bool) {
 // unless the scenario sets them inline.
 func (s *settingsImporter) importSettings(owner *node) (settings []settingMatch) {
 	file, inline := s.classifiedFileProperties(), owner.Use("config")
-	s.owner.modelledSettings = slices.DeleteFunc(s.filter.settingsToImport(), func(name string) bool { return inline.Use(name) != nil })
+	names := s.filter.settingsToImport()
+	if s.filter.library.HasOwnNames() { // A setting of the Java client that the library lacks causes a caveat.
+		names = append(names, newSettingFilter(s.filter.scope).modelledSettings...)
+	}
+	s.owner.modelledSettings = slices.DeleteFunc(names, func(name string) bool { return inline.Use(name) != nil })
 	extracted := s.owner.extractSettings(file)
 	s.file.hasFrameworkNames = s.file.hasFrameworkNames || file.framework.name != "" || slices.ContainsFunc(extracted.settings, func(h settingMatch) bool { return h.precedence < 0 })
 	for _, h := range extracted.settings {

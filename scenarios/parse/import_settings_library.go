@@ -182,7 +182,7 @@ func (r *parser) checkWrittenValue(c *kafkaconfig.ClientCatalog, e mapEntry) boo
 func (r *parser) reportUnusedLibrarySetting(c *kafkaconfig.ClientCatalog, config *node, e mapEntry) {
 	switch classification, known := c.ClassifyUnused(e.Key, e.Value.Text); {
 	case known:
-		if e.Key == "max.poll.records" && c.Scope == kafkaconfig.ConsumerScope { // Users of the Java client expect an effect.
+		if e.Key == "max.poll.records" && c.Scope == kafkaconfig.ConsumerScope && c.Library == kafkaconfig.Librdkafka {
 			r.minorWarnings = append(r.minorWarnings, positionedMessage{pos: e.Position, text: "max.poll.records has no effect, because librdkafka applies it only to " +
 				"share consumers; if the application takes several records per call, write processing: {batch: 500}"})
 		}

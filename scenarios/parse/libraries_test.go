@@ -2,7 +2,6 @@ package parse
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -80,6 +79,12 @@ func TestLibraryProblemsShowTheCorrection(t *testing.T) {
 		"p sarama, config: {acks: 1, Producer.RequiredAcks: WaitForAll}",
 		"p kafka-go, config: {request.timeout.ms: 5, enable.idempotence: true, MaxAttempts: -1, WriteTimeout: x, MinBytes: 1, transactional.id: a}",
 		"p kafka-go, config: {BatchTimeout: 0}",
+		"p kafka-go, config: {BatchTimeout: 10, WriteTimeout: 10, retry.backoff.ms: 10}",
+		"p sarama, client_version: 1.47, config: {Producer.Flush.Messages: 10}",
+		"p kafka-python, client_version: 3, config: {enable_idempotence: True, acks: 1}",
+		"p kafka-python, client_version: 2.3, config: {enable_idempotence: True, max_in_flight_requests_per_connection: 5}",
+		"p java, client_version: 7.5.0",
+		"g sarama, client_version: 1.60, protocol: cooperative",
 		"p kafka-go, config: {BatchBytes: 500}",
 		"p kafka-go, transactions: {every: 1 s}",
 		"p kafkajs, config: {batch.size: 100, retyr: {retries: 3}}",
@@ -97,7 +102,7 @@ func TestLibraryProblemsShowTheCorrection(t *testing.T) {
 		}
 		s, problems := parseClients(both[0], both[1], "")
 		if s != nil {
-			problems = s.Warnings
+			problems, keys = s.Warnings, "valid: "+keys
 		}
 		checkProblems(t, messages, keys, problems)
 	}
@@ -150,6 +155,47 @@ func TestListedLibrarySettingsCanBeWrittenBack(t *testing.T) {
 	}
 }
 
+func TestListedLibrarySettingsAreTheSimulatedOnes(t *testing.T) {
+	t.Parallel()
+	for keys, want := range map[string]string{
+		"kafka-python, client_version: 2.3, config: {enable_idempotence: True}": "acks=all max_in_flight_requests_per_connection=1",
+		"kafka-python, config: {max_in_flight_requests_per_connection: 6}":      "enable_idempotence=false",
+		"kafka-go, config: {Transport.DialTimeout: 10s}":                        "Transport.DialTimeout=3s",
+	} {
+		listed := map[string]bool{}
+		for _, e := range mustParseClients(t, "client: "+keys, "").EffectiveSettings()[2].Settings {
+			listed[e.OwnName+"="+e.OwnValue] = true
+		}
+		for setting := range strings.FieldsSeq(want) {
+			if !listed[setting] {
+				t.Errorf("%s: %s is not in %v", keys, setting, listed)
+			}
+		}
+	}
+}
+
+func TestOldKafkaPythonExpiresBatchesAfterTheRequestTimeout(t *testing.T) {
+	t.Parallel()
+	for version, want := range map[string]time.Duration{"2.0.2": time.Minute, "2.2": 2 * time.Minute} {
+		s := mustParseClients(t, "client: kafka-python, config: {request_timeout_ms: 60000}, client_version: "+version, "")
+		if got := s.Producers[0].Config.DeliveryTimeout; got != want {
+			t.Errorf("%s: %v, want %v", version, got, want)
+		}
+	}
+}
+
+func TestImportNamesASettingThatTheLibraryLacks(t *testing.T) {
+	t.Parallel()
+	s := mustParseFiles(t, strings.Replace(kafka3Scenario, "1 KB", "1 KB, config: {file: app.yml}", 1), ReadFiles([]scenario.File{
+		{Name: "app.yml", Text: "kafka: {producer: {enable.idempotence: true, write_timeout_ms: 5000}}"},
+		{Name: "go.mod", Text: "require github.com/segmentio/kafka-go v0.4.50"},
+	}))
+	timeout, _ := kafkaconfig.FindSetting(s.Producers[0].Settings, "WriteTimeout")
+	if !hasWarningOfKind(s, importCaveat) || timeout.Value != "5000ms" {
+		t.Errorf("%v with the warnings %v", s.Producers[0].Settings, s.Warnings)
+	}
+}
+
 // switchSources returns a producer and a group of each library that wait 7 s for a response, retry after
 // 250 ms and have a session timeout of 20 s. They also have settings and keys that other libraries lack.
 func switchSources() [][2]string {
@@ -182,13 +228,14 @@ func switchSources() [][2]string {
 
 func TestSwitchCarriesSettingsBetweenAllLibraries(t *testing.T) {
 	t.Parallel()
+	messages := golden.NewMessages(t)
 	for _, source := range switchSources() {
-		original := mustParseClients(t, source[0], source[1])
+		original, timeouts := mustParseClients(t, source[0], source[1]), ""
 		for _, library := range kafkaconfig.ClientLibraries() {
 			s := mustParseClients(t, source[0], source[1], "producers.p.client="+library.Name(), "consumers.g.client="+library.Name())
 			p, g := &s.Producers[0], &s.Groups[0]
-			timeouts := []time.Duration{p.Config.RequestTimeout, p.Config.RequestTimeout + p.Config.RequestOverhead}
-			if !slices.Contains(timeouts, 7*time.Second) || p.Config.RetryBackoff != 250*time.Millisecond || g.Config.SessionTimeout != 20*time.Second {
+			timeouts += fmt.Sprintf("%s: broker %v, client %v\n", library.Name(), p.Config.RequestTimeout, p.Config.RequestTimeout+p.Config.RequestOverhead)
+			if p.Config.RetryBackoff != 250*time.Millisecond || g.Config.SessionTimeout != 20*time.Second {
 				t.Errorf("%s to %s: %v and %v", source[0], library.Name(), p.Settings, g.Settings)
 			}
 			if library == original.Producers[0].Client && s.SHA256 != original.SHA256 {
@@ -197,6 +244,7 @@ func TestSwitchCarriesSettingsBetweenAllLibraries(t *testing.T) {
 				t.Errorf("%s keeps the version of %s", library.Name(), source[0])
 			}
 		}
+		messages.Check(t, "timeouts from "+original.Producers[0].Client.Name(), strings.TrimSpace(timeouts))
 	}
 }
 

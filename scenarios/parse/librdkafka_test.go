@@ -143,7 +143,7 @@ func TestFileIsReadWithItsProfileFilesAndDependencies(t *testing.T) {
 		"{file: application.properties, profile: eu}":       {"java true 7ms", ""},
 		"{file: js/config/default.json}":                    {"librdkafka true 7ms", ""},
 		"{file: py/config.ini}":                             {"librdkafka true 7ms", ""},
-		"{file: go/config.yaml}":                            {"sarama true 7ms", ""},
+		"{file: go/config.yaml}":                            {"sarama true 7ms", "client_version_differs"},
 		"{file: old/settings/kafka.env}":                    {"kafka-python true 7ms", ""},
 		"{file: any/config.yaml}":                           {"kafka-python false 7ms", importCaveat},
 	} {

@@ -76,6 +76,7 @@ func (s *resolver) resolveProducerConfig(p *scenario.Producer, v *yamlValue[rawP
 	if p.Client == scenario.Librdkafka && len(problems) == 0 {
 		problems = kafkaconfig.CheckLibrdkafkaProducer(&p.Config, p.OtherSettings)
 	}
+	problems = append(problems, catalog.VersionConflicts(settings)...)
 	s.resolveCompression(p, f)
 	if p.Keys.Count > 0 {
 		p.Keys.Hash = p.Config.KeyHash()

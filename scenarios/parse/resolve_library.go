@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -37,27 +38,25 @@ func withTransactionCompanions(c *kafkaconfig.ClientCatalog, settings []scenario
 	return settings
 }
 
-// warnAboutAssumedVersion warns once if a kafka-python client has no client_version, because the
-// defaults of earlier versions are much less safe.
-func (s *resolver) warnAboutAssumedVersion() {
-	const text = "kafka-python 3 is assumed; earlier versions default to %s. Set client_version"
-	isAssumed := func(client scenario.Client, version kafkaconfig.LibraryVersion) bool {
-		return client == scenario.KafkaPython && version == kafkaconfig.LibraryVersion{}
+// warnAboutClientLibraries reports each kind of caveat about a client library once, at the first client that has it.
+func (s *resolver) warnAboutClientLibraries() {
+	isReported := map[diag.Kind]bool{}
+	check := func(c *kafkaconfig.ClientCatalog, settings []scenario.Setting, n *node) {
+		for _, w := range c.Caveats(settings) {
+			if !isReported[w.Kind] {
+				isReported[w.Kind] = true
+				s.warnCaveat(w.Kind, n.Position, "%s", w.Text)
+			}
+		}
 	}
 	for i := range s.spec.Producers {
-		if p := &s.spec.Producers[i]; isAssumed(p.Client, p.ClientVersion) {
-			s.warnCaveat("client_version_assumed", s.file.producers.val[i].node.Position, text, "acks=1")
-			return
-		}
+		check(s.producerCatalog(&s.spec.Producers[i]), s.spec.Producers[i].Settings, s.file.producers.val[i].node)
 	}
 	for i := range s.spec.Groups {
-		switch g, pos := &s.spec.Groups[i], s.file.consumers.val[i].node.Position; {
-		case g.Writer != nil && isAssumed(g.Writer.Client, g.Writer.ClientVersion):
-			s.warnCaveat("client_version_assumed", pos, text, "acks=1")
-			return
-		case isAssumed(g.Client, g.ClientVersion):
-			s.warnCaveat("client_version_assumed", pos, text, "session_timeout_ms=10000")
-			return
+		g, n := &s.spec.Groups[i], s.file.consumers.val[i].node
+		if g.Writer != nil {
+			check(s.producerCatalog(g.Writer), g.Writer.Settings, n)
 		}
+		check(s.groupCatalog(g), g.Settings, n)
 	}
 }

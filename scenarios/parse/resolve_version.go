@@ -3,6 +3,7 @@ package parse
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/diag"
@@ -43,7 +44,11 @@ func (s *resolver) clientVersion(client scenario.Client, given kafkaconfig.Libra
 	if client != scenario.Java {
 		return given
 	}
-	return cmp.Or(given, s.spec.Clusters[cluster].Version.JavaClientVersion())
+	version := s.spec.Clusters[cluster].Version
+	if major, _ := version.Numbers(); !version.IsKafka3() && given[0] == major { // All 4.x clients have the same defaults and hash.
+		return kafkaconfig.LibraryVersion{}
+	}
+	return cmp.Or(given, version.JavaClientVersion())
 }
 
 // clusterOfTopic returns the index of a topic's cluster, or 0 if the topic is invalid.
@@ -62,9 +67,8 @@ func (s *resolver) applyVersionLimits() {
 			continue
 		}
 		pos := s.rawClusterAt(i).val.kafkaVersion.node.Position
-		if c.IgnoresUncleanElectionSetting() && s.disableUncleanElections(i) {
-			s.warnCaveat(needsNewerKafka, pos, "unclean.leader.election.enable has no effect with KRaft before Kafka 3.9; "+
-				"if the cluster uses ZooKeeper, add %s: %s to its config", kafkaconfig.ZooKeeperSessionSetting, kafkaconfig.DefaultZooKeeperSessionMillis)
+		if c.Version.IsBefore(scenario.V39) && !c.UsesZooKeeper {
+			s.limitUncleanElections(i, s.rawClusterAt(i).val.kafkaVersion.node)
 		}
 		if s.usesConsumerProtocol(i) {
 			s.warnCaveat(needsNewerKafka, pos, "protocol: consumer is not ready for production before Kafka 4.0, and is simulated as in 4.0")
@@ -75,25 +79,43 @@ func (s *resolver) applyVersionLimits() {
 	}
 }
 
-// disableUncleanElections turns off unclean.leader.election.enable in a cluster, its topics and their
-// config changes. It reports whether the setting was on anywhere.
-func (s *resolver) disableUncleanElections(cluster int) (wasEnabled bool) {
-	disable := func(isEnabled *bool) { wasEnabled, *isEnabled = wasEnabled || *isEnabled, false }
-	disable(&s.spec.Clusters[cluster].Config.OffsetsUncleanElection)
+const uncleanElectionSetting = "unclean.leader.election.enable"
+
+// limitUncleanElections handles a cluster before 3.9, whose KRaft controllers do not read the setting
+// (ConfigurationControlManager.uncleanLeaderElectionEnabledForTopic). Most such clusters use ZooKeeper,
+// so the setting stays on unless the scenario shows KRaft.
+func (s *resolver) limitUncleanElections(cluster int, version *node) {
+	const reason = "has no effect with KRaft before Kafka 3.9"
+	c := &s.spec.Clusters[cluster]
+	usesKRaft := c.Controllers == 0 || slices.Contains(s.kraftClusters, c.Name) || strings.Contains(version.Text, "kraft")
+	wasEnabled := false
+	limit := func(isEnabled *bool, settings []scenario.Setting) {
+		wasEnabled, *isEnabled = wasEnabled || *isEnabled, *isEnabled && !usesKRaft
+		if i := slices.IndexFunc(settings, func(x scenario.Setting) bool { return x.Name == uncleanElectionSetting }); i >= 0 && usesKRaft {
+			settings[i].Status, settings[i].Reason = kafkaconfig.NoEffectOnResults, "It "+reason
+		}
+	}
+	limit(&c.Config.OffsetsUncleanElection, c.Settings)
 	for i := range s.spec.Topics {
 		if t := &s.spec.Topics[i]; t.Cluster == cluster {
-			disable(&t.Config.UncleanElection)
+			limit(&t.Config.UncleanElection, t.Settings)
 		}
 	}
 	for i := range s.spec.Faults {
 		f := &s.spec.Faults[i]
-		for k, c := range f.Change {
-			if f.Target.Cluster == cluster && c.Name == "unclean.leader.election.enable" && strings.EqualFold(strings.TrimSpace(c.Value), "true") {
-				wasEnabled, f.Change[k].Value = true, "false"
+		for k, change := range f.Change {
+			if f.Target.Cluster == cluster && change.Name == uncleanElectionSetting && strings.EqualFold(strings.TrimSpace(change.Value), "true") {
+				wasEnabled, f.Change[k].Value = true, strconv.FormatBool(!usesKRaft)
 			}
 		}
 	}
-	return wasEnabled
+	switch {
+	case wasEnabled && usesKRaft:
+		s.warnCaveat(needsNewerKafka, version.Position, "%s %s, so it is off", uncleanElectionSetting, reason)
+	case wasEnabled:
+		s.warnCaveat(needsNewerKafka, version.Position, "%s is simulated as with ZooKeeper, but it %s. Add process.roles: broker to the cluster's config "+
+			"for KRaft, or %s: %s for ZooKeeper", uncleanElectionSetting, reason, kafkaconfig.ZooKeeperSessionSetting, kafkaconfig.DefaultZooKeeperSessionMillis)
+	}
 }
 
 // usesConsumerProtocol reports whether a group of the cluster ever uses the protocol of KIP-848.

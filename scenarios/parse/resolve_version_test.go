@@ -1,6 +1,7 @@
 package parse
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -43,6 +44,7 @@ func TestJavaClientFollowsClusterUnlessItHasAVersion(t *testing.T) {
 		{[]string{"cluster.kafka=4.3"}, linger, scenario.AcksAll},
 		{[]string{"producers.p.client_version=4.1"}, linger, scenario.AcksAll},
 		{[]string{"cluster.kafka=4.3", "producers.p.client_version=3.9.1"}, 0, scenario.AcksAll},
+		{[]string{"producers.p.client_version=5.5.0-ccs"}, 0, scenario.AcksLeader},
 		{[]string{"producers.p.client_version=2.8"}, 0, scenario.AcksLeader},
 		{[]string{"producers.p.client_version=2.8", "producers.p.config.enable.idempotence=true"}, 0, scenario.AcksAll},
 	} {
@@ -59,7 +61,7 @@ func TestFeaturesThatKafka3LacksCauseWarnings(t *testing.T) {
 		"cluster.config.remote.log.storage.system.enable=true", "topics.t.config.unclean.leader.election.enable=true",
 		"faults=[{at: 1 s, kind: config_change, topic: t, config: {unclean.leader.election.enable: true}}]",
 	} {
-		s := mustParse(t, kafka3Scenario, "cluster.kafka=3.8", feature)
+		s := mustParse(t, kafka3Scenario, "cluster.kafka=3.8", "cluster.config.process.roles=broker", feature)
 		if !hasWarningOfKind(s, needsNewerKafka) || s.Clusters[0].ELR || s.Topics[0].Config.UncleanElection {
 			t.Errorf("%s: the feature is on, or there is no warning in %v", feature, s.Warnings)
 		}
@@ -77,5 +79,42 @@ func TestZooKeeperSessionTimeoutAppliesOnlyToKafka3(t *testing.T) {
 		if got := s.Clusters[0].Config.SessionTimeout; got != want || !s.Topics[0].Config.UncleanElection || len(caveatsOf(s)) > 0 {
 			t.Errorf("%s: a session of %v, unclean elections %t, caveats %v", version, got, s.Topics[0].Config.UncleanElection, caveatsOf(s))
 		}
+	}
+}
+
+// Earlier releases of init wrote only broker.session.timeout.ms for a ZooKeeper cluster, and nothing for MSK.
+func TestUncleanElectionsStayOnUnlessTheScenarioShowsKRaft(t *testing.T) {
+	t.Parallel()
+	for evidence, want := range map[string]bool{
+		"cluster.config.broker.session.timeout.ms=18000": true, "cluster.controllers=0": false, "cluster.kafka=3.7.x.kraft": false,
+	} {
+		s := mustParse(t, kafka3Scenario, "cluster.kafka=3.7", "cluster.config.unclean.leader.election.enable=true", evidence)
+		if s.Topics[0].Config.UncleanElection != want || !hasWarningOfKind(s, needsNewerKafka) {
+			t.Errorf("%s: unclean elections are %t, with the warnings %v", evidence, !want, s.Warnings)
+		}
+	}
+}
+
+func TestInvalidZooKeeperSessionFallsBackToTheDefault(t *testing.T) {
+	t.Parallel()
+	s := mustParse(t, kafka3Scenario, "cluster.config.zookeeper.session.timeout.ms=abc")
+	if got := s.Clusters[0].Config.SessionTimeout; got != 18*time.Second || !hasWarningOfKind(s, importCaveat) {
+		t.Errorf("a session of %v, with the warnings %v", got, s.Warnings)
+	}
+}
+
+func TestJava4DependencyKeepsItsDefaultsAndTheHash(t *testing.T) {
+	t.Parallel()
+	text := strings.Replace(kafka3Scenario, "1 KB", "1 KB, config: {file: app.properties}", 1)
+	read := ReadFiles([]scenario.File{
+		{Name: "app.properties", Text: "retries=5"},
+		{Name: "pom.xml", Text: "<dependency><artifactId>kafka-clients</artifactId><version>4.1.0</version></dependency>"},
+	})
+	if linger := mustParseFiles(t, text, read).Producers[0].Config.Linger; linger != 5*time.Millisecond {
+		t.Errorf("linger is %v on Kafka 3.9", linger)
+	}
+	text = strings.Replace(text, "3.9", "4.3", 1)
+	if mustParseFiles(t, text, read).SHA256 != mustParseFiles(t, text, WithoutDependencyFiles(read)).SHA256 {
+		t.Error("the dependency changes the hash on Kafka 4.3")
 	}
 }

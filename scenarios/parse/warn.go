@@ -56,7 +56,7 @@ func (s *resolver) collectWarnings() {
 		s.warnAboutWindowBoundary(&s.spec.Faults[i], s.file.faults.val[i].node.Position)
 		s.warnAboutSharedDisk(&s.spec.Faults[i], s.file.faults.val[i].node.Position)
 	}
-	s.warnAboutAssumedVersion()
+	s.warnAboutClientLibraries()
 	s.warnAboutSocketBuffers()
 	s.warnAboutUnusedQuotas()
 	s.warnAboutTraceStartTimes()

@@ -117,12 +117,10 @@ func (p *Producer) SendSizeLimit() (name string, limit unit.Bytes) {
 	if p.Client == KafkaJS { // The client has no limit of its own.
 		return "the brokers' socket.request.max.bytes", p.Config.MaxRequestSize
 	}
-	name, limit = "max.request.size", p.Config.MaxRequestSize
-	if p.Client == FranzGo || p.Client == KafkaGo {
-		name, limit = "batch.size", p.Config.BatchSize
+	if p.Client == FranzGo {
+		return "batch.size", p.Config.BatchSize
 	}
-	name, _ = p.Client.ToOwnSetting(kafkaconfig.ProducerScope, name, "")
-	return p.Client.SettingName(kafkaconfig.ProducerScope, name), limit
+	return p.Vocabulary().Name("max.request.size"), p.Config.MaxRequestSize
 }
 
 // DefaultTransactionCommitInterval is how often Kafka Streams commits with exactly_once_v2 (StreamsConfig.EOS_DEFAULT_COMMIT_INTERVAL_MS).

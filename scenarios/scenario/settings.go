@@ -140,7 +140,7 @@ func (p *Producer) settingsOwner() *settingsOwner {
 // clientDefaultsName returns the name of the software whose defaults a client uses.
 func clientDefaultsName(c Client) string {
 	if c != Java {
-		return c.Name()
+		return c.DisplayName()
 	}
 	return kafkaDefaultsName
 }
@@ -179,18 +179,21 @@ func (g *Group) settingRules() (simulated, defaults []kafkaconfig.SettingRule) {
 func (o *settingsOwner) effectiveSettings(s *Spec) []EffectiveSetting {
 	var all []EffectiveSetting
 	listed := make(map[string]bool)
+	rules, defaults := o.actualAndDefaultRules()
 	for _, written := range o.explicitSettingLists {
 		for i := range written {
 			if w := &written[i]; !listed[w.Name] {
 				listed[w.Name] = true
-				all = append(all, EffectiveSetting{Name: w.Name, Value: w.Value, SourceLocation: s.settingLocation(w), DefaultSource: w.DefaultSource, Status: w.Status, StatusReason: w.Reason})
+				all = append(all, EffectiveSetting{
+					Name: w.Name, Value: o.simulatedValue(w, rules), SourceLocation: s.settingLocation(w),
+					DefaultSource: w.DefaultSource, Status: w.Status, StatusReason: w.Reason,
+				})
 			}
 		}
 	}
 	slices.SortStableFunc(all, func(a, b EffectiveSetting) int {
 		return cmp.Or(cmp.Compare(a.Status, b.Status), cmp.Compare(a.StatusReason, b.StatusReason))
 	})
-	rules, defaults := o.actualAndDefaultRules()
 	for _, rule := range rules {
 		if listed[rule.Name] || kafkaconfig.IsCompactionSetting(rule.Name) && !s.HasCompactedTopic() {
 			continue
@@ -209,6 +212,18 @@ func (o *settingsOwner) effectiveSettings(s *Spec) []EffectiveSetting {
 		all = append(all, e)
 	}
 	return all
+}
+
+// simulatedValue returns a setting as it is written, unless a library with its own names replaces the value.
+func (o *settingsOwner) simulatedValue(w *Setting, rules []kafkaconfig.SettingRule) string {
+	rule, _ := kafkaconfig.FindRule(rules, w.Name)
+	if !o.client.HasOwnNames() || rule.Get == nil {
+		return w.Value
+	}
+	if asWritten, _ := kafkaconfig.FindRule(o.client.Rules(o.scope), w.Name); asWritten.Set(w.Value) != nil || asWritten.Get() == rule.Get() {
+		return w.Value
+	}
+	return rule.Get()
 }
 
 // settingValue returns the current value of a rule's setting, or the documented default if the rule has

@@ -57,13 +57,6 @@ func (v Version) JavaClientVersion() kafkaconfig.LibraryVersion {
 // Versions returns the modelled release lines, oldest first.
 func Versions() []Version { return []Version{V37, V38, V39, V40, V41, V42, V43} }
 
-// IgnoresUncleanElectionSetting reports whether unclean.leader.election.enable has no effect in the
-// cluster. KRaft controllers read it only since 3.9
-// (ConfigurationControlManager.uncleanLeaderElectionEnabledForTopic).
-func (c *Cluster) IgnoresUncleanElectionSetting() bool {
-	return c.Version.IsBefore(V39) && !c.UsesZooKeeper
-}
-
 // LegacyVersionOverrides returns overrides that turn the scenario's 3.x clusters into 4.0 clusters.
 // Earlier releases of kafkasim both simulated and measured them as 4.0.
 func (s *Spec) LegacyVersionOverrides() []Override {

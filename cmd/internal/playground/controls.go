@@ -38,8 +38,7 @@ func (p *panel) addSettings(c *kafkaconfig.ClientCatalog, rules []kafkaconfig.Se
 
 func (p *panel) addProducer(producer *scenario.Producer) {
 	catalog := producer.Client.Catalog(kafkaconfig.ProducerScope, producer.ClientVersion)
-	acks := map[kafkaconfig.Acks]string{kafkaconfig.AcksNone: "0", kafkaconfig.AcksLeader: "1", kafkaconfig.AcksAll: "all"}
-	name, selected := p.spellSetting(catalog, "acks", acks[producer.Config.Acks])
+	name, selected := p.spellSetting(catalog, "acks", producer.Config.Acks.SettingValue())
 	values := []string{"0", "1", "all"}
 	for i := range values {
 		_, values[i] = p.spellSetting(catalog, "acks", values[i])

@@ -37,11 +37,15 @@ type BaselineEntry struct {
 	Overrides        []string          `yaml:"set"` // the scenario's --set overrides, each as PATH=VALUE
 	ScenarioText     string            `yaml:"text"`
 	Files            []scenario.File   `yaml:"files"` // files that the scenario reads, such as Kafka settings
+	// HasDetectedClients is true if Files record the client libraries that dependency files select. Earlier
+	// releases did not read dependency files.
+	HasDetectedClients bool `yaml:"detected_clients,omitempty"`
 }
 
 // NewEntry returns the baseline entry for a scenario that was read from source.
 func NewEntry(source string, spec *scenario.Spec, guarantees []string, figures []KeyMetricValue) BaselineEntry {
 	e := BaselineEntry{Name: spec.Name, ScenarioPath: source, Guarantees: guarantees, ScenarioText: spec.Text, Files: spec.Files, KeyMetricsByName: map[string]string{}}
+	e.HasDetectedClients = len(e.Files) > 0
 	for _, o := range spec.Overrides {
 		e.Overrides = append(e.Overrides, o.String())
 	}
@@ -162,6 +166,9 @@ func (e *BaselineEntry) write(out *strings.Builder) {
 	}
 	writeYAMLList(out, "set", e.Overrides)
 	fmt.Fprintf(out, "  text: %s\n", formatBlockScalar(e.ScenarioText, "    "))
+	if e.HasDetectedClients {
+		out.WriteString("  detected_clients: true\n")
+	}
 	if len(e.Files) > 0 {
 		out.WriteString("  files:\n")
 		for _, f := range e.Files {
