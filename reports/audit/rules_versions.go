@@ -124,8 +124,8 @@ func (in *inspector) addIncompatibility(d *draft.Dependency, rows []incompatibil
 	case !in.isVersionKnown():
 		f.Evidence += " The files do not give the cluster's version."
 		if isCertain(row) {
-			in.undecided = append(in.undecided, fmt.Sprintf("The version of Kafka is a guess, and %s %s does not work with Kafka 4. Supply it with --set %s.kafka=VERSION.",
-				library, d.Versions, in.cluster.OverridePath()))
+			in.undecided = append(in.undecided, fmt.Sprintf("The version of Kafka is a guess, and %s %s does not work with Kafka 4. "+
+				"Supply it with --set %s.kafka=VERSION.", library, d.Versions, in.cluster.OverridePath()))
 		}
 	case isCertain(row):
 		f.Severity, f.statement = Critical, name+" does not work with Kafka "+in.cluster.Version.String()
