@@ -213,11 +213,12 @@ func TestDetectVersion(t *testing.T) {
 		{"v3.5", 0, "3.7"},
 		{"unknown custom version", 20, "3.8"},
 		{"at least v4.4", 0, "4.3"},
+		{"v10.0", 0, "4.3"},
 		{"unknown custom version", 29, "4.2"},
 		{"", 0, "4.3"},
 	} {
 		version, why := detectVersion(c.software, c.metadata)
-		if version != c.want {
+		if version.String() != c.want {
 			t.Errorf("%q with metadata.version %d is %s, want %s", c.software, c.metadata, version, c.want)
 		}
 		messages.Check(t, fmt.Sprintf("%q with metadata.version %d", c.software, c.metadata), why)

@@ -11,7 +11,7 @@ import (
 
 // detectVersion returns the Kafka version to simulate, given the brokers' guessed software version
 // and the finalized metadata.version. why explains how the version was determined.
-func detectVersion(software string, metadata int16) (version, why string) {
+func detectVersion(software string, metadata int16) (version scenario.Version, why string) {
 	release := releaseOfMetadataVersion(metadata)
 	metadataNote := ""
 	if metadata > 0 {
@@ -21,7 +21,7 @@ func detectVersion(software string, metadata int16) (version, why string) {
 		version, why = nearestModelledVersion(found[1])
 		if why == "" {
 			why = "inferred from the brokers' API versions"
-			if software != "v"+version {
+			if software != "v"+version.String() {
 				why += ", " + sanitizeLine(software)
 			}
 		}
@@ -34,27 +34,28 @@ func detectVersion(software string, metadata int16) (version, why string) {
 		}
 		return version, why + metadataNote
 	}
-	return "4.3", "a guess: the version could not be detected"
+	return scenario.V43, "a guess: the version could not be detected"
 }
 
 // nearestModelledVersion returns the modelled Kafka version closest to release, and a remark if the
 // two differ.
-func nearestModelledVersion(release string) (version, remark string) {
-	if slices.ContainsFunc(scenario.Versions(), func(v scenario.Version) bool { return v.String() == release }) {
-		return release, ""
+func nearestModelledVersion(release string) (version scenario.Version, remark string) {
+	modelled := scenario.Versions()
+	if i := slices.IndexFunc(modelled, func(v scenario.Version) bool { return v.String() == release }); i >= 0 {
+		return modelled[i], ""
 	}
-	nearest := scenario.V43
-	if release < "4" {
-		nearest = scenario.V37
+	version = scenario.V43
+	if regexp.MustCompile(`^[0-3]\.`).MatchString(release) {
+		version = scenario.V37
 	}
-	return nearest.String(), "the cluster runs " + release + ", which is not modelled; this is the nearest supported version"
+	return version, "the cluster runs " + release + ", which is not modelled; this is the nearest supported version"
 }
 
 // zooKeeperSession returns the ZooKeeper session timeout in milliseconds, or "" if the cluster uses KRaft.
 // Brokers hide zookeeper.connect on some services, but only KRaft clusters have a metadata.version or a quorum.
 func (c *Cluster) zooKeeperSession() string {
 	version, _ := detectVersion(c.SoftwareVersion, c.MetadataVersion)
-	if c.MetadataVersion > 0 || c.QuorumVoterIDs != nil || version >= "4" {
+	if c.MetadataVersion > 0 || c.QuorumVoterIDs != nil || !version.IsKafka3() {
 		return ""
 	}
 	for i := range c.Brokers {

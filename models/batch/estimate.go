@@ -280,7 +280,7 @@ func estimateTrafficOf(spec *scenario.Spec, p *scenario.Producer, perRange float
 
 // openBatchCount returns how many batches a producer instance fills at a time. With keys, it has one for each partition.
 func openBatchCount(spec *scenario.Spec, p *scenario.Producer) float64 {
-	if p.Keys.Count == 0 && !clientrules.ProducerOf(p.Client).Keyless.IsPerRecord() {
+	if !clientrules.FillsBatchPerPartition(p) {
 		return 1
 	}
 	return float64(partitionsWrittenAtOnce(spec, p) * len(p.TopicIndexes()))

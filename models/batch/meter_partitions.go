@@ -114,7 +114,8 @@ type partitionMeter struct {
 	statesAtFaultBoundaries  [][]PartitionState // state of every partition at each fault start or end so far, by faultBoundaryTimes index
 	recoveryTargetOffsets    []kafka.Offset     // by partition, the offset that consumers must reach for full recovery
 	hasRecoveryTargetOffsets bool
-	flushedBatchCount        int // number of leading batches that hasFlushedProducers need not check again
+	lastStaleLeaderAt        sim.Time // when hasStaleLeader was last true
+	flushedBatchCount        int      // number of leading batches that hasFlushedProducers need not check again
 }
 
 type partitionChangeStats struct {
@@ -291,6 +292,10 @@ func (m *partitionMeter) sampleAndCheckRecovery(w *world, now sim.Time) bool {
 			}
 			m.recoveryTargetOffsets[p] = w.eventualHighWatermark(kafka.PartitionID(p))
 		}
+		if w.hasStaleLeader() {
+			m.lastStaleLeaderAt = now
+			return false
+		}
 		if !m.hasFlushedProducers(w) {
 			return false
 		}
@@ -299,11 +304,30 @@ func (m *partitionMeter) sampleAndCheckRecovery(w *world, now sim.Time) bool {
 	return m.haveConsumersRecovered(w)
 }
 
-// hasFlushedProducers reports whether every batch that was created before the last fault boundary has
+// hasStaleLeader reports whether a producer has yet to suffer from a leader change. A controlled shutdown is over at
+// once, but a producer that refreshes only on a timer then stalls, and one without retries loses its next request.
+func (w *world) hasStaleLeader() bool {
+	for i := range w.cluster.producers {
+		p := &w.cluster.producers[i]
+		if !p.rules.OnlyOnTimer && p.config.Retries > 0 {
+			continue
+		}
+		for number := range int32(p.knownPartitionCount) {
+			id := p.firstPartition + kafka.PartitionID(number)
+			leader := w.cluster.controlPlane.committedPartitionStates[id].Leader
+			if leader != kafka.NoReplica && p.stateMachine.LeaderOf(number) != w.cluster.replicaAssignments[id][leader] {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// hasFlushedProducers reports whether every batch that was created before the last fault boundary or stale leader has
 // completed, except in partitions that stay unavailable. The first acknowledgement after a stall does not
 // show that, because each producer instance retries at its own time.
 func (m *partitionMeter) hasFlushedProducers(w *world) bool {
-	last := m.faultBoundaryTimes[len(m.faultBoundaryTimes)-1]
+	last := max(m.faultBoundaryTimes[len(m.faultBoundaryTimes)-1], m.lastStaleLeaderAt)
 	for ; m.flushedBatchCount < len(w.cluster.batches); m.flushedBatchCount++ {
 		b := &w.cluster.batches[m.flushedBatchCount]
 		if b.outcome == batchPending && b.firstRecord >= 0 && w.cluster.records[b.firstRecord].first < last &&

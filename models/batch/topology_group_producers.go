@@ -3,6 +3,7 @@ package batch
 import (
 	"slices"
 
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -44,7 +45,7 @@ func withConsumerGroupProducers(spec *scenario.Spec) *scenario.Spec {
 		if producerSpecForGroup(g) == nil {
 			continue
 		}
-		w := *producerSpecForGroup(g)
+		w := *clientrules.WithUnlimitedRetries(producerSpecForGroup(g))
 		w.Instances = g.MaxMembers()
 		w.Rate = scenario.RateCurve{Shape: scenario.ConstantRate, Weekend: 1}
 		w.RecordSize = scenario.RecordSize{Mean: 1, P99: 1, Fixed: true}
@@ -58,8 +59,7 @@ func withConsumerGroupProducers(spec *scenario.Spec) *scenario.Spec {
 			extended.Topics = append(extended.Topics, retryTopic(spec, g))
 			g.Topics = append(slices.Clip(g.Topics), w.Topic)
 		}
-		// Disable the producer's timeouts. A real consumer would reread and resend any record whose
-		// send timed out, which has the same effect as retrying forever.
+		// Disable the producer's timeouts, for the same reason as its limit on retries.
 		w.Config.MaxBlock, w.Config.DeliveryTimeout = scenario.Forever, scenario.Forever
 		extended.Producers = append(extended.Producers, w)
 	}

@@ -121,9 +121,10 @@ func topicProducersOf(spec *scenario.Spec) []topicProducer {
 	}
 	for i := range spec.Groups {
 		if g := &spec.Groups[i]; g.Writer != nil {
-			all = append(all, topicProducer{g.Writer, *g.Forward, 0})
+			all = append(all, topicProducer{clientrules.WithUnlimitedRetries(g.Writer), *g.Forward, 0})
 		} else if f := g.Processing.Failing; f != nil && f.Writer != nil {
-			all = append(all, topicProducer{f.Writer, f.Writer.Topic, 0}) // Assume that the retry topic has the same settings as f.Writer.Topic.
+			// Assume that the retry topic has the same settings as f.Writer.Topic.
+			all = append(all, topicProducer{clientrules.WithUnlimitedRetries(f.Writer), f.Writer.Topic, 0})
 		}
 	}
 	return all

@@ -252,7 +252,6 @@ func retryGuarantees(p *producerTraits) []Guarantee {
 type groupTraits struct {
 	names                    kafkaconfig.Vocabulary // see namesOf
 	commitMode               scenario.CommitMode
-	client                   scenario.Client
 	isLibraryDefault         bool // whether the library commits early without a setting or code that asks for it
 	delivery                 scenario.Delivery
 	commitInterval           time.Duration // time between offset commits or state checkpoints
@@ -265,7 +264,7 @@ type groupTraits struct {
 
 func groupTraitsOf(g *scenario.Group) groupTraits {
 	c := &g.Config
-	out := groupTraits{commitMode: g.CommitTiming(), client: g.Client, delivery: g.Delivery, commitInterval: c.AutoCommitInterval, resetEarliest: c.ResetEarliest, resetNone: c.ResetNone, resetDuration: c.ResetDuration}
+	out := groupTraits{commitMode: g.CommitTiming(), delivery: g.Delivery, commitInterval: c.AutoCommitInterval, resetEarliest: c.ResetEarliest, resetNone: c.ResetNone, resetDuration: c.ResetDuration}
 	out.storesOffsetsEarly = g.StoresOffsetsBeforeProcessing()
 	out.isLibraryDefault = g.SkipsRecordsByDefault() && !g.Config.Librdkafka.AutoOffsetStore
 	out.names, out.deliveryLimit = namesOf(g.Vocabulary()), c.Share.DeliveryLimit
@@ -296,9 +295,9 @@ func commitGuarantee(g *groupTraits) Guarantee {
 		out.Level, out.Words = 3, "if a consumer crashes, its uncommitted output is discarded and the work is repeated, so no record is skipped or duplicated"
 		out.Settings = []string{"delivery=exactly_once"}
 	case g.isLibraryDefault:
-		out.Level, out.Words = 0, "if a consumer crashes, the records that it is processing may be skipped, because "+g.client.Name()+
+		out.Level, out.Words = 0, "if a consumer crashes, the records that it is processing may be skipped, because "+g.names.Library.Name()+
 			" can commit them first"
-		out.Settings = []string{"client=" + g.client.Name()}
+		out.Settings = []string{"client=" + g.names.Library.Name()}
 	case g.commitMode == scenario.CommitBeforeProcessing:
 		out.Level, out.Words = 0, "if a consumer crashes, the records that it has fetched but not processed are skipped"
 		if out.Settings = []string{"commit=before_processing"}; g.delivery == scenario.AtMostOnce {

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -60,7 +61,7 @@ func NewSetup(spec *scenario.Spec) *Setup {
 			s.groupTopics.add(i, t, it)
 		}
 		if g.Writer != nil {
-			s.addProducer(len(spec.Producers)+i, g.Writer)
+			s.addProducer(len(spec.Producers)+i, clientrules.WithUnlimitedRetries(g.Writer))
 		}
 	}
 	for i := range spec.Topics {

@@ -50,8 +50,8 @@ func SenderDelay(spec *scenario.Spec, p *scenario.Producer, h *scenario.Hardware
 // and one sender, and 941,000 records/s into one consumer thread (LinkedIn, "Benchmarking Apache
 // Kafka: 2 Million Writes Per Second", 2014). The franz-go costs are estimates, because no figures
 // are published with their test conditions: 1 to 2 µs per produced record, 0.3 to 0.5 µs per
-// consumed record and about 20 µs per fetch. librdkafka is assumed to cost as much as the Java
-// client; the time that a Python or Node.js binding adds belongs in the scenario's processing time.
+// consumed record and about 20 µs per fetch. All other libraries are assumed to cost as much as the
+// Java client; the time that a Python or Node.js interpreter adds belongs in the scenario's processing time.
 func ClientCPUCostOf(client scenario.Client) ClientCPUCost {
 	if client == scenario.FranzGo {
 		return ClientCPUCost{PerProducedRecord: 1500 * time.Nanosecond, PerConsumedRecord: 400 * time.Nanosecond, PerFetch: 20 * time.Microsecond}

@@ -18,10 +18,12 @@ import (
 type topicClients struct {
 	distinctProducerConfigs []scenario.Producer // one producer per configuration, with the instances and peak rates of all that share it
 	configIndexByProducer   []int               // for each producer of the topic, an index into distinctProducerConfigs
+	producerIndexes         []int               // for each producer of the topic, an index into Spec.Producers
 	producerInstanceCount   int                 // total number of instances of the topic's producers
 	isForwardedTo           bool                // the producers stand for a forwarding group
 	drawsRanges             bool                // the batch model would draw the records of all producers as ranges
 	distinctConsumerGroups  []scenario.Group
+	needsShortFetches       []bool        // for each of distinctConsumerGroups; see waitsOnlyInReducedCluster
 	configIndexByGroup      []int         // for each group of the topic, an index into distinctConsumerGroups
 	names                   originalNames // of the first client with each configuration
 	maxRequestTimeout       time.Duration // longest time that any client waits for an unresponsive broker
@@ -35,11 +37,12 @@ func clientsByTopic(spec *scenario.Spec) []topicClients {
 	topics, forwarders := make([]topicClients, len(spec.Topics)), make([]*scenario.Producer, len(spec.Topics))
 	for i := range spec.Groups {
 		if w := spec.Groups[i].Writer; w != nil {
-			forwarders[w.Topic] = w
+			forwarders[w.Topic] = clientrules.WithUnlimitedRetries(w)
 		}
 	}
 	drawsRanges := batch.DrawsRanges(spec)
 	for t, producers := range producersByTopic(spec) {
+		topics[t].producerIndexes = producers
 		topics[t].drawsRanges = len(producers) > 0 && !slices.ContainsFunc(producers, func(i int) bool { return !drawsRanges[i] })
 		for _, i := range producers {
 			p := spec.Producers[i]
@@ -55,7 +58,7 @@ func clientsByTopic(spec *scenario.Spec) []topicClients {
 	}
 	for i := range spec.Groups {
 		for _, t := range spec.Groups[i].Topics {
-			topics[t].addGroup(withGenericRack(spec, spec.Groups[i]))
+			topics[t].addGroup(withGenericRack(spec, spec.Groups[i]), waitsOnlyInReducedCluster(spec, &spec.Groups[i]))
 			kinds := topics[t].configIndexByGroup
 			topics[t].names.addOnce(reducedGroupName(kinds[len(kinds)-1]), spec.Groups[i].Name)
 		}
@@ -101,7 +104,7 @@ const evenSpreadKeyCount = 10_000
 
 // addGroup adds the consumer group g to the topic's clients, with zero processing time and a
 // session timeout that never expires.
-func (c *topicClients) addGroup(g scenario.Group) {
+func (c *topicClients) addGroup(g scenario.Group, needsShortFetches bool) {
 	g.Name, g.Cluster, g.Topics, g.Members, g.Settings, g.Autoscaler = "", 0, []int{0}, 0, nil, nil
 	g.Startup, g.Forward, g.Writer, g.State, g.Nodes = 0, nil, nil, nil, nil
 	g.Concurrency, g.MembersAreConsumers, g.Zones, g.Windows = 0, false, nil, nil
@@ -111,10 +114,12 @@ func (c *topicClients) addGroup(g scenario.Group) {
 	}
 	g.Processing = scenario.Processing{Distribution: scenario.FixedDistribution, Threads: 1}
 	g.Config.SessionTimeout, g.Config.Quota = unreachableSessionTimeout, scenario.Quota{}
-	kind := slices.IndexFunc(c.distinctConsumerGroups, func(o scenario.Group) bool { return reflect.DeepEqual(o, g) })
-	if kind < 0 {
-		kind = len(c.distinctConsumerGroups)
-		c.distinctConsumerGroups = append(c.distinctConsumerGroups, g)
+	kind := 0
+	for kind < len(c.distinctConsumerGroups) && (c.needsShortFetches[kind] != needsShortFetches || !reflect.DeepEqual(c.distinctConsumerGroups[kind], g)) {
+		kind++
+	}
+	if kind == len(c.distinctConsumerGroups) {
+		c.distinctConsumerGroups, c.needsShortFetches = append(c.distinctConsumerGroups, g), append(c.needsShortFetches, needsShortFetches)
 	}
 	c.configIndexByGroup = append(c.configIndexByGroup, kind)
 	c.maxRequestTimeout = max(c.maxRequestTimeout, g.Config.RequestTimeout)

@@ -352,7 +352,7 @@ func (r *reducedDegradation) addGroups() {
 	for i := range r.full.Groups {
 		original := &r.full.Groups[i]
 		var clients topicClients
-		clients.addGroup(withGenericRack(r.full, *original))
+		clients.addGroup(withGenericRack(r.full, *original), false)
 		g, partitions := clients.distinctConsumerGroups[0], 0
 		g.Name, g.Topics, g.Config = reducedGroupName(len(r.groupIndexes)), nil, withLongPollFetch(g.Config)
 		r.placeFollowerReader(&g, original)

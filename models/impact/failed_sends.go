@@ -18,30 +18,33 @@ import (
 type FailedSends struct {
 	Sent TimeInterval
 	Way  way.Way // of most of them
-	kind retryKind
+	// producer is an index into Spec.Producers, at first of the reduced scenario and then of the full one.
+	producer int
 }
 
-// A retryKind holds the settings that mainly determine when a producer gives up.
-type retryKind struct {
-	client  scenario.Client
-	acks    scenario.Acks
-	retries int64
-}
-
-func retryKindOf(p *scenario.Producer) retryKind {
-	return retryKind{p.Client, p.Config.Acks, p.Config.Retries}
-}
-
-// FailedSendsOf returns the failed sends of a producer. Their period is empty if there are none.
-func (o *Outcome) FailedSendsOf(p *scenario.Producer) FailedSends {
-	if i := slices.IndexFunc(o.failedSends, func(f FailedSends) bool { return f.kind == retryKindOf(p) }); i >= 0 {
+// FailedSendsOf returns the failed sends of a producer, given its index in Spec.Producers. Their period is empty if there
+// are none.
+func (o *Outcome) FailedSendsOf(producer int) FailedSends {
+	if i := slices.IndexFunc(o.failedSends, func(f FailedSends) bool { return f.producer == producer }); i >= 0 {
 		return o.failedSends[i]
 	}
 	return FailedSends{}
 }
 
-// mergeFailedSends returns the mean failed sends of some partitions of a reduced scenario. It covers the libraries
-// that give up by default; the others retry until their delivery timeout, which the flow model applies itself.
+// failedSendsPerProducer returns the failed sends of each reduced producer once for each producer that it stands for.
+func (c *topicClients) failedSendsPerProducer(reduced []FailedSends) (all []FailedSends) {
+	for _, f := range reduced {
+		for at, kind := range c.configIndexByProducer {
+			if kind == f.producer {
+				all = append(all, FailedSends{f.Sent, f.Way, c.producerIndexes[at]})
+			}
+		}
+	}
+	return all
+}
+
+// mergeFailedSends returns the mean failed sends of some partitions of a reduced scenario. It leaves out the records
+// that expire, because the flow model applies the delivery timeout itself.
 func mergeFailedSends(spec *scenario.Spec, partitions []batch.PartitionImpact, t *compressedTimeline) (all []FailedSends) {
 	for i := range spec.Producers {
 		p, sum := &spec.Producers[i], batch.FailedSends{FirstSentAt: scenario.Forever}
@@ -54,10 +57,13 @@ func mergeFailedSends(spec *scenario.Spec, partitions []batch.PartitionImpact, t
 			}
 		}
 		rules := clientrules.ProducerOf(p.Client)
-		if sum.Records == 0 || rules.Steps != clientrules.CommonSteps {
+		// Without retries, the Java client loses its backlog if it reaches a new leader too early. That happens in half of
+		// the samples, but rarely in a full cluster, so the flow model withholds the figure instead.
+		isOverstated := rules.SkipsBackoffForNewLeader && clientrules.LosesFailedRequests(p) && partitions[0].UnderMinISR == 0
+		if sum.Records == 0 || !clientrules.GivesUpEarly(p) || isOverstated {
 			continue
 		}
-		x := FailedSends{Way: way.RetriesExhausted, kind: retryKindOf(p)}
+		x := FailedSends{Way: way.RetriesExhausted, producer: i}
 		if 2*sum.NoLeaderRecords > sum.Records {
 			x.Way = way.NoLeader
 		}
@@ -92,22 +98,28 @@ func (t *compressedTimeline) extrapolateFailures(p *batch.PartitionImpact, from,
 	return sent
 }
 
+// MaxPartitionsPerConnection limits the partitions of matchConnectionLoad. The cost of a simulation grows with its
+// records, and this allows four times the usual number.
+const MaxPartitionsPerConnection = 4 * partitionsPerFailedLeaderPlacement
+
 // matchConnectionLoad gives one failed leader as many partitions as in the full scenario, if a loss is bounded per
 // connection. With acks=0, a closed connection costs one write. A paused leader that resumes acknowledges a limited number
-// of requests, so a client with one record per request also keeps its rate.
+// of requests, so a client with one record per request also keeps its rate. So does a producer without retries, which
+// loses the requests that it sends until it has found the new leader.
 func (s *Sampler) matchConnectionLoad(incident *Incident, k *sampleKey) {
-	const maxPartitions, maxLog2Rate = 16, 7 // The cost of a simulation grows with its records.
+	const maxLog2Rate = 7 // four times the usual cost of a simulation
 	clients := &s.topicClientsByIndex[incident.TopicIndex]
 	losesWrite := slices.ContainsFunc(clients.distinctProducerConfigs, func(p scenario.Producer) bool {
 		return p.Config.Acks == scenario.AcksNone && clientrules.ProducerOf(p.Client).WritesToClosedConnection
 	})
-	losesRequests := slices.ContainsFunc(k.faults, isPause) && slices.ContainsFunc(clients.distinctProducerConfigs, func(p scenario.Producer) bool {
-		return p.Config.Acks == scenario.AcksLeader && p.Config.Library.BatchRecords == 1
+	losesRequests := slices.ContainsFunc(clients.distinctProducerConfigs, func(p scenario.Producer) bool {
+		return clientrules.LosesFailedRequests(&p) ||
+			slices.ContainsFunc(k.faults, isPause) && p.Config.Acks == scenario.AcksLeader && clientrules.ProducerOf(p.Client).SendsEachRecord
 	})
 	if k.affectedBrokerCount != 1 || k.partitionsPerLeader != nil || !losesWrite && !losesRequests {
 		return
 	}
-	partitions := int(math.Round(roundToPowerOfSqrt2(min(maxPartitions, s.ledPartitionCount(incident.TopicIndex)))))
+	partitions := int(math.Round(roundToPowerOfSqrt2(min(MaxPartitionsPerConnection, s.ledPartitionCount(incident.TopicIndex)))))
 	k.partitionsPerLeader = map[PlacementClass]int{k.placementClasses[len(k.placementClasses)-1]: partitions}
 	if losesRequests && k.log2Rate == stallTimingLog2Rate {
 		k.log2Rate = min(maxLog2Rate, int(math.Round(clients.log2Rate(incident.RatePerPartition*unit.Rate(clients.simulatedProducerFraction())))))

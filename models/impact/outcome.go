@@ -12,9 +12,10 @@ import (
 
 // outcomePerGroup returns the effect of one simulated incident on the partitions with the given
 // replica placement. The result has one GroupOutcome per consumer group of the topic.
-func (set *incidentSampleSet) outcomePerGroup(measured *sample, class PlacementClass, t *compressedTimeline, kindByGroup []int) Outcome {
+func (set *incidentSampleSet) outcomePerGroup(measured *sample, class PlacementClass, t *compressedTimeline, clients *topicClients) Outcome {
 	o := set.outcomePerGroupConfig(measured, class, t)
-	kinds := o.ConsumerGroupOutcomes
+	o.failedSends = clients.failedSendsPerProducer(o.failedSends)
+	kinds, kindByGroup := o.ConsumerGroupOutcomes, clients.configIndexByGroup
 	o.ConsumerGroupOutcomes = make([]GroupOutcome, len(kindByGroup))
 	for g, kind := range kindByGroup {
 		x := mergeFollowerCopies(set.spec.Groups, kinds, kind, o.healthyReplicaIndex(class))

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
@@ -140,7 +141,7 @@ func (c *topicClients) burstsPerSecond(bytesPerSecond float64) float64 {
 	}
 	p := &c.distinctProducerConfigs[0]
 	full := bytesPerSecond / stickyBytes(p)
-	if p.Keys.Count == 0 {
+	if !clientrules.FillsBatchPerPartition(p) {
 		return full
 	}
 	return max(full, 1/(compressedRecordBytes(p)/bytesPerSecond+p.Config.Linger.Seconds()/float64(max(1, c.producerInstanceCount))))

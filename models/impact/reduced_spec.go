@@ -97,6 +97,7 @@ func (s *Sampler) reducedSpec(k *sampleKey) *scenario.Spec {
 		Producers: s.reducedProducers(k, k.rate()*unit.Rate(topic.Partitions)),
 		Groups:    s.reducedGroups(k.topicIndex, topic.Partitions),
 	}
+	s.topicClientsByIndex[k.topicIndex].shortenIdleFetches(spec.Groups)
 	s.placeFollowerReaders(spec, k)
 	for _, f := range k.faults {
 		f.At += k.warmup
@@ -110,7 +111,6 @@ func (s *Sampler) reducedSpec(k *sampleKey) *scenario.Spec {
 		} else if clientrules.AwaitsCommits(g) {
 			commitPeriodically(g) // The flow model blocks commits, because it has the real coordinator.
 		}
-		s.shortenIdleFetches(&spec.Groups[i], k.topicIndex)
 	}
 	if instants := batch.FaultBoundaryTimes(spec.Faults); len(instants) > 0 {
 		spec.Duration = instants[len(instants)-1] + min(maxRecoveryTime, s.spec.Duration+s.spec.Drain)
@@ -127,20 +127,23 @@ func commitPeriodically(g *scenario.Group) {
 	g.Commit, g.KeepsSession = scenario.CommitAfterProcessing, clientrules.OfConsumer(g.Client).RejoinsAsNewMember
 }
 
-// shortenIdleFetches keeps a reduced group from waiting for brokers that are idle only in the reduced cluster. After a
-// failed fetch, some libraries wait for the fetches from all brokers, and an idle one takes the maximum wait.
-func (s *Sampler) shortenIdleFetches(g *scenario.Group, topic int) {
-	const busyFetchWait = 100 * time.Millisecond // short compared with the backoffs between the attempts
-	i := slices.IndexFunc(s.spec.Groups, func(full scenario.Group) bool { return full.Client == g.Client && slices.Contains(full.Topics, topic) })
-	if i < 0 || clientrules.OfConsumer(g.Client).FetchRetry != clientrules.RetryAllFetches {
-		return
-	}
+// waitsOnlyInReducedCluster reports whether a group would wait for brokers that are idle only in the reduced cluster. After
+// a failed fetch, some libraries wait for the fetches from all brokers, and an idle one takes the maximum wait.
+func waitsOnlyInReducedCluster(spec *scenario.Spec, g *scenario.Group) bool {
 	partitions := 0
-	for _, t := range s.spec.Groups[i].Topics {
-		partitions += s.spec.Topics[t].Partitions
+	for _, t := range g.Topics {
+		partitions += spec.Topics[t].Partitions
 	}
-	if partitions >= s.spec.Groups[i].Members*len(s.spec.Clusters[s.spec.Topics[topic].Cluster].Brokers) {
-		g.Config.FetchMaxWait = min(g.Config.FetchMaxWait, busyFetchWait)
+	return clientrules.OfConsumer(g.Client).FetchRetry == clientrules.RetryAllFetches && partitions >= g.Members*len(spec.Clusters[g.Cluster].Brokers)
+}
+
+// shortenIdleFetches keeps such groups from waiting. reduced is indexed like distinctConsumerGroups.
+func (c *topicClients) shortenIdleFetches(reduced []scenario.Group) {
+	const busyFetchWait = 100 * time.Millisecond // short compared with the backoffs between the attempts
+	for i := range reduced {
+		if config := &reduced[i].Config; c.needsShortFetches[i] {
+			config.FetchMaxWait = min(config.FetchMaxWait, busyFetchWait)
+		}
 	}
 }
 
@@ -167,8 +170,8 @@ func keepShareStateWritable(g *scenario.Group, failedBrokers, fullClusterSize in
 // requests wait behind stalled writes, because they would find an idle broker too often.
 func (s *Sampler) healthyBrokerCount(k *sampleKey) int {
 	topic, clients := &s.spec.Topics[k.topicIndex], &s.topicClientsByIndex[k.topicIndex]
-	hasFranzGo := slices.ContainsFunc(clients.distinctProducerConfigs, func(p scenario.Producer) bool {
-		return clientrules.ProducerOf(p.Client).DialsPerRequest
+	asksInTurn := slices.ContainsFunc(clients.distinctProducerConfigs, func(p scenario.Producer) bool {
+		return clientrules.ProducerOf(p.Client).Metadata == clientrules.MetadataAfterMinAge
 	}) ||
 		slices.ContainsFunc(clients.distinctConsumerGroups, func(g scenario.Group) bool {
 			return clientrules.OfConsumer(g.Client).Metadata == clientrules.MetadataAfterMinAge
@@ -178,7 +181,7 @@ func (s *Sampler) healthyBrokerCount(k *sampleKey) int {
 		rules := clientrules.ProducerOf(p.Client)
 		return rules.Steps == clientrules.CommonSteps && !rules.OnlyOnTimer
 	})
-	if !sharesConnections && (!hasFranzGo || !slices.ContainsFunc(k.faults, isUnresponsive)) || k.unaffectedPartitionCount > 0 {
+	if !sharesConnections && (!asksInTurn || !slices.ContainsFunc(k.faults, isUnresponsive)) || k.unaffectedPartitionCount > 0 {
 		return topic.ReplicationFactor
 	}
 	count := max(1, len(s.spec.Clusters[topic.Cluster].Brokers)-k.affectedBrokerCount)
@@ -406,7 +409,7 @@ func (s *Sampler) simulatedInstanceFraction(k *sampleKey, p *scenario.Producer) 
 	switch {
 	case k.realRateFraction == 0:
 		return s.topicClientsByIndex[k.topicIndex].simulatedProducerFraction()
-	case p.Keys.Count > 0: // Each instance fills a batch for each partition.
+	case clientrules.FillsBatchPerPartition(p):
 		return k.realRateFraction
 	}
 	return k.realRateFraction * float64(k.unaffectedPartitionCount) / float64(s.spec.Topics[k.topicIndex].Partitions)

@@ -91,6 +91,9 @@ func (s *Sampler) writeProfile(topic int) (p profile) {
 func (s *Sampler) topicProfiles(topic int, writes profile, members int) (incident, baseline profile) {
 	clients, partitions := &s.topicClientsByIndex[topic], s.spec.Topics[topic].Partitions
 	writes.addSettings(clients.distinctConsumerGroups)
+	if slices.Contains(clients.needsShortFetches, true) {
+		writes.addSettings(clients.needsShortFetches)
+	}
 	incident, baseline = profile{writes.settings, slices.Clone(writes.sizes)}, profile{writes.settings, slices.Clone(writes.sizes)}
 	if len(clients.distinctConsumerGroups) > 0 { // See setMemberLayout.
 		incident.addSize(min(defaultHealthyPartitions, max(1, float64(partitions)/float64(max(1, members)))), strongInfluence)

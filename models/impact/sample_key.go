@@ -220,8 +220,7 @@ func (c *topicClients) maxPartitionsInFlight() int {
 		p := &c.distinctProducerConfigs[i]
 		recordsPerRequest := 1 + float64(p.Rate.Peak)*p.Config.Linger.Seconds()/float64(max(1, p.Instances))
 		requests := stickyBytes(p) / compressedRecordBytes(p) / recordsPerRequest
-		keyless := clientrules.ProducerOf(p.Client).Keyless
-		if p.Keys.Count > 0 || keyless == clientrules.StickyByTime || keyless.IsPerRecord() || requests < 2 {
+		if clientrules.FillsBatchPerPartition(p) || clientrules.ProducerOf(p.Client).Keyless == clientrules.StickyByTime || requests < 2 {
 			return math.MaxInt
 		}
 		most = max(most, int(math.Ceil(float64(p.Config.MaxInFlight)/requests)))

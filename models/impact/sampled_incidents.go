@@ -108,7 +108,7 @@ func (s *Sampler) withOriginalNames(reduced scenario.Spec, incident *Incident) *
 	topic := incident.TopicIndex
 	reduced.Topics, reduced.Producers, reduced.Groups = slices.Clone(reduced.Topics), slices.Clone(reduced.Producers), slices.Clone(reduced.Groups)
 	reduced.Topics[0].Name = s.spec.Topics[topic].Name
-	for at, i := range producersByTopic(s.spec)[topic] {
+	for at, i := range s.topicClientsByIndex[topic].producerIndexes {
 		if kind := s.topicClientsByIndex[topic].configIndexByProducer[at]; slices.Index(s.topicClientsByIndex[topic].configIndexByProducer, kind) == at {
 			reduced.Producers[kind].Name = s.spec.Producers[i].Name
 		}

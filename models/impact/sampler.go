@@ -181,7 +181,7 @@ func (s *Sampler) outcomesAtRecordRate(ctx context.Context, k *sampleKey, incide
 	}
 	outcomes := make([]Outcome, 0, len(incident.PlacementClasses))
 	for _, c := range incident.PlacementClasses {
-		outcomes = append(outcomes, set.outcomePerGroup(measured, c, t, s.topicClientsByIndex[incident.TopicIndex].configIndexByGroup))
+		outcomes = append(outcomes, set.outcomePerGroup(measured, c, t, &s.topicClientsByIndex[incident.TopicIndex]))
 	}
 	return outcomes, nil
 }

@@ -161,7 +161,17 @@ func (s *Sampler) maxSimulatedWait(incident *Incident) time.Duration {
 	if slices.ContainsFunc(s.topicClientsByIndex[incident.TopicIndex].distinctConsumerGroups, isShareGroup) {
 		longest = max(longest, controlledShutdownTime+share.StateBackoffMax) // A failed write of the share state may still be backing off.
 	}
-	return min(longest, simulatedWaitLimit)
+	return min(longest+s.topicClientsByIndex[incident.TopicIndex].longestTimerRefresh(), simulatedWaitLimit)
+}
+
+// longestTimerRefresh returns how long a producer that refreshes its metadata only on a timer can miss a new leader.
+func (c *topicClients) longestTimerRefresh() (longest time.Duration) {
+	for i := range c.distinctProducerConfigs {
+		if p := &c.distinctProducerConfigs[i]; clientrules.ProducerOf(p.Client).OnlyOnTimer {
+			longest = max(longest, min(p.Config.MetadataMaxAge, simulatedWaitLimit))
+		}
+	}
+	return longest
 }
 
 // brokerSearchTime returns how long a consumer may need to find a live broker if it tries the lost

@@ -59,7 +59,7 @@ func (s situation) describeReadReplica() string {
 		return text
 	}
 	limit := duration(lease)
-	if rules := s.consumerRules(); !rules.KeepsFailedFollower && !rules.SpacesReplicaChanges { // These have a lease of their own.
+	if s.group.Client.FixedReadReplicaLease() == 0 {
 		limit = s.metadataMaxAge()
 	}
 	return text + ". A consumer returns to the leader only when a fetch fails, or after " + limit

@@ -44,7 +44,7 @@ func (s situation) describeRequestQueue() string {
 // of them ends a batch.
 func (s situation) describeBatching() string {
 	c := &s.producer.Config
-	if c.Library.BatchRecords == 1 {
+	if s.producerRules().SendsEachRecord {
 		return s.client() + " sends one request per record"
 	}
 	return fmt.Sprintf("%s and %s determine how many requests %s sends", s.producerSetting("linger.ms", duration(c.Linger)),
@@ -102,7 +102,7 @@ func (s situation) describeRoundTrip() string {
 		return s.roundTrip() + ", and each fetches at most " +
 			s.consumerSetting("max.partition.fetch.bytes", size(s.group.Config.PartitionFetchMax)) + " per partition" +
 			s.describeLinkShortfall()
-	case c.Library.BatchRecords == 1:
+	case rules.SendsEachRecord:
 		return s.roundTrip() + ", and " + s.describeBatching()
 	case rules.FillsSocket: // Its limit on requests in flight is rarely reached.
 		return s.roundTrip() + ", and a request holds one partition's batch of at most " + s.batchLimit()

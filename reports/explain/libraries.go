@@ -38,7 +38,7 @@ func (s situation) variantOf(r rule) rule {
 		return connectRetryRule
 	case r == retryRule && p.Expiry == clientrules.ExpireAfterFailure:
 		return timedRetryRule
-	case r == bufferRule && p.Steps == clientrules.CommonSteps:
+	case r == bufferRule && s.producer.Client.HasOwnNames(): // bufferRule names the other libraries and their settings.
 		return blockingSendRule
 	case r == pollIntervalRule && c.HeartbeatsBetweenRecords:
 		return heartbeatBetweenRecordsRule
@@ -50,10 +50,10 @@ func (s situation) variantOf(r rule) rule {
 	return r
 }
 
-// givesUpEarly reports whether the described records failed because their library retries only briefly. The longest
-// wait is then shorter than the outage, and may even be that of a healthy write.
-func (s situation) givesUpEarly() bool {
-	return s.way.Way == way.RetriesExhausted && s.producerRules().Steps == clientrules.CommonSteps
+// hasExhaustedRetries reports whether the described records failed because their producer retries only briefly. The
+// longest wait is then shorter than the outage, and may even be that of a healthy write.
+func (s situation) hasExhaustedRetries() bool {
+	return s.way.Way == way.RetriesExhausted && clientrules.GivesUpEarly(s.producer)
 }
 
 // describeExhaustedRetries names the producer's limit on retries. For a library whose backoff is in the table of
@@ -61,7 +61,7 @@ func (s situation) givesUpEarly() bool {
 func (s situation) describeExhaustedRetries() string {
 	c, rules := &s.producer.Config, s.producerRules()
 	retries := min(c.Retries, math.MaxInt32)
-	if rules.Steps != clientrules.CommonSteps {
+	if rules.Steps != clientrules.CommonSteps { // Only those steps follow rules.Backoff.
 		return s.client() + " used up its " + s.producerSetting("retries", format.Int(retries))
 	}
 	limit := s.producer.Vocabulary().Cite("retries=" + format.Decimal(float64(retries)))

@@ -40,7 +40,7 @@ func newSituation(spec *scenario.Spec, set *result.Set, subject result.Subject) 
 	s := situation{spec: spec, set: set, subject: subject, wait: subject.Wait}
 	if len(subject.Ways) > 0 {
 		s = s.withWay(subject.Ways[0])
-		if s.givesUpEarly() && s.wait != nil && s.wait.Seconds < MinReportedDelay.Seconds() && !isOutage(largestEvent(s.wait)) {
+		if s.hasExhaustedRetries() && s.wait != nil && s.wait.Seconds < MinReportedDelay.Seconds() && !isOutage(largestEvent(s.wait)) {
 			s.wait = nil
 		}
 		return s

@@ -37,7 +37,7 @@ func (s situation) describeSilentBroker() string {
 }
 
 func (s situation) describeLeaderFailover() string {
-	if !s.canBrokerSessionHaveExpired() && !s.givesUpEarly() {
+	if !s.canBrokerSessionHaveExpired() && !s.hasExhaustedRetries() {
 		return s.fullDiskFirst() + "a partition is unavailable until its leader returns or is replaced"
 	}
 	return s.fullDiskFirst() + "the controller replaces a failed leader only after " + s.brokerSessionTimeout()

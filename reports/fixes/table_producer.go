@@ -337,7 +337,7 @@ func idempotentWrites(t *target, _ value) (all overrides) {
 	switch {
 	case t.rejects("enable.idempotence", "true", "acks", "all", maxInFlight, "2") && !t.rejects("enable.idempotence", "true", "acks", "all", maxInFlight, "1"):
 		all = append(all, t.setNumber("config."+maxInFlight, count, 1))
-	case t.producer.Config.MaxInFlight > maxIdempotentRequests && !producerRules(t).FillsSocket: // Those lower it themselves.
+	case t.producer.Config.MaxInFlight > maxIdempotentRequests && kafkaconfig.HasSetting(t.producer.Settings, maxInFlight): // A library lowers its own default.
 		all = append(all, t.setNumber("config."+maxInFlight, count, maxIdempotentRequests))
 	}
 	return all

@@ -30,8 +30,8 @@ type groupSupport struct {
 	assignor  Assignor            // the default in the eager protocol
 	// cooperativeSince is the first release with the cooperative protocol, if earlier ones lack it.
 	cooperativeSince LibraryVersion
-	// returnsSingleRecords is true if a call returns one record, and no setting corresponds to max.poll.records.
-	returnsSingleRecords bool
+	// lacksMaxPollRecords is true if no setting corresponds to max.poll.records.
+	lacksMaxPollRecords bool
 	// extendsFetchTimeout is true if the timeout of a fetch always exceeds its maximum wait.
 	extendsFetchTimeout bool
 }
@@ -42,13 +42,13 @@ func (l ClientLibrary) groupSupport() groupSupport {
 	case FranzGo:
 		return groupSupport{protocols: []RebalanceProtocol{Cooperative, Eager, ConsumerProtocol}, assignor: RangeAssignor, extendsFetchTimeout: true}
 	case Librdkafka:
-		return groupSupport{protocols: append(classic, ConsumerProtocol), assignor: RangeAssignor, returnsSingleRecords: true, extendsFetchTimeout: true}
+		return groupSupport{protocols: append(classic, ConsumerProtocol), assignor: RangeAssignor, lacksMaxPollRecords: true, extendsFetchTimeout: true}
 	case Sarama:
-		return groupSupport{protocols: classic, assignor: RangeAssignor, cooperativeSince: LibraryVersion{1, 61}, returnsSingleRecords: true}
+		return groupSupport{protocols: classic, assignor: RangeAssignor, cooperativeSince: LibraryVersion{1, 61}, lacksMaxPollRecords: true}
 	case KafkaGo:
-		return groupSupport{protocols: eager, assignor: RangeAssignor, returnsSingleRecords: true, extendsFetchTimeout: true}
+		return groupSupport{protocols: eager, assignor: RangeAssignor, lacksMaxPollRecords: true, extendsFetchTimeout: true}
 	case KafkaJS:
-		return groupSupport{protocols: eager, assignor: RoundRobinAssignor, returnsSingleRecords: true}
+		return groupSupport{protocols: eager, assignor: RoundRobinAssignor, lacksMaxPollRecords: true}
 	case KafkaPython:
 		return groupSupport{protocols: classic, assignor: RangeAssignor, cooperativeSince: LibraryVersion{3}}
 	case AIOKafka:
@@ -72,7 +72,7 @@ func (l ClientLibrary) HasFixedFetchTimeout() bool { return !l.groupSupport().ex
 
 // HasMaxPollRecords reports whether a setting of the library limits the records of a call. Otherwise the application
 // receives one record per thread, unless it collects more.
-func (l ClientLibrary) HasMaxPollRecords() bool { return !l.groupSupport().returnsSingleRecords }
+func (l ClientLibrary) HasMaxPollRecords() bool { return !l.groupSupport().lacksMaxPollRecords }
 
 // setFieldsWithoutPoll sets the fields of a library that delivers single records and has no poll loop.
 func (c *ConsumerConfig) setFieldsWithoutPoll() {

@@ -1,6 +1,7 @@
 package scenario
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -52,13 +53,7 @@ func (g *Group) ReadReplicaLease() time.Duration {
 	if g.KeepsReadReplica {
 		return Forever
 	}
-	switch g.Client { //nolint:exhaustive // the other libraries follow the Java client
-	case Librdkafka:
-		return 5 * time.Minute
-	case FranzGo:
-		return 30 * time.Minute
-	}
-	return g.Config.MetadataMaxAge
+	return cmp.Or(g.Client.FixedReadReplicaLease(), g.Config.MetadataMaxAge)
 }
 
 // TrafficKinds returns the values of the label "traffic" of network.cross_zone.

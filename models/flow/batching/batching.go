@@ -40,7 +40,7 @@ func RecordGap(spec *scenario.Spec, s *recordstream.Stream, partition int, at si
 		return 0
 	}
 	_, gap := SecondsPerChoice(spec, s, at)
-	if share := s.RecordFractionOfPartition(partition); (p.Keys.Count > 0 || clientrules.ProducerOf(p.Client).Keyless.IsPerRecord()) && share > 0 {
+	if share := s.RecordFractionOfPartition(partition); clientrules.FillsBatchPerPartition(p) && share > 0 {
 		return gap / share
 	}
 	return gap
@@ -72,7 +72,7 @@ func ExpiryCutoff(p *scenario.Producer, stall timespan.Span, gap float64) sim.Ti
 // records of one instance goes to a partition. Without keys, the partition changes once per batch.
 func ChanceOfWriting(s *recordstream.Stream, spec *scenario.Producer, partition int, records float64) float64 {
 	choices, keyless := records, clientrules.ProducerOf(spec.Client).Keyless
-	if spec.Keys.Count == 0 && !keyless.IsPerRecord() {
+	if !clientrules.FillsBatchPerPartition(spec) {
 		choices = min(records, 1+records*float64(s.MeanRecordBytes)/float64(max(1, s.Config.BatchSize)))
 	}
 	// It switches by time, and an open transaction is half done on average.

@@ -122,7 +122,8 @@ func (g *group) processStaleFetch(member int32) time.Duration {
 }
 
 // idleWhenPausedProbability returns the probability that a member of a group is waiting for a fetch when it
-// is paused. It returns 0 if this cannot affect the results.
+// is paused. It returns 0 if this cannot affect the results. Only a client that fetches inside poll returns the pending
+// response before it handles its removal from the group; see processStaleFetch.
 func (st *Stage) idleWhenPausedProbability(group int) (float64, error) {
 	g := &st.Spec.Groups[group]
 	i := slices.IndexFunc(st.Spec.Faults, func(f scenario.Fault) bool {

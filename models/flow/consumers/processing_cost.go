@@ -48,6 +48,7 @@ func newProcessingCost(group *scenario.Group, cluster *scenario.Cluster, oneWayD
 		p.commitLatency = 4 * oneWayDelay // A commit takes one round trip to the coordinator and another to replicate the offsets.
 		if clientrules.OfConsumer(group.Client).ReturnsSingleRecords {
 			// Commits follow each other so closely that the followers are usually still completing their previous fetch.
+			// That adds one round trip between the brokers.
 			p.commitLatency += 2 * oneWayDelay
 		}
 	}

@@ -159,7 +159,7 @@ func (b *blockingRetries) beginSleep(g *group, member int32, r failedRecord) {
 	if f.policy.Backoff == scenario.SleepBetweenPolls {
 		from, length = at.Add(schedule.LongestBackoffStart), schedule.LongestBackoff
 	}
-	if length >= g.spec.Config.MaxPollInterval {
+	if length >= g.processingLimit {
 		q.sleep.missedPollAt, q.sleep.nextPollAt = from, from.Add(length)
 	}
 }

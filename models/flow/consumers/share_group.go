@@ -6,6 +6,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/sharegroup"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/result/tally"
 	"github.com/kafkasim/kafkasim/models/result/wait"
 	"github.com/kafkasim/kafkasim/models/result/way"
@@ -39,7 +40,7 @@ func estimateBatchRecords(spec *scenario.Spec, g *group) float64 {
 		s := &g.streams[k]
 		p, rate := &spec.Producers[s.ProducerIndex], s.unabortedRecordsBetween(0, sim.Time(spec.Duration))/spec.Duration.Seconds()
 		openBatches := float64(max(1, p.Instances))
-		if p.Keys.Count > 0 {
+		if clientrules.FillsBatchPerPartition(p) {
 			openBatches *= float64(spec.Topics[s.TopicIndex].Partitions)
 		}
 		full := float64(s.Config.BatchSize) / max(1, float64(s.MeanRecordBytes))

@@ -18,7 +18,7 @@ import (
 // If the period overlaps a write stall, it begins with that stall.
 func (st *Stage) failurePeriod(s *recordstream.Stream, at sim.Time, o *impact.Outcome) (timespan.Span, way.Way) {
 	p := &st.Spec.Producers[s.ProducerIndex]
-	failed := o.FailedSendsOf(p)
+	failed := o.FailedSendsOf(s.ProducerIndex)
 	if failed.Sent.To <= failed.Sent.From || s.ForwardingGroupIndex != setup.NoIndex || !classify.SendsIndependently(p) {
 		return timespan.Span{}, way.None
 	}

@@ -224,9 +224,9 @@ func (c *conditions) librdkafkaApproximations() []approximation {
 			reason:  "A consumer with a backlog crashes at a random point of its batch, whatever the time of the fault.",
 		},
 		{
-			applies: c.query.HasFault(failsBroker) && c.query.HasGroup(func(g *scenario.Group) bool {
+			applies: c.query.HasFault(classify.StopsBrokers) && c.query.HasGroup(func(g *scenario.Group) bool {
 				return clientrules.OfConsumer(g.Client).EndsSessionOnDisconnect
-			}), factor: 3,
+			}), factor: 4, // After a leader crash, the mean lag of Sarama, kafka-go and KafkaJS was 2.3 to 3.0 times too high.
 			metrics: []string{metricname.LagTime, metricname.LagRecords, metricname.LagCommitted, metricname.DeliveryLatency},
 			reason: "After a broker failure, this client library may stop all partitions of a consumer or rejoin its group. The " +
 				"model estimates these stalls from timeouts.",

@@ -1,10 +1,12 @@
 package limitations
 
 import (
-	"math"
 	"slices"
+	"strconv"
 
 	"github.com/kafkasim/kafkasim/models/flow/classify"
+	"github.com/kafkasim/kafkasim/models/guarantee"
+	"github.com/kafkasim/kafkasim/models/impact"
 	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
@@ -12,28 +14,57 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
-// givesUpEarly reports whether a producer's library fails records during an outage without a delivery timeout.
-func givesUpEarly(p *scenario.Producer) bool {
-	rules := clientrules.ProducerOf(p.Client)
-	return rules.Steps == clientrules.CommonSteps && (p.Config.Retries < math.MaxInt32 || rules.Leaderless != clientrules.WaitForLeader)
+// failedSendMetrics returns the metrics that count the sends which a producer gives up.
+func failedSendMetrics() []string {
+	return []string{metricname.RecordsLostExpired, metricname.RequestsFailed, metricname.RequestsAvailability}
 }
 
-// hasUncountedFailures reports whether the flow model may miss the sends that a producer gives up. It takes them from
-// sampled broker faults, and only for producers that send independently.
-func (s scopeQuery) hasUncountedFailures() bool {
-	return s.hasProducer(func(p *scenario.Producer) bool {
-		return givesUpEarly(p) && (!classify.SendsIndependently(p) || s.HasFault(classify.IsPartitionFault))
-	})
+// givesUpAfterTimeouts reports whether a producer can run out of retries while a broker is merely slow or unreachable.
+// Otherwise its delivery timeout expires first, which the flow model applies itself.
+func givesUpAfterTimeouts(p *scenario.Producer) bool {
+	c := &p.Config
+	return clientrules.GivesUpEarly(p) &&
+		(clientrules.ProducerOf(p.Client).ConnectUsesRetry || (float64(c.Retries)+1)*c.RequestTimeout.Seconds() < c.DeliveryTimeout.Seconds())
 }
 
-// producerLibraryApproximations returns the limits that follow from the rules of clientrules.CommonSteps.
+// mayGiveUpInSlowdown reports whether a degradation, a reassignment or a change of settings can exhaust some retries.
+func (s scopeQuery) mayGiveUpInSlowdown() bool {
+	return s.hasProducer(givesUpAfterTimeouts) || s.hasProducer(clientrules.GivesUpEarly) && s.HasFaultOfKind(scenario.ConfigChange)
+}
+
+// failedSendOmissions lists when the flow model misses the sends that a producer gives up. It takes them from sampled
+// broker faults, and only for producers that send independently to their own topics.
+func (s scopeQuery) failedSendOmissions() []omission {
+	isUncounted := func(p *scenario.Producer) bool {
+		return clientrules.GivesUpEarly(p) && (!classify.SendsIndependently(p) || p.Standby != nil || s.HasFaultOfKind(scenario.ClusterEvacuation))
+	}
+	timesOutConnects := func(f *scenario.Fault) bool {
+		return slowsNetwork(f) && s.hasProducer(func(p *scenario.Producer) bool {
+			return clientrules.ProducerOf(p.Client).ConnectUsesRetry && guarantee.LongestRequestDelay(f) >= p.Config.ConnectTimeout
+		})
+	}
+	hasPartition := s.HasFault(classify.IsPartitionFault)
+	return []omission{
+		{
+			(hasPartition || s.HasFault(classify.StopsBrokers)) && s.hasProducer(isUncounted), failedSendMetrics(),
+			"the flow model does not count the exhausted retries of a producer that has transactions, waits for each " +
+				"acknowledgement or switches clusters",
+		},
+		{
+			(hasPartition || s.HasFault(s.mayCauseRetries) || s.HasFault(timesOutConnects)) && s.hasProducer(givesUpAfterTimeouts), failedSendMetrics(),
+			"the flow model does not count the sends that run out of retries on a slow, lossy or partitioned network",
+		},
+	}
+}
+
+// producerLibraryApproximations returns the limits that follow from the producer rules in package clientrules.
 func (c *conditions) producerLibraryApproximations() []approximation {
 	has := func(matches func(*scenario.Producer, *clientrules.Producer) bool) bool {
 		return slices.ContainsFunc(c.spec.Producers, func(p scenario.Producer) bool { return matches(&p, new(clientrules.ProducerOf(p.Client))) })
 	}
 	return []approximation{
 		{
-			applies: c.hasBrokerFault && has(func(p *scenario.Producer, _ *clientrules.Producer) bool { return givesUpEarly(p) }),
+			applies: c.hasBrokerFault && has(func(p *scenario.Producer, _ *clientrules.Producer) bool { return clientrules.GivesUpEarly(p) }),
 			metrics: []string{metricname.RecordsLostExpired, metricname.ProduceStall},
 			reason: "When a producer runs out of retries depends on its rate and on which brokers answer its metadata requests. " +
 				"The model takes both from a small sample of the cluster.",
@@ -43,7 +74,8 @@ func (c *conditions) producerLibraryApproximations() []approximation {
 				return r.ClosesAfterLinger && p.Config.Acks == scenario.AcksNone
 			}),
 			metrics: []string{metricname.RecordsLostUnconfirmed},
-			reason:  "A closed connection costs one batch, however many partitions use it. The model assumes that at most 16 do.",
+			reason: "A closed connection costs one batch, however many partitions use it. The model assumes that at most " +
+				strconv.Itoa(impact.MaxPartitionsPerConnection) + " do.",
 		},
 		{
 			applies: c.hasBrokerFault && has(func(_ *scenario.Producer, r *clientrules.Producer) bool { return r.KeepsSilentConnection }),
@@ -52,7 +84,7 @@ func (c *conditions) producerLibraryApproximations() []approximation {
 				"and that a retry stays with its partition.",
 		},
 		{
-			applies: c.hasBrokerFault && has(func(p *scenario.Producer, _ *clientrules.Producer) bool { return p.Config.Library.BatchRecords == 1 }),
+			applies: c.hasBrokerFault && has(func(_ *scenario.Producer, r *clientrules.Producer) bool { return r.SendsEachRecord }),
 			metrics: []string{metricname.RecordsLostAcked, metricname.LagRecords},
 			reason:  "A producer with one record per request sends its backlog slowly. The model scales the effects from a sampled rate.",
 		},

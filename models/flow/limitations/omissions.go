@@ -45,8 +45,8 @@ func Omissions(spec *scenario.Spec, isOverloaded bool) (list []result.Omission) 
 
 // allOmissions returns the same omissions for every scenario, each marked with whether it applies.
 func (s scopeQuery) allOmissions() []omission {
-	return slices.Concat(s.clusterOmissions(), s.producerOmissions(), s.consumerOmissions(), s.consumerLibraryOmissions(),
-		s.failingRecordOmissions(), s.windowOmissions())
+	return slices.Concat(s.clusterOmissions(), s.producerOmissions(), s.failedSendOmissions(), s.consumerOmissions(),
+		s.consumerLibraryOmissions(), s.failingRecordOmissions(), s.windowOmissions())
 }
 
 func overloadOmissions(spec *scenario.Spec) []result.Omission {
@@ -57,6 +57,14 @@ func overloadOmissions(spec *scenario.Spec) []result.Omission {
 		},
 		Reason: "brokers are overloaded, and the flow model assumes that their followers stay in the ISR",
 	}}
+	failing := slices.DeleteFunc(allIndexesOf(spec.Producers), func(p int) bool { return !givesUpAfterTimeouts(&spec.Producers[p]) })
+	if len(failing) > 0 {
+		list = append(list, result.Omission{
+			Metrics: failedSendMetrics(),
+			Reason:  "brokers are overloaded, and the flow model assumes that no producer runs out of retries",
+			OnlyFor: labelsDownstreamOf(spec, failing),
+		})
+	}
 	retrying := slices.DeleteFunc(allIndexesOf(spec.Producers), func(p int) bool {
 		return !canRetryWithoutIdempotence(&spec.Producers[p])
 	})
@@ -260,14 +268,12 @@ func commitsEarly(g *scenario.Group) bool {
 	return g.CommitTiming() == scenario.CommitBeforeProcessing || g.StoresOffsetsBeforeProcessing()
 }
 
-// mayBeEvictedBeforeFirstCommit reports whether a member's first poll can exceed max.poll.interval.ms while its
+// mayBeEvictedBeforeFirstCommit reports whether a member's first poll can exceed its processing limit while its
 // partitions have no offset, so that their next owner skips to the end of the log.
 func mayBeEvictedBeforeFirstCommit(g *scenario.Group) bool {
 	return g.CommitTiming() == scenario.CommitAfterEachPoll && !g.IsShareGroup() && !g.Config.ResetEarliest &&
-		g.FullPollTime() >= g.Config.MaxPollInterval
+		g.FullPollTime() >= clientrules.ProcessingLimit(g)
 }
-
-func failsBroker(f *scenario.Fault) bool { return classify.IsBrokerFault(f.Kind) }
 
 func stopsMember(f *scenario.Fault) bool {
 	return f.Target.Kind == scenario.TargetGroupMember && f.Kind != scenario.SlowDownstream ||
@@ -297,11 +303,11 @@ func (s scopeQuery) consumerLibraryOmissions() []omission {
 	hasRule := func(f func(clientrules.ConsumerRules) bool) bool {
 		return s.hasGroup(func(g *scenario.Group) bool { return f(clientrules.OfConsumer(g.Client)) })
 	}
-	losesBroker := s.HasFault(failsBroker)
+	losesBroker := s.HasFault(classify.StopsBrokers)
 	return []omission{
 		{
 			s.HasFault(stopsMember) && s.hasGroup(func(g *scenario.Group) bool {
-				return g.Config.Library.AutoOffsetStore && commitsEarly(g) &&
+				return (g.Config.Library.AutoOffsetStore && commitsEarly(g) || g.Config.Librdkafka.AutoOffsetStore && g.StoresOffsetsBeforeProcessing()) &&
 					(g.Writer != nil || g.Processing.Failing != nil || s.HasFaultOfKind(scenario.ConsumerHang))
 			}),
 			[]string{metricname.RecordsLostSkipped},
@@ -330,15 +336,6 @@ func (s scopeQuery) consumerOmissions() []omission {
 		metricname.DeliveryLatency, metricname.RecordsInFlightAtEnd,
 	}
 	return []omission{
-		{
-			s.HasFault(stopsMember) && s.hasGroup(func(g *scenario.Group) bool {
-				return g.StoresOffsetsBeforeProcessing() && g.Config.Librdkafka.AutoOffsetStore &&
-					(g.Writer != nil || g.Processing.Failing != nil || s.HasFaultOfKind(scenario.ConsumerHang))
-			}),
-			[]string{metricname.RecordsLostSkipped},
-			"the flow model does not count the loss of records that librdkafka commits while a consumer is stuck on " +
-				"them",
-		},
 		{
 			(s.HasFaultOfKind(scenario.BrokerPause, scenario.MachineLoss, scenario.RackLoss) || s.HasFault(slowsNetwork)) &&
 				s.hasGroup(hasSessionTimer),

@@ -1,6 +1,7 @@
 package limitations
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 
@@ -53,6 +54,45 @@ func TestNetworkOmissionsFollowTheConfiguredTimeouts(t *testing.T) {
 		})
 		if got != c.isOmitted {
 			t.Errorf("%s with %v: %s is omitted: %t", c.fault, c.settings, c.metric, got)
+		}
+	}
+}
+
+func TestUncountedLossesOfLibrariesAreOmitted(t *testing.T) {
+	t.Parallel()
+	const (
+		text = `scenario: s
+duration: 10 min
+cluster: {brokers: 3}
+topics: [{name: t, partitions: 3, replication_factor: 3}]
+producers: [{name: p, topic: t, record_size: 1 KiB, %s}]
+consumers: [{group: g, topics: [t], members: 1, client: kafkajs, processing: %s}]
+faults: [{at: 1 min, %s}]`
+		crash, delay    = "kind: broker_crash, target: broker 1", "kind: network_delay, target: broker 1, delay: 600 ms"
+		sarama, expired = "rate: 1/s, client: sarama", "records.lost.expired"
+	)
+	for _, c := range []struct{ producer, processing, fault, metric, want string }{
+		{sarama, "1 ms", crash, expired, "computed"},
+		{sarama + ", transactions: {every: 1 s}", "1 ms", crash, expired, "omitted"},
+		{sarama, "1 ms", "kind: network_loss, target: broker 1, loss: 20 %", expired, "omitted"},
+		{sarama, "1 ms", delay, expired, "omitted if 0"},
+		{"rate: 1/s, client: kafkajs", "1 ms", delay, expired, "omitted"}, // It has 1 s to connect.
+		{"rate: 1/s, config: {retries: 3}", "1 ms", delay, expired, "computed"},
+		{"rate: 1/s, config: {retries: 0}", "1 ms", crash, expired, "omitted if 0"},
+		{sarama, "40 s", delay, "records.lost.skipped", "omitted"},
+		{sarama, "1 ms", crash, "rebalances", "omitted"},
+		{sarama, "1 ms", "kind: rolling_restart, target: members of g, duration: 2 s", "rebalances", "computed"},
+	} {
+		spec, problems := scenarios.Parse("s.yaml", fmt.Appendf(nil, text, c.producer, c.processing, c.fault), nil)
+		if spec == nil {
+			t.Fatal(problems)
+		}
+		got, all := "computed", Omissions(spec, false)
+		if i := slices.IndexFunc(all, func(o result.Omission) bool { return slices.Contains(o.Metrics, c.metric) }); i >= 0 {
+			got = map[bool]string{false: "omitted", true: "omitted if 0"}[all[i].AppliesOnlyToZero]
+		}
+		if got != c.want {
+			t.Errorf("%+v: the metric is %s", c, got)
 		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/classify"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/zones"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
@@ -140,7 +141,10 @@ func (s scopeQuery) clusterZeroRules(allMetrics []string) []zeroRule {
 			[]string{metricname.RecordsPhantom, metricname.RecordsLostBuffer},
 			withoutOutage | when(!expiresInFailover, serverFaults),
 		},
-		{"exhausted retries", []string{metricname.RecordsLostExpired}, withoutOutage | when(!s.hasUncountedFailures(), serverFaults)},
+		{ // A sample often has no request in flight at the critical moment.
+			"exhausted retries", failedSendMetrics(),
+			anyKnownFault &^ when(s.mayGiveUpInSlowdown(), serverSlowdown) &^ when(s.hasProducer(clientrules.LosesFailedRequests), serverFaults),
+		},
 		{
 			"retransmitted requests",
 			[]string{metricname.RecordsDuplicatedProduced, metricname.RecordsDuplicatedConsumed},

@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
+	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -20,7 +22,7 @@ func (st *Stage) requestCores(bytesPerSecond []float64) []float64 {
 		s := &st.Streams[i]
 		topic := &spec.Topics[s.TopicIndex]
 		brokers := spec.Clusters[topic.Cluster].Brokers
-		requests, batches := produceRequestRates(s, &spec.Producers[s.ProducerIndex], bytesPerSecond[i], len(brokers))
+		requests, batches := produceRequestRates(spec, s, bytesPerSecond[i], len(brokers))
 		cores[topic.Cluster] += float64(requests*brokers[0].Hardware.CPUPerRequest.Seconds()) +
 			float64(batches*brokers[0].Hardware.CPUPerPartition.Seconds())
 		followerWakeups[topic.Cluster] += float64(requests * float64(topic.ReplicationFactor-1))
@@ -47,17 +49,24 @@ func (st *Stage) requestCores(bytesPerSecond []float64) []float64 {
 }
 
 // produceRequestRates returns the requests and batches per second of a stream. A request carries one
-// record and those that follow within linger.ms: for one partition if the records have no keys, and
-// otherwise for all partitions of a broker.
-func produceRequestRates(
-	s *recordstream.Stream, p *scenario.Producer, bytesPerSecond float64, brokers int,
-) (requests, batches float64) {
-	records, queues, partitions := bytesPerSecond/float64(s.MeanRecordBytes), float64(max(1, p.Instances)), 1.0
-	if p.Keys.Count > 0 {
-		leaders := float64(min(brokers, s.PartitionCount()))
-		queues, partitions = queues*leaders, float64(s.PartitionCount())/leaders
+// record and those that follow within linger.ms. They are for all partitions of a broker, unless the producer
+// has a sticky partitioner or its library sends one partition per request.
+func produceRequestRates(spec *scenario.Spec, s *recordstream.Stream, bytesPerSecond float64, brokers int) (requests, batches float64) {
+	p := spec.Producers[s.ProducerIndex]
+	if s.ForwardingGroupIndex != recordstream.NoIndex {
+		p.Client = spec.Groups[s.ForwardingGroupIndex].Writer.Client
 	}
-	perBatch := float64(max(1, s.Config.BatchSize/s.MeanRecordBytes))
+	rules := clientrules.ProducerOf(p.Client)
+	records, queues, partitions := bytesPerSecond/float64(s.MeanRecordBytes), float64(max(1, p.Instances)), 1.0
+	if clientrules.FillsBatchPerPartition(&p) {
+		destinations := float64(min(brokers, s.PartitionCount()))
+		if rules.OnePartitionPerRequest {
+			destinations = float64(s.PartitionCount())
+		}
+		queues, partitions = queues*destinations, float64(s.PartitionCount())/destinations
+	}
+	maxBytes, maxRecords := producer.BatchCapacity(&rules, s.Config)
+	perBatch := float64(max(1, min(int64(maxBytes/s.MeanRecordBytes), maxRecords)))
 	perRequest := min(1+float64(records/queues*s.Config.Linger.Seconds()), partitions*perBatch)
 	return records / perRequest, records / perRequest * min(perRequest, partitions)
 }

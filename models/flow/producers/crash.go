@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/sendqueue"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/result/way"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -144,21 +145,26 @@ func (st *Stage) recordsInMemoryFactors(producer int, crashes []faults.ProducerC
 
 // meanUnsentTime returns the mean age of the oldest record that a healthy producer instance has not
 // sent. A batch is sent after linger.ms or when it is full (RecordAccumulator.batchReady), so on
-// average half of that time has passed. Without keys, an instance fills one batch at a time.
+// average half of that time has passed. With a sticky partitioner, an instance fills one batch at a time.
 func (st *Stage) meanUnsentTime(producer int, at sim.Time) time.Duration {
 	w := &st.producers[producer]
-	bytesPerSecond := float64(w.GeneratedRate().Rate(at-1)) * float64(recordstream.CompressedSize(w.Spec, &w.Spec.Config)) /
-		float64(w.Spec.Instances)
+	c := &w.Spec.Config
+	size := float64(recordstream.CompressedSize(w.Spec, c))
+	bytesPerSecond := float64(w.GeneratedRate().Rate(at-1)) * size / float64(w.Spec.Instances)
 	if bytesPerSecond == 0 {
 		return 0
 	}
 	if w.Spec.Arrivals == scenario.SendAfterAck { // Each record has a batch of its own, which waits for the whole of linger.ms.
-		return w.Spec.Config.Linger
+		return c.Linger
 	}
-	if w.Spec.Keys.Count > 0 {
+	if clientrules.FillsBatchPerPartition(w.Spec) {
 		bytesPerSecond /= float64(st.TopicAt(w.Spec.Topic, at).Partitions)
 	}
-	seconds := min(w.Spec.Config.Linger.Seconds(), float64(w.Spec.Config.BatchSize)/bytesPerSecond)
+	full := float64(c.BatchSize)
+	if records := max(c.Library.BatchRecords, c.Library.FlushRecords); records > 0 {
+		full = min(full, float64(records)*size)
+	}
+	seconds := min(c.Linger.Seconds(), full/bytesPerSecond)
 	return time.Duration(seconds / 2 * float64(time.Second))
 }
 

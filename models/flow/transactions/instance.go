@@ -11,6 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/timespan"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/models/result/way"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -121,7 +122,7 @@ func (t *instance) meanStalledChoices(period timespan.Span, fraction float64) fl
 	}
 	spec := t.client.Spec
 	records := t.client.OfferedRecords(period.From, period.To) / float64(spec.Instances)
-	if spec.Keys.Count == 0 && fraction < rounding.AllRecordsFractionThreshold {
+	if !clientrules.FillsBatchPerPartition(spec) && fraction < rounding.AllRecordsFractionThreshold {
 		records = min(records, 1+records/setup.RecordsPerFullBatch(spec))
 	}
 	return records * fraction

@@ -3,36 +3,13 @@
 // docs/kafka.md B cites the sources. A library's settings are in scenarios/kafkaconfig.
 package clientrules
 
-import "github.com/kafkasim/kafkasim/scenarios/scenario"
-
-// Rules holds the behaviour of one client library.
-type Rules struct {
-	Connection
-}
-
-// Of returns the rules of a client library.
-func Of(client scenario.Client) Rules {
-	switch client {
-	case scenario.FranzGo:
-		return Rules{
-			Connection{Metadata: MetadataAfterMinAge, Reconnect: BackOffPerRequest, DialsPerRequest: true, TimesOutPerResponse: true, StartsWithOneInFlight: true},
-		}
-	case scenario.Librdkafka:
-		return Rules{
-			Connection{Metadata: MetadataFromAnyResponsive, Reconnect: BackOffPerAttempt, ScansForTimeouts: true},
-		}
-	case scenario.Java:
-	}
-	return Rules{
-		Connection{Metadata: MetadataFromLeastLoaded, Reconnect: BackOffPerFailure, GrowsConnectTimeout: true, PausesWhenThrottled: true},
-	}
-}
-
-// Connection holds the rules of connections, for producers and consumers.
+// Connection holds the rules of connections. Consumers follow only Metadata, DialsPerRequest and ScansForTimeouts, so
+// their rows leave the other fields unset.
 type Connection struct {
 	Metadata              MetadataPolicy
 	Reconnect             ReconnectPolicy
 	DialsPerRequest       bool // A request dials its own connection. Otherwise the client tracks one connection per broker.
+	CapsBackoffFirst      bool // The maximum of an exponential backoff also applies before the jitter, for all clients of the library.
 	GrowsConnectTimeout   bool // The connection setup timeout grows with each failed attempt.
 	PausesWhenThrottled   bool // It sends nothing to a broker that throttles it, and extends the timeouts in flight.
 	ScansForTimeouts      bool // Requests and records time out at a periodic scan, not at their exact deadlines.

@@ -8,6 +8,8 @@ import (
 
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
 
@@ -73,6 +75,9 @@ func TestConsumerRules(t *testing.T) {
 				if err != nil {
 					t.Fatal(err)
 				}
+				if delivered, found := set.Metric("records.delivered"); !found || !(delivered.Mean > 0) {
+					t.Fatal("no record was delivered")
+				}
 				metric, found := set.Metric(c.metric)
 				if !found {
 					t.Fatalf("the result has no metric %s", c.metric)
@@ -97,6 +102,15 @@ func TestUnsupportedProtocolsAreRejected(t *testing.T) {
 		text := fmt.Appendf(nil, consumerScenario, 3, group+", processing: 1 ms", "kind: broker_crash, target: leader of t-0")
 		if _, problems := parse.Scenario("s.yaml", text, parse.Options{}); (len(problems) == 0) != isValid {
 			t.Errorf("%s has the problems %v, want valid = %v", group, problems, isValid)
+		}
+	}
+}
+
+// Package kafkaconfig cannot import the rules, so it has its own copy of this fact.
+func TestSettingsAndRulesAgreeOnFetchTimeouts(t *testing.T) {
+	for _, library := range kafkaconfig.ClientLibraries() {
+		if r := clientrules.OfConsumer(library); library.HasFixedFetchTimeout() == (r.AddsWaitToFetchTimeout || r.TimesOutAtMaxWait) {
+			t.Errorf("%s has a fixed fetch timeout: %t, but its rules say otherwise", library.Name(), library.HasFixedFetchTimeout())
 		}
 	}
 }

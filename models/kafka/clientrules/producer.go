@@ -22,17 +22,21 @@ func ProducerOf(client scenario.Client) Producer {
 	switch client {
 	case scenario.FranzGo:
 		return Producer{
-			Steps: FranzGoSteps, Connection: Of(client).Connection,
+			Steps: FranzGoSteps,
+			Connection: Connection{
+				Metadata: MetadataAfterMinAge, Reconnect: BackOffPerRequest, DialsPerRequest: true, TimesOutPerResponse: true, StartsWithOneInFlight: true,
+			},
 			Batching: Batching{Keyless: StickyByBytes, LimitsRecordToBatchSize: true},
 			Requests: Requests{MissesIdleDisconnect: true},
 			Retries:  Retries{Expiry: ExpireBeforeSending, ReusesSequences: true},
 		}
 	case scenario.Librdkafka:
 		return Producer{
-			Steps: LibrdkafkaSteps, Connection: Of(client).Connection,
-			Batching: Batching{Keyless: StickyByTime, QueuesWithoutMetadata: true},
-			Requests: Requests{OnePartitionPerRequest: true, FillsSocket: true},
-			Retries:  Retries{Expiry: ExpireAtScan, ResendsToNewLeader: true},
+			Steps:      LibrdkafkaSteps,
+			Connection: Connection{Metadata: MetadataFromAnyResponsive, Reconnect: BackOffPerAttempt, ScansForTimeouts: true},
+			Batching:   Batching{Keyless: StickyByTime, QueuesWithoutMetadata: true},
+			Requests:   Requests{OnePartitionPerRequest: true, FillsSocket: true},
+			Retries:    Retries{Expiry: ExpireAtScan, ResendsToNewLeader: true},
 		}
 	case scenario.Sarama:
 		return Producer{
@@ -55,7 +59,7 @@ func ProducerOf(client scenario.Client) Producer {
 	case scenario.KafkaJS:
 		return Producer{
 			Connection: Connection{Reconnect: BackOffPerRequest},
-			Batching:   Batching{Keyless: RoundRobin},
+			Batching:   Batching{Keyless: RoundRobin, SendsEachRecord: true},
 			Requests:   Requests{OnePartitionPerRequest: true, FillsSocket: true, KeepsSilentConnection: true},
 			Retries:    Retries{Backoff: CompoundingBackoff, ConnectUsesRetry: true, WaitsForLookup: true, RetriesEachSend: true},
 			Lookup:     Lookup{PrefersConnectedBroker: true, Leaderless: FailAfterLookups, RejectsLeaderlessMetadata: true},
@@ -77,9 +81,10 @@ func ProducerOf(client scenario.Client) Producer {
 	case scenario.Java:
 	}
 	return Producer{
-		Steps: JavaSteps, Connection: Of(scenario.Java).Connection,
-		Batching: Batching{Keyless: StickyByBatch, AllocatesBatches: true, SplitsLargeBatches: true, HasSenderLoop: true},
-		Retries:  Retries{Expiry: ExpireOnTimer, SkipsBackoffForNewLeader: true},
+		Steps:      JavaSteps,
+		Connection: Connection{Reconnect: BackOffPerFailure, CapsBackoffFirst: true, GrowsConnectTimeout: true, PausesWhenThrottled: true},
+		Batching:   Batching{Keyless: StickyByBatch, AllocatesBatches: true, SplitsLargeBatches: true, HasSenderLoop: true},
+		Retries:    Retries{Expiry: ExpireOnTimer, SkipsBackoffForNewLeader: true},
 	}
 }
 
@@ -110,6 +115,7 @@ type Batching struct {
 	LimitsRecordToBatchSize bool // A record must fit into batch.size instead of max.request.size.
 	QueuesWithoutMetadata   bool // Records enter the buffer before the first metadata response.
 	HasSenderLoop           bool // One thread with precise timers visits all partitions. Other timers fire up to 1 ms late.
+	SendsEachRecord         bool // It does not batch separate sends, whatever its settings are.
 	ClosesAfterLinger       bool // A batch takes no records after its linger time, even if it has to wait (common).
 	// A partition has one unsent batch, which grows up to max.request.size. When it is full, all sends block.
 	// batch.size only ends the linger time (common).

@@ -106,6 +106,9 @@ func New(o Options) *Producer {
 		panic(fmt.Sprintf("producer: incomplete producer options %+v", o))
 	}
 	rules := clientrules.ProducerOf(o.Client)
+	if clientrules.LooksUpForever(&o.Config) {
+		rules.Leaderless = clientrules.WaitForLeader
+	}
 	p := &Producer{
 		config: &o.Config, client: o.Client, rules: rules, steps: stepsOf(rules.Steps), partitioner: o.Partitioner,
 		rng: o.RandomStream, knownPartitionCount: o.InitialPartitionCount,
@@ -283,14 +286,13 @@ func (p *Producer) jitteredBackoff(base, maxBackoff time.Duration, attempts int3
 }
 
 // ExponentialBackoff returns base × 2^attempts with ±20% jitter, capped at maxBackoff, as all clients compute
-// it (ExponentialBackoff.java; kgo config.go defaultCfg). Java applies the cap before and after the
-// jitter, the others only after it.
+// it (ExponentialBackoff.java; kgo config.go defaultCfg). Some libraries also apply the cap before the jitter.
 func ExponentialBackoff(s *rng.Stream, client scenario.Client, base, maxBackoff time.Duration, attempts int32) time.Duration {
 	if base >= maxBackoff {
 		return maxBackoff
 	}
 	d := math.Ldexp(float64(base), int(max(attempts, 0)))
-	if client == scenario.Java {
+	if clientrules.ProducerOf(client).CapsBackoffFirst {
 		d = min(d, float64(maxBackoff))
 	}
 	return time.Duration(min(d*(0.8+0.4*s.Float64()), float64(maxBackoff)))

@@ -230,6 +230,8 @@ func (tl *builder) findFailure(r *eventlog.Record) (at time.Duration, text strin
 		return tl.EndTime, "the " + tl.runNoun() + " ends", batch.Partition
 	case end.Outcome == eventlog.DeliveryTimeoutExpired:
 		return end.At, "it expires " + format.Duration(end.At-r.At) + " after it was produced", batch.Partition
+	case end.Outcome == eventlog.RetriesExhausted && r.Way == way.NoLeader:
+		return end.At, "the send fails, because the producer finds no leader", batch.Partition
 	case end.Outcome == eventlog.RetriesExhausted:
 		return end.At, "the send fails, because its retries are exhausted", batch.Partition
 	}
