@@ -109,8 +109,8 @@ func mutations() []mutation {
 		{
 			description: "a restarted broker can register before its previous session expires",
 			file:        "models/kafka/controller/broker.go",
-			old:         "	if broker.HasSession && !c.isSessionExpired(broker.LastContact, now) {\n		return RegisterResult{Rejected: true}, out\n",
-			new:         "	if broker.HasSession && c.isSessionExpired(broker.LastContact, now) && broker.Epoch < 0 {\n		return RegisterResult{Rejected: true}, out\n",
+			old:         "	if hasSession && !c.isSessionExpired(broker.LastContact, now) {\n		return RegisterResult{Rejected: true}, out\n",
+			new:         "	if hasSession && c.isSessionExpired(broker.LastContact, now) && broker.Epoch < 0 {\n		return RegisterResult{Rejected: true}, out\n",
 			pkg:         "./models/kafka/controller", testPattern: "TestControllerScripts",
 		},
 		{
