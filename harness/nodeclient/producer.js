@@ -19,7 +19,7 @@ export async function runProducer(plan, journal, control) {
   const senders = await Promise.all(plan.clients.map((settings) => connect(settings, plan.topics, journal)));
   journal.reportReady();
   const instances = senders.map(async (send, instance) => {
-    const started = Number(now());
+    let [idleSince, cpuUsage] = [now(), process.cpuUsage()];
     let sequence = 0n;
     for (const record of records.filter(({ id }) => id.instance === instance)) {
       const due = record.id.scheduledAt;
@@ -27,9 +27,10 @@ export async function runProducer(plan, journal, control) {
         if (!(await control.sleepUntil(due))) {
           break;
         }
-        const generatorDelay = now() - BigInt(Math.max(Number(due), started));
+        const generatorDelay = delayOutsideLibrary(due > idleSince ? due : idleSince, cpuUsage);
         journal.append({ ...record.id, kind: Kind.sent, topic: record.topic, generatorDelay });
         void send(record);
+        [idleSince, cpuUsage] = [now(), process.cpuUsage()];
       }
       sequence++;
     }
@@ -37,6 +38,18 @@ export async function runProducer(plan, journal, control) {
     journal.append({ kind: Kind.ended, producer: plan.index, instance, sequence });
   });
   await Promise.all(instances);
+}
+
+/**
+ * Returns the nanoseconds since a time, less the CPU time since a reading. KafkaJS occupies the event
+ * loop while it retries many sends, which is part of its behaviour and not a delay of the generator.
+ * @param {bigint} since
+ * @param {ReturnType<typeof process.cpuUsage>} cpuUsage
+ */
+function delayOutsideLibrary(since, cpuUsage) {
+  const { user, system } = process.cpuUsage(cpuUsage);
+  const delay = now() - since - BigInt(user + system) * 1000n;
+  return delay > 0n ? delay : 0n;
 }
 
 /**

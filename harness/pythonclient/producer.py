@@ -102,13 +102,19 @@ class Instance:
         self._journal.append(ended._replace(sequence=self._next_sequence, size=unsent))
 
     def _generate(self) -> None:
-        idle_since = time.time_ns()  # The time in which the library blocked is no generator delay.
+        """Send each record when it is due.
+
+        The generator's delay excludes the time in which the library blocked, or held the
+        interpreter lock. kafka-python 3 spins while a broker accepts no more requests.
+        """
+        idle_since, cpu_time = time.time_ns(), time.process_time_ns()
         for record in self.schedule:
             if record.scheduled_at >= self._plan["since"]:
                 if not self._control.sleep_until(record.scheduled_at):
                     return
-                self._send(record, time.time_ns() - max(record.scheduled_at, idle_since))
-                idle_since = time.time_ns()
+                delay = time.time_ns() - max(record.scheduled_at, idle_since)
+                self._send(record, max(0, delay - (time.process_time_ns() - cpu_time)))
+                idle_since, cpu_time = time.time_ns(), time.process_time_ns()
             self._next_sequence += 1
 
     def _send(self, record: Entry, generator_delay: int) -> None:
