@@ -3,12 +3,9 @@ package batch
 import (
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
 	"github.com/kafkasim/kafkasim/sim"
 )
-
-// kgoConnIdleTimeout is the time after which franz-go closes an idle connection (config.go
-// connIdleTimeout).
-const kgoConnIdleTimeout = 30 * time.Second
 
 // A kgoClient holds the state that a franz-go producer or consumer needs for requests that any
 // broker can answer, such as Metadata.
@@ -58,7 +55,7 @@ type kgoConn struct {
 // isOpen reports whether franz-go considers the connection open. The broker may already have closed
 // it.
 func (p *kgoConn) isOpen(now sim.Time) bool {
-	return p.incarnation != notConnected && now.Sub(p.lastUsedAt) <= kgoConnIdleTimeout
+	return p.incarnation != notConnected && now.Sub(p.lastUsedAt) <= clientrules.FranzGoIdleTimeout
 }
 
 // getOrOpenKgoConn returns a franz-go client's connection to broker b, and opens it if necessary. A new

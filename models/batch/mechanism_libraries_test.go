@@ -43,6 +43,37 @@ func TestLibrariesFollowTheirRetryRules(t *testing.T) {
 	}
 }
 
+// A paused leader acknowledges and loses the records that have waited for it. They are a third of the 300 records that are
+// sent meanwhile, or 1/3 + 2/3 × 1/3 if a record picks again unless its partition has an open batch.
+func TestKafkaPython3FavoursStalledPartition(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		version   string
+		low, high float64
+	}{{"2.3", 70, 130}, {"3.0", 135, 205}} {
+		r := testScenario{
+			topicsYAML: "  - {name: events, assignment: [[1, 2, 3], [2, 3, 1], [3, 1, 2]]}\n",
+			producersYAML: fmt.Sprintf("  - {name: p, topic: events, rate: 20/s, record_size: 200 B, client: kafka-python, client_version: %q, config: {acks: 1}}\n",
+				c.version),
+			faultsYAML: "  - {at: 1 s, kind: broker_pause, target: broker 1, duration: 15 s}\n", duration: "17 s",
+		}.newRunner(t).run(0)
+		assertBetween(t, "records lost by version "+c.version, r.metricValue("records.lost.acked"), c.low, c.high)
+	}
+}
+
+// Broker 1 responds after 4.8 s. Only the requests that were sent in the first 0.8 s of its pause time out, which is about
+// 4 in 10 of those for its 40 partitions. Each partition gets a record every 2 s.
+func TestKafkaGoRequestsTimeOutSeparately(t *testing.T) {
+	t.Parallel()
+	r := testScenario{
+		topicsYAML: "  - {name: events, assignment: [" + strings.Repeat("[1, 2, 3], ", 39) + "[1, 2, 3]]}\n",
+		producersYAML: "  - {name: p, topic: events, rate: 20/s, record_size: 200 B, client: kafka-go,\n" +
+			"     config: {acks: 1, BatchTimeout: 1ms, WriteTimeout: 4s, MaxAttempts: 1}}\n",
+		faultsYAML: "  - {at: 1 s, kind: broker_pause, target: broker 1, duration: 4.8 s}\n", duration: "4 s",
+	}.newRunner(t).run(0)
+	assertBetween(t, "failed records", r.metricValue("records.lost.expired")+r.metricValue("records.phantom"), 6, 28)
+}
+
 // BenchmarkLibraryOverhead reports the cost of a record relative to a Java producer with the same acks, and for
 // librdkafka also to a Java consumer. x-java-linger-0 is for the libraries that do not linger and so send more requests.
 func BenchmarkLibraryOverhead(b *testing.B) {

@@ -6,6 +6,7 @@ import (
 
 	"gonum.org/v1/gonum/stat/distuv"
 
+	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/kafka/producer"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -167,10 +168,10 @@ func (n *network) isClient(node nodeID) bool { return node >= n.serverCount }
 // response.
 func (n *network) clientCPUTime(b, client nodeID) time.Duration {
 	h := n.machines.host.Hardware(int(b))
-	if h.JavaClientCPU > 0 && n.clientLibrary(client) == scenario.Java {
-		return h.JavaClientCPU
+	if h.ClientCPU == 0 && h.JavaClientCPU == 0 {
+		return 0
 	}
-	return h.ClientCPU
+	return host.ColocatedClientCPU(h, n.clientLibrary(client))
 }
 
 // clientLibrary returns the Kafka client library that a client node uses.

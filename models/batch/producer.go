@@ -420,7 +420,7 @@ func (cl *clients) onConnectTimeout(now sim.Time, node nodeID, arg int64) {
 func (cl *clients) onConnectFailed(now sim.Time, node, broker nodeID, attempt int64, reason producer.ConnectFailure) {
 	i := cl.producerOf(node)
 	p := &cl.cluster.producers[i]
-	if p.down || int64(p.connectAttemptByBroker[broker]) != attempt || p.connectedIncarnationByBroker[broker] != notConnected {
+	if p.down || int64(p.connectAttemptByBroker[broker]) != attempt {
 		return
 	}
 	p.connectAttemptByBroker[broker]++
@@ -470,7 +470,10 @@ func (cl *clients) onClientConnReset(now sim.Time, node, broker nodeID, inc inca
 			inc, last = closedByBroker, now
 			p.connectedIncarnationByBroker[broker] = inc
 		}
-		if due := last.Add(kgoConnIdleTimeout); due > now {
+		if p.rules.IdleTimeout == 0 {
+			return
+		}
+		if due := last.Add(p.rules.IdleTimeout); due > now {
 			cl.engine.Schedule(due, evClientConnectionReset, node, int64(broker)<<32|int64(inc))
 			return
 		}
@@ -482,9 +485,8 @@ func (cl *clients) onClientConnReset(now sim.Time, node, broker nodeID, inc inca
 
 // wouldMissDisconnect reports whether a producer would fail to notice the broker closing their
 // connection. franz-go reads from a connection only while it waits for a response, or with acks=0.
-// Its next request then fails and backs off, unless the connection has been idle for 30 s or new
-// metadata omits the broker (pkg/kgo/broker.go, sink.go handleReqClientErr). Other libraries with this rule
-// are taken to have the same idle timeout.
+// Its next request then fails and backs off, unless the connection has reached its idle timeout or new
+// metadata omits the broker (pkg/kgo/broker.go, sink.go handleReqClientErr).
 func (cl *clients) wouldMissDisconnect(i producerID, broker nodeID) bool {
 	p := &cl.cluster.producers[i]
 	return p.rules.MissesIdleDisconnect && (p.config.Acks != scenario.AcksNone || p.rules.WritesToClosedConnection) &&

@@ -36,7 +36,7 @@ func (cl *clients) resetProducers() {
 			arrivals: workload.NewArrivalGenerator(cl.preparedScenario.producerRates[pp.specIndex], spec.Arrivals, pp.instanceIndex, spec.Instances,
 				rng.New(cl.seed, name, "arrivals")),
 			stateMachine: producer.New(producer.Options{
-				Client: spec.Client, Partitioner: spec.Partitioner, Config: spec.Config,
+				Client: spec.Client, ClientVersion: spec.ClientVersion, Partitioner: spec.Partitioner, Config: spec.Config,
 				PartitionCount: topic.partitionCount, InitialPartitionCount: topic.initialPartitionCount, BrokerCount: p.brokerCount, ProducerID: int64(i), RandomStream: rng.New(cl.seed, name, "client"),
 				InitialMetadataAge: cl.drawInitialMetadataAge(name, topic.gainsPartitions(), spec.Config.MetadataMaxAge),
 			}),

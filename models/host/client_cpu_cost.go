@@ -1,6 +1,7 @@
 package host
 
 import (
+	"cmp"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
@@ -13,6 +14,24 @@ type ClientCPUCost struct {
 	PerProducedRecord time.Duration // CPU time to produce one record
 	PerConsumedRecord time.Duration // CPU time to consume one record
 	PerFetch          time.Duration // CPU time per fetch response, excluding its records
+}
+
+// interpreterCPUFactor is the CPU time per request of a Python or Node.js client, relative to franz-go.
+// Producers that ran side by side at 25 records/s used 3.2 (kafka-python 2.3), 3.9 (3.0), 2.9 (aiokafka) and 3.8 times
+// (KafkaJS) the 0.6 ms of franz-go, on two busy cores. Consumers are assumed to have the same ratio.
+const interpreterCPUFactor = 3.5
+
+// ColocatedClientCPU returns the CPU time that a client on the brokers' machine spends on a request and its response.
+// A profile has that of franz-go, which also stands for the other compiled libraries, and may have that of Java.
+func ColocatedClientCPU(h *scenario.Hardware, client scenario.Client) time.Duration {
+	switch client {
+	case scenario.Java:
+		return cmp.Or(h.JavaClientCPU, h.ClientCPU)
+	case scenario.KafkaJS, scenario.KafkaPython, scenario.AIOKafka:
+		return time.Duration(interpreterCPUFactor * float64(h.ClientCPU))
+	case scenario.FranzGo, scenario.Librdkafka, scenario.Sarama, scenario.KafkaGo:
+	}
+	return h.ClientCPU
 }
 
 // senderLoopDivisor is the ratio of a broker's CPU time per partition to that of a Java producer's

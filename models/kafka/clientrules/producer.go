@@ -3,6 +3,7 @@ package clientrules
 import (
 	"time"
 
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -17,6 +18,9 @@ type Producer struct {
 	Lookup
 }
 
+// FranzGoIdleTimeout is the time after which franz-go closes an unused connection (connIdleTimeout in config.go).
+const FranzGoIdleTimeout = 30 * time.Second
+
 // ProducerOf returns the rules of a library's producer.
 func ProducerOf(client scenario.Client) Producer {
 	switch client {
@@ -27,7 +31,7 @@ func ProducerOf(client scenario.Client) Producer {
 				Metadata: MetadataAfterMinAge, Reconnect: BackOffPerRequest, DialsPerRequest: true, TimesOutPerResponse: true, StartsWithOneInFlight: true,
 			},
 			Batching: Batching{Keyless: StickyByBytes, LimitsRecordToBatchSize: true},
-			Requests: Requests{MissesIdleDisconnect: true},
+			Requests: Requests{MissesIdleDisconnect: true, IdleTimeout: FranzGoIdleTimeout},
 			Retries:  Retries{Expiry: ExpireBeforeSending, ReusesSequences: true},
 		}
 	case scenario.Librdkafka:
@@ -52,6 +56,7 @@ func ProducerOf(client scenario.Client) Producer {
 			Batching:   Batching{Keyless: RoundRobin, ClosesAfterLinger: true},
 			Requests: Requests{
 				OnePartitionPerRequest: true, OneBatchInFlight: true, ConnectionPerRequest: true, MissesIdleDisconnect: true, WritesToClosedConnection: true,
+				IdleTimeout: 30 * time.Second, // the default of Transport.IdleTimeout
 			},
 			Retries: Retries{Backoff: QuadraticBackoff, ConnectUsesRetry: true},
 			Lookup:  Lookup{OnlyOnTimer: true, Leaderless: FailAtOnce},
@@ -67,7 +72,7 @@ func ProducerOf(client scenario.Client) Producer {
 	case scenario.KafkaPython:
 		return Producer{
 			Connection: Connection{Reconnect: BackOffPerFailure, GrowsConnectTimeout: true, PausesWhenThrottled: true},
-			Batching:   Batching{Keyless: RandomPerRecord},
+			Batching:   Batching{Keyless: RandomPerRecord, PicksTwiceSince: kafkaconfig.LibraryVersion{3}},
 			Retries:    Retries{Backoff: ConstantBackoff, Expiry: ExpireOnTimer},
 			Lookup:     Lookup{PrefersIdleBroker: true, PrefersConnectedBroker: true},
 		}
@@ -120,6 +125,14 @@ type Batching struct {
 	// A partition has one unsent batch, which grows up to max.request.size. When it is full, all sends block.
 	// batch.size only ends the linger time (common).
 	GrowsOneBatch bool
+	// From this release on, a record without a key picks a partition once more if it would have to start a batch. That favours
+	// the partitions of a stalled leader, which have an open batch. It is zero if no release does so (common).
+	PicksTwiceSince kafkaconfig.LibraryVersion
+}
+
+// PicksTwice reports whether PicksTwiceSince applies to a release.
+func (b *Batching) PicksTwice(version kafkaconfig.LibraryVersion) bool {
+	return b.PicksTwiceSince != kafkaconfig.LibraryVersion{} && !version.IsBefore(b.PicksTwiceSince)
 }
 
 // Requests holds the rules of produce requests and their connections.
@@ -131,6 +144,8 @@ type Requests struct {
 	OneBatchInFlight         bool // A partition has at most one batch in flight (common).
 	ConnectionPerRequest     bool // Each request in flight has its own connection, so none waits behind another (common).
 	KeepsSilentConnection    bool // A timeout fails one request, but neither closes the connection nor refreshes metadata (common).
+	// IdleTimeout is when a producer with MissesIdleDisconnect closes an unused connection itself, or 0 if it never does.
+	IdleTimeout time.Duration
 }
 
 // Retries holds the rules by which failed batches are retried or given up.

@@ -32,15 +32,17 @@ func (p *Producer) appendRecordCommon(now sim.Time, r Record) (BatchID, int32) {
 	if partition == AnyPartition {
 		if p.stickyPartition.partition == AnyPartition { // A record that has to wait keeps its partition.
 			p.stickyPartition.partition = p.pickPartitionPerRecord(now)
+			if p.picksTwice && !p.fitsOpenBatch(now, p.stickyPartition.partition, r) {
+				p.stickyPartition.partition = p.pickPartitionPerRecord(now)
+			}
 		}
 		partition = p.stickyPartition.partition
 	}
-	maxBytes, maxRecords := BatchCapacity(&p.rules, p.config)
 	id := p.acc.partitions[partition].queue.tail
 	switch {
-	case id == NoBatch || p.acc.batches[id].flags&batchClosed != 0 || now >= p.closingTime(&p.acc.batches[id]):
+	case p.fitsOpenBatch(now, partition, r):
+	case !p.isBatchOpen(now, id):
 		id = p.acc.newBatch(now, partition)
-	case kgoBatchOverhead+p.acc.batches[id].uncompressedBytes+r.Size <= maxBytes:
 	case p.rules.GrowsOneBatch:
 		return NoBatch, NoRecord
 	default:
@@ -54,7 +56,7 @@ func (p *Producer) appendRecordCommon(now sim.Time, r Record) (BatchID, int32) {
 		p.stickyPartition.partition = AnyPartition
 		b.flags |= batchHasNoKey
 	}
-	if int64(b.RecordCount) >= maxRecords {
+	if _, maxRecords := BatchCapacity(&p.rules, p.config); int64(b.RecordCount) >= maxRecords {
 		b.flags |= batchClosed
 	}
 	if b.flags&batchLingering != 0 && (int64(b.RecordCount) >= p.recordsToEndLinger() || b.uncompressedBytes >= p.config.BatchSize) {
@@ -62,6 +64,18 @@ func (p *Producer) appendRecordCommon(now sim.Time, r Record) (BatchID, int32) {
 		p.acc.updateReadiness(now, partition)
 	}
 	return id, previous
+}
+
+// isBatchOpen reports whether a batch, which may be NoBatch, still takes records that fit into it.
+func (p *Producer) isBatchOpen(now sim.Time, id BatchID) bool {
+	return id != NoBatch && p.acc.batches[id].flags&batchClosed == 0 && now < p.closingTime(&p.acc.batches[id])
+}
+
+// fitsOpenBatch reports whether the last batch of a partition takes a record.
+func (p *Producer) fitsOpenBatch(now sim.Time, partition int32, r Record) bool {
+	id := p.acc.partitions[partition].queue.tail
+	maxBytes, _ := BatchCapacity(&p.rules, p.config)
+	return p.isBatchOpen(now, id) && kgoBatchOverhead+p.acc.batches[id].uncompressedBytes+r.Size <= maxBytes
 }
 
 // runLimitCommon mirrors appendRecordCommon.
@@ -92,6 +106,9 @@ func (p *Producer) recordsToEndLinger() int64 {
 // pickPartitionPerRecord chooses the partition of one record without a key.
 func (p *Producer) pickPartitionPerRecord(now sim.Time) int32 {
 	if p.rules.Keyless == clientrules.RoundRobin && p.partitioner == scenario.DefaultPartitioner {
+		if p.lastRoundRobinPartition == AnyPartition { // KafkaJS starts at random, and instances of other libraries soon drift apart.
+			p.lastRoundRobinPartition = int32(p.rng.IntN(p.knownPartitionCount))
+		}
 		p.lastRoundRobinPartition = (p.lastRoundRobinPartition + 1) % int32(p.knownPartitionCount)
 		return p.lastRoundRobinPartition
 	}

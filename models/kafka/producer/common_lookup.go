@@ -47,7 +47,8 @@ func (p *Producer) chooseLookupBroker() kafka.BrokerID {
 			best, ties = rank, 0
 		}
 		if rank == best {
-			if ties++; p.rng.IntN(ties) == 0 {
+			ties++
+			if p.rng.IntN(ties) == 0 {
 				chosen = kafka.BrokerID(id)
 			}
 		}
@@ -64,13 +65,15 @@ func (p *Producer) applyMetadataCommon(now sim.Time, partitions []PartitionMetad
 		if isRejected || v.Epoch < q.leaderEpoch || now < q.breakerOpenUntil {
 			continue
 		}
-		if q.leaderEpoch, q.allReplicasInSync = v.Epoch, v.AllReplicasInSync; v.Leader != kafka.NoBroker {
+		q.leaderEpoch, q.allReplicasInSync = v.Epoch, v.AllReplicasInSync
+		if v.Leader != kafka.NoBroker {
 			q.failedLookups = 0
 		}
 		p.acc.setLeader(int32(i), v.Leader)
 		p.acc.updateReadiness(now, int32(i))
 	}
-	if p.metadata.needsUpdate = p.rules.OnlyOnTimer; p.rules.OnlyOnTimer {
+	p.metadata.needsUpdate = p.rules.OnlyOnTimer
+	if p.rules.OnlyOnTimer {
 		return out
 	}
 	p.metadata.backoffUntil = now.Add(max(p.config.MetadataMinAge, minLookupInterval))
@@ -80,7 +83,8 @@ func (p *Producer) applyMetadataCommon(now sim.Time, partitions []PartitionMetad
 // failLookup handles a metadata request that got no response. The batches that waited for it are retried anyway.
 func (p *Producer) failLookup(now sim.Time, out []Effect) []Effect {
 	m := &p.metadata
-	if m.inFlight, m.needsUpdate = false, true; p.rules.OnlyOnTimer {
+	m.inFlight, m.needsUpdate = false, true
+	if p.rules.OnlyOnTimer {
 		return out
 	}
 	m.backoffUntil = now.Add(max(p.config.RetryBackoff, minLookupInterval))
@@ -108,7 +112,8 @@ func (p *Producer) endLookup(now sim.Time, isRejected bool, out []Effect) []Effe
 			out = p.giveUpPartition(now, q, out)
 		}
 		if head := q.queue.head; q.awaitingMetadata {
-			if q.awaitingMetadata = false; head != NoBatch {
+			q.awaitingMetadata = false
+			if head != NoBatch {
 				p.acc.batches[head].retryAt = now.Add(p.acc.batches[head].backoff)
 			}
 			p.acc.updateReadiness(now, partition)
@@ -138,7 +143,8 @@ func (p *Producer) scheduleLookupRetry(now sim.Time, isRejected bool) (hasGivenU
 
 // giveUpPartition fails the queued batches of a partition after a failed lookup, which may open its circuit breaker.
 func (p *Producer) giveUpPartition(now sim.Time, q *producerPartition, out []Effect) []Effect {
-	if q.failedLookups++; q.failedLookups >= p.rules.Breaker.Failures {
+	q.failedLookups++
+	if q.failedLookups >= p.rules.Breaker.Failures {
 		q.breakerOpenUntil = now.Add(p.rules.Breaker.OpenFor)
 	}
 	for q.queue.head != NoBatch {

@@ -68,7 +68,8 @@ func (p *Producer) retryOrFail(now sim.Time, id BatchID, code ProduceError, need
 		return out
 	}
 	b.state = batchSent
-	if b.failedAttempts++; needsLookup {
+	b.failedAttempts++
+	if needsLookup {
 		p.sends.awaitingLookup = append(p.sends.awaitingLookup, id)
 	} else {
 		p.sends.backOff(id, now.Add(b.backoff))
@@ -132,20 +133,7 @@ func (p *Producer) expireBehindHead(now sim.Time, q *producerPartition, out []Ef
 
 // nextBackoff returns the wait before a retry, counted from 1. previous is the wait before the last one.
 func (p *Producer) nextBackoff(initial, previous time.Duration, retry int32) time.Duration {
-	limit := float64(p.config.RetryBackoffMax)
-	switch p.rules.Backoff {
-	case clientrules.QuadraticBackoff:
-		return time.Duration(min(float64(initial)*float64(retry)*float64(retry), limit))
-	case clientrules.CompoundingBackoff:
-		const jitter = 0.2
-		factor := 1 + float64(jitter*(float64(2*p.rng.Float64())-1))
-		if retry == 1 {
-			return time.Duration(float64(initial) * factor)
-		}
-		return time.Duration(min(2*float64(previous)*factor, limit))
-	case clientrules.ConstantBackoff:
-	}
-	return initial
+	return p.rules.Backoff.Next(int64(retry), initial, previous, p.config.RetryBackoffMax, p.rng.Float64)
 }
 
 // failedSends holds the batches that wait for a retry outside their queue (clientrules.Retries.RetriesEachSend).

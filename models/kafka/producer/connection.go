@@ -199,11 +199,16 @@ func (p *Producer) backOffConnection(now sim.Time, id kafka.BrokerID) {
 // OnDisconnected notifies the producer that the broker closed or reset the connection, for example
 // because its process died. All requests in flight on the connection fail.
 func (p *Producer) OnDisconnected(now sim.Time, id kafka.BrokerID, out []Effect) []Effect {
-	if p.crashed || p.connections.brokers[id].state != connectionOpen {
+	b := &p.connections.brokers[id]
+	if p.crashed || b.state != connectionOpen && b.inFlightRequestCount == 0 {
 		return out
 	}
 	p.acc.recycleBatches()
-	out = p.dropConnection(now, id, ProduceNetworkError, out)
+	if b.state == connectionOpen {
+		out = p.dropConnection(now, id, ProduceNetworkError, out)
+	} else { // The requests have outlasted another one's timeout; see timeOutOwnConnections.
+		out = p.failRequests(now, id, sim.Never, ProduceNetworkError, out)
+	}
 	return p.runDueActions(now, out)
 }
 
@@ -215,12 +220,31 @@ func (p *Producer) timeOutRequests(now sim.Time, out []Effect) []Effect {
 		if head := b.oldestRequestIndex; b.writeDeadline > now && (head == noRequest || p.connections.requests[head].deadline > now) {
 			continue
 		}
-		if p.rules.KeepsSilentConnection {
+		switch {
+		case p.rules.KeepsSilentConnection:
 			out = p.failRequests(now, kafka.BrokerID(id), now, ProduceTimedOut, out)
-			continue
+		case p.rules.ConnectionPerRequest && b.inFlightRequestCount > 0:
+			out = p.timeOutOwnConnections(now, kafka.BrokerID(id), out)
+		default:
+			out = append(out, Effect{Kind: DisconnectFrom, Broker: kafka.BrokerID(id)})
+			out = p.dropConnection(now, kafka.BrokerID(id), ProduceTimedOut, out)
 		}
-		out = append(out, Effect{Kind: DisconnectFrom, Broker: kafka.BrokerID(id)})
-		out = p.dropConnection(now, kafka.BrokerID(id), ProduceTimedOut, out)
+	}
+	return out
+}
+
+// timeOutOwnConnections fails the requests to a broker that have timed out on connections of their own. The others can
+// still get their responses, but the next request needs a new connection. The caller has one connection for them all,
+// which is closed with the last request.
+func (p *Producer) timeOutOwnConnections(now sim.Time, id kafka.BrokerID, out []Effect) []Effect {
+	b := &p.connections.brokers[id]
+	if b.state == connectionOpen {
+		b.state, b.unreachable = connectionNone, true
+	}
+	out = p.failRequests(now, id, now, ProduceTimedOut, out)
+	if b.inFlightRequestCount == 0 {
+		b.throttledUntil = 0
+		out = append(out, Effect{Kind: DisconnectFrom, Broker: id})
 	}
 	return out
 }
@@ -246,12 +270,8 @@ func (p *Producer) dropConnection(now sim.Time, id kafka.BrokerID, code ProduceE
 // failRequests fails the requests in flight to a broker, oldest first, whose deadline is not after dueBy.
 func (p *Producer) failRequests(now sim.Time, id kafka.BrokerID, dueBy sim.Time, code ProduceError, out []Effect) []Effect {
 	for b := &p.connections.brokers[id]; b.oldestRequestIndex != noRequest && p.connections.requests[b.oldestRequestIndex].deadline <= dueBy; {
-		failsAt := now
-		if p.rules.ConnectionPerRequest && code == ProduceTimedOut { // The backoff starts when the request's own connection times out.
-			failsAt = max(now, p.connections.requests[b.oldestRequestIndex].deadline)
-		}
 		first := p.connections.removeInFlightRequest(now, b.oldestRequestIndex)
-		out = p.steps.handleLostRequest(p, failsAt, id, first, code, out)
+		out = p.steps.handleLostRequest(p, now, id, first, code, out)
 	}
 	p.acc.markBrokerForDrain(id)
 	return out

@@ -18,6 +18,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/clientrules"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/rng"
@@ -27,6 +28,7 @@ import (
 // Options holds the settings of a Producer.
 type Options struct {
 	Client                scenario.Client
+	ClientVersion         kafkaconfig.LibraryVersion
 	Partitioner           scenario.Partitioner
 	Config                scenario.ProducerConfig
 	PartitionCount        int   // the topic's partition count, including partitions added later; at least 1
@@ -79,6 +81,7 @@ type Producer struct {
 	partitioner scenario.Partitioner
 	rng         rng.Stream
 	crashed     bool
+	picksTwice  bool // see clientrules.Batching.PicksTwiceSince
 
 	acc                     accumulator
 	connections             connections
@@ -87,7 +90,7 @@ type Producer struct {
 	knownPartitionCount     int         // number of partitions in the latest metadata
 	waitingRecords          recordQueue // records waiting for buffer memory or metadata
 	stickyPartition         stickyPartition
-	lastRoundRobinPartition int32
+	lastRoundRobinPartition int32 // AnyPartition before the first record
 	sends                   failedSends
 	load                    *load // nil unless the producer draws its records itself
 
@@ -111,7 +114,7 @@ func New(o Options) *Producer {
 	}
 	p := &Producer{
 		config: &o.Config, client: o.Client, rules: rules, steps: stepsOf(rules.Steps), partitioner: o.Partitioner,
-		rng: o.RandomStream, knownPartitionCount: o.InitialPartitionCount,
+		rng: o.RandomStream, knownPartitionCount: o.InitialPartitionCount, picksTwice: rules.PicksTwice(o.ClientVersion),
 		acc: newAccumulator(rules, &o.Config, o.PartitionCount, o.BrokerCount),
 		connections: connections{
 			rules: rules, config: &o.Config,
@@ -135,7 +138,7 @@ func (p *Producer) reset(id int64) {
 	p.sequenceTracker = sequenceTracker{enabled: p.sequenceTracker.enabled, producerID: id}
 	p.waitingRecords.clear()
 	p.metadata, p.sends = producerMetadata{}, failedSends{}
-	p.stickyPartition = stickyPartition{partition: AnyPartition}
+	p.stickyPartition, p.lastRoundRobinPartition = stickyPartition{partition: AnyPartition}, AnyPartition
 	p.wakeAt, p.nextScanAt = sim.Never, sim.Never
 }
 
