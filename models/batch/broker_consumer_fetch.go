@@ -111,11 +111,16 @@ func (s *servers) checkConsumerFetchPartition(p *partitionData, b int, config *s
 // leaderForFetch returns the partition's replica on broker b if it is the leader in the client's
 // epoch. Otherwise it returns nil and sets the error code in p, along with the current leader as
 // far as the broker knows it (KIP-951; KafkaApis.handleFetchRequest includes the leader with both
-// errors). For a redirected consumer, a follower takes the place of the leader.
+// errors). A fetch without an epoch passes that check. For a consumer that is redirected or accepts any replica, a
+// follower takes the place of the leader.
 func (s *servers) leaderForFetch(p *partitionData, b int) *replica {
 	r := s.cluster.replicaOnBroker(p.partition, b)
-	p.errorCode, p.toOffset = s.leadershipError(r, p.leaderEpoch), 0
-	if p.errorCode == fetchNotLeader && p.isFollowerRead {
+	epoch := p.leaderEpoch
+	if epoch == replication.NoEpoch && r >= 0 {
+		epoch = s.cluster.replicas[r].leaderEpoch
+	}
+	p.errorCode, p.toOffset = s.leadershipError(r, epoch), 0
+	if p.errorCode == fetchNotLeader && (p.isFollowerRead || p.acceptsFollower) {
 		p.errorCode = s.followerReadError(r, p)
 	}
 	switch p.errorCode {

@@ -150,8 +150,8 @@ func (s *servers) onGroupTimer(now sim.Time, group int, timer int64) {
 		before := g.MemberCount()
 		if out = g.OnTimer(now, t, out); t.Kind == groups.SessionTimer && g.MemberCount() < before {
 			m, trigger := &s.cluster.consumers.members[s.topology.groups[group].firstMember+int(t.Key.Member)], wait.RebalanceAfterFailure
-			if m.stateMachine.HoldsHeartbeats() && !m.down && !m.fetchLoop.isStopped && !s.net.processes[m.node].paused { // It is busy with a record.
-				trigger, m.waits.wasEvictedWhileBusy = wait.RebalanceAfterEviction, true
+			if m.stateMachine.HoldsHeartbeats() && !m.down && !m.fetchLoop.isHalted() && !s.net.processes[m.node].paused { // It is busy with a record.
+				trigger, m.waits.wasEvictedWhileBusy, m.fetchLoop.isRejected = wait.RebalanceAfterEviction, true, true
 			}
 			s.cluster.noteDeparture(m, trigger)
 		}
@@ -253,7 +253,7 @@ func (s *servers) onGroupLoaded(now sim.Time, group int, load int64) {
 			}
 		}
 	}
-	g.restoreImpliedCommits()
+	g.restoreImpliedCommits(log.endOffset)
 	s.runCoordinatorStateMachine(now, group, func(machine *groups.Group, out []groups.GroupEffect) []groups.GroupEffect {
 		return machine.Load(now, out)
 	})

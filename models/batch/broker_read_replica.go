@@ -14,8 +14,11 @@ func (s *servers) selectReadReplica(p *partitionData, b nodeID, member *memberSt
 	if p.errorCode != fetchOK || p.toOffset != 0 || p.isFollowerRead || s.isInClientRack(b, p.partition, member) {
 		return
 	}
-	leader := &s.cluster.replicas[s.cluster.replicaOnBroker(p.partition, int(b))].leaderState
-	highest := p.fromOffset - 1
+	rep := &s.cluster.replicas[s.cluster.replicaOnBroker(p.partition, int(b))]
+	if rep.role != roleLeader {
+		return
+	}
+	leader, highest := &rep.leaderState, p.fromOffset-1
 	for i, id := range s.cluster.replicaAssignments[p.partition] {
 		start, end := s.cluster.replicas[s.topology.partitions[p.partition].firstReplica+i].log.startOffset, leader.Followers[i].LogEnd
 		if start <= p.fromOffset && end > highest && leader.ISR.Committed.Has(kafka.ReplicaIndex(i)) && s.isInClientRack(nodeID(id)-1, p.partition, member) {
@@ -47,10 +50,15 @@ func (s *servers) followerReadError(r replicaID, p *partitionData) uint8 {
 	return fetchOK
 }
 
+// hasFollowerReads reports whether any consumer may fetch from a follower.
+func (s *servers) hasFollowerReads() bool {
+	return s.topology.cluster.Config.RackAwareSelector || s.cluster.consumers.readsFromFormerLeaders
+}
+
 // completeFollowerReads responds to the consumers that wait on the followers of a partition and can now
 // read records.
 func (s *servers) completeFollowerReads(now sim.Time, p kafka.PartitionID) {
-	if !s.topology.cluster.Config.RackAwareSelector {
+	if !s.hasFollowerReads() {
 		return
 	}
 	for i := range s.cluster.replicaAssignments[p] {
@@ -63,7 +71,7 @@ func (s *servers) completeFollowerReads(now sim.Time, p kafka.PartitionID) {
 // completeReadsAfterReplicaFetch responds to the consumers that wait for the high watermarks in a
 // replica fetch response (ReplicaFetcherThread.completeDelayedFetchRequests).
 func (s *servers) completeReadsAfterReplicaFetch(now sim.Time, partitions []partitionData) {
-	if !s.topology.cluster.Config.RackAwareSelector {
+	if !s.hasFollowerReads() {
 		return
 	}
 	for i := range partitions {

@@ -73,7 +73,7 @@ func (cl *clients) fetchCommittedOffsets(now sim.Time, i memberID) {
 func (cl *clients) commitPositions(now sim.Time, i memberID, awaited bool) int64 {
 	m := &cl.cluster.consumers.members[i]
 	request, err := m.stateMachine.CommitRequest()
-	if err != groups.NoGroupError || m.coordinator < 0 {
+	if err != groups.NoGroupError || m.coordinator < 0 || m.dropsCommits {
 		return 0
 	}
 	m.dropAutoCommit()
@@ -88,7 +88,7 @@ func (cl *clients) commitPositions(now sim.Time, i memberID, awaited bool) int64
 	}
 	requestID := cl.sendCommit(now, i, &request, parts)
 	if awaited {
-		m.calls.commitSentAt = now
+		m.calls.commitSentAt, m.calls.coordinator, m.calls.followsHeartbeat = now, m.coordinator, m.stateMachine.HasUnansweredHeartbeat()
 		cl.engine.Schedule(now.Add(m.stateMachine.RequestTimeout(groups.OffsetCommit)), evCommitTimeout, m.node, requestID)
 	}
 	return requestID

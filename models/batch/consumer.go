@@ -43,6 +43,7 @@ type consumers struct {
 	nodePools               *nodes.NodePools // node pools that the consumers run on
 	partsBuffer             wait.Parts
 	deliveredRetry          deliveredRetry // set while a record from a retry topic is counted
+	readsFromFormerLeaders  bool           // see clientrules.Consumer.ReadsFromFormerLeader; true once such a consumer has started
 }
 
 // A groupState holds one consumer group's coordinator state, and the committed and processed
@@ -55,6 +56,7 @@ type groupState struct {
 	pendingRequests               []msgID // requests that the coordinator has not answered yet
 	committedOffsets              []kafka.Offset
 	impliedCommits                []impliedCommit   // indexed by groupPartitionID; nil if every commit is simulated
+	sampledCommitsEnd             kafka.Offset      // high watermark of the offsets partition after the latest sampled commit
 	processedOffsets              []kafka.Offset    // next offset to process, indexed by groupPartitionID
 	ownerByPartition              []memberID        // owning consumer, or -1, indexed by groupPartitionID
 	consumptionStoppedAt          []sim.Time        // when consumption of each partition stopped; Never while it is consumed
@@ -129,6 +131,7 @@ type memberState struct {
 	nextAutoCommitAt                             sim.Time // when the next automatic commit is due
 	syncCommitID                                 int64    // ID of the offset commit that the application waits for, or 0
 	revokeCommitID                               int64    // ID of the offset commit that a partition revocation waits for, or 0
+	dropsCommits                                 bool     // whether its commits fail until it gets its next assignment
 	autoCommit                                   autoCommitState
 	groupRequestCount                            int64 // number of group requests sent
 	lastResponseSequence                         int64 // sequence number of the latest group response
@@ -190,6 +193,7 @@ type ownedPartition struct {
 	needsLeaderLookup    bool                       // whether the partition must look up its leader at nextFetchAt (RetryPartition only)
 	isJoiningFetch       bool                       // whether it has not been fetched since that lookup (FetchesPerPartition only)
 	failedFetchCount     int32                      // number of consecutive failed fetches (RetryPartition only)
+	lastFetchEndsAt      sim.Time                   // during a revocation, when the fetch that it waits for ends (FetchesPerPartition only)
 	assignmentID         int64
 	readReplica          readReplicaLease
 }
@@ -248,7 +252,6 @@ func (cl *clients) applyMemberEffect(now sim.Time, i memberID, e *groups.MemberE
 		if e.Request.Kind == groups.LeaveGroup && m.stopStage == leavingGroup && m.coordinator >= 0 {
 			m.pendingLeaveSequence = int64(e.Request.Sequence)
 		}
-		m.calls.hasHeartbeatAhead = m.calls.hasHeartbeatAhead || e.Request.Kind == groups.GroupHeartbeat && m.syncCommitID == 0
 		cl.cluster.noteGroupRequest(m)
 		cl.sendGroupRequest(now, i, &e.Request)
 	case groups.FindCoordinator:
@@ -257,6 +260,7 @@ func (cl *clients) applyMemberEffect(now sim.Time, i memberID, e *groups.MemberE
 		cl.commitBeforeRevoke(now, i, e.Partitions, e.StopDelivery)
 	case groups.LosePartitions:
 		cl.noteLostPartitions(m)
+		cl.restartCoordinatorLookup(now, i)
 		fallthrough
 	case groups.RevokePartitions:
 		for _, groupPartition := range e.Partitions {
@@ -296,6 +300,7 @@ func (cl *clients) assignPartitions(now sim.Time, i memberID, partitionIndexes [
 			cl.refreshMetadata(now, i, refreshMetadataLater)
 		}
 	}
+	cl.enterGeneration(now, i)
 	cl.fetchCommittedOffsets(now, i)
 }
 
@@ -421,7 +426,8 @@ func (m *memberState) markBrokersWithBufferedData() {
 
 // canFetch reports whether partition o may be included in a fetch at time now.
 func (m *memberState) canFetch(now sim.Time, o *ownedPartition) bool {
-	return (o.bufferedChunkCount == 0 || m.rules.Prefetches) && o.fetchOffset != positionUnknown && !o.isConsumptionStopped && o.positionValidation == positionValidated && o.nextFetchAt <= now &&
+	return (o.bufferedChunkCount == 0 || m.rules.Prefetches) && o.fetchOffset != positionUnknown &&
+		(!o.isConsumptionStopped || now < o.lastFetchEndsAt) && o.positionValidation == positionValidated && o.nextFetchAt <= now &&
 		(m.rules.FetchRetry == clientrules.RetryBroker || o.pendingFetchBroker < 0 && !o.needsLeaderLookup)
 }
 
@@ -440,6 +446,10 @@ func (cl *clients) sendConsumerFetch(now sim.Time, i memberID, b nodeID) {
 		p.partition, p.groupPartition, p.fromOffset, p.logPosition = o.partition, o.groupPartitionIndex, o.fetchOffset, o.positionHint
 		p.leaderEpoch, p.lastFetchedEpoch, p.kafkaProducerID = m.leaderEpochs[o.groupPartitionIndex], o.fetchedEpoch, o.assignmentID
 		p.isFollowerRead = b != m.leaderByPartition[o.groupPartitionIndex]
+		p.acceptsFollower = m.rules.ReadsFromFormerLeader && o.fetchOffset >= 0 // Only a leader resolves a position.
+		if m.rules.OmitsLeaderEpoch {
+			p.leaderEpoch = replication.NoEpoch
+		}
 		if m.rules.IgnoresTruncation {
 			p.lastFetchedEpoch = replication.NoEpoch
 		}
@@ -541,7 +551,8 @@ func (cl *clients) onConsumerFetchFailed(now sim.Time, i memberID, b nodeID) {
 	cl.leaveFailedFollower(now, m, b)
 	for k := range m.ownedPartitions {
 		if o := &m.ownedPartitions[k]; o.pendingFetchBroker == b {
-			if o.pendingFetchBroker = -1; m.rules.FetchRetry == clientrules.RetryPartition {
+			o.pendingFetchBroker = -1
+			if m.rules.FetchRetry == clientrules.RetryPartition {
 				cl.backOffPartition(now, m, o)
 			}
 		}

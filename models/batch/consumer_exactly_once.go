@@ -179,6 +179,9 @@ func (cl *clients) commitBeforeProcessing(now sim.Time, i memberID) {
 	// Java completes a rebalance only inside poll(), and commitSync throws until then
 	// (ConsumerCoordinator.sendOffsetCommitRequest).
 	_, err := m.stateMachine.CommitRequest()
+	if m.dropsCommits {
+		err = groups.UnknownMemberID
+	}
 	hasNoPositions := err == groups.NoGroupError && m.coordinator >= 0 && m.rules.RebalancesInBackground // A rebalance has taken them away.
 	if hasNoPositions || err == groups.UnknownMemberID || err == groups.RebalanceInProgress && m.rules.FailsCommitInRebalance {
 		cl.onAtMostOnceCommitDone(now, i, err)

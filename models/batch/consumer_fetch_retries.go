@@ -17,7 +17,13 @@ import (
 func (cl *clients) prepareFetches(now sim.Time, i memberID) bool {
 	m := &cl.cluster.consumers.members[i]
 	if m.rules.FetchRetry == clientrules.RetryAllFetches {
+		if l := &m.fetchLoop; l.hasDeadCoordinator && !l.isStopped && now >= l.idleFailureAt {
+			cl.failFetchLoop(now, i)
+		}
 		return !m.fetchLoop.isStopped || cl.resumeFetchLoop(now, i)
+	}
+	if m.fetchLoop.awaitsRevocation {
+		cl.revokeAfterLastFetches(now, i)
 	}
 	for k := range m.ownedPartitions {
 		switch o := &m.ownedPartitions[k]; {
@@ -34,9 +40,9 @@ func (cl *clients) prepareFetches(now sim.Time, i memberID) bool {
 // partitionConsumer.dispatcher, kafka-go's reader.run).
 func (cl *clients) backOffPartition(now sim.Time, m *memberState, o *ownedPartition) {
 	o.failedFetchCount++
-	c, n := &m.config.Config, float64(o.failedFetchCount)
-	o.needsLeaderLookup = true
-	cl.delayFetch(now, m, o, time.Duration(min(n*n*float64(c.RetryBackoff), float64(c.RetryBackoffMax))))
+	c := &m.config.Config
+	o.needsLeaderLookup, o.lastFetchEndsAt = true, 0
+	cl.delayFetch(now, m, o, clientrules.QuadraticBackoff.Next(int64(o.failedFetchCount), c.RetryBackoff, 0, c.RetryBackoffMax, nil))
 }
 
 // endLeaderLookups resumes the partitions that were waiting for a consumer's latest metadata request.
@@ -84,7 +90,8 @@ func (cl *clients) firstBootstrapConn(now sim.Time, m *memberState) brokerConn {
 
 // A fetchLoop is the state of a consumer whose fetches from all brokers stop together (KafkaJS's fetchManager.js and
 // Runner.scheduleFetchManager). It waits for the pending fetches, whose records it discards, and for the application.
-// Then it backs off and starts again. It sends no heartbeats in the meantime.
+// Then it backs off and starts again. It sends no heartbeats in the meantime. A consumer with a connection per
+// partition uses only awaitsRevocation and hasTakenLastRecord.
 type fetchLoop struct {
 	isStopped        bool
 	awaitsRevocation bool // it has stopped for a rebalance
@@ -95,7 +102,17 @@ type fetchLoop struct {
 	delay            time.Duration // the backoff of this stop
 	backoff          time.Duration // the backoff after the latest failure
 	failureCount     int64         // since the last rebalance
+
+	hasTakenLastRecord bool // see onLastFetchReply
+
+	isRejected         bool // its commits and heartbeats fail, because its session has expired or its coordinator has changed
+	hasDeadCoordinator bool // they fail because the process of oldCoordinator has exited
+	oldCoordinator     nodeID
+	idleFailureAt      sim.Time // when an empty fetch ends, and the heartbeat after it fails
 }
+
+// isHalted reports whether the heartbeats are held for another reason than a slow record.
+func (l *fetchLoop) isHalted() bool { return l.isStopped || l.awaitsRevocation || l.hasDeadCoordinator }
 
 // hasIdleBroker reports whether the consumer's metadata lists a broker that serves none of its partitions.
 func (m *memberState) hasIdleBroker() bool {
@@ -121,8 +138,12 @@ func (cl *clients) updateHeartbeatHold(now sim.Time, i memberID) {
 		return
 	}
 	// A combined poll stands for short records, between which the heartbeats continue.
-	isHeld := m.fetchLoop.isStopped || !m.isWaitingInPoll && !m.calls.areCombined && !m.hasIdleBroker()
-	if isHeld != m.stateMachine.HoldsHeartbeats() {
+	isHeld := m.fetchLoop.isHalted() || !m.isWaitingInPoll && !m.calls.areCombined && !m.hasIdleBroker()
+	cl.holdHeartbeats(now, i, isHeld)
+}
+
+func (cl *clients) holdHeartbeats(now sim.Time, i memberID, isHeld bool) {
+	if isHeld != cl.cluster.consumers.members[i].stateMachine.HoldsHeartbeats() {
 		cl.stepMemberStateMachine(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
 			return machine.HoldHeartbeats(now, isHeld, out)
 		})
@@ -146,20 +167,15 @@ func (cl *clients) stopFetchLoop(now sim.Time, i memberID, delay time.Duration) 
 	cl.engine.Schedule(now, evConsumerFetchRetry, m.node, 0)
 }
 
-// backOffFetchLoop stops a consumer's fetches after an error. Each backoff is twice the previous one ± 20 % (KafkaJS's
-// retry/index.js).
+// backOffFetchLoop stops a consumer's fetches after an error.
 func (cl *clients) backOffFetchLoop(now sim.Time, i memberID) {
-	const jitterDivisor = 5
 	m := &cl.cluster.consumers.members[i]
 	l, c := &m.fetchLoop, &m.config.Config
 	if l.isStopped {
 		return
 	}
-	if l.backoff *= 2; l.failureCount == 0 {
-		l.backoff = c.RetryBackoff
-	}
-	l.backoff = min(m.backoffRandom.UniformDuration(l.backoff-l.backoff/jitterDivisor, l.backoff+l.backoff/jitterDivisor), c.RetryBackoffMax)
 	l.failureCount++
+	l.backoff = clientrules.CompoundingBackoff.Next(l.failureCount, c.RetryBackoff, l.backoff, c.RetryBackoffMax, m.backoffRandom.Float64)
 	cl.stopFetchLoop(now, i, l.backoff)
 }
 
@@ -171,7 +187,8 @@ func (cl *clients) onFetchLoopFailed(now sim.Time, i memberID, b nodeID) {
 	if !cl.net.processes[b].paused {
 		cl.refreshMetadata(now, i, refreshMetadataNow)
 	}
-	switch s.consecutiveFailures++; {
+	s.consecutiveFailures++
+	switch {
 	case m.fetchLoop.isStopped:
 		cl.maybeFetch(now, i)
 	case s.consecutiveFailures == 1 && !cl.servers.isUnresponsiveTo(b, m.node):
@@ -195,15 +212,19 @@ func (cl *clients) resumeFetchLoop(now sim.Time, i memberID) bool {
 		cl.engine.Schedule(l.resumesAt, evConsumerFetchRetry, m.node, 0)
 		if l.failureCount > m.config.Config.Library.FetchRetries {
 			cl.cluster.noteDeparture(m, wait.RebalanceAfterFailure)
+			canLeave := !l.hasDeadCoordinator
+			l.hasDeadCoordinator = false
 			cl.stepMemberStateMachine(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
-				return machine.RestartAt(now, l.resumesAt, out)
+				return machine.RestartAt(now, l.resumesAt, canLeave, out)
 			})
 		}
 	}
 	if now < l.resumesAt {
 		return false
 	}
-	if l.isStopped, l.startedAt = false, now; l.failureCount > m.config.Config.Library.FetchRetries {
+	l.isStopped, l.startedAt = false, now
+	cl.scheduleIdleFailure(now, m)
+	if l.failureCount > m.config.Config.Library.FetchRetries {
 		l.failureCount = 0
 		cl.refreshMetadata(now, i, refreshMetadataNow)
 	}
@@ -241,7 +262,8 @@ func (cl *clients) drainFetchesBeforeJoin(now sim.Time, i memberID) bool {
 		l.isRejoining = false
 		return false
 	}
-	if l.awaitsRevocation = true; !l.isStopped {
+	l.awaitsRevocation = true
+	if !l.isStopped {
 		cl.stopFetchLoop(now, i, 0)
 	}
 	return true

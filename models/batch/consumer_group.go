@@ -35,7 +35,8 @@ func (cl *clients) startMember(now sim.Time, i memberID) {
 	m.java.reset()
 	m.resetLibrdkafka()
 	m.calls = singleRecordCalls{canCombine: combinesCalls(m.config), commitsPerBatch: clientrules.CommitsPerBatch(m.config), broker: -1}
-	m.fetchLoop = fetchLoop{}
+	m.fetchLoop, m.dropsCommits = fetchLoop{}, false
+	cl.cluster.consumers.readsFromFormerLeaders = cl.cluster.consumers.readsFromFormerLeaders || m.rules.ReadsFromFormerLeader
 	m.syncCommitID, m.revokeCommitID = 0, 0
 	m.metadata = metadataState{lastRequestEnd: -1, lastResponseAt: -1}
 	if now < sim.Time(prologueDuration) {

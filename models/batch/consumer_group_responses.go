@@ -37,9 +37,13 @@ func (cl *clients) onGroupReply(now sim.Time, id msgID) {
 		}
 		cl.fetchCommittedOffsets(now, i)
 		cl.resumeAutoCommits(now, i)
+		if m.rules.PollNeedsCoordinator && m.isWaitingInPoll {
+			cl.completePoll(now, i)
+		}
 		return
 	}
 	response := cl.cluster.consumers.coordinatorCalls[msg.groupPayloadID].response
+	hasMoved := response.Kind == groups.GroupHeartbeat && response.Error == groups.NotCoordinator && msg.from == m.coordinator
 	m.hasCoordinatorResponded = true
 	m.lastResponseSequence = max(m.lastResponseSequence, int64(response.Sequence))
 	cl.servers.freeGroupMessage(id)
@@ -47,6 +51,9 @@ func (cl *clients) onGroupReply(now sim.Time, id msgID) {
 	cl.stepMemberStateMachine(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
 		return machine.OnResponse(now, response, out)
 	})
+	if hasMoved && m.rules.EndsSessionOnDisconnect && !m.config.KeepsSession {
+		cl.onCoordinatorMoved(now, i)
+	}
 	cl.maybeFetch(now, i)
 }
 
@@ -60,6 +67,9 @@ func (cl *clients) onCoordinatorLost(now sim.Time, i memberID) {
 	old, exited := m.coordinator, cl.hasBrokerExited(m.node, m.coordinator, m.coordinatorIncarnation)
 	m.coordinator, m.pendingLeaveSequence = -1, 0
 	m.kgo.conns[old].incarnation = notConnected // Close the shared connection, because other requests on it fail too.
+	if exited && m.keepsCoordinator() && m.stateMachine.IsIdle() {
+		cl.onKeptCoordinatorExit(now, i, old)
+	}
 	cl.onCommitResult(now, i, m.revokeCommitID, groups.CoordinatorNotAvailable)
 	cl.onCommitResult(now, i, m.syncCommitID, groups.CoordinatorNotAvailable)
 	cl.onCommitResult(now, i, m.autoCommit.requestID, groups.CoordinatorNotAvailable)
@@ -88,8 +98,13 @@ func (cl *clients) onCommitReply(now sim.Time, id msgID) {
 			}
 		}
 	}
+	hasMoved := err == groups.NotCoordinator && msg.from == m.coordinator && m.keepsCoordinator()
 	cl.servers.freeGroupMessage(id)
 	if m.down {
+		return
+	}
+	if hasMoved {
+		cl.onCommitToOldCoordinator(now, i, requestID)
 		return
 	}
 	cl.stepMemberStateMachine(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
@@ -115,7 +130,8 @@ func (cl *clients) onCommitResult(now sim.Time, i memberID, requestID int64, err
 			cl.onAtMostOnceCommitDone(now, i, err)
 			return
 		}
-		if m.syncCommitID = 0; err == groups.CoordinatorNotAvailable && m.rules.FetchRetry == clientrules.RetryAllFetches {
+		m.syncCommitID = 0
+		if err == groups.CoordinatorNotAvailable && m.rules.FetchRetry == clientrules.RetryAllFetches {
 			cl.backOffFetchLoop(now, i)
 		}
 		cl.enterPoll(now, i)
@@ -127,7 +143,7 @@ func (cl *clients) onCommitResult(now sim.Time, i memberID, requestID int64, err
 
 // finishRevocation lets a consumer continue its rebalance after the commit, unless it must wait for its fetches.
 func (cl *clients) finishRevocation(now sim.Time, i memberID) {
-	if cl.drainFetchesBeforeJoin(now, i) {
+	if cl.drainFetchesBeforeJoin(now, i) || cl.awaitLastFetches(now, i) {
 		return
 	}
 	cl.stepMemberStateMachine(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {

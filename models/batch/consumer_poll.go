@@ -45,7 +45,12 @@ func (cl *clients) onConsumerFetchReply(now sim.Time, id msgID) {
 		if o.pendingFetchBroker != b {
 			continue // Ignore stale data: the partition's pending fetch was cancelled or went to a new leader.
 		}
-		if o.pendingFetchBroker = -1; m.fetchLoop.isStopped {
+		o.pendingFetchBroker = -1
+		if m.fetchLoop.isStopped {
+			continue
+		}
+		if o.lastFetchEndsAt > 0 {
+			cl.onLastFetchReply(now, i, o, id, int32(k))
 			continue
 		}
 		summary.partitionCount++
@@ -109,8 +114,6 @@ func (cl *clients) handleFetchedPartition(now sim.Time, id msgID, k int32, o *ow
 		cl.onLogTruncated(now, i, o, p)
 	case p.errorCode == fetchOutOfRange:
 		cl.onOffsetOutOfRange(now, i, o, p)
-	case m.rules.OmitsLeaderEpoch && p.errorCode == fetchFencedEpoch && nodeID(p.leader)-1 == cl.net.messages[id].from:
-		m.leaderEpochs[p.groupPartition] = p.leaderEpoch // The real fetch would have succeeded, so it is repeated at once.
 	case m.rules.FetchRetry == clientrules.RetryPartition:
 		cl.backOffPartition(now, m, o)
 	case p.fromOffset < 0: // The leader failed to resolve a position such as "earliest" to an offset, so retry the lookup.
@@ -204,7 +207,7 @@ func (cl *clients) enterPoll(now sim.Time, i memberID) {
 	m.isWaitingInPoll = true
 	cl.cluster.setActivity(now, m, polling)
 	m.librdkafka.startBatchCall(now)
-	if cl.takeNextPrefetchedRecord(now, i) {
+	if cl.takeNextPrefetchedRecord(now, i) || m.fetchLoop.isRejected && cl.takeQueuedBatch(now, i) {
 		return
 	}
 	cl.stepMemberStateMachine(now, i, func(machine *groups.Member, out []groups.MemberEffect) []groups.MemberEffect {
@@ -258,6 +261,9 @@ func (cl *clients) completePoll(now sim.Time, i memberID) {
 		return
 	}
 	cl.cluster.setActivity(now, m, polling)
+	if m.rules.PollNeedsCoordinator && m.coordinator < 0 {
+		return
+	}
 	if m.rules.WaitsForFullBatch && cl.waitForFullBatch(now, m) {
 		cl.holdFetches(now, m)
 		return

@@ -20,7 +20,7 @@ import (
 //   - Only a sample of the synchronous commits is sent. The others are implied: the application waits for as long as the
 //     sampled ones took, and the offsets take effect without a request.
 //
-// During a rebalance, just before a hang or a slowdown, and while commits are slow, every call and commit is simulated.
+// During a rebalance, just before a fault, and while commits are slow, every call and commit is simulated.
 
 const (
 	// maxCombinedCallTime limits a combined poll, and thus the delay of a heartbeat or a rebalance that waits for it.
@@ -36,7 +36,7 @@ const (
 type singleRecordCalls struct {
 	canCombine      bool     // see combinesCalls
 	commitsPerBatch bool     // see clientrules.CommitsPerBatch
-	nextSlowdownAt  sim.Time // when the next hang or slowdown begins; it is looked up again once it has passed
+	nextFaultAt     sim.Time // when the next fault begins; it is looked up again once it has passed
 
 	// These fields describe the current poll.
 	areCombined     bool
@@ -46,12 +46,12 @@ type singleRecordCalls struct {
 	finalCommitWait time.Duration // of the implied commit after its last record
 
 	commitSentAt     sim.Time // of the latest synchronous commit
+	coordinator      nodeID   // to which it was sent
 	sampleExpiresAt  sim.Time // until when commits may be implied
 	commitLatency    time.Duration
 	impliedCallCount int64 // implied commits since the latest sample
-	// hasHeartbeatAhead is true if a heartbeat has been sent, or a commit has timed out, since the last successful commit.
-	// In both cases, a heartbeat precedes the next commit on the connection.
-	hasHeartbeatAhead bool
+	followsHeartbeat bool  // a heartbeat was unanswered when the latest synchronous commit was sent
+	hasTimedOut      bool  // an earlier attempt of that commit has timed out
 }
 
 // An impliedCommit is a partition's latest committed offset that is not in the offsets topic.
@@ -76,10 +76,9 @@ func recordsPerSimulatedPoll(g *scenario.Group) int64 {
 	return max(1, int64(maxCombinedCallTime/(g.Processing.Time+host.ClientCPUCostOf(g.Client).PerConsumedRecord)))
 }
 
-// awaitsCommitFirst reports whether the application processes records only after their commit has returned. An early
-// commit of a single record is always synchronous.
+// awaitsCommitFirst reports whether the application processes records only after their commit has returned.
 func (m *memberState) awaitsCommitFirst() bool {
-	return m.config.Delivery == scenario.AtMostOnce || m.commitTiming == scenario.CommitBeforeProcessing && m.rules.ReturnsSingleRecords
+	return m.config.Delivery == scenario.AtMostOnce || m.rules.AwaitsEarlyCommit(m.commitTiming)
 }
 
 // isCommitDue reports whether a consumer that commits synchronously does so for its current poll.
@@ -98,23 +97,20 @@ func (m *memberState) receivedOffset(o *ownedPartition) kafka.Offset {
 func (cl *clients) isUndisturbed(m *memberState) bool {
 	g := &cl.cluster.consumers.groups[m.groupIndex]
 	return m.stateMachine.IsIdle() && g.stateMachine.State() == groups.GroupStable && m.stateMachine.Generation() == g.stateMachine.Generation() &&
-		m.coordinator >= 0 && m.coordinator == g.coordinator && !cl.servers.isUnresponsiveTo(m.coordinator, m.node)
+		!m.dropsCommits && m.coordinator >= 0 && m.coordinator == g.coordinator && !cl.servers.isUnresponsiveTo(m.coordinator, m.node)
 }
 
-// nextSlowdownAt returns when the next fault may change the speed of a consumer's application, or Never.
-func (cl *clients) nextSlowdownAt(now sim.Time, m *memberState) sim.Time {
-	if c := &m.calls; c.nextSlowdownAt < now {
-		c.nextSlowdownAt = sim.Never
+// nextFaultAt returns when the next fault begins, or Never.
+func (cl *clients) nextFaultAt(now sim.Time, m *memberState) sim.Time {
+	if c := &m.calls; c.nextFaultAt < now {
+		c.nextFaultAt = sim.Never
 		for k := range cl.topology.spec.Faults {
-			f := &cl.topology.spec.Faults[k]
-			slowsGroup := (f.Kind == scenario.SlowDownstream || f.Kind == scenario.ConsumerHang) &&
-				(f.Target.Kind != scenario.TargetGroupMember || f.Target.Group == m.groupIndex)
-			if at := sim.Time(prologueDuration).Add(f.At); slowsGroup && at >= now {
-				c.nextSlowdownAt = min(c.nextSlowdownAt, at)
+			if at := sim.Time(prologueDuration).Add(cl.topology.spec.Faults[k].At); at >= now {
+				c.nextFaultAt = min(c.nextFaultAt, at)
 			}
 		}
 	}
-	return m.calls.nextSlowdownAt
+	return m.calls.nextFaultAt
 }
 
 // planCalls decides which shortcuts a consumer's next poll takes, and returns the most records that it may have.
@@ -125,7 +121,7 @@ func (cl *clients) planCalls(now sim.Time, m *memberState) int64 {
 	}
 	c.areCombined, c.impliesCommits = false, false
 	perRecord := m.downstreamDependency.slowedDuration(m.config.Processing.Time) + host.ClientCPUCostOf(m.config.Client).PerConsumedRecord
-	period := min(maxCombinedCallTime, cl.nextSlowdownAt(now, m).Sub(now))
+	period := min(maxCombinedCallTime, cl.nextFaultAt(now, m).Sub(now))
 	if perRecord >= period || now < m.downstreamDependency.hangsUntil || !cl.isUndisturbed(m) {
 		return 1
 	}
@@ -144,7 +140,8 @@ func (cl *clients) planCalls(now sim.Time, m *memberState) int64 {
 func (m *memberState) planCommitWaits() {
 	c, d := &m.calls, &m.downstreamDependency
 	c.impliesCommits = c.impliesCommits && m.isCommitDue()
-	if c.finalCommitWait, d.commitWait = 0, 0; !c.impliesCommits {
+	c.finalCommitWait, d.commitWait = 0, 0
+	if !c.impliesCommits {
 		return
 	}
 	calls := int64(1)
@@ -154,8 +151,9 @@ func (m *memberState) planCommitWaits() {
 			calls += int64(m.polledRecords[k].count)
 		}
 	}
-	c.impliedCallCount, c.hasHeartbeatAhead = c.impliedCallCount+calls, false
-	if d.commitWait = c.commitLatency; m.commitTiming == scenario.CommitAfterEachPoll {
+	c.impliedCallCount += calls
+	d.commitWait = c.commitLatency
+	if m.commitTiming == scenario.CommitAfterEachPoll {
 		c.finalCommitWait, d.commitWait = c.commitLatency, c.commitLatency-c.commitLatency/time.Duration(calls)
 	}
 }
@@ -183,17 +181,29 @@ func (cl *clients) applyImpliedCommits(i memberID, isFinished bool) bool {
 		if offset < 0 || offset == g.committedOffsets[p] || g.ownerByPartition[p] != i {
 			continue
 		}
-		c := &g.impliedCommits[p]
-		if c.offset != g.committedOffsets[p] {
-			c.logged = g.committedOffsets[p]
-		}
-		c.offset, g.committedOffsets[p] = offset, offset
+		g.implyCommit(p, offset)
 	}
 	return true
 }
 
-// restoreImpliedCommits completes the offsets that a new coordinator has loaded from the offsets topic.
-func (g *groupState) restoreImpliedCommits() {
+// implyCommit commits an offset without a write to the offsets topic.
+func (g *groupState) implyCommit(p groupPartitionID, offset kafka.Offset) {
+	if g.impliedCommits != nil {
+		c := &g.impliedCommits[p]
+		if c.offset != g.committedOffsets[p] {
+			c.logged = g.committedOffsets[p]
+		}
+		c.offset = offset
+	}
+	g.committedOffsets[p] = offset
+}
+
+// restoreImpliedCommits completes the offsets that a new coordinator has loaded from a log with the given end. If the log
+// has lost a sampled commit, the implied ones are lost too.
+func (g *groupState) restoreImpliedCommits(logEnd kafka.Offset) {
+	if logEnd < g.sampledCommitsEnd {
+		clear(g.impliedCommits)
+	}
 	for p, c := range g.impliedCommits {
 		if c.offset > 0 && c.logged == g.committedOffsets[p] {
 			g.committedOffsets[p] = c.offset
@@ -202,41 +212,56 @@ func (g *groupState) restoreImpliedCommits() {
 }
 
 // sampleCommitLatency handles the result of a synchronous commit. If it was quick, the next ones are implied. The
-// coordinator is charged for the requests of the previous ones.
+// coordinator is charged for the previous ones: each is a request, and a fetch of every follower.
 func (cl *clients) sampleCommitLatency(now sim.Time, m *memberState, err groups.GroupError) {
 	c := &m.calls
 	latency := now.Sub(c.commitSentAt)
-	c.hasHeartbeatAhead = c.hasHeartbeatAhead && err != groups.NoGroupError
-	if c.sampleExpiresAt = 0; !c.canCombine || err != groups.NoGroupError || latency >= maxCombinedCallTime {
+	g := &cl.cluster.consumers.groups[m.groupIndex]
+	c.hasTimedOut, c.sampleExpiresAt = c.hasTimedOut && err != groups.NoGroupError, 0
+	if !c.canCombine || err != groups.NoGroupError || latency >= maxCombinedCallTime || g.coordinator < 0 {
 		return
 	}
 	if c.commitLatency == 0 {
 		c.commitLatency = latency
 	}
 	c.commitLatency += (latency - c.commitLatency) / commitLatencySamples
-	c.sampleExpiresAt = c.commitSentAt.Add(commitSampleInterval)
-	if c.impliedCallCount > 0 && m.coordinator >= 0 {
-		cl.net.chargeExtraRequestLoad(now, int(m.coordinator), float64(c.impliedCallCount), groupRequestBytes, groupRequestBytes)
+	c.sampleExpiresAt = min(c.commitSentAt.Add(commitSampleInterval), cl.nextFaultAt(now, m).Add(-maxCombinedCallTime))
+	if r := cl.cluster.replicaOnBroker(g.offsetsPartition, int(g.coordinator)); r >= 0 {
+		g.sampledCommitsEnd = cl.cluster.replicas[r].leaderState.HW
+	}
+	if c.impliedCallCount > 0 {
+		requests := c.impliedCallCount * int64(len(cl.cluster.replicaAssignments[g.offsetsPartition]))
+		cl.net.chargeExtraRequestLoad(now, int(g.coordinator), float64(requests), groupRequestBytes, groupRequestBytes)
 	}
 	c.impliedCallCount = 0
 }
 
 // abandonCommit applies clientrules.Consumer.DropsRecordOfFailedCommit to the result of a commit, and reports whether the
-// consumer has dropped its records. A heartbeat waits for the coordinator's earlier writes, so it times out like a commit.
-// That ends the generation. The member rejoins at once, unless its coordinator lookup waits for a paused broker.
+// consumer has dropped its records. It does so if its coordinator has moved or exited, or if a heartbeat has timed out. A
+// heartbeat waits for the coordinator's earlier writes, so it times out if it precedes the commit or a retry of it. That
+// ends the generation. The member rejoins at once, unless its coordinator lookup waits for a paused broker.
 func (cl *clients) abandonCommit(now sim.Time, i memberID, err groups.GroupError) bool {
 	m := &cl.cluster.consumers.members[i]
 	g := &cl.cluster.consumers.groups[m.groupIndex]
+	hasLostCoordinator := err == groups.NotCoordinator || m.coordinator < 0 && cl.hasBrokerExited(m.node, m.calls.coordinator, m.coordinatorIncarnation)
+	if m.rules.DropsRecordOfFailedCommit && err != groups.NoGroupError && hasLostCoordinator {
+		m.syncCommitID = 0
+		cl.rewindToCommitted(now, i)
+		cl.enterPoll(now, i)
+		return true
+	}
 	if !m.rules.DropsRecordOfFailedCommit || err != groups.CoordinatorNotAvailable || g.coordinator < 0 ||
 		now.Sub(m.calls.commitSentAt) < cl.topology.cluster.Config.OffsetsCommitTimeout || m.latestCommit.requestNumber != m.syncCommitID {
 		return false
 	}
-	if m.calls.hasHeartbeatAhead = !m.calls.hasHeartbeatAhead; m.calls.hasHeartbeatAhead {
+	if !m.calls.followsHeartbeat && !m.calls.hasTimedOut {
+		m.calls.hasTimedOut = true
 		return false
 	}
+	m.calls.hasTimedOut = false
 	for _, p := range m.latestCommit.partitions {
 		if g.ownerByPartition[p.groupPartition] == i {
-			g.committedOffsets[p.groupPartition] = p.fromOffset
+			g.implyCommit(p.groupPartition, p.fromOffset)
 		}
 	}
 	m.syncCommitID = 0

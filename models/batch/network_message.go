@@ -96,6 +96,7 @@ type partitionData struct {
 	groupPartition                 groupPartitionID // index into the group's list of partitions
 	errorCode                      uint8
 	isFollowerRead                 bool // the leader has redirected the consumer to this broker
+	acceptsFollower                bool // see clientrules.Consumer.ReadsFromFormerLeader
 	batch                          batchID
 	fromOffset                     kafka.Offset
 	toOffset                       kafka.Offset

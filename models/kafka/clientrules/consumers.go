@@ -49,19 +49,23 @@ func OfConsumer(client scenario.Client) ConsumerRules {
 			AutoCommit: CommitStoredOffsets, ReturnsSingleRecords: true, InterleavesPartitions: true,
 			FetchRetry: RetryPartition, FetchesPerPartition: true, TimesOutAtMaxWait: true, AsksFirstBroker: true,
 			OmitsLeaderEpoch: true, IgnoresTruncation: true, WaitsForOffset: true, DropsRecordOfFailedCommit: true,
+			KeepsCoordinator: true, CommitRetryTime: kafkaGoCommitRetryTime,
 		}
 		r.Group = Group{RebalancesInBackground: true, SyncsInBackground: true, EndsSessionOnDisconnect: true, RejoinsAsNewMember: true}
 	case scenario.KafkaJS:
 		r.Consumer = Consumer{
 			AutoCommit: CommitStoredOffsets, ReturnsSingleRecords: true, ProcessesFetchedBatches: true,
-			FetchRetry: RetryAllFetches, RejoinsAfterLeaderChange: true,
-			OmitsLeaderEpoch: true, IgnoresTruncation: true,
+			FetchRetry: RetryAllFetches, RejoinsAfterLeaderChange: true, KeepsCoordinator: true,
+			OmitsLeaderEpoch: true, ReadsFromFormerLeader: true, IgnoresTruncation: true,
 		}
 		r.Group = Group{SyncsInBackground: true, HeartbeatsBetweenRecords: true, EndsSessionOnDisconnect: true, RejoinsAsNewMember: true}
 	case scenario.AIOKafka:
-		r.Consumer = Consumer{AutoCommit: CommitStoredOffsets, OmitsLeaderEpoch: true, IgnoresTruncation: true}
+		r.Consumer = Consumer{AutoCommit: CommitStoredOffsets, OmitsLeaderEpoch: true, ReadsFromFormerLeader: true, IgnoresTruncation: true}
 		r.Group = Group{RebalancesInBackground: true, SyncsInBackground: true}
-	case scenario.Java, scenario.KafkaPython:
+	case scenario.KafkaPython:
+		r.Consumer = Consumer{AutoCommit: CommitInPoll, FetchesOnlyInPoll: true, FailsCommitInRebalance: true, PollNeedsCoordinator: true}
+		r.Group = Group{HeartbeatsWhileSyncing: true}
+	case scenario.Java:
 		fallthrough
 	default:
 		r.Consumer = Consumer{AutoCommit: CommitInPoll, FetchesOnlyInPoll: true, FailsCommitInRebalance: true}
@@ -73,6 +77,9 @@ func OfConsumer(client scenario.Client) ConsumerRules {
 // saramaSubscribeDelay is partitionConsumersBatchTimeout in Sarama's consumer.go.
 const saramaSubscribeDelay = 100 * time.Millisecond
 
+// kafkaGoCommitRetryTime is the sum of the backoffs of 100 ms and 400 ms in kafka-go's commitOffsetsWithRetry.
+const kafkaGoCommitRetryTime = 500 * time.Millisecond
+
 // ProcessingLimit returns how long a group's application may work on the records of one call before its member is
 // removed from the group.
 func ProcessingLimit(g *scenario.Group) time.Duration {
@@ -82,11 +89,16 @@ func ProcessingLimit(g *scenario.Group) time.Duration {
 	return g.Config.MaxPollInterval
 }
 
-// AwaitsCommits reports whether a group's application waits for a commit in each poll. An early commit of a single record
-// is always synchronous.
+// AwaitsCommits reports whether a group's application waits for a commit in each poll.
 func AwaitsCommits(g *scenario.Group) bool {
-	timing := g.CommitTiming()
-	return timing == scenario.CommitAfterEachPoll || timing == scenario.CommitBeforeProcessing && OfConsumer(g.Client).ReturnsSingleRecords
+	timing, rules := g.CommitTiming(), OfConsumer(g.Client)
+	return timing == scenario.CommitAfterEachPoll || rules.AwaitsEarlyCommit(timing)
+}
+
+// AwaitsEarlyCommit reports whether a call commits its records and waits for the response before it returns them. An
+// early commit of a single record is always synchronous.
+func (c *Consumer) AwaitsEarlyCommit(timing scenario.CommitMode) bool {
+	return timing == scenario.CommitBeforeProcessing && c.ReturnsSingleRecords
 }
 
 // CommitsPerBatch reports whether a group's library commits after each partition's part of a fetch response.
@@ -105,9 +117,14 @@ type Consumer struct {
 	AutoCommit             CommitPolicy
 	ResendsCommits         bool // A periodic commit whose connection failed is sent again, with its original member id.
 	FailsCommitInRebalance bool // A commit during a rebalance fails instead of waiting.
-	// DropsRecordOfFailedCommit is true if a call that commits before it returns gives up its record when the commit and a
-	// heartbeat have timed out at the coordinator. The commit takes effect later, so the record is skipped.
+	// DropsRecordOfFailedCommit is true if a call that commits before it returns gives up its record when the commit
+	// fails. If the commit takes effect nevertheless, the record is skipped.
 	DropsRecordOfFailedCommit bool
+	// KeepsCoordinator is true if a member looks up its coordinator only to join. After the coordinator has moved, its
+	// commits fail until it has rejoined.
+	KeepsCoordinator     bool
+	CommitRetryTime      time.Duration // With KeepsCoordinator, how long a rejected synchronous commit is retried.
+	PollNeedsCoordinator bool          // A poll returns no records while the coordinator is unknown.
 
 	ReturnsSingleRecords  bool // A call returns one record, unless the application collects several.
 	InterleavesPartitions bool // Partitions with buffered records take turns.
@@ -116,7 +133,7 @@ type Consumer struct {
 	ProcessesFetchedBatches bool
 	Prefetches              bool // Background threads fill a queue, and back off after errors and while it is full.
 	FetchesOnlyInPoll       bool // No fetch is sent while the application processes records.
-	FetchesPerPartition     bool // Each partition has its own connection, so it never waits for another's fetch.
+	FetchesPerPartition     bool // Each partition has its own connection. A rebalance waits for the pending fetch of each.
 	WaitsForFullBatch       bool // A call returns only when its batch is full or its timeout expires.
 
 	AddsWaitToFetchTimeout   bool // The maximum wait of a fetch does not count towards its timeout.
@@ -126,6 +143,10 @@ type Consumer struct {
 	BacksOffFailedFetch      bool          // A response in which every partition failed starts a backoff.
 	AsksFirstBroker          bool          // Metadata comes from the first bootstrap server that accepts the connection.
 	RejoinsAfterLeaderChange bool          // A broker's report that it no longer leads a partition makes the member rejoin.
+
+	// ReadsFromFormerLeader is true if its fetches have no leader epoch and a version of at least 11, which followers
+	// serve (KIP-392). It therefore misses a leader change for as long as the former leader has a replica.
+	ReadsFromFormerLeader bool
 
 	OmitsLeaderEpoch     bool // Its fetches are not rejected for a stale leader epoch.
 	IgnoresTruncation    bool // It notices a truncated log only if its position is beyond the end (no KIP-320).

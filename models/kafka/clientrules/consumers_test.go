@@ -56,6 +56,10 @@ func TestConsumerRules(t *testing.T) {
 		{"Sarama keeps its session in a slow record", both, "client: sarama, processing: 1 ms, config: {Consumer.Group.Session.Timeout: 6s}", hang, "rebalances", "value", 3, 0, 0},
 		// The backoff is 2.1 s. The first record follows the leader change after about 0.1 s, and may wait 0.5 s for a fetch.
 		{"Sarama backs off after a leader change", "batch", "client: sarama, processing: 1 ms", stop, "lag.time", "max", 3, 1.8, 3.1},
+		// The former leader stops replicating, and exits about 2 s later.
+		{"aiokafka reads from a former leader", "batch", "client: aiokafka, processing: 1 ms", stop, "lag.time", "max", 3, 1.5, 3},
+		// Each of the three brokers has a batch waiting, and the first record of each is processed after the session has expired.
+		{"KafkaJS repeats a record of each waiting batch", "batch", kafkaJS, hang, duplicated, "value", 3, 2.99, 3.01},
 		// The election takes 7 to 9 s. The attempts to connect come after 6.35 s and 12.75 s, each ± 20 %, and the metadata
 		// is refreshed only then.
 		{"kafka-python finds a new leader late", "batch", "client: kafka-python, processing: 1 ms", kill, "lag.time", "max", 3, 10, 16},
@@ -87,6 +91,61 @@ func TestConsumerRules(t *testing.T) {
 				}
 			})
 		}
+	}
+}
+
+func TestEndsOfGenerations(t *testing.T) {
+	const text = `scenario: generations
+duration: 30 s
+drain: 30 s
+runs: %d
+cluster: {kafka: "4.3", brokers: 3, controllers: 1, hardware: container}
+topics: [{name: t, partitions: 3, replication_factor: 3}, {name: idle, partitions: 2, replication_factor: 3}]
+producers: [{name: p, topic: t, rate: %d/s, record_size: 100 B, keys: {count: 10000}}]
+consumers: [{group: g, processing: 1 ms, %s}]
+faults: [{at: 8 s, %s}]
+`
+	const (
+		leave = "kind: consumer_stop, target: member 1 of g"
+		kill  = "kind: broker_crash, target: broker 1" // the coordinator in a third of the runs
+		stop  = "kind: broker_stop, target: broker 1"
+	)
+	for _, c := range []struct {
+		name, group, fault, metric string
+		runs, rate                 int
+		low, high                  float64 // bounds on the mean of the runs
+	}{
+		// The heartbeat interval is 3 s, and an idle fetch lasts 9 s.
+		{"kafka-go rejoins soon with busy partitions", "topics: [t], members: 2, client: kafka-go", leave, "lag.time", 3, 30, 0, 3.7},
+		{"kafka-go waits for an idle fetch", "topics: [t, idle], members: 2, client: kafka-go, config: {MaxWait: 25s}", leave, "lag.time", 3, 30, 4, 27},
+		// The commits follow each other closely, so one is often in flight, and it may already be replicated.
+		{"ReadMessage skips the record of a failed commit", "topics: [t], members: 1, client: kafka-go", kill, "records.lost.skipped", 40, 300, 0.01, 1},
+		{"KafkaJS rejoins when its coordinator moves", "topics: [t], members: 1, client: kafkajs", stop, "rebalances", 12, 30, 0.05, 0.7},
+		{"KafkaJS cannot commit to a dead coordinator", "topics: [t], members: 1, client: kafkajs", kill, "records.duplicated.consumed", 12, 30, 0.5, 8},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			effort.SkipIfShort(t)
+			t.Parallel()
+			spec, problems := parse.Scenario("s.yaml", fmt.Appendf(nil, text, c.runs, c.rate, c.group, c.fault), parse.Options{})
+			if len(problems) > 0 {
+				t.Fatal(problems)
+			}
+			set, err := models.Simulate(t.Context(), spec, models.Options{Plane: "batch", Workers: 1})
+			if err != nil {
+				t.Fatal(err)
+			}
+			metric, found := set.Metric(c.metric)
+			if !found {
+				t.Fatalf("the result has no metric %s", c.metric)
+			}
+			statistic := "value"
+			if c.metric == "lag.time" {
+				statistic = "max"
+			}
+			if got := stat.Mean(metric.PerRunValues(statistic), nil); !(c.low <= got && got <= c.high) {
+				t.Errorf("%s = %.4g, want %v to %v", c.metric, got, c.low, c.high)
+			}
+		})
 	}
 }
 

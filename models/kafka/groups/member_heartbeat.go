@@ -49,6 +49,12 @@ func (m *Member) HoldHeartbeats(now sim.Time, isHeld bool, out []MemberEffect) [
 // HoldsHeartbeats reports whether HoldHeartbeats has stopped the heartbeats.
 func (m *Member) HoldsHeartbeats() bool { return m.holdsHeartbeats }
 
+// IsHeartbeatDue reports whether the heartbeat interval has elapsed.
+func (m *Member) IsHeartbeatDue(now sim.Time) bool { return m.nextHeartbeatAt <= now }
+
+// HasUnansweredHeartbeat reports whether a heartbeat of the classic protocol is in flight.
+func (m *Member) HasUnansweredHeartbeat() bool { return m.unansweredHeartbeats > 0 }
+
 // startHeartbeats restarts the heartbeat timers. All members of a generation get their responses at
 // the same time, so their heartbeats stay in phase (kafka.md J.8).
 func (m *Member) startHeartbeats(now sim.Time) {

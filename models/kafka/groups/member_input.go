@@ -61,18 +61,36 @@ func (m *Member) OnDisconnect(now sim.Time, out []MemberEffect) []MemberEffect {
 		return out
 	}
 	out = m.markCoordinatorUnknown(now, out)
-	if m.cfg.rules.EndsSessionOnDisconnect && m.isHeartbeating() {
+	if m.cfg.rules.EndsSessionOnDisconnect && m.isHeartbeating() && !m.holdsHeartbeats {
 		m.retryDeadline = min(m.retryDeadline, max(now, m.nextHeartbeatAt))
 	}
 	return m.runDueActions(now, out)
 }
 
-// RestartAt makes the member leave its group, and join as a new member at the given time.
-func (m *Member) RestartAt(now, at sim.Time, out []MemberEffect) []MemberEffect {
+// OnCoordinatorMoved makes the member look up its coordinator, and rejoin with its member id.
+func (m *Member) OnCoordinatorMoved(now sim.Time, out []MemberEffect) []MemberEffect {
+	if !m.isRunning() {
+		return out
+	}
+	if m.hasCoordinator {
+		out = m.markCoordinatorUnknown(now, out)
+	}
+	m.rejoinNeeded = m.rejoinNeeded || m.state == MemberStable
+	return m.runDueActions(now, out)
+}
+
+// RestartAt makes the member give up its partitions, and join as a new member at the given time. If it cannot leave, the
+// group waits for its old member id to expire.
+func (m *Member) RestartAt(now, at sim.Time, canLeave bool, out []MemberEffect) []MemberEffect {
 	if !m.isRunning() || m.pendingRevocation != noRevocation {
 		return out
 	}
-	out = m.sendLeave(m.revokeAllPartitions(out))
+	if canLeave {
+		out = m.sendLeave(m.revokeAllPartitions(out))
+	} else {
+		m.hasFailedRequest = true
+		out = m.losePartitions(out)
+	}
 	m.resetGeneration(!m.cfg.KeepsSession)
 	m.nextRetryAt = at
 	return m.runDueActions(now, out)
