@@ -20,7 +20,7 @@ func (s *servers) appendAsLeader(now sim.Time, r replicaID, id batchID) sim.Time
 	} else {
 		s.cluster.noteResend(batch, rep.leaderEpoch)
 	}
-	if batch.appendCount == 0 || rep.leaderEpoch > batch.newestLeaderEpoch {
+	if rep.partition == batch.partition && (batch.appendCount == 0 || rep.leaderEpoch > batch.newestLeaderEpoch) {
 		batch.newestLeaderAppendAt, batch.newestLeaderEpoch = now, rep.leaderEpoch
 	}
 	batch.lastAppendAt = now

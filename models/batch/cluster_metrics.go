@@ -102,6 +102,7 @@ type partitionMetrics struct {
 	uncleanElectionLossRange lossTimeRange
 	replicaDataLossRanges    []lossTimeRange
 	undeliveredRecords       int64   // records that a leader has appended, and that some subscribed group has not processed
+	hasMovedBatches          bool    // a batch may also be in another partition's log, so undeliveredRecords is unreliable
 	lastAckedBatch           batchID // the batch with the highest offset acknowledged with acks=all
 	lastAckedEndOffset       kafka.Offset
 	history                  logHistory

@@ -142,7 +142,8 @@ func (w *world) determineOutcomesInLog(counts []outcomeCounts, p kafka.Partition
 	log := w.finalLog(p)
 	// Visiting each record is slow, and needless if all were delivered and their outcomes are only counted.
 	hasSubscribers := w.topology.topics[w.topology.partitions[p].topicIndex].subscriberGroupMask != 0
-	isDelivered := (!hasSubscribers || w.cluster.metrics.partitions[p].undeliveredRecords == 0) &&
+	v := &w.cluster.metrics.partitions[p]
+	isDelivered := (!hasSubscribers || v.undeliveredRecords == 0 && !v.hasMovedBatches) &&
 		w.trafficRecorder == nil && len(w.cluster.forwardingLedger.outcomeByRecordID) == 0
 	for _, e := range log.entries {
 		b := &w.cluster.batches[e.batch]

@@ -26,6 +26,7 @@ func TestLibrariesFollowTheirRetryRules(t *testing.T) {
 		{"it notices a clean shutdown only at its next refresh", "client: kafka-go", "broker_stop", "records.lost.unconfirmed", 10, 140},
 		{"KafkaJS gives up after 0.9 s of backoff", "client: kafkajs, config: {acks: 1, retries: 2}, " + keys, crash, expired, 100, 230},
 		{"without keys, one of nine sends meets the leader twice more", "client: kafkajs, config: {acks: 1, retries: 2}", crash, expired, 1, 45},
+		{"a send that times out picks again too", "client: kafkajs, config: {acks: 1, retries: 2, requestTimeout: 1000}", "machine_loss", expired, 1, 70},
 		{"with acks=all, its lookup waits behind a stalled write", "client: kafkajs, config: {retries: 2}, " + keys, crash, expired, 0, 3},
 		{"kafka-python looks again at its attempt after 12.75 s", "client: kafka-python, config: {acks: 1}", crash, "produce.stall", 10.2, 15.3},
 		{"a refused connection uses up none of its retries", "client: kafka-python, client_version: 2.0.2", crash, expired, 0, 2},

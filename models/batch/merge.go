@@ -129,13 +129,14 @@ func (m *mergeState) pinBatchesOfMember(member *memberState) {
 
 // markLog notes which batches a replica holds. It pins those that the loss of its machine would discard, and those
 // at which its log or a tier starts, a high watermark may come to rest, or a group resumes. None of these offsets can
-// then be in a merged batch.
+// then be in a merged batch. It also pins the batches that their producer has since moved to another partition.
 func (c *cluster) markLog(rep *replica) {
 	log, m := &rep.log, &c.merging
-	durable := c.durableEntryCount(rep)
+	durable, hasMovedBatches := c.durableEntryCount(rep), c.metrics.partitions[rep.partition].hasMovedBatches
 	for i := range log.entries {
-		use := &m.uses[log.entries[i].batch]
-		use.holders, use.isPinned = use.holders|1<<rep.indexInAssignment, use.isPinned || i >= durable
+		id := log.entries[i].batch
+		use, hasMoved := &m.uses[id], hasMovedBatches && c.batches[id].partition != rep.partition
+		use.holders, use.isPinned = use.holders|1<<rep.indexInAssignment, use.isPinned || i >= durable || hasMoved
 	}
 	m.pinAt(log, log.startOffset, rep.highWatermark, rep.checkpointedHW, rep.leaderState.HW, log.tiers.localStart, log.tiers.rolledAt)
 	for i := range rep.leaderState.Followers {

@@ -559,8 +559,12 @@ func (cl *clients) restartProducer(now sim.Time, i producerID) {
 func (cl *clients) onBatchMoved(now sim.Time, i producerID, local producer.BatchID) {
 	p, id := &cl.cluster.producers[i], cl.globalBatchID(i, local)
 	b := &cl.cluster.batches[id]
-	cl.cluster.removeUnackedRecords(now, b.partition, int64(b.recordCount), noBatch)
-	b.partition = p.firstPartition + kafka.PartitionID(p.stateMachine.Batch(local).Partition)
+	from, to := b.partition, p.firstPartition+kafka.PartitionID(p.stateMachine.Batch(local).Partition)
+	cl.cluster.removeUnackedRecords(now, from, int64(b.recordCount), noBatch)
+	if to != from {
+		b.partition, b.newestLeaderEpoch = to, -1 // Each partition has its own epochs.
+		cl.cluster.metrics.partitions[from].hasMovedBatches, cl.cluster.metrics.partitions[to].hasMovedBatches = true, true
+	}
 	cl.cluster.writes.partitions[b.partition].latestWriter = i
 	cl.cluster.addUnackedRecords(now, b.partition, int64(b.recordCount))
 }

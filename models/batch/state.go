@@ -84,7 +84,7 @@ type batchState struct {
 	firstAppendAt         sim.Time              // time of the first append by a leader
 	lastAppendAt          sim.Time              // time of the latest append by a leader
 	newestLeaderAppendAt  sim.Time              // time of the first append by a leader with newestLeaderEpoch
-	newestLeaderEpoch     kafka.LeaderEpoch     // highest leader epoch in which the batch was appended
+	newestLeaderEpoch     kafka.LeaderEpoch     // highest leader epoch in which the batch was appended to partition
 	baseSequence          int32
 	mergedCount           int32 // number of batches that this one represents; 0 unless it results from merging or unpacking
 	producerEpoch         int16

@@ -53,7 +53,8 @@ func (st *Stage) addFailedSends(at sim.Time, class *partitionClass, o *impact.Ou
 				continue
 			}
 			spec, fraction := &st.Spec.Producers[s.ProducerIndex], s.RecordFractionOfPartition(number)
-			if spec.Keys.Count == 0 && how == way.RetriesExhausted && clientrules.ProducerOf(spec.Client).RetriesEachSend && class.placement[0] != 0 {
+			picksAgain := spec.Keys.Count == 0 && !spec.Config.Idempotence && clientrules.ProducerOf(spec.Client).RetriesEachSend
+			if picksAgain && how == way.RetriesExhausted && class.placement[0] != 0 {
 				// The sample has keys. Without them, a send fails only if each retry picks such a partition again.
 				fraction *= math.Pow(min(1, fraction*float64(len(class.partitions))), float64(spec.Config.Retries))
 			}

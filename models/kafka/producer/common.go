@@ -132,7 +132,6 @@ func (p *Producer) drainBatchesCommon(now sim.Time, id kafka.BrokerID, out []Eff
 		}
 		out = p.expireBehindHead(now, q, out)
 		p.acc.drainBatch(&d, head)
-		p.acc.batches[head].flags |= batchPossiblyInLog
 		p.sequenceTracker.assignSequence(&p.acc, q, head)
 		q.muted, b.nextDrainPartition = isOrdered, partition+1
 		p.acc.updateReadiness(now, partition)

@@ -181,12 +181,12 @@ func (s *failedSends) popEarliest() BatchID {
 }
 
 // requeueDueSends returns the sends whose backoff has ended to their queues. A send without a key picks its partition
-// again. One that may be in a log keeps it, because the caller tracks a batch in one log.
+// again, even if an earlier attempt has reached a broker.
 func (p *Producer) requeueDueSends(now sim.Time, out []Effect) []Effect {
 	for p.sends.nextRetryAt() <= now {
 		id := p.sends.popEarliest()
 		b := &p.acc.batches[id]
-		if b.flags&(batchHasNoKey|batchPossiblyInLog) == batchHasNoKey {
+		if b.flags&batchHasNoKey != 0 {
 			p.acc.partitions[b.Partition].bufferedRecordCount -= int64(b.RecordCount)
 			b.Partition = p.pickPartitionPerRecord(now)
 			p.acc.partitions[b.Partition].bufferedRecordCount += int64(b.RecordCount)

@@ -203,7 +203,8 @@ const (
 	// reported before the batch is sent or completed. If Batch is NoBatch, they were dropped with the given Outcome
 	// or, if that is 0, were still waiting at EndLoad.
 	RangeCreated
-	// BatchMoved reports that Batch, which has never been sent, now belongs to the partition in its Partition field.
+	// BatchMoved reports that Batch now belongs to the partition in its Partition field. An earlier attempt may still
+	// be in the log of another partition, or reach it later.
 	BatchMoved
 )
 
