@@ -1,6 +1,7 @@
 package limitations
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -16,7 +17,7 @@ import (
 )
 
 // clientAndTopicFaultApproximations lists the known limitations of producer_crash, config_change,
-// add_partitions, group_switch, of clients that go down with their zone, and of overlapping outages.
+// add_partitions, group_switch, consumer_hang, of clients that go down with their zone, and of overlapping outages.
 func (c *conditions) clientAndTopicFaultApproximations() []approximation {
 	has := c.query.HasFaultOfKind
 	enablesUncleanElections := slices.ContainsFunc(c.spec.Faults, func(f scenario.Fault) bool {
@@ -75,7 +76,32 @@ func (c *conditions) clientAndTopicFaultApproximations() []approximation {
 			reason: "Offsets are translated from each partition's mean rate, so the distance to the last offset " +
 				"sync is an estimate.",
 		},
+		c.hangApproximation(),
 	}, c.overlapApproximations()...)
+}
+
+// hangApproximation describes the lag after a consumer_hang. A consumer with utilization u has caught up after 1/(1-u)
+// times the hang, so no record waits for longer. Its first pass over its partitions takes at most as long as the hang.
+func (c *conditions) hangApproximation() approximation {
+	const maxFactor, minUtilization, stepsPerUnit = 2, 0.1, 10 // Below minUtilization, the error is within the tolerance.
+	utilization := 0.0
+	for i := range c.spec.Groups {
+		g := &c.spec.Groups[i]
+		hangs := c.query.HasFault(func(f *scenario.Fault) bool {
+			return f.Kind == scenario.ConsumerHang && (f.Target.Kind != scenario.TargetGroupMember || f.Target.Group == i)
+		})
+		if hangs && !g.IsShareGroup() {
+			threads := max(1, g.Members) * max(1, g.Processing.Threads)
+			utilization = max(utilization, c.PeakInputRateByGroup[i]*g.Processing.Time.Seconds()/float64(threads))
+		}
+	}
+	return approximation{
+		applies: utilization >= minUtilization, bias: result.TooLow,
+		factor:  math.Ceil(stepsPerUnit/max(1-utilization, 1.0/maxFactor)) / stepsPerUnit,
+		metrics: []string{metricname.LagTime, metricname.DeliveryLatency}, statistics: []string{"p99", "max"},
+		reason: "After a hang, a consumer works off one partition after another, so the lag of the last one keeps " +
+			"growing. The model takes the oldest records first.",
+	}
 }
 
 // overlapApproximations lists the limitations that concern overlapping faults.

@@ -27,6 +27,11 @@ func givesUpAfterTimeouts(p *scenario.Producer) bool {
 		(clientrules.ProducerOf(p.Client).ConnectUsesRetry || (float64(c.Retries)+1)*c.RequestTimeout.Seconds() < c.DeliveryTimeout.Seconds())
 }
 
+// silencesBroker reports whether a fault leaves a client's requests unanswered instead of refusing them.
+func silencesBroker(f *scenario.Fault) bool {
+	return f.Kind == scenario.BrokerPause || f.Kind == scenario.MachineLoss || f.Kind == scenario.RackLoss || classify.IsPartitionFault(f)
+}
+
 // mayGiveUpInSlowdown reports whether a degradation, a reassignment or a change of settings can exhaust some retries.
 func (s scopeQuery) mayGiveUpInSlowdown() bool {
 	return s.hasProducer(givesUpAfterTimeouts) || s.hasProducer(clientrules.GivesUpEarly) && s.HasFaultOfKind(scenario.ConfigChange)
@@ -87,6 +92,15 @@ func (c *conditions) producerLibraryApproximations() []approximation {
 			applies: c.hasBrokerFault && has(func(_ *scenario.Producer, r *clientrules.Producer) bool { return r.SendsEachRecord }),
 			metrics: []string{metricname.RecordsLostAcked, metricname.LagRecords},
 			reason:  "A producer with one record per request sends its backlog slowly. The model scales the effects from a sampled rate.",
+		},
+		{
+			applies: c.query.HasFault(silencesBroker) && has(func(_ *scenario.Producer, r *clientrules.Producer) bool {
+				return r.WaitsForLookup && !r.PrefersConnectedBroker
+			}),
+			metrics:    []string{metricname.ProduceStall, metricname.ProduceLatency, metricname.DeliveryLatency, metricname.LagTime},
+			statistics: []string{"value", "max"}, bias: result.TooLow, factor: 2,
+			reason: "After a timeout, a producer may ask the silent broker for metadata, and wait for a second timeout. " +
+				"The few samples of an incident can all miss that case.",
 		},
 		{
 			applies: c.hasBrokerFault && has(func(_ *scenario.Producer, r *clientrules.Producer) bool { return r.GrowsOneBatch }),

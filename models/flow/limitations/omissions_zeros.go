@@ -145,6 +145,7 @@ func (s scopeQuery) clusterZeroRules(allMetrics []string) []zeroRule {
 			"exhausted retries", failedSendMetrics(),
 			anyKnownFault &^ when(s.mayGiveUpInSlowdown(), serverSlowdown) &^ when(s.hasProducer(clientrules.LosesFailedRequests), serverFaults),
 		},
+		{"losses to a paused leader", []string{metricname.RecordsLostAcked}, withoutOutage | when(!s.mayWriteToPausedLeader(), serverFaults)},
 		{
 			"retransmitted requests",
 			[]string{metricname.RecordsDuplicatedProduced, metricname.RecordsDuplicatedConsumed},
@@ -163,6 +164,14 @@ func (s scopeQuery) clusterZeroRules(allMetrics []string) []zeroRule {
 		{"unsent batches", []string{metricname.RecordsLostClientCrash}, when(!s.crashesProducer(), anyKnownFault)},
 		{"logs that are due for compaction", []string{metricname.CompactionBacklog}, when(!compactsByAge, anyKnownFault)},
 	}
+}
+
+// mayWriteToPausedLeader reports whether a leader can resume after its successor's election, and acknowledge records
+// alone. Whether a producer is still connected to it then is a matter of chance. All runs draw from the same few samples
+// of the pause, so any number of runs without a loss proves little.
+func (s scopeQuery) mayWriteToPausedLeader() bool {
+	return s.HasFaultOfKind(scenario.BrokerPause) &&
+		s.hasProducer(func(p *scenario.Producer) bool { return p.Config.Acks == scenario.AcksLeader })
 }
 
 // crashesProducer reports whether a fault can kill a producer instance. The flow model computes the mean number of
