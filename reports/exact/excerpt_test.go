@@ -2,9 +2,11 @@ package exact
 
 import (
 	"math"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim"
@@ -24,6 +26,15 @@ func TestRateOfExcerptFollowsOriginalCurve(t *testing.T) {
 	for at := time.Duration(0); at < period.to-period.from; at += time.Second {
 		if got, want := part.Rate(sim.Time(at)), original.Rate(sim.Time(period.from+at)); !(math.Abs(float64(got/want)-1) <= 1e-3) {
 			t.Errorf("the rate at %v is %v, want %v", at, got, want)
+		}
+	}
+}
+
+func TestSkipNamesTheLargerBacklog(t *testing.T) {
+	t.Parallel()
+	for _, c := range [][2]float64{{0, 700}, {700, 0}} {
+		if skip := skipForBacklog(result.SkipProducerBacklog, "Producer p", c[0], c[1]); !strings.Contains(skip.Words, "700") {
+			t.Errorf("backlogs of %v: %s", c, skip.Words)
 		}
 	}
 }

@@ -204,20 +204,30 @@ func (r *longRun) findOtherNodes(long, control view) *result.ExactSkip {
 
 func (r *longRun) findOtherBacklogs(long, control view) *result.ExactSkip {
 	trivialLags, trivialBuffers := r.trivialBacklogs(long.from)
-	records := func(n float64) string { return format.ApproximateQuantity(n, "records") }
 	for i := range long.Producers {
 		p := &long.Producers[i]
-		if n := long.atStart(p.Buffered); isApart(n, control.atStart(control.Producers[i].Buffered), result.ExactFactor, trivialBuffers[i]) {
-			return skipf(result.SkipProducerBacklog, "Producer %s has a backlog of %s records", p.Name, records(n))
+		if n, short := long.atStart(p.Buffered), control.atStart(control.Producers[i].Buffered); isApart(n, short, result.ExactFactor, trivialBuffers[i]) {
+			return skipForBacklog(result.SkipProducerBacklog, "Producer "+p.Name, n, short)
 		}
 	}
 	for i := range long.Groups {
 		g := &long.Groups[i]
-		if n := long.atStart(g.Lag); isApart(n, control.atStart(control.Groups[i].Lag), result.ExactFactor, trivialLags[i]) {
-			return skipf(result.SkipConsumerBacklog, "Group %s has a backlog of %s records", g.Name, records(n))
+		if n, short := long.atStart(g.Lag), control.atStart(control.Groups[i].Lag); isApart(n, short, result.ExactFactor, trivialLags[i]) {
+			return skipForBacklog(result.SkipConsumerBacklog, "Group "+g.Name, n, short)
 		}
 	}
 	return nil
+}
+
+// skipForBacklog describes a client whose backlog differs between the long and the short run. The short run has the
+// larger one if it repeats a fault that is still in effect, but from which the client has long recovered.
+func skipForBacklog(kind result.ExactSkipKind, client string, long, short float64) *result.ExactSkip {
+	if long > short {
+		return skipf(kind, "%s has a backlog of %s records", client, format.ApproximateQuantity(long, "records"))
+	}
+	return &result.ExactSkip{Kind: kind, Words: fmt.Sprintf("%s would still be recovering from an earlier fault in a short run, with a "+
+		"backlog of %s records. To compare this window, shorten that fault, and run the scenario with --plane batch.",
+		client, format.ApproximateQuantity(short, "records"))}
 }
 
 func findOtherReplicas(long, control view) *result.ExactSkip {
