@@ -281,7 +281,8 @@ func failoverDelays(spec *scenario.Spec, cluster int) []Input {
 	c := &spec.Clusters[cluster]
 	b, partitions := &c.Config, c.Config.OffsetsPartitions+spec.TotalPartitions()
 	in := []Input{
-		durationInput("broker.session.timeout.ms", b.SessionTimeout), durationInput("check for expired sessions", controller.StaleBrokerCheckPeriod(b.SessionTimeout)),
+		durationInput(c.SessionTimeoutSetting(), b.SessionTimeout),
+		durationInput("check for expired sessions", controller.StaleBrokerCheckPeriod(b.SessionTimeout)),
 		durationInput("metadata commit and propagation", maxProtocolStepTime), durationInput("leader change for each partition", time.Duration(partitions)*10*time.Millisecond),
 	}
 	if c.Controllers == 0 { // Add a controller election, because in combined mode the crashed broker may be the active controller.

@@ -22,16 +22,27 @@ func partialFollowerReadShare(spec *scenario.Spec) float64 {
 	if !spec.HasFollowerFetching() || AllGroupsFetchFromFollowers(spec) {
 		return 0
 	}
-	rates, total, fromFollowers := spec.PartitionWriteRatesByTopic(0), 0.0, 0.0
+	return readShareOf(spec, spec.FetchesFromFollowers)
+}
+
+// lacksClientRack reports whether a group's library can fetch only from leaders.
+func lacksClientRack(g *scenario.Group) bool { return g.Vocabulary().Lacks("client.rack") }
+
+// HasLeaderOnlyReads reports whether the library of some group cannot fetch from followers.
+func (d *Demand) HasLeaderOnlyReads() bool { return d.leaderOnlyReadShare > 0 }
+
+// readShareOf returns the fraction of the bytes that the matching groups read.
+func readShareOf(spec *scenario.Spec, matches func(*scenario.Group) bool) float64 {
+	rates, total, matching := spec.PartitionWriteRatesByTopic(0), 0.0, 0.0
 	for i := range spec.Groups {
 		for _, t := range spec.Groups[i].Topics {
 			bytes := rates[t] * float64(spec.Topics[t].Partitions)
-			if total += bytes; spec.FetchesFromFollowers(&spec.Groups[i]) {
-				fromFollowers += bytes
+			if total += bytes; matches(&spec.Groups[i]) {
+				matching += bytes
 			}
 		}
 	}
-	return fromFollowers / max(1, total)
+	return matching / max(1, total)
 }
 
 // withPlannedClientRacks returns a scenario's source in which the groups fetch from the replicas that the
@@ -45,6 +56,7 @@ func withPlannedClientRacks(source string, spec *scenario.Spec, d *Demand) strin
 	group := 0
 	for _, item := range consumers.Items {
 		switch {
+		case group < len(spec.Groups) && lacksClientRack(&spec.Groups[group]):
 		case !d.FetchesFromFollowers:
 			setConfigValue(item, "client.rack", "")
 		case group >= len(spec.Groups) || spec.Groups[group].Config.Rack == "":

@@ -40,3 +40,30 @@ consumers:
 		t.Errorf("not all groups fetch from followers, or one has lost its rack:\n%s", planned.Text)
 	}
 }
+
+func TestFollowerFetchingSkipsLibrariesThatLackIt(t *testing.T) {
+	t.Parallel()
+	const source = `scenario: mixed
+duration: 1 h
+cluster: {brokers: 3, racks: [a, b, c], config: {replica.selector.class: ` + kafkaconfig.RackAwareReplicaSelector + `}}
+topics: [{name: t, partitions: 3, replication_factor: 3}]
+producers: [{name: p, topic: t, rate: 3 MB/s, record_size: 1 KB}]
+consumers:
+  - {group: java, topics: [t], members: 3, processing: 0.1 ms}
+  - {group: go, topics: [t], members: 3, processing: 0.1 ms, client: kafka-go}
+`
+	spec, problems := scenarios.Parse("mixed.yaml", []byte(source), nil)
+	if len(problems) > 0 {
+		t.Fatal(problems)
+	}
+	d := Demand{Zones: 3, FetchesFromFollowers: true}
+	if err := d.SetLoadFromScenario(spec); err != nil {
+		t.Fatal(err)
+	}
+	if saved := float64(d.CrossZoneTraffic(false) - d.CrossZoneTraffic(true)); !(math.Abs(saved-2e6) <= 1) {
+		t.Errorf("%g bytes/s are saved, want the 2 MB/s of one group", saved)
+	}
+	if _, problems := scenarios.Parse("planned.yaml", []byte(withPlannedClientRacks(source, spec, &d)), nil); len(problems) > 0 {
+		t.Error(problems)
+	}
+}

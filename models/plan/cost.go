@@ -179,7 +179,7 @@ func (d *Demand) CrossZoneTraffic(fetchFromFollower bool) unit.ByteRate {
 	remoteFraction, replication := 1-1/z, d.followersInOtherZones()
 	share := d.followerReadShare
 	if fetchFromFollower {
-		share = 1
+		share = 1 - d.leaderOnlyReadShare
 	}
 	reads := d.ConsumerGroupsPerByte * ((1-share)*remoteFraction + share*max(0, 1-d.ReplicationFactor/z))
 	return unit.ByteRate(float64(d.PeakIngress) * d.MeanToPeakRatio * (remoteFraction + replication + reads))

@@ -60,6 +60,7 @@ type Demand struct {
 	// FetchesFromFollowers is set if consumers fetch from the replica in their own zone (KIP-392).
 	FetchesFromFollowers bool
 	followerReadShare    float64 // fraction of the reads that come from followers if only some groups fetch from them
+	leaderOnlyReadShare  float64 // fraction of the reads by groups whose library cannot fetch from followers
 	// HasStandby is set if a mirror copies all records to an identical cluster in another region.
 	HasStandby bool
 	// MaxRereplicationTime is the longest that re-replicating a lost disk may take.

@@ -86,6 +86,7 @@ func (d *Demand) SetLoadFromScenario(spec *scenario.Spec) error {
 		d.setStorageTiers()
 	}
 	d.TLSShare, d.followerReadShare = spec.TLSShare(0), partialFollowerReadShare(spec)
+	d.leaderOnlyReadShare = readShareOf(spec, lacksClientRack)
 	d.setConsumerThroughput(spec)
 	d.setCleanerLoad(spec)
 	return nil

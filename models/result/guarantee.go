@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
@@ -74,12 +75,20 @@ func (g *Guarantee) Summary() (promise string, holds bool) {
 	return g.Words, holds
 }
 
+// CitesAcks reports whether the guarantee rests on a level of acks, in the spelling of any client library.
+func (g *Guarantee) CitesAcks(acks kafkaconfig.Acks) bool {
+	return slices.ContainsFunc(kafkaconfig.ClientLibraries(), func(l kafkaconfig.ClientLibrary) bool {
+		name, value := l.ToOwnSetting(kafkaconfig.ProducerScope, "acks", acks.SettingValue())
+		return slices.Contains(g.Settings, name+"="+value)
+	})
+}
+
 // ProducerAckModes reports whether any producer waits for acknowledgements, and whether any producer does
 // not (acks=0).
 func (s *Set) ProducerAckModes() (withAcks, withoutAcks bool) {
 	for _, g := range s.Guarantees {
 		if g.Kind == "copies" {
-			isAcksZero := slices.Contains(g.Settings, "acks=0")
+			isAcksZero := g.CitesAcks(kafkaconfig.AcksNone)
 			withAcks, withoutAcks = withAcks || !isAcksZero, withoutAcks || isAcksZero
 		}
 	}

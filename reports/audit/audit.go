@@ -48,6 +48,7 @@ type Finding struct {
 	statement  string // the title after "Topic x has", or the whole title if noun is ""
 	changes    []change
 	experiment *experiment // nil if the finding needs no simulation
+	symptoms   []string    // metrics of which one is positive if the experiment shows the problem; nil to skip that check
 }
 
 // Location returns where the finding's setting is written.
@@ -121,7 +122,7 @@ func Run(ctx context.Context, setup *Setup, simulate Simulator) (*Report, error)
 		return nil, err
 	}
 	for _, n := range setup.Notes {
-		if !n.AffectsDurability && n.Kind != diag.DisksTooSmall {
+		if !n.AffectsDurability && n.Kind != diag.DisksTooSmall && n.Kind != diag.ClientIncompatible { // Findings cover these.
 			r.Notes = append(r.Notes, n.String())
 		}
 	}

@@ -150,8 +150,8 @@ func formatReport(t *testing.T, r *Report, d *datadriven.TestData) string {
 	for i := range r.Findings {
 		f := &r.Findings[i]
 		fix := f.Fix
-		if f.experiment != nil && f.experiment.after.topic != nil { // Omit the last sentence, the effect, which comes from simulateNothing.
-			fix = fix[:strings.LastIndex(fix, ". ")+1]
+		if f.experiment != nil { // Omit the effect, which comes from simulateNothing.
+			fix, _, _ = strings.Cut(fix, " With this fix, ")
 		}
 		lines = append(lines, fmt.Sprintf("%s %s: %s", f.Severity, f.Rule, f.Title))
 		if f.File != "" {

@@ -58,6 +58,9 @@ func (c client) add(f Finding, setting string) {
 		}
 		return
 	}
+	if !c.Library.HasOwnNames() { // The experiments were designed for the other libraries.
+		f.symptoms = nil
+	}
 	f.noun = map[kafkaconfig.SettingScope]string{kafkaconfig.ProducerScope: "producer", kafkaconfig.ConsumerScope: "group"}[c.Scope]
 	c.in.add(f, c.name, c.owner, setting)
 }

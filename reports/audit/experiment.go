@@ -31,6 +31,7 @@ type trial struct {
 	isInThreeZones, hasGroup bool
 	client                   string                   // YAML keys of the producer's library
 	group                    string                   // YAML of a group under test, or ""
+	isBalanced               bool                     // every broker leads some partitions
 	describe                 func(*result.Set) string // describes the outcome; nil for the loss and the stall
 	producerSettings         map[string]string
 	recordsPerSecond         float64
@@ -116,6 +117,9 @@ func (t *trial) overrides(cluster string, f *incident) []scenario.Override {
 	if t.hasGroup {
 		values = append(values, "consumers", "[{group: g, topics: [t], members: 1, processing: 0.1 ms}]", cluster+".config.offsets.topic.replication.factor", fmt.Sprint(t.offsetsReplicas))
 	}
+	if t.isBalanced {
+		values = append(values, cluster+".leaders", "balanced")
+	}
 	if t.isInThreeZones {
 		values = append(values, cluster+".racks", "[a, b, c]", cluster+".controllers", "3")
 	}
@@ -155,43 +159,58 @@ func (l *laboratory) test(ctx context.Context, f *Finding) error {
 	key := fmt.Sprint(f.statement, e.before.replicas, e.before.minISR, e.before.client, e.before.group)
 	r, isKnown := l.results[key]
 	if !isKnown {
-		before, err := l.runTrial(ctx, f, &e.before)
-		if err != nil {
+		var err error
+		if r, err = l.runExperiment(ctx, f); err != nil {
 			return err
 		}
-		if e.after.topic != nil {
-			after, err := l.runTrial(ctx, f, &e.after)
-			if err != nil {
-				return err
-			}
-			r.effect = " With this fix, " + after + "."
-		}
-		r.evidence = fmt.Sprintf("If %s, %s (simulated for topic %s at %s records/s).", e.incident.description, before, e.before.topic.Name, format.RoundedCount(e.before.recordsPerSecond))
 		l.results[key] = r
 	}
 	f.Evidence, f.Fix = strings.TrimSpace(r.evidence+" "+f.Evidence), f.Fix+r.effect
 	return nil
 }
 
-// runTrial simulates a trial and describes its outcome as a clause.
-func (l *laboratory) runTrial(ctx context.Context, f *Finding, t *trial) (string, error) {
+// runExperiment simulates a finding and its fix. If the finding's problem does not occur, the evidence
+// states that, and the fix is not tested.
+func (l *laboratory) runExperiment(ctx context.Context, f *Finding) (r testResult, err error) {
+	e := f.experiment
+	set, err := l.runTrial(ctx, f, &e.before)
+	if err != nil {
+		return r, err
+	}
+	outcome := fmt.Sprintf("%s, %s (simulated for topic %s at %s records/s).",
+		e.incident.description, e.before.describeOutcome(set), e.before.topic.Name, format.RoundedCount(e.before.recordsPerSecond))
+	if f.symptoms != nil && !slices.ContainsFunc(f.symptoms, func(metric string) bool { return set.MaxOrZero(metric) > 0 }) {
+		return testResult{evidence: "A short test did not reproduce this: if " + outcome}, nil
+	}
+	if r.evidence = "If " + outcome; e.after.topic == nil {
+		return r, nil
+	}
+	if set, err = l.runTrial(ctx, f, &e.after); err != nil {
+		return r, err
+	}
+	r.effect = " With this fix, " + e.after.describeOutcome(set) + "."
+	return r, nil
+}
+
+func (l *laboratory) runTrial(ctx context.Context, f *Finding, t *trial) (*result.Set, error) {
 	spec, err := l.setup.withOverrides(t.overrides(l.setup.Spec.Clusters[0].OverridePath(), &f.experiment.incident)...)
 	if err != nil {
-		return "", fmt.Errorf("cannot test the finding %q: %w", f.Title, err)
+		return nil, fmt.Errorf("cannot test the finding %q: %w", f.Title, err)
 	}
-	set, err := l.run(ctx, "testing a finding", spec)
-	if err != nil {
-		return "", err
-	}
+	return l.run(ctx, "testing a finding", spec)
+}
+
+// describeOutcome describes the result of the trial as a clause.
+func (t *trial) describeOutcome(set *result.Set) string {
 	if t.describe != nil {
-		return t.describe(set), nil
+		return t.describe(set)
 	}
 	if t.hasGroup {
 		return "a group commits no offsets for up to " + format.RoundedSeconds(highest(set,
-			metricname.LagCommitted)/t.simulatedRate()), nil
+			metricname.LagCommitted)/t.simulatedRate())
 	}
 	o := outcomeOf(set, t.recordsPerSecond/t.simulatedRate())
-	return o.describe(), nil
+	return o.describe()
 }
 
 // describeCount returns a function that describes the highest count of a metric in any run.

@@ -17,6 +17,7 @@ func (in *inspector) checkGroupClients() {
 		g := &in.Spec.Groups[i]
 		c, base := in.groupClient(g), in.newTrial(g.Topics[0], nil)
 		base.recordsPerSecond = maxTrialRate / 4
+		c.checkRecordFormat(g.OtherSettings)
 		if g.SkipsRecordsByDefault() {
 			c.addEarlyCommit(g, base)
 		}
@@ -39,6 +40,7 @@ func (c client) addEarlyCommit(g *scenario.Group, base trial) {
 	const consequence = ", so a crash can skip records"
 	base.describe = describeCount(metricname.RecordsLostSkipped, "skipped")
 	f, setting, failure := Finding{Severity: Critical, Rule: "offset-store"}, "enable.auto.commit", consumerCrashDuringBatch()
+	f.symptoms = []string{metricname.RecordsLostSkipped}
 	var before, after string
 	switch {
 	case c.IsModelled(storeSetting):
@@ -76,6 +78,7 @@ func (c client) checkHeartbeats(g *scenario.Group, base trial) {
 	}
 	topic := *base.topic
 	topic.Partitions, topic.Assignment = max(topic.Partitions, base.brokers), nil
+	base.isBalanced = true // The fetch loop of a broker without partitions would keep sending heartbeats.
 	base.topic, base.describe = &topic, func(set *result.Set) string {
 		if highest(set, metricname.Rebalances) == 0 {
 			return "the consumer stays in its group"
@@ -86,7 +89,7 @@ func (c client) checkHeartbeats(g *scenario.Group, base trial) {
 		return c.withGroup(base, fmt.Sprintf("processing: %d ms, config: {%s: %d}", slow.Milliseconds(), setting, d.Milliseconds()))
 	}
 	c.add(Finding{
-		Severity: Warning, Rule: "heartbeats",
+		Severity: Warning, Rule: "heartbeats", symptoms: []string{metricname.Rebalances},
 		statement: c.assignment(setting, session.Milliseconds()) + c.origin(setting) +
 			" and no heartbeats during a record, so a slower record causes a rebalance",
 		Evidence: "This affects a consumer that fetches from every broker.",

@@ -21,6 +21,7 @@ const (
 // tested with acks=all, so that fixing acks uncovers no further findings.
 func (in *inspector) checkProducer(p *scenario.Producer) {
 	c, base := in.producerClient(p), in.newTrial(p.Topic, p)
+	c.checkRecordFormat(p.OtherSettings)
 	withAcksAll := base
 	withAcksAll.producerSettings = withSetting(base.producerSettings, "acks", "all")
 	if p.Config.Acks != scenario.AcksAll {
@@ -47,6 +48,7 @@ func (c client) checkAcks(p *scenario.Producer, e *experiment) {
 	f := Finding{
 		Severity: Critical, Rule: "acks", Fix: "Set " + c.assignment("acks", "all") + ".", changes: []change{c.change("acks", "all")}, experiment: e,
 		statement: c.assignment("acks", p.Config.Acks.SettingValue()) + c.origin("acks") + " and can lose records without noticing",
+		symptoms:  []string{metricname.RecordsLostAcked, metricname.RecordsLostUnconfirmed},
 	}
 	if p.Config.Librdkafka.SocketTimeout >= time.Minute {
 		f.Fix += " Records then wait for failed followers too, so also lower socket.timeout.ms, or more sends fail in an outage."
@@ -77,11 +79,16 @@ func (c client) addRetriesFinding(p *scenario.Producer, when string, failure inc
 		advised, total = retriesLasting(p, max(advisedRetryTime, 2*c.in.cluster.Config.SessionTimeout))
 		fix = "Set %s, which retries for at least " + format.RoundedSeconds(total.Seconds()) + "."
 	}
+	if c.IsInOtherVersionsOnly("delivery.timeout.ms") {
+		fix = "Set %s. This version still drops a batch after " + c.OwnName("request.timeout.ms") + ", so also upgrade to a release with " +
+			c.OwnName("delivery.timeout.ms") + ", which the test does not include."
+	}
 	fixed := base
 	fixed.producerSettings = withSetting(base.producerSettings, "retries", fmt.Sprint(advised))
 	c.add(Finding{
 		Severity: Warning, Rule: "retries", statement: c.assignment("retries", p.Config.Retries) + c.origin("retries") + ", so sends fail " + when,
 		Fix: fmt.Sprintf(fix, c.assignment("retries", advised)), changes: []change{c.change("retries", advised)}, experiment: &experiment{failure, base, fixed},
+		symptoms: []string{metricname.RecordsLostExpired},
 	}, "retries")
 }
 
@@ -111,7 +118,7 @@ func (c client) checkIdempotence(p *scenario.Producer, base trial) {
 	}
 	base.recordsPerSecond, base.describe = base.simulatedRate(), describeCount(metricname.RecordsDuplicatedProduced, "written twice")
 	f := Finding{Severity: Warning, Rule: "idempotence", experiment: &experiment{incident: leaderCrashWithSlowFollower(), before: base}}
-	if !c.IsModelled(idempotenceSetting) {
+	if f.symptoms = []string{metricname.RecordsDuplicatedProduced}; !c.IsModelled(idempotenceSetting) {
 		f.statement = "no idempotence, which " + c.String() + " lacks, so retries can duplicate records"
 		f.Fix = "Make the consumers tolerate duplicates, or use a library or release with an idempotent producer."
 		c.add(f, idempotenceSetting)

@@ -32,7 +32,11 @@ func describeSavingKind(req *plan.SizingRequest, steps []plan.SavingStep) (actio
 	}
 	switch step.Kind {
 	case plan.FollowerFetching:
-		return "Use same-zone reads: consumers fetch from the nearest replica (client.rack).", "Records arrive slightly later, and a slow replica delays its consumers."
+		action = "Use same-zone reads: consumers fetch from the nearest replica (client.rack)."
+		if req.Demand.HasLeaderOnlyReads() {
+			action += " The saving excludes the groups whose client library has no such setting."
+		}
+		return action, "Records arrive slightly later, and a slow replica delays its consumers."
 	case plan.Autoscaling:
 		return "Autoscale the consumers.", "Consumers pause briefly at each scaling step, and fall behind in sudden bursts."
 	case plan.Compression:

@@ -16,7 +16,7 @@ import (
 // This file has the clauses about brokers and their resources.
 
 func (s situation) brokerSessionTimeout() string {
-	return setting("broker.session.timeout.ms", duration(s.cluster().Config.SessionTimeout))
+	return setting(s.cluster().SessionTimeoutSetting(), duration(s.cluster().Config.SessionTimeout))
 }
 
 func (s situation) describeMinISR() string {

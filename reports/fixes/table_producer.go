@@ -68,7 +68,8 @@ func batchingSettings() []setting {
 		{
 			events: events{wait.RequestTimeout, wait.PacketLoss, wait.NoReplica}, scope: ofProducer,
 			when: func(t *target) bool {
-				return t.producer.Keys.Count == 0 && t.producer.Partitioner != scenario.AvoidUnavailable
+				return t.producer.Keys.Count == 0 && t.producer.Partitioner != scenario.AvoidUnavailable &&
+					!t.producer.Client.HasOwnNames() // Those libraries have no partitioner that observes the brokers.
 			},
 			key: "partitioner", ladder: to("avoid_unavailable"), action: "use the avoid_unavailable partitioner for {target}",
 			benefit: "records without a key go to responsive partitions", tradeOff: "uneven load on the partitions",

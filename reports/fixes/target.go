@@ -152,6 +152,8 @@ func (t *target) javaNameOf(key string) (name string, found bool) {
 // keyFor translates a key of the table to the target's library.
 func (t *target) keyFor(key string) string {
 	switch name, isSetting := t.javaNameOf(key); {
+	case name == kafkaconfig.BrokerSessionSetting:
+		return "config." + t.cluster.SessionTimeoutSetting()
 	case isSetting && t.vocabulary().IsOption(name):
 		return "client_options." + t.vocabulary().Name(name)
 	case isSetting:

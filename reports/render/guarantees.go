@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -100,7 +101,7 @@ func guaranteeBlocks(set *result.Set) []block {
 func recordsAtRiskFromAcksOne(set *result.Set) (records float64, topics []string) {
 	var producerPatterns, topicPatterns []string // A guarantee abbreviates similar names with *.
 	for i := range set.Guarantees {
-		if g := &set.Guarantees[i]; g.Kind == "copies" && slices.Contains(g.Settings, "acks=1") {
+		if g := &set.Guarantees[i]; g.Kind == "copies" && g.CitesAcks(kafkaconfig.AcksLeader) {
 			for _, subject := range g.Subjects {
 				producer, topic, _ := strings.Cut(subject, " → ")
 				producerPatterns, topicPatterns = append(producerPatterns, producer), append(topicPatterns, topic)

@@ -20,6 +20,9 @@ func MatchOverrides(measured *result.Set, original []scenario.Override, parse fu
 	if spec := parse(original); spec != nil {
 		defaults, versions := spec.LegacyDefaultOverrides(), spec.LegacyVersionOverrides()
 		former = append(former, defaults, versions, slices.Concat(defaults, versions))
+		if sessions := spec.LegacySessionOverrides(); len(sessions) > 0 {
+			former = append(former, slices.Concat(versions, sessions), slices.Concat(defaults, versions, sessions))
+		}
 	}
 	unseeded := slices.DeleteFunc(slices.Clone(original), func(o scenario.Override) bool { return o.Path == "seed" })
 	for _, defaults := range former {

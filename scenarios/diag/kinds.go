@@ -85,6 +85,7 @@ const (
 	ClientVersionAssumed Kind = "client_version_assumed"
 	ClientVersionUnknown Kind = "client_version_unknown"
 	ClientVersionDiffers Kind = "client_version_differs" // an earlier release is simulated with the rules of the newest
+	ClientIncompatible   Kind = "client_incompatible"    // Kafka 4 rejects the requests of the client
 	FlushWithoutTimer    Kind = "flush_without_timer"
 )
 

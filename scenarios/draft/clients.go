@@ -71,6 +71,9 @@ func (b *builder) addClient(all []client, pathPrefix string, c client) []client 
 		c.Location = c.application.Location
 	}
 	b.ClientLocations[pathPrefix+c.name] = c.Location
+	for _, n := range c.Ignored {
+		b.Notes = inventory.AppendNote(b.Notes, n)
+	}
 	return append(all, c)
 }
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/configfile"
+	"github.com/kafkasim/kafkasim/scenarios/dependency"
 )
 
 // addApplicationFile adds the properties of a file to the application that it configures. The files
@@ -16,7 +17,8 @@ func (r *reader) addApplicationFile(f File, all []Property) {
 	a.Libraries = r.dependencies.ClientsOfSettings(f.Path)
 	folder := strings.Trim(path.Base(configfile.ApplicationDir(f.Path)), "./")
 	isGenericName := slices.Contains([]string{"config", "configuration", "settings", "default", "development", "prod", "production", "staging", "test"}, a.Name)
-	if isGenericName && len(r.files) > 1 {
+	isUnnamed := a.Name == "" && slices.ContainsFunc(a.Libraries, func(c dependency.Client) bool { return c.Library.HasOwnNames() }) // .env
+	if (isGenericName || isUnnamed) && len(r.files) > 1 {
 		a.Name = cmp.Or(folder, a.Name)
 	}
 	if _, ok := configfile.ProfileOfFile(f.Path); !ok || len(r.files) == 1 {

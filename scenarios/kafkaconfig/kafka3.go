@@ -8,6 +8,9 @@ import (
 // This file holds the differences between the settings of Kafka 3.7 to 3.9 and those of 4.3, which the
 // other tables describe. They come from comparing the ConfigDefs of 3.9.1 and 4.3.1.
 
+// BrokerSessionSetting is the time after which a KRaft controller fences a silent broker.
+const BrokerSessionSetting = "broker.session.timeout.ms"
+
 // ZooKeeperSessionSetting is the time after which ZooKeeper reports a silent broker as dead.
 // DefaultZooKeeperSessionMillis is its default (ZkConfigs.java).
 const (

@@ -268,6 +268,7 @@ func aiokafkaDialect() dialect {
 		substitutes:      map[string]string{"delivery.timeout.ms": "request.timeout.ms", "max.block.ms": "request.timeout.ms"},
 		manualCommitHint: "set enable_auto_commit=False and call commit() after processing",
 		assignors:        pythonAssignors(),
+		lifetimes:        []settingLifetime{{kafkaName: "client.rack", added: LibraryVersion{0, 14}}},
 		hints:            map[string]string{"delivery.timeout.ms": retryHint, "retries": retryHint},
 	}
 }

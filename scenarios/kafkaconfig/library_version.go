@@ -21,6 +21,9 @@ func ParseLibraryVersion(text string) (LibraryVersion, error) {
 	var v LibraryVersion
 	parts := regexp.MustCompile(`^v?(\d{1,6})(?:\.(\d{1,6}))?(?:\.(\d{1,6}))?(?:[-+.a-zA-Z].*)?$`).FindStringSubmatch(strings.TrimSpace(text))
 	for i := 1; i < len(parts); i++ {
+		if len(parts[i]) > 1 && parts[i][0] == '0' { // 2.02 is more likely 2.0.2 than 2.2.
+			return LibraryVersion{}, errors.New(`has a number with a leading zero; write it as in "2.0.2"`)
+		}
 		v[i-1], _ = strconv.Atoi(parts[i]) // A missing part is 0.
 	}
 	if v == (LibraryVersion{}) {

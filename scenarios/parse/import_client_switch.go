@@ -141,8 +141,10 @@ func (s *clientSwitch) carryOver(e mapEntry) bool {
 		return false
 	}
 	c := s.target.Convert(from, e.Key, e.Value.Text)
-	switch {
+	switch canonical, _ := from.Canonical(e.Key, e.Value.Text); {
 	case e.Key == "max.poll.records" && c.IsLost && s.target.Library == kafkaconfig.Librdkafka && setRecordsPerCall(s.owner, e):
+	case c.IsLost && s.target.Library == kafkaconfig.AIOKafka && canonical == "retries": // It retries until a timeout.
+		s.dropped = append(s.dropped, "a limit on the number of retries ("+e.Key+")")
 	case c.IsLost:
 		s.dropped = append(s.dropped, e.Key)
 	case c.Name == "":

@@ -27,6 +27,7 @@ type ApplicationClient struct {
 	Concurrency configfile.Property // consumers per process
 	// Settings holds the modelled settings under Kafka's names, including the framework's defaults.
 	Settings []ClientSetting
+	Ignored  []inventory.Note // likely mistakes among the properties
 }
 
 // A ClientSetting is a Kafka setting of an ApplicationClient.
@@ -157,14 +158,18 @@ func (f *applicationFile) client(channel string) (c ApplicationClient, exists bo
 	f.linkClient(&c)
 	exists = channel != "" || c.Group.Value != "" || c.Framework == kafkaStreamsName || len(c.Topics) > 0 && c.Topics[0].Name == explicitTopic
 	for _, h := range f.classified.framework.addDefaults(f.owner.scope, extracted.settings) {
+		written := h.property
 		f.expand(&h.property)
 		h.value = f.filter.toKafkaValue(h)
 		isOwn := h.line > 0 && h.kafkaName != membersKey && (h.scope == f.owner.scope && h.precedence >= 0 || f.owner.scope.IsExclusiveSetting(h.kafkaName))
 		if exists = exists || isOwn; isOwn && c.Line == 0 {
 			c.Location = h.exported("").Location
 		}
-		c.addSetting(h, f.owner.modelledSettings)
+		if !f.noteMissingUnit(&c, written, h.kafkaName) {
+			c.addSetting(h, f.owner.modelledSettings)
+		}
 	}
+	f.checkUnusedProperties(&c)
 	for _, h := range slices.Concat(extracted.ambiguousProperties, extracted.conflictingProperties) {
 		if h.kafkaName == "acks" {
 			c.doubt("acks", h.exported("").Location, h.name+" may be this producer's acks")
@@ -238,6 +243,9 @@ func (f *applicationFile) linkClient(c *ApplicationClient) {
 		return
 	}
 	own, other := regexp.MustCompile(`default.?topic|produc|publish|out(put|bound)?\b|sink|target`), regexp.MustCompile(`consum|listen|subscri|in(put|bound)\b|source|^(spec\.)?(config\.)?topics$`)
+	if f.filter.library == kafkaconfig.KafkaGo {
+		own, other = regexp.MustCompile(own.String()+"|"+kafkaGoProducerName), regexp.MustCompile(other.String()+"|"+kafkaGoConsumerName)
+	}
 	if isConsumer {
 		own, other = other, own
 	}

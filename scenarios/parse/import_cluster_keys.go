@@ -25,15 +25,15 @@ func (r *parser) deriveClusterKeys(cluster *node, name string) {
 	}
 	defer config.Delete(quorumSettingNames()...)
 	if zookeeper := config.Use("zookeeper.connect"); zookeeper != nil {
-		r.convertZooKeeperToKRaft(cluster, name, zookeeper.Position, countCommaSeparatedItems(zookeeper))
+		version := cluster.Use("kafka")
+		r.convertZooKeeperToKRaft(cluster, name, zookeeper.Position, countCommaSeparatedItems(zookeeper), version != nil && version.Line < 0)
 		return
 	}
 	controllers := cluster.Use("controllers")
 	roles, voters, servers := config.Use("process.roles"), config.Use("controller.quorum.voters"), config.Use("controller.quorum.bootstrap.servers")
 	if session := config.Use(kafkaconfig.ZooKeeperSessionSetting); session != nil && roles == nil && declaresKafka3(cluster) {
 		// The setting states that a 3.x cluster uses ZooKeeper, so it needs no warning. Kafka 4 ignores it.
-		r.zooKeeperClusters = append(r.zooKeeperClusters, name)
-		setDefault(config, "broker.session.timeout.ms", r.zooKeeperSession(config), session.Position)
+		r.useZooKeeper(config, name, session.Position)
 	}
 	if cmp.Or(roles, voters, servers) != nil {
 		r.kraftClusters = append(r.kraftClusters, name)
@@ -53,6 +53,18 @@ func (r *parser) deriveClusterKeys(cluster *node, name string) {
 	case servers != nil: // Only warn, because one DNS name may stand for any number of controllers.
 		r.caveats = append(r.caveats, positionedMessage{pos: servers.Position, text: "controller.quorum.bootstrap.servers does not give the number of controllers, so 1 is simulated; add the number next to config, such as `controllers: 3`"})
 	}
+}
+
+// useZooKeeper records that a cluster uses ZooKeeper, and gives its brokers the ZooKeeper session timeout
+// unless config sets KRaft's. It reports whether it did the latter.
+func (r *parser) useZooKeeper(config *node, name string, pos position) (hasZooKeeperSession bool) {
+	r.zooKeeperClusters = append(r.zooKeeperClusters, name)
+	if config.Use(kafkaconfig.BrokerSessionSetting) != nil {
+		return false
+	}
+	r.zooKeeperSessions = append(r.zooKeeperSessions, name)
+	setDefault(config, kafkaconfig.BrokerSessionSetting, r.zooKeeperSession(config), pos)
+	return true
 }
 
 // zooKeeperSession returns the ZooKeeper session timeout in a cluster's config, or the default if it is
@@ -85,9 +97,9 @@ func setDefault(n *node, key, text string, pos position) {
 
 // convertZooKeeperToKRaft turns a ZooKeeper-based cluster into the closest KRaft cluster: one
 // controller per ZooKeeper server, and the ZooKeeper session timeout as the broker session timeout. The
-// version defaults to the last one that supports ZooKeeper.
-func (r *parser) convertZooKeeperToKRaft(cluster *node, name string, pos position, servers int) {
-	r.zooKeeperClusters = append(r.zooKeeperClusters, name)
+// version defaults to the last one that supports ZooKeeper. If isUpgrade is set, a 4.x version stands for an
+// upgrade of the cluster. That includes the migration to KRaft, so only the number of servers is kept.
+func (r *parser) convertZooKeeperToKRaft(cluster *node, name string, pos position, servers int, isUpgrade bool) {
 	config := cluster.Use("config")
 	if config == nil {
 		config = &node{Kind: mapNode, Position: pos}
@@ -95,7 +107,13 @@ func (r *parser) convertZooKeeperToKRaft(cluster *node, name string, pos positio
 	}
 	setDefault(cluster, "kafka", scenario.V39.String(), pos)
 	setDefault(cluster, "controllers", strconv.Itoa(min(max(1, servers), maxControllers)), pos)
-	setDefault(config, "broker.session.timeout.ms", r.zooKeeperSession(config), pos)
-	r.caveats = append(r.caveats, positionedMessage{pos: pos, text: fmt.Sprintf("this ZooKeeper cluster is simulated as a KRaft cluster with dedicated controllers, so a dead broker is detected after "+
-		"broker.session.timeout.ms (%s ms) instead of zookeeper.session.timeout.ms", config.Use("broker.session.timeout.ms").Text)})
+	if isUpgrade && !declaresKafka3(cluster) {
+		return
+	}
+	text := "this ZooKeeper cluster is simulated as a KRaft cluster with dedicated controllers, so a dead broker is detected after " +
+		"broker.session.timeout.ms (%s ms) instead of zookeeper.session.timeout.ms"
+	if r.useZooKeeper(config, name, pos) && declaresKafka3(cluster) {
+		text = "this ZooKeeper cluster is simulated with dedicated KRaft controllers, which detect a dead broker after zookeeper.session.timeout.ms (%s ms)"
+	}
+	r.caveats = append(r.caveats, positionedMessage{pos: pos, text: fmt.Sprintf(text, config.Use(kafkaconfig.BrokerSessionSetting).Text)})
 }

@@ -67,25 +67,43 @@ func isKafkaSection(all []property, prefix string) bool {
 }
 
 // adaptOwnNames prepares the properties for a library with its own names. Many of those names are common
-// elsewhere, as in db.connectionTimeout, so they count only in a section about Kafka. A small number for
-// a Go duration may be in any unit, so it is marked as unreadable.
+// elsewhere, as in db.connectionTimeout, so they count only in a section about Kafka. A Go duration
+// with an unclear unit is marked as unreadable.
 func (f settingFilter) adaptOwnNames(all []property, names settingNameIndex) (adapted []property) {
-	const smallestMillis = 1000
 	for _, p := range all {
 		before, setting := names.cutSettingSuffix(normalizePropertyName(p.name))
 		if setting != "" && setting != "acks" && !hasKafkaName(p, before, setting) && !isKafkaSection(all, before) {
 			continue
 		}
-		if setting != "" && f.fileNames.SelectsDefault(f.fileNames.OwnName(setting), configfile.WithDefaults(p.value)) {
+		if setting != "" && (f.isForOtherKafkaGoClient(before) || f.fileNames.SelectsDefault(f.fileNames.OwnName(setting), configfile.WithDefaults(p.value))) {
 			continue
 		}
-		n, _ := strconv.Atoi(configfile.WithDefaults(p.value))
-		if n > 0 && n < smallestMillis && f.fileNames.TakesGoDuration(setting) && !strings.HasSuffix(stripSeparators(p.name), "ms") {
+		if n, isUnclear := f.hasUnclearUnit(p, setting); isUnclear {
 			p.value = "<" + strconv.Itoa(n) + " without a unit>"
 		}
 		adapted = append(adapted, p)
 	}
 	return adapted
+}
+
+// hasUnclearUnit reports whether a property gives a Go duration as a number n that is probably not in
+// milliseconds. A small number may be in seconds, and a large one in nanoseconds, Go's own unit.
+func (f settingFilter) hasUnclearUnit(p property, setting string) (n int, isUnclear bool) {
+	const smallestMillis, nanosPerMilli = 1000, 1_000_000
+	n, _ = strconv.Atoi(configfile.WithDefaults(p.value))
+	return n, n > 0 && (n < smallestMillis || n >= nanosPerMilli) && f.fileNames.TakesGoDuration(setting) && !strings.HasSuffix(stripSeparators(p.name), "ms")
+}
+
+// kafka-go's names for a producer and a consumer, which applications use for the sections of their settings.
+const kafkaGoProducerName, kafkaGoConsumerName = "writer", "reader"
+
+// isForOtherKafkaGoClient reports whether the prefix of a property names kafka-go's other kind of client.
+func (f settingFilter) isForOtherKafkaGoClient(prefix string) bool {
+	other := kafkaGoConsumerName
+	if f.scope == kafkaconfig.ConsumerScope {
+		other = kafkaGoProducerName
+	}
+	return f.fileNames.Library == kafkaconfig.KafkaGo && strings.Contains(strings.ToLower(prefix), other)
 }
 
 // toKafkaValue converts the value of a matched property from the syntax of the filter's library.

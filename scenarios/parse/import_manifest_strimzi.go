@@ -53,7 +53,7 @@ func (r *parser) importStrimziCluster(cluster *node, name string) {
 	merged := withDefaults(cluster, m.translatedEntries)
 	if zookeeper := zooKeeperReplicas(kafka); zookeeper != nil && zookeeper.Kind == scalarNode {
 		servers, _ := strconv.Atoi(zookeeper.Text) // An invalid replica count parses as 0, which later becomes one server.
-		r.convertZooKeeperToKRaft(merged, name, zookeeper.Position, servers)
+		r.convertZooKeeperToKRaft(merged, name, zookeeper.Position, servers, true)
 	} else {
 		r.kraftClusters = append(r.kraftClusters, name)
 	}

@@ -29,6 +29,7 @@ func (r *parser) recordIgnoredSetting(scope kafkaconfig.SettingScope, config *no
 	// The names of plugin settings are arbitrary and do not reveal which values are secrets, so all
 	// their values are redacted.
 	isKnown := scope.DefinesSetting(s.Name) || s.Name == "message.max.bytes" // librdkafka's consumer checks it against fetch.max.bytes.
+	isKnown = isKnown || slices.ContainsFunc(kafkaconfig.ClientLibraries(), func(l kafkaconfig.ClientLibrary) bool { return l.BrokerVersionSetting() == s.Name })
 	if !isKnown && (c.Status == kafkaconfig.NoEffectOnResults || kafkaconfig.IsPluginSetting(s.Name)) || diag.ContainsSecretSettingName(s.Name) || strings.Contains(s.Value, "@") {
 		s.Value = diag.RedactedPlaceholder
 	}

@@ -20,6 +20,7 @@ const needsNewerKafka diag.Kind = "setting_needs_newer_kafka"
 func (s *resolver) resolveVersion(c *scenario.Cluster, f *rawCluster) {
 	kafka := &f.kafkaVersion
 	c.Version, c.UsesZooKeeper = kafka.orDefault(scenario.V43), slices.Contains(s.zooKeeperClusters, c.Name)
+	c.HasZooKeeperSession = c.Version.IsKafka3() && slices.Contains(s.zooKeeperSessions, c.Name)
 	if c.Version == scenario.V37 && !strings.HasPrefix(strings.TrimSpace(kafka.node.Text), c.Version.String()) {
 		s.warnCaveat("kafka_version_too_old", kafka.node.Position,
 			"Kafka %s is simulated as %s, the oldest version that is modelled", kafka.node.Text, c.Version)

@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
@@ -116,5 +118,45 @@ func TestJava4DependencyKeepsItsDefaultsAndTheHash(t *testing.T) {
 	text = strings.Replace(text, "3.9", "4.3", 1)
 	if mustParseFiles(t, text, read).SHA256 != mustParseFiles(t, text, WithoutDependencyFiles(read)).SHA256 {
 		t.Error("the dependency changes the hash on Kafka 4.3")
+	}
+}
+
+func TestUpgradeOfImportedZooKeeperClusterIncludesTheMigration(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		override, setting string
+		session           time.Duration
+	}{
+		{"cluster.kafka=3.8", kafkaconfig.ZooKeeperSessionSetting, 18 * time.Second},
+		{"cluster.config.zookeeper.session.timeout.ms=4500", kafkaconfig.ZooKeeperSessionSetting, 4500 * time.Millisecond},
+		{"cluster.config.broker.session.timeout.ms=6000", kafkaconfig.BrokerSessionSetting, 6 * time.Second},
+		{"cluster.kafka=4.3", kafkaconfig.BrokerSessionSetting, 9 * time.Second},
+	} {
+		cluster := &mustParse(t, kafka3Scenario, "cluster.config.zookeeper.connect=a:2181", c.override).Clusters[0]
+		if cluster.Config.SessionTimeout != c.session || cluster.SessionTimeoutSetting() != c.setting {
+			t.Errorf("%s: %s is %v", c.override, cluster.SessionTimeoutSetting(), cluster.Config.SessionTimeout)
+		}
+	}
+}
+
+func TestWarnsAboutClientsThatKafka4Rejects(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		owner, client, key, kafka string
+		want                      bool
+	}{
+		{"consumers.g", "sarama", "client_version=1.38.1", "4.3", true},
+		{"consumers.g", "sarama", "client_version=1.38.1", "3.9", false},
+		{"producers.p", "sarama", "client_version=1.38.1", "4.3", false},
+		{"producers.p", "sarama", "config.Version=V0_10_2_0", "4.3", true},
+		{"producers.p", "sarama", "config.Version=V0_11_0_0", "4.3", false},
+		{"producers.p", "kafka-python", "client_version=1.3.5", "4.3", true},
+		{"consumers.g", "kafka-go", "client_version=0.4.47", "4.0", true},
+		{"consumers.g", "kafka-go", "client_version=0.4.47", "4.3", false},
+	} {
+		s := mustParse(t, kafka3Scenario, "cluster.kafka="+c.kafka, c.owner+".client="+c.client, c.owner+"."+c.key)
+		if got := diag.Index(s.Caveats(), diag.ClientIncompatible) >= 0; got != c.want {
+			t.Errorf("%+v: the caveats are %v", c, s.Caveats())
+		}
 	}
 }

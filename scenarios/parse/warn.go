@@ -57,6 +57,7 @@ func (s *resolver) collectWarnings() {
 		s.warnAboutSharedDisk(&s.spec.Faults[i], s.file.faults.val[i].node.Position)
 	}
 	s.warnAboutClientLibraries()
+	s.warnAboutIncompatibleClients()
 	s.warnAboutSocketBuffers()
 	s.warnAboutUnusedQuotas()
 	s.warnAboutTraceStartTimes()

@@ -93,6 +93,7 @@ type parser struct {
 	minorWarnings       []positionedMessage // warnings that are less important than caveats, such as skipped Spring profiles
 	caveats             []positionedMessage // warnings that the simulation may differ from what the files specify (Problem.Doubt)
 	zooKeeperClusters   []string            // names of the clusters that use ZooKeeper
+	zooKeeperSessions   []string            // names of the clusters whose session timeout is that of ZooKeeper
 	kraftClusters       []string            // names of the clusters whose settings or manifests show KRaft
 	importFailed        bool                // whether a referenced file could not be imported, which stops validation early
 

@@ -26,6 +26,8 @@ type Cluster struct {
 	// UsesZooKeeper is true if the real cluster does. It is simulated with KRaft controllers, and the
 	// parser has already applied the differences to Config and to the topics.
 	UsesZooKeeper bool `json:"-"`
+	// HasZooKeeperSession is true if Config.SessionTimeout comes from zookeeper.session.timeout.ms or its default.
+	HasZooKeeperSession bool `json:"-"`
 	// BalancedLeaders is true if replicas and preferred leaders are spread evenly over the brokers
 	// (leaders: balanced) instead of being placed as Kafka does when it creates a topic.
 	BalancedLeaders bool `json:",omitempty"`

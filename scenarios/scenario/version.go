@@ -2,6 +2,7 @@ package scenario
 
 import (
 	"fmt"
+	"strconv"
 
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 )
@@ -71,4 +72,25 @@ func (s *Spec) LegacyVersionOverrides() []Override {
 		}
 	}
 	return changes
+}
+
+// LegacySessionOverrides returns overrides that keep the session timeouts of the scenario's ZooKeeper
+// clusters under LegacyVersionOverrides, as earlier releases of kafkasim did for imported clusters.
+func (s *Spec) LegacySessionOverrides() (changes []Override) {
+	for i := range s.Clusters {
+		if c := &s.Clusters[i]; c.HasZooKeeperSession {
+			changes = append(changes, Override{
+				Path: c.OverridePath() + ".config." + kafkaconfig.BrokerSessionSetting, Value: strconv.FormatInt(c.Config.SessionTimeout.Milliseconds(), 10),
+			})
+		}
+	}
+	return changes
+}
+
+// SessionTimeoutSetting returns the name of the setting that determines Config.SessionTimeout.
+func (c *Cluster) SessionTimeoutSetting() string {
+	if c.HasZooKeeperSession {
+		return kafkaconfig.ZooKeeperSessionSetting
+	}
+	return kafkaconfig.BrokerSessionSetting
 }

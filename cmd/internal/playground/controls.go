@@ -82,7 +82,7 @@ func (p *panel) addCluster(c *scenario.Cluster) {
 	if count, err := strconv.Atoi(scalarAt(p.written, "brokers")); err == nil {
 		p.addNumber("Brokers", "brokers", count)
 	}
-	p.addTimeout("broker.session.timeout.ms", c.Config.SessionTimeout)
+	p.addTimeout(c.SessionTimeoutSetting(), c.Config.SessionTimeout)
 	p.addTimeout("replica.lag.time.max.ms", c.Config.ReplicaLagTimeMax)
 }
 

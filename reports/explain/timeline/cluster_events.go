@@ -56,8 +56,9 @@ func (tl *builder) addProcessEventSteps(p int32, w timeWindow) {
 func (tl *builder) addControllerSteps(p int32, w timeWindow) {
 	for i := range tl.Fencings {
 		if f := &tl.Fencings[i]; w.contains(f.At) && tl.isReplicaOrController(p, f.Broker) {
-			tl.addBackgroundStep(f.At, "the controller fences broker %d: its last heartbeat was at %s, and broker.session.timeout.ms (%s) has expired",
-				f.Broker+1, format.DurationInSeconds(max(0, f.LastHeartbeat), 3), format.Duration(tl.brokerConfig().SessionTimeout))
+			tl.addBackgroundStep(f.At, "the controller fences broker %d: its last heartbeat was at %s, and %s (%s) has expired",
+				f.Broker+1, format.DurationInSeconds(max(0, f.LastHeartbeat), 3), tl.Spec.Clusters[0].SessionTimeoutSetting(),
+				format.Duration(tl.brokerConfig().SessionTimeout))
 		}
 	}
 	for i := range tl.BrokerRegistrationChanges {

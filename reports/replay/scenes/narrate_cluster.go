@@ -5,6 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/models/result/playback"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -54,7 +55,7 @@ func (n *narrator) addNode(node *playback.Node) {
 	}
 	for _, p := range changesOf(node.Fenced) {
 		if p.Value == 1 && hasMissedHeartbeats(node, p.At) {
-			n.add(p.At, effect("The controller fenced {} after broker.session.timeout.ms passed without a heartbeat."), "brokers", name)
+			n.add(p.At, effect("The controller fenced {} after "+n.sessionSettingOf(node)+" passed without a heartbeat."), "brokers", name)
 		}
 	}
 	n.addFlag(node.ActiveController, effect("{} became the active controller, which elects the partition leaders."), sentence{}, "nodes", name)
@@ -115,4 +116,14 @@ func describeElection(p *playback.Partition, before int64, x playback.Point) sen
 		return recovery("Leadership of {} returned to the preferred replica.")
 	}
 	return effect("The controller moved the leadership of {} to another in-sync replica.")
+}
+
+// sessionSettingOf returns the name of the setting for a broker's session timeout.
+func (n *narrator) sessionSettingOf(node *playback.Node) string {
+	for i := 0; n.Spec != nil && i < len(n.Spec.Clusters); i++ {
+		if c := &n.Spec.Clusters[i]; c.Name == node.Cluster || len(n.Spec.Clusters) == 1 {
+			return c.SessionTimeoutSetting()
+		}
+	}
+	return kafkaconfig.BrokerSessionSetting
 }

@@ -1,0 +1,75 @@
+package kafkaconfig
+
+import (
+	"regexp"
+	"slices"
+)
+
+// An Incompatibility describes the releases of a client library that send a request version which
+// Kafka 4 has removed. KIP-896 removed Produce v0 to v2, Fetch v0 to v3, ListOffsets v0, OffsetCommit
+// v0 and v1, and OffsetFetch v0.
+type Incompatibility struct {
+	library ClientLibrary
+	FixedIn LibraryVersion
+	Problem string // a clause about the releases before FixedIn
+	// IsForGroups is set if producers work, and IsAvoidable if the application's code can prevent the problem.
+	IsForGroups, IsAvoidable bool
+	IsOnlyIn400              bool // Kafka 4.0.1 restored the request version (KAFKA-19444)
+}
+
+// incompatibilities returns the table. For each library, the oldest releases come first.
+func incompatibilities() []Incompatibility {
+	const oldFormat = "it writes and reads only the old record format, with Produce v2 and Fetch v3 or earlier"
+	type version = LibraryVersion
+	return []Incompatibility{
+		// The page "Compatibility" of Kafka's documentation.
+		{library: Java, FixedIn: version{2, 1}, Problem: "Kafka lists it as not compatible"},
+		// rdkafka_feature.c of 0.9.5, the last release before 0.11.0.
+		{library: Librdkafka, FixedIn: version{0, 11}, Problem: oldFormat},
+		// CHANGELOG.md, 1.27.1: the default of Config.Version became 1.0.0.
+		{
+			library: Sarama, FixedIn: version{1, 27, 1}, IsAvoidable: true,
+			Problem: "it uses the old record format unless Config.Version is set to 0.11 or later",
+		},
+		// constructRequest in offset_manager.go of 1.40.1 and 1.41.0.
+		{
+			library: Sarama, FixedIn: version{1, 41}, IsForGroups: true,
+			Problem: "its groups commit with OffsetCommit v1, unless Consumer.Offsets.Retention or an instance ID is set",
+		},
+		// Issue 1378 of segmentio/kafka-go, and the release notes of 0.4.48.
+		{library: KafkaGo, FixedIn: version{0, 4, 48}, IsForGroups: true, IsOnlyIn400: true, Problem: "its groups join with JoinGroup v1"},
+		// CHANGELOG.md, 1.4.0 and 1.5.0-beta.0.
+		{library: KafkaJS, FixedIn: version{1, 4}, IsAvoidable: true, Problem: "it uses the old record format unless allowExperimentalV011 is set"},
+		{library: KafkaJS, FixedIn: version{1, 5}, IsForGroups: true, Problem: "its consumers send ListOffsets v0"},
+		// kafka/producer/sender.py and kafka/consumer/fetcher.py of 1.3.5 and 1.4.0.
+		{library: KafkaPython, FixedIn: version{1, 4}, Problem: oldFormat},
+		// CHANGES.rst, 0.5.0.
+		{library: AIOKafka, FixedIn: version{0, 5}, Problem: oldFormat},
+	}
+}
+
+// Incompatibilities returns the reasons why Kafka 4 rejects a client of the library, oldest first. isBefore
+// reports whether the client is older than a release. isKafka40 includes those that only Kafka 4.0.0 has.
+func (l ClientLibrary) Incompatibilities(isBefore func(release LibraryVersion) bool, isKafka40 bool) []Incompatibility {
+	return slices.DeleteFunc(incompatibilities(), func(row Incompatibility) bool {
+		return row.library != l || !isBefore(row.FixedIn) || row.IsOnlyIn400 && !isKafka40
+	})
+}
+
+// IsCertain reports whether the problem affects every producer, or with isGroup, every consumer group.
+func (row *Incompatibility) IsCertain(isGroup bool) bool {
+	return !row.IsAvoidable && !row.IsOnlyIn400 && (!row.IsForGroups || isGroup)
+}
+
+// BrokerVersionSetting returns the name of the setting with which an application selects the request
+// versions of a Kafka release, or "" if the library always negotiates them.
+func (l ClientLibrary) BrokerVersionSetting() string {
+	return map[ClientLibrary]string{Sarama: "Version", KafkaPython: "api_version"}[l]
+}
+
+// FindOldRecordFormat returns the BrokerVersionSetting among settings if it names a release before 0.11,
+// as in V0_10_2_0 or (0, 10). The library then uses the old record format, which Kafka 4 rejects.
+func (l ClientLibrary) FindOldRecordFormat(settings []Setting) (s Setting, found bool) {
+	s, found = FindSetting(settings, l.BrokerVersionSetting())
+	return s, found && regexp.MustCompile(`^\D*0\D+(8|9|10)(\D|$)`).MatchString(s.Value)
+}

@@ -1,0 +1,81 @@
+package parse
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/scenarios/configfile"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/inventory"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+)
+
+// This file finds likely mistakes in the properties of an application whose library has its own names.
+
+func (c *ApplicationClient) ignore(p property, format string, args ...any) {
+	c.Ignored = append(c.Ignored, inventory.Note{Location: p.exported("").Location, Text: p.name + " is ignored" + fmt.Sprintf(format, args...)})
+}
+
+// noteMissingUnit reports whether a matched property is a duration with an unclear unit, and notes it.
+func (f *applicationFile) noteMissingUnit(c *ApplicationClient, matched property, setting string) bool {
+	i := slices.IndexFunc(f.all, func(p property) bool {
+		return p.name == matched.name && p.line == matched.line && p.file == matched.file
+	})
+	if i < 0 || f.filter.fileNames == nil {
+		return false
+	}
+	n, isUnclear := f.filter.hasUnclearUnit(f.all[i], setting)
+	if isUnclear {
+		matched.name = f.filter.fileNames.OwnName(setting)
+		c.ignore(matched, ", because %d has no unit and Go reads it as nanoseconds; add one, as in 100ms", n)
+	}
+	return isUnclear
+}
+
+// checkUnusedProperties notes the properties that are misspelled or that the library's version lacks. It
+// adds a setting that selects the old record format.
+func (f *applicationFile) checkUnusedProperties(c *ApplicationClient) {
+	catalog := f.filter.fileNames
+	if catalog == nil {
+		return
+	}
+	otherRole := (kafkaconfig.ProducerScope + kafkaconfig.ConsumerScope - f.owner.scope).String()
+	versionSetting, ownNames := catalog.Library.BrokerVersionSetting(), ownNameIndex(catalog)
+	versions := settingNameIndex{stripSeparators(versionSetting): versionSetting}
+	for _, p := range f.all {
+		name := normalizePropertyName(p.name)
+		section := name[:strings.LastIndex(name, ".")+1]
+		if strings.Contains(name, otherRole) || f.filter.isForOtherKafkaGoClient(name) || !isKafkaSection(f.all, section) {
+			continue
+		}
+		_, setting := f.owner.kafkaSettings.cutSettingSuffix(name)
+		_, version := versions.cutSettingSuffix(name)
+		_, isOld := catalog.Library.FindOldRecordFormat([]kafkaconfig.Setting{{Name: version, Value: configfile.WithDefaults(p.value)}})
+		switch {
+		case version != "" && isOld:
+			c.Settings = append(c.Settings, ClientSetting{Property: p.exported(version)})
+		case setting == "":
+			if meant := findMisspelledSetting(stripSeparators(name[len(section):]), ownNames); meant != "" {
+				c.ignore(p, "; did you mean %s?", catalog.OwnName(meant))
+			}
+		case f.owner.scope.DefinesSetting(setting) && catalog.IsInOtherVersionsOnly(setting):
+			c.ignore(p, ": %s", catalog.ExplainUnknown(setting))
+		}
+	}
+}
+
+// findMisspelledSetting returns the setting from whose name a name differs by one edit or by two swapped
+// letters, or "". An application chooses its own names, so a larger difference is no evidence of a mistake.
+func findMisspelledSetting(name string, settings settingNameIndex) (meant string) {
+	const minLength, editsOfSwap = 6, 2
+	sorted := func(text string) []rune { return slices.Sorted(slices.Values([]rune(text))) }
+	for known, setting := range settings { // order: the smallest match is chosen.
+		edits := diag.EditDistance(name, known)
+		isTypo := edits == 1 || edits <= editsOfSwap && slices.Equal(sorted(name), sorted(known))
+		if isTypo && len(known) >= minLength && (meant == "" || setting < meant) {
+			meant = setting
+		}
+	}
+	return meant
+}
