@@ -32,6 +32,13 @@ func silencesBroker(f *scenario.Fault) bool {
 	return f.Kind == scenario.BrokerPause || f.Kind == scenario.MachineLoss || f.Kind == scenario.RackLoss || classify.IsPartitionFault(f)
 }
 
+// failsBatchesInTurn reports whether each of a partition's small batches uses up its retries before the next one is
+// tried. In a long outage, the queue then outlasts the drain.
+func failsBatchesInTurn(p *scenario.Producer) bool {
+	rules := clientrules.ProducerOf(p.Client)
+	return clientrules.GivesUpEarly(p) && rules.OneBatchInFlight && rules.ClosesAfterLinger
+}
+
 // mayGiveUpInSlowdown reports whether a degradation, a reassignment or a change of settings can exhaust some retries.
 func (s scopeQuery) mayGiveUpInSlowdown() bool {
 	return s.hasProducer(givesUpAfterTimeouts) || s.hasProducer(clientrules.GivesUpEarly) && s.HasFaultOfKind(scenario.ConfigChange)

@@ -224,7 +224,7 @@ func (s scopeQuery) consumerZeroRules() []zeroRule {
 	keepOrder := consumerFaults&^consumerStall | when(!s.hasGroup(commitsEarly), consumerStall) | when(areIdempotent &&
 		areBasic, serverFaults)
 	drain := when(!s.hasGroup(isShareGroupWithQuota), undisturbed) | when(!s.hasGroup(hasQuota),
-		mildFaults|serverOutage|onlyReplicaLoss)
+		mildFaults|when(!s.hasProducer(failsBatchesInTurn), serverOutage|onlyReplicaLoss))
 	// A member that another fault restarts during a group switch keeps its offsets from being moved.
 	mayRestartInSwitch := s.HasFault(func(f *scenario.Fault) bool {
 		return stopsMember(f) && f.Kind != scenario.GroupSwitchToMirror
