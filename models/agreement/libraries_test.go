@@ -67,7 +67,10 @@ faults: [{at: 5 s, kind: broker_crash, target: broker 1, duration: 300 s}]
 		client, config string
 		want           float64
 	}{
-		{"sarama", "", 1500}, {"kafkajs", "", 1500}, {"kafka-python", "", 900}, {"aiokafka", "", 1300},
+		{"sarama", "", 1500},
+		{"kafkajs", "", 1500},
+		{"kafka-python", "", 900},
+		{"aiokafka", "", 1300},
 		// kafka-go tries one batch after another. Each fails at its only attempt.
 		{"kafka-go", ", MaxAttempts: 1", 1500},
 	} {

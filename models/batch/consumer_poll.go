@@ -34,28 +34,7 @@ func (cl *clients) onConsumerFetchReply(now sim.Time, id msgID) {
 		return
 	}
 	msg.pendingPartitionCount = 1 // Hold one reference so that the response is not freed while it is being read.
-	var summary fetchSummary
-	for k := range msg.partitions {
-		p := &msg.partitions[k]
-		at := m.ownedIndexByPartition[p.groupPartition]
-		if at < 0 || m.ownedPartitions[at].assignmentID != p.kafkaProducerID {
-			continue
-		}
-		o := &m.ownedPartitions[at]
-		if o.pendingFetchBroker != b {
-			continue // Ignore stale data: the partition's pending fetch was cancelled or went to a new leader.
-		}
-		o.pendingFetchBroker = -1
-		if m.fetchLoop.isStopped {
-			continue
-		}
-		if o.lastFetchEndsAt > 0 {
-			cl.onLastFetchReply(now, i, o, id, int32(k))
-			continue
-		}
-		summary.partitionCount++
-		cl.handleFetchedPartition(now, id, int32(k), o, &summary)
-	}
+	summary := cl.readFetchedPartitions(now, i, id)
 	cl.releaseFetchResponse(id)
 	if summary.needsMetadataRefresh {
 		cl.refreshMetadata(now, i, refreshMetadataNow)
@@ -79,6 +58,35 @@ func (cl *clients) onConsumerFetchReply(now sim.Time, id msgID) {
 		}
 	}
 	cl.maybeFetch(now, i)
+}
+
+// readFetchedPartitions handles the partitions of a fetch response for which member i is still waiting.
+func (cl *clients) readFetchedPartitions(now sim.Time, i memberID, id msgID) fetchSummary {
+	msg, m := &cl.net.messages[id], &cl.cluster.consumers.members[i]
+	b := msg.from
+	var summary fetchSummary
+	for k := range msg.partitions {
+		p := &msg.partitions[k]
+		at := m.ownedIndexByPartition[p.groupPartition]
+		if at < 0 || m.ownedPartitions[at].assignmentID != p.kafkaProducerID {
+			continue
+		}
+		o := &m.ownedPartitions[at]
+		if o.pendingFetchBroker != b {
+			continue // Ignore stale data: the partition's pending fetch was cancelled or went to a new leader.
+		}
+		o.pendingFetchBroker = -1
+		if m.fetchLoop.isStopped {
+			continue
+		}
+		if o.lastFetchEndsAt > 0 {
+			cl.onLastFetchReply(now, i, o, id, int32(k))
+			continue
+		}
+		summary.partitionCount++
+		cl.handleFetchedPartition(now, id, int32(k), o, &summary)
+	}
+	return summary
 }
 
 // A fetchSummary summarizes one fetch response over all of its partitions.

@@ -66,7 +66,7 @@ func joinSentences(sentences ...string) string {
 // that were redundant and are not among the fix's flags, and the described ones, which the fix's text has. It gives
 // a value only if all targets share it.
 func (c *candidate) describeFurtherFlags(rung int, flags, described []string) string {
-	var keys, items []string
+	var keys []string
 	valuesByKey := map[string][]string{}
 	for i := range c.changes {
 		x := &c.changes[i]
@@ -88,17 +88,19 @@ func (c *candidate) describeFurtherFlags(rung int, flags, described []string) st
 			}
 		}
 	}
-	for _, key := range keys {
-		switch values := valuesByKey[key]; {
-		case slices.Contains(described, key):
-		case len(values) == 1:
-			items = append(items, key+"="+values[0])
-		default:
-			items = append(items, key)
-		}
-	}
-	if len(items) == 0 {
+	return describeKeys(slices.DeleteFunc(keys, func(key string) bool { return slices.Contains(described, key) }), valuesByKey)
+}
+
+// describeKeys returns the sentence of describeFurtherFlags.
+func describeKeys(keys []string, valuesByKey map[string][]string) string {
+	if len(keys) == 0 {
 		return ""
+	}
+	items := slices.Clone(keys)
+	for i, key := range keys {
+		if values := valuesByKey[key]; len(values) == 1 {
+			items[i] += "=" + values[0]
+		}
 	}
 	return "The fix also sets " + format.List(items)
 }

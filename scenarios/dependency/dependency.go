@@ -149,37 +149,45 @@ func (f *Finder) newClient(declared *entry, folders []string) Client {
 // determines them. A lock file wins. One in a parent folder belongs to a workspace, in which other
 // applications may need other versions, so it counts only if the manifest allows its version.
 func (f *Finder) findVersions(name string, system ecosystem, folders []string) (allowed Range, at configfile.Location) {
-	eachVersion := func(folder string, kind fileKind, visit func(Range, configfile.Location)) {
-		for _, e := range f.project(folder).entries(kind) {
-			if e.pkg.name == name {
-				if r := parseRange(f.expand(e.requirement, folders)); r != (Range{}) {
-					visit(r, e.at)
-				}
-			}
-		}
-	}
 	for i, folder := range folders {
-		if at.File == "" && (i == 0 || system == jvm) { // Maven and Gradle modules inherit versions.
-			eachVersion(folder, manifest, func(r Range, line configfile.Location) {
-				if at.File == "" || r.IsExact() {
-					allowed, at = r, line
-				}
-			})
-		}
-	}
-	declared := allowed
-	for i, folder := range folders {
-		isLocked := false
-		eachVersion(folder, lock, func(r Range, line configfile.Location) {
-			if declared.contains(r.Min) && (!isLocked || !declared.contains(allowed.Min)) || i == 0 && !isLocked {
-				allowed, at, isLocked = r, line, true
-			}
-		})
-		if isLocked {
+		if at.File != "" || i > 0 && system != jvm { // Only Maven and Gradle modules inherit versions.
 			break
+		}
+		for _, v := range f.versionsIn(name, folder, manifest, folders) {
+			if at.File == "" || v.allowed.IsExact() {
+				allowed, at = v.allowed, v.at
+			}
+		}
+	}
+	for i, folder := range folders {
+		locked := f.versionsIn(name, folder, lock, folders)
+		if k := slices.IndexFunc(locked, func(v statedVersion) bool { return allowed.contains(v.allowed.Min) }); k >= 0 {
+			return locked[k].allowed, locked[k].at
+		}
+		if i == 0 && len(locked) > 0 {
+			return locked[0].allowed, locked[0].at
 		}
 	}
 	return allowed, at
+}
+
+// A statedVersion is the versions that one line of a dependency file allows.
+type statedVersion struct {
+	allowed Range
+	at      configfile.Location
+}
+
+// versionsIn returns the versions that one kind of file in a folder states for a package.
+func (f *Finder) versionsIn(name, folder string, kind fileKind, folders []string) (stated []statedVersion) {
+	for _, e := range f.project(folder).entries(kind) {
+		if e.pkg.name != name {
+			continue
+		}
+		if r := parseRange(f.expand(e.requirement, folders)); r != (Range{}) {
+			stated = append(stated, statedVersion{r, e.at})
+		}
+	}
+	return stated
 }
 
 // expand returns the value of a requirement that names a variable, such as ${kafka.version}. It

@@ -61,7 +61,8 @@ func formats() []format {
 		{
 			python, manifest, "requirements.txt requirements.in *requirements*.txt setup.cfg " +
 				"requirements/base.txt requirements/common.txt requirements/prod.txt requirements/production.txt",
-			hashComment, []string{requirementLine},
+			hashComment,
+			[]string{requirementLine},
 		},
 		{python, manifest, "pyproject.toml Pipfile setup.py", pythonTools + `|` + pythonKeys + `|` + hashComment, []string{
 			`^"?PACKAGE"?[ \t]*=[ \t]*(?:\{[^}\n]*?version *= *)?(?:["'](V:[^"']*)["'])?`, requirementString,

@@ -255,8 +255,13 @@ func TestSwitchNamesWhatItChanges(t *testing.T) {
 		source   int
 		override string
 	}{
-		{0, "client=sarama"}, {0, "client=kafka-go"}, {0, "client=franz-go"}, {1, "client=kafkajs"}, {2, "client=java"},
-		{4, "client=franz-go"}, {6, "client_version=3.0"},
+		{0, "client=sarama"},
+		{0, "client=kafka-go"},
+		{0, "client=franz-go"},
+		{1, "client=kafkajs"},
+		{2, "client=java"},
+		{4, "client=franz-go"},
+		{6, "client_version=3.0"},
 	} {
 		s := mustParseClients(t, sources[c.source][0], sources[c.source][1], "producers.p."+c.override, "consumers.g."+c.override)
 		checkProblems(t, messages, fmt.Sprint(kafkaconfig.ClientLibraries()[c.source].Name(), " to ", c.override), caveatsOf(s))

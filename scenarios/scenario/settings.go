@@ -121,7 +121,9 @@ func (s *Spec) forEachSettingsOwner(visit func(*settingsOwner)) {
 	for i := range s.Groups {
 		g := &s.Groups[i]
 		visit(&settingsOwner{
-			kafkaconfig.ConsumerScope, "consumers." + g.Name, [][]Setting{g.Settings, g.ClientOptions, g.OtherSettings}, nil, "",
+			kafkaconfig.ConsumerScope, "consumers." + g.Name,
+			[][]Setting{g.Settings, g.ClientOptions, g.OtherSettings},
+			nil, "",
 			clientDefaultsName(g.Client), g.settingRules, g.Client, g.ClientVersion,
 		})
 		if g.Writer != nil {
@@ -132,7 +134,9 @@ func (s *Spec) forEachSettingsOwner(visit func(*settingsOwner)) {
 
 func (p *Producer) settingsOwner() *settingsOwner {
 	return &settingsOwner{
-		kafkaconfig.ProducerScope, "producers." + p.Name, [][]Setting{p.Settings, p.Options, p.OtherSettings}, nil, "",
+		kafkaconfig.ProducerScope, "producers." + p.Name,
+		[][]Setting{p.Settings, p.Options, p.OtherSettings},
+		nil, "",
 		clientDefaultsName(p.Client), p.settingRules, p.Client, p.ClientVersion,
 	}
 }

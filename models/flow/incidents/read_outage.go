@@ -79,16 +79,7 @@ func (st *Stage) addReadOutagesOfGroup(r groupReading, at sim.Time, o *impact.Ou
 		}
 		x.Partition, x.FirstMemberResumeIndex, x.IsForwarded = r.index, draw, st.hasOnlyForwardedRecords(topic)
 		writes := timespan.Span{From: at.Add(stall.From), To: at.Add(stall.To)}
-		if x.RecordsVisibleAt > writes.From { // Otherwise the write stall belongs to a later fault.
-			x.ProducerExpiryCutoff = max(x.ProducerExpiryCutoff, st.recordExpiryCutoff(topic, number, writes))
-		}
-		if cutoff := st.failureCutoff(topic, at, o); cutoff > x.From { // Records that fail at once are in no write stall.
-			cutoff = min(cutoff, effects.MedianResumeTime(x.MemberResumeTimes).At)
-			x.ProducerExpiryCutoff, x.RecordsVisibleAt = max(x.ProducerExpiryCutoff, cutoff), max(x.RecordsVisibleAt, cutoff)
-		}
-		if x.ProducerExpiryCutoff > x.From {
-			x.AppendedRecords = 0
-		}
+		st.dropFailedRecords(&x, topic, number, writes, st.failureCutoff(topic, at, o))
 		if stall == o.ProduceStall && x.ProducerExpiryCutoff > x.From && x.From < at.Add(stall.From+setup.MetadataRefreshDelay) {
 			x.AppendedRecords = st.drawObservedRecords(&st.Spec.Groups[g], &x, o.Backlog.EarlyRecords)
 		}
@@ -101,6 +92,21 @@ func (st *Stage) addReadOutagesOfGroup(r groupReading, at sim.Time, o *impact.Ou
 		st.explainHiddenRecords(&x, breakdown.Stall{Span: writes, Cause: r.stallCause})
 		st.explainResumption(&x, p)
 		st.Effects.AddReadOutage(g, x)
+	}
+}
+
+// dropFailedRecords takes the records that their producers give up out of a read outage. They expire during the write
+// stall, or fail at once until failureCutoff.
+func (st *Stage) dropFailedRecords(x *effects.ReadOutage, topic, number int, writes timespan.Span, failureCutoff sim.Time) {
+	if x.RecordsVisibleAt > writes.From { // Otherwise the write stall belongs to a later fault.
+		x.ProducerExpiryCutoff = max(x.ProducerExpiryCutoff, st.recordExpiryCutoff(topic, number, writes))
+	}
+	if failureCutoff > x.From { // Records that fail at once are in no write stall.
+		cutoff := min(failureCutoff, effects.MedianResumeTime(x.MemberResumeTimes).At)
+		x.ProducerExpiryCutoff, x.RecordsVisibleAt = max(x.ProducerExpiryCutoff, cutoff), max(x.RecordsVisibleAt, cutoff)
+	}
+	if x.ProducerExpiryCutoff > x.From {
+		x.AppendedRecords = 0
 	}
 }
 

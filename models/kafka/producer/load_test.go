@@ -81,7 +81,7 @@ func (d *loadDriver) apply(t *testing.T, effects []Effect) {
 			if d.reported[e.Batch] += e.Records.Count; e.Batch == NoBatch {
 				d.dropped[e.Outcome] += e.Records.Count
 			}
-		case RecordAdmitted, SplitBatchCreated, DisconnectFrom, BatchOpened:
+		case RecordAdmitted, SplitBatchCreated, DisconnectFrom, BatchOpened, BatchMoved:
 		}
 	}
 }
