@@ -12,7 +12,7 @@ import (
 func TestLibrariesGetOnlyWrittenSettingsInTheirOwnNames(t *testing.T) {
 	t.Parallel()
 	spec := specWithClients(t, `producers:
-  - {name: go, topic: events, client: kafka-go, rate: 1/s, record_size: 99 B, config: {acks: all, retries: 4, WriteTimeout: 2500, producer_byte_rate: 1000000}}
+  - {name: go, topic: events, client: kafka-go, rate: 1/s, record_size: 99 B, config: {acks: all, retries: 4, WriteTimeout: 2500ms, producer_byte_rate: 1000000}}
   - {name: old, topic: events, client: kafka-python, client_version: "2.0.1", rate: 1/s, record_size: 99 B}
 consumers:
   - {group: g, topics: [events], client: sarama, members: 1, protocol: cooperative, processing: {time: 1 ms}, config: {session.timeout.ms: 6000}}

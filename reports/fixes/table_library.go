@@ -52,14 +52,6 @@ func libraryProducerSettings() []setting {
 			benefit: "the retries then outlast a leader election", tradeOff: queuesGrow,
 		},
 		{
-			ways: ways{way.RetriesExhausted, way.DeliveryTimeout}, scope: ofProducer,
-			when: func(t *target) bool {
-				return t.producer.Client == scenario.KafkaPython && t.lacks("config.delivery.timeout.ms")
-			},
-			key: "client_version", ladder: to("2.2.0"), action: "upgrade kafka-python to {to} or later for {target}",
-			benefit: "it then retries for delivery_timeout_ms", tradeOff: queuesGrow,
-		},
-		{
 			ways: ways{way.NoLeader}, scope: ofProducer,
 			when: func(t *target) bool { return producerRules(t).Leaderless == clientrules.FailAfterLookups },
 			key:  "config." + kafkaconfig.LookupRetriesSetting, current: func(t *target) float64 { return float64(t.producer.Config.Library.MetadataRetries) },

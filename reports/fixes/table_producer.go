@@ -129,6 +129,14 @@ func producerTimeoutSettings() []setting {
 			action: "leave <retries> unlimited for {target}", benefit: "the delivery timeout is then the only limit",
 			tradeOff: "failures are reported later, and the producer's buffer can fill up in the meantime",
 		},
+		{ // An upgrade is more work than a setting, so it follows the row for retries.
+			ways: ways{way.RetriesExhausted, way.DeliveryTimeout}, scope: ofProducer,
+			when: func(t *target) bool {
+				return t.producer.Client == scenario.KafkaPython && t.lacks("config.delivery.timeout.ms")
+			},
+			key: "client_version", ladder: to("2.2.0"), action: "upgrade kafka-python to {to} or later for {target}",
+			benefit: "it then retries for delivery_timeout_ms", tradeOff: "failures are reported later, and records accumulate in the producer's memory until then",
+		},
 		{
 			events: events{wait.OutOfOrderBatches}, ways: ways{way.OutOfOrderSequence}, metrics: metrics{metricname.RecordsOutOfOrder},
 			scope: ofProducer, when: func(t *target) bool { return len(t.spec.Faults) > 0 }, // Only retries reorder batches.
