@@ -27,6 +27,7 @@ export async function runProducer(plan, journal, control) {
         if (!(await control.sleepUntil(due))) {
           break;
         }
+        // biome-ignore lint/complexity/useMathMinMax: Math.max rejects bigints.
         const generatorDelay = delayOutsideLibrary(due > idleSince ? due : idleSince, cpuUsage);
         journal.append({ ...record.id, kind: Kind.sent, topic: record.topic, generatorDelay });
         void send(record);
