@@ -29,6 +29,15 @@ func TestStoredResultKeepsItsFacts(t *testing.T) {
 	}
 }
 
+func TestStoredResultKeepsItsEvidenceAndStrandedGroups(t *testing.T) {
+	t.Parallel()
+	set, err := result.Read(strings.NewReader(mustReadFile(t, factsTestdataDir+"evidence-result.json")))
+	if err != nil {
+		t.Fatal(err)
+	}
+	checkRewritesEveryValue(t, "evidence-result.json", set.WriteJSON)
+}
+
 func TestStoredVerificationKeepsItsFacts(t *testing.T) {
 	t.Parallel()
 	v, err := verify.Read(strings.NewReader(mustReadFile(t, factsTestdataDir+"verification.json")))

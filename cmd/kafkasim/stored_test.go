@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"errors"
 	"os"
 	"path/filepath"
 	"slices"
@@ -158,5 +159,22 @@ func TestStoredPartialResultMergesToSameResult(t *testing.T) {
 	}
 	if len(set.Warnings) != 1 || len(set.Guarantees) == 0 || !slices.Equal(set.Fingerprints, []uint64{0x58ef3898051cad5d, 0x6461e6bb7c12dad4}) {
 		t.Errorf("warnings %q, %d guarantees, fingerprints %x", set.Warnings, len(set.Guarantees), set.Fingerprints)
+	}
+}
+
+// TestStoredSeriesIsResumed checks that a series of generated scenarios keeps its scenario, its repetition and its
+// discarded run, and has nothing left to measure.
+func TestStoredSeriesIsResumed(t *testing.T) {
+	effort.SkipIfShort(t)
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS("testdata/series-1")); err != nil {
+		t.Fatal(err)
+	}
+	kafka := &fakeSeriesKafka{before: func(string) error { return errors.New("nothing should be measured") }}
+	got := executeSeries(t.Context(), 9, kafka, "--seed", "1", "--count", "1", "--repetitions", "1", "--keep", dir, "--json", "-")
+	series := parseVerification(t, got.stdout).Series
+	want := []verify.DiscardedRun{{Scenario: "generated-1-01", Repetition: 2, Kind: verify.RunInterrupted, Reason: "the series was stopped"}}
+	if len(kafka.attempts) > 0 || len(series.NotCompared) > 0 || series.Total.All.MeasuredValueCount == 0 || !slices.Equal(series.Discarded, want) {
+		t.Errorf("measured %v, and scored %+v", kafka.attempts, series)
 	}
 }
