@@ -175,8 +175,8 @@ func (inj *injector) submitMoves(now sim.Time, m *replicaTransfer, partitions []
 	inj.servers.appendToMetadataLog(now, m.controllers, noMessage)
 }
 
-// advanceBrokerReplacement stops a broker, gracefully if possible, and restarts it with an empty disk.
-// After that, it removes partitions from the pending list as they rejoin the ISR.
+// advanceBrokerReplacement stops a broker as broker_stop does, or kills it if it is paused, and restarts it with an
+// empty disk. After that, it removes partitions from the pending list as they rejoin the ISR.
 func (inj *injector) advanceBrokerReplacement(now sim.Time, m *replicaTransfer) {
 	b := m.replacedBroker
 	if !m.started {
@@ -184,7 +184,7 @@ func (inj *injector) advanceBrokerReplacement(now sim.Time, m *replicaTransfer) 
 		inj.updateReplicationThrottles()
 		if inj.net.processes[b].up {
 			inj.cluster.trackBrokerFailure(now, b)
-			if inj.net.processes[b].paused || !inj.servers.canReachController(b) {
+			if inj.net.processes[b].paused {
 				inj.servers.crashBroker(now, b, false)
 			} else if inj.net.brokers[b].state != brokerStopping {
 				inj.servers.stopBroker(now, b)

@@ -68,6 +68,16 @@ func TestReassignmentTimeDependsOnThrottleHeadroom(t *testing.T) {
 	}
 }
 
+// A broker keeps serving until a controller approves its shutdown, so writes stall only for the handover of
+// leadership. A killed broker would stall them for the rest of the controller's outage of 12 s and a session of 9 s.
+func TestReplacedBrokerWaitsForController(t *testing.T) {
+	t.Parallel()
+	o := reassignmentScenario("controllers: 1, "+dedicatedHardware, "  - {at: 5 s, kind: controller_crash, target: controller 101, duration: 12 s}\n"+
+		"  - {at: 8 s, kind: replace_broker, target: broker 1, duration: 6 s}\n").newRunner(t).run(0)
+	assertBetween(t, "produce.stall", o.metricValue("produce.stall"), 0, 2)
+	assertBetween(t, "reassign.time", o.metricValue("reassign.time"), 9+6, 60)
+}
+
 func TestAddAndRemoveBrokersMoveReplicas(t *testing.T) {
 	t.Parallel()
 	s := reassignmentScenario(dedicatedHardware, "  - {at: 10 s, kind: add_brokers, count: 1}\n  - {at: 10 s, kind: remove_broker, target: broker 1}\n").newRunner(t)
