@@ -20,11 +20,6 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario/modelname"
 )
 
-// Version is the kafkasim version, which is stored in every result. The same scenario, seed and
-// version must give a byte-identical result, so the version changes whenever simulation results
-// change.
-const Version = "0.1.0"
-
 // Options configure [Run]. The zero value has the defaults of `kafkasim run`.
 type Options struct {
 	// Plane selects the model, like --plane: "auto" (the default), "batch", "flow" or "years".

@@ -10,12 +10,14 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
+	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/cmd/internal/repository/render"
 	"github.com/kafkasim/kafkasim/internal/golden"
 )
 
 func TestMain(m *testing.M) {
 	render.ServeIfChild()
+	version, kafkasim.Version = "0.1.0", "0.1.0" // Docs and golden files must not depend on the tag or commit.
 	testscript.Main(m, map[string]func(){"kafkasim": mainForDocCommands, "kafkasim-fake": fakeMain, "kafkasim-measured": mainWithPeakMemory})
 }
 

@@ -10,7 +10,9 @@ import (
 	"github.com/kafkasim/kafkasim"
 )
 
-const version = kafkasim.Version
+// version is recorded in results and shown in reports. TestMain replaces it, so that the expected
+// output of tests does not depend on the commit.
+var version = kafkasim.Version //nolint:gochecknoglobals // set once, from the build
 
 func (s *session) versionCommand() *cobra.Command {
 	return &cobra.Command{
@@ -26,17 +28,7 @@ func (s *session) versionCommand() *cobra.Command {
 
 // versionText returns the output of `kafkasim version` and --version.
 func versionText() string {
-	return fmt.Sprintf("kafkasim %s\n%s %s/%s\n%s%s", version, runtime.Version(), runtime.GOOS, runtime.GOARCH, moduleVersionLine(), buildCommitLine())
-}
-
-// moduleVersionLine returns a line with the module version recorded by `go install`, which identifies the
-// commit. It returns "" for a development build.
-func moduleVersionLine() string {
-	info, ok := debug.ReadBuildInfo()
-	if !ok || info.Main.Version == "" || info.Main.Version == "(devel)" {
-		return ""
-	}
-	return fmt.Sprintf("module %s %s\n", info.Main.Path, info.Main.Version)
+	return fmt.Sprintf("kafkasim %s\n%s %s/%s\n%s", version, runtime.Version(), runtime.GOOS, runtime.GOARCH, buildCommitLine())
 }
 
 // buildCommitLine returns a line with the commit that the program was built from, or "" if the build did
