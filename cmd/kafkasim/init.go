@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"path/filepath"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -13,6 +14,14 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 )
+
+// schemaFileName is the file beside a scenario that holds the JSON Schema. Unlike a URL, it works
+// offline and matches the installed version.
+const schemaFileName = "kafkasim.schema.json"
+
+// editorHeader makes editors that use yaml-language-server complete and check a scenario.
+const editorHeader = "# yaml-language-server: $schema=./" + schemaFileName + "\n" +
+	"# To write or update that file, run `kafkasim schema > " + schemaFileName + "`.\n#\n"
 
 func (s *session) initCommand() *cobra.Command {
 	var from fromClusterFlags
@@ -65,6 +74,7 @@ func (s *session) initCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			text = append([]byte(editorHeader), text...)
 			if len(args) == 0 {
 				_, err := s.stdout.Write(text)
 				return err
@@ -90,6 +100,21 @@ func checkNotExists(path string) error {
 	return nil
 }
 
+// writeSchemaIfMissing writes the JSON Schema to path, unless something exists there.
+func (s *session) writeSchemaIfMissing(path string) error {
+	if _, err := os.Lstat(path); err == nil {
+		return nil
+	}
+	f, err := s.files.createOutput(path)
+	if err == nil {
+		err = f.commit(scenarios.Schema())
+	}
+	if err == nil {
+		s.logf("Wrote %s for completion in editors.", path)
+	}
+	return err
+}
+
 // writeNewScenario writes a scenario to a new file and prints how to run it.
 func (s *session) writeNewScenario(path string, text []byte) error {
 	f, err := s.files.createOutput(path)
@@ -98,6 +123,9 @@ func (s *session) writeNewScenario(path string, text []byte) error {
 	}
 	if err := f.commit(text); err != nil {
 		return err
+	}
+	if err := s.writeSchemaIfMissing(filepath.Join(filepath.Dir(path), schemaFileName)); err != nil {
+		s.logWrapped("warning: ", err.Error())
 	}
 	if _, problems := parse.Scenario(path, text, parse.Options{ReadFile: s.relativeFileReader(path)}); len(problems) > 0 {
 		s.logf("Wrote %s. Fill in the marked values, then run: kafkasim run %s", path, result.ShellQuote(path))

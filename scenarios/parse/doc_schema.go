@@ -12,6 +12,7 @@ const AliasDescriptionPrefix = "another name for "
 // A jsonSchema is the subset of JSON Schema that is needed to describe scenario files.
 type jsonSchema struct {
 	Dialect              string                 `json:"$schema,omitempty"`
+	ID                   string                 `json:"$id,omitempty"`
 	Title                string                 `json:"title,omitempty"`
 	Description          string                 `json:"description,omitempty"`
 	Type                 string                 `json:"-"`

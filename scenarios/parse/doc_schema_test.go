@@ -166,6 +166,7 @@ func generateSchema() ([]byte, error) {
 	var file rawScenario
 	s := scenarioSchema(&file).toJSONSchema()
 	s.Dialect = "https://json-schema.org/draft/2020-12/schema"
+	s.ID = "https://github.com/kafkasim/kafkasim/raw/HEAD/scenarios/schema.json"
 	s.Title = "kafkasim scenario"
 	text, err := json.MarshalIndent(s, "", "  ")
 	if err != nil {
