@@ -1,4 +1,4 @@
-# One step of a workflow that checks scenarios in a pull request: docs/ci.md.
+# A GitHub action that checks scenarios or audits configuration files. See docs/ci.md.
 name: kafkasim
 description: Fail a change that increases data loss, write stalls or consumer lag in a Kafka cluster
 inputs:
@@ -20,20 +20,47 @@ runs:
     # Tags and branches move, so the cache key is a checksum of the source files.
     - id: source
       shell: bash
-      run: echo "key=$(cd "$GITHUB_ACTION_PATH" && find action.yml go.mod go.sum *.go cmd harness internal models reports scenarios sim -type f -exec cksum {} + | LC_ALL=C sort | cksum | tr ' ' -)" >> "$GITHUB_OUTPUT"
+      run: |
+        echo "key=$(cd "$GITHUB_ACTION_PATH" && find action.yml go.mod go.sum *.go cmd harness internal models reports scenarios sim -type f -exec cksum {} + | LC_ALL=C sort | cksum | tr ' ' -)" >> "$GITHUB_OUTPUT"
+        # Go 1.21 and later have GOTOOLCHAIN, and can download the version that go.mod requires.
+        echo "toolchain=$(cd / && go env GOTOOLCHAIN 2>/dev/null)" >> "$GITHUB_OUTPUT"
+        echo "goroot=$(cd / && go env GOROOT 2>/dev/null)" >> "$GITHUB_OUTPUT"
+        # An action has no git history, so the version comes from the tag or commit after the @.
+        if [[ $REF =~ ^v([0-9]+\.[0-9]+\.[0-9]+[-.0-9a-z]*)$ ]]; then
+          echo "version=${BASH_REMATCH[1]}" >> "$GITHUB_OUTPUT"
+        elif [[ $REF =~ ^[0-9a-f]{40}$ ]]; then
+          echo "version=0.0.0-dev.g${REF:0:7}" >> "$GITHUB_OUTPUT"
+        fi
+      env:
+        REF: ${{ github.action_ref }}
     - id: built
-      uses: actions/cache@v6
+      uses: actions/cache/restore@v6
       with:
         path: ${{ runner.temp }}/kafkasim
-        key: kafkasim-${{ runner.os }}-${{ runner.arch }}-${{ steps.source.outputs.key }}
-    - if: steps.built.outputs.cache-hit != 'true'
+        key: kafkasim-${{ runner.os }}-${{ runner.arch }}-${{ steps.source.outputs.key }}-${{ steps.source.outputs.version }}
+    # setup-go changes the Go version of the job's later steps, so it runs only without a usable Go.
+    - if: steps.built.outputs.cache-hit != 'true' && steps.source.outputs.toolchain == ''
       uses: actions/setup-go@v7
       with:
         go-version-file: ${{ github.action_path }}/go.mod
         cache: false
     - if: steps.built.outputs.cache-hit != 'true'
       shell: bash
-      run: CGO_ENABLED=0 go build -C "$GITHUB_ACTION_PATH" -trimpath -buildvcs=false -o "$RUNNER_TEMP/kafkasim/" ./cmd/kafkasim
+      env:
+        VERSION: ${{ steps.source.outputs.version }}
+        OLD_GOROOT: ${{ steps.source.outputs.toolchain == '' && steps.source.outputs.goroot || '' }}
+      # The job's own Go settings must not affect this build. An old Go goes back to the front of PATH.
+      run: |
+        [ -z "$OLD_GOROOT" ] || echo "$OLD_GOROOT/bin" >> "$GITHUB_PATH"
+        unset GOOS GOARCH GOROOT
+        export CGO_ENABLED=0 GOFLAGS=-trimpath GOTOOLCHAIN=auto GOWORK=off
+        go build -C "$GITHUB_ACTION_PATH" -buildvcs=false -ldflags="-X github.com/kafkasim/kafkasim.linkedVersion=$VERSION" -o "$RUNNER_TEMP/kafkasim/" ./cmd/kafkasim
+    # The cache is saved before the check, which may fail the job.
+    - if: steps.built.outputs.cache-hit != 'true'
+      uses: actions/cache/save@v6
+      with:
+        path: ${{ runner.temp }}/kafkasim
+        key: ${{ steps.built.outputs.cache-primary-key }}
     - shell: bash
       env:
         SCENARIOS: ${{ inputs.scenarios }}

@@ -23,10 +23,8 @@ spec:
 kafkasim:
   stage: $[[ inputs.stage ]]
   image: golang:1.26
-  variables:
-    CGO_ENABLED: "0"
   cache:
-    key: kafkasim-$[[ inputs.version ]]
+    key: kafkasim # not the version, because GitLab rejects a key that contains a slash
     paths: [.kafkasim/bin/]
     when: always
   script:
@@ -38,9 +36,11 @@ kafkasim:
       commit=$(git -C .kafkasim/source rev-parse HEAD)
       if [ ! -x .kafkasim/bin/kafkasim ] || [ "$(cat .kafkasim/bin/commit 2>/dev/null)" != "$commit" ]; then
         rm -rf .kafkasim/bin
-        go build -C .kafkasim/source -o "$PWD/.kafkasim/bin/" ./cmd/kafkasim
+        # The project's go.work and GOFLAGS must not apply to this build.
+        CGO_ENABLED=0 GOFLAGS=-trimpath GOWORK=off go build -C .kafkasim/source -o "$PWD/.kafkasim/bin/" ./cmd/kafkasim
         echo "$commit" > .kafkasim/bin/commit
       fi
+      rm -rf .kafkasim/source
     - .kafkasim/bin/kafkasim check $[[ inputs.scenarios ]] --baseline "$[[ inputs.baseline ]]" --junit junit.xml --require-runs $[[ inputs.flags ]]
   allow_failure:
     exit_codes: [98] # inconclusive; a check that finishes no run exits with 1

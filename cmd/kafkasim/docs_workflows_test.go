@@ -44,9 +44,12 @@ func extractScripts(node any) []string {
 		if keys["project"] != nil {
 			return expandCITemplate(fmt.Sprint(keys["file"]), "$[[ inputs.%s ]]", keys["inputs"])
 		}
+		if id := fmt.Sprint(keys["id"]); strings.HasPrefix(id, "kafkasim-") {
+			return []string{expandPreCommitHook(id, keys["args"])}
+		}
 		for _, item := range node {
 			switch item.Key {
-			case "run", "entry":
+			case "run":
 				all = append(all, shellExportStatements(keys["env"])+fmt.Sprint(item.Value))
 			case "script":
 				all = append(all, stringList(item.Value)...)
@@ -93,7 +96,7 @@ func expandCITemplate(file, placeholderFormat string, inputValues any) []string 
 	if err := errors.Join(yaml.Unmarshal([]byte(head), &declared), yaml.UnmarshalWithOptions([]byte(body), &job, yaml.UseOrderedMap())); err != nil {
 		return []string{"echo '" + file + " is broken'; false"}
 	}
-	values := map[string]string{"${{ github.action_path }}": "$GITHUB_ACTION_PATH"}
+	values := map[string]string{"${{ github.action_path }}": "$GITHUB_ACTION_PATH", "${{ github.action_ref }}": "v" + version}
 	for _, inputs := range []map[string]struct{ Default string }{declared.Inputs, declared.Spec.Inputs} {
 		for name, input := range inputs {
 			values[fmt.Sprintf(placeholderFormat, name)] = input.Default
@@ -111,6 +114,29 @@ func expandCITemplate(file, placeholderFormat string, inputValues any) []string 
 		}
 	}
 	return all
+}
+
+// expandPreCommitHook returns the command of a hook in .pre-commit-hooks.yaml. The arguments, unless
+// they are nil, replace the hook's own.
+func expandPreCommitHook(id string, args any) string {
+	var hooks []struct {
+		ID, Entry string
+		Args      any
+	}
+	source, err := os.ReadFile(filepath.Join(repoRoot, ".pre-commit-hooks.yaml"))
+	if err != nil || yaml.Unmarshal(source, &hooks) != nil {
+		return "echo '.pre-commit-hooks.yaml is broken'; false"
+	}
+	for _, hook := range hooks {
+		if hook.ID != id {
+			continue
+		}
+		if args == nil {
+			args = hook.Args
+		}
+		return hook.Entry + " " + strings.Join(stringList(args), " ")
+	}
+	return "echo 'there is no hook " + id + "'; false"
 }
 
 func stringList(list any) []string {
@@ -148,7 +174,7 @@ func stubGitHubAction(uses string, options any) string {
 		return "true # the folder is it"
 	case name == "actions/checkout" && with("repository") != "" && with("ref") != "":
 		return `ln -sfn "$CLONE" ` + with("path")
-	case name == "actions/cache":
+	case name == "actions/cache/restore" || name == "actions/cache/save":
 		return "true # nothing is kept"
 	case name == "actions/setup-go":
 		return "ls " + with("go-version-file") + " " + with("cache-dependency-path")

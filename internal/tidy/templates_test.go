@@ -90,26 +90,51 @@ func TestGitLabJobJoinsTheExistingPipeline(t *testing.T) {
 }
 
 // The test runs the GitLab job's build script against a local git repository, with a shell function
-// in place of the go command.
+// in place of the go command. That function fails if it could find the project's go.work.
 func TestGitLabJobRebuildsWhenTheSourceChanges(t *testing.T) {
 	t.Parallel()
 	_, job := gitLabTemplate(t)
+	if key := job["cache"].(map[string]any)["key"].(string); strings.Contains(key, "inputs.") {
+		t.Errorf("the cache key %q depends on an input, but GitLab rejects a key with a slash", key)
+	}
 	build := strings.NewReplacer("$[[ inputs.kafkasim ]]", "file://$PWD/upstream", "$[[ inputs.version ]]", "$1").Replace(job["script"].([]any)[0].(string))
 	shell := exec.CommandContext(t.Context(), "bash", "-ec", `
-go() { mkdir -p .kafkasim/bin; install .kafkasim/source/text .kafkasim/bin/kafkasim; echo -n 'built '; }
+go() { [ "$GOWORK" = off ]; mkdir -p .kafkasim/bin; install .kafkasim/source/text .kafkasim/bin/kafkasim; echo -n 'built '; }
 publish() { echo $1 > upstream/text; git -C upstream add text; git -C upstream -c user.name=test -c user.email=test@example.com commit -qm $1; }
 job() { `+build+`
 cat .kafkasim/bin/kafkasim; }
 git init -qb main upstream; git -C upstream config uploadpack.allowFilter true
-publish one; git -C upstream tag v1; git -C upstream branch stable; first=$(git -C upstream rev-parse --short HEAD)
+publish one; git -C upstream tag v1; git -C upstream branch release/1; first=$(git -C upstream rev-parse --short HEAD)
 job main; job main
 publish two
-job main; job v1; job stable; job $first`)
+job main; job v1; job release/1; job $first`)
 	shell.Dir = t.TempDir()
 	shell.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + shell.Dir, "GIT_CONFIG_NOSYSTEM=1"}
 	out, err := shell.CombinedOutput()
 	if want := "built one\none\nbuilt two\nbuilt one\none\none\n"; err != nil || string(out) != want {
 		t.Errorf("got %v:\n%s\nwant:\n%s", err, out, want)
+	}
+}
+
+// The action must save its binary before a failing check ends the job, and must not replace a usable Go.
+func TestActionSavesItsCacheAndKeepsTheJobsGo(t *testing.T) {
+	t.Parallel()
+	var action struct {
+		Runs struct{ Steps []struct{ Uses, If string } }
+	}
+	if err := yaml.Unmarshal([]byte(readRepositoryFile(t, "action.yml")), &action); err != nil {
+		t.Fatal(err)
+	}
+	conditions := map[string]string{}
+	for _, step := range action.Runs.Steps[:len(action.Runs.Steps)-1] {
+		name, _, _ := strings.Cut(step.Uses, "@")
+		conditions[name] = step.If
+	}
+	if _, isSaved := conditions["actions/cache/save"]; !isSaved {
+		t.Error("no step saves the cache before the check")
+	}
+	if condition := conditions["actions/setup-go"]; !strings.Contains(condition, "toolchain == ''") {
+		t.Errorf("setup-go runs if %s, even if the job has a usable Go", condition)
 	}
 }
 
