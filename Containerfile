@@ -9,6 +9,7 @@ COPY . .
 RUN CGO_ENABLED=0 go build -trimpath -o /kafkasim ./cmd/kafkasim
 
 FROM scratch
+COPY --from=build /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/
 COPY --from=build /kafkasim /kafkasim
 WORKDIR /work
 ENTRYPOINT ["/kafkasim"]

@@ -1,13 +1,13 @@
 # The commands for developing kafkasim. They need Go and git. Modules are downloaded from the Go
 # module proxy on first use.
 
-# Which scenario `make run` runs: a file, or a name from `kafkasim list`.
+# The scenario that `make run` runs: a file, or a name from `kafkasim list`.
 SCENARIO ?= docs/examples/orders.yaml
 # How long each fuzz target runs in `make fuzz`.
 FUZZTIME ?= 30s
-# Which benchmarks `make bench` runs, as a regular expression.
+# The benchmarks that `make bench` runs, as a regular expression.
 BENCH ?= .
-# Which Kafka `make kafka-image` builds an image of: 3.9.1, 4.0.2, 4.1.2, 4.2.1, 4.3.1.
+# The Kafka release for `make kafka-image`. harness/image/release.go lists the supported ones.
 KAFKA_VERSION ?= 4.3.1
 
 # GOGC=400 saves the linter a sixth of its CPU time, and uses up to four times the memory.
@@ -22,11 +22,12 @@ CORES := $(shell getconf _NPROCESSORS_ONLN)
 TEST := GOGC=400 nice go test -vet=off -p $$(($(CORES) + 1))
 # Packages that run in parallel already use all cores, and a thread per core in each would only add
 # contention. The scripts of cmd/kafkasim still use all cores.
-SIDE_BY_SIDE := GOMAXPROCS=$$((($(CORES) + 1) / 2)) $(TEST)
+PARALLEL_TEST := GOMAXPROCS=$$((($(CORES) + 1) / 2)) $(TEST)
 
-# What `make dist` builds for, and where its archives go.
+# The platforms that `make dist` builds for, its output folder, and whether it builds the image.
 PLATFORMS ?= linux/amd64 linux/arm64 darwin/amd64 darwin/arm64 windows/amd64
 DIST ?= dist
+IMAGE ?= $(if $(filter linux/amd64,$(PLATFORMS)),$(shell docker version >/dev/null 2>&1 && echo yes))
 
 # Do not try make's built-in rules on every source file.
 MAKEFLAGS += --no-builtin-rules
@@ -37,7 +38,7 @@ help: ## print this help
 	@echo 'usage: make TARGET'
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  %-12s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
-run: bin/kafkasim ## build, run the README's scenario (or SCENARIO=NAME), and write out/report.html
+run: bin/kafkasim ## run the README's scenario or SCENARIO, and write out/report.html
 	@mkdir -p out
 	@bin/kafkasim run $(SCENARIO) --report out/report.html || [ $$? = 99 ] # a failed objective is a valid result
 
@@ -49,39 +50,37 @@ build: ## build bin/kafkasim
 bin/kafkasim: go.mod go.sum $(shell find *.go cmd harness internal models reports scenarios sim \( -name testdata -o -name node_modules \) -prune -o ! -name '*_test.go' ! -name '*.md' -print)
 	@go build -o $@ ./cmd/kafkasim && touch $@
 
-dist: ## build archives for Linux, macOS and Windows with their checksums, in dist/
-	@rm -rf '$(DIST)' && mkdir -p '$(DIST)'
-	@version=$$(sed -n 's/^const Version = "\(.*\)"$$/\1/p' kafkasim.go); \
-	for platform in $(PLATFORMS); do \
-		name=kafkasim-$$version-$${platform%/*}-$${platform#*/}; \
-		mkdir '$(DIST)'/$$name && tar cf - *.md docs | tar xf - -C '$(DIST)'/$$name && \
-		CGO_ENABLED=0 GOOS=$${platform%/*} GOARCH=$${platform#*/} go build -trimpath -ldflags='-s -w' -o '$(DIST)'/$$name/ ./cmd/kafkasim && \
-		tar czf '$(DIST)'/$$name.tar.gz -C '$(DIST)' $$name && rm -r '$(DIST)'/$$name || exit 1; \
-	done
-	@cd '$(DIST)' && { sha256sum *.tar.gz 2>/dev/null || shasum -a 256 *.tar.gz; } > SHA256SUMS && cat SHA256SUMS
+# GoReleaser has no flags for its targets and its folder, so it reads an edited configuration.
+dist: ## build release archives, packages and an image (needs GoReleaser)
+	@for tool in goreleaser syft; do command -v $$tool >/dev/null || { \
+		echo "make dist needs $$tool on the PATH; see \"Releases\" in CONTRIBUTING.md" >&2; exit 1; }; done
+	@$(if $(filter yes,$(IMAGE)),,echo 'Skipping the container image, which needs Docker and the platform linux/amd64.')
+	@sed -e 's|^dist: .*|dist: "$(DIST)"|' -e 's|targets: .*|targets: [$(foreach p,$(PLATFORMS),$(subst /,_,$(p)),)]|' .goreleaser.yaml | \
+		goreleaser release --config - --snapshot --clean $(if $(filter yes,$(IMAGE)),,--skip before --skip docker)
+	@cat '$(DIST)/SHA256SUMS'
 
 # The harness is left out because its tests wait for real clients and are slow to link.
-check: lint ## lint, and the tests that are quick: no harness, no long searches
-	$(SIDE_BY_SIDE) -short . ./cmd/... ./models/... ./scenarios/... ./reports/... ./internal/... ./sim/...
+check: lint ## run the Go linters and the quick tests
+	$(PARALLEL_TEST) -short . ./cmd/... ./models/... ./scenarios/... ./reports/... ./internal/... ./sim/...
 
 # The slowest packages are listed first, so that they start first.
-test: ## run all tests but those of make real
-	$(SIDE_BY_SIDE) -timeout 40m -skip '^TestReal' ./models ./cmd/kafkasim ./models/batch ./...
+test: ## run all tests except those on real Kafka
+	$(PARALLEL_TEST) -timeout 40m -skip '^TestReal' ./models ./cmd/kafkasim ./models/batch ./...
 
-real: ## run the tests on real Kafka and Prometheus (needs make kafka-image)
+real: ## run the tests on real Kafka (needs make kafka-image)
 	KAFKASIM_REQUIRE_KAFKA=1 go test -vet=off -timeout 40m -run '^TestReal' ./harness/...
 
-long: ## run all tests, and search as long as they can (more than an hour)
+long: ## run all tests at their full size (more than an hour)
 	KAFKASIM_LONG=1 $(TEST) -timeout 4h ./...
 
-lint: ## check the house rules (the first time builds the linter: a few minutes)
+lint: ## lint the Go code (the first run builds the linter for minutes)
 	$(LINT) run ./...
 	$(GOCLIENT_LINT) run ./...
 
-lint-python: ## lint and type-check the Python clients of the harness (needs Python 3.11)
+lint-python: ## lint and type-check the Python clients (needs Python 3.11)
 	harness/pythonclient/lint.sh
 
-fmt: ## format the code
+fmt: ## format the Go code
 	$(LINT) fmt ./...
 	$(GOCLIENT_LINT) fmt ./...
 
@@ -100,7 +99,7 @@ lint-web: $(WEB_TOOLS) $(NODE_CLIENT_TYPES) ## lint and type-check the JavaScrip
 fmt-web: $(WEB_TOOLS) ## format the JavaScript and CSS (needs Node.js)
 	$(BIOME) --write
 
-bench: ## benchmark the engine, the batch plane and large runs (BENCH=REGEXP for some)
+bench: ## run the Go benchmarks, or those that match BENCH
 	go test -run '^$$' -bench '$(BENCH)' -benchmem ./sim/... ./models/... ./cmd/...
 
 fuzz: ## fuzz each target for FUZZTIME (30s)
@@ -110,13 +109,13 @@ fuzz: ## fuzz each target for FUZZTIME (30s)
 		go test -run '^$$' -fuzz "^$${func#func }\$$" -fuzztime '$(FUZZTIME)' "$${file%/*}" || exit 1; \
 	done
 
-golden: ## write the golden files again; then read the diff
+golden: ## regenerate the golden files; review the diff afterwards
 	@scripted=$$(go list -f '{{join .TestImports " "}} {{join .XTestImports " "}} {{.ImportPath}}' ./... | awk '/cockroachdb\/datadriven/ { print $$NF }'); \
 	GOLDEN=update go test $$(go list ./... | grep -vxF "$$scripted") && \
 	{ [ -z "$$scripted" ] || GOLDEN=update go test $$scripted -rewrite; }
 	@git diff --stat
 
-kafka-image: ## build the image that real Kafka runs from (KAFKA_VERSION=4.3.1; root on Debian)
+kafka-image: ## build the test image of KAFKA_VERSION (needs root on Debian)
 	@harness/image/build.sh '$(KAFKA_VERSION)'
 	@harness/javaclient/build.sh '$(KAFKA_VERSION)'
 	@harness/pythonclient/build.sh '$(KAFKA_VERSION)'
@@ -125,13 +124,13 @@ kafka-image: ## build the image that real Kafka runs from (KAFKA_VERSION=4.3.1; 
 
 # The load is low enough for two slow cores, so this checks Kafka's rules and not the calibration of
 # a busy machine. The accuracy study uses higher loads.
-verify: build ## hold predictions against real Kafka: five scenarios, twice each (about 12 minutes)
+verify: build ## compare five predictions with real Kafka (about 12 minutes)
 	@mkdir -p out/verify
 	bin/kafkasim verify --suite short --repetitions 2 --set producers.playback.rate=200/s --pooled=80 --json out/verify/verification.json --report out/verify/report.html --plots out/verify --keep out/verify
 
-accuracy: build ## the accuracy study: all of scenarios/verify on real Kafka (hours)
+accuracy: build ## compare all of scenarios/verify with real Kafka (hours)
 	@mkdir -p out/accuracy
 	bin/kafkasim verify --suite all --repetitions 5 --json out/accuracy/verification.json --report out/accuracy/report.html --plots out/accuracy --keep out/accuracy
 
-benchmarks: ## compare predictions with published benchmarks, and rewrite docs/benchmarks.md
+benchmarks: ## compare with published benchmarks and update docs/benchmarks.md
 	KAFKASIM_LONG=1 GOLDEN=update go test ./reports/studies/benchmarks -count=1 -run TestBenchmarkTable -v

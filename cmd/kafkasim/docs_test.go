@@ -94,14 +94,15 @@ func commandStubs() []commandStub {
 	archive := `kafkasim-` + regexp.QuoteMeta(version) + `-linux-amd64`
 	return []commandStub{
 		{`^git clone <this repository> kafkasim && cd kafkasim$`, "commands run in a clone's root already", ""},
-		{`^CGO_ENABLED=0 go build -C "\$GITHUB_ACTION_PATH" `, "a build takes seconds, and .ci/install does it", `mkdir -p "$RUNNER_TEMP/kafkasim" && cp bin/kafkasim "$RUNNER_TEMP/kafkasim/"`},
+		{`(?m)^go build -C "\$GITHUB_ACTION_PATH" `, "a build takes seconds, and .ci/install does it", `mkdir -p "$RUNNER_TEMP/kafkasim" && cp bin/kafkasim "$RUNNER_TEMP/kafkasim/"`},
 		{`(?s)^rm -rf .*git clone .* "<URL of kafkasim>" .* go build -C `, "TestGitLabJobRebuildsWhenTheSourceChanges runs it", "mkdir -p .kafkasim/bin && cp bin/kafkasim .kafkasim/bin/"},
 		{`^make build$`, "bin/kafkasim is there", ""},
 		{`^bin/kafkasim init --from-cluster .* --look 10s mine.yaml$`, "TestRealYourCluster does that to a cluster, which wrote this", "cp docs/your-cluster/mine.yaml mine.yaml"},
 		{`^bin/kafkasim init --from-cluster .* --prometheus `, "TestInitFromPrometheus does it", ""},
 		{`^go install -C kafkasim ./cmd/kafkasim$`, "a build takes seconds, and .ci/install does it", "ls kafkasim/go.mod kafkasim/cmd/kafkasim/main.go"},
 		{`^go install \./cmd/kafkasim `, ".ci/install installs it", ""},
-		{`^(sha256sum -c SHA256SUMS$|tar xzf ` + archive + `.tar.gz$|` + archive + `/kafkasim run )`, ".ci/install unpacks an archive and runs it", ""},
+		{`^(sha256sum --ignore-missing -c SHA256SUMS$|tar xzf ` + archive + `.tar.gz$|` + archive + `/kafkasim run )`, ".ci/install unpacks an archive and runs it", ""},
+		{`^sudo (dpkg|rpm) -i ` + archive + `\.(deb|rpm)$`, "it changes the system; .ci/install installs the Debian package", ""},
 		{`^bin/kafkasim serve`, "it runs until it is interrupted; TestServeGivesTheSameBytesAsRun starts it", ""},
 		{`^podman (build|run) `, "it needs a container engine", ""},
 		{`^bin/kafkasim plan .* --optimize --safety --report decision.html$`, "it takes a minute; costs.txtar calculates the same page", ""},
@@ -280,7 +281,7 @@ func runInShell(t *testing.T, dir string, commands []*docCommand) {
 	// Disable programs that could have effects outside the test directory; commands that use them
 	// need a commandStub. Also unset make's environment variables. Otherwise a nested make would
 	// print its working directory, which a user would not see.
-	script := "unset MAKELEVEL MAKEFLAGS MFLAGS\nfor program in curl docker git podman; do eval \"$program() { echo 'no test runs $program'; return 1; }\"; done\n"
+	script := "unset MAKELEVEL MAKEFLAGS MFLAGS\nfor program in curl docker git podman sudo; do eval \"$program() { echo 'no test runs $program'; return 1; }\"; done\n"
 	out := t.TempDir()
 	for i, c := range commands {
 		text, brief := c.text, "1"
