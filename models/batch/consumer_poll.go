@@ -443,7 +443,7 @@ func (cl *clients) onPollProcessingDone(now sim.Time, i memberID, pollGeneration
 func (cl *clients) commitAndPollAgain(now sim.Time, i memberID) {
 	m := &cl.cluster.consumers.members[i]
 	if m.isExactlyOnce() {
-		if m.isTxnCommitDue {
+		if m.isTxnCommitDue || m.hasProcessedForCommitInterval(now) {
 			cl.onTxnCommitDue(now, i)
 			return
 		}

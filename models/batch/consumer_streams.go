@@ -38,6 +38,13 @@ func (m *memberState) recordsUntilCommit(now sim.Time) int64 {
 	return 1 + int64(left/perRecord)
 }
 
+// hasProcessedForCommitInterval reports whether the poll that an exactly-once Streams application has just processed
+// took a whole commit interval. The transaction's own timer begins only with the poll's output, whereas Kafka Streams
+// counts from the end of the previous commit (StreamThread.maybeCommit).
+func (m *memberState) hasProcessedForCommitInterval(now sim.Time) bool {
+	return m.flush.isEnabled && now.Sub(m.processingStart) >= m.config.Writer.CommitEvery
+}
+
 // startTaskFlush begins a commit if any task has processed records since the last one, and reports whether it did.
 func (cl *clients) startTaskFlush(now sim.Time, i memberID) bool {
 	m := &cl.cluster.consumers.members[i]

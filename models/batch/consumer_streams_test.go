@@ -31,3 +31,19 @@ func TestStreamsCommitWaitsForEachTask(t *testing.T) {
 		})
 	}
 }
+
+// An exactly-once application with a backlog processes for one commit interval, which is 100 records here, and then
+// commits for five round trips of 1 s: two for its tasks and three for the transaction. It falls behind by
+// 50 - 100/5.1 records per second. The tolerance is the 255 records that arrive during one such cycle.
+func TestExactlyOnceStreamsProcessesForOneIntervalPerCommit(t *testing.T) {
+	t.Parallel()
+	o := testScenario{
+		topicsYAML:    "  - {name: events, partitions: 2, replication_factor: 3}\n  - {name: out, partitions: 1, replication_factor: 3}\n",
+		producersYAML: "  - {name: p, topic: events, rate: 50/s, record_size: 100 B, sessions: {length: 5 s, every: 0.2 s}}\n",
+		consumersYAML: "  - {group: g, topics: [events], members: 1, framework: streams, processing: {time: 1 ms}, windows: {size: 5 s, grace: 60 s}, " +
+			"forward: out, delivery: exactly_once, config: {commit.interval.ms: 100}}\n",
+		faultsYAML: "  - {at: 3 s, kind: network_delay, target: members of g, delay: 500 ms, duration: 60 s}\n", duration: "65 s",
+	}.newRunner(t).run(0)
+	const backlog = 60 * (50 - 100/5.1)
+	assertBetween(t, "peak lag in records", float64(o.mustMaxOfDistribution("lag.records")), backlog-255, backlog+255)
+}
