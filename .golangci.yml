@@ -142,15 +142,19 @@ linters:
           allow: [$gostd, github.com/kafkasim/kafkasim, github.com/prometheus/prometheus, github.com/prometheus/common/model, go.yaml.in/yaml/v3]
         command:
           list-mode: original
-          files: ["**/cmd/**/*.go", "!**/cmd/internal/repository/render/*.go", "!$test"]
+          files: ["**/cmd/**/*.go", "!**/cmd/internal/repository/render/*.go", "!**/cmd/internal/assistant/*.go", "!$test"]
           allow: [$gostd, github.com/kafkasim/kafkasim, github.com/spf13/cobra, github.com/spf13/pflag, golang.org/x/term, github.com/bmatcuk/doublestar]
+        assistant:
+          list-mode: original
+          files: ["**/cmd/internal/assistant/*.go", "!$test"]
+          allow: [$gostd, github.com/modelcontextprotocol/go-sdk/mcp]
         deployment-tools:
           list-mode: original
           files: ["**/cmd/internal/repository/render/*.go"]
           allow: [$gostd, github.com/kafkasim/kafkasim, helm.sh/helm/v3/pkg/chart, helm.sh/helm/v3/pkg/engine, sigs.k8s.io/kustomize, github.com/Masterminds/sprig/v3, go.yaml.in/yaml/v3]
         tidy:
           list-mode: original
-          files: ["**/internal/**/*.go", "!**/cmd/internal/repository/**/*.go", "!**/cmd/internal/repository/*.go"]
+          files: ["**/internal/**/*.go", "!**/cmd/internal/repository/**/*.go", "!**/cmd/internal/repository/*.go", "!**/cmd/internal/assistant/*.go"]
           allow: [$gostd, github.com/kafkasim/kafkasim, github.com/goccy/go-yaml, github.com/rogpeppe/go-internal/txtar]
         # The program also builds on macOS, where only some faults on real Kafka are missing.
         linux:
@@ -162,14 +166,14 @@ linters:
         tests:
           list-mode: original
           files: [$test, "**/kafkatest/*.go"]
-          allow: [$gostd, github.com/kafkasim/kafkasim, gonum.org/v1/gonum, github.com/twmb/franz-go, github.com/testcontainers/testcontainers-go, github.com/moby/moby, github.com/google/go-cmp, github.com/cockroachdb/datadriven, github.com/rogpeppe/go-internal, github.com/goccy/go-yaml, github.com/santhosh-tekuri/jsonschema, github.com/spf13/cobra, github.com/spf13/pflag, github.com/pavlo-v-chernykh/keystore-go, github.com/youmark/pkcs8, software.sslmate.com/src/go-pkcs12, golang.org/x/sys]
+          allow: [$gostd, github.com/kafkasim/kafkasim, gonum.org/v1/gonum, github.com/twmb/franz-go, github.com/testcontainers/testcontainers-go, github.com/moby/moby, github.com/google/go-cmp, github.com/cockroachdb/datadriven, github.com/rogpeppe/go-internal, github.com/goccy/go-yaml, github.com/santhosh-tekuri/jsonschema, github.com/modelcontextprotocol/go-sdk/mcp, github.com/spf13/cobra, github.com/spf13/pflag, github.com/pavlo-v-chernykh/keystore-go, github.com/youmark/pkcs8, software.sslmate.com/src/go-pkcs12, golang.org/x/sys]
   exclusions:
     rules:
       # The command line and the harness are the impure shell: they read the clock and the environment.
       - {path: ^(cmd|harness)/, linters: [forbidigo], text: (wall clock|environment)}
       - {path: '^(cmd/kafkasim|harness/goclient)/main\.go$', linters: [forbidigo], text: only main may exit}
-      # Commands access users' files only in files.go. memory.go reads system files.
-      - {path: '^(harness/|cmd/kafkasim/(files|memory)\.go$)', linters: [forbidigo], text: by session.files alone}
+      # Commands access users' files only in files.go and package folder. memory.go reads system files.
+      - {path: '^(harness/|cmd/internal/folder/|cmd/kafkasim/(files|memory)\.go$)', linters: [forbidigo], text: by session.files alone}
       # A read-only table that is slow to build may be built once, on first use.
       - {linters: [gochecknoglobals], source: '^var \w+ = sync\.OnceValue\('}
       # The browser driver is test code.

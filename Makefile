@@ -47,7 +47,7 @@ build: ## build bin/kafkasim
 
 # make detects faster than go build that nothing has changed. Folders are prerequisites too, so that
 # deleting a file triggers a build.
-bin/kafkasim: go.mod go.sum $(shell find *.go cmd harness internal models reports scenarios sim \( -name testdata -o -name node_modules \) -prune -o ! -name '*_test.go' ! -name '*.md' -print)
+bin/kafkasim: go.mod go.sum cmd/internal/assistant/SKILL.md $(shell find *.go cmd harness internal models reports scenarios sim \( -name testdata -o -name node_modules \) -prune -o ! -name '*_test.go' ! -name '*.md' -print)
 	@go build -o $@ ./cmd/kafkasim && touch $@
 
 # GoReleaser has no flags for its targets and its folder, so it reads an edited configuration.

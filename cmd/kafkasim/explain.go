@@ -5,11 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/kafkasim/kafkasim/cmd/internal/folder"
 	"github.com/kafkasim/kafkasim/models/result/eventlog"
 	"github.com/kafkasim/kafkasim/reports/replay"
 	"github.com/kafkasim/kafkasim/reports/trace"
@@ -39,7 +39,7 @@ func (o *replayOptions) isRequested() bool { return o.tracePath != "" || o.metri
 
 // validate returns a usage error if the replay flags conflict with each other, the scenario names
 // or --json.
-func (o *replayOptions) validate(names []string, jsonPath string) error {
+func (o *replayOptions) validate(disk *folder.Root, names []string, jsonPath string) error {
 	switch {
 	case o.tracePath != "" && len(names) > 1:
 		return usageError(errors.New("--trace supports only one scenario; run them one at a time"))
@@ -54,7 +54,7 @@ func (o *replayOptions) validate(names []string, jsonPath string) error {
 	}
 	for _, name := range names {
 		topicErr := replay.ExplainRequest{MetricNames: name}.Validate()
-		if _, statErr := os.Stat(name); topicErr == nil && statErr != nil && o.metricsToExplain == replay.SelectWorstMetrics {
+		if _, statErr := disk.Stat(name); topicErr == nil && statErr != nil && o.metricsToExplain == replay.SelectWorstMetrics {
 			return usageError(fmt.Errorf("%s is a value for --explain, not a scenario; use --explain=%s", name, name))
 		}
 	}

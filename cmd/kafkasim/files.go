@@ -12,17 +12,22 @@ import (
 	"sync"
 	"syscall"
 	"time"
+
+	"github.com/kafkasim/kafkasim/cmd/internal/folder"
 )
 
 // errInterrupted is returned when a file is created or committed after the program has begun to
 // shut down.
 var errInterrupted = errors.New("interrupted before the file was written")
 
+var errReadOnly = errors.New("kafkasim mcp writes no files; use the command line")
+
 // A fileManager performs all reads and writes of the user's files; a linter rule forbids direct
 // file access elsewhere. It ensures that an output never overwrites an input or another output of
 // the same command. Files are written atomically: first to a temporary file in the same directory,
 // which is then renamed.
 type fileManager struct {
+	root             *folder.Root // if not nil, only the files below it can be read, and none can be written
 	logf             func(format string, args ...any)
 	appendOnlyPath   string // path of a file that other programs also write; output is appended to it instead of replacing it
 	mutex            sync.Mutex
@@ -78,7 +83,7 @@ func (m *fileManager) protectStdStreams(stdin, stdout, stderr any) {
 
 // read reads a file of at most maxBytes bytes and protects it from being overwritten by an output.
 func (m *fileManager) read(path string, maxBytes int64) ([]byte, error) {
-	f, err := os.Open(path)
+	f, err := m.root.Open(path)
 	if err != nil {
 		return nil, err
 	}
@@ -98,7 +103,7 @@ func (m *fileManager) read(path string, maxBytes int64) ([]byte, error) {
 // readUnprotected reads a file without protecting it from being overwritten. It is for files that
 // will be updated, or that are read only to detect their type.
 func (m *fileManager) readUnprotected(path string) ([]byte, error) {
-	f, err := os.Open(path)
+	f, err := m.root.Open(path)
 	if err != nil {
 		return nil, err
 	}
@@ -108,6 +113,9 @@ func (m *fileManager) readUnprotected(path string) ([]byte, error) {
 
 // removeIfExists removes an output of an earlier command that no longer applies.
 func (m *fileManager) removeIfExists(path string) error {
+	if m.root != nil {
+		return errReadOnly
+	}
 	m.mutex.Lock()
 	defer m.mutex.Unlock()
 	if err := m.checkReplaceable(path, path); err != nil {
@@ -175,6 +183,9 @@ type outputFile struct {
 func (m *fileManager) createOutput(path string) (*outputFile, error) {
 	if path == "" || path == "-" {
 		return nil, nil //nolint:nilnil // nil means that the path names no file
+	}
+	if m.root != nil {
+		return nil, errReadOnly
 	}
 	m.mutex.Lock()
 	defer m.mutex.Unlock()

@@ -64,7 +64,7 @@ func (s *session) loadProject(ctx context.Context, paths []string, flags *fromFi
 	project, err := audit.Load(ctx, audit.Input{
 		Resolve: repo.Resolve, RecordsPerSecond: rate, Overrides: overrides, Config: config,
 		ReadFile: func(path string) (string, error) {
-			if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() { // A pipe cannot be read twice.
+			if info, err := s.files.root.Stat(path); err != nil || !info.Mode().IsRegular() { // A pipe cannot be read twice.
 				return "", os.ErrNotExist
 			}
 			source, err := s.files.read(path, maxInputBytes)
@@ -117,7 +117,7 @@ func (s *session) readAuditConfig(paths []string) (config auditconfig.Config, er
 		}
 	}
 	for _, name := range names {
-		if info, err := os.Lstat(name); err != nil || !info.Mode().IsRegular() {
+		if info, err := s.files.root.Lstat(name); err != nil || !info.Mode().IsRegular() {
 			continue
 		}
 		source, err := s.files.read(name, configfile.MaxBytes)
@@ -133,7 +133,7 @@ func (s *session) readAuditConfig(paths []string) (config auditconfig.Config, er
 
 // scanPaths reads the files below some paths.
 func (s *session) scanPaths(ctx context.Context, paths []string, config *auditconfig.Config) (*repository.Repository, error) {
-	repo, err := repository.Scan(ctx, paths, s.files.read, config.IsExcluded)
+	repo, err := repository.Scan(ctx, paths, s.files.root, s.files.read, config.IsExcluded)
 	if err != nil && ctx.Err() == nil {
 		err = usageError(err)
 	}

@@ -52,6 +52,7 @@ type session struct {
 	incidentCache   models.Cache       // simulated incident impacts, reused between runs of the flow model
 	alertRuleFiles  []string           // Prometheus alert rule files given with --alerts
 	printAllTables  bool               // whether --full was given, which prints all result tables
+	toolScenario    []byte             // in a tool call of `kafkasim mcp`, the scenario named "-"; otherwise nil
 }
 
 // run executes the command line in args and returns the exit code.
@@ -145,7 +146,7 @@ func (s *session) rootCommand() *cobra.Command {
 	root.AddCommand(
 		s.runCommand(), s.auditCommand(), s.serveCommand(), s.mergeCommand(), s.checkCommand(), s.alertsCommand(), s.boundsCommand(), s.compareCommand(), s.reportCommand(), s.measureCommand(), s.verifyCommand(),
 		s.calibrateCommand(), s.validateCommand(), s.settingsCommand(), s.listCommand(), s.showCommand(), s.initCommand(), s.planCommand(), s.schemaCommand(), s.metricsCommand(), s.versionCommand(),
-		s.clientProcessCommand(),
+		s.mcpCommand(), s.mcpCallCommand(), s.clientProcessCommand(),
 	)
 	root.SetGlobalNormalizationFunc(normalizeFlagName)
 	s.registerCompletions(root)

@@ -6,13 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	"github.com/kafkasim/kafkasim/cmd/internal/folder"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/draft"
@@ -34,6 +34,9 @@ type scenarioText struct {
 // readScenarioText reads a scenario from a file, from stdin if name is "-", or from the embedded
 // scenarios.
 func (s *session) readScenarioText(name string) (scenarioText, error) {
+	if name == "-" && s.toolScenario != nil {
+		return scenarioText{name: "scenario", source: s.toolScenario, readFile: s.relativeFileReader(name)}, nil
+	}
 	if name == "-" {
 		source, err := s.readInput(name, maxInputBytes)
 		if err == nil && isResultJSON(source) {
@@ -51,10 +54,12 @@ func (s *session) readScenarioText(name string) (scenarioText, error) {
 		}
 		return scenarioText{name: name, source: source, readFile: s.relativeFileReader(name)}, nil
 	}
-	if info, _ := os.Stat(name); !errors.Is(err, fs.ErrNotExist) && (info == nil || !info.IsDir()) {
+	embedded, isEmbedded := scenarios.ByName(name)
+	isMissing := errors.Is(err, fs.ErrNotExist) || isEmbedded && errors.Is(err, folder.ErrOutside)
+	if info, _ := s.files.root.Stat(name); !isMissing && (info == nil || !info.IsDir()) {
 		return scenarioText{}, fmt.Errorf("cannot read the scenario: %w", err)
 	}
-	if embedded, found := scenarios.ByName(name); found {
+	if isEmbedded {
 		return scenarioText{name: name, source: embedded.Source, readFile: s.relativeFileReader(name)}, nil
 	}
 	if !errors.Is(err, fs.ErrNotExist) {

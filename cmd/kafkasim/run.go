@@ -121,7 +121,7 @@ func (o *runOptions) needsReplay() bool { return o.jsonPath != "" || o.report.pa
 // runScenarios reads all named scenarios and then runs them in order. If any is invalid, nothing is
 // run or written.
 func (s *session) runScenarios(ctx context.Context, names []string, o runOptions) error {
-	if err := errors.Join(o.validate(len(names)), o.replayFlags.validate(names, o.jsonPath)); err != nil {
+	if err := errors.Join(o.validate(len(names)), o.replayFlags.validate(s.files.root, names, o.jsonPath)); err != nil {
 		return err
 	}
 	specs, err := s.readScenariosToRun(names, &o)

@@ -47,8 +47,8 @@ func (s *session) serve(ctx context.Context, names []string, o serveOptions) err
 	if o.port < 0 || o.port > math.MaxUint16 {
 		return usageError(fmt.Errorf("--port %d is out of range; use 1 to 65535", o.port))
 	}
-	if o.timeLimit <= 0 {
-		return usageError(fmt.Errorf("--max-time %s is out of range; use a duration such as 10m", o.timeLimit))
+	if err := checkTimeLimit(o.timeLimit); err != nil {
+		return err
 	}
 	config := playground.Config{Simulate: s.simulate, Alerts: loadAlerts, TimeLimit: o.timeLimit}
 	config.Parse = func(name string, source []byte, read parse.ReadFile) (*scenario.Spec, []scenario.Problem) {
@@ -80,6 +80,14 @@ func (s *session) serve(ctx context.Context, names []string, o serveOptions) err
 		go s.openBrowser(url)
 	}
 	return server.Serve(ctx, listener)
+}
+
+// checkTimeLimit returns a usage error if the --max-time of a server is not positive.
+func checkTimeLimit(limit time.Duration) error {
+	if limit <= 0 {
+		return usageError(fmt.Errorf("--max-time %s is out of range; use a duration such as 10m", limit))
+	}
+	return nil
 }
 
 // openBrowser opens url in the default browser. It may block until the browser exits.

@@ -31,7 +31,7 @@ func TestProgramThatNothingBuildsIsATool(t *testing.T) {
 	} {
 		files := maps.Clone(c.base)
 		files[c.name] = c.text
-		repo, err := Scan(t.Context(), []string{writeScannedFiles(t, files)}, readUpToLimit, func(string) bool { return false })
+		repo, err := Scan(t.Context(), []string{writeScannedFiles(t, files)}, nil, readUpToLimit, func(string) bool { return false })
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -56,7 +56,7 @@ func TestBrokerFileOfAnImage(t *testing.T) {
 		{"shop/Dockerfile", "COPY server.properties /etc/\n", false},
 	} {
 		root := writeScannedFiles(t, map[string]string{broker: "broker.id=1\nlog.dirs=/var/kafka\n", "README.md": "", c.name: c.text})
-		repo, err := Scan(t.Context(), []string{root}, readUpToLimit, func(string) bool { return false })
+		repo, err := Scan(t.Context(), []string{root}, nil, readUpToLimit, func(string) bool { return false })
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -47,7 +47,7 @@ func loadDeployment(t *testing.T, archive string, more map[string]string) *deplo
 	}
 	maps.Copy(d.files, more)
 	d.root = writeScannedFiles(t, d.files) + "/"
-	if d.Repository, err = Scan(t.Context(), []string{d.root}, readUpToLimit, func(name string) bool { return strings.HasSuffix(name, "/want") }); err != nil {
+	if d.Repository, err = Scan(t.Context(), []string{d.root}, nil, readUpToLimit, func(name string) bool { return strings.HasSuffix(name, "/want") }); err != nil {
 		t.Fatal(err)
 	}
 	return d

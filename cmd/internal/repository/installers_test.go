@@ -51,7 +51,7 @@ func TestInstallersLeaveADoubt(t *testing.T) {
 func findDoubtfulEnvironments(t *testing.T, texts map[string]string) (names []string) {
 	t.Helper()
 	roots := []string{writeScannedFiles(t, texts)}
-	repo, err := Scan(t.Context(), roots, readUpToLimit, func(string) bool { return false })
+	repo, err := Scan(t.Context(), roots, nil, readUpToLimit, func(string) bool { return false })
 	if err != nil {
 		t.Fatal(err)
 	}

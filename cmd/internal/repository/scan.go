@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"os"
 	"path"
 	"path/filepath"
 	"slices"
@@ -18,6 +17,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/kafkasim/kafkasim/cmd/internal/folder"
 	"github.com/kafkasim/kafkasim/cmd/internal/repository/render"
 	"github.com/kafkasim/kafkasim/scenarios/clue"
 	"github.com/kafkasim/kafkasim/scenarios/configfile"
@@ -31,7 +31,8 @@ import (
 // A scanner lists the files below some paths. It reads nothing outside them.
 type scanner struct {
 	*Repository
-	roots        []string // the given paths, with symlinks resolved
+	disk         *folder.Root // performs all file access except that of read
+	roots        []string     // the given paths, with symlinks resolved
 	isExcluded   func(path string) bool
 	seen         map[string]bool
 	pending      []listedFile // not read yet
@@ -45,16 +46,16 @@ type listedFile struct {
 }
 
 // Scan lists the files below some paths, and reads those that may concern Kafka. A file that is named
-// directly is always read, even if it is excluded.
-func Scan(ctx context.Context, paths []string, read ReadFile, isExcluded func(path string) bool) (*Repository, error) {
-	sc := &scanner{isExcluded: isExcluded, Repository: &Repository{read: read}, seen: map[string]bool{}}
+// directly is always read, even if it is excluded. disk may be nil, and read must obey the same restriction.
+func Scan(ctx context.Context, paths []string, disk *folder.Root, read ReadFile, isExcluded func(path string) bool) (*Repository, error) {
+	sc := &scanner{disk: disk, isExcluded: isExcluded, Repository: &Repository{read: read}, seen: map[string]bool{}}
 	for _, name := range paths {
-		if root, err := resolvePath(name); err == nil { // Reading the path reports the error.
+		if root, err := sc.disk.Resolve(name); err == nil { // Reading the path reports the error.
 			sc.roots = append(sc.roots, root)
 		}
 	}
 	for _, name := range paths {
-		if info, err := os.Stat(name); err == nil && info.IsDir() {
+		if info, err := sc.disk.Stat(name); err == nil && info.IsDir() {
 			sc.scanFolder(ctx, filepath.ToSlash(filepath.Clean(name)), nil, gitState{})
 			sc.readPending(ctx)
 		} else if err := sc.addNamedFile(filepath.ToSlash(name)); err != nil {
@@ -62,14 +63,6 @@ func Scan(ctx context.Context, paths []string, read ReadFile, isExcluded func(pa
 		}
 	}
 	return sc.Repository, ctx.Err()
-}
-
-func resolvePath(name string) (string, error) {
-	resolved, err := filepath.EvalSymlinks(name)
-	if err != nil {
-		return "", err
-	}
-	return filepath.Abs(resolved)
 }
 
 // A gitState determines which entries of a folder Git ignores.
@@ -95,7 +88,7 @@ func (sc *scanner) enter(folder string, entries []fs.DirEntry, git gitState) git
 }
 
 func (sc *scanner) readIndex(name string) trackedPaths {
-	if info, err := os.Lstat(name); err != nil || !info.Mode().IsRegular() {
+	if info, err := sc.disk.Lstat(name); err != nil || !info.Mode().IsRegular() {
 		return nil
 	}
 	index, _ := sc.read(name, maxIndexBytes) // Without the index, .gitignore applies to all files.
@@ -109,7 +102,7 @@ func (git *gitState) isTracked(name string, isFolder bool) bool {
 // scanFolder adds the files below a folder. siblings holds the entries of its parent, and is nil for a
 // folder that the user gave, which is never skipped.
 func (sc *scanner) scanFolder(ctx context.Context, folder string, siblings []fs.DirEntry, git gitState) {
-	entries, err := os.ReadDir(folder)
+	entries, err := sc.disk.ReadDir(folder)
 	if err != nil {
 		sc.readPending(ctx) // The notes are in the order of the paths.
 		sc.note(folder, true, "not read: %v", errors.Unwrap(err))
@@ -141,7 +134,11 @@ func (sc *scanner) scanFolder(ctx context.Context, folder string, siblings []fs.
 // checkLink reports a symlink that may lead to settings, unless its target is scanned anyway. Links are never followed.
 func (sc *scanner) checkLink(name string) {
 	isSettings := (inventory.IsCandidate(name) || isCode(name)) && !clue.IsProse(name)
-	target, err := resolvePath(name)
+	target, err := sc.disk.Resolve(name)
+	if errors.Is(err, folder.ErrOutside) {
+		sc.note(name, true, "not read: the symlink is absolute or leads outside the server's folder; exclude it in .kafkasim.yaml, or use the command line")
+		return
+	}
 	if err != nil {
 		if isForKafka := clue.ContainsAny(strings.ToLower(path.Base(name)), "kafka", "topic"); isSettings || isForKafka {
 			sc.note(name, isForKafka, "not read: the symlink is broken or forms a loop")
@@ -151,7 +148,7 @@ func (sc *scanner) checkLink(name string) {
 	isScanned := slices.ContainsFunc(sc.roots, func(root string) bool {
 		return strings.HasPrefix(target+string(filepath.Separator), root+string(filepath.Separator))
 	})
-	if info, err := os.Stat(target); !isScanned && (isSettings || err != nil || info.IsDir()) {
+	if info, err := sc.disk.Stat(target); !isScanned && (isSettings || err != nil || info.IsDir()) {
 		sc.note(name, true, "not read: the symlink leads outside the given paths; add its target as a path, or exclude it in .kafkasim.yaml")
 	}
 }
@@ -191,7 +188,7 @@ func (sc *scanner) readPending(ctx context.Context) {
 	sc.pending = nil
 	_ = parallel.ForUntilDone(ctx, len(listed), func(i int) { // Scan returns the error of ctx.
 		results[i].read = sc.read
-		(&scanner{Repository: &results[i]}).readFile(ctx, listed[i].name, listed[i].isInGivenFolder)
+		(&scanner{disk: sc.disk, Repository: &results[i]}).readFile(ctx, listed[i].name, listed[i].isInGivenFolder)
 	})
 	for i := range results {
 		for _, f := range results[i].code.sources {
@@ -235,7 +232,7 @@ func (sc *scanner) searchFile(ctx context.Context, name string) {
 	if isCode(name) || clue.IsProse(name) {
 		return
 	}
-	file, err := os.Open(name) //nolint:forbidigo // sc.read would protect all files as inputs, including the output of an earlier audit.
+	file, err := sc.disk.Open(name) // sc.read would protect all files as inputs, including the output of an earlier audit.
 	if err != nil {
 		return
 	}
@@ -308,7 +305,7 @@ func (sc *scanner) noteUnread(ctx context.Context, name string, reason error) {
 	if isTable(name) {
 		return
 	}
-	f, err := os.Open(name) //nolint:forbidigo // sc.read has already protected the file, but cannot read one of unlimited size.
+	f, err := sc.disk.Open(name) // sc.read has already protected the file, but cannot read one of unlimited size.
 	if err != nil {
 		sc.note(name, true, "not read: %v", errors.Unwrap(err))
 		return

@@ -44,7 +44,7 @@ func readUpToLimit(name string, maxBytes int64) ([]byte, error) {
 // scanRoot returns the texts of the files that a scan keeps, by their path below root.
 func scanRoot(t *testing.T, root string) (map[string]string, []inventory.Note) {
 	t.Helper()
-	repo, err := Scan(t.Context(), []string{root}, readUpToLimit, func(string) bool { return false })
+	repo, err := Scan(t.Context(), []string{root}, nil, readUpToLimit, func(string) bool { return false })
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -168,7 +168,7 @@ func TestCanceledScanReadsNoFurtherFile(t *testing.T) {
 	}
 	ctx, cancel := context.WithCancel(t.Context())
 	var reads atomic.Int64
-	_, err := Scan(ctx, []string{writeScannedFiles(t, files)}, func(string, int64) ([]byte, error) {
+	_, err := Scan(ctx, []string{writeScannedFiles(t, files)}, nil, func(string, int64) ([]byte, error) {
 		reads.Add(1)
 		cancel()
 		return nil, nil
@@ -185,7 +185,7 @@ func TestScanKeepsTheOrderOfPaths(t *testing.T) {
 	for i := range count {
 		files[fmt.Sprint(i%7, "/", i, ".properties")] = weakProducer
 	}
-	repo, err := Scan(t.Context(), []string{writeScannedFiles(t, files)}, readUpToLimit, func(string) bool { return false })
+	repo, err := Scan(t.Context(), []string{writeScannedFiles(t, files)}, nil, readUpToLimit, func(string) bool { return false })
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,0 +1,142 @@
+package assistant
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"strings"
+	"time"
+)
+
+// ChildCommand is the hidden command that reads a Call with ReadCall and runs it.
+const ChildCommand = "mcp-call"
+
+// A Call is the request from the server to a child process.
+type Call struct {
+	Args     []string // the command line, without the program's name
+	Scenario string   // the text of the scenario that Args names as "-"
+}
+
+// ReadCall reads a child's request. The returned context ends when the server closes stdin, which it does to cancel the
+// call, and which also happens if the server is killed.
+func ReadCall(ctx context.Context, stdin io.Reader) (context.Context, Call, error) {
+	var call Call
+	if err := json.NewDecoder(stdin).Decode(&call); err != nil {
+		return ctx, call, fmt.Errorf("cannot read the request of kafkasim mcp: %w", err)
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	go func() {
+		defer cancel()
+		_, _ = io.Copy(io.Discard, stdin) // An error also ends the input.
+	}()
+	return ctx, call, nil
+}
+
+const (
+	// The limits on a command's stdout and stderr keep a result at about 5,000 tokens.
+	maxOutputBytes  = 16_000
+	maxMessageBytes = 4_000
+	// killDelay is how long a canceled child may take to report its finished runs.
+	killDelay = 2 * time.Second
+	// outputColumns is wide enough that few lines are wrapped and indented.
+	outputColumns = "400"
+)
+
+// simulate is like execute, but first waits until few enough simulations are running.
+func (s *server) simulate(ctx context.Context, call Call, adviceIfSlow string) (string, error) {
+	select {
+	case s.slots <- struct{}{}:
+		defer func() { <-s.slots }()
+		return s.execute(ctx, call, adviceIfSlow)
+	case <-ctx.Done():
+		return "", ctx.Err()
+	}
+}
+
+// execute runs a command in a child process, and returns its output followed by its messages. If the command has no
+// result, the error contains them.
+func (s *server) execute(ctx context.Context, call Call, adviceIfSlow string) (string, error) {
+	limited, cancel := context.WithTimeout(ctx, s.TimeLimit)
+	defer cancel()
+	stdout, stderr := &limitedText{maxBytes: maxOutputBytes}, &limitedText{maxBytes: maxMessageBytes}
+	code, err := runChild(limited, call, stdout, stderr)
+	output, messages := stdout.String(), stderr.String()
+	switch {
+	case ctx.Err() != nil:
+		return "", ctx.Err()
+	case err == nil && s.IsResult(code):
+		return joinParagraphs(output, messages), nil
+	case limited.Err() != nil:
+		notice := fmt.Sprintf("stopped at the time limit of %v; %s, or restart `kafkasim mcp` with a larger --max-time", s.TimeLimit, adviceIfSlow)
+		if output == "" {
+			return "", errors.New(notice)
+		}
+		return joinParagraphs("Incomplete result: "+notice+".", messages, output), nil
+	case err != nil:
+		return "", fmt.Errorf("cannot start the command: %w; restart `kafkasim mcp`", err)
+	case messages == "":
+		messages = "the command was killed, probably for lack of memory; " + adviceIfSlow
+	}
+	return "", errors.New(joinParagraphs(messages, output))
+}
+
+// runChild returns the exit code of a child process, or an error if it did not start.
+func runChild(ctx context.Context, call Call, stdout, stderr io.Writer) (exitCode int, err error) {
+	executable, exeErr := os.Executable()
+	folder, folderErr := os.Getwd()
+	if err := errors.Join(exeErr, folderErr); err != nil {
+		return 0, err
+	}
+	cmd := exec.CommandContext(ctx, executable, ChildCommand)
+	cmd.Args[0] = "kafkasim"
+	cmd.Env = []string{"PWD=" + folder, "COLUMNS=" + outputColumns} // The server's variables may hold secrets.
+	cmd.Stdout, cmd.Stderr = stdout, stderr
+	stdin, err := cmd.StdinPipe()
+	if err != nil {
+		return 0, err
+	}
+	cmd.Cancel, cmd.WaitDelay = stdin.Close, killDelay
+	if err := cmd.Start(); err != nil {
+		return 0, err
+	}
+	_ = json.NewEncoder(stdin).Encode(call) // A child without a complete request fails.
+	_ = cmd.Wait()                          // The exit code describes the outcome.
+	return cmd.ProcessState.ExitCode(), nil
+}
+
+func joinParagraphs(paragraphs ...string) (text string) {
+	for _, p := range paragraphs {
+		text = strings.TrimSpace(text + "\n\n" + p)
+	}
+	return text
+}
+
+// A limitedText keeps the start of a command's output, which has the most important part.
+type limitedText struct {
+	maxBytes   int
+	kept       []byte
+	totalBytes int
+}
+
+// Write discards what exceeds the limit.
+func (t *limitedText) Write(p []byte) (int, error) {
+	t.kept = append(t.kept, p[:min(len(p), t.maxBytes-len(t.kept))]...)
+	t.totalBytes += len(p)
+	return len(p), nil
+}
+
+// String returns the text. If it was too long, it ends after a complete line, with a notice.
+func (t *limitedText) String() string {
+	text := string(t.kept)
+	if t.totalBytes > len(text) {
+		if end := strings.LastIndexByte(text, '\n'); end > 0 {
+			text = text[:end]
+		}
+		text += fmt.Sprintf("\n[Truncated after %d of %d bytes. Narrow the request, or use the command line.]", len(text), t.totalBytes)
+	}
+	return strings.ToValidUTF8(text, "")
+}

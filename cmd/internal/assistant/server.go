@@ -1,0 +1,81 @@
+// Package assistant serves kafkasim's commands to coding assistants, over the Model Context Protocol.
+//
+// Each tool call becomes a command line, which a child process of this executable runs. A process can be stopped at any
+// point, returns its memory when it ends, and cannot crash the server or write to the protocol's stream.
+package assistant
+
+import (
+	"context"
+	_ "embed" // for Skill
+	"io"
+	"time"
+
+	"github.com/modelcontextprotocol/go-sdk/mcp"
+)
+
+// Skill is the skill file, which explains when to use kafkasim and how to write a scenario.
+//
+//go:embed SKILL.md
+var Skill string
+
+const instructions = "kafkasim predicts what an Apache Kafka cluster loses, how long it stalls and lags, and what it costs. " +
+	"Use it instead of answering such questions from memory. Before you write a scenario, call lookup with the topic guide. " +
+	"Results mention command-line flags: pass --set PATH=VALUE as an item of set, and other flags as the argument of the same name. " +
+	"A flag without such an argument is available only on the command line."
+
+// maxConcurrentSimulations limits memory use. A single command already uses all cores.
+const maxConcurrentSimulations = 2
+
+// Config holds what the server needs from the program.
+type Config struct {
+	Version   string
+	TimeLimit time.Duration // for one command, without the time that it waits for others
+	// IsResult reports whether a command that ends with an exit code has answered, even if an objective has failed.
+	IsResult func(exitCode int) bool
+}
+
+type server struct {
+	Config
+	slots chan struct{} // holds one element for each running simulation
+}
+
+// Serve answers the requests on stdin until stdin ends or ctx is canceled.
+func Serve(ctx context.Context, config Config, stdin io.Reader, stdout io.Writer) error {
+	s := &server{Config: config, slots: make(chan struct{}, maxConcurrentSimulations)}
+	m := mcp.NewServer(&mcp.Implementation{Name: "kafkasim", Version: config.Version}, &mcp.ServerOptions{Instructions: instructions})
+	m.AddReceivingMiddleware(func(next mcp.MethodHandler) mcp.MethodHandler {
+		return func(callCtx context.Context, method string, request mcp.Request) (mcp.Result, error) {
+			callCtx, cancel := context.WithCancel(callCtx) // At shutdown, the SDK waits for calls without canceling them.
+			defer cancel()
+			defer context.AfterFunc(ctx, cancel)()
+			return next(callCtx, method, request)
+		}
+	})
+	addTool(m, "run", runDescription, s.run)
+	addTool(m, "audit", auditDescription, s.audit)
+	addTool(m, "plan", planDescription, s.plan)
+	addTool(m, "lookup", lookupDescription, s.lookup)
+	if err := m.Run(ctx, &mcp.IOTransport{Reader: io.NopCloser(stdin), Writer: nopCloser{stdout}}); ctx.Err() == nil {
+		return err
+	}
+	return nil
+}
+
+type nopCloser struct{ io.Writer }
+
+// Close does nothing.
+func (nopCloser) Close() error { return nil }
+
+// addTool adds a read-only tool that returns text. The SDK derives the input schema from Input, and turns an error into
+// a result with isError.
+func addTool[Input any](m *mcp.Server, name, description string, handle func(context.Context, Input) (string, error)) {
+	annotations := &mcp.ToolAnnotations{ReadOnlyHint: true, IdempotentHint: true, OpenWorldHint: new(false)}
+	mcp.AddTool(m, &mcp.Tool{Name: name, Description: description, Annotations: annotations},
+		func(ctx context.Context, _ *mcp.CallToolRequest, in Input) (*mcp.CallToolResult, any, error) {
+			text, err := handle(ctx, in)
+			if err != nil {
+				return nil, nil, err
+			}
+			return &mcp.CallToolResult{Content: []mcp.Content{&mcp.TextContent{Text: text}}}, nil, nil
+		})
+}

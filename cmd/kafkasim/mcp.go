@@ -1,0 +1,84 @@
+package main
+
+import (
+	"context"
+	"io"
+	"runtime/debug"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/kafkasim/kafkasim/cmd/internal/assistant"
+	"github.com/kafkasim/kafkasim/cmd/internal/folder"
+)
+
+// defaultToolTimeLimit ends a call before the 60 s after which many clients give up.
+const defaultToolTimeLimit = 55 * time.Second
+
+func (s *session) mcpCommand() *cobra.Command {
+	config := assistant.Config{Version: version, IsResult: func(code int) bool {
+		return code == exitOK || code == exitInconclusive || code == exitObjectiveFailed
+	}}
+	var printsSkill bool
+	cmd := &cobra.Command{
+		Use:   "mcp",
+		Short: "Offer run, audit and plan to a coding assistant",
+		Long: "Serve the Model Context Protocol on stdin and stdout. A coding assistant starts this command, and can then " +
+			"call the tools run, audit, plan and lookup.\n\n" +
+			"The server reads only below the folder in which it was started. It writes no files and makes no network connections.",
+		Example: "  kafkasim mcp --max-time 5m\n  kafkasim mcp --skill > SKILL.md",
+		Args:    argCountBetween(0, 0),
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if printsSkill {
+				_, err := io.WriteString(s.stdout, assistant.Skill)
+				return err
+			}
+			if err := checkTimeLimit(config.TimeLimit); err != nil {
+				return err
+			}
+			if _, isTerminal := terminalWidth(s.stdout.dest); isTerminal {
+				s.logWrapped("", "Waiting for an MCP client on stdin. Add this command to your assistant's MCP servers. Press Ctrl+C to stop it.")
+			}
+			s.interruptPolicy.Store(awaitNormalEnd)
+			return assistant.Serve(cmd.Context(), config, s.stdin, s.stdout)
+		},
+	}
+	cmd.Flags().DurationVar(&config.TimeLimit, "max-time", defaultToolTimeLimit, "stop a tool call after `DURATION`")
+	cmd.Flags().BoolVar(&printsSkill, "skill", false, "print the skill file for assistants, and exit")
+	return cmd
+}
+
+// mcpCallCommand returns the hidden command with which `kafkasim mcp` runs each tool call.
+func (s *session) mcpCallCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:    assistant.ChildCommand,
+		Hidden: true,
+		Args:   argCountBetween(0, 0),
+		RunE:   func(cmd *cobra.Command, _ []string) error { return s.executeToolCall(cmd.Context()) },
+	}
+}
+
+// executeToolCall runs the command line on stdin. The command can write no file, and reads only below the working directory.
+func (s *session) executeToolCall(ctx context.Context) error {
+	debug.SetTraceback("single") // A crash must not write a core file.
+	ctx, call, err := assistant.ReadCall(ctx, s.stdin)
+	if err != nil {
+		return err
+	}
+	if s.files.root, err = folder.OpenWorkingDirectory(); err != nil {
+		return err
+	}
+	s.toolScenario = []byte(call.Scenario)
+	done := make(chan int, 1)
+	go func() { done <- s.execute(ctx, call.Args) }()
+	for canceled, abandoned := ctx.Done(), (<-chan time.Time)(nil); ; {
+		select {
+		case code := <-done:
+			return silentExitError(code)
+		case <-canceled:
+			canceled, abandoned = nil, time.After(interruptGracePeriod)
+		case <-abandoned: // The server may be gone, so this process cannot rely on being killed.
+			return silentExitError(exitInterrupted)
+		}
+	}
+}
