@@ -18,7 +18,7 @@ import (
 // GOLDEN=update regenerates its tables.
 func TestFailureRatesPageIsUpToDate(t *testing.T) {
 	t.Parallel()
-	const file = "../../docs/failure-rates.md"
+	const file = "../../docs/years.md"
 	text, err := os.ReadFile(file)
 	if err != nil {
 		t.Fatal(err)
