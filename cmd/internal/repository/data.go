@@ -29,5 +29,9 @@ func isData(ctx context.Context, f inventory.File, isInGivenFolder bool) bool {
 	return false
 }
 
-// isOwnReport reports whether a text is the JSON output of an earlier audit, which quotes weak settings.
-func isOwnReport(text string) bool { return strings.HasPrefix(text, "{\n  \"verdict\": ") }
+// isOwnOutput reports whether a text is the JSON output of an earlier audit, or the schema that init
+// writes for editors. Both quote Kafka settings that no application uses.
+func isOwnOutput(text string) bool {
+	const headingBytes = 512
+	return strings.HasPrefix(text, "{\n  \"verdict\": ") || strings.Contains(text[:min(len(text), headingBytes)], `"title": "kafkasim scenario"`)
+}

@@ -221,7 +221,7 @@ func (sc *scanner) readFile(ctx context.Context, name string, isInGivenFolder bo
 		sc.noteUnread(ctx, name, errors.New("the file is binary, or in UTF-16 without a byte order mark; save it as UTF-8"))
 	case !isPrintable(name): // Scenarios and patches cannot refer to such a name.
 		sc.noteUnread(ctx, name, errUnprintablePath)
-	case !isData(ctx, f, isInGivenFolder) && !isOwnReport(f.Text) && (inventory.IsRelevant(f) || render.IsGitOpsManifest(f.Text)):
+	case !isData(ctx, f, isInGivenFolder) && !isOwnOutput(f.Text) && (inventory.IsRelevant(f) || render.IsGitOpsManifest(f.Text)):
 		sc.keep(f)
 	}
 }
