@@ -10,8 +10,8 @@ before:
 # The same format as Version in version.go.
 snapshot:
   version_template: >-
-    {{- if eq .Summary .Tag }}{{ .Version }}
-    {{- else if eq .Summary (print .Tag "-dirty") }}{{ .Version }}-dirty
+    {{- if eq .FullCommit "none" }}0.0.0-dev
+    {{- else if eq .Tag (envOrDefault "EXACT_TAG" .Summary) }}{{ .Version }}{{ if .IsGitDirty }}-dirty{{ end }}
     {{- else }}{{ if eq .Version "0.0.0" }}0.0.0{{ else }}{{ incpatch .Version }}{{ end -}}
     -dev.g{{ printf "%.7s" .FullCommit }}{{ if .IsGitDirty }}.dirty{{ end }}
     {{- end }}

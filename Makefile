@@ -50,13 +50,18 @@ build: ## build bin/kafkasim
 bin/kafkasim: go.mod go.sum cmd/internal/assistant/SKILL.md $(shell find *.go cmd harness internal models reports scenarios sim \( -name testdata -o -name node_modules \) -prune -o ! -name '*_test.go' ! -name '*.md' -print)
 	@go build -o $@ ./cmd/kafkasim && touch $@
 
+# GoReleaser ignores the commit in a repository without a remote, and takes any tag for a version.
+VERSION_TAG := git describe --tags --match 'v[0-9]*.*.*' 2>/dev/null
+GORELEASER = GIT_CONFIG_COUNT=1 GIT_CONFIG_KEY_0=remote.origin.url GIT_CONFIG_VALUE_0=. \
+	GORELEASER_CURRENT_TAG=$$($(VERSION_TAG) --abbrev=0 || echo v0.0.0) EXACT_TAG=$$($(VERSION_TAG) --exact-match) goreleaser
+
 # GoReleaser has no flags for its targets and its folder, so it reads an edited configuration.
 dist: ## build release archives, packages and an image (needs GoReleaser)
 	@for tool in goreleaser syft; do command -v $$tool >/dev/null || { \
 		echo "make dist needs $$tool on the PATH; see \"Releases\" in CONTRIBUTING.md" >&2; exit 1; }; done
 	@$(if $(filter yes,$(IMAGE)),,echo 'Skipping the container image, which needs Docker and the platform linux/amd64.')
 	@sed -e 's|^dist: .*|dist: "$(DIST)"|' -e 's|targets: .*|targets: [$(foreach p,$(PLATFORMS),$(subst /,_,$(p)),)]|' .goreleaser.yaml | \
-		goreleaser release --config - --snapshot --clean $(if $(filter yes,$(IMAGE)),,--skip before --skip docker)
+		$(GORELEASER) release --config - --snapshot --clean $(if $(filter yes,$(IMAGE)),,--skip before --skip docker)
 	@cat '$(DIST)/SHA256SUMS'
 
 # The harness is left out because its tests wait for real clients and are slow to link.
