@@ -30,7 +30,8 @@ func (s *session) initCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "init [FILE]",
 		Short: "Create a starter scenario, or one from your own cluster",
-		Long: "Write a commented starter scenario to stdout or to a new file.\n\n" +
+		Long: "Write a commented starter scenario to stdout or to a new file. " +
+			"Beside a file, also write " + schemaFileName + " for completion in editors, unless it exists.\n\n" +
 			"With --from, write a scenario for the cluster, topics and applications that your files define. " +
 			"It reads the same formats as `kafkasim audit`, and uses the first production environment unless --environment names another. " +
 			"Each value has a comment with its file and line, or is marked as a guess.\n\n" +
