@@ -166,6 +166,9 @@ func (x *series) saveMeasurement(c *seriesScenario) error {
 	if len(c.repetitions) == 0 {
 		return nil
 	}
+	for _, p := range c.repetitions { // Unlike simulated runs, measurements by different versions can be combined.
+		p.SharedRunInfo.Header.Version = c.repetitions[0].SharedRunInfo.Header.Version
+	}
 	set, err := part.Merge(c.repetitions, result.ForEachSequential)
 	if err != nil {
 		return err

@@ -38,7 +38,9 @@ func (k *fakeSeriesKafka) measure(_ context.Context, spec *scenario.Spec, o real
 				return nil, err
 			}
 		}
-		if err := o.onRepetition(syntheticHeader(spec, result.Measured, o.seed), syntheticLeaderCrashRun(spec, o.seed, i, 9)); err != nil {
+		header := syntheticHeader(spec, result.Measured, o.seed)
+		header.Version = fmt.Sprintf("0.%d.0", i+1) // as if kafkasim had been upgraded between the repetitions
+		if err := o.onRepetition(header, syntheticLeaderCrashRun(spec, o.seed, i, 9)); err != nil {
 			return nil, err
 		}
 	}

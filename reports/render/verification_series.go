@@ -32,12 +32,18 @@ func seriesSections(s *verify.Series) []section {
 	for _, d := range s.Discarded {
 		discarded = append(discarded, fmt.Sprintf("%s, repetition %d, %s: %s", d.Scenario, d.Repetition, d.Kind, d.Reason))
 	}
+	var flawed []block
+	if len(s.Flawed) > 0 {
+		flawed = []block{bullets(styleWarning, describeOmitted(s.Flawed)...), faintParagraph(fmt.Sprintf(
+			"Without the disturbed runs and the zeros, %s values are inside their intervals.", describeCoverageCount(s.Total.Undisturbed)))}
+	}
 	return []section{
 		{id: "series", title: fmt.Sprintf("Losses, duplicates, stalls and lags in %s of seed %d", format.Count(s.ScenarioCount-len(s.NotCompared), "scenario"), s.Seed), blocks: []block{
 			seriesGoals(s), coverage, faintParagraph("Zeros are the values that are 0 on real Kafka and in the whole interval."),
 		}},
 		{id: "underestimates", title: "Stalls and lags above " + format.Number(verify.MaxUnderestimate) + " times the predicted median", blocks: []block{bullets(styleNormal, underestimates...)}},
 		{id: "misses", title: "Other values outside their intervals", blocks: []block{bullets(styleNormal, others...)}},
+		{id: "flawed", title: "Runs that count despite a disturbance or a skipped fault", blocks: flawed},
 		{id: "discarded", title: "Discarded runs", blocks: []block{bullets(styleWarning, discarded...)}},
 		{id: "not-compared", title: "Scenarios that were not compared", blocks: []block{bullets(styleWarning, describeOmitted(s.NotCompared)...)}},
 	}
@@ -58,7 +64,7 @@ func describeCoverageCount(c verify.CoverageCount) string {
 	return fmt.Sprintf("%d of %d", c.ValuesInsideInterval, c.MeasuredValueCount)
 }
 
-// seriesGoals lists the three accuracy goals of a series, and whether each was met.
+// seriesGoals lists the goals of a series, and whether each was met.
 func seriesGoals(s *verify.Series) (goals outcomeList) {
 	add := func(isMet bool, name, evidence string) {
 		o := outcome{label: "missed", style: styleWarning, name: name, evidence: evidence}
@@ -67,6 +73,7 @@ func seriesGoals(s *verify.Series) (goals outcomeList) {
 		}
 		goals = append(goals, o)
 	}
+	add(len(s.NotCompared) == 0, "every scenario is compared", fmt.Sprintf("observed %d of %d", s.ScenarioCount-len(s.NotCompared), s.ScenarioCount))
 	// Most kinds of loss are 0 in any scenario, so with the zeros even a useless model would meet the goal.
 	add(s.Total.NonZero.Share() >= verify.MinSeriesCoverage, format.WholePercent(verify.MinSeriesCoverage)+" of the values are inside their 95 % intervals",
 		fmt.Sprintf("observed %s, or %s without zeros", format.CoarsePercent(s.Total.All.Share()), format.CoarsePercent(s.Total.NonZero.Share())))

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -34,6 +35,8 @@ type Series struct {
 	Misses      []Miss         `json:"misses"` // largest first
 	Discarded   []DiscardedRun `json:"discarded"`
 	NotCompared []Omitted      `json:"not_compared"`
+	// Flawed lists the warnings of measurements that count although they were disturbed or a fault was skipped.
+	Flawed []Omitted `json:"flawed,omitempty"`
 }
 
 // SeriesCoverage describes the measured values of some metrics and their prediction intervals.
@@ -41,7 +44,10 @@ type SeriesCoverage struct {
 	All CoverageCount `json:"all"`
 	// NonZero leaves out the values that are 0 on real Kafka and in the whole prediction interval.
 	NonZero CoverageCount `json:"non_zero"`
-	// WidthRatio is the median width of the intervals divided by the measured spread. It is null without repetitions.
+	// Undisturbed is NonZero without the disturbed repetitions.
+	Undisturbed CoverageCount `json:"undisturbed"`
+	// WidthRatio is the median width of the intervals divided by the measured spread, among the intervals that are
+	// more than a point. It is null without repetitions.
 	WidthRatio result.Figure `json:"width_ratio"`
 
 	widthRatios []float64
@@ -87,7 +93,7 @@ const (
 	RunInterrupted DiscardKind = "interrupted"
 )
 
-// An Omitted is a scenario of a series that has no measurement or no prediction.
+// An Omitted is a scenario of a series, and the reason why its measurement or prediction is missing or flawed.
 type Omitted struct {
 	Scenario string `json:"scenario"`
 	Reason   string `json:"reason"`
@@ -120,8 +126,8 @@ func (s *Series) Score(inputs []ScenarioInput) {
 		for i := range inputs {
 			for _, name := range metrics.metrics {
 				if r := newSeriesRow(&inputs[i], name); r != nil {
-					group.add(r)
-					s.Total.add(r)
+					group.add(r, inputs[i].DisturbedRepetitions)
+					s.Total.add(r, inputs[i].DisturbedRepetitions)
 					s.Misses = append(s.Misses, r.misses(inputs[i].Measured.Scenario, metrics.isDelay)...)
 				}
 			}
@@ -129,27 +135,35 @@ func (s *Series) Score(inputs []ScenarioInput) {
 		group.WidthRatio = finiteMedian(group.widthRatios)
 		s.Groups = append(s.Groups, group)
 	}
+	for i := range inputs {
+		for _, w := range inputs[i].Measured.Warnings {
+			if w.Kind == diag.MeasurementDisturbed || w.Kind == diag.FaultSkipped {
+				s.Flawed = append(s.Flawed, Omitted{inputs[i].Measured.Scenario, w.Text})
+			}
+		}
+	}
 	s.Total.WidthRatio = finiteMedian(s.Total.widthRatios)
 	slices.SortStableFunc(s.Misses, func(a, b Miss) int { return cmp.Compare(b.size(), a.size()) })
 }
 
-// newSeriesRow compares the total or the peak of a metric. It returns nil if a side has no value.
+// newSeriesRow compares the total or the peak of a metric. It returns nil if neither side has a value.
 func newSeriesRow(in *ScenarioInput, name string) *metricRowState {
 	metric, _ := scenario.MetricByName(name)
 	column := "value"
 	if metric.Kind == result.Distribution {
 		column = "max"
 	}
+	isObserved := false
 	r := newMetricRowState(metric, name, column, in, func(set *result.Set) []float64 {
 		values := slices.Clone(statisticValuesPerRun(set, name, column))
 		for i, v := range values {
-			if math.IsNaN(v) && name == metricname.RebalancePause { // Without this, an unpredicted rebalance would be no miss.
+			if isObserved = isObserved || !math.IsNaN(v); math.IsNaN(v) { // Without this, an event that only one side has, such as a rebalance, would be no miss.
 				values[i] = 0
 			}
 		}
 		return values
 	})
-	if r.PredictedValueCount == 0 || r.MeasuredValueCount == 0 {
+	if !isObserved || r.PredictedValueCount == 0 || r.MeasuredValueCount == 0 {
 		return nil
 	}
 	r.computeRanks(in.Predicted[0].Seed, in.Measured.Scenario)
@@ -158,18 +172,17 @@ func newSeriesRow(in *ScenarioInput, name string) *metricRowState {
 	return r
 }
 
-func (c *SeriesCoverage) add(r *metricRowState) {
-	zeros := 0
-	for _, v := range r.measuredValues {
+func (c *SeriesCoverage) add(r *metricRowState, disturbed []DisturbedRepetition) {
+	var zeros []DisturbedRepetition
+	for i, v := range r.measuredValues {
 		if v == 0 && r.IntervalHigh == 0 {
-			zeros++
+			zeros = append(zeros, DisturbedRepetition{Repetition: i + 1})
 		}
 	}
-	c.All.MeasuredValueCount += r.MeasuredValueCount
-	c.All.ValuesInsideInterval += r.ValuesInsideInterval
-	c.NonZero.MeasuredValueCount += r.MeasuredValueCount - zeros
-	c.NonZero.ValuesInsideInterval += r.ValuesInsideInterval - zeros
-	if !math.IsNaN(r.widthToSpreadRatio) {
+	c.All.add(r, nil)
+	c.NonZero.add(r, zeros)
+	c.Undisturbed.add(r, slices.Concat(zeros, disturbed))
+	if !math.IsNaN(r.widthToSpreadRatio) && r.IntervalHigh > r.IntervalLow {
 		c.widthRatios = append(c.widthRatios, r.widthToSpreadRatio)
 	}
 }

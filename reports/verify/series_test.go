@@ -7,6 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 )
 
 // TestSeriesScore uses 39 predicted runs, whose interval is their whole range.
@@ -30,12 +31,16 @@ func TestSeriesScore(t *testing.T) {
 		"produce.stall": {{10, 41}}, "rebalance.pause": {{none, 4}}, "lag.time": peak(1, 10),
 		"records.lost.acked{topic=events}": {{0, 50}}, "produce.latency": peak(9, 9),
 	})
+	measured.Warnings = append(measured.Warnings, diag.Warning{Kind: diag.MeasurementDisturbed, Text: "the machine froze", Number: 2})
 	var s Series
 	s.Score([]ScenarioInput{NewInput([]*result.Set{predicted}, measured)})
 
 	// Three losses and one rebalance pause are 0 on both sides. The duplicates' 0 is not, because up to 38 were predicted.
 	if s.Total.All != (CoverageCount{12, 9}) || s.Total.NonZero != (CoverageCount{8, 5}) || s.Groups[0].NonZero != (CoverageCount{1, 0}) {
 		t.Errorf("total %+v, losses %+v", s.Total, s.Groups[0])
+	}
+	if s.Total.Undisturbed != (CoverageCount{3, 3}) || len(s.Flawed) != 1 || s.Groups[0].WidthRatio.Known() {
+		t.Errorf("undisturbed %+v, flawed %+v, width of the losses %v", s.Total.Undisturbed, s.Flawed, s.Groups[0].WidthRatio)
 	}
 	// Two values that differ by d have an estimated standard deviation of d·√π/2.
 	if got, want := float64(s.Groups[1].WidthRatio), 38/(2*normalQuantile975*10*math.Sqrt(math.Pi)/2); !(math.Abs(got-want) < 1e-9) {
