@@ -46,6 +46,7 @@ func (g *group) advanceTo(end sim.Time) {
 			for _, p := range g.blockedPartitions {
 				g.partitions[p].blockedSince = max(g.partitions[p].blockedSince, at)
 			}
+			g.waits.chargeIdlePeriod(g, at)
 			g.skipLagFreePeriod(at)
 			continue
 		}

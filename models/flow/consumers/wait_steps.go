@@ -251,6 +251,14 @@ func (w *groupWaits) chargeBlockedPartitions(g *group, rateLimit wait.State) {
 	}
 }
 
+// chargeIdlePeriod charges a period in which the unassigned partitions receive no records. The time still counts for
+// the older records that a later owner reads again.
+func (w *groupWaits) chargeIdlePeriod(g *group, until sim.Time) {
+	if w != nil && len(g.blockedPartitions) > 0 {
+		w.unassigned.pause(timespan.Span{From: g.now, To: until}, only(w.unassignedCause(g).On(wait.Consumer)))
+	}
+}
+
 // awaitsCommit reports whether the owner of a partition is held up only by a commit, during an outage of that partition.
 // The outage is then charged, because the owner could not read the partition anyway.
 func (w *groupWaits) awaitsCommit(g *group, x *groupPartition) bool {
