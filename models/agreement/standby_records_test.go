@@ -144,7 +144,9 @@ func TestModelsRepeatOutboxThroughAPipelineAfterAFailover(t *testing.T) {
 	pipeline[1] += " checkpoint_interval: 1 h,"
 	for _, c := range []standbyCase{
 		{"repeats are processed", faults("earliest"), pipeline, figureRanges{
-			"records.lost.acked": none, lostOnPath: none, "rpo.records": none, "rpo.time": none,
+			"records.lost.acked": none, lostOnPath: none, "rpo.records": none, "rpo.time": none, "records.truncated": none,
+			// ledger has read the first copies of only the 8,500 records before 85 s.
+			"records.duplicated.consumed{group=ledger} by relayed_again": around(8500, 20),
 		}},
 		// The 1,500 records since 85 s stay missing, apart from those in flight.
 		{"repeats are skipped", faults("latest"), pipeline, figureRanges{"rpo.records": around(1500, 20), "rpo.time": around(15, 0.3)}},

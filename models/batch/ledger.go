@@ -71,8 +71,10 @@ func (w *world) settle(c *outcomeCounts, x *finalPlace) {
 	r, readers := &w.cluster.records[x.record], w.topology.topics[w.topology.partitions[x.partition].topicIndex].subscriberGroupMask
 	v := w.verdictOf(x, readers, readers&^r.processedByGroupMask)
 	w.logRecordOutcome(x.record, v.outcome, v.way)
-	// Of a destroyed cluster's log, only the lost records count as truncated. Other truncations count by batch.
-	if v.outcome == eventlog.LostAcked && (x.isInLog() || w.cluster.isLostWithCluster(x.batch) && !w.cluster.isMirrored(x, v.way)) {
+	// Of a destroyed cluster's log, only the lost records count as truncated, unless an outbox has sent them again. Other
+	// truncations count by batch.
+	if v.outcome == eventlog.LostAcked && (x.isInLog() || w.cluster.isLostWithCluster(x.batch) && !w.cluster.isMirrored(x, v.way)) &&
+		!w.cluster.lineage.isSentAgain(x.record) {
 		c.truncatedRecords += int64(r.count)
 		c.ways.Truncated.Add(v.countOf(r.count, w.topology.nameOfGroup(v.group)))
 	}

@@ -175,6 +175,9 @@ func (l *lineage) hasCopyBy(id recordID, scenarioGroup int) bool {
 	return false
 }
 
+// isSentAgain reports whether an outbox has sent a record again.
+func (l *lineage) isSentAgain(id recordID) bool { return l.hasFamily(id) && l.hasCopyBy(id, noGroup) }
+
 // producerOfOriginal returns the index in Spec.Producers of the producer that generated a polled record or its original.
 func (c *cluster) producerOfOriginal(p *polledRecord) int {
 	if c.lineage.hasFamily(p.record) {

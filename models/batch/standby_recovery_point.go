@@ -90,7 +90,7 @@ func (c *cluster) missingRecordsOf(b *batchState, t takeover, failedAt sim.Time,
 	countedUntil, earlierUntil := c.latestTakeover(t.topic, producer, sim.Never), c.latestTakeover(t.topic, producer, failedAt)
 	for x := b.firstRecord; x >= 0; x = c.records[x].nextInBatch {
 		original, hasFamily := l.originalOf(x), l.hasFamily(x)
-		if hasFamily && (isCopied[original] || l.hasCopyBy(x, noGroup)) { // An outbox sends the latter again.
+		if hasFamily && isCopied[original] || l.isSentAgain(x) {
 			continue
 		}
 		created := c.records[original].evenTimes

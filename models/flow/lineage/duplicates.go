@@ -82,6 +82,8 @@ func (g *Graph) resolvePass(p *pass) {
 		if r.TopicIndex == p.origin.TopicIndex {
 			p.resent = p.readPartOf(g.resendsKnownTo(p))
 			extra.Add(p.resent...)
+		} else {
+			extra = g.limitToKnownResends(p, extra)
 		}
 		if spec.Config.ReadCommitted {
 			aborted = nil

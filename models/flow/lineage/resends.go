@@ -1,6 +1,8 @@
 package lineage
 
 import (
+	"slices"
+
 	"github.com/kafkasim/kafkasim/models/flow/effects"
 	"github.com/kafkasim/kafkasim/models/result/way"
 )
@@ -15,6 +17,21 @@ func (g *Graph) resendsKnownTo(p *pass) (copies effects.History) {
 		}
 	}
 	return copies
+}
+
+// limitToKnownResends returns the extra copies that a group receives from an earlier group, without the resent records
+// whose first copies it never receives.
+func (g *Graph) limitToKnownResends(p *pass, copies effects.History) (rest effects.History) {
+	known := g.resendsKnownTo(p)
+	for _, x := range copies {
+		isResend := func(r effects.Resend) bool { return r.To == p.origin && r.At.Sub(0) == x.First }
+		if x.Way == way.RelayedAgain && slices.ContainsFunc(g.Effects.Resends(), isResend) {
+			ofResend := slices.DeleteFunc(slices.Clone(known), func(k way.Count) bool { return k.First != x.First })
+			x.Records = min(x.Records, ofResend.Total())
+		}
+		rest.Add(x)
+	}
+	return rest
 }
 
 // countResends counts the records that an outbox sends again to another cluster as extra copies, unless their first

@@ -11,8 +11,8 @@ import (
 )
 
 // RecountDestroyedLogs corrects the truncated records of destroyed clusters, for which a sampled incident reports the
-// length of its own logs. As in the batch model, only the records that are lost or that a mirror has missed count. It
-// must follow the counts of the paths, which the sampled figure limits.
+// length of its own logs. As in the batch model, only the records that are lost or that a mirror has missed count,
+// unless they are written again on the standby. It must follow the counts of the paths, which the sampled figure limits.
 func (st *Stage) RecountDestroyedLogs(counts *tally.Counts) {
 	if len(st.Spec.Clusters) == 1 {
 		return
@@ -28,7 +28,7 @@ func (st *Stage) RecountDestroyedLogs(counts *tally.Counts) {
 			continue
 		}
 		*isDestroyed.Of(st.Scenario, s) = true
-		missed.Of(st.Scenario, s).Add(st.destructionOf(s, way.NotMirrored, unmirrored[s]))
+		missed.Of(st.Scenario, s).Add(st.destructionOf(s, way.NotMirrored, st.Unreplaced(s, unmirrored[s])))
 	}
 	for i := range counts.Producers {
 		for k := range counts.Producers[i].ByTopic {
