@@ -31,6 +31,8 @@ type candidate struct {
 	isSpent  bool             // whether the search has finished with it
 	// isOutOfBudget is true if the work ran out before one of its variants was parsed, which may thus be valid.
 	isOutOfBudget bool
+	// isInconclusive is true if it helped in the run of the trials, and too few further runs were simulated to confirm or reject it.
+	isInconclusive bool
 }
 
 // A change is the ladder of a setting for one target.

@@ -14,6 +14,9 @@ const (
 	// The bounds on the number of runs that confirm a change. It never exceeds the runs of the original result.
 	minConfirmationRuns = 3
 	maxConfirmationRuns = 20
+	// minRunsToReject is the number of runs from which a change that helps in only one of them counts as useless. If it
+	// helps in half of all runs, five further runs all miss that with a chance of 3 %.
+	minRunsToReject = 6
 	// confirmationShare is the inverse of the fraction of the remaining budget that one confirmation may use.
 	confirmationShare = 3
 	// slack is the fraction of a change's gain that a smaller value may give up.
@@ -133,7 +136,8 @@ func (r *round) extend(ctx context.Context, v *variant, n int) bool {
 }
 
 // helpsInFurtherRuns reports whether a change improves the goal's figure, and not just by chance. Any change that
-// draws other random numbers tends to improve the run of the trials, so the evidence has to come from others.
+// draws other random numbers tends to improve the run of the trials, so the evidence has to come from others. It
+// marks the candidate as inconclusive if they are too few to reject it.
 func (r *round) helpsInFurtherRuns(c *candidate, v *variant) bool {
 	var before, after float64
 	for i, number := range v.numbers {
@@ -151,7 +155,10 @@ func (r *round) helpsInFurtherRuns(c *candidate, v *variant) bool {
 	if v.shortfall(&r.goal.Limit) <= r.goal.Bound {
 		return true
 	}
-	return after <= (1-minGain)*before && v.shortfall(&r.focus) <= (1-minGain)*r.from.shortfall(&r.focus)
+	isLower := v.shortfall(&r.focus) <= (1-minGain)*r.from.shortfall(&r.focus)
+	isConfirmed := isLower && after <= (1-minGain)*before
+	c.isInconclusive = isLower && !isConfirmed && len(v.runs) < minRunsToReject
+	return isConfirmed
 }
 
 // breaksObjective reports whether a trial misses an objective that is met without its change.

@@ -246,15 +246,41 @@ func describeMargin(series []*step) string {
 // describeNoFix describes a round that has found no change.
 func (r *round) describeNoFix() *result.NoFix {
 	tried, untried := r.describeTried()
-	return &result.NoFix{Tried: tried, Untried: untried, Advice: adviceFor(r.sites[0])}
+	return &result.NoFix{Tried: tried, Untried: untried, Advice: cmp.Or(r.describeInconclusive(), adviceFor(r.sites[0]))}
 }
 
-// describeTried lists the changes that a round has simulated, each at its largest value. It also counts those that
-// have no result, although they are not known to be invalid, and those with a major gain that was never confirmed.
+// describeInconclusive names the changes that too few runs could neither confirm nor reject, after any advice for the
+// application. It returns "" if there are none.
+func (r *round) describeInconclusive() string {
+	var actions []string
+	for _, c := range r.candidates {
+		if c.isInconclusive {
+			actions = append(actions, c.describeAction(c.top))
+		}
+	}
+	if len(actions) == 0 {
+		return ""
+	}
+	text := fmt.Sprintf("%s. These changes helped in run %d, but there were too few other runs to confirm them: %s",
+		cmp.Or(adviceFor(r.sites[0]), "none confirmed"), r.number+1, strings.Join(actions, "; "))
+	if r.from.runCount < minRunsToReject {
+		text += fmt.Sprintf(". To test them, use --runs %d or more", minRunsToReject)
+	}
+	return text
+}
+
+// describeTried lists the changes that a round has rejected, each at its largest value. It also counts those that
+// have no result, although they are not known to be invalid, and those with a sufficient gain that was never confirmed.
 func (r *round) describeTried() (tried []string, untried int) {
 	for _, c := range r.candidates {
-		isDecided := c.isSpent && !c.isOutOfBudget
-		if t := c.trials[c.top]; t != nil && t.run.Set != nil && (isDecided || !t.achieves(majorGain)) {
+		if c.isInconclusive {
+			continue
+		}
+		isDecided, leastGain := c.isSpent && !c.isOutOfBudget, minGain
+		if c.class == result.WeakeningFix {
+			leastGain = majorGain
+		}
+		if t := c.trials[c.top]; t != nil && t.run.Set != nil && (isDecided || !t.achieves(leastGain)) {
 			tried = append(tried, c.describeAction(c.top))
 		} else if !isDecided {
 			untried++

@@ -54,3 +54,17 @@ func TestAdviceAfterTheLossOfACluster(t *testing.T) {
 		"consumers.mirror.location=east", "producers.mirror.config.linger.ms=900", "objectives=[max(records.lost.acked) < 30]")
 	checkFlags(t, search(t, lingering, "").Cures, 0, "producers.mirror.config.linger.ms=")
 }
+
+// In run 2, a checkpoint happens to fall within the pause, so more frequent ones shorten the lag only in run 1.
+func TestTooFewRunsDoNotRejectAChange(t *testing.T) {
+	effort.SkipIfShort(t)
+	t.Parallel()
+	c := reruntest.Simulate(t, strings.Replace(lostPrimary, "group: app", "group: sink", 1), "flow",
+		"runs=2", "duration=200 s", "objectives=[max(lag.time) < 10 s]",
+		"faults=[{at: 100 s, kind: group_switch, target: members of sink, offsets: translated, duration: 45 s}]")
+	const change = "every 1 s instead of 60 s"
+	none := search(t, c, "").NoFix
+	if none == nil || strings.Contains(strings.Join(none.Tried, "; "), change) || !strings.Contains(none.Advice, change) {
+		t.Errorf("got %+v, want an unconfirmed change %q", none, change)
+	}
+}
