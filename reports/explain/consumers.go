@@ -53,8 +53,11 @@ func (s situation) describeResizes() string {
 }
 
 func (s situation) describeMissingMembers() string {
-	g := s.group
+	g, failover := s.group, switchOf(s.spec, s.group.Name)
+	from, to := s.period()
 	switch scaling := s.scalingDuringBacklog(); {
+	case failover != nil && failover.Duration != scenario.Forever && failover.At < to && from < failover.At+failover.Duration:
+		return "the group starts on the standby only " + duration(failover.Duration) + " after it has left its cluster"
 	case g.Autoscaler != nil && scaling.smallest == 0:
 		return "the autoscaler had scaled the group to zero"
 	case g.CanReassignConnectTasks():

@@ -253,43 +253,6 @@ func (s situation) describeRestart() string {
 	return text
 }
 
-// recoveryPointParts divides the records that the standby lacks into those without a mirror, those that were still in
-// the producers and those that a mirror had not copied.
-func (s situation) recoveryPointParts() (unmirrored, unsent, uncopied float64) {
-	all, acked := s.valueInRun(metricname.RPORecords), s.valueInRun(metricname.RPOAcked)
-	if base := s.baseMetric(); base == metricname.RPOAcked || base == metricname.RPONoMirror {
-		all = acked
-	}
-	unmirrored = s.valueInRun(metricname.RPONoMirror)
-	return unmirrored, all - acked, acked - unmirrored
-}
-
-// mirrorLag returns the peak lag of the mirror, if its backlog before the outage is the largest part of the recovery
-// point. Otherwise it returns nil.
-func (s situation) mirrorLag() *wait.Wait {
-	unmirrored, unsent, uncopied := s.recoveryPointParts()
-	mirror, found := subjectOfWait(s.spec, s.set, metricname.LagTime, labels{onlyForwarders: true}, wait.Max)
-	if !found || uncopied <= unmirrored || uncopied < unsent || beforeOutage(mirror.Wait) == nil {
-		return nil
-	}
-	return mirror.Wait
-}
-
-func (s situation) describeRecoveryPoint() string {
-	const text = "the mirror had not copied the latest records"
-	switch unmirrored, unsent, uncopied := s.recoveryPointParts(); {
-	case unmirrored >= max(unsent, uncopied):
-		return "no mirror copies the records of the primary cluster to the standby"
-	case unsent > uncopied:
-		return "the records were still in the producers, which kept sending to the primary cluster until they failed over"
-	}
-	if lag := s.mirrorLag(); lag != nil {
-		backlog := result.Subject{Metric: lag.Metric, Statistic: wait.Max, Objective: -1, Run: lag.Run, Wait: beforeOutage(lag)}
-		return Explain(s.spec, s.set, backlog).description().asBacklogOf(lag).after(text)
-	}
-	return text + ", because mirroring is asynchronous"
-}
-
 // describeGroupFailovers describes the group that starts last on its standby, and names those that restore their state
 // there. It returns "" if no group fails over, or if a producer needs longer.
 func (s situation) describeGroupFailovers() string {

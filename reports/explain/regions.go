@@ -25,9 +25,14 @@ func switchOf(spec *scenario.Spec, group string) *scenario.Fault {
 // FollowsLoss reports whether a lag cannot have led to a loss in the given way, because it ended on the standby and the
 // records were destroyed with the cluster that the group had left.
 func FollowsLoss(spec *scenario.Spec, lag *wait.Wait, loss way.Way) bool {
+	return endsOnStandby(spec, lag) && wayTable()[loss].endsInOutage
+}
+
+// endsOnStandby reports whether a lag ended after its group had left for a standby cluster.
+func endsOnStandby(spec *scenario.Spec, lag *wait.Wait) bool {
 	f := switchOf(spec, parseLabels(lag.Metric).group)
 	_, end := lag.Period()
-	return f != nil && end > f.At && wayTable()[loss].endsInOutage
+	return f != nil && end > f.At
 }
 
 // describeBrokenPipeline names a stranded group that keeps a final group from recovering. It returns "" if there is none.

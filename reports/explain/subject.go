@@ -103,10 +103,21 @@ func objectivesBeyondLimit(set *result.Set) (indexes []int) {
 // leader failure causes both, so a lag of similar size is probably a result of the stall.
 const minLagToStallRatio = 3
 
+// isSkipTheMainLoss reports whether consumers skip far more records than are lost in any other way. The skip then comes
+// before the loss of acknowledged records, because neither causes an error in the application.
+func isSkipTheMainLoss(set *result.Set) bool {
+	const minRatio = 10
+	others := slices.DeleteFunc(LossMetrics(), func(name string) bool { return name == metricname.RecordsLostSkipped })
+	return set.MeanOrZero(metricname.RecordsLostSkipped) > minRatio*set.MeanOrZero(MetricWithLargestMean(set, others))
+}
+
 // metricsByPriority returns the metrics of a result without a failed objective, the most important first.
 func metricsByPriority(set *result.Set) []string {
-	metrics := slices.Concat([]string{MetricWithLargestMean(set, WindowMetrics())}, LossMetrics(),
-		UnansweredRequestMetrics(), []string{metricname.RequestsWrong})
+	metrics := []string{MetricWithLargestMean(set, WindowMetrics())}
+	if isSkipTheMainLoss(set) {
+		metrics = append(metrics, metricname.RecordsLostSkipped)
+	}
+	metrics = slices.Concat(metrics, LossMetrics(), UnansweredRequestMetrics(), []string{metricname.RequestsWrong})
 	if set.IsCleanerBehind() {
 		metrics = append(metrics, metricname.CompactionBacklog)
 	}

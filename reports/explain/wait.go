@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/result/wait"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -63,10 +64,22 @@ func (s situation) giveCause(cause string) string {
 }
 
 // beforeOutage returns the part of a lag that is not due to an outage of the cluster, or nil if that is too short
-// to report. It is the backlog that a group had when its cluster was destroyed.
-func beforeOutage(w *wait.Wait) *wait.Wait {
-	before := *w
-	before.Parts = slices.DeleteFunc(slices.Clone(w.Parts), func(p wait.Part) bool { return isOutage(p.Event) })
+// to report. It is the backlog that a group had when its cluster was destroyed. Earlier waits for a broker, as behind a
+// cut link, belong to it if the time of the outage is known.
+func beforeOutage(spec *scenario.Spec, w *wait.Wait) *wait.Wait {
+	before, forBrokers, keptShare := *w, wait.Parts(nil), 0.0
+	before.Parts = nil
+	for _, p := range w.Parts {
+		if isOutage(p.Event) {
+			forBrokers.Add(p.State, p.Seconds)
+		} else {
+			before.Parts.Add(p.State, p.Seconds)
+		}
+	}
+	if at, isKnown := failureDuring(spec, w); isKnown && len(forBrokers) > 0 {
+		keptShare = max(0, 1-max(0, w.At-at.Seconds())/forBrokers.Total())
+	}
+	before.Parts.AddAll(forBrokers, keptShare)
 	before.Seconds = before.Parts.Total()
 	if before.At -= w.Parts.Total() - before.Seconds; before.Seconds < MinReportedDelay.Seconds() {
 		return nil
@@ -75,8 +88,8 @@ func beforeOutage(w *wait.Wait) *wait.Wait {
 }
 
 // asBacklogOf marks the description of the part of a lag before an outage, if its shares differ from those of the lag.
-func (d description) asBacklogOf(lag *wait.Wait) description {
-	if beforeOutage(lag).Seconds < (1-minRelatedShare)*lag.Parts.Total() {
+func (d description) asBacklogOf(spec *scenario.Spec, lag *wait.Wait) description {
+	if beforeOutage(spec, lag).Seconds < (1-minRelatedShare)*lag.Parts.Total() {
 		d.why, d.startsWithName = "before the outage, "+d.why, false
 	}
 	return d

@@ -58,17 +58,18 @@ func (s situation) describeWays() description {
 	d.add(table[s.way.Way].sentence(s), s.forClients(table[s.way.Way].rules...))
 	d.append(s.describeForwarding())
 	if s.wait != nil && table[s.way.Way].endsInOutage {
-		s.wait = beforeOutage(s.wait)
+		s.wait = beforeOutage(s.spec, s.wait)
 	}
 	if s.wait != nil && !s.omitsChain {
 		chain := s.atOrigin().describeWait(nil, false)
 		if table[s.way.Way].endsInOutage {
-			chain = chain.asBacklogOf(s.subject.Wait)
+			chain = chain.asBacklogOf(s.spec, s.subject.Wait)
 		}
 		d.append(chain)
 		return d
 	}
-	i := slices.IndexFunc(ways, func(x way.Count) bool { return x.Way != s.way.Way })
+	// Each group that switches has a fault of its own.
+	i := slices.IndexFunc(ways, func(x way.Count) bool { return x.Way != s.way.Way || x.Way.IsSwitch() && x.Where != s.way.Where })
 	if i >= 0 && ways[i].Records >= minSecondShare*ways.Total() {
 		row, other := table[ways[i].Way], s.withWay(ways[i])
 		d.add("for another "+format.WholePercent(ways[i].Records/ways.Total())+", "+row.sentence(other),

@@ -219,7 +219,8 @@ func (s *site) findWait(set *result.Set, statistic wait.Statistic) (longest *wai
 
 // canFollowFrom reports whether a wait, which may be nil, can have led to the site's problem.
 func (s *site) canFollowFrom(w *wait.Wait) bool {
-	return w != nil && (len(s.ways) == 0 || !explain.FollowsLoss(s.spec, w, s.ways[0].Way))
+	return w != nil && !explain.IsUnrelatedToRPO(s.spec, w, s.metric) &&
+		(len(s.ways) == 0 || !explain.FollowsLoss(s.spec, w, s.ways[0].Way))
 }
 
 func hasPrefix(metric string, prefixes ...string) bool {

@@ -57,6 +57,14 @@ func collectFindings(set *result.Set) []finding {
 			rest = append(rest, f)
 		}
 	}
+	// The verdict leads with the loss that the summary goes on to explain.
+	if c := set.Cause; c != nil && c.Metric == metricname.RecordsLostSkipped && set.Years == nil {
+		from := slices.IndexFunc(rest, func(f finding) bool { return slices.Contains(f.metrics, c.Metric) })
+		to := slices.IndexFunc(rest, func(f finding) bool { return slices.Contains(f.metrics, metricname.RecordsLostAcked) })
+		if 0 <= to && to < from {
+			rest[from], rest[to] = rest[to], rest[from]
+		}
+	}
 	return append(first, rest...)
 }
 

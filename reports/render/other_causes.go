@@ -27,7 +27,8 @@ func summarizeMainCauses(set *result.Set) []summaryLine {
 	if o := set.ObjectiveOf(c); o != nil && o.Verdict == result.Inconclusive && o.Withheld != result.Fail {
 		return []summaryLine{{label: "Why", text: "these runs miss the limit of " + o.Expression + ". Cause: " + why}}
 	}
-	if len(set.Objectives) > 0 && len(objectivesWithVerdict(set, result.Fail)) == 0 {
+	isOneOfSeveralLosses := c.Metric == metricname.RecordsLostSkipped && set.MeanOrZero(metricname.RecordsLostAcked) > 0
+	if (len(set.Objectives) > 0 || isOneOfSeveralLosses) && len(objectivesWithVerdict(set, result.Fail)) == 0 {
 		if c.Metric == metricname.LagTime && hasObjectiveOnLag(set) {
 			return []summaryLine{{label: "Problem", text: "some lag remains, within the objective. Cause: " + c.Why}}
 		}
