@@ -1635,7 +1635,7 @@ scenarios:
     # This is the viewing-history service that Netflix described (S. Podila, QCon Plus 2021). It handles
     # a million records per second in the evening. Producers use acks=1, avoid under-replicated
     # partitions and never block the caller. The machines have typical cloud failure rates
-    # (docs/failure-rates.md).
+    # (docs/years.md).
     #
     # What happens:
     # - Durability is about seven nines. Almost all losses have one of two causes. A paused broker loses
@@ -1811,7 +1811,7 @@ scenarios:
     # Question: How durable is a cluster over a year?
     #
     # A cloud availability zone has an outage once in 33 years. It lasts for hours and affects half of
-    # the zone's machines, some of which never return (docs/failure-rates.md). This scenario simulates
+    # the zone's machines, some of which never return (docs/years.md). This scenario simulates
     # ten years with only these failures.
     #
     # What happens:

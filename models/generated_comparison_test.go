@@ -22,7 +22,7 @@ import (
 // TestFlowModelAgreesWithBatchModel compares every metric of generated scenarios. The flow model
 // must be within the metric's tolerance, or its result must list the metric as an approximation.
 // A listed headline figure must still be within a factor of 1.5, or within the factor that objectives
-// on it must allow for. docs/accuracy.md has the tolerances, and docs/days.md the approximations.
+// on it must allow for. models/agreement/README.md has the tolerances, and docs/days.md the approximations.
 func TestFlowModelAgreesWithBatchModel(t *testing.T) {
 	kinds := faultKindsSupportedByBothModels()
 	features := slices.Concat(clusterScenarioFeatures(), producerScenarioFeatures(), consumerScenarioFeatures())
@@ -246,7 +246,7 @@ func isBetweenNeighbouringPercentiles(batch *result.Metric, statistic string, va
 type tolerance struct{ relative, absolute float64 }
 
 // toleranceOf returns the tolerance for one statistic of a metric, or false if the metric's unit
-// has none. Keep docs/accuracy.md in sync with it.
+// has none. Keep models/agreement/README.md in sync with it.
 func toleranceOf(m *result.Metric, statistic string, batch *result.Set) (tolerance, bool) {
 	name := withoutLabels(m.Name)
 	// The flow model times the steps of an incident to about a second, so counts of records can be

@@ -112,8 +112,6 @@ func commandStubs() []commandStub {
 		{`^curl .* http://prometheus:9090/`, "it needs a cluster's Prometheus", ""},
 		{`^make kafka-image$`, "it builds an image of real Kafka", ""},
 		{`^bin/kafkasim verify ([a-z-]+$|--suite generated )`, "it runs real Kafka", ""},
-		{`^go test \./models -run TestFlowModelAccuracy `, "it takes minutes", ""},
-		{`^go test \./models/agreement .* -run TestOrdinary(Scenarios|Pipelines) `, "it takes up to a quarter of an hour", ""},
 	}
 }
 

@@ -7,7 +7,7 @@ import (
 
 // An Approximation lists metrics that a simulation model is known to estimate only roughly in this
 // scenario, and explains why. Flow model metrics that are not listed are within the tolerances
-// given in docs/accuracy.md.
+// given in models/agreement/README.md.
 type Approximation struct {
 	Metrics    []string `json:"metrics"`              // names of the approximate metrics, without labels
 	Statistics []string `json:"statistics,omitempty"` // affected statistics of a distribution, such as "max"; empty means all

@@ -11,7 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
-// Differences up to these sizes are trivial. The last three are tolerances of the flow model (docs/accuracy.md).
+// Differences up to these sizes are trivial. The last three are tolerances of the flow model (models/agreement/README.md).
 const (
 	trivialCount          = 5 // about what one request in flight holds
 	trivialSeconds        = 1 // the flow model times the steps of an incident to about a second

@@ -199,7 +199,7 @@ const (
 		"until it is acknowledged, and is lost if the process dies." + definedIn +
 		"clients/.../producer/internals/RecordAccumulator.java; KafkaProducer.send"
 	threadRule rule = "A thread is blocked until the downstream service responds or the call times out. Calls queue when " +
-		"no thread is free, and a timeout does not cancel the downstream work." + definedIn + "docs/services.md"
+		"no thread is free, and a timeout does not cancel the downstream work." + definedIn + "docs/migration.md"
 )
 
 // clientsPage cites the sources of each client library.

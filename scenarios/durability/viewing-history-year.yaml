@@ -3,7 +3,7 @@
 # This is the viewing-history service that Netflix described (S. Podila, QCon Plus 2021). It handles
 # a million records per second in the evening. Producers use acks=1, avoid under-replicated
 # partitions and never block the caller. The machines have typical cloud failure rates
-# (docs/failure-rates.md).
+# (docs/years.md).
 #
 # What happens:
 # - Durability is about seven nines. Almost all losses have one of two causes. A paused broker loses

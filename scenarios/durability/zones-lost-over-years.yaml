@@ -1,7 +1,7 @@
 # Question: How durable is a cluster over a year?
 #
 # A cloud availability zone has an outage once in 33 years. It lasts for hours and affects half of
-# the zone's machines, some of which never return (docs/failure-rates.md). This scenario simulates
+# the zone's machines, some of which never return (docs/years.md). This scenario simulates
 # ten years with only these failures.
 #
 # What happens:

@@ -162,7 +162,7 @@ type rawFleetFailures struct {
 
 func fleetSchema(f *rawFleetFailures) mapSchema {
 	return mapSchema{"a fleet", []mapField{
-		{"fleet", "adds the typical random failures of a type of machine, such as aws_ebs (see docs/failure-rates.md)", true, enumDecoder(&f.machineKind, machineKindChoices()...)},
+		{"fleet", "adds the typical random failures of a type of machine, such as aws_ebs (see docs/years.md)", true, enumDecoder(&f.machineKind, machineKindChoices()...)},
 		{"rates", "which estimate of the failure rates to use (default: likely)", false, enumDecoder(&f.failureRateLevel, failureRateChoices()...)},
 		{"cluster", "the affected cluster (default: all)", false, nameDecoder(&f.cluster)},
 	}}

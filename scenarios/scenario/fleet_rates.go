@@ -12,7 +12,7 @@ import (
 type lowLikelyHighEstimates [3]float64
 
 // A failureMode is one kind of random failure in a failure preset, such as a dead disk, with its
-// rates and their sources. docs/failure-rates.md lists all failure modes and their sources.
+// rates and their sources. docs/years.md lists all failure modes and their sources.
 type failureMode struct {
 	machineKinds             []MachineKind
 	causeDescription         string
@@ -27,7 +27,7 @@ type failureMode struct {
 	hasCorrelatedBursts      bool                   // true if some failures affect two machines of one rack in quick succession
 	isHumanError             bool
 	rateEvidenceLevel        evidenceLevel
-	citations                string // sources of the rates; docs/failure-rates.md has links for the [bracketed] names
+	citations                string // sources of the rates; docs/years.md has links for the [bracketed] names
 }
 
 // downtimeDistribution is a lognormal downtime, given by its median and 99th percentile.

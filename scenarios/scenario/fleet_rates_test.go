@@ -14,7 +14,7 @@ import (
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
-// docs/failure-rates.md must show the current failure rates and link to their sources.
+// docs/years.md must show the current failure rates and link to their sources.
 // GOLDEN=update regenerates its tables.
 func TestFailureRatesPageIsUpToDate(t *testing.T) {
 	t.Parallel()

@@ -16,7 +16,7 @@ import (
 )
 
 // Approximations lists the metrics that can differ from the batch model's in a scenario by more than the
-// tolerances in docs/accuracy.md. TestFlowModelAgreesWithBatchModel (package models) fails for any
+// tolerances in models/agreement/README.md. TestFlowModelAgreesWithBatchModel (package models) fails for any
 // difference that is not listed, and for a headline figure that differs by more than its factor.
 func Approximations(spec *scenario.Spec, facts *Facts) (list []result.Approximation) {
 	c := newConditions(spec, facts)
