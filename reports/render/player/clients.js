@@ -67,7 +67,7 @@ function groupView(stage, group) {
   const status = liveText(stage, "small", (t) =>
     valueAt(group.rebalancing, t) ? "rebalancing" : `${valueAt(group.running, t)} running`,
   );
-  const lag = liveText(stage, "", (t) => `Lag ${formatCount(valueAt(group.lag, t), "record")}`);
+  const lag = liveText(stage, "", (t) => `Backlog ${formatCount(valueAt(group.lag, t), "record", 1e4)}`);
   const members = (group.members ?? []).map((member) => memberView(stage, group, member));
   return create(
     "div",
@@ -86,7 +86,7 @@ function memberView(stage, group, member) {
     if (state !== "up" || group.shared) {
       return state;
     }
-    return valueAt(member.partitions, t) ? `lag ${formatNumber(valueAt(member.lag, t), 1e4)}` : "idle";
+    return valueAt(member.partitions, t) ? `backlog ${formatNumber(valueAt(member.lag, t), 1e4)}` : "idle";
   });
   const element = targetElement(
     stage,

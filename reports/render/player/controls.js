@@ -1,8 +1,8 @@
 /** @import {Playhead} from "./playhead.js" */
 /** @import {Stage} from "./types.js" */
-import { button, create, liveAttribute, liveText } from "./dom.js";
-import { formatCount, formatDuration, formatNumber, formatTime, roundUpDuration } from "./format.js";
-import { valueAt } from "./track.js";
+import { button, create, liveAttribute, liveText, watch } from "./dom.js";
+import { formatCount, formatDuration, formatNumber, formatTime } from "./format.js";
+import { peakOf, valueAt } from "./track.js";
 
 /** @type {(stage: Stage, playhead: Playhead) => HTMLElement} */
 export function controlsView(stage, playhead) {
@@ -20,21 +20,26 @@ export function controlsView(stage, playhead) {
     "div",
     "controls",
     create("span", "buttons", play, previous, next, back, forward),
-    speedSelector(playhead),
+    speedSelector(stage, playhead),
     liveText(stage, "clock", (time) => formatTime(stage.scene, time)),
     lossCounter(stage),
   );
 }
 
-/** @type {(playhead: Playhead) => HTMLElement} */
-function speedSelector(playhead) {
-  const relative = [1 / 60, 1 / 6, 1 / 2, 1, 2, 5].map((f) => roundUpDuration(f * playhead.speed));
-  const options = [...new Set([100, 1000, ...relative])].map((speed) => {
+/** @type {(stage: Stage, playhead: Playhead) => HTMLElement} */
+function speedSelector(stage, playhead) {
+  const options = playhead.speeds.map((speed) => {
     const label = speed < 60_000 ? `${speed / 1000}× speed` : `${formatDuration(speed)} per s`;
-    return new Option(label, String(speed), false, speed === playhead.speed);
+    return new Option(label, String(speed));
   });
   const select = create("select", "button", ...options);
-  select.value = String(playhead.speed);
+  watch(
+    stage,
+    () => String(playhead.speed),
+    (speed) => {
+      select.value = speed;
+    },
+  );
   select.ariaLabel = "Speed";
   select.addEventListener("change", () => {
     playhead.speed = Number(select.value);
@@ -45,11 +50,16 @@ function speedSelector(playhead) {
 /** @type {(stage: Stage) => HTMLElement} */
 function lossCounter(stage) {
   const { totals, losses = [] } = stage.scene;
+  // An incident is a shortened sample, which may lack the losses that the verdict reports.
+  const inWholeRun = stage.scene === stage.main ? 0 : peakOf(stage.main.totals.lost);
   const counter = liveText(stage, "lost", (time) => {
     const count = valueAt(totals.lost, time);
+    if (inWholeRun) {
+      return `✕ ${formatCount(inWholeRun, "record")} lost in the whole run, ${formatNumber(count)} in this sample`;
+    }
     return count ? `✕ ${formatCount(count, "record")} lost` : "No loss so far";
   });
-  liveAttribute(stage, counter, "data-count", (time) => String(valueAt(totals.lost, time)));
+  liveAttribute(stage, counter, "data-count", (time) => String(inWholeRun || valueAt(totals.lost, time)));
   liveAttribute(stage, counter, "title", (time) =>
     losses.map((l) => `${l.metric}: ${formatNumber(valueAt(l.records, time))}`).join("\n"),
   );

@@ -16,9 +16,9 @@ export function formatNumber(n, abbreviateFrom = 1e6) {
   return (n < abbreviateFrom ? exact : compact).format(n);
 }
 
-/** @type {(n: number, noun: string) => string} */
-export function formatCount(n, noun) {
-  return `${formatNumber(n)} ${noun}${n === 1 ? "" : "s"}`;
+/** @type {(n: number, noun: string, abbreviateFrom?: number) => string} */
+export function formatCount(n, noun, abbreviateFrom) {
+  return `${formatNumber(n, abbreviateFrom)} ${noun}${n === 1 ? "" : "s"}`;
 }
 
 /** @type {(partition: Partition) => string} */

@@ -102,7 +102,7 @@ export function legendView() {
   const entries = Object.entries(labels).map(([role, label]) => {
     const chip = create("span", "chip");
     chip.setAttribute("data-role", role);
-    return create("span", "chips", chip, label);
+    return create("span", "chips", chip, create("span", "", label));
   });
   return create("div", "legend", ...entries);
 }

@@ -63,6 +63,10 @@ export class Player {
     host.replaceChildren(this.#root);
   }
 
+  get mainScene() {
+    return this.#main;
+  }
+
   /** Returns the time in the main run. While an incident is open, this is the incident's start. */
   time() {
     const time = this.#scene === this.#main ? this.#playhead.time : this.#scene?.started_at;
@@ -72,6 +76,11 @@ export class Player {
   /** Returns the number of the open incident, from 1, or 0 for the main run. */
   incident() {
     return Math.max(0, [...this.#tabs.keys()].indexOf(this.#scene ?? this.#main));
+  }
+
+  /** Returns the start of each incident in the main run. */
+  incidentTimes() {
+    return [...this.#tabs.keys()].slice(1).map((scene) => (scene.started_at ?? 0) / second);
   }
 
   /** @param {number} number from 1; an incident that does not exist is ignored */
@@ -86,6 +95,16 @@ export class Player {
 
   play() {
     this.#playhead.play();
+  }
+
+  /**
+   * Plays at the lowest speed that reaches a time within ten seconds. It does not stop there.
+   * @param {number} seconds
+   */
+  playTowards(seconds) {
+    const { speeds, time } = this.#playhead;
+    this.#playhead.speed = speeds.find((speed) => time + 10 * speed >= seconds * second) ?? Math.max(...speeds);
+    this.play();
   }
 
   pause() {
@@ -117,7 +136,7 @@ export class Player {
       this.#dispatch("replay-select", { ...target, element });
     };
     const isSelectable = this.#isSelectable && scene === this.#main;
-    this.#body.replaceChildren(sceneView(scene, this.#playhead, isSelectable ? select : undefined));
+    this.#body.replaceChildren(sceneView(scene, this.#main, this.#playhead, isSelectable ? select : undefined));
     this.#playhead.addEventListener("change", () => {
       this.#root.setAttribute("data-time", String(Math.round(this.#playhead.time) / second));
       this.#moveChartCursors?.(this.time());

@@ -67,6 +67,8 @@ func TestReplayInBrowser(t *testing.T) {
 	page, messages := browser.New(t), golden.NewMessages(t)
 	set := openReport(t, page, "batch", "30 s", "5 s")
 	checkText(t, page, ".replay-producer", markup)
+	checkText(t, page, "[data-series=lost] .replay-scale", fmt.Sprintf("0–%g", set.MeanOrZero("records.lost.acked")))
+	checkText(t, page, "[data-series=replicas] .replay-scale", "0–3")
 	checkStepping(t, page, set, messages)
 	checkScrubbingAndPlaying(t, page, messages)
 	checkSelection(t, page)
@@ -81,9 +83,26 @@ func TestReplayInBrowser(t *testing.T) {
 	} else {
 		checkText(t, page, ".replay", note)
 	}
+	checkText(t, page, ".replay-lost", "lost in the whole run")
 	page.Click("[data-action=scene]:first-child")
 	checkText(t, page, ".replay-clock", "08:00:00")
 	page.WaitFor(broker + "[data-state=paused]")
+	checkOutageIsPlayedSlowly(t, page)
+}
+
+// At an hour per second, the pause of 12 s would fall between two frames.
+func checkOutageIsPlayedSlowly(t *testing.T, page *browser.Page) {
+	t.Helper()
+	page.Click("[data-action=back]")
+	page.Eval(`window.framesInPause = 0, document.addEventListener("replay-time", ({detail}) => {
+		framesInPause += detail.time > 8 * 3600 && detail.time < 8 * 3600 + 12;
+	})`, nil)
+	page.Click("[data-action=play]")
+	page.WaitUntil("framesInPause >= 5 || " + currentTime + " > 9 * 3600")
+	var frames int
+	if page.Eval("framesInPause", &frames); frames < 5 {
+		t.Errorf("%d frames show the pause", frames)
+	}
 }
 
 func checkStepping(t *testing.T, page *browser.Page, set *result.Set, messages *golden.Messages) {

@@ -1,5 +1,5 @@
 /** @import {Scene} from "./types.js" */
-import { hour, roundUpDuration, second } from "./format.js";
+import { hour, minute, roundUpDuration, second } from "./format.js";
 
 /** The position in a scene. It dispatches "change" whenever it moves, starts or stops. */
 export class Playhead extends EventTarget {
@@ -18,6 +18,14 @@ export class Playhead extends EventTarget {
     this.step = scene.end >= 6 * hour ? hour : roundUpDuration(scene.end / 120);
     /** The simulated milliseconds per second of playing. A scene takes at most 40 s by default. */
     this.speed = roundUpDuration(scene.end / 40);
+    const relative = [1 / 60, 1 / 6, 1 / 2, 1, 2, 5].map((factor) => roundUpDuration(factor * this.speed));
+    /** The speeds to choose from, in ascending order. */
+    this.speeds = [...new Set([100, 1000, ...relative])];
+    const gaps = this.events.slice(1).map((to, i) => ({ from: this.events[i], to }));
+    /** The periods between two events, of which at least one is a fault, a loss or a recovery. */
+    this.keyPeriods = gaps.filter(
+      ({ from, to }) => from.at < to.at && (from.kind !== "change" || to.kind !== "change"),
+    );
   }
 
   /**
@@ -78,6 +86,24 @@ export class Playhead extends EventTarget {
   }
 
   /**
+   * Returns the position after playing for some milliseconds. At a minute per second or more, an outage
+   * would pass in a few frames, so each key period lasts at least 2 s, or its share of 30 s.
+   * @param {number} elapsed
+   */
+  #timeAfter(elapsed) {
+    const time = this.time + (elapsed / second) * this.speed;
+    const period = this.speed >= minute && this.keyPeriods.find(({ to }) => to.at > this.time);
+    if (!period) {
+      return time;
+    }
+    if (this.time < period.from.at) {
+      return Math.min(time, period.from.at);
+    }
+    const minDuration = Math.min(2 * second, (30 * second) / this.keyPeriods.length);
+    return Math.min(time, period.to.at, this.time + (elapsed / minDuration) * (period.to.at - period.from.at));
+  }
+
+  /**
    * @param {number} time
    * @param {number} frameStart
    */
@@ -87,7 +113,7 @@ export class Playhead extends EventTarget {
       this.#frame = requestAnimationFrame((now) => {
         // A hidden tab gets no frames, and must not skip ahead when it is shown again.
         const elapsed = Math.max(0, Math.min(now - frameStart, second / 4));
-        this.#advance(this.time + (elapsed / second) * this.speed, now);
+        this.#advance(this.#timeAfter(elapsed), now);
       });
     }
     this.seek(time);

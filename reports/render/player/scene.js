@@ -10,13 +10,13 @@ import { timelineView } from "./timeline.js";
 
 /**
  * Builds all views of a scene, which then follow the playhead.
- * @type {(scene: Scene, playhead: Playhead, select: Stage["select"]) => HTMLElement}
+ * @type {(scene: Scene, main: Scene, playhead: Playhead, select: Stage["select"]) => HTMLElement}
  */
-export function sceneView(scene, playhead, select) {
+export function sceneView(scene, main, playhead, select) {
   /** @type {((time: number) => void)[]} */
   const updates = [];
   /** @type {Stage} */
-  const stage = { scene, select, onTime: (update) => updates.push(update) };
+  const stage = { scene, main, select, onTime: (update) => updates.push(update) };
   playhead.addEventListener("change", () => {
     for (const update of updates) {
       update(playhead.time);
@@ -29,10 +29,10 @@ export function sceneView(scene, playhead, select) {
     "scene",
     isIncident ? note : "",
     create("div", "header", controlsView(stage, playhead), captionView(stage, playhead)),
-    timelineView(stage, playhead),
     create("div", "stage", producersView(stage), brokersView(stage), consumersView(stage)),
-    partitionsView(stage),
     legendView(),
+    timelineView(stage, playhead),
+    partitionsView(stage),
     isIncident ? "" : note,
     eventListView(scene, playhead),
   );

@@ -1,9 +1,12 @@
 /** @import {Playhead} from "./playhead.js" */
 /** @import {Stage, Track} from "./types.js" */
-import { create, createSVG, liveAttribute, liveText } from "./dom.js";
+import { create, createSVG, liveAttribute, liveText, watch } from "./dom.js";
 import { eventSymbol } from "./events.js";
 import { formatNumber, formatTime, roundUpDuration } from "./format.js";
 import { peakOf, valueAt } from "./track.js";
+
+// The charts of waiting records reach at least this high, so that normal load looks small.
+const minRecordScale = 100;
 
 /**
  * Shows the run's totals and events over time, below a transparent slider for scrubbing.
@@ -19,6 +22,11 @@ export function timelineView(stage, playhead) {
   const marks = playhead.events.map((event, i) => {
     const mark = place(eventSymbol(event), event.at);
     mark.title = `${formatTime(scene, event.at)}: ${event.text}`;
+    watch(
+      stage,
+      (time) => event.at > time,
+      (isFuture) => mark.toggleAttribute("data-future", isFuture),
+    );
     mark.addEventListener("click", () => playhead.showEvent(i));
     return mark;
   });
@@ -32,21 +40,22 @@ export function timelineView(stage, playhead) {
   const strips = create(
     "div",
     "strips",
-    strip(stage, "buffered", "Buffered in producers", scene.totals.buffered),
+    strip(stage, "buffered", "Buffered in producers", scene.totals.buffered, minRecordScale),
     strip(stage, "replicas", "Under-replicated partitions", scene.totals.under_replicated),
-    strip(stage, "lag", "Consumer lag", scene.totals.lag),
+    strip(stage, "lag", "Consumer backlog", scene.totals.lag, minRecordScale),
     ...resized.map(({ name, running }) =>
       strip(stage, "consumers", scene.groups?.length === 1 ? "Running consumers" : `Consumers of ${name}`, running),
     ),
     strip(stage, "lost", "Lost records", scene.totals.lost),
     create("div", "overlay", cursor, slider(stage, playhead)),
   );
+  stage.onTime((time) => strips.style.setProperty("--played", `${(100 * time) / scene.end}%`));
   return create("div", "timeline", create("div", "marks", ...marks), strips, ticks);
 }
 
-/** @type {(stage: Stage, name: string, title: string, track: Track) => HTMLElement} */
-function strip(stage, name, title, track) {
-  const peak = Math.max(1, peakOf(track));
+/** @type {(stage: Stage, name: string, title: string, track: Track, minScale?: number) => HTMLElement} */
+function strip(stage, name, title, track, minScale = 1) {
+  const peak = Math.max(minScale, peakOf(track));
   const steps = (track ?? []).map((n, i) => (i % 2 ? `V${100 - (92 * n) / peak}` : `H${(1000 * n) / stage.scene.end}`));
   const chart = createSVG(
     "svg",
@@ -54,7 +63,9 @@ function strip(stage, name, title, track) {
     createSVG("path", { d: `M0 100${steps.join("")}H1000V100` }),
   );
   const value = liveText(stage, "value", (time) => formatNumber(valueAt(track, time)));
-  const element = create("div", "strip", create("span", "row", title, value), chart);
+  const label = create("span", "row", create("span", "title", title), value);
+  const scale = create("span", "scale", `0–${formatNumber(peak, 1e4)}`);
+  const element = create("div", "strip", label, chart, scale);
   element.setAttribute("data-series", name);
   return element;
 }

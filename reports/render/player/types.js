@@ -45,6 +45,7 @@
  * updates them for a time.
  * @typedef {object} Stage
  * @property {Scene} scene
+ * @property {Scene} main the whole run, which differs from scene while an incident is open
  * @property {(update: (time: number) => void) => void} onTime
  * @property {((target: Target, element: HTMLElement) => void) | undefined} select
  */

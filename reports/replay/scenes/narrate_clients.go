@@ -55,7 +55,7 @@ func (n *narrator) addLagPeaks() {
 	const maxPeaks, minLagPeak = 2, 100
 	for _, g := range keepHighest(n.Scene.Groups, maxPeaks, rankGroup) {
 		if peak := g.Lag.Peak(); peak.Value >= minLagPeak {
-			n.addText(peak.At, playback.ChangeEvent, fmt.Sprintf("The lag of %s reached about %s records.", g.Name, format.RoundedCount(float64(peak.Value))))
+			n.addText(peak.At, playback.ChangeEvent, fmt.Sprintf("The backlog of %s reached about %s records.", g.Name, format.RoundedCount(float64(peak.Value))))
 		}
 	}
 }
