@@ -2,9 +2,12 @@ package render
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
+	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // SummaryHTML returns the verdict, waits and key figures of a result, for a page that uses Stylesheet.
@@ -14,10 +17,35 @@ func SummaryHTML(set, previous *result.Set) string {
 	d.chart, d.lead = nil, nil
 	if previous != nil {
 		d.keyFigures = addPreviousValues(d.keyFigures, set, previous)
+		d.verdict = leadWithOutcome(d.verdict, set, previous)
 	}
 	h := &htmlWriter{headingLevel: 1}
 	d.writeFirstScreen(h)
 	return h.String()
+}
+
+// leadWithOutcome returns the verdict after a change that makes a scenario meet its objectives. The headline
+// states what happens now, and the objectives come last. It returns any other verdict unchanged.
+func leadWithOutcome(v verdict, set, previous *result.Set) verdict {
+	findings := collectFindings(set)
+	isMet := v.style == styleSuccess && len(set.Objectives) > 0 && set.HardwareGuess == nil
+	hasOwnHeadline := set.Years != nil || set.SurvivedFault() != "" || len(findings) > 0 && findings[0].isAboutWindows
+	if !isMet || hasOwnHeadline || len(objectivesWithVerdict(previous, result.Fail)) == 0 {
+		return v
+	}
+	sentences, _ := describeFindings(set, findings)
+	isLossless := set.MeanOrZero(metricname.RecordsGenerated) > 0 && lostFraction(set) == 0 && set.FindOmission(result.LostRecordMetricNames()...) == nil
+	if isLossless && lostFraction(previous) > 0 {
+		headline := "No records are lost."
+		if slices.ContainsFunc(findings, func(f finding) bool { return f.isAboutLoss }) { // A loss is still possible.
+			headline = "No records are lost in " + format.Count(set.Replications, "run") + "."
+		}
+		sentences = append([]string{headline}, findingSentences(findings)...)
+	}
+	objectives, _ := describeUnfailedObjectives(set)
+	useTerms := set.About.UseScenarioTerms()
+	v.headline, v.details = useTerms(sentences[0]), useTerms(strings.Join(append(sentences[1:], objectives), " "))
+	return v
 }
 
 // addPreviousValues returns the key figures of set as changes from previous. A kind of loss that no

@@ -48,7 +48,10 @@ func TestPlaygroundInBrowser(t *testing.T) {
 	u.makeMistakes()
 	u.cancelRun()
 	u.openFileWithMarkup()
-	u.takeLesson()
+	u.openManifest()
+	u.breakBrokerInLongRun()
+	u.takeTour(newCatalog(&config).Lessons)
+	u.changeScenarioInLesson()
 }
 
 func (u user) waitForRun() {
@@ -74,12 +77,12 @@ func (u user) checkLayout(view string) {
 	u.t.Helper()
 	for _, width := range []int{400, 1280} {
 		u.Resize(width, 900)
-		u.WaitUntil(fmt.Sprint("sidebar.open === ", width == 1280))
+		u.WaitUntil(fmt.Sprintf("sidebar.open === (lesson.hidden && %t)", width == 1280))
 		if view == "controls" || view == "yaml" {
 			u.Eval("sidebar.open = true", nil)
 		}
 		var overflowing []string
-		u.Eval(`scrollTo(0, 0), [...document.querySelectorAll("html, dialog, #sidebar")].filter(e => e.scrollWidth > e.clientWidth).map(e => e.tagName)`, &overflowing)
+		u.Eval(`scrollTo(0, 0), [...document.querySelectorAll("html, dialog, #side, #lesson")].filter(e => e.scrollWidth > e.clientWidth).map(e => e.tagName)`, &overflowing)
 		if len(overflowing) > 0 {
 			u.t.Errorf("%s at %d px: %v overflow", view, width, overflowing)
 		}
@@ -102,6 +105,8 @@ func (u user) breakBroker() {
 	u.waitForRun()
 	u.checkMessage(".verdict.bad h1")
 	u.expectText(".fault", "pause: broker 1")
+	u.Eval("scrollTo(0, 0)", nil)
+	u.expect(`isSeen(".verdict, #fix, .replay-broker")`)
 	u.WaitUntil(u.WaitFor(".replay") + ".dataset.time > 6.5") // It plays from a second before the fault.
 	u.Click("[data-action=previous]")
 }
@@ -141,7 +146,7 @@ func (u user) fixLoss() {
 	u.Eval(acks+".focus()", nil)
 	u.Press("ArrowDown")
 	u.waitForRun()
-	u.WaitFor(".verdict.good")
+	u.checkMessage(".verdict.good h1")
 	u.WaitFor(`.replay-lost[data-count="0"]`)
 	u.expectText(".key-figures", " → 0")
 	u.expectText("#comparison", "acks: 1 → all")
@@ -178,15 +183,20 @@ func (u user) cancelRun() {
 	u.Click("#show-controls")
 }
 
-func (u user) openFileWithMarkup() {
-	const markup = "<s id=markup>"
-	path := filepath.Join(u.t.TempDir(), "markup.yaml")
-	if err := os.WriteFile(path, []byte(strings.Replace(healthyScenario, "billing", markup, 1)+"description: "+markup), 0o600); err != nil {
+func (u user) openFile(name, text string) {
+	path := filepath.Join(u.t.TempDir(), name)
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		u.t.Fatal(err)
 	}
 	var input struct{ Result struct{ ObjectID string } }
 	u.Call("Runtime.evaluate", map[string]any{"expression": u.WaitFor("#file")}, &input)
 	u.Call("DOM.setFileInputFiles", map[string]any{"objectId": input.Result.ObjectID, "files": []string{path}}, nil)
+	u.WaitUntil(`!file.value`) // The page clears the input once it has the scenario.
+}
+
+func (u user) openFileWithMarkup() {
+	const markup = "<s id=markup>"
+	u.openFile("markup.yaml", strings.Replace(healthyScenario, "billing", markup, 1)+"description: "+markup)
 	u.waitForRun()
 	u.Click(".replay-consumer")
 	u.Press("Enter")
@@ -198,16 +208,18 @@ func (u user) openFileWithMarkup() {
 	u.WaitUntil(`!document.querySelector("#markup, .fault")`)
 }
 
-func (u user) takeLesson() {
-	u.Click("#show-tour")
-	u.checkLayout("tour")
-	u.Click("#lessons [value=zone-outage]")
-	for _, verdict := range []string{".verdict.bad", ".verdict.good"} {
-		u.waitForRun()
-		u.Click("#lesson-next")
-		u.WaitFor(verdict)
-	}
-	u.waitForRun()
-	u.checkMessage("#lesson-next")
-	u.checkLayout("lesson")
+func (u user) openManifest() {
+	u.openFile("kafka.yaml", manifest)
+	u.expectText("#notes", "Imported kafka.yaml")
+	u.WaitFor(`#result:not(.stale) [data-target="broker 4"]`)
+}
+
+// The flow model simulates a day, and takes the impact of the fault from an incident.
+func (u user) breakBrokerInLongRun() {
+	u.openFile("day.yaml", strings.Replace(healthyScenario, "30 s", "24 h", 1)+"description: A day\n")
+	u.WaitUntil(`summary.textContent.includes("A day")`)
+	u.Click(`[data-target="broker 1"]`)
+	u.Click("#add-fault")
+	u.WaitFor("[data-action=scene]:last-child[aria-pressed=true]")
+	u.WaitFor("[data-playing=true]")
 }

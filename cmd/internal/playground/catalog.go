@@ -25,8 +25,7 @@ type listing struct {
 // A lesson is an entry of tour/lessons.json, with the scenario tour/NAME.yaml.
 type lesson struct {
 	listing
-	Steps  json.RawMessage `json:"steps"`
-	Answer string          `json:"answer"`
+	Steps json.RawMessage `json:"steps"` // web/types.js documents the fields
 }
 
 func newCatalog(config *Config) (c catalog) {

@@ -24,14 +24,8 @@ import (
 
 // handleRun edits and runs a scenario. The page cancels a run by closing the connection.
 func (s *Server) handleRun(w http.ResponseWriter, r *http.Request) {
-	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxRequestBytes))
-	if _, isTooLarge := errors.AsType[*http.MaxBytesError](err); isTooLarge {
-		http.Error(w, fmt.Sprintf("The scenario is larger than %d MiB.", maxRequestBytes>>20), http.StatusRequestEntityTooLarge)
-		return
-	}
 	var req request
-	if err != nil || json.Unmarshal(body, &req) != nil {
-		http.Error(w, "The request must be a JSON object with the scenario in its text field.", http.StatusBadRequest)
+	if !decodeRequest(w, r, &req) {
 		return
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), s.config.TimeLimit)
@@ -44,6 +38,20 @@ func (s *Server) handleRun(w http.ResponseWriter, r *http.Request) {
 	case err != nil:
 		out.send(event{Error: err.Error()})
 	}
+}
+
+// decodeRequest reads a JSON body into value. If that fails, it sends an error and returns false.
+func decodeRequest(w http.ResponseWriter, r *http.Request, value any) bool {
+	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxRequestBytes))
+	if _, isTooLarge := errors.AsType[*http.MaxBytesError](err); isTooLarge {
+		http.Error(w, fmt.Sprintf("The scenario is larger than %d MiB.", maxRequestBytes>>20), http.StatusRequestEntityTooLarge)
+		return false
+	}
+	if err != nil || json.Unmarshal(body, value) != nil {
+		http.Error(w, "The request must be a JSON object with the scenario in its text field.", http.StatusBadRequest)
+		return false
+	}
+	return true
 }
 
 func (s *Server) runWhenFree(ctx context.Context, req *request, out *stream) error {

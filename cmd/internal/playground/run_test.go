@@ -89,9 +89,13 @@ func TestLessonsShowWhatTheyClaim(t *testing.T) {
 			if err := s.simulate(t.Context(), spec, &replayer, &stream{writer: httptest.NewRecorder()}); err != nil {
 				t.Fatal(err)
 			}
-			verdicts = append(verdicts, replayer.Results.Objectives[0].Verdict.String())
+			verdict := "none"
+			for _, o := range replayer.Results.Objectives {
+				verdict = o.Verdict.String()
+			}
+			verdicts = append(verdicts, verdict)
 		}
-		want := cmp.Or(map[string]string{"zone-outage": "pass fail pass", "idle-consumers": "fail fail pass"}[l.Name], "fail pass")
+		want := cmp.Or(map[string]string{"one-record": "none", "idle-consumers": "fail fail pass"}[l.Name], "fail pass")
 		if got := strings.Join(verdicts, " "); got != want {
 			t.Errorf("%s: the verdicts after each change are %q, want %q", l.Name, got, want)
 		}

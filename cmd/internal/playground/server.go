@@ -49,17 +49,18 @@ type Config struct {
 
 // A Server serves the playground to clients that have its token.
 type Server struct {
-	config   Config
-	token    string
-	readFile parse.ReadFile
-	slots    chan struct{} // holds one element per run in progress
-	cache    cache
-	routes   http.ServeMux
+	config Config
+	token  string
+	served parse.ReadFile // reads the files that the served scenario names
+	opened openedFiles
+	slots  chan struct{} // holds one element per run in progress
+	cache  cache
+	routes http.ServeMux
 }
 
 // New returns a server with a new random token.
 func New(config Config) *Server {
-	s := &Server{config: config, token: rand.Text(), readFile: restrictFiles(&config), slots: make(chan struct{}, maxConcurrentRuns)}
+	s := &Server{config: config, token: rand.Text(), served: restrictFiles(&config), slots: make(chan struct{}, maxConcurrentRuns)}
 	s.routes.HandleFunc("GET /{$}", serveText("text/html", strings.ReplaceAll(indexHTML, "TOKEN", s.token)))
 	s.routes.HandleFunc("GET /{token}/report.css", serveText("text/css", render.Stylesheet()))
 	s.routes.HandleFunc("GET /{token}/{file}", func(w http.ResponseWriter, r *http.Request) {
@@ -72,6 +73,7 @@ func New(config Config) *Server {
 		w.Header().Set("Content-Type", "application/json")
 		_ = json.NewEncoder(w).Encode(newCatalog(&config)) // A write fails only if the client has left.
 	})
+	s.routes.HandleFunc("POST /{token}/open", s.handleOpen)
 	s.routes.HandleFunc("POST /{token}/run", s.handleRun)
 	s.routes.HandleFunc("GET /{token}/results/{id}/{format}", s.handleDownload)
 	return s

@@ -15,5 +15,7 @@ producers:
     record_size: 1 KiB
     keys: {count: 1000}
     config: {acks: all}
+faults:
+  - {at: 5 s, kind: zone_loss, target: zone a, duration: 50 s}
 objectives:
   - max(produce.stall) < 40 s

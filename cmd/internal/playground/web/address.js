@@ -6,6 +6,8 @@
  * @property {string} previous ID of the result to compare with
  * @property {string} lesson name of the open lesson, or ""
  * @property {number} step
+ * @property {string} phase of the step: "" while it asks, "watch", "explain", or "edited" after the user's own change
+ * @property {number} guess number of the predicted choice, from 1
  * @property {number} time position of the replay in seconds
  * @property {number} incident number of the open incident, or 0 for the whole run
  * @property {string} tab "controls" or "yaml"
@@ -17,6 +19,8 @@ export function readAddress() {
   return {
     lesson: fields.get("lesson") ?? "",
     step: Number(fields.get("step")) || 0,
+    phase: fields.get("phase") ?? "",
+    guess: Number(fields.get("guess")) || 0,
     time: Number(fields.get("time")) || 0,
     incident: Number(fields.get("incident")) || 0,
     tab: fields.get("tab") ?? "controls",

@@ -1,4 +1,4 @@
-/** @import {Catalog, RunEvent, RunRequest} from "./types.js" */
+/** @import {Catalog, Opened, RunEvent, RunRequest} from "./types.js" */
 
 /**
  * Returns the URL of an endpoint. It is relative to this module, whose path contains the token.
@@ -25,6 +25,15 @@ function reportDisconnection() {
 /** @returns {Promise<Catalog>} */
 export async function fetchCatalog() {
   return (await send("catalog")).json();
+}
+
+/**
+ * Returns the scenario for a file, which may be a manifest.
+ * @type {(file: File) => Promise<Opened>}
+ */
+export async function openFile(file) {
+  const body = JSON.stringify({ name: file.name, text: await file.text() });
+  return (await send("open", { method: "POST", body })).json();
 }
 
 /**

@@ -34,7 +34,8 @@ export function askForFault({ kind, target, cluster, time }, duration, onAdd) {
   byID("fault-kinds").replaceChildren(...options);
 
   // At either end of the run there is no traffic that a fault could disturb.
-  const start = time >= 1 && time < duration - 1 ? time : duration / 4;
+  const moment = time >= 1 && time < duration - 1 ? time : duration / 4;
+  const start = moment < 600 ? moment : moment - (moment % 60); // The field shows later times in whole minutes.
   const at = find("fault-at", HTMLInputElement);
   const lasts = find("fault-duration", HTMLInputElement);
   at.value = formatDuration(start);

@@ -1,7 +1,7 @@
 /** @import {Catalog} from "./types.js" */
-import { endpoint } from "./api.js";
+import { endpoint, openFile } from "./api.js";
 import { byID, create, find } from "./dom.js";
-import { showError } from "./status.js";
+import { showError, showNotes } from "./status.js";
 
 const maxFileBytes = 2 ** 20;
 
@@ -26,7 +26,13 @@ export function setUpPickers({ served, scenarios }, onOpen) {
     if (file && file.size > maxFileBytes) {
       showError(`${file.name} is larger than 1 MiB. Choose a scenario file.`);
     } else if (file) {
-      onOpen(await file.text());
+      await openFile(file).then(
+        ({ text, notes }) => {
+          onOpen(text);
+          showNotes(notes ?? []);
+        },
+        (error) => showError(error.message),
+      );
     }
     input.value = ""; // Allows the same file to be opened again.
   };

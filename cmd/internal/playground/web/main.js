@@ -5,6 +5,7 @@ import { showTab } from "./editor.js";
 import { askForFault } from "./faults.js";
 import { setUpPickers } from "./files.js";
 import { Session } from "./session.js";
+import { setUpTerms } from "./terms.js";
 import { Tour } from "./tour.js";
 
 /** @param {Session} session */
@@ -27,9 +28,10 @@ function setUpSidebar(session) {
   }
   session.addEventListener("change", () => showTab(readAddress().tab));
   const wide = matchMedia("(width >= 900px)");
-  const collapseIfNarrow = () => byID("sidebar").toggleAttribute("open", wide.matches);
-  wide.addEventListener("change", collapseIfNarrow);
-  collapseIfNarrow();
+  const openIfRoom = () => byID("sidebar").toggleAttribute("open", wide.matches && Boolean(byID("lesson").hidden));
+  wide.addEventListener("change", openIfRoom);
+  new MutationObserver(openIfRoom).observe(byID("lesson"), { attributeFilter: ["hidden"] });
+  openIfRoom();
 }
 
 /** @param {Session} session */
@@ -50,6 +52,7 @@ async function start() {
   setUpToolbar(session);
   setUpSidebar(session);
   setUpReplay(session);
+  setUpTerms();
   const catalog = await fetchCatalog();
   const tour = new Tour(catalog.lessons, session);
   setUpPickers(catalog, (text) => session.open({ text }));

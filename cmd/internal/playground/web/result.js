@@ -3,6 +3,7 @@
 import { byID, create } from "./dom.js";
 import { linkCharts } from "./player/charts.js";
 import { mountReplay } from "./player/player.js";
+import { markTerms } from "./terms.js";
 
 /** Shows a result. Its HTML comes from the server's report writer, which escapes the user's text. */
 export class ResultView {
@@ -34,7 +35,7 @@ export class ResultView {
     this.player?.destroy();
     this.player = undefined;
     this.#clearDetails();
-    byID("summary").replaceChildren();
+    showSummary("");
     byID("stage").hidden = true;
     byID("fix").hidden = true;
   }
@@ -44,7 +45,7 @@ export class ResultView {
     const focused = document.activeElement?.getAttribute("data-target");
     this.clear();
     byID("result").classList.remove("stale");
-    byID("summary").innerHTML = summary;
+    showSummary(summary);
     this.#sharesTimeline = Boolean(replay?.run);
     if (replay) {
       byID("stage").hidden = false;
@@ -74,7 +75,7 @@ export class ResultView {
 
   /** @type {(done: Done, onApply: (edit: Edit) => void) => void} */
   finish({ summary, fix }, onApply) {
-    byID("summary").innerHTML = summary;
+    showSummary(summary);
     if (fix) {
       Object.assign(byID("fix"), { hidden: false, inert: false });
       const steps = fix.steps.map(({ title, effect }) =>
@@ -94,6 +95,17 @@ export class ResultView {
     this.#report.style.minHeight = `${this.#report.offsetHeight}px`; // Keeps the scroll position.
     this.#report.replaceChildren();
   }
+}
+
+/**
+ * Shows the verdict and figures above the replay. The bars go below it, so that the brokers stay in view.
+ * @param {string} html
+ */
+function showSummary(html) {
+  byID("summary").innerHTML = html;
+  byID("time-bars").replaceChildren(...byID("summary").querySelectorAll(".breakdowns"));
+  markTerms(byID("summary"));
+  markTerms(byID("time-bars"));
 }
 
 /**

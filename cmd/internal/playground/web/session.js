@@ -6,11 +6,14 @@ import { Controls } from "./controls.js";
 import { Editor } from "./editor.js";
 import { offerResult, offerScenario, showScenarioName } from "./files.js";
 import { ResultView } from "./result.js";
-import { showError, showProgress, showStatus } from "./status.js";
+import { showError, showNotes, showProgress, showStatus } from "./status.js";
 
 const typingPauseMilliseconds = 400;
 
-/** Runs the scenario whenever it changes. It dispatches "change" after it has updated the address. */
+/**
+ * Runs the scenario whenever it changes. It dispatches "change" after it has updated the address, "result"
+ * when the replay is shown, and "done" when the verdict is final.
+ */
 export class Session extends EventTarget {
   /** The scenario's duration in seconds. */
   duration = 0;
@@ -27,6 +30,12 @@ export class Session extends EventTarget {
   #results = [];
   /** @type {number | undefined} the time from which to play the next result */
   #playFrom;
+  #isStale = true;
+
+  /** The replay, unless the scenario has changed since it was recorded. */
+  get player() {
+    return this.#isStale ? undefined : this.#view.player;
+  }
 
   /**
    * Replaces the scenario.
@@ -36,9 +45,10 @@ export class Session extends EventTarget {
     this.#editor.text = state.text;
     this.#edits = [];
     this.#results = [state.previous ?? ""];
-    this.#nextState = { lesson: "", step: 0, time: 0, incident: 0, previous: "", ...state };
+    this.#nextState = { lesson: "", step: 0, phase: "", guess: 0, time: 0, incident: 0, previous: "", ...state };
     this.#playFrom = undefined;
     this.#view.clear();
+    showNotes([]);
     this.run();
   }
 
@@ -46,17 +56,8 @@ export class Session extends EventTarget {
   edit(edit, playFrom, state) {
     this.#edits.push(edit);
     this.#playFrom = playFrom;
-    Object.assign(this.#nextState, state);
+    Object.assign(this.#nextState, state ?? afterOwnChange());
     this.run();
-  }
-
-  /** @param {number} time in seconds */
-  play(time) {
-    const { player } = this.#view;
-    this.#playFrom = player ? undefined : time;
-    player?.seek(time);
-    player?.play();
-    this.#view.revealReplay();
   }
 
   /** Stores the position of the replay in the address. */
@@ -87,12 +88,14 @@ export class Session extends EventTarget {
   }
 
   #runAfterTyping() {
+    Object.assign(this.#nextState, afterOwnChange());
     this.#invalidate();
     this.#timer = setTimeout(() => this.run(), typingPauseMilliseconds);
   }
 
   #invalidate() {
     this.cancel();
+    this.#isStale = true;
     this.#view.markStale();
     showStatus("running", "Simulating");
     showError("");
@@ -114,6 +117,7 @@ export class Session extends EventTarget {
       this.#view.finish(done, (edit) => this.edit(edit));
       offerResult(this.#results[0]);
       showStatus("done");
+      this.dispatchEvent(new Event("done"));
     } else if (error) {
       showError(error);
       showStatus("stopped", "Stopped");
@@ -157,7 +161,30 @@ export class Session extends EventTarget {
       this.#view.player?.openIncident(incident);
     }
     if (this.#playFrom !== undefined) {
-      this.play(this.#playFrom);
+      this.#playNewFault(this.#playFrom, player?.incidentTimes() ?? []);
     }
+    this.#playFrom = undefined;
+    this.#isStale = false;
+    this.dispatchEvent(new Event("result"));
   }
+
+  /**
+   * Plays from the given time. If the fault has added an incident, that shows more detail and plays instead.
+   * @type {(time: number, earlierIncidents: number[]) => void}
+   */
+  #playNewFault(time, earlierIncidents) {
+    const { player } = this.#view;
+    const added = player?.incidentTimes().findIndex((at) => !earlierIncidents.includes(at)) ?? -1;
+    player?.seek(time);
+    if (added >= 0) {
+      player?.openIncident(added + 1);
+    }
+    player?.play();
+    this.#view.revealReplay();
+  }
+}
+
+/** Returns the state after a change that is not part of the open lesson. */
+function afterOwnChange() {
+  return { phase: readAddress().lesson && "edited" };
 }

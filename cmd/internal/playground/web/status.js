@@ -1,5 +1,5 @@
 /** @import {Progress} from "./types.js" */
-import { byID, find } from "./dom.js";
+import { byID, create, find } from "./dom.js";
 
 /** @type {(status: "running" | "done" | "invalid" | "stopped", label?: string) => void} */
 export function showStatus(status, label = "") {
@@ -17,6 +17,11 @@ export function showProgress({ label, done, total }) {
   if (total) {
     find("progress", HTMLProgressElement).value = done / total;
   }
+}
+
+/** @param {string[]} notes on the file that was opened */
+export function showNotes(notes) {
+  byID("notes").replaceChildren(...notes.map((note) => create("p", {}, note)));
 }
 
 /** @param {string} message is "" to hide the error */

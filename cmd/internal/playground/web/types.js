@@ -22,9 +22,25 @@
  *   error?: string}} RunEvent
  *
  * @typedef {{name: string, question: string, text: string}} Listing
- * @typedef {{text: string, button: string, edit?: Edit, playFrom?: number}} Step
- * @typedef {Listing & {steps: Step[], answer: string}} Lesson
+ * @typedef {Listing & {steps: Step[]}} Lesson
  * @typedef {{served: Listing | null, scenarios: Listing[], lessons: Lesson[]}} Catalog
+ * @typedef {{text: string, notes?: string[]}} Opened
+ */
+
+/**
+ * A step of a lesson in tour/lessons.json.
+ * @typedef {object} Step
+ * @property {string} [button] label of the button that leads here from the previous step
+ * @property {Edit} [edit] without one, the replay continues from the previous step's key event
+ * @property {string} text
+ * @property {string} ask
+ * @property {string[]} choices
+ * @property {number} correct number of a choice, from 1
+ * @property {{track: string, at: "first" | "last" | "peak"}} [stop] the key event: a change or the peak of a track
+ *   of the scene, such as totals.lost or partitions.stalled; the default is the end of the run
+ * @property {string} show CSS selector for the parts of the replay that the explanation refers to
+ * @property {string} [badge] label for those parts
+ * @property {string} explanation
  */
 
 export {};
