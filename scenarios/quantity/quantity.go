@@ -36,7 +36,7 @@ const (
 // Fragments of the regular expressions in the JSON Schema.
 const (
 	numberPattern   = `(\d+(\.\d*)?|\.\d+)`
-	timeUnitPattern = `(ns|us|µs|μs|ms|s|min|m|h|d)`
+	timeUnitPattern = `(ns|us|µs|μs|ms|s|min|m|h|d|w)`
 )
 
 // A Unit is a unit of measurement, such as "ms" or "KiB". It has a name and a factor that converts
@@ -58,7 +58,7 @@ type Dimension struct {
 // DurationDimension describes durations and their units.
 func DurationDimension() Dimension {
 	return Dimension{
-		DisplayName: "a duration", ExampleValue: "2 min", UnitListText: "ns, us, ms, s, min (or m), h, d",
+		DisplayName: "a duration", ExampleValue: "2 min", UnitListText: "ns, us, ms, s, min (or m), h, d, w",
 		SchemaRegexp: numberPattern + ` *` + timeUnitPattern + `( *` + numberPattern + ` *` + timeUnitPattern + `)*`,
 		units: []Unit{
 			{"ns", 1},
@@ -71,6 +71,7 @@ func DurationDimension() Dimension {
 			{"m", 60e9},
 			{"h", 3600e9},
 			{"d", 86400e9},
+			{"w", 7 * 86400e9},
 		},
 	}
 }
@@ -171,8 +172,8 @@ func unitAdvice(unitName string) string {
 		return "it in GB/s (1 GB/s is 8 Gbit/s)"
 	}
 	switch strings.ToLower(unitName) {
-	case "w", "week", "weeks":
-		return "it in days (a week is 7 d)"
+	case "week", "weeks":
+		return "w"
 	case "y", "yr", "year", "years":
 		return "it in hours (a year is 8760 h)"
 	case "k", "kb", "ki":
