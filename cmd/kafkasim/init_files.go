@@ -182,7 +182,7 @@ func (s *session) scenarioFromFiles(ctx context.Context, paths []string, flags *
 	for _, n := range d.Notes {
 		s.logWrapped("warning: ", n.String())
 	}
-	return d.Text, nil
+	return d.TextNamedAfter(target), nil
 }
 
 // pathRelativeToScenario returns path relative to the directory of the scenario file target, or an

@@ -87,11 +87,21 @@ func (o *planOptions) validateCostFlags() error {
 	}
 	hasTraffic := o.traffic != trafficFlags{}
 	check(!hasTraffic || o.existingClusterScenario != "", "traffic", "name the scenario of the existing cluster, as in --cluster mine.yaml --traffic 3x")
-	check(!hasTraffic || !o.findsCeiling && o.addedWorkloadPath == "" && o.localRetention == "", "traffic",
-		"it simulates the scenario as written; remove --add, --ceiling and --local-retention, or use --set")
+	check(!hasTraffic || !o.findsCeiling, "ceiling", "it searches for the highest traffic itself, so it cannot be combined with --traffic; remove one of the two flags")
+	check(!hasTraffic || o.addedWorkloadPath == "", "add", "it cannot be combined with --traffic; copy the workload into the scenario, and remove --add")
+	check(!hasTraffic || o.localRetention == "", "local-retention", "it cannot be combined with --traffic; use --set to enable tiered storage for the topics")
 	if o.existingClusterScenario != "" {
-		check((len(o.providers) < 2 || hasTraffic) && !o.optimizes && !o.comparesSafety && o.emitFormat == "" && o.instanceTypeGlob == "*", "cluster",
-			"--optimize, --safety, --emit, --machines and several providers apply to a new cluster; pass the scenario without --cluster")
+		const newCluster = "%s a new cluster, so it cannot be combined with --cluster; remove it, or plan a new cluster with `kafkasim plan %s`"
+		args := result.ShellQuote(o.existingClusterScenario)
+		if traffic, _ := o.traffic.parse(); traffic != nil { // An invalid factor is reported later.
+			traffic.For = 0 // A new cluster is sized for a permanent load.
+			args += " --set " + result.ShellQuote(traffic.Override().String())
+		}
+		check(!o.optimizes, "optimize", newCluster, "it lowers the cost of", args+" --optimize")
+		check(!o.comparesSafety, "safety", newCluster, "it compares designs for", args+" --safety")
+		check(o.emitFormat == "", "emit", newCluster, "it writes the files for", args+" --emit "+o.emitFormat+" --out "+result.ShellQuote(cmp.Or(o.emitDirectory, "deploy")))
+		check(o.instanceTypeGlob == "*", "machines", newCluster, "it selects the instance types of", args+" --machines "+result.ShellQuote(o.instanceTypeGlob))
+		check(len(o.providers) < 2 || hasTraffic, "provider", "--cluster is priced at one provider; name only one, or add --traffic 1x to compare several")
 	}
 	return errors.Join(errs...)
 }

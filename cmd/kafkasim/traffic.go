@@ -34,8 +34,11 @@ func (f *trafficFlags) parse() (*scenario.Traffic, error) {
 		return nil, usageError(fmt.Errorf("--traffic %s %w; use a factor from %vx to %vx, such as 3x", f.factor, err, quantity.MinFactor, quantity.MaxFactor))
 	}
 	if f.duration != "" {
-		if t.For, err = quantity.ParseDuration(f.duration); err != nil || t.For < time.Second {
-			return nil, usageError(fmt.Errorf("--for %s is not valid; use a duration of at least 1s, such as 90min or 4d", f.duration))
+		if t.For, err = quantity.ParseDuration(f.duration); err != nil {
+			return nil, usageError(fmt.Errorf("--for %w", err))
+		}
+		if t.For < time.Second {
+			return nil, usageError(fmt.Errorf("--for %s is too short; use at least 1s, such as 90min or 4d", f.duration))
 		}
 	}
 	return &t, nil
@@ -45,9 +48,7 @@ func (f *trafficFlags) parse() (*scenario.Traffic, error) {
 func (f *trafficFlags) appendOverrides(overrides *[]string) error {
 	traffic, err := f.parse()
 	if traffic != nil {
-		for _, o := range traffic.Overrides() {
-			*overrides = append(*overrides, o.String())
-		}
+		*overrides = append(*overrides, traffic.Override().String())
 	}
 	return err
 }

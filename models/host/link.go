@@ -8,23 +8,23 @@ import (
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
-// socketBufferSize is how much of a message is in flight at a time: the size of a socket buffer.
+// SocketBufferSize is how much of a message is in flight at a time: the size of a socket buffer.
 // Kafka's buffers are 64 to 100 KiB (replica.socket.receive.buffer.bytes,
 // socket.send.buffer.bytes).
-const socketBufferSize = 64 * unit.KiB
+const SocketBufferSize = 64 * unit.KiB
 
-// maxTrackedLargeMessages is how many messages larger than socketBufferSize a Link tracks individually.
+// maxTrackedLargeMessages is how many messages larger than SocketBufferSize a Link tracks individually.
 const maxTrackedLargeMessages = 16
 
 // A Link is one direction of a network interface. It runs at burst speed while burst credit lasts.
-// Messages larger than socketBufferSize are sent one after another. A smaller message waits for at
+// Messages larger than SocketBufferSize are sent one after another. A smaller message waits for at
 // most one socket buffer of each large message, because the link serves connections round-robin.
 // The model is exact for messages of one size that arrive in time order. A Link holds no pointers,
 // so copying it makes an independent snapshot.
 type Link struct {
 	bandwidthBucket         TokenBucket
 	idleAt                  sim.Time // time at which all queued messages will have been sent
-	lastSmallMessageSentAt  sim.Time // finish time of the latest message no larger than socketBufferSize
+	lastSmallMessageSentAt  sim.Time // finish time of the latest message no larger than SocketBufferSize
 	busyTime                time.Duration
 	largeMessageFinishTimes [maxTrackedLargeMessages]sim.Time // ring buffer of the finish times of recent large messages
 	nextLargeMessageIndex   uint8                             // next index to write in largeMessageFinishTimes
@@ -39,7 +39,7 @@ func NewLink(base, burst unit.ByteRate, burstDuration time.Duration) Link {
 // Send queues a message of b bytes at now and returns when its last byte has left. The caller adds
 // the propagation delay.
 func (l *Link) Send(now sim.Time, b unit.Bytes) (departure sim.Time) {
-	if b <= socketBufferSize {
+	if b <= SocketBufferSize {
 		return l.sendSmallMessage(now, b)
 	}
 	return l.sendLargeMessage(now, b)
@@ -76,7 +76,7 @@ func (l *Link) sendSmallMessage(now sim.Time, b unit.Bytes) sim.Time {
 		}
 		turn := now
 		if ahead > 0 {
-			turn = now.Add(secondsToDurationCeil(l.bandwidthBucket.SecondsToSpend(float64(ahead * int(socketBufferSize)))))
+			turn = now.Add(secondsToDurationCeil(l.bandwidthBucket.SecondsToSpend(float64(ahead * int(SocketBufferSize)))))
 		}
 		start = min(l.idleAt, max(turn, l.lastSmallMessageSentAt))
 	}

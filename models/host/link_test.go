@@ -49,8 +49,8 @@ func TestTokenBucketMaxAmountInInvertsSecondsToSpend(t *testing.T) {
 // TestLinkMatchesTickSimulation compares the closed-form Link with an independent simulation in 1
 // µs ticks, separately for small and large messages.
 func TestLinkMatchesTickSimulation(t *testing.T) {
-	t.Run("within a window", func(t *testing.T) { compareLinkWithTickSimulation(t, 1, socketBufferSize) })
-	t.Run("larger", func(t *testing.T) { compareLinkWithTickSimulation(t, socketBufferSize+1, 300_000) })
+	t.Run("within a window", func(t *testing.T) { compareLinkWithTickSimulation(t, 1, SocketBufferSize) })
+	t.Run("larger", func(t *testing.T) { compareLinkWithTickSimulation(t, SocketBufferSize+1, 300_000) })
 }
 
 func compareLinkWithTickSimulation(t *testing.T, least, most unit.Bytes) {
@@ -121,16 +121,16 @@ func TestSmallMessagesInterleaveWithLargeOnes(t *testing.T) {
 			t.Errorf("large message %d leaves at %d, want %d", i, got, want)
 		}
 	}
-	turn := sim.Time(3 * socketBufferSize)
+	turn := sim.Time(3 * SocketBufferSize)
 	if got := l.Send(0, 100); got != turn+100 {
 		t.Errorf("a small message leaves at %d, want %d", got, turn+100)
 	}
 	// The next small message arrives while two large ones are in flight, and queues behind earlier
 	// small ones.
-	if got := l.Send(1_000_000, 100); got != 1_000_000+2*sim.Time(socketBufferSize)+100 {
+	if got := l.Send(1_000_000, 100); got != 1_000_000+2*sim.Time(SocketBufferSize)+100 {
 		t.Errorf("a second one leaves at %d", got)
 	}
-	if got := l.Send(1_000_000, 100); got != 1_000_000+2*sim.Time(socketBufferSize)+200 {
+	if got := l.Send(1_000_000, 100); got != 1_000_000+2*sim.Time(SocketBufferSize)+200 {
 		t.Errorf("a third one leaves at %d", got)
 	}
 	if got := l.Send(2_990_000, 100); got != 2_990_000+10_000+300+100 {

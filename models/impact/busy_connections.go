@@ -102,9 +102,38 @@ func (r *reducedDegradation) simulatedFetcherLoad(threads int) (highest, mean fl
 	return loads.busiest()
 }
 
+// busiestLeaderUtilization returns the highest fraction of a broker's bandwidth that it needs to send its partitions
+// to followers and consumers. placementOf returns the replicas of a topic's partitions.
+func (r *reducedDegradation) busiestLeaderUtilization(placementOf func(topic int) [][]int) float64 {
+	sent := make([]float64, len(r.roles))
+	for i := range r.Writers {
+		w, groups := &r.Writers[i], 0
+		for g := range r.spec.Groups {
+			if slices.Contains(r.spec.Groups[g].Topics, w.Topic) {
+				groups++
+			}
+		}
+		for p, replicas := range placementOf(w.Topic) {
+			sent[replicas[0]-1] += float64(w.bytesPerSecond() * w.RecordFractionByPartition[p] * float64(len(replicas)-1+groups))
+		}
+	}
+	return slices.Max(sent) / float64(r.spec.Clusters[0].Brokers[0].Hardware.NetworkBurst)
+}
+
+// networkError returns by how much the simulated placement changes busiestLeaderUtilization. It is 0 for a
+// reduced cluster, which has other partitions.
+func (r *reducedDegradation) networkError() float64 {
+	if !r.affordsRealPlacement() {
+		return 0
+	}
+	return math.Abs(r.busiestLeaderUtilization(func(t int) [][]int { return r.spec.Topics[t].Assignment }) -
+		r.busiestLeaderUtilization(func(t int) [][]int { return r.Topics[t].Replicas }))
+}
+
 // matchBusiestFetcher chooses a placement, and for a smaller cluster a number of fetchers, with which the
 // busiest fetchers have about their real loads, which can differ twofold between placements. The highest
 // load limits producers with keys. The mean limits those without, because they avoid slow leaders.
+// The busiest network must match too, or the sample could overload a broker that keeps up in the real cluster.
 // All runs try the same candidates, so that they share a few simulations.
 func (r *reducedDegradation) matchBusiestFetcher() {
 	const placements, tolerance = 32, 0.05
@@ -119,7 +148,7 @@ func (r *reducedDegradation) matchBusiestFetcher() {
 		r.placeTopics(r.spec.Seed + n)
 		for _, threads := range threadCounts {
 			highest, mean := r.simulatedFetcherLoad(threads)
-			if e := max(math.Abs(highest-wanted), math.Abs(mean-wantedMean)); e < smallestError && smallestError > tolerance*wanted {
+			if e := max(math.Abs(highest-wanted), math.Abs(mean-wantedMean), wanted*r.networkError()); e < smallestError && smallestError > tolerance*wanted {
 				best, config.ReplicaFetchers, smallestError = n, threads, e
 			}
 		}

@@ -10,9 +10,6 @@ import (
 // An Assessment holds the capacity of an existing cluster under a permanent load, and its headroom.
 type Assessment struct {
 	Limits []Limit // as from FindLimits
-	// SingleInstances has the connections of producers with one instance. As in the flow model, they are not
-	// among the Limits, because that default often stands for a whole application.
-	SingleInstances []Limit
 	// Usages are those of an average broker, except for disk space, which is that of the fullest disk.
 	Usages           []ResourceUsage
 	RequiredDiskSize float64 // bytes per broker, with headroom
@@ -26,7 +23,6 @@ func Assess(spec *scenario.Spec, d *Demand, b *BrokerCapacity) *Assessment {
 	spec = d.withLocalRetention(spec)
 	f, n := newLimitFinder(spec, new(workload.PartitionFractionCache)), len(spec.Clusters[0].Brokers)
 	a := &Assessment{Limits: f.findLimits(b, 0), Usages: d.ResourceUsages(b, n), finder: f, capacity: b}
-	a.SingleInstances = f.singleInstances
 	rates, room := f.retainedRates(0), d.diskReserveFactor(b, n)
 	bytes, doubled := room*f.fullestDiskBytes(rates, 1), room*f.fullestDiskBytes(rates, 2)
 	a.RequiredDiskSize = bytes / DiskSpace.maxUtilization(Healthy)

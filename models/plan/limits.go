@@ -6,13 +6,11 @@ import (
 	"slices"
 	"time"
 
-	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/models/compaction"
 	"github.com/kafkasim/kafkasim/models/flow/load"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/topology"
 	"github.com/kafkasim/kafkasim/models/host"
-	"github.com/kafkasim/kafkasim/models/kafka"
 	"github.com/kafkasim/kafkasim/models/kafka/tiered"
 	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
@@ -99,13 +97,14 @@ const maxPlacements = 4
 // A limitFinder holds the peak traffic of a scenario as the flow model divides it.
 type limitFinder struct {
 	*setup.Scenario
-	placements      []topology.Topology
-	peaks           []float64   // records/s, by stream
-	records, bytes  [][]float64 // peak per second, by topic and partition
-	cleaner         compaction.Demand
-	busiest         load.PeakDemand // in any placement
-	limits          []Limit
-	singleInstances []Limit // see Assessment.SingleInstances
+	placements     []topology.Topology
+	peaks          []float64   // records/s, by stream
+	records, bytes [][]float64 // peak per second, by topic and partition
+	cleaner        compaction.Demand
+	busiest        load.PeakDemand // in any placement
+	limits         []Limit
+	demands        [][]load.PeakDemand // by placement and broker
+	fetchers       [][]fetcherLoad     // the busiest that fetches from each leader, by placement and broker
 }
 
 func newLimitFinder(spec *scenario.Spec, keyShares *workload.PartitionFractionCache) *limitFinder {
@@ -130,7 +129,11 @@ func newLimitFinder(spec *scenario.Spec, keyShares *workload.PartitionFractionCa
 		}
 	}
 	for i := range f.placements {
-		f.busiest.Include(load.BusiestMachine(f.Scenario, &f.placements[i], f.peaks))
+		f.demands = append(f.demands, load.PeakDemands(f.Scenario, &f.placements[i], f.peaks))
+		for _, d := range f.demands[i] {
+			f.busiest.Include(d)
+		}
+		f.fetchers = append(f.fetchers, f.busiestFetchers(&f.placements[i]))
 	}
 	return f
 }
@@ -227,61 +230,4 @@ func (f *limitFinder) addPartitionQuotas(b *BrokerCapacity) {
 			Evidence: fmt.Sprintf("The provider allows %s per partition, and the topic has %s.", format.ByteRate(float64(b.MaxPartitionIngress), 3), format.Count(topic.Partitions, "partition")),
 		})
 	}
-}
-
-// addFetcherLimit adds the busiest replica fetcher.
-func (f *limitFinder) addFetcherLimit() {
-	type fetcher struct {
-		leader, follower kafka.BrokerID
-		thread           int
-	}
-	c, worst, worstRate := &f.Spec.Clusters[0], 0.0, 1.0
-	window := c.Windows().Replication()
-	for i := range f.placements {
-		placed, loads := &f.placements[i], map[fetcher]float64{}
-		for t := range f.bytes {
-			for p, bytes := range f.bytes[t] {
-				replicas, thread := placed.ReplicasOf(t, p), batch.ReplicaFetcherIndex(f.Spec.Topics[t].Name, p, c.Config.ReplicaFetchers)
-				for _, follower := range replicas[1:] {
-					key := fetcher{replicas[0], follower, int(thread)}
-					loads[key] += bytes
-					if rate := float64(batch.MaxFetcherThroughput(placed.Broker(key.leader), placed.Broker(follower), window)); loads[key]/rate > worst {
-						worst, worstRate = loads[key]/rate, rate
-					}
-				}
-			}
-		}
-	}
-	f.add(Limit{
-		Kind: ReplicaFetchers, Name: "a single connection of a replica fetcher", Used: f.serialUtilization(worst*worstRate, 1/worstRate, host.NetworkOut), IsEstimate: true,
-		Evidence: fmt.Sprintf("A fetcher copies about %s between idle brokers, and num.replica.fetchers is %d.", format.ByteRate(worstRate, 2), c.Config.ReplicaFetchers),
-	})
-}
-
-// serialUtilization returns the inverse of the traffic multiple at which a connection with one request in
-// flight is always busy. secondsPerByte is its speed on idle brokers. Each of the network directions that a
-// request waits for gives it only the bandwidth that other connections leave (an M/G/1 queue with
-// processor sharing). The result is 0 if the network is then nearly saturated, because that is the limit to raise.
-func (f *limitFinder) serialUtilization(bytesPerSecond, secondsPerByte float64, directions ...host.Resource) float64 {
-	const steps, nearlySaturated = 30, 0.85
-	if bytesPerSecond == 0 {
-		return 0
-	}
-	bandwidth := float64(f.Spec.Clusters[0].Brokers[0].Hardware.NetworkBase)
-	low, high := 0.0, 1/(bytesPerSecond*secondsPerByte)
-	for range steps {
-		traffic, seconds := (low+high)/2, secondsPerByte
-		for _, d := range directions {
-			seconds += 1/max(0, bandwidth-float64(traffic*max(0, f.busiest.Resources[d]-bytesPerSecond))) - 1/bandwidth
-		}
-		if traffic*bytesPerSecond*seconds < 1 {
-			low = traffic
-		} else {
-			high = traffic
-		}
-	}
-	if slices.ContainsFunc(directions, func(d host.Resource) bool { return high*f.busiest.Resources[d] > nearlySaturated*bandwidth }) {
-		return 0
-	}
-	return 1 / high
 }

@@ -8,7 +8,6 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/consumers"
 	"github.com/kafkasim/kafkasim/models/flow/producers"
 	"github.com/kafkasim/kafkasim/models/flow/retry"
-	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -39,40 +38,6 @@ func (f *limitFinder) addClientLimits() {
 				Evidence: "The socket buffers let a connection carry about " + format.ByteRate(l.Limit(), 2) + ".",
 			})
 		}
-	}
-}
-
-// addProducerConnections adds the connections to a producer's busiest leader.
-func (f *limitFinder) addProducerConnections(producer int) {
-	p, brokers := &f.Spec.Producers[producer], f.placements[0].BrokerCount()
-	led, partitions := make([]float64, len(f.placements)*brokers), 0 // bytes/s
-	for _, t := range p.TopicIndexes() {
-		partitions += f.Spec.Topics[t].Partitions
-		for _, i := range f.StreamIndexesByTopic[t] {
-			s := &f.Streams[i]
-			for n := 0; s.IsWrittenBy(producer) && n < f.Spec.Topics[t].Partitions; n++ {
-				for k := range f.placements {
-					led[k*brokers+int(f.placements[k].ReplicasOf(t, n)[0])-1] += float64(f.peaks[i] * s.RecordFractionOfPartition(n) * float64(s.MeanRecordBytes))
-				}
-			}
-		}
-	}
-	most, instances := producers.MaxRecordRate(f.Spec, p, 1), float64(max(1, p.Instances))
-	secondsPerByte := instances*float64(min(partitions, brokers))/most + 1/float64(f.Spec.Clusters[0].Brokers[0].Hardware.NetworkBase)
-	directions := []host.Resource{host.NetworkIn}
-	if p.Config.Acks == scenario.AcksAll && f.Spec.Topics[p.Topic].ReplicationFactor > 1 {
-		directions = append(directions, host.NetworkOut)
-	}
-	l := Limit{
-		Kind: ClientConnections, Producer: p.Name, Name: "the connections of producer " + p.Name, IsEstimate: true,
-		Used:     f.serialUtilization(slices.Max(led)/instances, secondsPerByte, directions...),
-		Evidence: "A broker handles one request per connection at a time, and the producer has " + format.Count(p.Instances, "instance") + ".",
-	}
-	if p.Instances > 1 {
-		f.add(l)
-	} else if l.Used > 0 {
-		l.Traffic = 1 / l.Used
-		f.singleInstances = append(f.singleInstances, l)
 	}
 }
 

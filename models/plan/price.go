@@ -77,25 +77,20 @@ func ScenarioClusterPrice(spec *scenario.Spec, cluster int) float64 {
 	if provider == "" {
 		return float64(len(brokers)) * MonthlyPrice(h.PricePerHour)
 	}
-	c, d := ProviderCatalogue(provider), Demand{ToleratedFailure: ZoneLost, FetchesFromFollowers: AllGroupsFetchFromFollowers(spec)}
-	if d.SetLoadFromScenario(spec) == nil { // Otherwise, the stored data is unknown.
-		existing := spec.Clusters[cluster]
-		existing.Brokers, d.ConsumerThroughput = brokers, cmp.Or(d.ConsumerThroughput, d.PeakIngress)
-		d.SetZoneCountFromCluster(&existing)
-		return c.PriceCluster(&d, &existing, h.Disk).Cost.Total()
-	}
-	d = peakTraffic(spec, cluster)
-	var meanIngress float64
-	for t, rate := range spec.PartitionWriteRatesByTopic(0) {
-		if topic := &spec.Topics[t]; topic.Cluster == cluster {
-			meanIngress += float64(rate * float64(topic.Partitions))
+	existing, d, disk := spec.Clusters[cluster], Demand{ToleratedFailure: ZoneLost, FetchesFromFollowers: AllGroupsFetchFromFollowers(spec)}, h.Disk
+	if d.SetLoadFromScenario(spec) != nil { // The stored data is unknown, so only the traffic and the volumes count.
+		d, disk = peakTraffic(spec, cluster), cmp.Or(h.Disk, unit.TiB)
+		var meanIngress float64
+		for t, rate := range spec.PartitionWriteRatesByTopic(0) {
+			if topic := &spec.Topics[t]; topic.Cluster == cluster {
+				meanIngress += float64(rate * float64(topic.Partitions))
+			}
 		}
+		d.MeanToPeakRatio, d.FetchesFromFollowers = min(1, meanIngress/float64(d.PeakIngress)), AllGroupsFetchFromFollowers(spec)
 	}
-	d.MeanToPeakRatio = min(1, meanIngress/float64(d.PeakIngress))
-	m := c.FindInstanceType(h)
-	p := &Plan{Machine: m, Brokers: len(brokers), Disk: Disk{c.volumeOf(m, h), cmp.Or(h.Disk, unit.TiB), h.DiskWrite}}
-	bill := MonthlyCost{Lines: c.clusterCostLines(p, &d, spec.Clusters[cluster].Controllers)}
-	return bill.Total() + c.zoneTransferCost(&d, AllGroupsFetchFromFollowers(spec))
+	existing.Brokers, d.ConsumerThroughput = brokers, cmp.Or(d.ConsumerThroughput, d.PeakIngress)
+	d.SetZoneCountFromCluster(&existing)
+	return ProviderCatalogue(provider).PriceCluster(&d, &existing, disk).Cost.Total()
 }
 
 // FindVolumeType returns the hardware's volume type. It is nil for local disks, managed storage and unknown hardware.

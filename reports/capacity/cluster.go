@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/compaction"
@@ -26,6 +27,7 @@ type Cluster struct {
 	HasAssumedGroups bool
 
 	assessment *plan.Assessment // set by assess
+	allLimits  []plan.Limit     // set by assess; includes the limits of placeholders
 }
 
 func (c *Cluster) brokerCount() int { return len(c.Spec.Clusters[0].Brokers) }
@@ -41,8 +43,16 @@ func (c *Cluster) Limits(peak time.Duration) []plan.Limit {
 func (c *Cluster) withoutGuessedClients(limits []plan.Limit) []plan.Limit {
 	hasGuessedGroup := c.HasAssumedGroups || HasGuessedConsumers(c.Spec)
 	return slices.DeleteFunc(limits, func(l plan.Limit) bool {
-		return hasGuessedGroup && l.Group != "" || c.LoadAssumption != "" && l.Kind == plan.ClientConnections
+		return hasGuessedGroup && l.Group != "" || c.LoadAssumption != "" && l.Kind == plan.ClientConnections || c.isOfPlaceholderInstance(l)
 	})
+}
+
+// isOfPlaceholderInstance reports whether a limit is the connections of an imported producer that still has guesses
+// and the default of one instance. Importers cannot count a producer's instances.
+func (c *Cluster) isOfPlaceholderInstance(l plan.Limit) bool {
+	return l.Kind == plan.ClientConnections &&
+		slices.ContainsFunc(c.Spec.Producers, func(p scenario.Producer) bool { return p.Name == l.Producer && p.Instances == 1 }) &&
+		slices.ContainsFunc(c.Spec.Guesses, func(g scenario.Guess) bool { return strings.HasPrefix(g.Path, "producers."+l.Producer+".") })
 }
 
 // assess returns the limits and the headroom of the cluster. If the cluster is too small, it also removes
@@ -50,6 +60,7 @@ func (c *Cluster) withoutGuessedClients(limits []plan.Limit) []plan.Limit {
 func (c *Cluster) assess() *plan.Assessment {
 	if c.assessment == nil {
 		c.assessment = plan.Assess(c.Spec, &c.PlanningRequest.Demand, c.BrokerCapacity)
+		c.allLimits = slices.Clone(c.assessment.Limits)
 		c.assessment.Limits = c.withoutGuessedClients(c.assessment.Limits)
 		if c.Bill != nil && c.Bill.advisesResizing() && (c.assessment.Limits[0].Traffic < 1 || isOverloadedByFailure(new(c.tightestUsage()))) {
 			c.Bill.DropResizingAdvice("the cluster cannot carry its load")

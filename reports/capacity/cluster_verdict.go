@@ -120,11 +120,11 @@ func describeExcessReplicas(mean, recommended float64) string {
 	return fmt.Sprintf("Each broker has %.0f replicas, more than the recommended %.0f.", mean, recommended)
 }
 
-// describeSingleInstance returns a sentence on a producer whose only instance cannot send a multiple of its traffic, or "".
+// describeSingleInstance returns a sentence on a placeholder instance that cannot send a multiple of its traffic, or "".
 func (c *Cluster) describeSingleInstance(traffic float64) string {
-	single := c.withoutGuessedClients(slices.Clone(c.assess().SingleInstances))
-	if i := slices.IndexFunc(single, func(l plan.Limit) bool { return l.Traffic < traffic }); i >= 0 {
-		return fmt.Sprintf("Producer %s needs more than one instance above a total load of %s.", single[i].Producer, c.formatCapacityAt(&single[i]))
+	c.assess()
+	if i := slices.IndexFunc(c.allLimits, c.isOfPlaceholderInstance); i >= 0 && c.allLimits[i].Traffic < traffic && c.LoadAssumption == "" {
+		return fmt.Sprintf("Producer %s needs more than one instance above a total load of %s.", c.allLimits[i].Producer, c.formatCapacityAt(&c.allLimits[i]))
 	}
 	return ""
 }

@@ -31,15 +31,43 @@ type PeakPage struct {
 // Verdict returns Pass if the cluster holds and Fail if it does not. It returns Inconclusive if a guess decides the
 // answer, or if a simulation that should confirm a pass is missing.
 func (p *PeakPage) Verdict() result.Verdict {
-	switch a := p.Answer; {
-	case p.guessedHardware() != nil:
+	switch {
+	case len(p.uncertainties()) > 0:
 		return result.Inconclusive
-	case !a.Holds:
+	case !p.Answer.Holds:
 		return result.Fail
-	case len(p.guessedInputs()) > 0, p.hasUnknownDiskSize(), a.Today.Trial == nil && p.NotSimulatedReason != "", len(objectivesWithoutData(a.Today.Trial)) > 0:
-		return result.Inconclusive
 	}
 	return result.Pass
+}
+
+// uncertainties returns a sentence on each reason why the answer could be wrong.
+func (p *PeakPage) uncertainties() []string {
+	a, sentences := p.Answer, []string{}
+	if p.guessedHardware() != nil {
+		sentences = append(sentences, "The traffic exceeds a limit of hardware that the scenario does not specify.")
+	}
+	if !a.Holds {
+		return sentences
+	}
+	if p.hasUnknownDiskSize() {
+		sentences = append(sentences, p.describeUnknownDiskSize())
+	}
+	sentences = append(sentences, p.describeMissingData()...)
+	if a.Today.Trial == nil && p.NotSimulatedReason != "" {
+		sentences = append(sentences, "The peak was not simulated, because "+p.NotSimulatedReason+".")
+	}
+	return sentences
+}
+
+// describeMissingData returns sentences on the guessed inputs and the undecided objectives.
+func (p *PeakPage) describeMissingData() (sentences []string) {
+	if guessed := p.guessedInputs(); len(guessed) > 0 {
+		sentences = append(sentences, "The answer depends on a guess of "+format.List(guessed)+".")
+	}
+	if undecided := objectivesWithoutData(p.Answer.Today.Trial); len(undecided) > 0 {
+		sentences = append(sentences, "The simulation has no data for "+format.List(undecided)+".")
+	}
+	return sentences
 }
 
 // guessedHardware returns nil unless the traffic exhausts a resource for which the scenario names no hardware.
@@ -127,11 +155,8 @@ func (p *PeakPage) details() (sentences []string) {
 		add("The first limit is %s, at %s.", a.Today.Limits[0].Name, formatMultiple(a.Today.Limits[0].Traffic))
 	}
 	sentences = append(sentences, p.describeConcerns()...)
-	if guessed := p.guessedInputs(); a.Holds && len(guessed) > 0 {
-		add("The answer depends on a guess of %s.", format.List(guessed))
-	}
-	if undecided := objectivesWithoutData(a.Today.Trial); a.Holds && len(undecided) > 0 {
-		add("The simulation has no data for %s.", format.List(undecided))
+	if a.Holds {
+		sentences = append(sentences, p.describeMissingData()...)
 	}
 	switch c := a.Recommended(); {
 	case c == nil:

@@ -12,14 +12,16 @@ import (
 type PeakJSON struct {
 	ClusterJSON
 
-	Traffic    float64      `json:"traffic"`
-	ForSeconds float64      `json:"for_seconds,omitempty"`
-	Holds      bool         `json:"holds"`
-	Verdict    string       `json:"verdict"` // inconclusive if Holds depends on a guess or lacks its simulation
-	Limits     []LimitJSON  `json:"limits"`  // lowest first
-	Changes    []ChangeJSON `json:"changes"` // cheapest first
-	Outages    []OutageJSON `json:"outages,omitempty"`
-	Providers  []ChangeJSON `json:"providers,omitempty"`
+	Traffic    float64 `json:"traffic"`
+	ForSeconds float64 `json:"for_seconds,omitempty"`
+	Holds      bool    `json:"holds"`
+	Verdict    string  `json:"verdict"` // inconclusive if Holds depends on a guess or lacks its simulation
+	// Uncertainties has a sentence on each reason for an inconclusive verdict, and is empty otherwise.
+	Uncertainties []string     `json:"uncertainties"`
+	Limits        []LimitJSON  `json:"limits"`  // lowest first
+	Changes       []ChangeJSON `json:"changes"` // cheapest first
+	Outages       []OutageJSON `json:"outages,omitempty"`
+	Providers     []ChangeJSON `json:"providers,omitempty"`
 }
 
 // A LimitJSON is the multiple of today's traffic at which one part of the cluster is exhausted.
@@ -54,7 +56,7 @@ func (p *PeakPage) JSON() PeakJSON {
 	a := p.Answer
 	j := PeakJSON{
 		ClusterJSON: p.Cluster.JSON(), Traffic: a.Traffic.Factor, ForSeconds: a.Traffic.For.Seconds(), Holds: a.Holds, Verdict: p.Verdict().String(),
-		Limits: []LimitJSON{}, Changes: []ChangeJSON{},
+		Uncertainties: p.uncertainties(), Limits: []LimitJSON{}, Changes: []ChangeJSON{},
 	}
 	for _, l := range a.Today.Limits {
 		j.Limits = append(j.Limits, LimitJSON{l.Name, l.Kind, l.Traffic, l.Evidence})

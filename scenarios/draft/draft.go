@@ -3,8 +3,10 @@
 package draft
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
+	"path/filepath"
 	"slices"
 	"strings"
 
@@ -13,6 +15,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/failure"
 	"github.com/kafkasim/kafkasim/scenarios/inventory"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/scenarios/regex"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/textfile"
@@ -53,6 +56,17 @@ type Draft struct {
 	Parts []*Draft
 
 	definedTopics, definedProducers, definedGroups int // how many the files define
+}
+
+const defaultNameLine = "scenario: my-cluster"
+
+// TextNamedAfter returns the scenario with the name of the file that it is written to, if that is a valid name.
+func (d *Draft) TextNamedAfter(path string) []byte {
+	name := strings.TrimSuffix(filepath.Base(path), filepath.Ext(path))
+	if _, err := quantity.DecodeName(name); err != nil || path == "" {
+		return d.Text
+	}
+	return bytes.Replace(d.Text, []byte(defaultNameLine), []byte("scenario: "+writer.Name(name)), 1)
 }
 
 // ErrNothingFound is returned if the files define no cluster, topic or client.
@@ -163,7 +177,7 @@ func (b *builder) write() {
 	b.out.Lines("# Shows what this cluster loses when a leader crashes, and how long writes stall.")
 	b.out.Lines("# Check each value that is marked as a guess. Then delete the mark, because an objective")
 	b.out.Lines("# that depends on a guess cannot pass. Run `kafkasim init` to see more options.")
-	b.out.Lines("scenario: my-cluster")
+	b.out.Lines(defaultNameLine)
 	b.out.Lines("duration: 60 s")
 	b.out.Lines("warmup: 10 s")
 	b.writeCluster()

@@ -47,7 +47,7 @@ func (s *resolver) applyTraffic(c *scenario.RateCurve) {
 		return
 	}
 	if t.For == 0 {
-		scaleRateCurve(c, t.Factor)
+		c.Scale(t.Factor)
 		return
 	}
 	// A burst after the written end is not part of today's traffic, so extending the run must not add it to the peak.
@@ -56,19 +56,11 @@ func (s *resolver) applyTraffic(c *scenario.RateCurve) {
 	// The curve holds the higher level, because the models size their samples by its peak. A burst lowers the rest.
 	lower := scenario.Burst{Hold: t.For, Factor: t.Factor}
 	if t.Factor > 1 {
-		scaleRateCurve(c, t.Factor)
+		c.Scale(t.Factor)
 		lower = scenario.Burst{At: t.For, Hold: s.spec.Duration - t.For, Factor: 1 / t.Factor}
 	}
 	if lower.Hold > 0 && lower.Factor != 1 {
 		c.Bursts = append(c.Bursts, lower)
-	}
-}
-
-func scaleRateCurve(c *scenario.RateCurve, factor float64) {
-	scale := func(rate unit.Rate) unit.Rate { return min(rate*unit.Rate(factor), quantity.MaxRatePerSecond) }
-	c.Peak, c.Trough = scale(c.Peak), scale(c.Trough)
-	for i := range c.Points {
-		c.Points[i].Rate = scale(c.Points[i].Rate)
 	}
 }
 

@@ -17,7 +17,7 @@ topics: [{name: t, partitions: 3, replication_factor: 3}]
 services: {api: {instances: 2, threads: 50, time: 1 ms}}
 requests: [{name: users, to: api, rate: 10/s}]
 producers: [{name: p, topic: t, record_size: 1 KB, ` + producer + "}]\n"
-	spec, problems := Scenario("peak.yaml", []byte(text), Options{Overrides: traffic.Overrides()})
+	spec, problems := Scenario("peak.yaml", []byte(text), Options{Overrides: []scenario.Override{traffic.Override()}})
 	if len(problems) > 0 {
 		t.Fatal(problems)
 	}

@@ -1,9 +1,12 @@
 package scenario
 
 import (
+	"slices"
 	"time"
 
+	"github.com/kafkasim/kafkasim/scenarios/quantity"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
 // Traffic multiplies the rates of all producers and requests of a scenario, like --traffic and --for.
@@ -23,13 +26,23 @@ func (t Traffic) String() string {
 	return text
 }
 
-// Overrides returns the overrides that replace a scenario's traffic key.
-func (t Traffic) Overrides() []Override {
+// Override returns the override that replaces a scenario's traffic key.
+func (t Traffic) Override() Override {
 	value := "factor: " + format.ExactNumber(t.Factor)
 	if t.For > 0 {
 		value += ", for: " + format.ExactDuration(t.For)
 	}
-	return []Override{{Path: "traffic", Value: "{" + value + "}"}}
+	return Override{Path: "traffic", Value: "{" + value + "}"}
+}
+
+// Scale multiplies all rates of the curve, up to the highest rate that a scenario may have. It does not change
+// copies of the curve.
+func (c *RateCurve) Scale(factor float64) {
+	scale := func(rate unit.Rate) unit.Rate { return min(rate*unit.Rate(factor), quantity.MaxRatePerSecond) }
+	c.Peak, c.Trough, c.Points = scale(c.Peak), scale(c.Trough), slices.Clone(c.Points)
+	for i := range c.Points {
+		c.Points[i].Rate = scale(c.Points[i].Rate)
+	}
 }
 
 // PriorRateShare returns the rate before the run as a share of the mean rates. It is below 1 if the run begins with a

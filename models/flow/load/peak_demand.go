@@ -21,9 +21,9 @@ func (d *PeakDemand) Include(other PeakDemand) {
 	d.FromProducers, d.ToConsumers = max(d.FromProducers, other.FromProducers), max(d.ToConsumers, other.ToConsumers)
 }
 
-// BusiestMachine returns the highest demand for each resource in a scenario with one cluster, given the
+// PeakDemands returns the demand on each broker's machine in a scenario with one cluster, given the
 // records/s of each stream. Groups that fetch from followers read evenly from all replicas.
-func BusiestMachine(p *setup.Scenario, cluster *topology.Topology, rates []float64) (busiest PeakDemand) {
+func PeakDemands(p *setup.Scenario, cluster *topology.Topology, rates []float64) []PeakDemand {
 	fromLeader, fromReplicas := make([]float64, len(p.Spec.Topics)), make([]float64, len(p.Spec.Topics))
 	for i := range p.Spec.Groups {
 		g, readers := &p.Spec.Groups[i], fromLeader
@@ -43,20 +43,19 @@ func BusiestMachine(p *setup.Scenario, cluster *topology.Topology, rates []float
 		bytes := rates[i] * float64(s.MeanRecordBytes)
 		for b := range shares {
 			for r, amount := range ResourceDemand(s, &shares[b], h) {
-				machine := b
+				sharers := demands[b : b+1]
 				if isShared[r] {
-					machine = 0
+					sharers = demands
 				}
-				demands[machine].Resources[r] += float64(rates[i] * amount)
+				for k := range sharers {
+					sharers[k].Resources[r] += float64(rates[i] * amount)
+				}
 			}
 			demands[b].FromProducers += float64(bytes * shares[b].ReceivedAsLeader)
 			demands[b].ToConsumers += float64(bytes * shares[b].sentToConsumers)
 		}
 	}
-	for _, d := range demands {
-		busiest.Include(d)
-	}
-	return busiest
+	return demands
 }
 
 // divideAmongBrokers sets each broker's share of a stream, given how many groups read it from the leader and from any replica.

@@ -47,7 +47,7 @@ func needsRequestSample(spec *scenario.Spec, p *scenario.Producer) bool {
 	}
 	const defaultBatchSize = 16 * unit.KiB // of the Java client, which has the smallest default
 	isTuned := p.Config.Acks == scenario.AcksNone || maxBatchBytes(p) < defaultBatchSize
-	return (p.Instances > 1 || isTuned) && isLimitedByRequests(spec, p, 1)
+	return p.Instances > 1 && isLimitedByRequests(spec, p, degradation.MinPlacedUtilization) || isTuned && isLimitedByRequests(spec, p, 1)
 }
 
 // maxBatchBytes returns the size of a producer's full batches.
@@ -117,36 +117,51 @@ func MaxRecordRate(spec *scenario.Spec, p *scenario.Producer, recordBytes float6
 }
 
 // maxProducerThroughput estimates the bytes/s that a producer's connections carry at most, with full
-// requests and idle brokers. A request has at most one batch per partition, and a broker handles one
-// request of a connection at a time. With acks=all, a request also waits for two follower fetches: one
-// returns its records, and the next confirms them.
+// requests and idle brokers.
 func maxProducerThroughput(spec *scenario.Spec, p *scenario.Producer) float64 {
-	topic := &spec.Topics[p.Topic]
-	cluster, partitions := &spec.Clusters[topic.Cluster], 0
+	partitions := 0
 	for _, t := range p.TopicIndexes() {
 		partitions += spec.Topics[t].Partitions
 	}
-	leaders, leader := min(partitions, len(cluster.Brokers)), &cluster.Brokers[0]
-	follower := &cluster.Brokers[min(1, len(cluster.Brokers)-1)]
-	h, batchBytes := leader.Hardware, maxBatchBytes(p)
-	bytes := max(1, min(p.Config.MaxRequestSize, batchBytes*unit.Bytes(partitions)/unit.Bytes(leaders)))
-	rules := clientrules.ProducerOf(p.Client)
-	if rules.OnePartitionPerRequest {
-		bytes = min(bytes, batchBytes)
+	connections := min(partitions, len(spec.Clusters[spec.Topics[p.Topic].Cluster].Brokers))
+	r := FullRequestOf(spec, p, float64(partitions)/float64(connections))
+	if clientrules.ProducerOf(p.Client).ConnectionPerRequest {
+		connections = partitions
 	}
-	if rules.ConnectionPerRequest {
-		leaders = partitions
+	return float64(p.Instances*connections) * float64(r.Bytes) / (r.Seconds + r.CopySeconds)
+}
+
+// A FullRequest is the largest request that a producer sends to one leader, with its median duration on idle
+// brokers. A broker handles one request of a connection at a time.
+type FullRequest struct {
+	Bytes, BatchBytes unit.Bytes
+	Followers         int     // number of followers that the request waits for
+	Seconds           float64 // without CopySeconds
+	CopySeconds       float64 // transfer of its records to a follower
+}
+
+// FullRequestOf returns the request to a broker that leads the given number of the producer's partitions. It has at
+// most one batch per partition. With acks=all, it waits for two follower fetches: one returns its records, and the
+// next confirms them.
+func FullRequestOf(spec *scenario.Spec, p *scenario.Producer, partitions float64) FullRequest {
+	topic := &spec.Topics[p.Topic]
+	cluster := &spec.Clusters[topic.Cluster]
+	leader, follower := &cluster.Brokers[0], &cluster.Brokers[min(1, len(cluster.Brokers)-1)]
+	h, r := leader.Hardware, FullRequest{BatchBytes: maxBatchBytes(p)}
+	if clientrules.ProducerOf(p.Client).OnePartitionPerRequest {
+		partitions = 1
 	}
-	refills := float64((bytes - 1) / cluster.Windows().Produce(&p.Config))
-	seconds := float64(refills*h.RTTSameRack.Median.Seconds()) +
-		(host.SenderDelay(spec, p, h, bytes) + host.RequestThreadTime(h, bytes) + 3*h.Wakeup.Median).Seconds()
+	r.Bytes = max(1, unit.Bytes(min(float64(p.Config.MaxRequestSize), float64(r.BatchBytes)*partitions)))
+	refills := float64((r.Bytes - 1) / cluster.Windows().Produce(&p.Config))
+	r.Seconds = float64(refills*h.RTTSameRack.Median.Seconds()) +
+		(host.SenderDelay(spec, p, h, r.Bytes) + host.RequestThreadTime(h, r.Bytes) + 3*h.Wakeup.Median).Seconds()
 	if p.Config.Acks == scenario.AcksAll && topic.ReplicationFactor > 1 {
 		_, perSession := spec.FollowerSessions(topic.Cluster)
-		fetchers := min(float64(cluster.Config.ReplicaFetchers), max(1, float64(bytes/batchBytes)))
+		fetchers := min(float64(cluster.Config.ReplicaFetchers), max(1, float64(r.Bytes/r.BatchBytes)))
 		rtt := host.RTT(h, follower.Hardware, leader.Rack == follower.Rack).Median
 		fetch := (rtt + 2*h.CPUPerRequest + 4*h.Wakeup.Median).Seconds() + float64(perSession*h.CPUPerPartition.Seconds())
-		perFetcher := batch.MaxFetcherThroughput(leader, follower, cluster.Windows().Replication())
-		seconds += float64(bytes)/fetchers/float64(perFetcher) + 2*fetch
+		r.Followers, r.Seconds = topic.ReplicationFactor-1, r.Seconds+2*fetch
+		r.CopySeconds = float64(r.Bytes) / fetchers / float64(batch.MaxFetcherThroughput(leader, follower, cluster.Windows().Replication()))
 	}
-	return float64(p.Instances*leaders) * float64(bytes) / seconds
+	return r
 }

@@ -151,11 +151,7 @@ func (s *Search) tryWholeScenario(load float64) (outcome, error) {
 	spec := s.cloneSpec()
 	spec.Replications = min(spec.Replications, maxScenarioRuns)
 	for i := range spec.Producers {
-		r := &spec.Producers[i].Rate
-		r.Peak, r.Trough, r.Points = r.Peak*unit.Rate(load), r.Trough*unit.Rate(load), slices.Clone(r.Points)
-		for k := range r.Points {
-			r.Points[k].Rate *= unit.Rate(load)
-		}
+		spec.Producers[i].Rate.Scale(load)
 	}
 	set, err := s.Simulate(spec, modelname.Flow)
 	if err != nil {

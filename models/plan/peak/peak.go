@@ -248,7 +248,7 @@ func (s *Search) evaluate(c Cluster, more []scenario.Override) (*Cluster, error)
 	}
 	overrides := c.Overrides
 	if s.Traffic.For > 0 { // A factor of 1 gives the run the same length and the same initial logs as during the peak.
-		overrides = slices.Concat(overrides, scenario.Traffic{Factor: 1, For: s.Traffic.For}.Overrides())
+		overrides = append(slices.Clip(overrides), scenario.Traffic{Factor: 1, For: s.Traffic.For}.Override())
 	}
 	var err error
 	if c.Spec, err = s.Parse(overrides...); err != nil {

@@ -55,7 +55,7 @@ func (s *Search) simulate(c *Cluster, overrides []scenario.Override) (*Trial, er
 	t := &Trial{spec, set, proof.DescribeFailure(set)}
 	if i := slices.IndexFunc(set.Objectives, func(o result.ObjectiveResult) bool { return o.IsBeyondLimit() }); i >= 0 {
 		o := &set.Objectives[i]
-		t.Failure = o.Expression + " fails with " + format.Quantity(o.Observed, o.Unit)
+		t.Failure = "the objective " + o.Expression + " is missed (the value is " + format.Quantity(o.Observed, o.Unit) + ")"
 	}
 	return t, nil
 }
@@ -90,7 +90,7 @@ func (s *Search) runJobs(a *Answer, jobs []job) {
 func (s *Search) simulateAll(a *Answer, clusters []*Cluster) {
 	var jobs []job
 	for _, c := range clusters {
-		jobs = append(jobs, job{c, s.Traffic.Overrides(), &c.Trial})
+		jobs = append(jobs, job{c, []scenario.Override{s.Traffic.Override()}, &c.Trial})
 	}
 	s.runJobs(a, jobs)
 }
@@ -108,7 +108,7 @@ func (s *Search) simulateOutagesAndProviders(a *Answer) {
 	}
 	for _, p := range a.Providers {
 		if p.Cluster != nil {
-			jobs = append(jobs, job{p.Cluster, s.Traffic.Overrides(), &p.Cluster.Trial})
+			jobs = append(jobs, job{p.Cluster, []scenario.Override{s.Traffic.Override()}, &p.Cluster.Trial})
 		}
 	}
 	s.runJobs(a, jobs)
@@ -132,7 +132,7 @@ func (s *Search) outageOverrides(spec *scenario.Spec, o *Outage) []scenario.Over
 	if traffic.For > 0 {
 		traffic.For = end
 	}
-	return append(overrides, traffic.Overrides()...)
+	return append(overrides, traffic.Override())
 }
 
 // busiestTime returns the first time during the peak at which the producers send about the most bytes, in whole minutes.
