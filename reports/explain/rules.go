@@ -178,7 +178,7 @@ const (
 		"clients/.../producer/internals/Sender.java, canRetry"
 	noLeaderFailureRule rule = "Some client libraries fail a send within seconds if its partition has no leader, " +
 		"however many retries it has left." + definedIn +
-		clientsPage
+		libraryProducersSection
 	bufferRule rule = "When its buffer is full, the Java producer blocks for up to max.block.ms and then fails the send. " +
 		"librdkafka fails at once with QUEUE_FULL, and franz-go blocks unless the application does not wait." + definedIn +
 		"clients/.../producer/KafkaProducer.java; rd_kafka_curr_msgs_add of librdkafka; pkg/kgo/producer.go of franz-go"
@@ -202,24 +202,27 @@ const (
 		"no thread is free, and a timeout does not cancel the downstream work." + definedIn + "docs/migration.md"
 )
 
-// clientsPage cites the sources of each client library.
-const clientsPage = "docs/clients.md"
+// These sections have the rules of Sarama, kafka-go, KafkaJS, kafka-python and aiokafka, with their sources.
+const (
+	libraryProducersSection = "docs/kafka.md B.5"
+	libraryConsumersSection = "docs/kafka.md B.6"
+)
 
 // These rules replace others for the libraries that behave differently; see situation.variantOf.
 const (
 	metadataTimerRule rule = "This client library refreshes its metadata only on a timer. An error does not cause a " +
-		"refresh, so it keeps sending to the former leader until then." + definedIn + clientsPage
+		"refresh, so it keeps sending to the former leader until then." + definedIn + libraryProducersSection
 	connectRetryRule rule = "This client library has no delivery timeout, and gives up when it reaches <retries>. A refused " +
 		"connection counts as an attempt. A timeout or a lost connection does not show whether an attempt was written." +
-		definedIn + clientsPage
+		definedIn + libraryProducersSection
 	timedRetryRule rule = "This client library retries a batch for <delivery.timeout.ms>. A timeout or a lost connection " +
-		"does not show whether the first attempt was written." + definedIn + clientsPage
+		"does not show whether the first attempt was written." + definedIn + libraryProducersSection
 	blockingSendRule rule = "When the producer cannot take more records, a send blocks. The record is lost if the send " +
-		"times out or the application does not wait." + definedIn + clientsPage
+		"times out or the application does not wait." + definedIn + libraryProducersSection
 	heartbeatBetweenRecordsRule rule = "This client library sends heartbeats between records, so a record that takes longer than " +
-		"<session.timeout.ms> can evict its consumer. The record is then delivered again." + definedIn + clientsPage
+		"<session.timeout.ms> can evict its consumer. The record is then delivered again." + definedIn + libraryConsumersSection
 	noPollIntervalRule rule = "This client library has no poll interval. It keeps sending heartbeats however long " +
-		"processing takes." + definedIn + clientsPage
+		"processing takes." + definedIn + libraryConsumersSection
 	backgroundCommitRule rule = "This client library commits on a timer, up to the last record that the application has " +
-		"received, even if that record is still being processed." + definedIn + clientsPage
+		"received, even if that record is still being processed." + definedIn + libraryConsumersSection
 )
