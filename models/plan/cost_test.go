@@ -52,7 +52,7 @@ func TestMSKBillsAgreeWithAWSSizingScript(t *testing.T) {
 }
 
 // The totals are from "The Case for Self-Hosting Kafka" (Platformatory, 2026-11). Converting each line
-// of the bill to that article's conventions, which docs/costs.md lists, must reproduce them. The
+// of the bill to that article's conventions, which README.md lists, must reproduce them. The
 // tolerance of 0.01 % allows for rounded prices.
 func TestLargeBillsReconcileWithPublishedTotals(t *testing.T) {
 	t.Parallel()
