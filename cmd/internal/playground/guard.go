@@ -63,7 +63,8 @@ func restrictFiles(config *Config) parse.ReadFile {
 	}
 	return func(name string) ([]byte, error) {
 		if !isNamed[name] {
-			return nil, &fs.PathError{Op: "open", Path: name, Err: errors.New("the playground reads only the files that the served scenario names; save this scenario and run kafkasim serve FILE")}
+			return nil, &fs.PathError{Op: "open", Path: name, Err: errors.New("the playground reads only opened manifests and the files that the served scenario names; " +
+				"open the manifest again, or save this scenario and run kafkasim serve FILE")}
 		}
 		text, err := config.ReadFile(name)
 		if dependency.IsFile(name) {

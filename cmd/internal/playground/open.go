@@ -1,12 +1,14 @@
 package playground
 
 import (
+	"crypto/sha256"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
 	"path"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/kafkasim/kafkasim/scenarios/draft"
@@ -32,12 +34,26 @@ type openedView struct {
 type openedFiles struct {
 	mutex sync.Mutex
 	files []openedFile // newest first
+	// hashes holds the content hash for each name in use. It outlasts files, so that a name never gets another content.
+	hashes map[string][sha256.Size]byte
 }
 
+// add keeps a file as the newest one. The caller holds the mutex.
 func (o *openedFiles) add(f openedFile) {
-	o.mutex.Lock()
-	defer o.mutex.Unlock()
-	o.files = slices.Insert(o.files[:min(len(o.files), maxOpenedFiles-1)], 0, f)
+	others := slices.DeleteFunc(o.files, func(other openedFile) bool { return other.Name == f.Name })
+	o.files = slices.Insert(others[:min(len(others), maxOpenedFiles-1)], 0, f)
+	o.hashes[f.Name] = sha256.Sum256([]byte(f.Text))
+}
+
+// uniqueName returns a file's name, with a hash of its content if another file has that name. The caller holds the mutex.
+func (s *Server) uniqueName(f openedFile) string {
+	hash := sha256.Sum256([]byte(f.Text))
+	earlier, isOpened := s.opened.hashes[f.Name]
+	if _, err := s.served(f.Name); err != nil && (!isOpened || earlier == hash) {
+		return f.Name
+	}
+	extension := path.Ext(f.Name)
+	return fmt.Sprintf("%s-%x%s", strings.TrimSuffix(f.Name, extension), hash[:4], extension)
 }
 
 // readFile reads a manifest that the page has opened, or a file that the served scenario names.
@@ -69,20 +85,29 @@ func (s *Server) handleOpen(w http.ResponseWriter, r *http.Request) {
 
 // importManifest writes the scenario for a manifest, as `kafkasim init --from` does.
 func (s *Server) importManifest(file openedFile) (openedView, error) {
+	s.opened.mutex.Lock()
+	defer s.opened.mutex.Unlock()
 	file = openedFile{path.Base(file.Name), textfile.Decode([]byte(file.Text))}
-	if _, err := s.served(file.Name); err == nil { // The served scenario must keep its own file.
-		file.Name = "opened-" + file.Name
+	imported := file.Name
+	if file.Name = s.uniqueName(file); file.Name != imported {
+		imported += " as " + file.Name + ", because another file has its name"
 	}
 	found := inventory.Read([]inventory.File{{Path: file.Name, Text: file.Text, IsNamed: true}})
 	if len(found.Clusters) > 1 {
 		return openedView{}, errors.New("it defines several clusters; choose one with kafkasim init --from FILE --cluster NAME")
 	}
-	s.opened.add(file)
-	d, err := draft.Generate(found, draft.Options{Reference: func(name string) string { return name }, ReadFile: s.readFile})
+	read := func(name string) ([]byte, error) {
+		if name == file.Name {
+			return []byte(file.Text), nil
+		}
+		return s.served(name)
+	}
+	d, err := draft.Generate(found, draft.Options{Reference: func(name string) string { return name }, ReadFile: read})
 	if err != nil {
 		return openedView{}, err
 	}
-	notes := []string{"Imported " + file.Name + ". The values that it does not give are guesses; check their comments in the YAML."}
+	s.opened.add(file)
+	notes := []string{"Imported " + imported + ". The values that it does not give are guesses; check their comments in the YAML."}
 	for _, n := range d.Notes {
 		notes = append(notes, n.String())
 	}

@@ -2,6 +2,7 @@ package playground
 
 import (
 	"encoding/json"
+	"fmt"
 	"net/http"
 	"strings"
 	"testing"
@@ -44,4 +45,38 @@ func TestManifestWithoutOneClusterIsRejected(t *testing.T) {
 			t.Errorf("status %d: %s", got.Code, got.Body)
 		}
 	}
+}
+
+func TestScenarioKeepsItsOwnManifest(t *testing.T) {
+	s := New(testConfig())
+	open := func(name string, brokers int) string {
+		var opened openedView
+		file := openedFile{name, strings.Replace(manifest, "replicas: 5", fmt.Sprint("replicas: ", brokers), 1)}
+		if err := json.NewDecoder(call(t.Context(), s, http.MethodPost, "/open", file).Body).Decode(&opened); err != nil {
+			t.Fatal(err)
+		}
+		return opened.Text
+	}
+	expect := func(when, text string, want int) {
+		got := 0
+		if spec, _ := s.prepare(t.Context(), &request{Text: text}); spec != nil {
+			got = len(spec.Clusters[0].Brokers)
+		}
+		if got != want {
+			t.Errorf("%s, the scenario has %d brokers, want %d", when, got, want)
+		}
+	}
+	prod := open("prod/kafka.yaml", 5)
+	for range maxOpenedFiles {
+		open("dev/kafka.yaml", 3)
+	}
+	expect("after another file with its name", prod, 5)
+	expect("for the second file", open("dev/kafka.yaml", 3), 3)
+	for i := range maxOpenedFiles {
+		open(fmt.Sprintf("other-%d.yaml", i), 4)
+	}
+	open("dev/kafka.yaml", 3)
+	expect("after its manifest was dropped", prod, 0)
+	open("prod/kafka.yaml", 5)
+	expect("after its manifest was opened again", prod, 5)
 }

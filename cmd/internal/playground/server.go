@@ -8,6 +8,7 @@ package playground
 import (
 	"context"
 	"crypto/rand"
+	"crypto/sha256"
 	"embed"
 	"encoding/json"
 	"errors"
@@ -61,6 +62,7 @@ type Server struct {
 // New returns a server with a new random token.
 func New(config Config) *Server {
 	s := &Server{config: config, token: rand.Text(), served: restrictFiles(&config), slots: make(chan struct{}, maxConcurrentRuns)}
+	s.opened.hashes = map[string][sha256.Size]byte{}
 	s.routes.HandleFunc("GET /{$}", serveText("text/html", strings.ReplaceAll(indexHTML, "TOKEN", s.token)))
 	s.routes.HandleFunc("GET /{token}/report.css", serveText("text/css", render.Stylesheet()))
 	s.routes.HandleFunc("GET /{token}/{file}", func(w http.ResponseWriter, r *http.Request) {
