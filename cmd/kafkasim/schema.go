@@ -16,7 +16,7 @@ func (s *session) schemaCommand() *cobra.Command {
 		Long: "Print the JSON Schema of scenario files, for use in editors. With a PATH, describe that key and its " +
 			"allowed values instead.",
 		Example: "  kafkasim schema faults.kind\n" +
-			"  kafkasim schema producers.config",
+			"  kafkasim schema producers.config.acks",
 		Args: argCountBetween(0, 1),
 		RunE: func(_ *cobra.Command, args []string) error {
 			if len(args) == 0 {

@@ -13,8 +13,8 @@ import (
 )
 
 // Reference returns the Markdown documentation of the keys at a path of a scenario file, such as
-// faults.kind. An empty path selects the whole file. The text is generated from the parser's own
-// key tables.
+// faults.kind or producers.config.acks. An empty path selects the whole file. The text is
+// generated from the parser's own key tables.
 func Reference(path string) (string, error) {
 	current, doc := scenarioSchema(&rawScenario{}).toJSONSchema(), ""
 	walked := ""
@@ -24,6 +24,9 @@ func Reference(path string) (string, error) {
 		}
 		next := current.property(key)
 		if next == nil {
+			if tables := settingTables(strings.TrimSuffix(walked, ".")); walked != "" && tables != "" {
+				return describeSetting(tables, strings.TrimPrefix(path, walked))
+			}
 			known := current.propertyNames()
 			if len(known) == 0 {
 				return "", fmt.Errorf("%s has no nested keys", strings.TrimSuffix(walked, "."))
@@ -178,6 +181,12 @@ func referenceAppendix(path string) string {
 	if path == "" || path == "cluster.hardware" {
 		writeHardwareTable(&out)
 	}
+	return out.String() + settingTables(path)
+}
+
+// settingTables returns the tables of the Kafka settings that a config key accepts, or "" for any other key.
+func settingTables(path string) string {
+	var out strings.Builder
 	for _, p := range []struct {
 		path  string
 		scope kafkaconfig.SettingScope

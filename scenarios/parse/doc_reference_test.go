@@ -52,3 +52,22 @@ func TestReferenceLooksUpKeysByPath(t *testing.T) {
 		}
 	}
 }
+
+func TestReferenceDescribesOneSetting(t *testing.T) {
+	t.Parallel()
+	for path, want := range map[string]string{
+		"producers.config.acks":                  "| `Producer.RequiredAcks` | `acks` |",
+		"producers.config.Producer.RequiredAcks": "### Settings of `client: sarama`\n\n| Setting of a producer |",
+		"producers.config.ssl_cafile":            "do not affect the results:\n\n| Settings | Reason |",
+		"consumers.config.max.poll.records":      "|---|\n| `max.poll.records` | `500` |",
+		"topics.config.min.insync.replicas":      "| `min.insync.replicas` |",
+		"cluster.config.log.retention.hours":     "the defaults for all topics",
+	} {
+		if text, err := Reference(path); err != nil || !strings.Contains(text, want) || strings.Contains(text, "| `linger.ms` |") {
+			t.Errorf("%s: got %v, want %q and no other setting in\n%s", path, err, want, text)
+		}
+	}
+	if _, err := Reference("producers.config.lingr.ms"); err == nil || !strings.Contains(err.Error(), "did you mean linger.ms?") {
+		t.Errorf("a misspelled setting gives %v", err)
+	}
+}
