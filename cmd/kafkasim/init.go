@@ -1,11 +1,13 @@
 package main
 
 import (
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
 	"path/filepath"
+	"reflect"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -16,7 +18,7 @@ import (
 )
 
 // schemaFileName is the file beside a scenario that holds the JSON Schema. Unlike a URL, it works
-// offline and matches the installed version.
+// offline and can match the installed version.
 const schemaFileName = "kafkasim.schema.json"
 
 // editorHeader makes editors that use yaml-language-server complete and check a scenario.
@@ -77,6 +79,9 @@ func (s *session) initCommand() *cobra.Command {
 			}
 			text = append([]byte(editorHeader), text...)
 			if len(args) == 0 {
+				if _, err := os.Lstat(schemaFileName); err != nil {
+					s.logf("For completion in editors, run: %s", schemaCommandLine(schemaFileName))
+				}
 				_, err := s.stdout.Write(text)
 				return err
 			}
@@ -101,9 +106,24 @@ func checkNotExists(path string) error {
 	return nil
 }
 
-// writeSchemaIfMissing writes the JSON Schema to path, unless something exists there.
+func schemaCommandLine(path string) string { return "kafkasim schema > " + result.ShellQuote(path) }
+
+// isCurrentSchema reports whether a file holds this version's JSON Schema, in any formatting.
+func (s *session) isCurrentSchema(path string) bool {
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() { // Reading a pipe could block.
+		return false
+	}
+	var found, current any
+	text, err := s.files.read(path, maxInputBytes)
+	return errors.Join(err, json.Unmarshal(text, &found), json.Unmarshal(scenarios.Schema(), &current)) == nil && reflect.DeepEqual(found, current)
+}
+
+// writeSchemaIfMissing writes the JSON Schema to path. If something else exists there, it prints how to update it.
 func (s *session) writeSchemaIfMissing(path string) error {
 	if _, err := os.Lstat(path); err == nil {
+		if !s.isCurrentSchema(path) {
+			s.logf("%s differs from this version's schema. To update it, run:\n  %s", path, schemaCommandLine(path))
+		}
 		return nil
 	}
 	f, err := s.files.createOutput(path)

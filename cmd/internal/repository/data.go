@@ -2,6 +2,7 @@ package repository
 
 import (
 	"context"
+	"encoding/json"
 	"path"
 	"slices"
 	"strings"
@@ -12,9 +13,9 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/inventory"
 )
 
-// isData reports whether a file is a table or a long JSON document that does not concern the audit, such
-// as a dashboard or a test fixture. A table that lies directly in a given folder may be the traffic under
-// any name.
+// isData reports whether a file is a table, a JSON Schema or a long JSON document that does not concern
+// the audit, such as a dashboard or a test fixture. A table that lies directly in a given folder may be the
+// traffic under any name.
 func isData(ctx context.Context, f inventory.File, isInGivenFolder bool) bool {
 	const headingBytes, longBytes = 256, 16 << 10
 	switch strings.ToLower(path.Ext(f.Path)) {
@@ -24,14 +25,21 @@ func isData(ctx context.Context, f inventory.File, isInGivenFolder bool) bool {
 			func(word string) bool { return strings.Contains(start, word) })
 	case ".json":
 		_, isApplication := configfile.ProfileOfFile(f.Path)
-		return len(f.Text) > longBytes && !isApplication && !dependency.IsFile(f.Path) && !clue.MayHideFinding(ctx, strings.NewReader(f.Text))
+		return !isApplication && !dependency.IsFile(f.Path) &&
+			(isJSONSchema(f.Text) || len(f.Text) > longBytes && !clue.MayHideFinding(ctx, strings.NewReader(f.Text)))
 	}
 	return false
 }
 
-// isOwnOutput reports whether a text is the JSON output of an earlier audit, or the schema that init
-// writes for editors. Both quote Kafka settings that no application uses.
-func isOwnOutput(text string) bool {
-	const headingBytes = 512
-	return strings.HasPrefix(text, "{\n  \"verdict\": ") || strings.Contains(text[:min(len(text), headingBytes)], `"title": "kafkasim scenario"`)
+// isJSONSchema reports whether a text is a JSON Schema, such as the one that init writes. Its examples and defaults quote
+// settings that no application uses.
+func isJSONSchema(text string) bool {
+	var top struct {
+		Schema string `json:"$schema"`
+	}
+	const site = "json-schema.org"
+	return strings.Contains(text, site) && json.Unmarshal([]byte(text), &top) == nil && strings.Contains(top.Schema, site)
 }
+
+// isOwnOutput reports whether a text is the JSON output of an earlier audit, which quotes Kafka settings.
+func isOwnOutput(text string) bool { return strings.HasPrefix(text, "{\n  \"verdict\": ") }
