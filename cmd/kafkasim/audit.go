@@ -119,7 +119,10 @@ func (s *session) runAudit(ctx context.Context, paths []string, o *auditOptions)
 	report, err := in.run(ctx, s.auditSimulator(steps, o.quiet))
 	stopSteps()
 	if ctx.Err() != nil {
-		return &exitError{exitInterrupted, errors.New("interrupted; nothing was written")}
+		if len(paths) > 0 && o.formats.jsonPath != "-" && o.formats.markdownPath != "-" {
+			s.printUnsimulatedAudit(context.WithoutCancel(ctx), in)
+		}
+		return &exitError{exitInterrupted, errors.New("interrupted; no file was written")}
 	}
 	if err != nil {
 		return err
@@ -135,6 +138,19 @@ func (s *session) runAudit(ctx context.Context, paths []string, o *auditOptions)
 		return err
 	}
 	return silentExitError(map[string]int{"fail": exitObjectiveFailed, "inconclusive": exitInconclusive}[report.Verdict])
+}
+
+// printUnsimulatedAudit prints the findings of an interrupted audit of files, which the rules find without a simulation.
+func (s *session) printUnsimulatedAudit(ctx context.Context, in *auditInput) {
+	report, err := in.run(ctx, nil)
+	if err != nil {
+		return
+	}
+	report.Version = kafkasim.Version
+	report.MarkInterrupted()
+	_ = s.writeFormats(formatPaths{}, nil, formatWriters{ // The session reports an error of stdout.
+		writeTable: func(w io.Writer, options render.TerminalOptions) error { return render.WriteAudit(w, report, options) },
+	})
 }
 
 // isAuditBrief reports whether the only output is the short one in the terminal.

@@ -1,6 +1,8 @@
 package main
 
 import (
+	"context"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -10,6 +12,8 @@ import (
 	"github.com/kafkasim/kafkasim/internal/browser"
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
+	"github.com/kafkasim/kafkasim/models/result"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
 func TestAuditOfLiveClusterGivesCommands(t *testing.T) {
@@ -38,6 +42,31 @@ func TestAuditReportRendersInBrowser(t *testing.T) {
 	for width, s := range inspectPage(t, chromium, page) {
 		if len(s.Found) > 0 {
 			t.Errorf("a window of %d: %v", width, s.Found)
+		}
+	}
+}
+
+func TestInterruptedAuditPrintsItsFindings(t *testing.T) {
+	t.Parallel()
+	for acks, want := range map[string]string{"1": "producer.properties:2", "all": "interrupted"} {
+		dir := t.TempDir()
+		path, jsonPath := filepath.Join(dir, "producer.properties"), filepath.Join(dir, "audit.json")
+		if err := os.WriteFile(path, []byte("bootstrap.servers=kafka:9092\nacks="+acks+"\n"), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		ctx, cancel := context.WithCancel(t.Context())
+		p := program{getenv: func(string) string { return "" }, simulate: func(context.Context, *scenario.Spec, models.Options) (*result.Set, error) {
+			cancel()
+			return nil, ctx.Err()
+		}}
+		var stdout, stderr strings.Builder
+		code := p.run(ctx, []string{"audit", path, "--json", jsonPath}, strings.NewReader(""), &stdout, &stderr)
+		cancel()
+		if text := stdout.String(); code != exitInterrupted || !strings.Contains(text, want) || !strings.Contains(text, "untested") {
+			t.Errorf("acks=%s: exit code %d, want %q and untested fixes in:\n%s%s", acks, code, want, text, stderr.String())
+		}
+		if _, err := os.Lstat(jsonPath); err == nil {
+			t.Errorf("acks=%s: the incomplete result was saved", acks)
 		}
 	}
 }

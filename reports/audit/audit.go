@@ -237,6 +237,12 @@ func (r *Report) conclude() {
 	}
 }
 
+// MarkInterrupted states that an interruption left the report without simulations, so that it cannot pass.
+func (r *Report) MarkInterrupted() {
+	r.Undecided = slices.Insert(r.Undecided, 0, "The audit was interrupted, so no failure was simulated and the fixes are untested.")
+	r.conclude()
+}
+
 // ProductionEnvironments returns the names of the environments that are production.
 func (r *Report) ProductionEnvironments() (names []string) {
 	for _, e := range r.Environments {
