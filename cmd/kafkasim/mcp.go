@@ -8,6 +8,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/cmd/internal/assistant"
 	"github.com/kafkasim/kafkasim/cmd/internal/folder"
 )
@@ -16,7 +17,7 @@ import (
 const defaultToolTimeLimit = 55 * time.Second
 
 func (s *session) mcpCommand() *cobra.Command {
-	config := assistant.Config{Version: version, IsResult: func(code int) bool {
+	config := assistant.Config{Version: kafkasim.Version, IsResult: func(code int) bool {
 		return code == exitOK || code == exitInconclusive || code == exitObjectiveFailed
 	}}
 	var printsSkill bool
@@ -39,6 +40,7 @@ func (s *session) mcpCommand() *cobra.Command {
 			if _, isTerminal := terminalWidth(s.stdout.dest); isTerminal {
 				s.logWrapped("", "Waiting for an MCP client on stdin. Add this command to your assistant's MCP servers. Press Ctrl+C to stop it.")
 			}
+			config.Home = s.getenv("HOME")
 			s.interruptPolicy.Store(awaitNormalEnd)
 			return assistant.Serve(cmd.Context(), config, s.stdin, s.stdout)
 		},
@@ -65,7 +67,7 @@ func (s *session) executeToolCall(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if s.files.root, err = folder.OpenWorkingDirectory(); err != nil {
+	if s.files.root, err = folder.OpenWorkingDirectory(call.Home); err != nil {
 		return err
 	}
 	s.toolScenario = []byte(call.Scenario)

@@ -34,6 +34,12 @@ type mcpClient struct {
 // startMCP starts a server. When the test ends, it checks that the server exits normally and has changed no file.
 func startMCP(t *testing.T, flags ...string) mcpClient {
 	t.Helper()
+	return startMCPIn(t, "project", flags...)
+}
+
+// startMCPIn starts a server in "project", or in "outside", which is its home folder.
+func startMCPIn(t *testing.T, dir string, flags ...string) mcpClient {
+	t.Helper()
 	effort.SkipIfShort(t)
 	base := t.TempDir()
 	project, outside := filepath.Join(base, "project"), filepath.Join(base, "outside")
@@ -45,7 +51,7 @@ func startMCP(t *testing.T, flags ...string) mcpClient {
 	}
 	before := describeFiles(t, base)
 	cmd := exec.Command("kafkasim", append([]string{"mcp"}, flags...)...)
-	cmd.Dir, cmd.Stderr = project, os.Stderr
+	cmd.Dir, cmd.Stderr = filepath.Join(base, dir), os.Stderr
 	cmd.Env = []string{"HOME=" + outside, "TMPDIR=" + outside, "GITHUB_ACTIONS=true", "GITHUB_STEP_SUMMARY=summary.md", "TOKEN=" + privateText}
 	session, err := mcp.NewClient(&mcp.Implementation{Name: "test"}, nil).Connect(t.Context(), &mcp.CommandTransport{Command: cmd}, nil)
 	if err != nil {
@@ -112,7 +118,10 @@ func TestMCPListsReadOnlyTools(t *testing.T) {
 	c.expect("lookup", toolArgs{"topic": "key", "name": "faults.kind"}, false, "broker_crash")
 	c.expect("lookup", toolArgs{"topic": "example"}, false, "frozen-leader")
 	c.expect("lookup", toolArgs{"topic": "example", "name": "frozen-leader"}, false, "scenario: frozen-leader")
+	c.expect("lookup", toolArgs{"topic": "key", "name": "producers.config.acks"}, false, "which replicas.*aiokafka")
 	c.expect("lookup", toolArgs{"topic": "metrics"}, false, "lag.time")
+	c.expect("lookup", toolArgs{"topic": "metrics", "name": "lag.time"}, false, `^METRIC[^\n]*\nlag.time`)
+	c.expect("lookup", toolArgs{"topic": "metrics", "name": "nosuch"}, true, "lists them all")
 }
 
 func TestMCPRunsTheSkillsExampleAndItsFix(t *testing.T) {
@@ -199,6 +208,13 @@ func TestMCPReadsOnlyBelowItsFolder(t *testing.T) {
 		`links/kafka.*`+rejected)
 }
 
+func TestMCPReadsNothingInTheHomeFolder(t *testing.T) {
+	t.Parallel()
+	c := startMCPIn(t, "outside")
+	c.expect("audit", toolArgs{}, true, "in your home folder")
+	c.expect("lookup", toolArgs{"topic": "example", "name": "frozen-leader"}, false, "scenario: frozen-leader")
+}
+
 func TestToolCallCannotWriteFiles(t *testing.T) {
 	t.Parallel()
 	cmd := exec.Command("kafkasim", assistant.ChildCommand)
@@ -220,6 +236,24 @@ func slowRun() toolArgs { return toolArgs{"file": "frozen-leader", "runs": 10000
 func TestMCPStopsAtTheTimeLimit(t *testing.T) {
 	t.Parallel()
 	startMCP(t, "--max-time=1ms").expect("run", slowRun(), true, "time limit of 1ms; use fewer runs")
+}
+
+// TestMCPReturnsTheRunsThatFinishInTime raises the limit until a run finishes, because that depends on the machine's load.
+func TestMCPReturnsTheRunsThatFinishInTime(t *testing.T) {
+	t.Parallel()
+	var text string
+	for _, limit := range []string{"500ms", "2s", "8s"} {
+		r, err := startMCP(t, "--max-time="+limit).CallTool(t.Context(), &mcp.CallToolParams{Name: "run", Arguments: slowRun()})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if text = r.Content[0].(*mcp.TextContent).Text; !r.IsError {
+			break
+		}
+	}
+	if !strings.HasPrefix(text, "Incomplete result") || !strings.Contains(text, "frozen-leader") {
+		t.Errorf("got %s, want an incomplete result", text)
+	}
 }
 
 // TestMCPCancellationFreesTheServer cancels as many calls as may run at a time. If they kept running, the next call

@@ -3,6 +3,8 @@ package main
 import (
 	"bytes"
 	"fmt"
+	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -22,11 +24,16 @@ type metricListing struct {
 func (s *session) metricsCommand() *cobra.Command {
 	var asJSON bool
 	cmd := &cobra.Command{
-		Use:   "metrics",
+		Use:   "metrics [TEXT]",
 		Short: "List the metrics available in results and objectives",
-		Args:  argCountBetween(0, 0),
-		RunE: func(*cobra.Command, []string) error {
-			all := listMetrics()
+		Long:  "List the metrics available in results and objectives. With TEXT, list only those whose names contain it.",
+		Args:  argCountBetween(0, 1),
+		RunE: func(_ *cobra.Command, args []string) error {
+			text := strings.Join(args, "")
+			all := slices.DeleteFunc(listMetrics(), func(m metricListing) bool { return !strings.Contains(m.Name, text) })
+			if len(all) == 0 {
+				return usageError(fmt.Errorf("no metric has %q in its name; `kafkasim metrics` lists them all", text))
+			}
 			if asJSON {
 				return s.printJSON(all)
 			}

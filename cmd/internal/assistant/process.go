@@ -19,6 +19,7 @@ const ChildCommand = "mcp-call"
 type Call struct {
 	Args     []string // the command line, without the program's name
 	Scenario string   // the text of the scenario that Args names as "-"
+	Home     string   // see Config
 }
 
 // ReadCall reads a child's request. The returned context ends when the server closes stdin, which it does to cancel the
@@ -46,31 +47,41 @@ const (
 	outputColumns = "400"
 )
 
-// simulate is like execute, but first waits until few enough simulations are running.
-func (s *server) simulate(ctx context.Context, call Call, adviceIfSlow string) (string, error) {
+// errTimeLimit is the cause with which the context of a tool call ends at Config.TimeLimit.
+var errTimeLimit = errors.New("the time limit has passed")
+
+// simulate is like execute, but first waits until few enough simulations are running. The wait counts against the time
+// limit, so newCall receives the time that remains.
+func (s *server) simulate(ctx context.Context, adviceIfSlow string, newCall func(remaining time.Duration) Call) (string, error) {
+	const adviceIfBusy = "repeat the call when the others have ended"
 	select {
 	case s.slots <- struct{}{}:
-		defer func() { <-s.slots }()
-		return s.execute(ctx, call, adviceIfSlow)
-	case <-ctx.Done():
-		return "", ctx.Err()
+	default:
+		select {
+		case s.slots <- struct{}{}:
+			adviceIfSlow = "this call had to wait for others, so " + adviceIfBusy + ", " + adviceIfSlow
+		case <-ctx.Done(): // A client that has canceled the call ignores the result.
+			return "", fmt.Errorf("the server was busy with other calls until the time limit of %v; %s", s.TimeLimit, adviceIfBusy)
+		}
 	}
+	defer func() { <-s.slots }()
+	deadline, _ := ctx.Deadline()
+	return s.execute(ctx, newCall(time.Until(deadline)), adviceIfSlow)
 }
 
 // execute runs a command in a child process, and returns its output followed by its messages. If the command has no
 // result, the error contains them.
 func (s *server) execute(ctx context.Context, call Call, adviceIfSlow string) (string, error) {
-	limited, cancel := context.WithTimeout(ctx, s.TimeLimit)
-	defer cancel()
+	call.Home = s.Home
 	stdout, stderr := &limitedText{maxBytes: maxOutputBytes}, &limitedText{maxBytes: maxMessageBytes}
-	code, err := runChild(limited, call, stdout, stderr)
+	code, err := runChild(ctx, call, stdout, stderr)
 	output, messages := stdout.String(), stderr.String()
 	switch {
-	case ctx.Err() != nil:
+	case ctx.Err() != nil && !errors.Is(context.Cause(ctx), errTimeLimit):
 		return "", ctx.Err()
 	case err == nil && s.IsResult(code):
 		return joinParagraphs(output, messages), nil
-	case limited.Err() != nil:
+	case ctx.Err() != nil:
 		notice := fmt.Sprintf("stopped at the time limit of %v; %s, or restart `kafkasim mcp` with a larger --max-time", s.TimeLimit, adviceIfSlow)
 		if output == "" {
 			return "", errors.New(notice)

@@ -1,9 +1,12 @@
 package assistant
 
 import (
+	"context"
 	"io"
 	"strings"
 	"testing"
+	"testing/synctest"
+	"time"
 )
 
 func TestLongOutputEndsAfterACompleteLine(t *testing.T) {
@@ -33,4 +36,29 @@ func TestChildIsCanceledWhenItsStdinEnds(t *testing.T) {
 	}
 	_ = server.Close()
 	<-ctx.Done()
+}
+
+func TestWaitForASlotCountsAgainstTheTimeLimit(t *testing.T) {
+	t.Parallel()
+	for busyFor, want := range map[time.Duration]struct {
+		remaining time.Duration
+		message   string
+	}{40 * time.Second: {20 * time.Second, "had to wait for others"}, 70 * time.Second: {0, "busy with other calls"}} {
+		synctest.Test(t, func(t *testing.T) {
+			s := &server{Config: Config{TimeLimit: time.Minute}, slots: make(chan struct{}, 1)}
+			s.slots <- struct{}{}
+			defer time.AfterFunc(busyFor, func() { <-s.slots }).Stop()
+			ctx, cancel := context.WithTimeoutCause(t.Context(), s.TimeLimit, errTimeLimit)
+			defer cancel()
+			start, remaining := time.Now(), time.Duration(0)
+			_, err := s.simulate(ctx, "use fewer runs", func(d time.Duration) Call {
+				remaining = d
+				<-ctx.Done() // No process starts after the limit.
+				return Call{}
+			})
+			if took := time.Since(start); took != s.TimeLimit || remaining != want.remaining || err == nil || !strings.Contains(err.Error(), want.message) {
+				t.Errorf("busy for %v: got %v after %v, with %v to run; want %v at the limit", busyFor, err, took, remaining, want)
+			}
+		})
+	}
 }

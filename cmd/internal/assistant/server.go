@@ -29,7 +29,8 @@ const maxConcurrentSimulations = 2
 // Config holds what the server needs from the program.
 type Config struct {
 	Version   string
-	TimeLimit time.Duration // for one command, without the time that it waits for others
+	TimeLimit time.Duration // for one call, including the time that it waits for others
+	Home      string        // the user's home folder, which a child cannot find without the server's environment
 	// IsResult reports whether a command that ends with an exit code has answered, even if an objective has failed.
 	IsResult func(exitCode int) bool
 }
@@ -45,9 +46,9 @@ func Serve(ctx context.Context, config Config, stdin io.Reader, stdout io.Writer
 	m := mcp.NewServer(&mcp.Implementation{Name: "kafkasim", Version: config.Version}, &mcp.ServerOptions{Instructions: instructions})
 	m.AddReceivingMiddleware(func(next mcp.MethodHandler) mcp.MethodHandler {
 		return func(callCtx context.Context, method string, request mcp.Request) (mcp.Result, error) {
-			callCtx, cancel := context.WithCancel(callCtx) // At shutdown, the SDK waits for calls without canceling them.
+			callCtx, cancel := context.WithTimeoutCause(callCtx, config.TimeLimit, errTimeLimit)
 			defer cancel()
-			defer context.AfterFunc(ctx, cancel)()
+			defer context.AfterFunc(ctx, cancel)() // At shutdown, the SDK waits for calls without canceling them.
 			return next(callCtx, method, request)
 		}
 	})

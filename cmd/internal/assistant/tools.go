@@ -4,7 +4,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
+	"time"
 )
 
 // This file translates the arguments of each tool into a command line. The commands check the values.
@@ -90,7 +92,9 @@ func (s *server) run(ctx context.Context, in runInput) (string, error) {
 	if in.Explain {
 		c = append(c, "--explain")
 	}
-	return s.simulate(ctx, Call{c.withOperands(operand), in.Scenario}, "use fewer runs or a shorter duration")
+	return s.simulate(ctx, "use fewer runs or a shorter duration", func(time.Duration) Call {
+		return Call{Args: c.withOperands(operand), Scenario: in.Scenario}
+	})
 }
 
 const auditDescription = "Find the Kafka settings in a repository that can lose records or stop writes. Needs no scenario. " +
@@ -118,7 +122,7 @@ func (s *server) audit(ctx context.Context, in auditInput) (string, error) {
 	if len(in.Paths) == 0 {
 		in.Paths = []string{"."}
 	}
-	return s.simulate(ctx, Call{Args: c.withOperands(in.Paths...)}, "give fewer paths or one environment")
+	return s.simulate(ctx, "give fewer paths or one environment", func(time.Duration) Call { return Call{Args: c.withOperands(in.Paths...)} })
 }
 
 const planDescription = "Size and price a Kafka cluster. With in, or with a scenario as the workload, returns the cheapest cluster. " +
@@ -157,7 +161,6 @@ func (s *server) plan(ctx context.Context, in planInput) (string, error) {
 	c.add("objective", in.Objective...)
 	c.addSwitch("optimize", in.Optimize)
 	c.addSwitch("no-proof", in.NoProof)
-	c.add("max-time", (s.TimeLimit * 4 / 5).String()) // The rest is for reading the scenario and reporting what was simulated.
 	switch isExisting := in.Cluster || in.Traffic != ""; {
 	case isExisting && operand == "":
 		return "", fmt.Errorf("cluster and traffic apply to the cluster in a scenario; %w", errNoScenario)
@@ -166,7 +169,10 @@ func (s *server) plan(ctx context.Context, in planInput) (string, error) {
 	case operand != "":
 		c = c.withOperands(operand)
 	}
-	return s.simulate(ctx, Call{c, in.Scenario}, "set no-proof")
+	return s.simulate(ctx, "set no-proof", func(remaining time.Duration) Call {
+		limit := max(remaining*4/5, time.Millisecond) // The rest is for reading the scenario and reporting what was simulated.
+		return Call{Args: slices.Insert(c, 1, "--max-time="+limit.Round(time.Millisecond).String()), Scenario: in.Scenario}
+	})
 }
 
 const lookupDescription = "Look up how to write a kafkasim scenario: a short guide, the keys and their values, built-in examples, " +
@@ -174,7 +180,7 @@ const lookupDescription = "Look up how to write a kafkasim scenario: a short gui
 
 type lookupInput struct {
 	Topic string `json:"topic" jsonschema:"guide, key, example or metrics"`
-	Name  string `json:"name,omitempty" jsonschema:"for key, a path such as faults.kind or producers.config; for example, its name, or nothing to list them"`
+	Name  string `json:"name,omitempty" jsonschema:"for key, a path such as faults.kind or producers.config.linger.ms; for example, its name, or nothing to list them; for metrics, part of a name, or nothing for all"`
 }
 
 func (s *server) lookup(ctx context.Context, in lookupInput) (string, error) {
@@ -191,7 +197,7 @@ func (s *server) lookup(ctx context.Context, in lookupInput) (string, error) {
 	case in.Topic == "example":
 		args = []string{"show", "--", in.Name}
 	case in.Topic == "metrics":
-		args = []string{"metrics"}
+		args = []string{"metrics", "--", in.Name}
 	default:
 		return "", errors.New("the topic is not known; use guide, key, example or metrics")
 	}

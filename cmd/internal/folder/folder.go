@@ -26,9 +26,20 @@ type Root struct {
 	errEscape error    // what os.Root returns for a path outside
 }
 
-// OpenWorkingDirectory returns a Root for the working directory. If that is the root of the file system, where some
-// clients start their servers, the Root reads nothing.
-func OpenWorkingDirectory() (*Root, error) {
+// A noProjectError replaces ErrOutside for a Root that reads nothing.
+type noProjectError struct{}
+
+// Error returns the problem and its correction.
+func (noProjectError) Error() string {
+	return "the server reads no files, because it was started in your home folder or above it; start `kafkasim mcp` in a project folder"
+}
+
+// Unwrap returns ErrOutside.
+func (noProjectError) Unwrap() error { return ErrOutside }
+
+// OpenWorkingDirectory returns a Root for the working directory. Some clients start their servers in the root of the file
+// system or in the user's home folder. There, and in the folders between them, the Root reads nothing. home may be "".
+func OpenWorkingDirectory(home string) (*Root, error) {
 	path, err := os.Getwd()
 	if err != nil {
 		return nil, err
@@ -43,16 +54,26 @@ func OpenWorkingDirectory() (*Root, error) {
 	}
 	_, err = root.Stat("..") // Package os does not export this error.
 	r := &Root{root: root, errEscape: errors.Unwrap(err)}
-	if resolved != filepath.Dir(resolved) {
+	if resolved != filepath.Dir(resolved) && !contains(resolved, home) {
 		r.paths = []string{resolved, path}
 	}
 	return r, nil
 }
 
+// contains reports whether a folder, whose path has no symlinks, is another folder or one of its parents.
+func contains(folder, other string) bool {
+	other, resolveErr := filepath.EvalSymlinks(other)
+	relative, err := filepath.Rel(folder, other)
+	return resolveErr == nil && err == nil && filepath.IsLocal(relative)
+}
+
 // access calls do with the path of name relative to the folder.
 func access[T any](r *Root, name string, do func(relative string) (T, error)) (result T, err error) {
+	if len(r.paths) == 0 {
+		return result, &fs.PathError{Op: "open", Path: name, Err: noProjectError{}}
+	}
 	absolute := name
-	if len(r.paths) > 0 && !filepath.IsAbs(name) {
+	if !filepath.IsAbs(name) {
 		absolute = filepath.Join(r.paths[0], name)
 	}
 	err = ErrOutside

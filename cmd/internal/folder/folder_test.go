@@ -8,10 +8,10 @@ import (
 	"testing"
 )
 
-func openIn(t *testing.T, dir string) *Root {
+func openIn(t *testing.T, dir, home string) *Root {
 	t.Helper()
 	t.Chdir(dir)
-	r, err := OpenWorkingDirectory()
+	r, err := OpenWorkingDirectory(home)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -27,7 +27,7 @@ func TestEveryMethodStaysBelowTheFolder(t *testing.T) {
 	); err != nil {
 		t.Fatal(err)
 	}
-	r := openIn(t, in("alias"))
+	r := openIn(t, in("alias"), base)
 	for name, want := range map[string]error{
 		".": nil, "sub": nil, "inner": nil, "sub/../sub": nil, in("work/sub"): nil, in("alias/sub"): nil, "missing": fs.ErrNotExist,
 		"..": ErrOutside, "../work2": ErrOutside, in("work2"): ErrOutside, "up/sub": ErrOutside, "absolute/sub": ErrOutside,
@@ -49,10 +49,23 @@ func TestEveryMethodStaysBelowTheFolder(t *testing.T) {
 
 func TestNothingIsReadInTheRootOfTheFileSystem(t *testing.T) {
 	dir := t.TempDir()
-	r := openIn(t, "/")
+	r := openIn(t, "/", "")
 	for _, name := range []string{dir, dir[1:]} {
 		if _, err := r.Stat(name); !errors.Is(err, ErrOutside) {
 			t.Errorf("Stat(%q) returned %v, want ErrOutside", name, err)
+		}
+	}
+}
+
+func TestNothingIsReadInOrAboveTheHomeFolder(t *testing.T) {
+	base := t.TempDir()
+	home, link := filepath.Join(base, "home"), filepath.Join(t.TempDir(), "link")
+	if err := errors.Join(os.MkdirAll(filepath.Join(home, "project"), 0o700), os.Symlink(home, link)); err != nil {
+		t.Fatal(err)
+	}
+	for dir, want := range map[string]error{base: ErrOutside, home: ErrOutside, link: ErrOutside, filepath.Join(home, "project"): nil} {
+		if _, err := openIn(t, dir, link).Stat("."); !errors.Is(err, want) {
+			t.Errorf("in %s, Stat returned %v, want %v", dir, err, want)
 		}
 	}
 }
