@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/internal/browser"
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/models"
@@ -135,7 +136,7 @@ func programWithSimulatedKafka() program {
 	p.measureOnRealKafka = func(ctx context.Context, spec *scenario.Spec, o realKafkaOptions) (*result.Set, error) {
 		measured := *spec
 		measured.Replications, measured.Seed = o.repetitions, o.seed
-		set, err := models.Simulate(ctx, &measured, models.Options{Plane: "auto", Workers: 1, Version: version})
+		set, err := models.Simulate(ctx, &measured, models.Options{Plane: "auto", Workers: 1, Version: kafkasim.Version})
 		set.Origin, set.Plane, set.Fingerprints = result.Measured, "kafka", nil
 		return set, err
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/harness/calibrate"
 	"github.com/kafkasim/kafkasim/harness/image"
 	"github.com/kafkasim/kafkasim/models"
@@ -196,7 +197,7 @@ func profileFitOptions(base scenario.Hardware, simulate models.Simulator, seed u
 	return calibrate.Options{
 		InitialHardware: base, Simulate: calibrate.SimulateFunc(simulate), Seed: seed, Workers: parallel,
 		Provenance: calibrate.Provenance{
-			ProgramVersion: version, Machine: machine, Image: imageName, KafkaVersion: image.DefaultKafkaVersion(calibrate.HealthyScenario().Clusters[0].Version),
+			ProgramVersion: kafkasim.Version, Machine: machine, Image: imageName, KafkaVersion: image.DefaultKafkaVersion(calibrate.HealthyScenario().Clusters[0].Version),
 		},
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/harness/calibrate"
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/internal/golden"
@@ -29,7 +30,7 @@ func fakeLatencySimulator(_ context.Context, spec *scenario.Spec, _ models.Optio
 }
 
 func syntheticLatencies(spec *scenario.Spec, h *scenario.Hardware, origin result.Origin) (*result.Set, error) {
-	b := result.NewBuilder(result.Header{Origin: origin, Scenario: spec.Name, SpecSHA256: spec.SHA256, Seed: spec.Seed, Version: version})
+	b := result.NewBuilder(result.Header{Origin: origin, Scenario: spec.Name, SpecSHA256: spec.SHA256, Seed: spec.Seed, Version: kafkasim.Version})
 	var names []string
 	for i := range spec.Producers {
 		names = append(names, "produce.latency{producer="+spec.Producers[i].Name+"}")
@@ -101,7 +102,7 @@ func TestCalibrateWritesFittedProfile(t *testing.T) {
 	if relativeError := float64(p.Hardware.CPUPerRequest)/360e3 - 1; !(math.Abs(relativeError) <= 0.1) {
 		t.Errorf("cpu_per_request %v", p.Hardware.CPUPerRequest)
 	}
-	if p.Provenance.KafkaVersion != "4.3.1" || p.Provenance.ProgramVersion != version || p.Provenance.Measurements[0].Repetitions != 1 || p.Hardware.Cores != calibrate.LocalMachine().Cores {
+	if p.Provenance.KafkaVersion != "4.3.1" || p.Provenance.ProgramVersion != kafkasim.Version || p.Provenance.Measurements[0].Repetitions != 1 || p.Hardware.Cores != calibrate.LocalMachine().Cores {
 		t.Errorf("provenance %+v", p.Provenance)
 	}
 	if svg := mustReadFile(t, in("f.svg")); !strings.Contains(svg, "<svg") || !strings.Contains(svg, "produce.latency p99") {

@@ -11,6 +11,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/reports/objectives"
@@ -166,7 +167,7 @@ func (s *session) compareResults(ctx context.Context, names []string, o *compare
 		}
 	}
 	c, err := compare.Compare(sides[0].Input, sides[1].Input, compare.Options{
-		KafkasimVersion: version, SignificanceLevel: o.significanceLevel, MetricPatterns: o.metricGlobs, FailOnRegression: o.regressionThreshold != "", TolerancePercent: percent,
+		KafkasimVersion: kafkasim.Version, SignificanceLevel: o.significanceLevel, MetricPatterns: o.metricGlobs, FailOnRegression: o.regressionThreshold != "", TolerancePercent: percent,
 	})
 	if errors.Is(err, compare.ErrNoMetric) {
 		return usageError(err)

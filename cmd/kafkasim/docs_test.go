@@ -15,6 +15,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/txtar"
 
+	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/internal/golden"
 	"github.com/kafkasim/kafkasim/models"
@@ -91,7 +92,7 @@ type docCommand struct {
 type commandStub struct{ pattern, reason, replacement string }
 
 func commandStubs() []commandStub {
-	archive := `kafkasim-` + regexp.QuoteMeta(version) + `-linux-amd64`
+	archive := `kafkasim-` + regexp.QuoteMeta(kafkasim.Version) + `-linux-amd64`
 	return []commandStub{
 		{`^git clone <this repository> kafkasim && cd kafkasim$`, "commands run in a clone's root already", ""},
 		{`(?m)^go build -C "\$GITHUB_ACTION_PATH" `, "a build takes seconds, and .ci/install does it", `mkdir -p "$RUNNER_TEMP/kafkasim" && cp bin/kafkasim "$RUNNER_TEMP/kafkasim/"`},
@@ -325,7 +326,7 @@ func mainForDocCommands() {
 	p := program{simulateRunRange: simulateRunRangeWithMemoryLimit, checkMeasurable: checkMeasurable, getenv: os.Getenv, skipSearch: true}
 	p.simulate = func(ctx context.Context, spec *scenario.Spec, o models.Options) (*result.Set, error) {
 		if plane, err := models.ChooseModel(spec, o.Plane); err == nil && plane != "batch" {
-			return &result.Set{Header: result.Header{Version: version, Origin: result.Simulated, Plane: plane, Scenario: spec.Name}, Replications: spec.Replications}, nil
+			return &result.Set{Header: result.Header{Version: kafkasim.Version, Origin: result.Simulated, Plane: plane, Scenario: spec.Name}, Replications: spec.Replications}, nil
 		}
 		return models.Simulate(ctx, spec, o)
 	}

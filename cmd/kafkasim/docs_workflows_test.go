@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"github.com/goccy/go-yaml"
+
+	"github.com/kafkasim/kafkasim"
 )
 
 // workflowSteps returns the commands of a GitHub, GitLab or pre-commit workflow in the block, in
@@ -96,7 +98,7 @@ func expandCITemplate(file, placeholderFormat string, inputValues any) []string 
 	if err := errors.Join(yaml.Unmarshal([]byte(head), &declared), yaml.UnmarshalWithOptions([]byte(body), &job, yaml.UseOrderedMap())); err != nil {
 		return []string{"echo '" + file + " is broken'; false"}
 	}
-	values := map[string]string{"${{ github.action_path }}": "$GITHUB_ACTION_PATH", "${{ github.action_ref }}": "v" + version}
+	values := map[string]string{"${{ github.action_path }}": "$GITHUB_ACTION_PATH", "${{ github.action_ref }}": "v" + kafkasim.Version}
 	for _, inputs := range []map[string]struct{ Default string }{declared.Inputs, declared.Spec.Inputs} {
 		for name, input := range inputs {
 			values[fmt.Sprintf(placeholderFormat, name)] = input.Default

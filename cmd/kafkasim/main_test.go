@@ -17,7 +17,7 @@ import (
 
 func TestMain(m *testing.M) {
 	render.ServeIfChild()
-	version, kafkasim.Version = "0.1.0", "0.1.0" // Docs and golden files must not depend on the tag or commit.
+	kafkasim.Version = "0.1.0" // Docs and golden files must not depend on the tag or commit.
 	testscript.Main(m, map[string]func(){"kafkasim": mainForDocCommands, "kafkasim-fake": fakeMain, "kafkasim-measured": mainWithPeakMemory})
 }
 

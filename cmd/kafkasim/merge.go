@@ -52,6 +52,9 @@ func (s *session) runMerge(ctx context.Context, names []string, o *runOptions) e
 	if err != nil {
 		return err
 	}
+	if v := parts[0].SharedRunInfo.Header.Version; len(parts) > 1 && !isExactVersion(v) {
+		s.logWrapped("warning: ", "Version "+v+" does not identify the source code, so check that one build wrote all parts.")
+	}
 	spec, err := specFromPartialResults(&parts[0].SharedRunInfo)
 	if err != nil {
 		return err
@@ -103,8 +106,22 @@ func (s *session) readPartialResults(names []string) ([]*part.PartialResult, err
 		}
 		parts = append(parts, p)
 	}
+	unifyVersions(parts)
 	sorted, err := part.SortAndValidate(parts)
 	return sorted, errors.Join(append(problems, err)...)
+}
+
+// unifyVersions gives one version to the parts from builds of the same commit. Their versions can differ, because a
+// shallow clone lacks the last tag. The choice does not depend on the order of the parts.
+func unifyVersions(parts []*part.PartialResult) {
+	highest := map[string]string{}
+	for _, p := range parts {
+		v := p.SharedRunInfo.Header.Version
+		highest[sourceOfVersion(v)] = max(highest[sourceOfVersion(v)], v)
+	}
+	for _, p := range parts {
+		p.SharedRunInfo.Header.Version = highest[sourceOfVersion(p.SharedRunInfo.Header.Version)]
+	}
 }
 
 // specFromPartialResults parses the scenario stored in the files written by `kafkasim run --part`.

@@ -73,3 +73,29 @@ func TestMergeRejectsCorruptPartialResult(t *testing.T) {
 		messages.Check(t, name, stableText(got.stderr))
 	}
 }
+
+func TestMergeComparesTheCommitsOfVersions(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	paths := []string{filepath.Join(dir, "1..1"), filepath.Join(dir, "2..2")}
+	for versions, want := range map[[2]string]string{
+		{"0.0.0-dev.g40f4ff0", "1.2.1-dev.g40f4ff0"}:       "",
+		{"1.2.1-dev.g1111111", "1.2.1-dev.g40f4ff0"}:       "different versions",
+		{"1.2.1-dev.g40f4ff0.dirty", "1.2.1-dev.g40f4ff0"}: "different versions",
+		{"0.0.0-dev", "0.0.0-dev"}:                         "does not identify the source code",
+	} {
+		for i, path := range paths {
+			p := program{simulateRunRange: func(ctx context.Context, spec *scenario.Spec, o models.Options, span part.RunRange) (*part.PartialResultRecorder, error) {
+				o.Version = versions[i]
+				return models.SimulateRunRange(ctx, spec, o, span)
+			}}
+			if got := executeProgram(p, "run", "leader-crash-acks-1", "--runs", "2", "--part", filepath.Base(path), "--json", path); got.exitCode != exitOK {
+				t.Fatalf("%+v", got)
+			}
+		}
+		got := executeWithoutSearch(nil, "merge", "--quiet", paths[0], paths[1])
+		if !strings.Contains(got.stderr, want) || want == "" && got.stderr != "" || (got.stdout == "") != (want == "different versions") {
+			t.Errorf("%v: got %+v, want %q on stderr", versions, got, want)
+		}
+	}
+}

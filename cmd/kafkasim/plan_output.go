@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io"
 
+	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/reports/render"
 )
 
@@ -23,7 +24,7 @@ func (s *session) createPlanOutputs(o *planOptions) (map[string]*outputFile, err
 // writeCapacityReport writes a report in every format that the flags request.
 func (s *session) writeCapacityReport(o *planOptions, out map[string]*outputFile, r *render.CapacityReport, jsonValue any) error {
 	page := *r
-	page.Metadata = []string{"kafkasim " + version}
+	page.Metadata = []string{"kafkasim " + kafkasim.Version}
 	return errors.Join(s.writeFormats(o.formatPaths, out, formatWriters{
 		writeJSON:     func(w io.Writer) error { return writeIndentedJSON(w, jsonValue) },
 		writeMarkdown: page.WriteMarkdown,

@@ -17,6 +17,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/internal/golden"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -59,7 +60,7 @@ func sendInterrupt(t *testing.T) {
 // partial.
 func emptyPartialResult(spec *scenario.Spec, n int) *result.Set {
 	return &result.Set{
-		Header:       result.Header{Version: version, Origin: result.Simulated, Plane: "batch", Scenario: spec.Name},
+		Header:       result.Header{Version: kafkasim.Version, Origin: result.Simulated, Plane: "batch", Scenario: spec.Name},
 		Replications: n,
 		Partial:      true,
 	}
@@ -164,7 +165,7 @@ func TestPanicInAWorkerIsReportedAsABug(t *testing.T) {
 			t.Errorf("%s: exit code %d, want %d; stderr:\n%s", command, got.exitCode, exitRuntimeError, got.stderr)
 		}
 		report := regexp.MustCompile(`\.go:\d+`).ReplaceAllString(got.stderr, ".go:LINE")
-		messages.Check(t, command, strings.ReplaceAll(report, version, "VERSION"))
+		messages.Check(t, command, strings.ReplaceAll(report, kafkasim.Version, "VERSION"))
 	}
 }
 
@@ -201,7 +202,7 @@ func TestFlagsReachTheSimulator(t *testing.T) {
 	if spec.Seed != 42 || spec.Replications != 3 || spec.Drain.Seconds() != 5 {
 		t.Errorf("seed %d, replications %d, drain %v", spec.Seed, spec.Replications, spec.Drain)
 	}
-	if options.Plane != "batch" || options.Workers != 5 || options.Version != version {
+	if options.Plane != "batch" || options.Workers != 5 || options.Version != kafkasim.Version {
 		t.Errorf("options %+v", options)
 	}
 }

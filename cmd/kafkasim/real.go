@@ -9,6 +9,7 @@ import (
 	"os"
 	"time"
 
+	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/harness/calibrate"
 	"github.com/kafkasim/kafkasim/harness/engine"
 	"github.com/kafkasim/kafkasim/harness/image"
@@ -78,7 +79,7 @@ func (o *realKafkaOptions) harnessOptions(ctx context.Context, spec *scenario.Sp
 		return measure.Options{}, fmt.Errorf("cannot locate the kafkasim executable to start client processes: %w", err)
 	}
 	return measure.Options{
-		Engine: e, Image: kafkaImage, Repetitions: o.repetitions, MaxRetries: o.maxRetries, Seed: o.seed, Version: version,
+		Engine: e, Image: kafkaImage, Repetitions: o.repetitions, MaxRetries: o.maxRetries, Seed: o.seed, Version: kafkasim.Version,
 		ClientCommand: []string{self, clientSubcommand}, RawDataDir: o.artifactDir, Grid: grid, Log: o.progressLog,
 		FirstRepetition: o.firstRepetition, OnRepetition: o.onRepetition, OnDisturbance: o.onDisturbance,
 	}, nil

@@ -244,7 +244,7 @@ func interruptedBeforeFirstRun(spec *scenario.Spec) error {
 }
 
 func (s *session) modelOptions(o *runOptions, p *progressDisplay) models.Options {
-	return models.Options{Plane: o.modelName, Workers: o.parallelism, Version: version, Progress: p.setRunProgress, SamplingProgress: p.setIncidentProgress, Cache: &s.incidentCache}
+	return models.Options{Plane: o.modelName, Workers: o.parallelism, Version: kafkasim.Version, Progress: p.setRunProgress, SamplingProgress: p.setIncidentProgress, Cache: &s.incidentCache}
 }
 
 // writeRunOutputs writes a result in every requested format.

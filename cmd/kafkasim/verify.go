@@ -14,6 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/verify"
@@ -368,7 +369,7 @@ func (v *predictionVerifier) predict(ctx context.Context, spec *scenario.Spec) (
 	defer stop()
 	defer p.endRuns()
 	return models.SimulateOnHardwareProfiles(ctx, v.simulate.WithAlerts(loadAlerts), v.hardware.hardwareSamples, spec, v.options.simulatedRunCount, models.Options{
-		Plane: modelname.Batch, Workers: v.options.parallelism, Version: version, Progress: p.setRunProgress,
+		Plane: modelname.Batch, Workers: v.options.parallelism, Version: kafkasim.Version, Progress: p.setRunProgress,
 	})
 }
 

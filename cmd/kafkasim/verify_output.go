@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 
+	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/harness/image"
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/reports/render"
@@ -48,7 +49,7 @@ func (v *predictionVerifier) writeReport(out *verifyOutputs, scenarioCount int) 
 	if err != nil {
 		return exitRuntimeError, err
 	}
-	compared.Version, compared.Series = version, v.series
+	compared.Version, compared.Series = kafkasim.Version, v.series
 	compared.Partial = compared.Partial || len(v.predictionsAndMeasurements) < scenarioCount
 	provenance := v.hardware.provenance
 	provenance.HardwareProfileCount = len(v.hardware.hardwareSamples)

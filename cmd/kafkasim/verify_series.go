@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/harness/suite"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -190,7 +191,8 @@ func (x *series) writeMisses(summary *verify.Series) error {
 		}
 		var w writer.Writer
 		w.WithPrefix("# ", func() {
-			w.Lines("Measure again:", "  "+x.commandFor(path), "Compare the saved measurement:", "  "+x.commandFor(path, "--measured", x.dir), "Missed by kafkasim "+version+":")
+			w.Lines("Measure again:", "  "+x.commandFor(path), "Compare the saved measurement:", "  "+x.commandFor(path, "--measured", x.dir),
+				"Missed by kafkasim "+kafkasim.Version+":")
 			for i := range misses {
 				w.Lines("  " + misses[i].Describe())
 			}

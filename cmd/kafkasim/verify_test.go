@@ -15,6 +15,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/internal/effort"
 	"github.com/kafkasim/kafkasim/internal/golden"
 	"github.com/kafkasim/kafkasim/models"
@@ -39,7 +40,7 @@ func syntheticLeaderCrashResult(spec *scenario.Spec, origin result.Origin, sessi
 
 func syntheticHeader(spec *scenario.Spec, origin result.Origin, seed uint64) result.Header {
 	return result.Header{
-		Version: version, Origin: origin, Plane: "law", Scenario: spec.Name, SpecSHA256: spec.SHA256, Seed: seed, // name: made up
+		Version: kafkasim.Version, Origin: origin, Plane: "law", Scenario: spec.Name, SpecSHA256: spec.SHA256, Seed: seed, // name: made up
 		Grid: result.Grid{Step: time.Second, Count: 21}, About: result.NewAbout(spec),
 	}
 }
@@ -192,7 +193,7 @@ func TestVerifyWritesRequestedOutputs(t *testing.T) {
 		t.Fatalf("exit code %d, stderr %q, stdout:\n%s", got.exitCode, got.stderr, got.stdout)
 	}
 	v := parseVerification(t, mustReadFile(t, filepath.Join(dir, "v.json")))
-	if v.Verdict != verify.Pass || v.Version != version || v.Calibration.Profile != "container" || v.Calibration.HardwareProfileCount != 1 ||
+	if v.Verdict != verify.Pass || v.Version != kafkasim.Version || v.Calibration.Profile != "container" || v.Calibration.HardwareProfileCount != 1 ||
 		!slices.Equal(v.Environment.KafkaVersions, []string{"4.3.1"}) || v.Partial {
 		t.Errorf("the JSON says %s, %+v, %+v", v.Verdict, v.Calibration, v.Environment)
 	}

@@ -4,15 +4,25 @@ import (
 	"fmt"
 	"runtime"
 	"runtime/debug"
+	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/kafkasim/kafkasim"
 )
 
-// version is recorded in results and shown in reports. TestMain replaces it, so that the expected
-// output of tests does not depend on the commit.
-var version = kafkasim.Version //nolint:gochecknoglobals // set once, from the build
+// sourceOfVersion returns the commit that a value of kafkasim.Version names, or else the whole version.
+func sourceOfVersion(version string) string {
+	if _, commit, hasCommit := strings.Cut(version, "-dev.g"); hasCommit {
+		return commit
+	}
+	return version
+}
+
+// isExactVersion reports whether all builds with a value of kafkasim.Version have the same source code.
+func isExactVersion(version string) bool {
+	return !strings.HasSuffix(version, "dirty") && !strings.HasSuffix(version, "-dev")
+}
 
 func (s *session) versionCommand() *cobra.Command {
 	return &cobra.Command{
@@ -28,7 +38,7 @@ func (s *session) versionCommand() *cobra.Command {
 
 // versionText returns the output of `kafkasim version` and --version.
 func versionText() string {
-	return fmt.Sprintf("kafkasim %s\n%s %s/%s\n%s", version, runtime.Version(), runtime.GOOS, runtime.GOARCH, buildCommitLine())
+	return fmt.Sprintf("kafkasim %s\n%s %s/%s\n%s", kafkasim.Version, runtime.Version(), runtime.GOOS, runtime.GOARCH, buildCommitLine())
 }
 
 // buildCommitLine returns a line with the commit that the program was built from, or "" if the build did
