@@ -106,8 +106,8 @@ func (l *laboratory) runExperiment(ctx context.Context, f *Finding) testResult {
 		return testResult{evidence: "This finding could not be simulated (" + summarize(runs[0].err) + ").", effect: untestedFix}
 	}
 	before := runs[0].set
-	outcome := fmt.Sprintf("%s, %s (simulated for %s at %s records/s%s).", e.incident.description, e.before.describeOutcome(before),
-		e.before.subject, format.RoundedCount(e.before.recordsPerSecond), l.describeAddedBrokers(&e.before))
+	outcome := fmt.Sprintf("%s, %s (simulated for %s at %s%s).", e.incident.description, e.before.describeOutcome(before),
+		e.before.subject, l.describeRate(&e.before), l.describeAddedBrokers(&e.before))
 	hasSymptom := slices.ContainsFunc(f.symptoms, func(metric string) bool { return before.MeanOrZero(metric) > 0 })
 	if !hasSymptom && (f.symptoms != nil || slices.Max(e.before.harm(before)) == 0) {
 		return testResult{evidence: "A short test did not reproduce this: if " + outcome, effect: untestedFix}
@@ -118,6 +118,18 @@ func (l *laboratory) runExperiment(ctx context.Context, f *Finding) testResult {
 		r.effect, r.hasNoGain = " With this fix, "+e.after.describeOutcome(after)+".", !isGain(e.before.harm(before), e.after.harm(after))
 	}
 	return r
+}
+
+// describeRate returns the simulated rate of a trial, and the rate to which describeOutcome scales its record counts.
+func (l *laboratory) describeRate(t *trial) string {
+	simulated, scaled := format.RoundedCount(t.simulatedRate()), format.RoundedCount(t.recordsPerSecond)
+	switch {
+	case simulated == scaled || t.describe != nil || t.hasGroup:
+		return simulated + " records/s"
+	case l.setup.IsTrafficAssumed && len(l.setup.Spec.Overrides) == 0:
+		return simulated + " records/s and scaled to an assumed " + scaled
+	}
+	return simulated + " records/s and scaled to " + scaled
 }
 
 func (l *laboratory) describeAddedBrokers(t *trial) string {
