@@ -1,6 +1,7 @@
 package parse
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -31,7 +32,8 @@ func Reference(path string) (string, error) {
 			if len(known) == 0 {
 				return "", fmt.Errorf("%s has no nested keys", strings.TrimSuffix(walked, "."))
 			}
-			return "", fmt.Errorf("unknown key %s%s; %s", walked, key, didYouMean(key, known, "known keys"))
+			hint := settingPathHint(settingAtEndOf(path), func(section string) string { return section })
+			return "", fmt.Errorf("unknown key %s%s; %s", walked, key, cmp.Or(hint, didYouMean(key, known, "known keys")))
 		}
 		current, doc = next, next.Description
 		walked += key + "."
@@ -187,14 +189,9 @@ func referenceAppendix(path string) string {
 // settingTables returns the tables of the Kafka settings that a config key accepts, or "" for any other key.
 func settingTables(path string) string {
 	var out strings.Builder
-	for _, p := range []struct {
-		path  string
-		scope kafkaconfig.SettingScope
-	}{
-		{"cluster.config", kafkaconfig.BrokerScope}, {"topics.config", kafkaconfig.TopicScope}, {"producers.config", kafkaconfig.ProducerScope}, {"consumers.config", kafkaconfig.ConsumerScope},
-	} {
-		if path == "" || path == p.path {
-			fmt.Fprintf(&out, "\n### Kafka settings in `%s`\n\n", p.path)
+	for _, p := range configSections() {
+		if configPath := p.key + ".config"; path == "" || path == configPath {
+			fmt.Fprintf(&out, "\n### Kafka settings in `%s`\n\n", configPath)
 			kafkaconfig.WriteSettingsReference(&out, p.scope)
 		}
 	}

@@ -58,7 +58,7 @@ func scenarioSchema(f *rawScenario) mapSchema {
 		{"duration", "how long the load runs, such as 2 min", true, durationDecoder(&f.duration, 1)},
 		{"drain", "how long to wait for records in flight after the load stops (default: 60 s)", false, durationDecoder(&f.drainTimeout, 0)},
 		{"warmup", "initial period that is excluded from latency, lag and stall figures (default: 0 s)", false, durationDecoder(&f.warmup, 0)},
-		{"replications", "number of runs, each with different random numbers (default: 20, or down to 6 with hundreds of topics)", false, intDecoder(&f.runCount, 1, maxReplications)},
+		{"runs", "number of runs, each with different random numbers (default: 20, or down to 6 with hundreds of topics)", false, intDecoder(&f.runCount, 1, maxReplications)},
 		{"seed", "the random seed (default: 1)", false, seedDecoder(&f.seed)},
 		{"precision", "adds runs until a metric is known precisely enough", false, mapDecoder(&f.precisionTarget, precisionSchema)},
 		{"cluster", "the Kafka cluster", false, mapDecoder(&f.cluster, clusterSchema)},

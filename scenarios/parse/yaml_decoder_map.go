@@ -54,9 +54,10 @@ func (s mapSchema) decode(r *parser, label string, n *node) {
 		}
 		seen[f.key] = e
 		if !ok {
-			hint := didYouMean(s.translateKubernetesKey(e.Key), known, "known keys")
+			hint := cmp.Or(s.keyAsSettingHint(r.root, n, e), s.misplacedSettingHint(e.Key), s.shortenedSettingHint(e.Key), s.misspelledAliasHint(e.Key),
+				didYouMean(s.translateKubernetesKey(e.Key), known, "known keys"))
 			suggested[closestName(s.translateKubernetesKey(e.Key), known)] = true
-			r.errorf(e.Position, "unknown key %s in %s; %s", quantity.Quote(e.Key), s.displayName, cmp.Or(s.misplacedSettingHint(e.Key), s.shortenedSettingHint(e.Key), hint))
+			r.errorf(e.Position, "unknown key %s in %s; %s", quantity.Quote(e.Key), s.displayName, hint)
 			continue
 		}
 		if e.Value = f.emptyIfNull(e.Value); e.Value.Kind == emptyNode {
@@ -153,7 +154,7 @@ func describeMap(name, label string) string {
 // name of the enclosing map, the alias and the canonical key.
 func keyAliases() [][3]string {
 	return [][3]string{
-		{"the scenario", "runs", "replications"},
+		{"the scenario", "replications", "runs"},
 		{"a cluster", "zones", "racks"},
 		{"a topic", "replicas", "replication_factor"},
 		{"a broker", "zone", "rack"},
@@ -161,6 +162,16 @@ func keyAliases() [][3]string {
 		{"a controller", "zone", "rack"},
 		{"a controller", "az", "rack"},
 	}
+}
+
+// misspelledAliasHint returns a hint if an unknown key is closer to an alias than to the map's keys.
+func (s mapSchema) misspelledAliasHint(key string) string {
+	for _, alias := range keyAliases() {
+		if alias[0] == s.displayName && closestName(key, append(s.keyNames(), alias[1])) == alias[1] {
+			return "did you mean " + alias[1] + "?"
+		}
+	}
+	return ""
 }
 
 // lookupField finds a field by its key or an alias.

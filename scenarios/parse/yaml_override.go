@@ -1,6 +1,7 @@
 package parse
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -233,7 +234,8 @@ func (w *overrideWalker) setInList(n *node, path string, v *node) {
 			return
 		}
 		if err != nil {
-			w.parser.errorf(w.pos, "%s has no entry %s; %s", w.visitedPath, quantity.Quote(number), listEntryHint(number, f.entryNames, len(n.Items)))
+			hint := settingPathHint(strings.TrimPrefix(path, "config."), examplePaths(w.root))
+			w.parser.errorf(w.pos, "%s has no entry %s; %s", w.visitedPath, quantity.Quote(number), cmp.Or(hint, listEntryHint(number, f.entryNames, len(n.Items))))
 			return
 		}
 		if index < 0 || index >= len(n.Items) {

@@ -81,6 +81,12 @@ func TestInvalidOverrideErrorsNameThePath(t *testing.T) {
 	messages := golden.NewMessages(t)
 	for _, set := range []string{
 		"replication=3",
+		"acks=all",
+		"config.acks=all",
+		"min.insync.replicas=2",
+		"producers.acks=all",
+		"producers.app.linger.ms=5",
+		"cluster.acks=all",
 		"producers.ap.config.acks=1",
 		"producers.app.cofnig.acks=1",
 		"producers.app.config.ack=1",
