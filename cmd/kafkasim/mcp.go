@@ -2,8 +2,11 @@ package main
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"io"
 	"runtime/debug"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -11,6 +14,8 @@ import (
 	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/cmd/internal/assistant"
 	"github.com/kafkasim/kafkasim/cmd/internal/folder"
+	"github.com/kafkasim/kafkasim/scenarios"
+	"github.com/kafkasim/kafkasim/scenarios/draft"
 )
 
 // defaultToolTimeLimit ends a call before the 60 s after which many clients give up.
@@ -83,4 +88,27 @@ func (s *session) executeToolCall(ctx context.Context) error {
 			return silentExitError(exitInterrupted)
 		}
 	}
+}
+
+// checkToolScenario rejects a tool's argument scenario if it is a name or a manifest instead of the text of a scenario.
+func (s *session) checkToolScenario() error {
+	name := strings.TrimSpace(string(s.toolScenario))
+	_, isBuiltIn := scenarios.ByName(name)
+	if _, err := s.files.root.Stat(name); isBuiltIn || err == nil {
+		return usageError(fmt.Errorf(`the argument scenario takes YAML text; pass a built-in name or a path as {"file": %q}`, name))
+	}
+	if draft.IsManifest(s.toolScenario) {
+		return usageError(errors.New("the text is a cluster configuration, not a scenario; pass its file to the tool audit, " +
+			"or write a scenario with its values (lookup with the topic guide shows how)"))
+	}
+	return nil
+}
+
+// toolAlternativeToInit returns the words that precede advice to run `kafkasim init`, which is not a tool. They are empty
+// on the command line.
+func (s *session) toolAlternativeToInit() string {
+	if s.toolScenario == nil {
+		return ""
+	}
+	return "pass it to the tool audit in paths, write a scenario with its values (lookup with the topic guide shows how), or in a shell "
 }

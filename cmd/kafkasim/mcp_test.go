@@ -174,6 +174,34 @@ func TestMCPErrorsShowTheCorrection(t *testing.T) {
 	c.expect("run", toolArgs{"file": "small.yaml", "runs": 0}, true, "use 1 or more")
 	c.expect("plan", toolArgs{"traffic": "3x"}, true, "as scenario, or its path as file")
 	c.expect("lookup", toolArgs{"topic": "keys"}, true, "use guide, key, example or metrics")
+	c.expect("run", toolArgs{"file": "small.yaml", "set": []string{"acks=all"}}, true, "use producers.app.config.acks$")
+	c.expect("run", toolArgs{"scenario": skillScenario() + "linger.ms: 5\n"}, true, "use producers.checkout.config.linger.ms")
+	c.expect("lookup", toolArgs{"topic": "key", "name": "acks"}, true, "use producers.config.acks$")
+	c.expect("lookup", toolArgs{"topic": "key", "name": "producers.app.config.acks"}, true, "use producers.config.acks$")
+	c.expect("run", toolArgs{"scenario": "frozen-leader"}, true, `{"file": "frozen-leader"}`)
+	c.expect("plan", toolArgs{"scenario": "small.yaml"}, true, `{"file": "small.yaml"}`)
+	c.expect("run", toolArgs{"file": "app/producer.properties"}, true, "tool audit.*in a shell.*kafkasim init")
+	c.expect("run", toolArgs{"scenario": "apiVersion: kafka.strimzi.io/v1beta2\nkind: Kafka\n"}, true, "tool audit")
+	c.expect("audit", toolArgs{"paths": []string{"kube/prod"}}, true, "these paths exist: app/, chart/, links/, ")
+}
+
+func TestMCPListsTheArgumentsOfARejectedCall(t *testing.T) {
+	t.Parallel()
+	c := startMCP(t)
+	c.expect("audit", toolArgs{"path": ".", "patch": "x"}, true, `^Unknown arguments: patch, path\..*command line.*paths \(array of strings\)`)
+	c.expect("run", toolArgs{"scenario": toolArgs{"duration": "1 s"}, "runs": "6"}, true, `^The argument scenario must have the type string.*runs must have the type integer`)
+	c.expect("lookup", nil, true, `^The argument topic is missing`)
+	for tool, err := range c.Tools(t.Context(), nil) {
+		if err != nil {
+			t.Fatal(err)
+		}
+		for name := range tool.InputSchema.(toolArgs)["properties"].(toolArgs) {
+			c.expect(tool.Name, toolArgs{name: toolArgs{}}, true, name+` must have the type \w.* `+name+` \(\w`)
+		}
+	}
+	if _, err := c.CallTool(t.Context(), &mcp.CallToolParams{Name: "simulate"}); err == nil || !strings.Contains(err.Error(), "the tools are audit, lookup, plan, run") {
+		t.Errorf("an unknown tool gives %v, want the list of tools", err)
+	}
 }
 
 func TestMCPValuesNeverBecomeFlags(t *testing.T) {

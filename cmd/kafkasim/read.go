@@ -35,7 +35,7 @@ type scenarioText struct {
 // scenarios.
 func (s *session) readScenarioText(name string) (scenarioText, error) {
 	if name == "-" && s.toolScenario != nil {
-		return scenarioText{name: "scenario", source: s.toolScenario, readFile: s.relativeFileReader(name)}, nil
+		return scenarioText{name: "scenario", source: s.toolScenario, readFile: s.relativeFileReader(name)}, s.checkToolScenario()
 	}
 	if name == "-" {
 		source, err := s.readInput(name, maxInputBytes)
@@ -50,7 +50,7 @@ func (s *session) readScenarioText(name string) (scenarioText, error) {
 			return scenarioText{}, usageError(fmt.Errorf("%s is a result, not a scenario; view it with `kafkasim report %s`", name, result.ShellQuote(name)))
 		}
 		if filepath.Ext(name) == ".properties" || draft.IsManifest(source) {
-			return scenarioText{}, usageError(fmt.Errorf("%s is a cluster configuration, not a scenario; create a scenario from it with `kafkasim init --from %s mine.yaml`", name, result.ShellQuote(name)))
+			return scenarioText{}, usageError(fmt.Errorf("%s is a cluster configuration, not a scenario; %screate a scenario from it with `kafkasim init --from %s mine.yaml`", name, s.toolAlternativeToInit(), result.ShellQuote(name)))
 		}
 		return scenarioText{name: name, source: source, readFile: s.relativeFileReader(name)}, nil
 	}
@@ -63,7 +63,7 @@ func (s *session) readScenarioText(name string) (scenarioText, error) {
 		return scenarioText{name: name, source: embedded.Source, readFile: s.relativeFileReader(name)}, nil
 	}
 	if !errors.Is(err, fs.ErrNotExist) {
-		return scenarioText{}, usageError(fmt.Errorf("%s is a directory; pass a scenario file in it, or create one with `kafkasim init --from %s mine.yaml`", name, result.ShellQuote(name)))
+		return scenarioText{}, usageError(fmt.Errorf("%s is a directory; pass a scenario file in it, or %screate one with `kafkasim init --from %s mine.yaml`", name, s.toolAlternativeToInit(), result.ShellQuote(name)))
 	}
 	return scenarioText{}, unknownScenarioError("no file or built-in scenario is named", name)
 }

@@ -8,6 +8,7 @@ import (
 	"context"
 	_ "embed" // for Skill
 	"io"
+	"reflect"
 	"time"
 
 	"github.com/modelcontextprotocol/go-sdk/mcp"
@@ -21,7 +22,7 @@ var Skill string
 const instructions = "kafkasim predicts what an Apache Kafka cluster loses, how long it stalls and lags, and what it costs. " +
 	"Use it instead of answering such questions from memory. Before you write a scenario, call lookup with the topic guide. " +
 	"Results mention command-line flags: pass --set PATH=VALUE as an item of set, and other flags as the argument of the same name. " +
-	"A flag without such an argument is available only on the command line."
+	"The commands list, show, schema and metrics correspond to lookup. Other commands and flags are available only on the command line."
 
 // maxConcurrentSimulations limits memory use. A single command already uses all cores.
 const maxConcurrentSimulations = 2
@@ -38,13 +39,15 @@ type Config struct {
 type server struct {
 	Config
 	slots chan struct{} // holds one element for each running simulation
+
+	argumentsByTool map[string][]argument
 }
 
 // Serve answers the requests on stdin until stdin ends or ctx is canceled.
 func Serve(ctx context.Context, config Config, stdin io.Reader, stdout io.Writer) error {
-	s := &server{Config: config, slots: make(chan struct{}, maxConcurrentSimulations)}
+	s := &server{Config: config, slots: make(chan struct{}, maxConcurrentSimulations), argumentsByTool: map[string][]argument{}}
 	m := mcp.NewServer(&mcp.Implementation{Name: "kafkasim", Version: config.Version}, &mcp.ServerOptions{Instructions: instructions})
-	m.AddReceivingMiddleware(func(next mcp.MethodHandler) mcp.MethodHandler {
+	m.AddReceivingMiddleware(s.explainRejections, func(next mcp.MethodHandler) mcp.MethodHandler {
 		return func(callCtx context.Context, method string, request mcp.Request) (mcp.Result, error) {
 			callCtx, cancel := context.WithTimeoutCause(callCtx, config.TimeLimit, errTimeLimit)
 			defer cancel()
@@ -52,10 +55,10 @@ func Serve(ctx context.Context, config Config, stdin io.Reader, stdout io.Writer
 			return next(callCtx, method, request)
 		}
 	})
-	addTool(m, "run", runDescription, s.run)
-	addTool(m, "audit", auditDescription, s.audit)
-	addTool(m, "plan", planDescription, s.plan)
-	addTool(m, "lookup", lookupDescription, s.lookup)
+	addTool(s, m, "run", runDescription, s.run)
+	addTool(s, m, "audit", auditDescription, s.audit)
+	addTool(s, m, "plan", planDescription, s.plan)
+	addTool(s, m, "lookup", lookupDescription, s.lookup)
 	if err := m.Run(ctx, &mcp.IOTransport{Reader: io.NopCloser(stdin), Writer: nopCloser{stdout}}); ctx.Err() == nil {
 		return err
 	}
@@ -67,16 +70,21 @@ type nopCloser struct{ io.Writer }
 // Close does nothing.
 func (nopCloser) Close() error { return nil }
 
-// addTool adds a read-only tool that returns text. The SDK derives the input schema from Input, and turns an error into
-// a result with isError.
-func addTool[Input any](m *mcp.Server, name, description string, handle func(context.Context, Input) (string, error)) {
+// addTool adds a read-only tool that returns text. The SDK derives the input schema from Input. An error of handle
+// becomes text, so a result has a Go error only if the SDK has rejected the arguments.
+func addTool[Input any](s *server, m *mcp.Server, name, description string, handle func(context.Context, Input) (string, error)) {
+	s.argumentsByTool[name] = argumentsOf(reflect.TypeFor[Input]())
 	annotations := &mcp.ToolAnnotations{ReadOnlyHint: true, IdempotentHint: true, OpenWorldHint: new(false)}
 	mcp.AddTool(m, &mcp.Tool{Name: name, Description: description, Annotations: annotations},
 		func(ctx context.Context, _ *mcp.CallToolRequest, in Input) (*mcp.CallToolResult, any, error) {
 			text, err := handle(ctx, in)
 			if err != nil {
-				return nil, nil, err
+				text = err.Error()
 			}
-			return &mcp.CallToolResult{Content: []mcp.Content{&mcp.TextContent{Text: text}}}, nil, nil
+			return textResult(text, err != nil), nil, nil
 		})
+}
+
+func textResult(text string, isError bool) *mcp.CallToolResult {
+	return &mcp.CallToolResult{Content: []mcp.Content{&mcp.TextContent{Text: text}}, IsError: isError}
 }

@@ -59,10 +59,38 @@ func Scan(ctx context.Context, paths []string, disk *folder.Root, read ReadFile,
 			sc.scanFolder(ctx, filepath.ToSlash(filepath.Clean(name)), nil, gitState{})
 			sc.readPending(ctx)
 		} else if err := sc.addNamedFile(filepath.ToSlash(name)); err != nil {
-			return nil, fmt.Errorf("cannot read the settings: %w", err)
+			return nil, fmt.Errorf("cannot read the settings: %w%s", err, sc.describeNeighbours(name, err))
 		}
 	}
 	return sc.Repository, ctx.Err()
+}
+
+// describeNeighbours lists what exists in place of a missing path. It returns "" for any other error.
+func (sc *scanner) describeNeighbours(name string, err error) string {
+	parent := filepath.Dir(filepath.Clean(name))
+	if !errors.Is(err, fs.ErrNotExist) || parent == filepath.Clean(name) {
+		return ""
+	}
+	entries, err := sc.disk.ReadDir(parent)
+	var folders, files []string
+	for _, e := range entries {
+		switch sibling := filepath.Join(parent, e.Name()); {
+		case strings.HasPrefix(e.Name(), ".") || !isPrintable(sibling):
+		case e.IsDir():
+			folders = append(folders, sibling+"/")
+		default:
+			files = append(files, sibling)
+		}
+	}
+	const maxListed = 12
+	existing := slices.Concat(folders, files)
+	if len(existing) == 0 {
+		return sc.describeNeighbours(parent, err)
+	}
+	if len(existing) > maxListed {
+		existing = append(existing[:maxListed], "…")
+	}
+	return "; these paths exist: " + strings.Join(existing, ", ")
 }
 
 // A gitState determines which entries of a folder Git ignores.
