@@ -137,9 +137,10 @@ func (r *round) extend(ctx context.Context, v *variant, n int) bool {
 
 // helpsInFurtherRuns reports whether a change improves the goal's figure, and not just by chance. Any change that
 // draws other random numbers tends to improve the run of the trials, so the evidence has to come from others. It
-// marks the candidate as inconclusive if they are too few to reject it.
+// marks the candidate as inconclusive if they are too few to reject it, unless the change has made them worse.
 func (r *round) helpsInFurtherRuns(c *candidate, v *variant) bool {
-	var before, after float64
+	var before, after float64       // in the further runs that had the problem
+	var allBefore, allAfter float64 // in all further runs, of which those within the bound count as at the bound
 	for i, number := range v.numbers {
 		earlier, isKnown := r.from.run(number)
 		if !isKnown {
@@ -148,16 +149,22 @@ func (r *round) helpsInFurtherRuns(c *candidate, v *variant) bool {
 		if r.movesProblem(c, earlier, v.runs[i]) {
 			return false
 		}
-		if figure := r.focus.Shortfall(earlier); i > 0 && figure > r.goal.Bound {
-			before, after = before+figure, after+shortfallIn(&r.focus, v.runs[i], v.isQuick)
+		if i == 0 {
+			continue
 		}
+		figure, changed := r.focus.Shortfall(earlier), shortfallIn(&r.focus, v.runs[i], v.isQuick)
+		if figure > r.goal.Bound {
+			before, after = before+figure, after+changed
+		}
+		allBefore, allAfter = allBefore+max(figure, r.goal.Bound), allAfter+max(changed, r.goal.Bound)
 	}
 	if v.shortfall(&r.goal.Limit) <= r.goal.Bound {
 		return true
 	}
 	isLower := v.shortfall(&r.focus) <= (1-minGain)*r.from.shortfall(&r.focus)
 	isConfirmed := isLower && after <= (1-minGain)*before
-	c.isInconclusive = isLower && !isConfirmed && len(v.runs) < minRunsToReject
+	isWorse := allAfter > (1+minGain)*allBefore // A smaller difference is noise, as it is for a gain.
+	c.isInconclusive = isLower && !isConfirmed && !isWorse && len(v.runs) < minRunsToReject
 	return isConfirmed
 }
 
