@@ -65,8 +65,13 @@ func CoversAllPartitions(ranges []Range) bool {
 // OldestTimestamp returns the creation time of the oldest record in the ranges, or now if they are
 // empty.
 func OldestTimestamp(ranges []Range, now sim.Time) sim.Time {
+	return OldestTimestampAmong(ranges, now, true)
+}
+
+// OldestTimestampAmong is like OldestTimestamp, but skips the redelivered records unless withRedelivered is set.
+func OldestTimestampAmong(ranges []Range, now sim.Time, withRedelivered bool) sim.Time {
 	for i := range ranges {
-		if l := &ranges[i]; l.From < now && l.Count > Epsilon {
+		if l := &ranges[i]; l.From < now && l.Count > Epsilon && (withRedelivered || !l.Redelivered) {
 			now = l.From
 		}
 	}

@@ -66,7 +66,8 @@ func (g *group) oldestRecordUpTo(limit time.Duration) waitingRecord {
 			break
 		}
 		x := &g.partitions[p]
-		at := x.oldestInBacklog(g.now)
+		// As in the batch model, processed records count only once the partition has a new owner that must repeat them.
+		at := backlog.OldestTimestampAmong(x.backlog, g.now, x.ownerIndex != noOwner)
 		if x.recordsVisibleAt <= g.now && !g.hasJustResumed(p) {
 			at = min(at, max(x.blockedSince, x.earliestAppendTime))
 		}
@@ -82,17 +83,6 @@ func (g *group) oldestRecordUpTo(limit time.Duration) waitingRecord {
 		return g.retries.oldestRecord
 	}
 	return r
-}
-
-// oldestInBacklog returns when the oldest record of a partition's backlog arrived, or now. As in the batch model, the
-// records that have been processed count only once the partition has a new owner that must repeat them.
-func (x *groupPartition) oldestInBacklog(now sim.Time) sim.Time {
-	for i := range x.backlog {
-		if l := &x.backlog[i]; l.Count > backlog.Epsilon && (!l.Redelivered || x.ownerIndex != noOwner) {
-			now = min(now, l.From)
-		}
-	}
-	return now
 }
 
 // identify completes a result of oldestRecord with the partition and the redelivery of its range.
