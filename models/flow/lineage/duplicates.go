@@ -79,11 +79,9 @@ func (g *Graph) resolvePass(p *pass) {
 		if p.predecessor == nil { // A group that comes from the destroyed cluster has processed the first copies there.
 			extra = withoutReplayed(extra, r.from.recreated)
 		}
+		resent := g.receiveResends(p, r.from)
 		if r.TopicIndex == p.origin.TopicIndex {
-			p.resent = p.readPartOf(g.resendsKnownTo(p))
-			extra.Add(p.resent...)
-		} else {
-			extra = g.limitToKnownResends(p, extra)
+			p.resent = resent
 		}
 		if spec.Config.ReadCommitted {
 			aborted = nil
@@ -92,12 +90,12 @@ func (g *Graph) resolvePass(p *pass) {
 		extra.Add(way.Count{Way: way.SeveralRoutes, Where: spec.Name, Records: overlap})
 		p.overlap, distinct = p.overlap+overlap, max(distinct, r.Processed)
 		if extra.Add(aborted...); spec.IgnoresUpstreamDuplicates() {
-			p.dropped += extra.Total()
+			p.dropped += extra.Total() + resent.Total()
 			continue
 		}
 		p.extra.Add(extra...)
 		p.revived.Add(aborted...)
-		for _, x := range extra {
+		for _, x := range slices.Concat(extra, resent) {
 			x.Where = cmp.Or(x.Where, spec.Name) // A producer's copies have no place of their own.
 			g.processedTwice[p.group.Index][r.TopicPosition].Add(x)
 		}

@@ -48,7 +48,7 @@ type topicLog struct {
 	topic      int
 	writes     []write
 	isResolved bool
-	extra      effects.History // committed copies beyond the first
+	extra      effects.History // committed copies beyond the first, apart from resends
 	aborted    effects.History // copies in aborted transactions whose records were written again
 	// recreated is the part of extra whose first copies were destroyed with another cluster before they were mirrored.
 	recreated float64
@@ -77,7 +77,8 @@ type pass struct {
 	resent                 effects.History // records that an outbox sent again, and whose first copies the group had received
 	overlap                float64         // records that the group received through more than one of its topics
 	dropped                float64         // extra copies that the group ignored, because it deduplicates
-	extra                  effects.History // extra copies that the group processed, from any step
+	extra                  effects.History // extra copies that the group processed, from any step, apart from resends
+	extraByResend          []float64       // extra copies that the group processed, indexed like effects.Log.Resends
 	// revived holds those of extra that had been aborted upstream, so that no final log has contained them yet.
 	revived effects.History
 }
@@ -140,7 +141,7 @@ func (g *Graph) addPasses(group consumers.Outcome, logs map[nodeKey]*topicLog, p
 	for k, s := range streams {
 		key := nodeKey{g.OriginalStreamOf(s.Stream), group.Index}
 		if passes[key] == nil {
-			passes[key] = &pass{group: group, origin: key.origin}
+			passes[key] = &pass{group: group, origin: key.origin, extraByResend: make([]float64, len(g.Effects.Resends()))}
 			g.passesByGroup[group.Index] = append(g.passesByGroup[group.Index], passes[key])
 			if first := passes[nodeKey{key.origin, g.StandbyGroups.DeclaredIndex(group.Index)}]; first != nil && first != passes[key] {
 				first.successor, passes[key].predecessor = passes[key], first

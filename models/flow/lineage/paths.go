@@ -2,6 +2,7 @@ package lineage
 
 import (
 	"github.com/kafkasim/kafkasim/models/flow/recordstream"
+	"github.com/kafkasim/kafkasim/models/flow/retry"
 	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/result"
@@ -132,14 +133,14 @@ func (c *pathCounter) addCopiesUpTo(p *pass, sum *stepSums) {
 // retries of the group's producer to sum.
 func (c *pathCounter) duplicatedAtEnd(p *pass, sum *stepSums) float64 {
 	if len(p.outputs) == 0 {
-		return p.extra.Total()
+		return p.extraRecords()
 	}
 	retries := 0.0
 	for _, s := range p.outputStreams() {
 		retries += c.retriesOf(s)
 	}
 	sum.add(p.step(), result.StepCounts{Duplicated: retries})
-	return p.forwardedPartOf(p.extra).Total() + retries
+	return float64(retry.ForwardedFraction(p.group.Spec)*p.extraRecords()) + retries
 }
 
 func (c *pathCounter) retriesOf(s *recordstream.Stream) float64 {

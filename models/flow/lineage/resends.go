@@ -1,37 +1,47 @@
 package lineage
 
 import (
-	"slices"
-
 	"github.com/kafkasim/kafkasim/models/flow/effects"
+	"github.com/kafkasim/kafkasim/models/flow/retry"
 	"github.com/kafkasim/kafkasim/models/result/way"
 )
 
-// resendsKnownTo returns the records that an outbox sends again to the origin of a pass, as far as the group receives
-// their first copies too, before or after its own failover.
-func (g *Graph) resendsKnownTo(p *pass) (copies effects.History) {
-	for _, r := range g.Effects.Resends() {
-		if r.To == p.origin {
-			fraction := max(g.fractionReceivedBy(p.group.Index, &r), g.fractionReceivedBy(g.StandbyGroups.DeclaredIndex(p.group.Index), &r))
-			copies.Add(countOfResend(&r, fraction))
+// receiveResends returns the records that an outbox sends again to the origin of a pass and that reach a log, as far as the
+// group receives their first copies too, before or after its own failover. It notes those that the group processes.
+func (g *Graph) receiveResends(p *pass, from *topicLog) (copies effects.History) {
+	for i, r := range g.Effects.Resends() {
+		if r.To != p.origin || !p.group.ReadsRecordsOf(r.At) {
+			continue
+		}
+		fraction := max(g.fractionReceivedBy(p.group.Index, &r), g.fractionReceivedBy(g.StandbyGroups.DeclaredIndex(p.group.Index), &r))
+		x := countOfResend(&r, fraction)
+		if from.topic != p.origin.TopicIndex {
+			x.Records = min(x.Records, from.forwardedOfResend(i))
+		}
+		if copies.Add(x); !p.group.Spec.IgnoresUpstreamDuplicates() {
+			p.extraByResend[i] += x.Records
 		}
 	}
 	return copies
 }
 
-// limitToKnownResends returns the extra copies that a group receives from an earlier group, without the resent records
-// whose first copies it never receives.
-func (g *Graph) limitToKnownResends(p *pass, copies effects.History) (rest effects.History) {
-	known := g.resendsKnownTo(p)
-	for _, x := range copies {
-		isResend := func(r effects.Resend) bool { return r.To == p.origin && r.At.Sub(0) == x.First }
-		if x.Way == way.RelayedAgain && slices.ContainsFunc(g.Effects.Resends(), isResend) {
-			ofResend := slices.DeleteFunc(slices.Clone(known), func(k way.Count) bool { return k.First != x.First })
-			x.Records = min(x.Records, ofResend.Total())
+// forwardedOfResend returns the extra copies that groups have written to the log because of the resend with the given index.
+func (log *topicLog) forwardedOfResend(index int) (records float64) {
+	for _, w := range log.writes {
+		if w.isFirstOfGroup {
+			records += float64(retry.ForwardedFraction(w.by.group.Spec) * w.by.extraByResend[index])
 		}
-		rest.Add(x)
 	}
-	return rest
+	return records
+}
+
+// extraRecords returns the number of all extra copies that the group processed.
+func (p *pass) extraRecords() float64 {
+	records := p.extra.Total()
+	for _, resent := range p.extraByResend {
+		records += resent
+	}
+	return records
 }
 
 // countResends counts the records that an outbox sends again to another cluster as extra copies, unless their first
