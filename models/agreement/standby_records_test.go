@@ -40,9 +40,18 @@ func TestModelsCountEachRecordOnceInTheRPO(t *testing.T) {
 	failovers := eastIsLost + failoverOf("settle", "earliest") + failoverOf("ledger", "earliest")
 	for _, c := range []standbyCase{
 		// The records from 60 s to 70 s are in west's out.
-		{"both mirrors down", mirrorStops + outputMirrorStops + failovers, pipeline, figureRanges{"rpo.acked": around(3000, 20)}},
+		{"both mirrors down", mirrorStops + outputMirrorStops + failovers, pipeline, figureRanges{
+			"rpo.acked":         around(3000, 20),
+			"records.truncated": around(4000, 20), // The records that are missing from both logs count once.
+		}},
 		{"input mirror down", mirrorStops + failovers, pipeline, figureRanges{"rpo.acked": {0, 20}}},
-		{"output mirror down", outputMirrorStops + failovers, pipeline, figureRanges{"rpo.acked": around(3000, 20)}},
+		{"output mirror down", outputMirrorStops + failovers, pipeline, figureRanges{
+			"rpo.acked": around(3000, 20), "records.truncated": {0, 20}, // settle writes its output again.
+		}},
+		{
+			"output is not written again", outputMirrorStops + eastIsLost + failoverOf("settle", "latest") + failoverOf("ledger", "earliest"), pipeline,
+			figureRanges{"records.truncated": around(3000, 20)},
+		},
 		{
 			"output is replayed before its reader resumes",
 			outputMirrorStops + eastIsLost + failoverOf("ledger", "earliest") +
@@ -148,6 +157,14 @@ func TestModelsRepeatOutboxThroughAPipelineAfterAFailover(t *testing.T) {
 			// ledger has read the first copies of only the 8,500 records before 85 s.
 			"records.duplicated.consumed{group=ledger} by relayed_again": around(8500, 20),
 		}},
+		{
+			"two outboxes", faults("earliest"),
+			append([]string{"consumers:\n", `  - {name: other, source: outbox, checkpoint_interval: 1 h, topic: t, cluster: east, location: east, rate: 50/s,
+      arrivals: even, record_size: 100 B, standby: {topic: t, after: 20 s}}
+consumers:
+`}, pipeline...),
+			figureRanges{"records.duplicated.consumed{group=ledger} by relayed_again": around(8500+4250, 30)},
+		},
 		// The 1,500 records since 85 s stay missing, apart from those in flight.
 		{"repeats are skipped", faults("latest"), pipeline, figureRanges{"rpo.records": around(1500, 20), "rpo.time": around(15, 0.3)}},
 	} {

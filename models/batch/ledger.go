@@ -68,15 +68,10 @@ func (w *world) countOutcome(c *outcomeCounts, n int32, v *verdict) {
 // settle determines the outcome of a range in its own topic, and counts it. A record with a family is counted later,
 // once all of its copies are placed.
 func (w *world) settle(c *outcomeCounts, x *finalPlace) {
-	r, readers := &w.cluster.records[x.record], w.topology.topics[w.topology.partitions[x.partition].topicIndex].subscriberGroupMask
-	v := w.verdictOf(x, readers, readers&^r.processedByGroupMask)
+	r, v := &w.cluster.records[x.record], w.verdictInTopic(x)
 	w.logRecordOutcome(x.record, v.outcome, v.way)
-	// Of a destroyed cluster's log, only the lost records count as truncated, unless an outbox has sent them again. Other
-	// truncations count by batch.
-	if v.outcome == eventlog.LostAcked && (x.isInLog() || w.cluster.isLostWithCluster(x.batch) && !w.cluster.isMirrored(x, v.way)) &&
-		!w.cluster.lineage.isSentAgain(x.record) {
-		c.truncatedRecords += int64(r.count)
-		c.ways.Truncated.Add(v.countOf(r.count, w.topology.nameOfGroup(v.group)))
+	if w.isDestroyed(x, &v) && !w.cluster.lineage.isSentAgain(x.record) {
+		w.countDestroyed(c, x, &v)
 	}
 	if v.outcome == eventlog.InFlight && w.cluster.windows != nil {
 		w.cluster.windows.markPending(x.record)
@@ -89,6 +84,24 @@ func (w *world) settle(c *outcomeCounts, x *finalPlace) {
 	default:
 		w.countOutcome(c, r.count, &v)
 	}
+}
+
+// isDestroyed reports whether a range with the given verdict in its own topic was lost with its cluster. Of a destroyed
+// cluster's log, only such records count as truncated, unless they are written again. Other truncations count by batch.
+func (w *world) isDestroyed(x *finalPlace, v *verdict) bool {
+	return v.outcome == eventlog.LostAcked && (x.isInLog() || w.cluster.isLostWithCluster(x.batch) && !w.cluster.isMirrored(x, v.way))
+}
+
+func (w *world) countDestroyed(c *outcomeCounts, x *finalPlace, v *verdict) {
+	n := w.cluster.records[x.record].count
+	c.truncatedRecords += int64(n)
+	c.ways.Truncated.Add(v.countOf(n, w.topology.nameOfGroup(v.group)))
+}
+
+// verdictInTopic returns the outcome of a range for all groups that read its topic.
+func (w *world) verdictInTopic(x *finalPlace) verdict {
+	readers := w.topology.topics[w.topology.partitions[x.partition].topicIndex].subscriberGroupMask
+	return w.verdictOf(x, readers, readers&^w.cluster.records[x.record].processedByGroupMask)
 }
 
 // verdictOf returns the outcome of a range for a bit mask of the groups that must read it, of which the missing ones

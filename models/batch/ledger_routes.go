@@ -41,8 +41,43 @@ func (w *world) settleFamilies(counts []outcomeCounts) {
 		if link := &l.links[i]; link.source == noRecord && link.newestCopy != noRecord {
 			w.settleOnRoutes(&counts[link.producer], int(link.producer), &w.finalPlaces[i])
 			finder.countFamily(&counts[link.producer], recordID(i))
+			w.countDestroyedOutput(&counts[link.producer], recordID(i))
 		}
 	}
+}
+
+// countDestroyedOutput counts an original as truncated if a group's output for it was lost with its cluster, and the group
+// has not written it again. An original counts at most once.
+func (w *world) countDestroyedOutput(c *outcomeCounts, original recordID) {
+	l := &w.cluster.lineage
+	for id := range l.family(original) {
+		x, group := &w.finalPlaces[id], l.links[id].group
+		if x.batch == noBatch || w.cluster.destroyedAt(x.partition) == sim.Never {
+			continue
+		}
+		switch v := w.verdictInTopic(x); {
+		case !w.isDestroyed(x, &v):
+		case group == noGroup && !l.isSentAgain(id): // settle has counted it.
+			return
+		case group != noGroup && !w.cluster.isInOpenTransaction(x.batch) && !w.hasSurvivingOutput(original, int(group)):
+			w.countDestroyed(c, x, &v)
+			return
+		}
+	}
+}
+
+// hasSurvivingOutput reports whether a group has written a copy of an original that was not lost with its cluster.
+func (w *world) hasSurvivingOutput(original recordID, scenarioGroup int) bool {
+	for id := range w.cluster.lineage.family(original) {
+		x := &w.finalPlaces[id]
+		if int(w.cluster.lineage.links[id].group) != scenarioGroup || x.batch == noBatch {
+			continue
+		}
+		if b, v := &w.cluster.batches[x.batch], w.verdictInTopic(x); b.outcome == batchAcked && !b.aborted && !w.isDestroyed(x, &v) {
+			return true
+		}
+	}
+	return false
 }
 
 // settleOnRoutes counts a range of originals on each path, and once for their producer: as lost if any route has lost

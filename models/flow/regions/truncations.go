@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/kafkasim/kafkasim/models/flow/effects"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/result/tally"
@@ -19,7 +20,7 @@ func (st *Stage) RecountDestroyedLogs(counts *tally.Counts) {
 	}
 	_, last := st.LoadAndRunEnd()
 	truncated, isDestroyed := setup.NewByProducerTopic[float64](st.Spec), setup.NewByProducerTopic[bool](st.Spec)
-	missed, unmirrored, all := setup.NewByProducerTopic[way.Counts](st.Spec), st.destroyedBacklogs(true), st.Effects.Truncations()
+	missed, unmirrored, all := setup.NewByProducerTopic[way.Counts](st.Spec), st.missedByMirrors(), st.Effects.Truncations()
 	for i := range all {
 		s := all[i].Stream
 		if !st.Faults.IsClusterDestroyed(st.Spec.Topics[s.TopicIndex].Cluster, last) ||
@@ -28,7 +29,18 @@ func (st *Stage) RecountDestroyedLogs(counts *tally.Counts) {
 			continue
 		}
 		*isDestroyed.Of(st.Scenario, s) = true
-		missed.Of(st.Scenario, s).Add(st.destructionOf(s, way.NotMirrored, st.Unreplaced(s, unmirrored[s])))
+	}
+	missedByOrigin := map[*recordstream.Stream]float64{} // Each log loses the last records of its origin, which count once.
+	for i := range st.Streams {
+		s := &st.Streams[i]
+		if unmirrored[s] == 0 || !st.Faults.IsClusterDestroyed(st.Spec.Topics[s.TopicIndex].Cluster, last) {
+			continue
+		}
+		*isDestroyed.Of(st.Scenario, s) = true
+		origin := st.OriginalStreamOf(s)
+		further := max(0, st.Unreplaced(s, unmirrored[s])-missedByOrigin[origin])
+		missedByOrigin[origin] += further
+		missed.Of(st.Scenario, s).Add(st.destructionOf(s, way.NotMirrored, further))
 	}
 	for i := range counts.Producers {
 		for k := range counts.Producers[i].ByTopic {
@@ -38,6 +50,21 @@ func (st *Stage) RecountDestroyedLogs(counts *tally.Counts) {
 		}
 		counts.Producers[i].SumTopics()
 	}
+}
+
+// missedByMirrors returns the records of each stream that the slowest mirror never copies. Unlike destroyedBacklogs, it
+// includes the mirrors that had stopped before their cluster failed, and thus have no fetch outage.
+func (st *Stage) missedByMirrors() map[*recordstream.Stream]float64 {
+	missed := st.destroyedBacklogs(true)
+	for _, g := range st.Consumers.Outcomes() {
+		if _, hasOutage := g.LastFetchOutageStart(); hasOutage || !st.Spec.IsMirror(g.Spec) {
+			continue
+		}
+		for _, s := range g.Streams() {
+			missed[s.Stream] = max(missed[s.Stream], s.Pending)
+		}
+	}
+	return missed
 }
 
 // recountTruncated sets the truncated records of a topic to those of other incidents, and those that are lost or unmirrored.
