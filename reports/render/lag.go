@@ -20,7 +20,7 @@ func summarizeLag(set *result.Set) []summaryLine {
 	if len(set.About.StrandedGroups) == 0 {
 		return lines
 	}
-	if len(lines) > 0 && set.MaxOrZero(metricname.LagTime) < minNoticeableSeconds {
+	if len(lines) > 0 && set.MaxOrZero(metricname.LagTime) < minNoticeableSeconds && set.FindOmission(metricname.LagTime) == nil {
 		lines[0].text = "lag stayed below 1 s while the groups were reading"
 	}
 	return append(lines, summaryLine{"Stranded", describeStrandedGroups(&set.About), styleError})
@@ -51,6 +51,9 @@ func summarizePeakLag(set *result.Set) []summaryLine {
 		return nil
 	}
 	if lag < minNoticeableSeconds {
+		if o := set.FindOmission(metricname.LagTime); o != nil {
+			return []summaryLine{{"Consumers", "lag is unknown, because " + o.Reason, styleWarning}}
+		}
 		return []summaryLine{{label: "Consumers", text: "lag stayed below 1 s" + lagShorterThanOutageNote(set, lag)}}
 	}
 	label := mostLaggingGroupLabel(set)

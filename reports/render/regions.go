@@ -195,7 +195,7 @@ func movedSessionFindings(set *result.Set) []finding {
 
 // summarizeRegions returns summary lines on links, moved sessions, RPO and RTO.
 func summarizeRegions(set *result.Set) (lines []summaryLine) {
-	if m, found := set.Metric(metricname.RegionsDelay); found && !math.IsNaN(storedQuantile(m, 0.5)) {
+	if m, found := set.Metric(metricname.RegionsDelay); found && !math.IsNaN(storedQuantile(m, 0.5)) && set.FindOmission(m.Name) == nil {
 		lines = append(lines, summaryLine{label: "Link", text: fmt.Sprintf("records reach the other region after %s (median), and after %s at worst",
 			format.RoundedQuantity(storedQuantile(m, 0.5), "s"), format.RoundedQuantity(set.MaxOrZero(m.Name), "s"))})
 	}

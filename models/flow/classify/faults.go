@@ -39,6 +39,17 @@ func IsDegradation(f *scenario.Fault) bool {
 		f.Kind == scenario.SlowDisk || f.Kind == scenario.SlowCPU
 }
 
+// DegradesLink reports whether a fault delays or drops some of the packets between two clusters. The flow model
+// simulates degradations only within a cluster.
+func DegradesLink(f *scenario.Fault) bool {
+	hasCluster := func(t scenario.Target) bool {
+		return !t.IsSpecificClient() && (t.Kind != scenario.TargetClients || t.OneCluster)
+	}
+	return IsDegradation(f) && slices.ContainsFunc(f.Between[0], func(a scenario.Target) bool {
+		return hasCluster(a) && slices.ContainsFunc(f.Between[1], func(b scenario.Target) bool { return hasCluster(b) && a.Cluster != b.Cluster })
+	})
+}
+
 // NeedsQuorumHistory reports whether a scenario has a fault whose impact depends on which controller
 // is active, or that stops controllers without stopping brokers.
 func NeedsQuorumHistory(spec *scenario.Spec) bool {

@@ -57,7 +57,11 @@ func (st *Stage) resolveDegradations() [][]degradingFault {
 				all[c], isSkipped = append(all[c], x), false
 			}
 		}
-		warning := faults.DescribeSkippedFault(i, f, "its targets match no running node within one cluster")
+		reason := "its targets match no running node within one cluster"
+		if classify.DegradesLink(f) {
+			reason = "only the batch model simulates a slow or lossy link between clusters; use --plane batch"
+		}
+		warning := faults.DescribeSkippedFault(i, f, reason)
 		if isSkipped && !slices.Contains(st.Warnings(), warning) {
 			st.Warn(warning)
 		}

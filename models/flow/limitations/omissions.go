@@ -23,11 +23,16 @@ type omission struct {
 // known to be left out, so that even a figure above 0 is only a lower bound. omissions_zeros.go covers the
 // effects that are not known. An effect that is only estimated roughly belongs to Approximations.
 func Omissions(spec *scenario.Spec, isOverloaded bool) (list []result.Omission) {
-	list = scopedOmissions(spec, withForwardedDuplicates(scopeQuery.allOmissions))
+	allMetrics := result.MetricNamesWithPrefix("")
+	if wholeScope(spec).HasFault(classify.DegradesLink) {
+		list = append(list, result.Omission{
+			Metrics: allMetrics, Reason: "the flow model does not simulate a slow or lossy link between clusters",
+		})
+	}
+	list = append(list, scopedOmissions(spec, withForwardedDuplicates(scopeQuery.allOmissions))...)
 	if isOverloaded {
 		list = append(list, overloadOmissions(spec)...)
 	}
-	allMetrics := result.MetricNamesWithPrefix("")
 	zeros := func(s scopeQuery) []omission { return s.unconfirmedZeros(allMetrics) }
 	for _, o := range scopedOmissions(spec, withForwardedDuplicates(zeros)) {
 		o.AppliesOnlyToZero = true

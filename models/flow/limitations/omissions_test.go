@@ -96,3 +96,36 @@ faults: [{at: 1 min, %s}]`
 		}
 	}
 }
+
+func TestDegradedLinkOmitsTheResults(t *testing.T) {
+	t.Parallel()
+	const text = `scenario: s
+duration: 10 min
+clusters: {east: {brokers: 3}, west: {brokers: 3}}
+links: [{between: [east, west], rtt: 60 ms}]
+topics: [{name: t, cluster: east, partitions: 3, replication_factor: 3}]
+producers: [{name: p, topic: t, rate: 1/s, record_size: 1 KiB}]
+faults: [{at: 1 min, duration: 1 min, %s}]`
+	const link = "between: [[cluster east], [cluster west]], "
+	for _, c := range []struct {
+		fault     string
+		isOmitted bool
+	}{
+		{link + "kind: network_loss, loss: 1 %", true},
+		{link + "kind: network_delay, delay: 10 ms", true},
+		{link + "kind: network_loss, loss: 100 %", false},
+		{"cluster: west, between: [[broker 1], [broker 2]], kind: network_loss, loss: 1 %", false},
+		{"between: [[producer p], [cluster east]], kind: network_loss, loss: 1 %", false},
+	} {
+		spec, problems := scenarios.Parse("s.yaml", fmt.Appendf(nil, text, c.fault), nil)
+		if spec == nil {
+			t.Fatal(problems)
+		}
+		got := slices.ContainsFunc(Omissions(spec, false), func(o result.Omission) bool {
+			return !o.AppliesOnlyToZero && slices.Contains(o.Metrics, "regions.delay")
+		})
+		if got != c.isOmitted {
+			t.Errorf("%s: regions.delay is omitted: %t", c.fault, got)
+		}
+	}
+}
