@@ -72,17 +72,28 @@ func (p *Page) Text(selector string) (text string) {
 	return text
 }
 
-// Click scrolls an element into view and clicks its centre with the mouse.
+// Click scrolls an element into view and clicks its centre with the mouse. It clicks again if the click missed because
+// the page moved the element meanwhile.
 func (p *Page) Click(selector string) {
 	p.t.Helper()
-	var box struct{ X, Y, Width, Height float64 }
-	p.Eval(`(e => (e.scrollIntoView({block: "center", behavior: "instant"}), e.getBoundingClientRect().toJSON()))(`+p.WaitFor(selector)+")", &box)
-	if box.Width == 0 {
-		p.t.Fatalf("cannot click %s, because it is hidden", selector)
-	}
-	for _, kind := range []string{"mousePressed", "mouseReleased"} {
-		p.Call("Input.dispatchMouseEvent", params{"type": kind, "x": box.X + box.Width/2, "y": box.Y + box.Height/2, "button": "left", "clickCount": 1}, nil)
-	}
+	p.poll("a click on "+selector, func() (isDone bool) {
+		var box struct{ X, Y, Width, Height float64 }
+		p.Eval(`(e => {
+			e.scrollIntoView({block: "center", behavior: "instant"});
+			const box = e.getBoundingClientRect().toJSON();
+			window.hasMissedClick = () => JSON.stringify(e.getBoundingClientRect()) !== JSON.stringify(box);
+			e.addEventListener("click", () => delete window.hasMissedClick, {once: true, capture: true});
+			return box;
+		})(`+p.WaitFor(selector)+")", &box)
+		if box.Width == 0 {
+			p.t.Fatalf("cannot click %s, because it is hidden", selector)
+		}
+		for _, kind := range []string{"mousePressed", "mouseReleased"} {
+			p.Call("Input.dispatchMouseEvent", params{"type": kind, "x": box.X + box.Width/2, "y": box.Y + box.Height/2, "button": "left", "clickCount": 1}, nil)
+		}
+		p.Eval("!window.hasMissedClick?.()", &isDone)
+		return isDone
+	})
 }
 
 // Fill replaces the text of an input field, and leaves the focus there.
