@@ -16,7 +16,7 @@ type trafficFlags struct{ factor, duration string }
 
 func (f *trafficFlags) addFlags(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.factor, "traffic", "", "multiply the rates of all producers and requests by `FACTOR`, such as 3x")
-	cmd.Flags().StringVar(&f.duration, "for", "", "with --traffic, change the rates only for the first `TIME`, such as 4d, "+
+	cmd.Flags().StringVar(&f.duration, "for", "", "with --traffic, change the rates only for the busiest `TIME`, such as 4d, "+
 		"starting from today's disk usage; extends a shorter run")
 }
 

@@ -61,6 +61,7 @@ func (s *resolver) resolve() {
 	s.resolveConsumerGroups()
 	s.resolveBackoffModes()
 	s.resolveRequestSources()
+	s.placeTemporaryTraffic()
 	s.warnAboutServices()
 	s.resolveFaults()
 	s.checkTieredTopics()

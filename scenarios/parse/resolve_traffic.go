@@ -18,7 +18,7 @@ func trafficSchema(f *rawTraffic) mapSchema {
 	return mapSchema{"traffic", []mapField{
 		{"factor", "the factor for the rates of all producers and requests, such as 3", true, floatDecoder(&f.factor, quantity.MinFactor, quantity.MaxFactor)},
 		{
-			"for", "how long the factor applies from the start, such as 4 d; it extends a shorter run, and the logs start full at the unchanged rates (default: permanently)",
+			"for", "how long the factor applies, such as 4 d, around the busiest time; it extends a shorter run, and the logs start full at the unchanged rates (default: permanently)",
 			false, durationDecoder(&f.duration, time.Second),
 		},
 	}}
@@ -40,7 +40,7 @@ func (s *resolver) fillLogsBeforePeak(f *rawCluster) {
 	}
 }
 
-// applyTraffic multiplies a rate curve by the scenario's traffic factor.
+// applyTraffic multiplies a rate curve by the scenario's traffic factor. placeTemporaryTraffic completes a temporary change.
 func (s *resolver) applyTraffic(c *scenario.RateCurve) {
 	t := s.spec.Traffic
 	if t == nil {
@@ -53,14 +53,25 @@ func (s *resolver) applyTraffic(c *scenario.RateCurve) {
 	// A burst after the written end is not part of today's traffic, so extending the run must not add it to the peak.
 	c.Bursts = slices.DeleteFunc(c.Bursts, func(b scenario.Burst) bool { return s.file.duration.valid && b.At >= s.file.duration.val })
 	repeatPoints(c, s.file.duration.val, s.spec.Duration)
-	// The curve holds the higher level, because the models size their samples by its peak. A burst lowers the rest.
-	lower := scenario.Burst{Hold: t.For, Factor: t.Factor}
-	if t.Factor > 1 {
+	if t.Factor > 1 { // The curve holds the higher level, because the models size their samples by its peak.
 		c.Scale(t.Factor)
-		lower = scenario.Burst{At: t.For, Hold: s.spec.Duration - t.For, Factor: 1 / t.Factor}
 	}
-	if lower.Hold > 0 && lower.Factor != 1 {
-		c.Bursts = append(c.Bursts, lower)
+}
+
+// placeTemporaryTraffic limits a temporary change of the traffic to its period, with bursts that lower the rates.
+func (s *resolver) placeTemporaryTraffic() {
+	t := s.spec.Traffic
+	if t == nil || t.For == 0 || t.Factor == 1 {
+		return
+	}
+	start := startOfBusiestPeriod(s.spec, t.For)
+	lower := []scenario.Burst{{At: start, Hold: t.For, Factor: t.Factor}}
+	if end := start + t.For; t.Factor > 1 {
+		lower = []scenario.Burst{{Hold: start, Factor: 1 / t.Factor}, {At: end, Hold: s.spec.Duration - end, Factor: 1 / t.Factor}}
+	}
+	lower = slices.DeleteFunc(lower, func(b scenario.Burst) bool { return b.Hold <= 0 })
+	for _, l := range offeredLoadsOf(s.spec) {
+		l.curve.Bursts = slices.Concat(l.curve.Bursts, lower)
 	}
 }
 
