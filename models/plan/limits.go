@@ -27,6 +27,7 @@ const (
 	GroupMembers      LimitKind = "group_members"      // the busiest consumer of a group has several partitions
 	GroupPartitions   LimitKind = "group_partitions"   // the busiest consumer has one partition of an evenly loaded topic
 	HotPartition      LimitKind = "hot_partition"      // skewed keys overload the consumer of one partition
+	RecordLocks       LimitKind = "record_locks"       // the in-flight window of a share group on an evenly loaded topic
 	BrokerResource    LimitKind = "broker_resource"    // a Resource of the busiest broker
 	ProviderQuota     LimitKind = "provider_quota"     // a managed service's limit per broker
 	PartitionQuota    LimitKind = "partition_quota"    // a managed service's limit per partition
@@ -48,7 +49,7 @@ type Limit struct {
 	Resource               Resource // only for BrokerResource and ProviderQuota
 
 	Used       float64 // fraction that the scenario's own peak uses
-	IsEstimate bool    // the limit depends on how requests are batched, so a simulation may exceed it
+	IsEstimate bool    // the limit depends on how requests are batched and queued, so a simulation may differ
 	// IsExceededBeforePeak marks disks that are already too full when a temporary peak begins. Traffic is then
 	// the limit for permanent traffic.
 	IsExceededBeforePeak bool
@@ -61,6 +62,11 @@ func (l *Limit) IsExceededAt(traffic float64) bool {
 
 // IsOfClient reports whether the limit belongs to a producer or group, so that larger brokers do not raise it.
 func (l *Limit) IsOfClient() bool { return l.Group != "" || l.Producer != "" }
+
+// IsNetwork reports whether the limit is the bandwidth of a broker.
+func (l *Limit) IsNetwork() bool {
+	return l.Kind == BrokerResource && (l.Resource == NetworkIn || l.Resource == NetworkOut)
+}
 
 // IsDiskSpace reports whether the limit is the size of the disks.
 func (l *Limit) IsDiskSpace() bool { return l.Kind == BrokerResource && l.Resource == DiskSpace }
@@ -176,7 +182,7 @@ func (f *limitFinder) addBrokerLimits(b *BrokerCapacity) {
 		{DiskThroughput, busiest.Resources[host.DiskBusyTime], cleaner.DiskWriteEquivalent(h), float64(b.DiskWriteRate)},
 		{CPU, busiest.Resources[host.CPU], f.cleaner.CPUSeconds, load.SpareCores(h, brokers)},
 	} {
-		l := Limit{Kind: BrokerResource, Resource: x.resource, Name: x.resource.Label(), Evidence: x.resource.DescribeCapacity(x.capacity), IsEstimate: x.resource == CPU}
+		l := Limit{Kind: BrokerResource, Resource: x.resource, Name: x.resource.Label(), Evidence: x.resource.DescribeCapacity(x.capacity), IsEstimate: x.resource != DiskThroughput}
 		if b.IsShared(x.resource) {
 			x.cleaner *= float64(brokers)
 			l.Evidence = "All brokers share the " + x.resource.Label() + " of one machine."

@@ -8,6 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/flow/consumers"
 	"github.com/kafkasim/kafkasim/models/flow/producers"
 	"github.com/kafkasim/kafkasim/models/flow/retry"
+	"github.com/kafkasim/kafkasim/models/flow/sharegroup"
 	"github.com/kafkasim/kafkasim/models/kafka/groups"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
@@ -70,6 +71,9 @@ func (f *limitFinder) addGroupLimits(g *scenario.Group) {
 	if g.IsShareGroup() {
 		group.Used = sumOf(records) / float64(members) / rate
 		f.add(group)
+		for _, t := range g.Topics {
+			f.addRecordLockLimit(g, t, rate)
+		}
 		return
 	}
 	topic := &f.Spec.Topics[hottestTopic]
@@ -87,6 +91,28 @@ func (f *limitFinder) addGroupLimits(g *scenario.Group) {
 		}
 	}
 	f.add(partition)
+}
+
+// addRecordLockLimit adds the in-flight window of a share group on the busiest partition of a topic, given the records
+// per second of one consumer. While the group keeps up, each fetch locks one producer batch, which grows with the traffic.
+func (f *limitFinder) addRecordLockLimit(g *scenario.Group, t int, rate float64) {
+	config, topic, hottest, total := &g.Config.Share, &f.Spec.Topics[t], slices.Max(f.records[t]), sumOf(f.records[t])
+	l := Limit{
+		Kind: RecordLocks, Group: g.Name, Topic: topic.Name, Name: "the record locks of group " + g.Name + " on topic " + topic.Name, IsEstimate: true,
+		Evidence: fmt.Sprintf("A partition has at most %s records in flight (share.partition.max.record.locks), and a consumer locks a whole batch at a time. The topic has %s.",
+			format.Int(config.MaxRecordLocks), format.Count(topic.Partitions, "partition")),
+	}
+	if hottest/total*float64(topic.Partitions) > hotPartitionFactor {
+		l.Kind = HotPartition
+	}
+	l.Used = serialUtilization(hottest/rate/sharegroup.FetchesInWindow(config, 1), func(traffic float64) float64 {
+		batch := 0.0
+		for _, i := range f.StreamIndexesByTopic[t] {
+			batch += float64(f.peaks[i] / total * consumers.BatchRecords(f.Spec, &f.Streams[i], traffic*f.peaks[i]))
+		}
+		return traffic * hottest / rate / sharegroup.FetchesInWindow(config, max(1, batch))
+	})
+	f.add(l)
 }
 
 // consumerThroughput returns the most records per second that a group processes in one consumer and from one

@@ -51,9 +51,9 @@ func (f *limitFinder) busiestFetchers(placed *topology.Topology) []fetcherLoad {
 func (f *limitFinder) addFetcherLimit() {
 	l := slices.MaxFunc(slices.Concat(f.fetchers...), func(a, b fetcherLoad) int { return cmp.Compare(a.utilization(), b.utilization()) })
 	bandwidth, others := f.bandwidth(), max(0, f.busiest.Resources[host.NetworkOut]-l.bytes)
-	f.add(Limit{
+	f.addConnectionLimit(Limit{
 		Kind: ReplicaFetchers, Name: "a single connection of a replica fetcher", IsEstimate: true,
-		Used: f.serialUtilization(l.utilization(), func(traffic float64) float64 {
+		Used: serialUtilization(l.utilization(), func(traffic float64) float64 {
 			return traffic * l.bytes * (1/l.idleRate + 1/max(0, bandwidth-float64(traffic*others)) - 1/bandwidth)
 		}),
 		Evidence: fmt.Sprintf("A fetcher copies about %s between idle brokers, and num.replica.fetchers is %d.", format.ByteRate(l.idleRate, 2), f.Spec.Clusters[0].Config.ReplicaFetchers),
@@ -64,11 +64,28 @@ func (f *limitFinder) bandwidth() float64 {
 	return float64(f.Spec.Clusters[0].Brokers[0].Hardware.NetworkBase)
 }
 
+// addConnectionLimit adds the limit of a connection. If the network or a replica fetcher is nearly saturated by then,
+// the connection waits for it and more connections would hardly help, so that limit is lowered instead.
+func (f *limitFinder) addConnectionLimit(l Limit) {
+	const nearlySaturated = 0.9 // a judgement call
+	var busiest *Limit
+	for i := range f.limits {
+		if x := &f.limits[i]; (x.IsNetwork() || x.Kind == ReplicaFetchers) && (busiest == nil || x.Used >= busiest.Used) {
+			busiest = x
+		}
+	}
+	if busiest == nil || l.Used == 0 || busiest.Used/l.Used <= nearlySaturated {
+		f.add(l)
+		return
+	}
+	busiest.Traffic = min(busiest.Traffic, format.RoundSignificant(1/l.Used, 9))
+}
+
 // serialUtilization returns the inverse of the traffic multiple at which a connection with one request in flight is
 // always busy. busyAt returns the fraction of the time that it is busy at a multiple, and idle is a lower bound of
-// that for today's traffic. The result is 0 if the network is then nearly saturated, because that is the limit to raise.
-func (f *limitFinder) serialUtilization(idle float64, busyAt func(traffic float64) float64) float64 {
-	const steps, nearlySaturated = 30, 0.9
+// that for today's traffic.
+func serialUtilization(idle float64, busyAt func(traffic float64) float64) float64 {
+	const steps = 30
 	if idle == 0 {
 		return 0
 	}
@@ -79,9 +96,6 @@ func (f *limitFinder) serialUtilization(idle float64, busyAt func(traffic float6
 		} else {
 			high = traffic
 		}
-	}
-	if high*max(f.busiest.Resources[host.NetworkIn], f.busiest.Resources[host.NetworkOut]) > nearlySaturated*f.bandwidth() {
-		return 0
 	}
 	return 1 / high
 }
@@ -121,10 +135,10 @@ func (f *limitFinder) addProducerConnections(producer int) {
 			if clientrules.ProducerOf(p.Client).ConnectionPerRequest {
 				requests *= led.hottestPartition / led.bytes
 			}
-			l.Used = max(l.Used, f.serialUtilization(requests*r.Seconds, f.producerConnectionLoad(&r, requests, i, b)))
+			l.Used = max(l.Used, serialUtilization(requests*r.Seconds, f.producerConnectionLoad(&r, requests, i, b)))
 		}
 	}
-	f.add(l)
+	f.addConnectionLimit(l)
 }
 
 // producerConnectionLoad returns the fraction of the time that a connection to a leader is busy at a multiple of

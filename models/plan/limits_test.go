@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -24,6 +25,8 @@ func TestLimitsMatchClosedForms(t *testing.T) {
 	t.Parallel()
 	const day, twoTopics = 864e9, "topics=[{name: t, partitions: 3, replication_factor: 3}, {name: u, partitions: 3, replication_factor: 3}];" +
 		"consumers.g.topics=[t, u];producers=[{name: p, topics: [t, u], rate: 1000/s, record_size: 1 KB}];"
+	const shareGroup = "consumers.g={group: g, topics: [t], members: 200, protocol: share, processing: 50 ms};topics.t.partitions=1;" +
+		"cluster.config={group.share.partition.max.record.locks: 100};producers.p.config={batch.size: 10000}"
 	for _, c := range []struct {
 		set, name string
 		kind      LimitKind
@@ -35,6 +38,9 @@ func TestLimitsMatchClosedForms(t *testing.T) {
 		{"consumers.g.members=20", "a single partition of topic t in group g", GroupPartitions, 0, 6},
 		{"consumers.g.autoscaler={kind: keda, min: 1, max: 6, lag_threshold: 1000}", "the consumers of group g", GroupMembers, 0, 3},
 		{"consumers.g.protocol=share;consumers.g.members=20", "the consumers of group g", GroupMembers, 0, 10},
+		// A batch has one record, so 100 consumers with 20 records/s each can work on the partition.
+		{shareGroup, "the record locks of group g on topic t", RecordLocks, 0, 2},
+		{shareGroup + ";producers.p.config={batch.size: 40000, linger.ms: 100}", "the record locks of group g on topic t", RecordLocks, 0, 0.5}, // four records
 		{"producers.p.keys={count: 1}", "a single partition of topic t in group g", HotPartition, 0, 0.5},
 		// The range assignor gives the first three of six members a partition of each topic.
 		{twoTopics + "consumers.g.members=6;consumers.g.protocol=eager;consumers.g.config={partition.assignment.strategy: range}", "the consumers of group g", GroupMembers, 0, 1.5},
@@ -77,6 +83,27 @@ func TestLimitsMatchClosedForms(t *testing.T) {
 		if got != c.want && !(math.Abs(got/c.want-1) <= 0.02) {
 			t.Errorf("%s: %s is reached at %g, want %g; all limits: %+v", c.set, c.name, got, c.want, limits)
 		}
+	}
+}
+
+// A faster network can only shorten requests, so the capacity must not drop when the first limit changes from the
+// network to a connection.
+func TestCapacityGrowsWithBandwidth(t *testing.T) {
+	t.Parallel()
+	previous, kinds := 0.0, map[LimitKind]bool{}
+	for bandwidth := 40.0; bandwidth < 1000; bandwidth *= 1.04 {
+		spec, _ := scenarios.Parse("", []byte(limitsScenario), []scenario.Override{
+			{Path: "cluster.hardware.network", Value: fmt.Sprintf("%.0f MB/s", bandwidth)}, {Path: "producers.p.instances", Value: "50"},
+		})
+		limits := FindLimits(spec, new(CapacityOf(spec.Clusters[0].Brokers[0].Hardware)), 0)
+		first := limits[slices.IndexFunc(limits, func(l Limit) bool { return l.IsNetwork() || l.Kind == ReplicaFetchers })]
+		if first.Traffic < previous {
+			t.Errorf("at %.0f MB/s, the capacity drops from %g to %+v", bandwidth, previous, first)
+		}
+		previous, kinds[first.Kind] = first.Traffic, true
+	}
+	if len(kinds) != 2 {
+		t.Errorf("the first limit never changes: %v", kinds)
 	}
 }
 

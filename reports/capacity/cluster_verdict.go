@@ -173,6 +173,8 @@ func (c *Cluster) explainLimit(l *plan.Limit) (cause, fix string) {
 		fix = "Add consumers to group " + l.Group + "."
 	case plan.GroupPartitions:
 		fix = "Add partitions to topic " + l.Topic + ", and consumers to group " + l.Group + "."
+	case plan.RecordLocks:
+		fix = "Add partitions to topic " + l.Topic + ", or raise share.partition.max.record.locks."
 	case plan.HotPartition:
 		fix = "Choose keys that spread more evenly, or process each partition with several threads."
 	case plan.PartitionQuota, plan.PartitionUploads:

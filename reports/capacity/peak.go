@@ -12,11 +12,15 @@ import (
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 
 // The number of limits that the page explains: at least the first few, and more if the traffic exceeds them.
 const minShownLimits, maxShownLimits = 3, 6
+
+// estimateError is the share by which an estimated limit can be too high (models/plan/README.md).
+const estimateError = 0.3
 
 // A PeakPage answers whether an existing cluster holds at a multiple of today's traffic.
 type PeakPage struct {
@@ -52,6 +56,9 @@ func (p *PeakPage) uncertainties() []string {
 	if p.hasUnknownDiskSize() {
 		sentences = append(sentences, p.describeUnknownDiskSize())
 	}
+	if mean, recommended := a.Today.ReplicasPerBroker(); mean > recommended {
+		sentences = append(sentences, describeExcessReplicas(mean, recommended))
+	}
 	sentences = append(sentences, p.describeMissingData()...)
 	if a.Today.Trial == nil && p.NotSimulatedReason != "" {
 		sentences = append(sentences, "The peak was not simulated, because "+p.NotSimulatedReason+".")
@@ -59,7 +66,7 @@ func (p *PeakPage) uncertainties() []string {
 	return sentences
 }
 
-// describeMissingData returns sentences on the guessed inputs and the undecided objectives.
+// describeMissingData returns sentences on the guessed inputs, and on what neither a limit nor a simulation has decided.
 func (p *PeakPage) describeMissingData() (sentences []string) {
 	if guessed := p.guessedInputs(); len(guessed) > 0 {
 		sentences = append(sentences, "The answer depends on a guess of "+format.List(guessed)+".")
@@ -67,7 +74,43 @@ func (p *PeakPage) describeMissingData() (sentences []string) {
 	if undecided := objectivesWithoutData(p.Answer.Today.Trial); len(undecided) > 0 {
 		sentences = append(sentences, "The simulation has no data for "+format.List(undecided)+".")
 	}
+	if p.Answer.Today.Trial != nil {
+		return sentences
+	}
+	if unchecked := objectivesWithoutLimit(p.Answer.Today.Spec); len(unchecked) > 0 {
+		sentences = append(sentences, "Only a simulation can check "+format.List(unchecked)+".")
+	}
+	for _, l := range p.Answer.Today.Limits {
+		if l.IsEstimate && p.Answer.Traffic.Factor > (1-estimateError)*l.Traffic {
+			return append(sentences, fmt.Sprintf("The traffic is within %s of the estimated limit of %s, so confirm it by simulation.", format.WholePercent(estimateError), l.Name))
+		}
+	}
 	return sentences
+}
+
+// objectivesWithoutLimit returns the objectives that a cluster can miss although the traffic is below all its limits.
+func objectivesWithoutLimit(spec *scenario.Spec) (expressions []string) {
+	const minSeconds = 30 // A healthy cluster that keeps up stalls and lags by far less.
+	isHealthy := len(spec.Faults) == 0
+	isAutoscaled := slices.ContainsFunc(spec.Groups, func(g scenario.Group) bool { return g.Autoscaler != nil })
+	for i := range spec.Objectives {
+		o, isCovered := &spec.Objectives[i], false
+		isUpperBound := (o.Op == scenario.OpLess || o.Op == scenario.OpLessEqual) && o.Aggregate != scenario.AggregateProbability
+		switch name, _ := result.SplitMetricName(o.Metric); name {
+		case metricname.DiskUsed:
+			isCovered = isUpperBound && o.Metric == name // See plan.MaxDiskUsage.
+		case metricname.LagTime: // The limit of an autoscaled group is that of its largest size, which it may reach too late.
+			isCovered = isHealthy && isUpperBound && o.Value >= minSeconds && !isAutoscaled
+		case metricname.ProduceStall:
+			isCovered = isHealthy && isUpperBound && o.Value >= minSeconds
+		case metricname.RecordsLostAcked:
+			isCovered = isHealthy
+		}
+		if !isCovered {
+			expressions = append(expressions, o.Expression)
+		}
+	}
+	return expressions
 }
 
 // guessedHardware returns nil unless the traffic exhausts a resource for which the scenario names no hardware.

@@ -104,8 +104,18 @@ func (p *PeakPage) outageSection() render.CapacitySection {
 		if o := &outages[i]; o.Trial.Failure != "" {
 			addNotef(&s, "If %s, %s.", outageName(o), strings.TrimSuffix(o.Trial.Failure, "."))
 		}
+		for _, w := range p.outageWarnings(&outages[i]) {
+			addNotef(&s, "%s.", format.Capitalize(w.Message))
+		}
 	}
 	return s
+}
+
+// outageWarnings returns the warning that the loss of a zone stops all elections, if it applies.
+func (p *PeakPage) outageWarnings(o *peak.Outage) []scenario.Problem {
+	return slices.DeleteFunc(slices.Clone(o.Trial.Spec.Warnings), func(w scenario.Problem) bool {
+		return w.Kind != "quorum_in_one_rack" || o.State != plan.ZoneLost
+	})
 }
 
 // describeResync calculates how long the returning brokers need to catch up if the load stays at its peak.

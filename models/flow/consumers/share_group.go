@@ -3,6 +3,7 @@ package consumers
 import (
 	"github.com/kafkasim/kafkasim/models/flow/backlog"
 	"github.com/kafkasim/kafkasim/models/flow/effects"
+	"github.com/kafkasim/kafkasim/models/flow/recordstream"
 	"github.com/kafkasim/kafkasim/models/flow/rounding"
 	"github.com/kafkasim/kafkasim/models/flow/setup"
 	"github.com/kafkasim/kafkasim/models/flow/sharegroup"
@@ -32,22 +33,28 @@ func (g *group) attachShareGroup(run *setup.Run) {
 	})
 }
 
-// estimateBatchRecords returns the mean size of the batch that a record of the group is written in:
-// what one producer instance collects for a partition within linger.ms, up to batch.size.
+// estimateBatchRecords returns the mean size of the batch that a record of the group is written in.
 func estimateBatchRecords(spec *scenario.Spec, g *group) float64 {
 	sum, totalRate := 0.0, backlog.Epsilon
 	for k := range g.streams {
 		s := &g.streams[k]
-		p, rate := &spec.Producers[s.ProducerIndex], s.unabortedRecordsBetween(0, sim.Time(spec.Duration))/spec.Duration.Seconds()
-		openBatches := float64(max(1, p.Instances))
-		if clientrules.FillsBatchPerPartition(p) {
-			openBatches *= float64(spec.Topics[s.TopicIndex].Partitions)
-		}
-		full := float64(s.Config.BatchSize) / max(1, float64(s.MeanRecordBytes))
-		sum += float64(rate * min(1+rate*s.Config.Linger.Seconds()/openBatches, full))
+		rate := s.unabortedRecordsBetween(0, sim.Time(spec.Duration)) / spec.Duration.Seconds()
+		sum += float64(rate * BatchRecords(spec, s.Stream, rate))
 		totalRate += rate
 	}
 	return max(1, sum/totalRate)
+}
+
+// BatchRecords returns the size of a stream's batches at a rate in records/s: what one producer instance collects for
+// a partition within linger.ms, up to batch.size.
+func BatchRecords(spec *scenario.Spec, s *recordstream.Stream, rate float64) float64 {
+	p := &spec.Producers[s.ProducerIndex]
+	openBatches := float64(max(1, p.Instances))
+	if clientrules.FillsBatchPerPartition(p) {
+		openBatches *= float64(spec.Topics[s.TopicIndex].Partitions)
+	}
+	full := float64(s.Config.BatchSize) / max(1, float64(s.MeanRecordBytes))
+	return min(1+rate*s.Config.Linger.Seconds()/openBatches, full)
 }
 
 // prepareShareGroup adds the stalls and backlogs that only a share group has.

@@ -89,6 +89,12 @@ func (c *capacityPlan) hasWorkers(p int32) bool {
 	return slices.ContainsFunc(c.partitions[p].members, func(i int32) bool { return c.members[i].rate > 0 })
 }
 
+// FetchesInWindow returns how many fetches of the given size a partition's in-flight window holds, which is the most
+// members that can process the partition at once.
+func FetchesInWindow(config *scenario.ShareConfig, fetchRecords float64) float64 {
+	return max(1, float64(config.MaxRecordLocks)/fetchRecords)
+}
+
 // plan determines how many deliveries a partition with workers can use in a step, and returns the duration of
 // a poll. Its in-flight window has room for a limited number of fetches, and any further members are idle.
 func (c *capacityPlan) plan(p int32, f fetchPlan, seconds float64) (pollSeconds float64) {
@@ -101,7 +107,7 @@ func (c *capacityPlan) plan(p int32, f fetchPlan, seconds float64) (pollSeconds 
 		}
 	}
 	x.pollRecords, x.hasStalledBatch = f.records, f.isStalledBatch
-	fetchesInWindow, pollSeconds := max(1, float64(config.MaxRecordLocks)/x.pollRecords), x.pollRecords*members/rate
+	fetchesInWindow, pollSeconds := FetchesInWindow(config, x.pollRecords), x.pollRecords*members/rate
 	x.workers = min(members, fetchesInWindow)
 	x.deliveriesPerRecord = share.ExpectedDeliveries(config, x.pollRecords, members/rate, fetches/members)
 	// The window moves on when its oldest fetch is acknowledged, or the lock of a slow member expires.

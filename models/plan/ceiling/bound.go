@@ -38,9 +38,16 @@ func (s *Search) loadOf(topic int) (l topicLoad) {
 // upperBound returns the lowest calculated limit that a simulation cannot exceed, or that a short one would
 // miss. Disk space counts only if the scenario simulates full logs.
 func (s *Search) upperBound(limits []plan.Limit) *plan.Limit {
-	return &limits[slices.IndexFunc(limits, func(l plan.Limit) bool {
-		return !l.IsEstimate && (!l.IsDiskSpace() || s.Spec.Clusters[0].FullLogs)
-	})]
+	var lowest *plan.Limit
+	for _, l := range limits {
+		if l.IsNetwork() { // Its queues are estimated, but its bandwidth is not.
+			l.Traffic, l.IsEstimate = 1/l.Used, false
+		}
+		if !l.IsEstimate && (!l.IsDiskSpace() || s.Spec.Clusters[0].FullLogs) && (lowest == nil || l.Traffic < lowest.Traffic) {
+			lowest = &l
+		}
+	}
+	return lowest
 }
 
 func (s *Search) describePartition(topic int) string {

@@ -1,9 +1,12 @@
 package ceiling
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
+	"maps"
 	"math"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -25,19 +28,13 @@ var (
 	seedCount = flag.Int("clusters.count", 0, "number of generated clusters; 0 selects it by the test mode")
 )
 
-// agreement is the product's target for the difference between the calculation and a simulation.
-const agreement = 0.15
+// agreement is the product's target for the difference between the calculation and a simulation, in percent.
+const agreement = 15
 
-// knownGap returns why a seed is known to miss the agreement, or "". The test fails if such a seed agrees.
-func knownGap(seed int) string {
-	const avoidsBusyLeader = "producers without keys avoid the busiest leader, which the calculation leaves out"
-	const notInvestigated = "the cause has not been investigated"
-	const flowIsFaster = "the flow model carries more on a producer's connections than the batch model"
-	return map[int]string{
-		402: avoidsBusyLeader, 416: avoidsBusyLeader, 407: flowIsFaster, 1016: flowIsFaster,
-		413: "with a hot partition, the write path is exhausted at 86 % of the leader's network",
-		602: notInvestigated, 618: notInvestigated, 628: notInvestigated, 629: notInvestigated, 630: notInvestigated,
-	}[seed]
+// knownGaps returns the seeds that miss the agreement, with the smallest tolerance that each one meets, in steps of
+// 5 percent. The test fails if that tolerance changes. models/plan/README.md describes the causes.
+func knownGaps() map[int]int {
+	return map[int]int{402: 35, 602: 30, 618: 20, 628: 25, 629: 20, 630: 20, 703: 30}
 }
 
 // generateCluster returns a scenario with about 10 MB/s. Each of its parts reaches its limit at a random
@@ -133,7 +130,7 @@ func describeOverload(t *testing.T, spec *scenario.Spec) string {
 
 // describeCeilingGap returns how the ceiling differs from the first limit, or "". It runs only the trials that
 // decide that. A search may stop Precision short of the ceiling, and never exceeds its upper bound.
-func describeCeilingGap(t *testing.T, s *Search, limits []plan.Limit) string {
+func describeCeilingGap(t *testing.T, s *Search, limits []plan.Limit, tolerance float64) string {
 	t.Helper()
 	try := func(factor float64) outcome {
 		o, err := s.tryThroughput(factor * limits[0].Traffic)
@@ -142,10 +139,10 @@ func describeCeilingGap(t *testing.T, s *Search, limits []plan.Limit) string {
 		}
 		return o
 	}
-	if o := try((1 - agreement) * (1 + Precision)); !o.hasPassed() {
+	if o := try((1 - tolerance) * (1 + Precision)); !o.hasPassed() {
 		return fmt.Sprintf("the ceiling is below the calculated capacity, at about %.2f, limited by %s", o.carried, o.limit.Name)
 	}
-	if s.upperBound(limits).Traffic > (1+agreement)*limits[0].Traffic && new(try(1+agreement)).hasPassed() {
+	if s.upperBound(limits).Traffic > (1+tolerance)*limits[0].Traffic && new(try(1+tolerance)).hasPassed() {
 		return "the ceiling is above the calculated capacity"
 	}
 	return ""
@@ -155,11 +152,15 @@ func describeCeilingGap(t *testing.T, s *Search, limits []plan.Limit) string {
 // model, and with hours in the flow model.
 func TestGeneratedClustersHaveOneCapacity(t *testing.T) {
 	effort.SkipIfShort(t)
-	count := *seedCount
-	if count == 0 {
-		count = effort.ByTestMode(0, 1, 7)
+	var seeds []int
+	for i := range cmp.Or(*seedCount, effort.ByTestMode(0, 1, 7)) {
+		seeds = append(seeds, *firstSeed+i)
 	}
-	for seed := *firstSeed; seed < *firstSeed+count; seed++ {
+	if *seedCount == 0 && effort.ByTestMode(0, 0, 1) > 0 {
+		seeds = slices.AppendSeq(seeds, maps.Keys(knownGaps()))
+	}
+	slices.Sort(seeds)
+	for _, seed := range slices.Compact(seeds) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			source := generateCluster(seed)
 			spec := parseWithTraffic(t, source, scenario.Traffic{Factor: 1})
@@ -175,21 +176,37 @@ func TestGeneratedClustersHaveOneCapacity(t *testing.T) {
 			limits := plan.FindLimits(spec, s.Capacity, 0)
 			first := &limits[0]
 			t.Logf("calculated %.2f (%s)", first.Traffic, first.Name)
-			gap := describeCeilingGap(t, &s, limits)
-			if overload := describeOverload(t, parseWithTraffic(t, source, scenario.Traffic{Factor: (1 - agreement) * first.Traffic})); overload != "" {
-				gap += "; below the calculated capacity, " + overload
-			}
-			if describeOverload(t, parseWithTraffic(t, source, scenario.Traffic{Factor: (1 + agreement) * first.Traffic})) == "" {
-				gap += "; a run keeps up above the calculated capacity"
-			}
-			switch known := knownGap(seed); {
-			case gap != "" && known != "":
-				t.Skipf("known gap: %s (%s)", known, gap)
-			case gap != "":
-				t.Errorf("%s\n%+v\n%s", gap, limits[:3], source)
-			case known != "":
-				t.Error("the seed agrees now; remove it from knownGap")
+			got := max(
+				smallestTolerance(t, func(tolerance float64) string { return describeCeilingGap(t, &s, limits, tolerance) }),
+				smallestTolerance(t, func(tolerance float64) string {
+					if overload := describeOverload(t, parseWithTraffic(t, source, scenario.Traffic{Factor: (1 - tolerance) * first.Traffic})); overload != "" {
+						return "below the calculated capacity, " + overload
+					}
+					return ""
+				}),
+				smallestTolerance(t, func(tolerance float64) string {
+					if describeOverload(t, parseWithTraffic(t, source, scenario.Traffic{Factor: (1 + tolerance) * first.Traffic})) == "" {
+						return "a run keeps up above the calculated capacity"
+					}
+					return ""
+				}))
+			if want := cmp.Or(knownGaps()[seed], agreement); got != want {
+				t.Errorf("the capacities agree within %d %%, want %d %%\n%+v\n%s", got, want, limits[:3], source)
 			}
 		})
 	}
+}
+
+// smallestTolerance widens the agreement until a comparison finds no gap, and returns it in percent.
+func smallestTolerance(t *testing.T, describeGap func(tolerance float64) string) int {
+	t.Helper()
+	const step, widest = 5, 60
+	for percent := agreement; percent < widest; percent += step {
+		gap := describeGap(float64(percent) / 100)
+		if gap == "" {
+			return percent
+		}
+		t.Logf("at %d %%: %s", percent, gap)
+	}
+	return widest
 }

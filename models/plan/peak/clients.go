@@ -61,6 +61,8 @@ func raiseClientLimits(c *Cluster, g goal) []scenario.Override {
 		switch {
 		case l.Kind == plan.HotPartition:
 			s.addThreads(&s.spec.Groups[i], factor)
+		case l.Kind == plan.RecordLocks:
+			s.addPartitions(s.topic(l.Topic), factor)
 		case l.Kind == plan.GroupMembers, l.Kind == plan.GroupPartitions:
 			if sizes == nil {
 				sizes = plan.SizeGroups(s.spec, g.target)
@@ -91,7 +93,7 @@ func raiseSettings(c *Cluster, g goal) []scenario.Override {
 	overrides := buildStep(c, g, func(s *step, l *plan.Limit, factor float64) {
 		switch {
 		case l.Kind == plan.PartitionQuota, l.Kind == plan.PartitionUploads:
-			s.addPartitions(&s.spec.Topics[slices.IndexFunc(s.spec.Topics, func(t scenario.Topic) bool { return t.Name == l.Topic })], factor)
+			s.addPartitions(s.topic(l.Topic), factor)
 		case l.Kind == plan.ClientQuota, l.Kind == plan.ClientConnections:
 			s.raiseClientSetting(l, factor)
 		case l.Kind == plan.ReplicaFetchers && config.ReplicaFetchers < c.Hardware().Cores: // A fetcher is a thread.
@@ -161,6 +163,10 @@ func (s *step) raiseClientSetting(l *plan.Limit, factor float64) {
 		s.multiply(path+".config.consumer_byte_rate", float64(g.Config.Quota.Fetch), factor)
 		s.multiply(path+".config.request_percentage", g.Config.Quota.Request, factor)
 	}
+}
+
+func (s *step) topic(name string) *scenario.Topic {
+	return &s.spec.Topics[slices.IndexFunc(s.spec.Topics, func(t scenario.Topic) bool { return t.Name == name })]
 }
 
 func (s *step) groupIndex(name string) int {

@@ -3,17 +3,17 @@ package peak
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/flow/limitations"
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/plan/proof"
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/models/workload"
 	"github.com/kafkasim/kafkasim/scenarios/failure"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
-	"github.com/kafkasim/kafkasim/sim"
 	"github.com/kafkasim/kafkasim/sim/format"
 	"github.com/kafkasim/kafkasim/sim/parallel"
 )
@@ -23,6 +23,8 @@ const (
 	patchDowntime = 10 * time.Minute
 	// recoveryTime is how long the peak is simulated after an outage.
 	recoveryTime = 2 * time.Hour
+	// Without an objective, a group may lag by a tenth of the run, within these bounds. They are judgement calls.
+	minToleratedLag, maxToleratedLag = 10 * time.Second, 5 * time.Minute
 )
 
 // A Trial is a simulation of a cluster during the peak.
@@ -37,6 +39,45 @@ type Outage struct {
 	State    plan.ClusterState // BrokerLost for a patched broker, or ZoneLost
 	Duration time.Duration
 	Trial    *Trial // nil if it was not simulated
+}
+
+// simulatePeak runs the scenario of a cluster at the requested traffic. A group that falls behind fails the trial
+// even without an objective, unless the scenario's faults are the reason.
+func (s *Search) simulatePeak(c *Cluster) (*Trial, error) {
+	overrides := []scenario.Override{s.Traffic.Override()}
+	t, err := s.simulate(c, overrides)
+	if t == nil || t.Failure != "" || t.describeBacklog() == "" {
+		return t, err
+	}
+	healthy := t
+	if len(t.Spec.Faults) > 0 {
+		if healthy, err = s.simulate(c, append(overrides, scenario.Override{Path: "faults", Value: "[]"})); err != nil {
+			return nil, err
+		}
+	}
+	t.Failure = healthy.describeBacklog()
+	return t, nil
+}
+
+// describeBacklog returns a clause on consumers that do not keep up, or "". It skips what an objective judges.
+func (t *Trial) describeBacklog() string {
+	hasObjective := func(label string, names ...string) bool {
+		return slices.ContainsFunc(t.Spec.Objectives, func(o scenario.Objective) bool {
+			return slices.Contains(names, strings.TrimSuffix(o.Metric, label))
+		})
+	}
+	tolerated := min(maxToleratedLag, max(minToleratedLag, t.Spec.Duration/10))
+	for i := range t.Spec.Groups {
+		name := t.Spec.Groups[i].Name
+		label := metricname.OfGroup(name)
+		if lag := t.Results.MaxOrZero(metricname.LagTime + label); lag > tolerated.Seconds() && !hasObjective(label, metricname.LagTime, metricname.LagRecords) {
+			return "group " + name + " falls behind by " + format.RoundedSeconds(lag) + ", and no objective on " + metricname.LagTime + " allows that"
+		}
+	}
+	if lost := t.Results.MaxOrZero(metricname.RecordsLostRetention); lost > 0 && !hasObjective("", metricname.RecordsLostRetention) {
+		return "retention deletes " + format.RoundedCount(lost) + " records before the consumers read them"
+	}
+	return ""
 }
 
 // simulate runs the scenario of a cluster with further overrides.
@@ -76,13 +117,19 @@ func MarkOmissions(set *result.Set, spec *scenario.Spec) {
 // A job is a simulation, with the place for its outcome.
 type job struct {
 	cluster   *Cluster
-	overrides []scenario.Override
+	overrides []scenario.Override // of an outage; nil for the peak itself
 	outcome   **Trial
 }
 
 func (s *Search) runJobs(a *Answer, jobs []job) {
 	errs := make([]error, len(jobs))
-	parallel.For(len(jobs), func(i int) { *jobs[i].outcome, errs[i] = s.simulate(jobs[i].cluster, jobs[i].overrides) })
+	parallel.For(len(jobs), func(i int) {
+		if j := jobs[i]; j.overrides == nil {
+			*j.outcome, errs[i] = s.simulatePeak(j.cluster)
+		} else {
+			*j.outcome, errs[i] = s.simulate(j.cluster, j.overrides)
+		}
+	})
 	a.Err = cmp.Or(a.Err, cmp.Or(errs...))
 }
 
@@ -90,7 +137,7 @@ func (s *Search) runJobs(a *Answer, jobs []job) {
 func (s *Search) simulateAll(a *Answer, clusters []*Cluster) {
 	var jobs []job
 	for _, c := range clusters {
-		jobs = append(jobs, job{c, []scenario.Override{s.Traffic.Override()}, &c.Trial})
+		jobs = append(jobs, job{c, nil, &c.Trial})
 	}
 	s.runJobs(a, jobs)
 }
@@ -108,7 +155,7 @@ func (s *Search) simulateOutagesAndProviders(a *Answer) {
 	}
 	for _, p := range a.Providers {
 		if p.Cluster != nil {
-			jobs = append(jobs, job{p.Cluster, []scenario.Override{s.Traffic.Override()}, &p.Cluster.Trial})
+			jobs = append(jobs, job{p.Cluster, nil, &p.Cluster.Trial})
 		}
 	}
 	s.runJobs(a, jobs)
@@ -116,7 +163,7 @@ func (s *Search) simulateOutagesAndProviders(a *Answer) {
 
 // outageOverrides replaces the scenario's faults with the outage, and ends the run and the peak recoveryTime after it.
 func (s *Search) outageOverrides(spec *scenario.Spec, o *Outage) []scenario.Override {
-	at := max(s.busiestTime(spec), spec.Warmup+5*time.Minute)
+	at := max(parse.BusiestTime(spec).Round(time.Minute), spec.Warmup+5*time.Minute)
 	end, period := at+o.Duration+recoveryTime, failure.Period{At: failure.WholeSeconds(at), Duration: failure.Minutes(o.Duration)}
 	rates := spec.PartitionWriteRatesByTopic(0)
 	fault := failure.New(scenario.BrokerStop, failure.Leader(spec.Topics[slices.Index(rates, slices.Max(rates))].Name), period)
@@ -124,29 +171,13 @@ func (s *Search) outageOverrides(spec *scenario.Spec, o *Outage) []scenario.Over
 		fault = failure.ZoneOutage(spec.Clusters[0].Racks()[0], period)
 	}
 	overrides := []scenario.Override{{Path: "faults", Value: failure.List(fault)}}
+	traffic := s.Traffic
+	if after := end - at; traffic.For > 0 { // The peak surrounds the busiest time, so it needs at least as long before it.
+		traffic.For = min(end, max(traffic.For, after)+after)
+	}
 	// A temporary peak extends a shorter run, and repeats its traffic pattern.
-	if written, err := s.Parse(); err != nil || s.Traffic.For == 0 || written.Duration > end {
+	if written, err := s.Parse(); err != nil || traffic.For < end || written.Duration > end {
 		overrides = append(overrides, scenario.Override{Path: "duration", Value: format.ExactDuration(end)})
 	}
-	traffic := s.Traffic
-	if traffic.For > 0 {
-		traffic.For = end
-	}
 	return append(overrides, traffic.Override())
-}
-
-// busiestTime returns the first time during the peak at which the producers send about the most bytes, in whole minutes.
-func (s *Search) busiestTime(spec *scenario.Spec) time.Duration {
-	const samples, tolerance = 1440, 0.999
-	end, rates := cmp.Or(s.Traffic.For, spec.Duration), make([]float64, samples)
-	for i := range spec.Producers {
-		p := &spec.Producers[i]
-		curve := workload.NewCurve(p.Rate, spec.Duration)
-		for k := range rates {
-			rates[k] += float64(float64(curve.Rate(sim.Time(end/samples)*sim.Time(k))) * float64(p.RecordSize.Mean) * p.Config.CompressionRatio)
-		}
-	}
-	most := slices.Max(rates)
-	first := slices.IndexFunc(rates, func(rate float64) bool { return rate >= tolerance*most })
-	return (end / samples * time.Duration(first)).Round(time.Minute)
 }
