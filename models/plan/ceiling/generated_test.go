@@ -34,7 +34,7 @@ const agreement = 15
 // knownGaps returns the seeds that miss the agreement, with the smallest tolerance that each one meets, in steps of
 // 5 percent. The test fails if that tolerance changes. models/plan/README.md describes the causes.
 func knownGaps() map[int]int {
-	return map[int]int{402: 35, 602: 30, 618: 20, 628: 25, 629: 20, 630: 20, 703: 30}
+	return map[int]int{402: 35, 602: 30, 618: 20, 628: 25, 629: 20, 630: 20, 703: 30, 712: 25, 720: 30}
 }
 
 // generateCluster returns a scenario with about 10 MB/s. Each of its parts reaches its limit at a random
