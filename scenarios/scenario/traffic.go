@@ -12,7 +12,7 @@ import (
 // Traffic multiplies the rates of all producers and requests of a scenario, like --traffic and --for.
 type Traffic struct {
 	Factor float64
-	// For is how long the factor applies, from the start of the run. If it is 0, the change is permanent, so full
+	// For is how long the factor applies, around the busiest time. If it is 0, the change is permanent, so full
 	// logs also hold more data at the start.
 	For time.Duration
 }
@@ -45,7 +45,7 @@ func (c *RateCurve) Scale(factor float64) {
 	}
 }
 
-// PriorRateShare returns the rate before the run as a share of the mean rates. It is below 1 if the run begins with a
+// PriorRateShare returns the rate before the run as a share of the mean rates. It is below 1 if the run has a
 // temporary peak, because the rate curves have the level of that peak.
 func (s *Spec) PriorRateShare() float64 {
 	if s.Traffic == nil || s.Traffic.For == 0 {

@@ -19,7 +19,7 @@ func DiskSize(bytes float64) string {
 	if bytes < 0.9995e12 {
 		return fmt.Sprintf("%.3g GB", bytes/1e9)
 	}
-	return fmt.Sprintf("%.3g TB", bytes/1e12)
+	return Significant(bytes/1e12, 3) + " TB"
 }
 
 // ByteRate formats bytes per second in a decimal unit with the given significant digits, as in

@@ -113,6 +113,7 @@ func TestSizesAndRates(t *testing.T) {
 		{RoundedBytes(0), "0 B"},
 		{DiskSize(999e9), "999 GB"},
 		{DiskSize(999.6e9), "1 TB"},
+		{DiskSize(1.512e15), "1,510 TB"},
 		{ByteRate(1234e6, 2), "1.2 GB/s"},
 		{ByteRateInMB(1234e6), "1,200 MB/s"},
 		{ByteRateInKBOrMB(1234e6), "1230 MB/s"},
