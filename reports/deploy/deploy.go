@@ -110,8 +110,9 @@ func (c *Cluster) RemainingWork() (work []string) {
 	add(!isManaged, "Install "+c.platform().Name+", or another release that supports Kafka "+c.kafkaVersion()+".")
 	add(hasTLS && !isManaged, "Add the certificate in the secret "+c.name()+"-cluster-ca-cert to the truststore of each TLS client.")
 	add(!hasPlaintext && c.platform().EncryptsClients, "Enable TLS in each client, because the cluster does not accept plaintext.")
-	add(hasPlaintext && c.platform().EncryptsClients,
+	add(hasPlaintext,
 		"Check that plaintext is acceptable. The cluster allows it because some clients of the scenario do not set security.protocol to SSL or SASL_SSL.")
+	add(!hasPlaintext && !isManaged && c.Demand.Autoscaled, "Check that plaintext is acceptable. The cluster has a plaintext listener for the autoscalers.")
 	add(c.Demand.FetchesFromFollowers, "Set client.rack in each consumer to the broker.rack of its zone.")
 	add(c.AddsCompression, "Set compression.type=zstd in each producer.")
 	add(c.isTiered() && !isManaged, "Install a tiered storage plugin in the Kafka image, and configure it in kafka.yaml.")

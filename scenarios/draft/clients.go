@@ -157,8 +157,6 @@ func (b *builder) linkClients() {
 	other := client{name: "app"}
 	if len(b.producers) > 0 {
 		other.name = "other-producers"
-	} else {
-		b.inventedPaths = append(b.inventedPaths, "producers."+other.name)
 	}
 	producerCounts := b.countProducersByTopic()
 	for i := range b.topics {
@@ -170,7 +168,12 @@ func (b *builder) linkClients() {
 		if len(b.producers) > 0 {
 			b.Assumptions = append(b.Assumptions, fmt.Sprintf("The files have no producer for %d of the %d topics. The unknown producers are assumed to use acks=all.", len(other.topics), len(b.topics)))
 		}
-		b.producers = append(b.producers, other)
+		traffic := b.chooseTraffic()
+		for _, p := range traffic.splitByRate(other) {
+			if b.producers = append(b.producers, p); b.definedProducers == 0 {
+				b.inventedPaths = append(b.inventedPaths, "producers."+p.name)
+			}
+		}
 	}
 	if len(b.groups) == 0 {
 		b.groups = []client{{name: "readers", topics: b.producers[0].topics[:1], isPlaceholder: true}}
@@ -255,34 +258,47 @@ func (c *client) settings() (all []setting) {
 	return all
 }
 
-// writeProducers writes the producers. Every topic gets the same share of the traffic.
+// withRequiredTLS adds security.protocol to the settings of a client that has none, if the cluster accepts only TLS.
+func (b *builder) withRequiredTLS(c *client, all []setting) []setting {
+	const name = "security.protocol"
+	if b.Cluster.TLSOnly.File == "" || slices.ContainsFunc(all, func(s setting) bool { return s.Name == name }) {
+		return all
+	}
+	return append(all, setting{Property: inventory.Property{Name: name, Value: "SSL", Location: b.Cluster.TLSOnly}, library: c.Library.Library})
+}
+
+// writeProducers writes the producers. A topic's producers get equal shares of its traffic.
 func (b *builder) writeProducers() {
 	traffic, producerCounts := b.chooseTraffic(), b.countProducersByTopic()
 	b.out.Lines("producers:")
 	for i := range b.producers {
 		p := &b.producers[i]
-		share := 0.0
+		rate := 0.0
 		for _, name := range p.topics {
-			share += 1 / float64(producerCounts[name]*b.topicCount)
+			rate += traffic.rateOf(name, b.topicCount) / float64(producerCounts[name])
 		}
 		b.startEntry(p.removeSettings)
 		b.out.Linef("  - name: %s", writer.Value(p.name))
 		b.writeClientTopics(p)
 		b.writeClientLibrary(p)
-		b.guess("    rate", traffic.formatShare(share), traffic.source)
+		if traffic.shares != nil && (p.application == nil || len(p.topics) == 1 && p.topicDoubt == "") {
+			b.cite("    rate: "+traffic.formatRate(rate), traffic.file)
+		} else {
+			b.guess("    rate", traffic.formatRate(rate), traffic.source)
+		}
 		b.guess("    record_size", "1 KiB", "the files do not give it")
 		b.writeKeys(p)
 		settings := p.settings()
-		if len(b.producers) == 1 && p.application == nil {
+		if (len(b.producers) == 1 || b.definedProducers == 0) && p.application == nil {
 			acks := inventory.Property{Name: "acks", Value: p.Library.DefaultAcks().SettingValue()}
 			settings = []setting{{Property: acks, doubt: "the files have no producer settings", library: p.Library.Library}}
 		}
-		b.writeConfig("    ", kafkaconfig.ProducerScope, settings)
+		b.writeConfig("    ", kafkaconfig.ProducerScope, b.withRequiredTLS(p, settings))
 	}
 }
 
 func (b *builder) writeGroups() {
-	perTopic := b.chooseTraffic().recordsPerSecond / float64(b.topicCount)
+	traffic := b.chooseTraffic()
 	b.out.Lines("consumers:")
 	for i := range b.groups {
 		g := &b.groups[i]
@@ -300,9 +316,13 @@ func (b *builder) writeGroups() {
 			b.value("    commit", inventory.Property{Value: "before_processing", Location: g.EarlyCommit.Location})
 		}
 		b.writeGroupSize(g)
+		rate := 0.0
+		for _, name := range g.topics {
+			rate += traffic.rateOf(name, b.topicCount)
+		}
 		// One consumer at half of its capacity could process the group's traffic.
-		b.guess("    processing", fmt.Sprintf("%.3g ms", min(1, 500/(perTopic*float64(len(g.topics))))), "time per record; the files do not give it")
-		b.writeConfig("    ", kafkaconfig.ConsumerScope, g.settings())
+		b.guess("    processing", fmt.Sprintf("%.3g ms", min(1, 500/rate)), "time per record; the files do not give it")
+		b.writeConfig("    ", kafkaconfig.ConsumerScope, b.withRequiredTLS(g, g.settings()))
 	}
 }
 

@@ -119,6 +119,8 @@ type Cluster struct {
 	DiskSize         Property // size of a broker's volumes, such as 500 GiB
 	DiskThroughput   Property // provisioned throughput of a broker's volume, such as 300 MiB/s
 	Settings         []Property
+	// TLSOnly is what shows that clients can connect only with TLS.
+	TLSOnly configfile.Location
 	// ChartDefaults names the Settings that no file gives, but that are left to a Helm chart.
 	ChartDefaults []string
 	// ChartKeys holds how a chart's values give what they leave unset, by the name of a setting, "brokers" or

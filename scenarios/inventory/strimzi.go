@@ -57,6 +57,10 @@ func strimziCluster(n *yamltree.Node) *Cluster {
 		c.Settings = configfile.Override(c.Settings,
 			[]Property{{Name: kafkaconfig.TieredClusterSetting, Value: "true", Location: configfile.LocationOf(tiered)}})
 	}
+	isPlaintext := func(listener *yamltree.Node) bool { return !listener.Get("tls").HasText("true") }
+	if all := kafka.Get("listeners").Values(); len(all) > 0 && !slices.ContainsFunc(all, isPlaintext) {
+		c.TLSOnly = configfile.LocationOf(all[0].Get("tls"))
+	}
 	if rack := kafka.Get("rack"); rack != nil {
 		c.RackAwareness = Property{Value: "true", Location: configfile.LocationOf(rack)}
 	}

@@ -267,6 +267,12 @@ func (r *reader) importMSKCluster(m *terraformModule, b, configuration *hclsynta
 		c.Assumptions = append(c.Assumptions, "The files do not determine MSK's instance type, version or storage mode. "+
 			"Unless they show otherwise, the defaults of Standard brokers without tiered storage are assumed.")
 	}
+	switch p := m.attribute(b.Body, "client_broker", "encryption_in_transit_client_broker"); p.Value {
+	case "TLS":
+		c.TLSOnly = p.Location
+	case "": // TLS is MSK's default.
+		c.TLSOnly = c.Location
+	}
 	isPlaintext := m.attribute(b.Body, "in_cluster", "encryption_in_transit_in_cluster", "encryption_in_cluster").Value == "false"
 	c.applyPlatform(amazonMSK(c, storageMode == "TIERED", isPlaintext), r.mskSettings(m, c, b, configuration))
 	r.addCluster(c)

@@ -273,6 +273,8 @@ func multiplierOf(w headingWord, neighbors wordContext, isRate bool) float64 {
 func isMeantAsDataUnit(w headingWord, neighbors wordContext, isRate bool) bool {
 	isInUnitPosition := neighbors.inBrackets || likelihoodOfMeaningPer(neighbors.nextWord) > 1
 	switch {
+	case w.normalized == "bytes" && (neighbors.nextWord == "in" || neighbors.nextWord == "out"): // A number before Kafka's metric is a broker ID.
+		return true
 	case neighbors.previousWord != "" && isDigit(neighbors.previousWord[0]):
 		return false
 	case len(w.original) > 3: // Accept long unit names, such as "bytes" or "kbit", in any position, because they have no other meaning.
