@@ -169,6 +169,9 @@ func (s *session) verifyAndWritePlans(ctx context.Context, providers []*capacity
 	if err != nil {
 		return err
 	}
+	if exitCode(p.exitErr) != exitInterrupted && p.ExceededGroupLimit() != nil {
+		p.exitErr = silentExitError(exitObjectiveFailed)
+	}
 	if p.exitErr, err = s.verifyYearlyObjectives(ctx, p, o, p.exitErr); err != nil {
 		return err
 	}

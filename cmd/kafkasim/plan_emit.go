@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -11,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/kafkasim/kafkasim/models/plan"
+	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/deploy"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -27,6 +29,18 @@ type emitFlags struct{ emitFormat, emitDirectory string }
 func (o *emitFlags) addEmitFlags(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&o.emitFormat, "emit", "", "write the plan as files to deploy, in `FORMAT` strimzi (self-managed) or terraform (MSK)")
 	cmd.Flags().StringVar(&o.emitDirectory, "out", "", "write the files of --emit to `DIR`")
+}
+
+// formatEmitFlags returns the flags that write the requested format, with the provider that it needs.
+func (o *planOptions) formatEmitFlags() string {
+	flags := " --emit " + o.emitFormat + " --out " + result.ShellQuote(cmp.Or(o.emitDirectory, "deploy"))
+	switch isTerraform := o.emitFormat == emitTerraform; {
+	case len(o.providers) == 1 && strings.HasPrefix(o.providers[0], "msk") == isTerraform:
+		return " --provider " + result.ShellQuote(o.providers[0]) + flags
+	case isTerraform:
+		return " --provider msk" + flags
+	}
+	return flags
 }
 
 // checkEmitFormat returns an error unless the format can deploy a cluster of each provider.
@@ -89,7 +103,7 @@ func (s *session) emitDeployment(p *capacityPlanningState, o *planOptions) error
 		return nil
 	}
 	if code := exitCode(p.exitErr); code == exitObjectiveFailed || code == exitInterrupted {
-		s.logf("kafkasim: nothing was written to %s, because the plan has not passed its simulation", o.emitDirectory)
+		s.logf("kafkasim: nothing was written to %s, because the plan has not passed its checks", o.emitDirectory)
 		return nil
 	}
 	files, remainingWork, err := o.deploymentFiles(p)

@@ -86,7 +86,13 @@ func (o *planOptions) validateCostFlags() error {
 			"it simulates the scenario as written; remove --add, --no-proof, --standby, --read-from and --local-retention, or use --set")
 	}
 	hasTraffic := o.traffic != trafficFlags{}
-	check(!hasTraffic || o.existingClusterScenario != "", "traffic", "name the scenario of the existing cluster, as in --cluster mine.yaml --traffic 3x")
+	if o.emitFormat == "" {
+		check(!hasTraffic || o.existingClusterScenario != "", "traffic", "name the scenario of the existing cluster, as in --cluster mine.yaml --traffic 3x")
+	} else if traffic, _ := o.traffic.parse(); o.existingClusterScenario == "" {
+		factor := cmp.Or(traffic, &scenario.Traffic{Factor: 3}).Factor
+		check(!hasTraffic, "traffic", "--emit writes a new cluster for a permanent load; remove --traffic and --for, and use `kafkasim plan FILE --set %s%s`",
+			result.ShellQuote(scenario.Traffic{Factor: factor}.Override().String()), o.formatEmitFlags())
+	}
 	check(!hasTraffic || !o.findsCeiling, "ceiling", "it searches for the highest traffic itself, so it cannot be combined with --traffic; remove one of the two flags")
 	check(!hasTraffic || o.addedWorkloadPath == "", "add", "it cannot be combined with --traffic; copy the workload into the scenario, and remove --add")
 	check(!hasTraffic || o.localRetention == "", "local-retention", "it cannot be combined with --traffic; use --set to enable tiered storage for the topics")
@@ -99,7 +105,7 @@ func (o *planOptions) validateCostFlags() error {
 		}
 		check(!o.optimizes, "optimize", newCluster, "it lowers the cost of", args+" --optimize")
 		check(!o.comparesSafety, "safety", newCluster, "it compares designs for", args+" --safety")
-		check(o.emitFormat == "", "emit", newCluster, "it writes the files for", args+" --emit "+o.emitFormat+" --out "+result.ShellQuote(cmp.Or(o.emitDirectory, "deploy")))
+		check(o.emitFormat == "", "emit", newCluster, "it writes the files for", args+o.formatEmitFlags())
 		check(o.instanceTypeGlob == "*", "machines", newCluster, "it selects the instance types of", args+" --machines "+result.ShellQuote(o.instanceTypeGlob))
 		check(len(o.providers) < 2 || hasTraffic, "provider", "--cluster is priced at one provider; name only one, or add --traffic 1x to compare several")
 	}

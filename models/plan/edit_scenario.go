@@ -47,13 +47,17 @@ func withEnoughConsumers(source string, spec *scenario.Spec, d *Demand) string {
 		return source
 	}
 	var edits []rewrite.ScalarEdit
-	group := 0
+	group, sizes := 0, SizeGroups(spec, d.catchUpSpeedup()) // These sizes allow for skewed keys.
 	for _, item := range root.Get("consumers").Items {
 		if group >= len(spec.Groups) || len(item.Entries) == 0 {
 			break
 		}
 		g := &spec.Groups[group]
-		pods := g.PodCountForConsumers(d.ConsumersForGroup(spec, g))
+		consumers := d.ConsumersForGroup(spec, g)
+		if !g.IsShareGroup() {
+			consumers = max(consumers, sizes[group].Consumers)
+		}
+		pods := g.PodCountForConsumers(consumers)
 		scaler, members := item.Get("autoscaler"), item.Get("members")
 		switch {
 		case g.Autoscaler != nil && g.Autoscaler.Max >= pods:

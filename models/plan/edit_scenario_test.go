@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -77,6 +78,22 @@ func TestApplyToScenarioHandlesYAMLAndJSONLayouts(t *testing.T) {
 		}
 		if len(got.Groups) > 0 && got.Groups[0].Members == 1 {
 			t.Errorf("%s: the group has as many members as before", x.name)
+		}
+	}
+}
+
+// A mean of 2.9999999999999996 replicas would reserve disk space on three brokers for a lost one's replicas.
+func TestEqualReplicationFactorsHaveAnExactMean(t *testing.T) {
+	t.Parallel()
+	for rate := 1; rate <= 20; rate++ {
+		spec, problems := scenarios.Parse("", fmt.Appendf(nil, "scenario: x\nduration: 1 h\ncluster: {brokers: 3}\ntopics: [{name: t-*, count: 7, partitions: 3, replication_factor: 3}]\n"+
+			"producers: [{name: a, topics: [t-*], rate: %d.1/s, record_size: 1 KB}]\n", rate), nil)
+		if len(problems) > 0 {
+			t.Fatal(problems)
+		}
+		var d Demand
+		if err := d.SetLoadFromScenario(spec); err != nil || d.ReplicationFactor != 3 {
+			t.Errorf("at %d.1/s, the replication factor is %v: %v", rate, d.ReplicationFactor, err)
 		}
 	}
 }

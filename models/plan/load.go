@@ -71,6 +71,9 @@ func (d *Demand) SetLoadFromScenario(spec *scenario.Spec) error {
 		return errors.New("the scenario has no traffic; add a producer with a rate")
 	}
 	d.PeakIngress, d.ReplicationFactor, d.ConsumerGroupsPerByte = unit.ByteRate(in), written/in, read/in
+	if whole := math.Round(d.ReplicationFactor); math.Abs(d.ReplicationFactor-whole) < 1e-9 { // It is compared with broker counts.
+		d.ReplicationFactor = whole
+	}
 	d.RetainedBytes, d.PendingDeleteBytes = unit.Bytes(kept/d.ReplicationFactor), unit.Bytes(deleted/d.ReplicationFactor)
 	d.Partitions = int(math.Round(replicas / d.ReplicationFactor))
 	bytes, records, peaks := 0.0, 0.0, 0.0

@@ -23,11 +23,7 @@ func (p *Plan) Overrides(spec *scenario.Spec, d *Demand) (all []scenario.Overrid
 	set("hardware", p.Machine.Name)
 	set("brokers", strconv.Itoa(p.Brokers))
 	if !c.HasManagedStorage() {
-		size := format.ExactBinaryBytes(p.Disk.Size)
-		if p.Machine.LocalDiskSize > 0 {
-			size = format.ExactBytes(p.Machine.LocalDiskSize)
-		}
-		set("hardware.disk", size)
+		set("hardware.disk", p.exactDiskSize())
 	}
 	if v := p.Disk.Volume; v != nil && v == c.storageOptions(p.Machine)[0] { // The name of the hardware implies this volume type.
 		b := p.BrokerCapacity()
@@ -49,6 +45,14 @@ func (p *Plan) Overrides(spec *scenario.Spec, d *Demand) (all []scenario.Overrid
 		}
 	}
 	return all
+}
+
+// exactDiskSize returns the size of a broker's disk as a scenario value.
+func (p *Plan) exactDiskSize() string {
+	if p.Machine.LocalDiskSize > 0 {
+		return format.ExactBytes(p.Machine.LocalDiskSize)
+	}
+	return format.ExactBinaryBytes(p.Disk.Size)
 }
 
 // formatSettings returns a YAML map on one line.

@@ -160,7 +160,6 @@ func (p *Plan) writeCluster(w *writer.Writer, was *scenario.Cluster, d *Demand, 
 	})
 }
 
-// writeHardware leaves out the disk size, because the yearly model rejects it.
 func (p *Plan) writeHardware(w *writer.Writer) {
 	m, b := p.Machine, p.BrokerCapacity()
 	hourlyPrice := m.PricePerHour
@@ -174,6 +173,9 @@ func (p *Plan) writeHardware(w *writer.Writer) {
 	w.Linef("    cores: %d", m.Cores)
 	w.Linef("    speed: %s", format.DecimalToSixPlaces(m.RelativeCPUSpeed))
 	w.Linef("    network: %s MB/s", format.DecimalToSixPlaces(float64(b.NetworkRate)/1e6))
+	if !p.Catalogue.HasManagedStorage() {
+		w.Linef("    disk: %s", p.exactDiskSize())
+	}
 	w.Linef("    disk_write: %s MB/s", format.DecimalToSixPlaces(float64(b.DiskWriteRate)/1e6))
 	w.Linef("    disk_read: %s MB/s", format.DecimalToSixPlaces(float64(b.DiskReadRate)/1e6))
 	w.Linef("    cpu_per_mb: %s ms", format.DecimalToSixPlaces(b.CPUPerMB.Seconds()*1e3))

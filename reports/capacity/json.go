@@ -135,7 +135,7 @@ func (p *Planner) JSON() RecommendationJSON {
 		BrokerCountFromAWSGuide: a.AWSGuideBrokers, BrokerCountFromMSKSizingScript: a.MSKScriptBrokers, MSKExpressBrokerCount: a.MSKExpressBrokers, Plans: []ClusterPlanJSON{}, PlansForOtherInstanceTypes: []ClusterPlanJSON{},
 	}
 	j.PlatformNotes = p.PlatformNotes()
-	if j.InputWarnings = inputWarnings(p.Spec, p.LoadAssumption); p.Spec != nil {
+	if j.InputWarnings = p.inputWarnings(); p.Spec != nil {
 		j.CompressionNote = p.Spec.DescribeCompressionRatios()
 	}
 	for i := range a.PlansByLoad {

@@ -212,6 +212,7 @@ func (p *PeakPage) details() (sentences []string) {
 			add("It then stays at %s per month.", p.money(c.Price.Afterwards))
 		}
 	}
+	sentences = append(sentences, p.describeLostKeyOrder(a.Recommended())...)
 	if c := a.Recommended(); c != nil && c.Trial == nil {
 		add("This was calculated, not simulated%s.", prefixed(", because ", p.NotSimulatedReason))
 	}

@@ -2,6 +2,7 @@ package capacity
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -168,6 +169,11 @@ func (p *PeakPage) addNotesOnPermanentChanges(s *render.CapacitySection) {
 	if q := today.Catalogue.Quotas(today.Hardware()); sets(".hardware.disk") && q.VolumeSize > 0 && !q.CanShrinkVolumes && p.Answer.Traffic.For > 0 {
 		addNotef(s, "A volume cannot shrink, so larger disks are also paid for after the peak.")
 	}
+	for i, c := range p.Answer.Changes {
+		if after := c.Price.BrokersAfterwards; c.Price.Kept > 0 && after < c.Brokers() {
+			addNotef(s, "With %s, move the partitions back %s after the peak starts, and go down to %d brokers.", strings.ToLower(optionName(i)), format.RoundedDuration(c.Price.Kept), after)
+		}
+	}
 	if sets(".partitions") {
 		addNotef(s, "Partitions cannot be removed, and adding them moves keys to other partitions.")
 	}
@@ -205,6 +211,7 @@ func (p *PeakPage) comparisonSection(title string, names []string, clusters []*p
 	today := p.money(p.todaysPrice())
 	if p.Answer.Traffic.For > 0 {
 		row("month of the peak", today, func(c *peak.Cluster) string { return p.money(c.Price.WithPeak) })
+		row("  more than today", "", func(c *peak.Cluster) string { return p.formatExtraCost(c) })
 		row("each month afterwards", today, func(c *peak.Cluster) string { return p.money(c.Price.Afterwards) })
 	} else {
 		row("per month", today, func(c *peak.Cluster) string { return p.money(c.Price.WithPeak) })
@@ -215,6 +222,28 @@ func (p *PeakPage) comparisonSection(title string, names []string, clusters []*p
 	row("holds up to", firstLimit(p.Answer.Today), firstLimit)
 	row("simulation", "", describeTrial)
 	return s
+}
+
+// formatExtraCost returns what the month of the peak adds to today's bill, without the consumers' machines.
+func (p *PeakPage) formatExtraCost(c *peak.Cluster) string {
+	if extra := math.Round(c.Price.WithPeak) - math.Round(p.todaysPrice()); p.todaysPrice() > 0 && extra > 0 {
+		return p.money(extra)
+	}
+	return format.Missing
+}
+
+// describeLostKeyOrder returns a sentence on the groups in which a change gives up the order of records, or none.
+func (p *PeakPage) describeLostKeyOrder(c *peak.Cluster) []string {
+	var names []string
+	for i, was := range p.Answer.Today.Spec.Groups {
+		if c != nil && i < len(c.Spec.Groups) && c.Spec.Groups[i].Processing.Threads > was.Processing.Threads {
+			names = append(names, was.Name)
+		}
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	return []string{"The change gives up the order of records with the same key in " + format.Names("group", names) + "."}
 }
 
 func firstLimit(c *peak.Cluster) string {

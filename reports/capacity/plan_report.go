@@ -2,6 +2,7 @@ package capacity
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/render"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
@@ -16,7 +18,7 @@ import (
 // Report returns the report on the recommended clusters and on their simulations so far.
 func (p *Planner) Report() *render.CapacityReport {
 	r := p.verdict()
-	r.Title, r.Caveats = "Capacity plan", inputWarnings(p.Spec, p.LoadAssumption)
+	r.Title, r.Caveats = "Capacity plan", p.inputWarnings()
 	if len(p.Recommendation.Plans) == 0 {
 		r.Sections = []render.CapacitySection{p.otherInstanceTypesSection(), p.assumptionsSection()}
 		return r
@@ -59,6 +61,50 @@ func inputWarnings(spec *scenario.Spec, loadAssumption string) (warnings []strin
 	return warnings
 }
 
+// inputWarnings leaves out the warning about the disks that the plan replaces.
+func (p *Planner) inputWarnings() []string {
+	if p.Spec == nil {
+		return inputWarnings(nil, p.LoadAssumption)
+	}
+	spec := *p.Spec
+	spec.Warnings = slices.DeleteFunc(slices.Clone(spec.Warnings), func(w scenario.Problem) bool { return w.Kind == diag.DisksTooSmall })
+	return inputWarnings(&spec, p.LoadAssumption)
+}
+
+// ExceededGroupLimit returns the lowest limit of a consumer group that the load exceeds on the best plan, or nil.
+// Brokers do not raise such a limit, and a short simulation ends before the lag violates an objective.
+func (p *Planner) ExceededGroupLimit() *plan.Limit {
+	best := p.BestPlan()
+	if p.Spec == nil || best == nil {
+		return nil
+	}
+	spec, err := p.ParseScenario([]byte(p.ScenarioYAML(best)))
+	if err != nil {
+		return nil
+	}
+	for _, l := range plan.FindLimits(spec, new(best.BrokerCapacity()), 0) {
+		if l.Group != "" && !l.IsEstimate && l.IsExceededAt(1) {
+			return &l
+		}
+	}
+	return nil
+}
+
+// groupLimitVerdict returns the verdict if a consumer group cannot keep up on the best plan.
+func (p *Planner) groupLimitVerdict(l *plan.Limit, brokers string) *render.CapacityReport {
+	load, fix := p.Request.Demand.PeakIngress, "Add partitions and consumers, or process records faster."
+	if l.Kind == plan.HotPartition {
+		fix = "Spread the keys more evenly, or process records faster. More processing.threads also help, but give up the order of a key's records."
+	} else if l.Kind == plan.ClientQuota {
+		fix = "Raise the quota."
+	}
+	return &render.CapacityReport{
+		Verdict:  result.Fail,
+		Headline: fmt.Sprintf("The plan can carry only %s of %s, limited by %s.", format.WholePercent(math.Floor(100*l.Traffic)/100), formatLoad(load, 1), l.Name),
+		Details:  fmt.Sprintf("%s The planned %s are enough, and more would not help. %s", l.Evidence, brokers, fix),
+	}
+}
+
 // verdict returns a report that has only the verdict, with the cause and the fix of a failure.
 func (p *Planner) verdict() *render.CapacityReport {
 	peak := p.peakDemand()
@@ -72,6 +118,9 @@ func (p *Planner) verdict() *render.CapacityReport {
 	}
 	best := &p.Recommendation.Plans[0]
 	brokers := describeBrokers(best.Brokers, best.Machine.Name)
+	if l := p.ExceededGroupLimit(); l != nil {
+		return p.groupLimitVerdict(l, brokers)
+	}
 	if failed := objectiveExpressions(p.DurabilityVerdicts, result.Fail); len(failed) > 0 {
 		return &render.CapacityReport{
 			Verdict: result.Fail, Headline: "The best plan is not durable enough: it fails " + strings.Join(failed, " and ") + ".",
@@ -162,6 +211,10 @@ func (p *Planner) describeEvidence() (result.Verdict, string) {
 	}
 	if len(unproven) > 0 {
 		return result.Inconclusive, "The simulation found no failure, but did not prove " + strings.Join(unproven, " or ") + "."
+	}
+	if p.Spec != nil && p.Spec.Duration < scenario.Day {
+		return result.Pass, "The plan passed a simulation of only " + format.Duration(p.Spec.Duration) + ", with no added failures. " +
+			"To simulate a day with failures, set `duration: 24 h` and remove any `faults`."
 	}
 	return result.Pass, "The plan passed the simulation."
 }
