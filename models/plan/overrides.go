@@ -49,10 +49,11 @@ func (p *Plan) Overrides(spec *scenario.Spec, d *Demand) (all []scenario.Overrid
 
 // exactDiskSize returns the size of a broker's disk as a scenario value.
 func (p *Plan) exactDiskSize() string {
+	size := format.ExactBinaryBytes(p.Disk.Size)
 	if p.Machine.LocalDiskSize > 0 {
-		return format.ExactBytes(p.Machine.LocalDiskSize)
+		size = format.ExactBytes(p.Machine.LocalDiskSize)
 	}
-	return format.ExactBinaryBytes(p.Disk.Size)
+	return strings.ReplaceAll(size, ",", "") // A scenario does not accept thousands separators.
 }
 
 // formatSettings returns a YAML map on one line.

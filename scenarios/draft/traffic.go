@@ -101,11 +101,15 @@ func readExport(text string, isTopic func(string) bool) (export, error) {
 	if x.columns > 0 {
 		return x, nil
 	}
+	table, _ := timeseries.Read([]byte(text))
+	if err != nil && table != nil && !table.HasLabeledSeries { // A trace might use only one of the columns.
+		return x, err
+	}
 	var problem string
 	if x.total, problem = parseRateCurve("{shape: trace, file: traffic.csv}", func(string) ([]byte, error) { return []byte(text), nil }); x.total.PeakWithoutBursts() > 0 {
 		return x, nil
 	}
-	if table, _ := timeseries.Read([]byte(text)); err == nil && table != nil && len(table.ValueColumnIndexes()) > 1 {
+	if err == nil && table != nil && len(table.ValueColumnIndexes()) > 1 {
 		problem = "it is unclear which columns are incoming traffic; give each a heading such as \"orders (MB/s)\" or \"Broker 1 BytesInPerSec\""
 	}
 	return x, cmp.Or(err, errors.New(cmp.Or(problem, "all its rates are 0")))
