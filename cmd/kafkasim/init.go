@@ -79,11 +79,7 @@ func (s *session) initCommand() *cobra.Command {
 			}
 			text = append([]byte(editorHeader), text...)
 			if len(args) == 0 {
-				if _, err := os.Lstat(schemaFileName); err != nil {
-					s.logf("For completion in editors, run: %s", schemaCommandLine(schemaFileName))
-				}
-				_, err := s.stdout.Write(text)
-				return err
+				return s.printNewScenario(text)
 			}
 			return s.writeNewScenario(target, text)
 		},
@@ -93,6 +89,15 @@ func (s *session) initCommand() *cobra.Command {
 	cmd.Flags().StringArrayVar(&paths, "from", nil, "import the configuration files in `PATH`, a file or a folder; repeatable")
 	cmd.Flags().StringArrayVar(&properties, "from-properties", nil, "import the broker settings in `FILE`, like --from")
 	return cmd
+}
+
+// printNewScenario writes a scenario to stdout, and names the command for its schema file if that is missing.
+func (s *session) printNewScenario(text []byte) error {
+	if _, err := os.Lstat(schemaFileName); err != nil {
+		s.logf("For completion in editors, run: %s", schemaCommandLine(schemaFileName))
+	}
+	_, err := s.stdout.Write(text)
+	return err
 }
 
 // checkNotExists returns a usage error if anything exists at path.

@@ -49,7 +49,7 @@ func (s *server) explainRejections(next mcp.MethodHandler) mcp.MethodHandler {
 			return nil, fmt.Errorf("%w; the tools are %s", err, strings.Join(slices.Sorted(maps.Keys(s.argumentsByTool)), ", "))
 		}
 		if r, _ := result.(*mcp.CallToolResult); r != nil && r.GetError() != nil { // See addTool.
-			return textResult(describeRejection(call.Params, arguments), true), nil
+			return textResult(describeRejection(call.Params, arguments), true), nil //nolint:nilerr // the result reports the error
 		}
 		return result, err
 	}
