@@ -98,11 +98,7 @@ func (o *planOptions) validateCostFlags() error {
 	check(!hasTraffic || o.localRetention == "", "local-retention", "it cannot be combined with --traffic; use --set to enable tiered storage for the topics")
 	if o.existingClusterScenario != "" {
 		const newCluster = "%s a new cluster, so it cannot be combined with --cluster; remove it, or plan a new cluster with `kafkasim plan %s`"
-		args := result.ShellQuote(o.existingClusterScenario)
-		if traffic, _ := o.traffic.parse(); traffic != nil { // An invalid factor is reported later.
-			traffic.For = 0 // A new cluster is sized for a permanent load.
-			args += " --set " + result.ShellQuote(traffic.Override().String())
-		}
+		args := o.formatNewClusterArgs()
 		check(!o.optimizes, "optimize", newCluster, "it lowers the cost of", args+" --optimize")
 		check(!o.comparesSafety, "safety", newCluster, "it compares designs for", args+" --safety")
 		check(o.emitFormat == "", "emit", newCluster, "it writes the files for", args+o.formatEmitFlags())
@@ -110,6 +106,16 @@ func (o *planOptions) validateCostFlags() error {
 		check(len(o.providers) < 2 || hasTraffic, "provider", "--cluster is priced at one provider; name only one, or add --traffic 1x to compare several")
 	}
 	return errors.Join(errs...)
+}
+
+// formatNewClusterArgs returns the arguments with which `kafkasim plan` sizes a new cluster for the load of --cluster and --traffic.
+func (o *planOptions) formatNewClusterArgs() string {
+	args := result.ShellQuote(o.existingClusterScenario)
+	if traffic, _ := o.traffic.parse(); traffic != nil { // An invalid factor is reported later.
+		traffic.For = 0 // A new cluster is sized for a permanent load.
+		args += " --set " + result.ShellQuote(traffic.Override().String())
+	}
+	return args
 }
 
 // loadCatalogues returns the user's catalogue, those of --provider, or else that of defaultProvider.
