@@ -13,7 +13,7 @@
 base:
   scenario: generated
   duration: $duration
-  replications: 2
+  runs: 2
   cluster: {brokers: $brokers, racks: 3, controllers: 3, hardware: $hardware}
   topics:
     events: {partitions: $partitions, replication_factor: 3}
