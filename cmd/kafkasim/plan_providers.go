@@ -80,6 +80,12 @@ func (o *planOptions) validateCostFlags() error {
 	check(o.compressionRatio == 0 || o.compressionRatio >= 1 && o.compressionRatio <= 100, "compressible", "%g is out of range; use a ratio from 1 to 100, such as 2.5", o.compressionRatio)
 	check(slices.Contains([]string{"", emitStrimzi, emitTerraform}, o.emitFormat), "emit", "%q is not valid; use strimzi or terraform", o.emitFormat)
 	check((o.emitFormat == "") == (o.emitDirectory == ""), "emit", "give both a format and a folder, as in --emit strimzi --out deploy")
+	o.checkFlagCombinations(check)
+	return errors.Join(errs...)
+}
+
+// checkFlagCombinations checks the flags that need or exclude --cluster, --ceiling or --traffic.
+func (o *planOptions) checkFlagCombinations(check func(isValid bool, flag, format string, args ...any)) {
 	if o.findsCeiling {
 		check(o.existingClusterScenario != "", "ceiling", "name the scenario to test, as in --cluster mine.yaml --ceiling")
 		check(o.addedWorkloadPath == "" && !o.skipSimulation && !o.hasStandby && o.readFrom == "" && o.localRetention == "", "ceiling",
@@ -105,7 +111,6 @@ func (o *planOptions) validateCostFlags() error {
 		check(o.instanceTypeGlob == "*", "machines", newCluster, "it selects the instance types of", args+" --machines "+result.ShellQuote(o.instanceTypeGlob))
 		check(len(o.providers) < 2 || hasTraffic, "provider", "--cluster is priced at one provider; name only one, or add --traffic 1x to compare several")
 	}
-	return errors.Join(errs...)
 }
 
 // formatNewClusterArgs returns the arguments with which `kafkasim plan` sizes a new cluster for the load of --cluster and --traffic.

@@ -78,8 +78,8 @@ func burstFactorAt(bursts []scenario.Burst, t time.Duration) float64 {
 func BusiestTime(spec *scenario.Spec) time.Duration {
 	const samples, tolerance = 1440, 0.999
 	all, times := offeredLoadsOf(spec), []time.Duration{spec.Warmup}
-	for k := range time.Duration(samples) {
-		times = append(times, spec.Duration/samples*k)
+	for k := range samples {
+		times = append(times, spec.Duration/samples*time.Duration(k))
 	}
 	for _, l := range all { // A short peak can fall between the samples.
 		for _, b := range l.curve.Bursts {
@@ -108,10 +108,10 @@ func startOfBusiestPeriod(spec *scenario.Spec, length time.Duration) (start time
 		return 0
 	}
 	all, busiest, step, most := offeredLoadsOf(spec), BusiestTime(spec), length/samples, -1.0
-	for k := range time.Duration(samples) {
-		from, bytes := min(latest, max(spec.Warmup, busiest-k*step)), 0.0
-		for i := range time.Duration(samples) {
-			bytes += all.byteRateAt(from + i*step + step/2)
+	for k := range samples {
+		from, bytes := min(latest, max(spec.Warmup, busiest-time.Duration(k)*step)), 0.0
+		for i := range samples {
+			bytes += all.byteRateAt(from + time.Duration(i)*step + step/2)
 		}
 		if bytes > most*tolerance {
 			start, most = from, bytes
