@@ -203,6 +203,29 @@ func TestRebalancePauseStartsWhenConsumerIsPaused(t *testing.T) {
 	}
 }
 
+// The only owner of partition 0 gives it up at 2 s, and no member takes it over.
+func TestRebalancePauseThatOutlastsTheRunCountsIfRecordsWait(t *testing.T) {
+	t.Parallel()
+	for _, isRead := range []bool{false, true} {
+		s := newBasicRun(t, "all", "[]")
+		p, m := s.addProducer(0), s.addConsumer(1, 0)
+		s.addConsumer(2).shutDown()
+		m.addEntry(-2*time.Second, journal.Entry{Kind: journal.FirstFetchAfterAssignment, Partition: 0})
+		id := p.send(millis(100))
+		p.ackSend(millis(110), id, 0, 0)
+		want := s.observations.RunEndTime.Sub(runStartTime()).Seconds() - 2
+		if isRead {
+			m.consume(millis(200), 0, 0, 1, id)
+			want = math.NaN()
+		}
+		m.addEntry(millis(2000), journal.Entry{Kind: journal.PartitionRevoked, Partition: 0, GroupGeneration: 1})
+		p.shutDown()
+		m.shutDown()
+		s.setFinalLog(0, id)
+		s.analyzeWithIdleClients().checkMetricValues(map[string]float64{"rebalance.pause{group=g}": want})
+	}
+}
+
 func TestCountsDuplicateAndOutOfOrderRecords(t *testing.T) {
 	t.Parallel()
 	s := newBasicRun(t, "all", "[]")

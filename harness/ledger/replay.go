@@ -30,6 +30,9 @@ func (a *runAnalyzer) replayTimeline() []result.Series {
 		}
 		for partitionIndex := range b.partitionStates {
 			a.countCommittedRecords(b, &b.partitionStates[partitionIndex], b.finalCommittedOffsets[b.partitions[partitionIndex]], a.runEnd)
+			if b.isReading(partitionIndex, a.runEnd) && !a.hasReachedLogEnd(b, partitionIndex) { // As in the models, a pause that outlasts the run counts.
+				b.markResumed(&b.partitionStates[partitionIndex], a.runEnd)
+			}
 		}
 	}
 	a.fillRateSeries(series, point)
@@ -50,6 +53,12 @@ func (a *runAnalyzer) lastCompletionTime() (last scenarioTime) {
 	return last
 }
 
+// hasReachedLogEnd reports whether a group's position in a partition is at the end of the final log.
+func (a *runAnalyzer) hasReachedLogEnd(b *groupLedger, partitionIndex int) bool {
+	at := b.partitions[partitionIndex]
+	return a.partitionLedgerOf(at).log.skipTransactionMarkers(b.partitionStates[partitionIndex].position) >= a.runObservations.LogEndOffsets[at]
+}
+
 // isFullyConsumed reports whether every partition has a leader and every group has consumed its
 // partitions to the log end offset. The partitions of a lost region are exempt, because they never
 // return. A group that fails over must have arrived in its standby.
@@ -64,7 +73,7 @@ func (a *runAnalyzer) isFullyConsumed(now scenarioTime) bool {
 				continue
 			}
 			hasArrived := s.standby == nil || s.standby.assignedAt <= now
-			all = all && hasArrived && p.log.skipTransactionMarkers(s.position) >= a.runObservations.LogEndOffsets[at]
+			all = all && hasArrived && a.hasReachedLogEnd(b, partitionIndex)
 		}
 	}
 	return all
