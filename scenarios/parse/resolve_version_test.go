@@ -160,3 +160,16 @@ func TestWarnsAboutClientsThatKafka4Rejects(t *testing.T) {
 		}
 	}
 }
+
+func TestWarnsAboutKafkaPythonVersionsThatDoNotSendWithoutAcks(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		version, acks string
+		want          bool
+	}{{"2.0.3", "0", false}, {"2.0.4", "0", true}, {"2.3.3", "0", true}, {"2.3.3", "1", false}, {"3.0.0", "0", false}} {
+		s := mustParse(t, kafka3Scenario, "producers.p.client=kafka-python", "producers.p.client_version="+c.version, "producers.p.config.acks="+c.acks)
+		if got := diag.Index(s.Caveats(), diag.ClientVersionDiffers) >= 0; got != c.want {
+			t.Errorf("%+v: the caveats are %v", c, s.Caveats())
+		}
+	}
+}
