@@ -27,6 +27,7 @@ func TestCheckRejectsUnsupportedScenarios(t *testing.T) {
 		{"producers:", "producers:\n  - {name: patient, topic: safe, arrivals: after_ack, record_size: 200 B}"},
 		{"kind: broker_crash", "kind: machine_loss"},
 		{"name: careful,", "name: careful, source: outbox,"},
+		{"client: franz-go, config: {acks: all}", "client: franz-go, transactions: {every: 500 ms}, config: {acks: 1}"},
 		{"group: watchers,", "group: watchers, deduplicate: true,"},
 	} {
 		checkUnsupported(t, messages, c.to, strings.Replace(leaderCrashScenario, c.from, c.to, 1))

@@ -230,6 +230,9 @@ func unsupportedClientReasons(spec *scenario.Spec) []string {
 		if p.HasOutbox {
 			reasons = append(reasons, fmt.Sprintf("producer %s has source: outbox, but the harness has no store that outlasts its producers; remove source", p.Name))
 		}
+		if p.Config.Transactional && !p.Config.Idempotence {
+			reasons = append(reasons, fmt.Sprintf("producer %s has transactions without idempotence, which %s rejects; set acks to all and enable.idempotence to true", p.Name, p.Client.DisplayName()))
+		}
 		if p.Arrivals != scenario.SendAfterAck {
 			continue
 		}
