@@ -15,10 +15,31 @@ const minOfflineSeconds = 60
 
 func topicMetricName(metric, topic string) string { return metric + metricname.OfTopic(topic) }
 
+// longestFailover returns the longest time in seconds that a partition of a topic waited for a leader. It includes
+// a partition that was still waiting when a run ended, for which leader.failover has no value.
+func longestFailover(set *result.Set, topic string) float64 {
+	name := topicMetricName(metricname.LeaderFailover, topic)
+	if m, found := set.Metric(name); found {
+		return max(set.MaxOrZero(name), m.Unfinished.MinElapsedSeconds)
+	}
+	return 0
+}
+
+// offlineBound returns the words before the time for which topics were offline. Of an outage that outlasts a run, only
+// a lower bound is known.
+func offlineBound(set *result.Set, topics []string) string {
+	if slices.ContainsFunc(topics, func(topic string) bool {
+		return isOperationUnfinished(set, topicMetricName(metricname.LeaderFailover, topic))
+	}) {
+		return "at least "
+	}
+	return "up to "
+}
+
 // offlineTopics returns the topics of which a partition was offline, and the longest such time.
 func offlineTopics(set *result.Set) (topics []string, longestSeconds float64) {
 	for _, topic := range result.TopicsWithNonzeroMetric(metricname.LeaderlessTime, set) {
-		seconds := min(set.MaxOrZero(topicMetricName(metricname.LeaderFailover, topic)),
+		seconds := min(longestFailover(set, topic),
 			set.MaxOrZero(topicMetricName(metricname.LeaderlessTime, topic)))
 		if seconds >= minOfflineSeconds {
 			topics, longestSeconds = append(topics, topic), max(longestSeconds, seconds)
@@ -32,18 +53,18 @@ func offlineFindings(set *result.Set) []finding {
 	topics, seconds := offlineTopics(set)
 	topics = slices.DeleteFunc(topics, func(topic string) bool {
 		return 2*set.MaxOrZero(topicMetricName(metricname.ProduceStall,
-			topic)) >= set.MaxOrZero(topicMetricName(metricname.LeaderFailover, topic))
+			topic)) >= longestFailover(set, topic)
 	})
 	if len(topics) == 0 {
 		return nil
 	}
 	longest := 0.0
 	for _, topic := range topics {
-		longest = max(longest, min(seconds, set.MaxOrZero(topicMetricName(metricname.LeaderFailover, topic))))
+		longest = max(longest, min(seconds, longestFailover(set, topic)))
 	}
 	names, value := format.Names("topic", topics), format.ApproximateQuantity(longest, "s")
 	return []finding{{
-		clause:  "partitions of " + names + " are offline for up to " + value,
+		clause:  "partitions of " + names + " are offline for " + offlineBound(set, topics) + value,
 		metrics: []string{metricname.LeaderlessTime, metricname.LeaderFailover},
 		style:   styleWarning, isAboutOfflineTopics: true, figures: []keyFigure{{"Longest time offline", value, names, styleWarning}},
 	}}
@@ -58,15 +79,15 @@ func describeOfflineTopics(set *result.Set) string {
 	if names == "" {
 		return ""
 	}
-	text := "partitions of " + names + " had no leader for up to " + format.RoundedQuantity(seconds, "s")
-	longestFailover := 0.0
+	text := "partitions of " + names + " had no leader for " + offlineBound(set, offline) + format.RoundedQuantity(seconds, "s")
+	longestElsewhere := 0.0
 	for _, topic := range result.TopicsWithNonzeroMetric(metricname.LeaderlessTime, set) {
 		if !slices.Contains(offline, topic) {
-			longestFailover = max(longestFailover, set.MaxOrZero(topicMetricName(metricname.LeaderFailover, topic)))
+			longestElsewhere = max(longestElsewhere, longestFailover(set, topic))
 		}
 	}
-	if longestFailover >= minNoticeableSeconds {
-		text += "; in other topics, a failover took up to " + format.RoundedQuantity(longestFailover, "s")
+	if longestElsewhere >= minNoticeableSeconds {
+		text += "; in other topics, a failover took up to " + format.RoundedQuantity(longestElsewhere, "s")
 	}
 	return text
 }
