@@ -162,8 +162,8 @@ func (r *round) helpsInFurtherRuns(c *candidate, v *variant) bool {
 		return true
 	}
 	isLower := v.shortfall(&r.focus) <= (1-minGain)*r.from.shortfall(&r.focus)
-	isConfirmed := isLower && after <= (1-minGain)*before
 	isWorse := allAfter > (1+minGain)*allBefore // A smaller difference is noise, as it is for a gain.
+	isConfirmed := isLower && !isWorse && after <= (1-minGain)*before
 	c.isInconclusive = isLower && !isConfirmed && !isWorse && len(v.runs) < minRunsToReject
 	return isConfirmed
 }

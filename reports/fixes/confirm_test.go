@@ -8,7 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 )
 
-// The change reduces the rebalances of the first run from 100 to 20, and leaves those of the second at 30. The bound is 10.
+// The change reduces the rebalances of the first run from 100 to 20. The second run has 30 without it. The bound is 10.
 func TestChangeThatMakesOtherRunsWorseIsRejected(t *testing.T) {
 	t.Parallel()
 	variantOf := func(values ...float64) *variant {
@@ -18,13 +18,14 @@ func TestChangeThatMakesOtherRunsWorseIsRejected(t *testing.T) {
 	}
 	limit := rerun.Limit{Measure: rerun.MeasureOf(metricname.Rebalances, 0), Bound: 10}
 	for _, c := range []struct {
+		second         float64 // with the change
 		before, after  float64 // of the third run
 		isInconclusive bool
-	}{{30, 30, true}, {30, 31, true}, {30, 60, false}, {5, 60, false}} {
+	}{{30, 30, 30, true}, {30, 30, 31, true}, {30, 30, 60, false}, {30, 5, 60, false}, {10, 5, 60, false}} {
 		r := &round{from: variantOf(100, 30, c.before), goal: &goal{Limit: limit, reported: limit.Measure}, focus: limit}
 		change := &candidate{setting: new(setting)}
-		if helps := r.helpsInFurtherRuns(change, variantOf(20, 30, c.after)); helps || change.isInconclusive != c.isInconclusive {
-			t.Errorf("%g to %g: confirmed: %t, inconclusive: %t", c.before, c.after, helps, change.isInconclusive)
+		if helps := r.helpsInFurtherRuns(change, variantOf(20, c.second, c.after)); helps || change.isInconclusive != c.isInconclusive {
+			t.Errorf("%+v: confirmed: %t, inconclusive: %t", c, helps, change.isInconclusive)
 		}
 	}
 }
