@@ -53,6 +53,9 @@ func (b *builder) writeStrimziCluster() {
 		b.guess("  racks", min(usualNodeCount, b.brokerCount), rackGuessReason)
 		b.StandIns[racksPath] = true
 	}
+	if b.Cluster.Controllers.Value == "" {
+		b.writeControllers()
+	}
 	b.writeHardware()
 	if len(b.brokerOverrides) > 0 {
 		b.out.Commented("  config: {"+strings.Join(b.brokerOverrides, ", ")+"}", "# turns off what is not modelled")
