@@ -31,6 +31,7 @@ import (
 	"github.com/kafkasim/kafkasim/harness/engine"
 	"github.com/kafkasim/kafkasim/harness/image"
 	"github.com/kafkasim/kafkasim/harness/nodeid"
+	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/bug"
 )
@@ -214,8 +215,7 @@ func (c *Cluster) jvmOptions(broker bool) []string {
 // jitOptions returns the JVM options that select the JIT compilers. On a machine with few cores,
 // they disable the C2 compiler.
 func (c *Cluster) jitOptions() []string {
-	const minCoresForC2 = 8
-	if c.engine.CPUCount < minCoresForC2 {
+	if c.engine.CPUCount < host.MinCoresForC2 {
 		return []string{"-XX:TieredStopAtLevel=1"}
 	}
 	return nil

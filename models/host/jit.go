@@ -20,8 +20,8 @@ const (
 	// compilerCPUShare is the most of a machine's cores that the compiler threads get. On saturated cores, they
 	// used as much CPU time as the request threads.
 	compilerCPUShare = 0.5
-	// minCoresForC2 is the size of a shared machine from which the harness enables the C2 compiler (jitOptions).
-	minCoresForC2 = 8
+	// MinCoresForC2 is the size of a shared machine from which the harness enables the C2 compiler (jitOptions).
+	MinCoresForC2 = 8
 	// jitUpdateInterval is the time for which a warming broker's speed is constant.
 	jitUpdateInterval = 100 * time.Millisecond
 )
@@ -30,7 +30,7 @@ const (
 // JVM's default compilers and with C1 alone (docs/kafka.md, K.6).
 func JITWarmupOf(h *scenario.Hardware) JITWarmup {
 	w := JITWarmup{Requests: 20_000, CompileTime: 20 * time.Second, ExtraRequestCost: 2}
-	if h.CPUShared && h.Cores < minCoresForC2 {
+	if h.CPUShared && h.Cores < MinCoresForC2 {
 		w = JITWarmup{Requests: 2_000, CompileTime: 1200 * time.Millisecond, ExtraRequestCost: 1}
 	}
 	w.CompileTime = time.Duration(float64(w.CompileTime) / h.Speed)

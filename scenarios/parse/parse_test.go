@@ -12,8 +12,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// exampleScenario returns the scenario from docs/contract.md, completed with the parts that the
-// page omits.
+// exampleScenario returns a valid scenario with producers, consumers, faults and objectives.
 func exampleScenario(t *testing.T) string {
 	t.Helper()
 	source, err := os.ReadFile("testdata/example.yaml")

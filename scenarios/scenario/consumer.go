@@ -13,7 +13,7 @@ import (
 // CommitMode determines when a consumer group commits offsets.
 type CommitMode uint8
 
-// Commit modes (docs/contract.md).
+// The values of CommitMode.
 const (
 	CommitAfterProcessing  CommitMode = iota + 1 // the client auto-commits processed positions
 	CommitAfterEachPoll                          // the consumer commits after it has processed each poll's records
