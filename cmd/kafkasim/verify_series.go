@@ -9,6 +9,7 @@ import (
 	"io/fs"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/kafkasim/kafkasim"
@@ -93,7 +94,7 @@ func (x *series) loadScenarios() error {
 		case o.savedMeasurementDir == "":
 			text, err = x.drawScenario(number, c)
 		case number == 1:
-			return usageError(fmt.Errorf("--measured %s has no folder %s; pass the --seed of the series that it holds", x.dir, name))
+			return usageError(fmt.Errorf("--measured %s has no folder %s; pass the directory and the --seed of a kept series", x.dir, name))
 		default:
 			return nil
 		}
@@ -143,7 +144,7 @@ func (x *series) hardware(ctx context.Context) (*calibratedHardware, error) {
 // predict simulates each scenario that has a measurement. A scenario without one, or whose simulation fails, is
 // listed as not compared.
 func (x *series) predict(ctx context.Context, hardware *calibratedHardware) (*predictionVerifier, error) {
-	summary := &verify.Series{Seed: x.options.seed, ScenarioCount: len(x.scenarios), Misses: []verify.Miss{}, Discarded: []verify.DiscardedRun{}, NotCompared: []verify.Omitted{}}
+	summary := &verify.Series{Seed: x.options.seed, ScenarioCount: len(x.scenarios), Misses: []verify.Miss{}, Discarded: []verify.DiscardedRun{}, NotCompared: []verify.ScenarioProblem{}}
 	v := &predictionVerifier{session: x.session, options: x.options, hardware: hardware, series: summary}
 	for i, c := range x.scenarios {
 		summary.Discarded = append(summary.Discarded, c.discarded...)
@@ -160,9 +161,9 @@ func (x *series) predict(ctx context.Context, hardware *calibratedHardware) (*pr
 		case ctx.Err() != nil:
 			return nil, ctx.Err()
 		case errors.Is(err, fs.ErrNotExist):
-			summary.NotCompared = append(summary.NotCompared, verify.Omitted{Scenario: c.name, Reason: "no repetition was measured"})
+			summary.NotCompared = append(summary.NotCompared, verify.ScenarioProblem{Scenario: c.name, Reason: "no repetition was measured"})
 		case err != nil:
-			summary.NotCompared = append(summary.NotCompared, verify.Omitted{Scenario: c.name, Reason: cmp.Or(err.Error(), "the scenario is invalid")})
+			summary.NotCompared = append(summary.NotCompared, verify.ScenarioProblem{Scenario: c.name, Reason: cmp.Or(err.Error(), "the scenario is invalid")})
 		}
 	}
 	if len(v.specs) == 0 {
@@ -180,6 +181,7 @@ func (x *series) writeMisses(summary *verify.Series) error {
 		return nil
 	}
 	dir, count := filepath.Join(o.artifactDir, "misses"), 0
+	runs := strconv.Itoa(o.simulatedRunCount) // A single scenario has another default, and so other intervals.
 	for _, c := range x.scenarios {
 		path := filepath.Join(dir, c.name+".yaml")
 		misses := slices.DeleteFunc(slices.Clone(summary.Misses), func(m verify.Miss) bool { return m.Scenario != c.name })
@@ -191,7 +193,7 @@ func (x *series) writeMisses(summary *verify.Series) error {
 		}
 		var w writer.Writer
 		w.WithPrefix("# ", func() {
-			w.Lines("Measure again:", "  "+x.commandFor(path), "Compare the saved measurement:", "  "+x.commandFor(path, "--measured", x.dir),
+			w.Lines("Measure again:", "  "+x.commandFor(path, "--runs", runs), "Compare the saved measurement:", "  "+x.commandFor(path, "--runs", runs, "--measured", x.dir),
 				"Missed by kafkasim "+kafkasim.Version+":")
 			for i := range misses {
 				w.Lines("  " + misses[i].Describe())

@@ -161,13 +161,11 @@ func (x *series) discard(c *seriesScenario, kind verify.DiscardKind, reason stri
 	return cmp.Or(err, x.loadAttempts(c))
 }
 
-// saveMeasurement combines a scenario's repetitions into the file that --measured reads.
+// saveMeasurement combines a scenario's repetitions into the file that --measured reads. Unlike simulated runs, they
+// can come from different versions of kafkasim.
 func (x *series) saveMeasurement(c *seriesScenario) error {
 	if len(c.repetitions) == 0 {
 		return nil
-	}
-	for _, p := range c.repetitions { // Unlike simulated runs, measurements by different versions can be combined.
-		p.SharedRunInfo.Header.Version = c.repetitions[0].SharedRunInfo.Header.Version
 	}
 	set, err := part.Merge(c.repetitions, result.ForEachSequential)
 	if err != nil {

@@ -82,10 +82,10 @@ func verificationReport(v *verify.Verification) *document {
 	return d
 }
 
-const partialVerificationNotice = "Partial result: the verification was stopped early."
+const partialVerificationNotice = "Partial result: some scenarios or runs did not finish."
 
 func verificationVerdict(v *verify.Verification) verdict {
-	headline := "There is no data to compare the predictions with."
+	headline := "There is too little data for a verdict on the predictions."
 	switch v.Verdict {
 	case verify.Pass:
 		headline = "The predictions match real Kafka."

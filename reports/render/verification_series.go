@@ -34,7 +34,7 @@ func seriesSections(s *verify.Series) []section {
 	}
 	var flawed []block
 	if len(s.Flawed) > 0 {
-		flawed = []block{bullets(styleWarning, describeOmitted(s.Flawed)...), faintParagraph(fmt.Sprintf(
+		flawed = []block{bullets(styleWarning, describeScenarioProblems(s.Flawed)...), faintParagraph(fmt.Sprintf(
 			"Without the disturbed runs and the zeros, %s values are inside their intervals.", describeCoverageCount(s.Total.Undisturbed)))}
 	}
 	return []section{
@@ -45,12 +45,12 @@ func seriesSections(s *verify.Series) []section {
 		{id: "misses", title: "Other values outside their intervals", blocks: []block{bullets(styleNormal, others...)}},
 		{id: "flawed", title: "Runs that count despite a disturbance or a skipped fault", blocks: flawed},
 		{id: "discarded", title: "Discarded runs", blocks: []block{bullets(styleWarning, discarded...)}},
-		{id: "not-compared", title: "Scenarios that were not compared", blocks: []block{bullets(styleWarning, describeOmitted(s.NotCompared)...)}},
+		{id: "not-compared", title: "Scenarios that were not compared", blocks: []block{bullets(styleWarning, describeScenarioProblems(s.NotCompared)...)}},
 	}
 }
 
-// describeOmitted returns one line for each run of consecutive scenarios that have the same reason.
-func describeOmitted(all []verify.Omitted) (lines []string) {
+// describeScenarioProblems returns one line for each run of consecutive scenarios that have the same reason.
+func describeScenarioProblems(all []verify.ScenarioProblem) (lines []string) {
 	var names []string
 	for i, o := range all {
 		if names = append(names, o.Scenario); i+1 == len(all) || all[i+1].Reason != o.Reason {
@@ -76,7 +76,7 @@ func seriesGoals(s *verify.Series) (goals outcomeList) {
 	add(len(s.NotCompared) == 0, "every scenario is compared", fmt.Sprintf("observed %d of %d", s.ScenarioCount-len(s.NotCompared), s.ScenarioCount))
 	// Most kinds of loss are 0 in any scenario, so with the zeros even a useless model would meet the goal.
 	add(s.Total.NonZero.Share() >= verify.MinSeriesCoverage, format.WholePercent(verify.MinSeriesCoverage)+" of the values are inside their 95 % intervals",
-		fmt.Sprintf("observed %s, or %s without zeros", format.CoarsePercent(s.Total.All.Share()), format.CoarsePercent(s.Total.NonZero.Share())))
+		fmt.Sprintf("observed %s without zeros (%s with them)", format.CoarsePercent(s.Total.NonZero.Share()), format.CoarsePercent(s.Total.All.Share())))
 	width := "no value, because too few repetitions differ"
 	if s.Total.WidthRatio.Known() {
 		width = "observed " + format.RoundedQuantity(float64(s.Total.WidthRatio), "")

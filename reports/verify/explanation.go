@@ -77,21 +77,24 @@ func (r *MetricRow) FormatInterval() string {
 	return format.Range(float64(r.IntervalLow), float64(r.IntervalHigh), r.Unit)
 }
 
+// explainMissingData returns why a scenario has the verdict NoData.
+func (s *ScenarioResult) explainMissingData() string {
+	switch {
+	case s.MeasuredRuns < minRepetitions:
+		return fmt.Sprintf("%s; at least %d are needed to rule out a one-off disturbance", format.Count(s.MeasuredRuns, "repetition"), minRepetitions)
+	case s.SimulatedRuns < minSimulatedRuns:
+		return fmt.Sprintf("%s; at least %d are needed for a 95 %% interval", format.Count(s.SimulatedRuns, "run"), minSimulatedRuns)
+	}
+	return "no metric that can vary was both predicted and measured"
+}
+
 // explain describes the scenario's measured values that lie outside their prediction intervals.
 // Metrics that are off by more than the tolerance are listed before the rest, and both lists are
 // sorted by p-value. failed holds the indexes of the sentences about rows that fail.
 func (s *ScenarioResult) explain() (out []string, failed []int) {
 	out = []string{}
-	switch {
-	case s.Verdict != NoData:
-	case s.MeasuredRuns < minRepetitions:
-		return append(out, fmt.Sprintf("No data: %s; at least %d are needed to rule out a one-off disturbance.",
-			format.Count(s.MeasuredRuns, "repetition"), minRepetitions)), nil
-	case s.SimulatedRuns < minSimulatedRuns:
-		return append(out, fmt.Sprintf("No data: %s; at least %d are needed for a 95 %% interval.",
-			format.Count(s.SimulatedRuns, "run"), minSimulatedRuns)), nil
-	default:
-		return append(out, "No data: no metric that can vary was both predicted and measured."), nil
+	if s.Verdict == NoData {
+		return append(out, "No data: "+s.explainMissingData()+"."), nil
 	}
 	if s.Verdict == Fail && s.AdjustedPValue <= scenarioSignificanceLevel {
 		out = append(out, fmt.Sprintf("Only %d of %d values are inside their intervals; at least %d are required.",
@@ -143,13 +146,18 @@ func (v *Verification) explain() []string {
 		out = append(out, fmt.Sprintf("%s of %s lie in their 95 %% prediction interval (%s); fewer than %s would fail.",
 			format.Number(float64(p.ValuesInsideInterval)), format.Count(p.MeasuredValueCount, "measured value"), format.SignificantPercent(float64(p.IntervalCoverage), 2), format.Number(float64(least))))
 	}
-	var failed, lacking []string
+	var failed, reasons []string
+	lacking := map[string][]string{} // the scenarios without data, by reason
 	for i := range v.Scenarios {
 		switch s := &v.Scenarios[i]; s.Verdict {
 		case Fail:
 			failed = append(failed, s.Name)
 		case NoData:
-			lacking = append(lacking, s.Name)
+			reason := s.explainMissingData()
+			if lacking[reason] == nil {
+				reasons = append(reasons, reason)
+			}
+			lacking[reason] = append(lacking[reason], s.Name)
 		case Pass, Inconclusive:
 		}
 	}
@@ -163,8 +171,8 @@ func (v *Verification) explain() []string {
 	if len(failed) > 0 && len(v.Scenarios) > 1 {
 		out = append(out, "Failed: "+strings.Join(failed, ", ")+".")
 	}
-	if len(lacking) > 0 {
-		out = append(out, "No data: "+strings.Join(lacking, ", ")+".")
+	for _, reason := range reasons {
+		out = append(out, "No data for "+strings.Join(lacking[reason], ", ")+": "+reason+".")
 	}
 	if u := p.CoverageWithoutDisturbedRuns; u != nil && u.MeasuredValueCount > 0 {
 		out = append(out, fmt.Sprintf("Without the disturbed repetitions, %s of %s are inside (%s).",

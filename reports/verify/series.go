@@ -32,11 +32,11 @@ type Series struct {
 	Total  SeriesCoverage `json:"total"`
 	Groups []SeriesGroup  `json:"groups"`
 
-	Misses      []Miss         `json:"misses"` // largest first
-	Discarded   []DiscardedRun `json:"discarded"`
-	NotCompared []Omitted      `json:"not_compared"`
+	Misses      []Miss            `json:"misses"` // largest first
+	Discarded   []DiscardedRun    `json:"discarded"`
+	NotCompared []ScenarioProblem `json:"not_compared"`
 	// Flawed lists the warnings of measurements that count although they were disturbed or a fault was skipped.
-	Flawed []Omitted `json:"flawed,omitempty"`
+	Flawed []ScenarioProblem `json:"flawed,omitempty"`
 }
 
 // SeriesCoverage describes the measured values of some metrics and their prediction intervals.
@@ -93,8 +93,8 @@ const (
 	RunInterrupted DiscardKind = "interrupted"
 )
 
-// An Omitted is a scenario of a series, and the reason why its measurement or prediction is missing or flawed.
-type Omitted struct {
+// A ScenarioProblem is the reason why the measurement or prediction of a scenario is missing or flawed.
+type ScenarioProblem struct {
 	Scenario string `json:"scenario"`
 	Reason   string `json:"reason"`
 }
@@ -126,8 +126,8 @@ func (s *Series) Score(inputs []ScenarioInput) {
 		for i := range inputs {
 			for _, name := range metrics.metrics {
 				if r := newSeriesRow(&inputs[i], name); r != nil {
-					group.add(r, inputs[i].DisturbedRepetitions)
-					s.Total.add(r, inputs[i].DisturbedRepetitions)
+					group.add(r, &inputs[i])
+					s.Total.add(r, &inputs[i])
 					s.Misses = append(s.Misses, r.misses(inputs[i].Measured.Scenario, metrics.isDelay)...)
 				}
 			}
@@ -138,7 +138,7 @@ func (s *Series) Score(inputs []ScenarioInput) {
 	for i := range inputs {
 		for _, w := range inputs[i].Measured.Warnings {
 			if w.Kind == diag.MeasurementDisturbed || w.Kind == diag.FaultSkipped {
-				s.Flawed = append(s.Flawed, Omitted{inputs[i].Measured.Scenario, w.Text})
+				s.Flawed = append(s.Flawed, ScenarioProblem{inputs[i].Measured.Scenario, w.Text})
 			}
 		}
 	}
@@ -172,16 +172,11 @@ func newSeriesRow(in *ScenarioInput, name string) *metricRowState {
 	return r
 }
 
-func (c *SeriesCoverage) add(r *metricRowState, disturbed []DisturbedRepetition) {
-	var zeros []DisturbedRepetition
-	for i, v := range r.measuredValues {
-		if v == 0 && r.IntervalHigh == 0 {
-			zeros = append(zeros, DisturbedRepetition{Repetition: i + 1})
-		}
-	}
-	c.All.add(r, nil)
-	c.NonZero.add(r, zeros)
-	c.Undisturbed.add(r, slices.Concat(zeros, disturbed))
+func (c *SeriesCoverage) add(r *metricRowState, in *ScenarioInput) {
+	isZero := func(i int) bool { return r.measuredValues[i] == 0 && r.IntervalHigh == 0 }
+	c.All.add(r, func(int) bool { return false })
+	c.NonZero.add(r, isZero)
+	c.Undisturbed.add(r, func(i int) bool { return isZero(i) || in.isDisturbed(i) })
 	if !math.IsNaN(r.widthToSpreadRatio) && r.IntervalHigh > r.IntervalLow {
 		c.widthRatios = append(c.widthRatios, r.widthToSpreadRatio)
 	}

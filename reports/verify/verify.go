@@ -172,7 +172,7 @@ func coverageWithoutDisturbedRuns(all []*comparedScenario) *CoverageCount {
 	for _, s := range all {
 		for _, r := range rowsCountedInVerdict([]*comparedScenario{s}, includeAllRows) {
 			disturbed = disturbed || len(s.input.DisturbedRepetitions) > 0
-			count.add(r, s.input.DisturbedRepetitions)
+			count.add(r, s.input.isDisturbed)
 		}
 	}
 	if !disturbed {
@@ -181,11 +181,16 @@ func coverageWithoutDisturbedRuns(all []*comparedScenario) *CoverageCount {
 	return &count
 }
 
-// add counts the measured values of r, and how many of them lie inside the prediction interval. It
-// skips the excluded repetitions.
-func (c *CoverageCount) add(r *metricRowState, excluded []DisturbedRepetition) {
+// isDisturbed reports whether the repetition with index i suffered interference on the machine.
+func (in *ScenarioInput) isDisturbed(i int) bool {
+	return slices.ContainsFunc(in.DisturbedRepetitions, func(d DisturbedRepetition) bool { return d.Repetition == i+1 })
+}
+
+// add counts the measured values of r, and how many of them lie inside the prediction interval.
+// isExcluded receives the index of a repetition.
+func (c *CoverageCount) add(r *metricRowState, isExcluded func(i int) bool) {
 	for i, v := range r.measuredValues {
-		if math.IsNaN(v) || slices.ContainsFunc(excluded, func(d DisturbedRepetition) bool { return d.Repetition == i+1 }) {
+		if math.IsNaN(v) || isExcluded(i) {
 			continue
 		}
 		c.MeasuredValueCount++
