@@ -89,7 +89,7 @@ func TestStoredScenarioKeepsItsHash(t *testing.T) {
 }
 
 // TestSavedMeasurementsMatchTheirScenarios checks that each measurement in the accuracy study still
-// matches its embedded scenario, so that it can be verified again.
+// matches its scenario, so that it can be verified again.
 func TestSavedMeasurementsMatchTheirScenarios(t *testing.T) {
 	paths, err := filepath.Glob("../../reports/studies/accuracy/*/*/measured.json.gz")
 	if err != nil || len(paths) == 0 {
@@ -100,12 +100,12 @@ func TestSavedMeasurementsMatchTheirScenarios(t *testing.T) {
 		if strings.Contains(path, "2026-12-01-sitting-1/restart-after-sigkill/") {
 			continue // Skip this measurement, because its built-in scenario was changed after it was taken.
 		}
-		embedded, ok := scenarios.ByName(name)
-		if !ok {
-			t.Errorf("%s: there is no such scenario", path)
-			continue
+		embedded, isEmbedded := scenarios.ByName(name)
+		source := embedded.Source
+		if !isEmbedded { // A generated scenario is stored beside its measurement.
+			source = []byte(mustReadFile(t, filepath.Join(filepath.Dir(path), "scenario.yaml")))
 		}
-		if _, _, err := (&session{files: &fileManager{}}).readSavedMeasurement(strings.TrimSuffix(path, ".gz"), scenarioText{name: name, source: embedded.Source}); err != nil {
+		if _, _, err := (&session{files: &fileManager{}}).readSavedMeasurement(strings.TrimSuffix(path, ".gz"), scenarioText{name: name, source: source}); err != nil {
 			t.Error(err)
 		}
 	}

@@ -3,10 +3,12 @@ package evidence
 import (
 	"cmp"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"
+	"github.com/kafkasim/kafkasim/sim/unit"
 )
 
 // A use is one occurrence of a fault kind, client or feature in a scenario.
@@ -46,7 +48,9 @@ func usesOf(spec *scenario.Spec) []use {
 		case f.Loss == 1: // No packet gets through, so this says nothing about retransmissions.
 			u.variant, u.words = "total", "total packet loss"
 		default:
-			u.severity, u.format = severityOf(f)
+			if u.severity, u.format = severityOf(f); u.severity > 0 && targetsController(f) { // The quorum has its own protocol and timeouts.
+				u.variant, u.words = "controller", u.words+" on controllers"
+			}
 		}
 		l = append(l, u)
 	}
@@ -60,14 +64,24 @@ func usesOf(spec *scenario.Spec) []use {
 	return l
 }
 
+// targetsController reports whether the target of a fault, or one of its sides, names only controllers.
+func targetsController(f *scenario.Fault) bool {
+	isOther := func(t scenario.Target) bool {
+		return t.Kind != scenario.TargetController && t.Kind != scenario.TargetActiveController
+	}
+	return slices.ContainsFunc([][]scenario.Target{{f.Target}, f.Between[0], f.Between[1]}, func(side []scenario.Target) bool {
+		return len(side) > 0 && !slices.ContainsFunc(side, isOther)
+	})
+}
+
 // severityOf returns the size of a fault. Its duration is not part of it.
 func severityOf(f *scenario.Fault) (float64, func(float64) string) {
 	switch {
-	case f.Loss > 0:
+	case f.Kind == scenario.NetworkLoss:
 		return f.Loss, format.Percent
 	case f.Share > 0:
 		return f.Share, format.Percent
-	case f.Delay > 0:
+	case f.Kind == scenario.NetworkDelay:
 		return f.Delay.Seconds(), format.Seconds
 	case f.Factor > 1:
 		return f.Factor, func(v float64) string { return "a factor of " + format.Number(v) }
@@ -81,7 +95,8 @@ func (l *useList) addClient(c scenario.Client) {
 
 func (l *useList) addProducer(p *scenario.Producer) {
 	l.addClient(p.Client)
-	*l = append(*l, use{kind: "record_size", words: "record sizes", severity: float64(p.RecordSize.Mean), format: format.Bytes})
+	formatSize := func(bytes float64) string { return format.ExactBytes(unit.Bytes(bytes)) }
+	*l = append(*l, use{kind: "record_size", words: "record sizes", severity: float64(p.RecordSize.Mean), format: formatSize})
 	l.addIf(p.Config.Acks == scenario.AcksNone, "acks_0", "acks=0")
 	l.addIf(p.Config.Transactional, "transactions", "transactions")
 	l.addIf(p.Compression.Codec != "", "compression", "compression")

@@ -16,7 +16,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// latestMeasurements returns the path of the latest stored measurement of each scenario, by name.
+// latestMeasurements returns the path of the latest stored measurement of each shipped scenario, by name.
 func latestMeasurements(t *testing.T) map[string]string {
 	t.Helper()
 	paths, err := filepath.Glob("../accuracy/*/*/measured.json.gz") // Folders start with their date.
@@ -25,7 +25,9 @@ func latestMeasurements(t *testing.T) map[string]string {
 	}
 	latest := make(map[string]string)
 	for _, path := range paths {
-		latest[filepath.Base(filepath.Dir(path))] = path
+		if embedded, isShipped := scenarios.ByName(filepath.Base(filepath.Dir(path))); isShipped {
+			latest[embedded.Name] = path
+		}
 	}
 	return latest
 }
