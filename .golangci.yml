@@ -1,4 +1,4 @@
-# The house rules that a linter can check. internal/tidy tests the others: iteration over maps,
+# The house rules that a linter can check. internal/testsupport/tidy tests the others: iteration over maps,
 # transitive imports, the direction of imports, and file sizes. `make lint` runs the linters, and
 # `make fmt` formats the code.
 version: "2"
@@ -130,11 +130,11 @@ linters:
           deny: *noOutside
         harness:
           list-mode: original
-          files: ["**/harness/**/*.go", "!**/harness/goclient/*.go", "!$test"]
+          files: ["**/harness/**/*.go", "!**/harness/clients/goclient/*.go", "!$test"]
           allow: [$gostd, github.com/kafkasim/kafkasim, gonum.org/v1/gonum, github.com/twmb/franz-go, github.com/testcontainers/testcontainers-go, github.com/moby/moby, github.com/containerd/errdefs, github.com/florianl/go-nfqueue, github.com/pavlo-v-chernykh/keystore-go, github.com/youmark/pkcs8, software.sslmate.com/src/go-pkcs12, golang.org/x/sys]
         goclient:
           list-mode: original
-          files: ["**/harness/goclient/*.go"]
+          files: ["**/harness/clients/goclient/*.go"]
           allow: [$gostd, github.com/IBM/sarama, github.com/segmentio/kafka-go]
         alerts:
           list-mode: original
@@ -142,7 +142,7 @@ linters:
           allow: [$gostd, github.com/kafkasim/kafkasim, github.com/prometheus/prometheus, github.com/prometheus/common/model, go.yaml.in/yaml/v3]
         command:
           list-mode: original
-          files: ["**/cmd/**/*.go", "!**/cmd/internal/repository/render/*.go", "!**/cmd/internal/assistant/*.go", "!$test"]
+          files: ["**/cmd/**/*.go", "!**/internal/scanner/repository/render/*.go", "!**/cmd/internal/assistant/*.go", "!$test"]
           allow: [$gostd, github.com/kafkasim/kafkasim, github.com/spf13/cobra, github.com/spf13/pflag, golang.org/x/term, github.com/bmatcuk/doublestar]
         assistant:
           list-mode: original
@@ -150,11 +150,11 @@ linters:
           allow: [$gostd, github.com/modelcontextprotocol/go-sdk/mcp]
         deployment-tools:
           list-mode: original
-          files: ["**/cmd/internal/repository/render/*.go"]
+          files: ["**/internal/scanner/repository/render/*.go"]
           allow: [$gostd, github.com/kafkasim/kafkasim, helm.sh/helm/v3/pkg/chart, helm.sh/helm/v3/pkg/engine, sigs.k8s.io/kustomize, github.com/Masterminds/sprig/v3, go.yaml.in/yaml/v3]
         tidy:
           list-mode: original
-          files: ["**/internal/**/*.go", "!**/cmd/internal/repository/**/*.go", "!**/cmd/internal/repository/*.go", "!**/cmd/internal/assistant/*.go"]
+          files: ["**/internal/**/*.go", "!**/internal/scanner/repository/**/*.go", "!**/internal/scanner/repository/*.go", "!**/cmd/internal/assistant/*.go"]
           allow: [$gostd, github.com/kafkasim/kafkasim, github.com/goccy/go-yaml, github.com/rogpeppe/go-internal/txtar]
         # The program also builds on macOS, where only some faults on real Kafka are missing.
         linux:
@@ -171,13 +171,13 @@ linters:
     rules:
       # The command line and the harness are the impure shell: they read the clock and the environment.
       - {path: ^(cmd|harness)/, linters: [forbidigo], text: (wall clock|environment)}
-      - {path: '^(cmd/kafkasim|harness/goclient)/main\.go$', linters: [forbidigo], text: only main may exit}
+      - {path: '^(cmd/kafkasim|harness/clients/goclient)/main\.go$', linters: [forbidigo], text: only main may exit}
       # Commands access users' files only in files.go and package folder. memory.go reads system files.
-      - {path: '^(harness/|cmd/internal/folder/|cmd/kafkasim/(files|memory)\.go$)', linters: [forbidigo], text: by session.files alone}
+      - {path: '^(harness/|internal/scanner/folder/|cmd/kafkasim/(files|memory)\.go$)', linters: [forbidigo], text: by session.files alone}
       # A read-only table that is slow to build may be built once, on first use.
       - {linters: [gochecknoglobals], source: '^var \w+ = sync\.OnceValue\('}
       # The browser driver is test code.
-      - {path: ^internal/browser/, linters: [forbidigo]}
+      - {path: ^internal/testsupport/browser/, linters: [forbidigo]}
       # Sorting the keys of a map makes their order deterministic.
       - {linters: [forbidigo], text: map order is random, source: 'slices\.Sorted(Func|StableFunc)?\(maps\.(Keys|Values)\('}
       - {path: _test\.go, linters: [funlen, gocognit, unparam]}

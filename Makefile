@@ -12,8 +12,8 @@ KAFKA_VERSION ?= 4.3.1
 
 # GOGC=400 saves the linter a sixth of its CPU time, and uses up to four times the memory.
 LINT := GOGC=400 go tool -modfile=.tools/lint/go.mod golangci-lint
-# harness/goclient is a module of its own, so the linter has to run in its folder.
-GOCLIENT_LINT := lint=$$(go tool -n -modfile=.tools/lint/go.mod golangci-lint) && cd harness/goclient && GOGC=400 "$$lint"
+# harness/clients/goclient is a module of its own, so the linter has to run in its folder.
+GOCLIENT_LINT := lint=$$(go tool -n -modfile=.tools/lint/go.mod golangci-lint) && cd harness/clients/goclient && GOGC=400 "$$lint"
 
 # Tests run with nice, because a real broker that gets no CPU for three seconds is fenced. One more
 # package runs than there are cores, because the harness's tests mostly wait for clients. GOGC=400
@@ -83,15 +83,15 @@ lint: ## lint the Go code (the first run builds the linter for minutes)
 	$(GOCLIENT_LINT) run ./...
 
 lint-python: ## lint and type-check the Python clients (needs Python 3.11)
-	harness/pythonclient/lint.sh
+	harness/clients/pythonclient/lint.sh
 
 fmt: ## format the Go code
 	$(LINT) fmt ./...
 	$(GOCLIENT_LINT) fmt ./...
 
 WEB_TOOLS := .tools/web/node_modules
-BIOME := $(WEB_TOOLS)/.bin/biome check --config-path .tools/web --error-on-warnings reports/render/player cmd/internal/playground/web harness/nodeclient/*.js
-NODE_CLIENT_TYPES := harness/nodeclient/node_modules
+BIOME := $(WEB_TOOLS)/.bin/biome check --config-path .tools/web --error-on-warnings reports/render/player cmd/internal/playground/web harness/clients/nodeclient/*.js
+NODE_CLIENT_TYPES := harness/clients/nodeclient/node_modules
 
 $(WEB_TOOLS) $(NODE_CLIENT_TYPES): %/node_modules: %/package-lock.json
 	npm ci --prefix $* --ignore-scripts --no-audit --no-fund && touch $@
@@ -99,7 +99,7 @@ $(WEB_TOOLS) $(NODE_CLIENT_TYPES): %/node_modules: %/package-lock.json
 lint-web: $(WEB_TOOLS) $(NODE_CLIENT_TYPES) ## lint and type-check the JavaScript and CSS (needs Node.js)
 	$(BIOME)
 	$(WEB_TOOLS)/.bin/tsc --project .tools/web
-	$(WEB_TOOLS)/.bin/tsc --project harness/nodeclient
+	$(WEB_TOOLS)/.bin/tsc --project harness/clients/nodeclient
 
 fmt-web: $(WEB_TOOLS) ## format the JavaScript and CSS (needs Node.js)
 	$(BIOME) --write
@@ -122,10 +122,10 @@ golden: ## regenerate the golden files; review the diff afterwards
 
 kafka-image: ## build the test image of KAFKA_VERSION (needs root on Debian)
 	@harness/image/build.sh '$(KAFKA_VERSION)'
-	@harness/javaclient/build.sh '$(KAFKA_VERSION)'
-	@harness/pythonclient/build.sh '$(KAFKA_VERSION)'
-	@harness/goclient/build.sh '$(KAFKA_VERSION)'
-	@harness/nodeclient/build.sh '$(KAFKA_VERSION)'
+	@harness/clients/javaclient/build.sh '$(KAFKA_VERSION)'
+	@harness/clients/pythonclient/build.sh '$(KAFKA_VERSION)'
+	@harness/clients/goclient/build.sh '$(KAFKA_VERSION)'
+	@harness/clients/nodeclient/build.sh '$(KAFKA_VERSION)'
 
 # The load is low enough for two slow cores, so this checks Kafka's rules and not the calibration of
 # a busy machine. The accuracy study uses higher loads.

@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim"
-	"github.com/kafkasim/kafkasim/internal/golden"
+	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 

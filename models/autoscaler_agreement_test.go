@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/effort"
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 )
 
 // TestAutoscalingAgreesBetweenModels compares the flow model with the batch model on twenty-minute

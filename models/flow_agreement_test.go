@@ -15,7 +15,7 @@ import (
 	"gonum.org/v1/gonum/stat"
 	"gonum.org/v1/gonum/stat/distuv"
 
-	"github.com/kafkasim/kafkasim/internal/effort"
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
@@ -27,7 +27,7 @@ import (
 var accuracyRunsFlag = flag.Int("day.runs", 0, "runs of each plane in TestFlowModelAccuracy; 0: 20, and 60 in make long")
 
 // detectsDeliberateBug reports whether a scenario of TestFlowModelAccuracy must detect a deliberate
-// bug, here or in internal/mutation. Without -day.runs, make test runs only these scenarios.
+// bug, here or in internal/testsupport/mutation. Without -day.runs, make test runs only these scenarios.
 func detectsDeliberateBug(name string) bool {
 	switch name {
 	case "all-brokers-die", "broker-stays-away", "brokers-die-franz-go", "java-member-frozen", "leader-dies", "member-frozen",

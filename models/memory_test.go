@@ -4,8 +4,8 @@ import (
 	"runtime"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/effort"
-	"github.com/kafkasim/kafkasim/internal/large"
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
+	"github.com/kafkasim/kafkasim/internal/testsupport/large"
 	"github.com/kafkasim/kafkasim/models/batch"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )

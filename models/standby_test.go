@@ -3,7 +3,7 @@ package models_test
 import (
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/effort"
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 )
 
 // The mirror copies 80 of 100 records/s, so it falls behind by 20 records each second. Its current poll

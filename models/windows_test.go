@@ -4,7 +4,7 @@ import (
 	"math"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/effort"
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 

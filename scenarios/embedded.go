@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/diag"
-	"github.com/kafkasim/kafkasim/scenarios/yamltree"
+	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 )
 
 //go:embed seeds services verify capacity autoscaling operations tenants regions durability

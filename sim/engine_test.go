@@ -9,7 +9,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/golden"
+	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 )
 
 // referenceEngine is a deliberately naive engine. It keeps events in a sorted slice and inserts

@@ -9,8 +9,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kfake"
 
-	"github.com/kafkasim/kafkasim/internal/browser"
-	"github.com/kafkasim/kafkasim/internal/effort"
+	"github.com/kafkasim/kafkasim/internal/testsupport/browser"
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"

@@ -11,7 +11,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/scenarios/textfile"
+	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 )
 
 // A comparisonInput is one of the two inputs of a comparison: a saved result or a scenario to simulate.

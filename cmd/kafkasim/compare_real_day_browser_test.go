@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/browser"
+	"github.com/kafkasim/kafkasim/internal/testsupport/browser"
 )
 
 // TestMeasuredDayComparisonRendersInBrowser renders the report of `compare --with` at desktop and phone

@@ -11,9 +11,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/browser"
-	"github.com/kafkasim/kafkasim/internal/effort"
-	"github.com/kafkasim/kafkasim/internal/golden"
+	"github.com/kafkasim/kafkasim/internal/testsupport/browser"
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
+	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/compare/vary"

@@ -13,7 +13,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/kafkasim/kafkasim/cmd/internal/folder"
+	"github.com/kafkasim/kafkasim/internal/scanner/folder"
 )
 
 // errInterrupted is returned when a file is created or committed after the program has begun to

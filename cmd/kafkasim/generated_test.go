@@ -17,9 +17,9 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/effort"
-	"github.com/kafkasim/kafkasim/internal/generate"
-	"github.com/kafkasim/kafkasim/internal/shrink"
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
+	"github.com/kafkasim/kafkasim/internal/testsupport/generate"
+	"github.com/kafkasim/kafkasim/internal/testsupport/shrink"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/reports/alerts"

@@ -12,15 +12,15 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/kafkasim/kafkasim/cmd/internal/repository"
+	"github.com/kafkasim/kafkasim/internal/scanner/repository"
 	"github.com/kafkasim/kafkasim/reports/alerts"
 	"github.com/kafkasim/kafkasim/reports/audit"
-	"github.com/kafkasim/kafkasim/scenarios/auditconfig"
-	"github.com/kafkasim/kafkasim/scenarios/configfile"
-	"github.com/kafkasim/kafkasim/scenarios/draft"
-	"github.com/kafkasim/kafkasim/scenarios/environment"
+	"github.com/kafkasim/kafkasim/internal/scanner/auditconfig"
+	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/scanner/draft"
+	"github.com/kafkasim/kafkasim/internal/scanner/environment"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/scenarios/textfile"
+	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 

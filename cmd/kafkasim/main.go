@@ -9,7 +9,7 @@ import (
 	"runtime/debug"
 	"time"
 
-	"github.com/kafkasim/kafkasim/cmd/internal/repository/render"
+	"github.com/kafkasim/kafkasim/internal/scanner/repository/render"
 	"github.com/kafkasim/kafkasim/models"
 )
 

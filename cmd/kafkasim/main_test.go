@@ -11,8 +11,8 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"github.com/kafkasim/kafkasim"
-	"github.com/kafkasim/kafkasim/cmd/internal/repository/render"
-	"github.com/kafkasim/kafkasim/internal/golden"
+	"github.com/kafkasim/kafkasim/internal/scanner/repository/render"
+	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 )
 
 func TestMain(m *testing.M) {

@@ -13,9 +13,9 @@ import (
 
 	"github.com/kafkasim/kafkasim"
 	"github.com/kafkasim/kafkasim/cmd/internal/assistant"
-	"github.com/kafkasim/kafkasim/cmd/internal/folder"
+	"github.com/kafkasim/kafkasim/internal/scanner/folder"
 	"github.com/kafkasim/kafkasim/scenarios"
-	"github.com/kafkasim/kafkasim/scenarios/draft"
+	"github.com/kafkasim/kafkasim/internal/scanner/draft"
 )
 
 // defaultToolTimeLimit ends a call before the 60 s after which many clients give up.

@@ -15,7 +15,7 @@ import (
 	"github.com/kafkasim/kafkasim/reports/plot"
 	"github.com/kafkasim/kafkasim/reports/render"
 	"github.com/kafkasim/kafkasim/reports/verify"
-	"github.com/kafkasim/kafkasim/scenarios/textfile"
+	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 )
 
 // reportOptions holds the flags of `kafkasim report`.

@@ -18,7 +18,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/verify"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/scenarios/writer"
+	"github.com/kafkasim/kafkasim/internal/formats/writer"
 	"github.com/kafkasim/kafkasim/sim/bug"
 	"github.com/kafkasim/kafkasim/sim/format"
 )

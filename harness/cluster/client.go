@@ -19,7 +19,7 @@ import (
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 
-// A ContainerClient is a process of harness/javaclient or of one of image.Programs. It runs in its own
+// A ContainerClient is a process of harness/clients/javaclient or of one of image.Programs. It runs in its own
 // container on the cluster's client network.
 type ContainerClient struct {
 	cluster    *Cluster

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// The object store is a volume that all nodes share. harness/javaclient/ObjectStore.java uses these
+// The object store is a volume that all nodes share. harness/clients/javaclient/ObjectStore.java uses these
 // files in it.
 const (
 	objectStorePath = "/var/lib/kafkasim-object-store"

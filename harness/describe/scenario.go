@@ -8,7 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/failure"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
-	"github.com/kafkasim/kafkasim/scenarios/writer"
+	"github.com/kafkasim/kafkasim/internal/formats/writer"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 

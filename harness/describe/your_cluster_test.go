@@ -20,7 +20,7 @@ import (
 	"github.com/kafkasim/kafkasim/harness/login"
 	"github.com/kafkasim/kafkasim/harness/login/logintest"
 	"github.com/kafkasim/kafkasim/harness/measure"
-	"github.com/kafkasim/kafkasim/internal/effort"
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/reports/verify"

@@ -10,7 +10,7 @@ import (
 // Programs is a set of the client programs that `make kafka-image` adds besides the Java clients.
 type Programs uint8
 
-// The programs in harness/pythonclient, harness/goclient and harness/nodeclient.
+// The programs in harness/clients/pythonclient, harness/clients/goclient and harness/clients/nodeclient.
 const (
 	PythonProgram Programs = 1 << iota
 	GoProgram

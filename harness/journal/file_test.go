@@ -13,7 +13,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/golden"
+	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 )
 
 // entryWithBoundaryValues returns an entry whose fields have boundary values.

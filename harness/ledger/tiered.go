@@ -16,7 +16,7 @@ type Transfer struct {
 	Bytes     int64
 }
 
-// ParseTransfers parses the log that harness/javaclient/ObjectStore.java writes.
+// ParseTransfers parses the log that harness/clients/javaclient/ObjectStore.java writes.
 func ParseTransfers(log string) (all []Transfer, err error) {
 	for line := range strings.Lines(log) {
 		var t Transfer

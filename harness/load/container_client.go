@@ -30,7 +30,7 @@ const (
 )
 
 // A containerClientConfig is the configuration of a process that uses a library other than franz-go.
-// harness/javaclient/Plan.java and harness/pythonclient/plan.py document the JSON fields.
+// harness/clients/javaclient/Plan.java and harness/clients/pythonclient/plan.py document the JSON fields.
 type containerClientConfig struct {
 	Library               string                `json:"library,omitempty"`
 	Release               string                `json:"release,omitempty"`

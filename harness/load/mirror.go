@@ -28,7 +28,7 @@ type MirrorConfig struct {
 	CheckpointInterval time.Duration
 }
 
-// javaMirrorConfig is the replication flow of a worker. harness/javaclient/Plan.java documents the fields.
+// javaMirrorConfig is the replication flow of a worker. harness/clients/javaclient/Plan.java documents the fields.
 type javaMirrorConfig struct {
 	Source     string   `json:"source"`
 	Target     string   `json:"target"`

@@ -2,7 +2,7 @@
 // that generate the scenario's records on schedule, and consumers that process them, both using
 // franz-go (kgo). Service instances and request generators are client processes too. Each process
 // records its activity in a journal. For the other libraries this package only writes a configuration
-// file, which harness/javaclient, pythonclient, goclient or nodeclient executes.
+// file, which harness/clients/javaclient, pythonclient, goclient or nodeclient executes.
 //
 // The load is open loop. A record is due at its scheduled time regardless of the client's state. If
 // the client's buffer is full the record waits outside it, and if the generator itself is late the

@@ -8,7 +8,7 @@ import (
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 
-// javaShareConfig configures a Java share consumer. harness/javaclient/Plan.java documents each field.
+// javaShareConfig configures a Java share consumer. harness/clients/javaclient/Plan.java documents each field.
 type javaShareConfig struct {
 	Explicit       bool    `json:"explicit"`
 	FailingShare   float64 `json:"failingShare"`

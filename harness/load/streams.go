@@ -7,7 +7,7 @@ import (
 )
 
 // javaWindowsConfig configures the Kafka Streams application that runs a group with windows.
-// harness/javaclient/Plan.java documents each field.
+// harness/clients/javaclient/Plan.java documents each field.
 type javaWindowsConfig struct {
 	GapMillis          int64 `json:"gapMillis"`
 	SizeMillis         int64 `json:"sizeMillis"`

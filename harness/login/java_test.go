@@ -9,7 +9,7 @@ import (
 	"github.com/pavlo-v-chernykh/keystore-go/v4"
 
 	"github.com/kafkasim/kafkasim/harness/login/logintest"
-	"github.com/kafkasim/kafkasim/internal/golden"
+	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 )
 
 // TestClientKeysFromOpenSSLAndKeytool logs in with files that hold the same throwaway key, signed by

@@ -20,7 +20,7 @@ import (
 	"software.sslmate.com/src/go-pkcs12"
 
 	"github.com/kafkasim/kafkasim/harness/login/logintest"
-	"github.com/kafkasim/kafkasim/internal/golden"
+	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 )
 
 // testSecret is part of every password in these tests and must not appear in any error message.

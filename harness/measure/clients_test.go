@@ -10,7 +10,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/harness/image"
 	"github.com/kafkasim/kafkasim/harness/journal"
-	"github.com/kafkasim/kafkasim/internal/golden"
+	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 )
 
 // mixedClientsScenario has a librdkafka group, and a share group that cannot process every fifth record.

@@ -13,7 +13,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/harness/journal"
 	"github.com/kafkasim/kafkasim/harness/ledger"
-	"github.com/kafkasim/kafkasim/internal/golden"
+	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 )
 
 func TestCheckRejectsUnsupportedScenarios(t *testing.T) {

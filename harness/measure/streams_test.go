@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/harness/image"
-	"github.com/kafkasim/kafkasim/internal/golden"
+	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 )
 
 const streamsScenario = `

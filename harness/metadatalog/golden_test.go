@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/kafkasim/kafkasim/harness/metadatalog"
-	"github.com/kafkasim/kafkasim/internal/golden"
+	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 )
 
 // TestDecodeCapturedLogMatchesGolden decodes a metadata log captured from Kafka 4.3.1, with one

@@ -8,7 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/kafkasim/kafkasim/harness/metadatalog"
-	"github.com/kafkasim/kafkasim/internal/golden"
+	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 )
 
 func topicID(n byte) metadatalog.TopicID { return metadatalog.TopicID{n} }

@@ -12,7 +12,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/golden"
+	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 )
 
 // fetchFromMock fetches one day of history for the topic "orders" and the group "billing" from a

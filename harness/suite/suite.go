@@ -1,5 +1,5 @@
 // Package suite draws the scenarios of `kafkasim verify --suite generated`: short runs on a few brokers
-// with random clients, settings and faults. Package internal/ordinary also draws scenarios, but for the
+// with random clients, settings and faults. Package internal/testsupport/ordinary also draws scenarios, but for the
 // models alone, on hardware and for durations that containers cannot provide.
 //
 // The package has no list of what can be measured. It draws each part of a scenario again until the
@@ -15,7 +15,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/scenarios/writer"
+	"github.com/kafkasim/kafkasim/internal/formats/writer"
 	"github.com/kafkasim/kafkasim/sim/rng"
 )
 

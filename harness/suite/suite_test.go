@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/harness/measure"
-	"github.com/kafkasim/kafkasim/internal/effort"
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models"
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"

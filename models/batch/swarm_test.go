@@ -14,7 +14,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/effort"
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/guarantee"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios"
@@ -39,7 +39,7 @@ func flagValue[T any](name string) T {
 }
 
 // simulatedHoursToTest returns how many hours of random scenarios the tests simulate. Three hours
-// are enough to catch the deliberate bugs in internal/mutation that these tests are meant to find.
+// are enough to catch the deliberate bugs in internal/testsupport/mutation that these tests are meant to find.
 func simulatedHoursToTest() float64 {
 	if hours := flagValue[float64]("swarm.hours"); hours > 0 {
 		return hours

@@ -3,7 +3,7 @@ package flow
 import (
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/effort"
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/host"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )

@@ -11,10 +11,10 @@ import (
 	"github.com/goccy/go-yaml"
 
 	"github.com/kafkasim/kafkasim/scenarios/hardware"
-	"github.com/kafkasim/kafkasim/scenarios/platform"
+	"github.com/kafkasim/kafkasim/internal/formats/platform"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
-	"github.com/kafkasim/kafkasim/scenarios/textfile"
-	"github.com/kafkasim/kafkasim/scenarios/yamltree"
+	"github.com/kafkasim/kafkasim/internal/formats/textfile"
+	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 

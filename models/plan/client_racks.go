@@ -5,9 +5,9 @@ import (
 	"strconv"
 
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
-	"github.com/kafkasim/kafkasim/scenarios/rewrite"
+	"github.com/kafkasim/kafkasim/internal/formats/rewrite"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/scenarios/yamltree"
+	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 )
 
 // AllGroupsFetchFromFollowers reports whether a scenario has consumer groups, and all of them fetch

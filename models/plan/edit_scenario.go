@@ -5,11 +5,11 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/kafkasim/kafkasim/scenarios/rewrite"
+	"github.com/kafkasim/kafkasim/internal/formats/rewrite"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/scenarios/textfile"
-	"github.com/kafkasim/kafkasim/scenarios/writer"
-	"github.com/kafkasim/kafkasim/scenarios/yamltree"
+	"github.com/kafkasim/kafkasim/internal/formats/textfile"
+	"github.com/kafkasim/kafkasim/internal/formats/writer"
+	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 )
 
 // ApplyToScenario returns a scenario's source with its cluster replaced by the planned one. If the

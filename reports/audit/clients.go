@@ -5,8 +5,8 @@ import (
 	"path"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios/configfile"
-	"github.com/kafkasim/kafkasim/scenarios/inventory"
+	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"

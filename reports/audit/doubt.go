@@ -4,7 +4,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/kafkasim/kafkasim/scenarios/auditconfig"
+	"github.com/kafkasim/kafkasim/internal/scanner/auditconfig"
 )
 
 // addDoubts keeps a report from passing if it may have taken production for something else. reports holds that of

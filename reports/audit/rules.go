@@ -5,9 +5,9 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/kafkasim/kafkasim/scenarios/configfile"
-	"github.com/kafkasim/kafkasim/scenarios/draft"
-	"github.com/kafkasim/kafkasim/scenarios/inventory"
+	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/scanner/draft"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
 	"github.com/kafkasim/kafkasim/sim/format"

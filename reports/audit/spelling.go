@@ -5,9 +5,9 @@ import (
 	"path"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios/clue"
-	"github.com/kafkasim/kafkasim/scenarios/configfile/edit"
-	"github.com/kafkasim/kafkasim/scenarios/inventory"
+	"github.com/kafkasim/kafkasim/internal/formats/clue"
+	"github.com/kafkasim/kafkasim/internal/formats/configfile/edit"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 	"github.com/kafkasim/kafkasim/sim/format"

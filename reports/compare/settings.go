@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/scenarios/yamltree"
+	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 )
 
 // A SettingChange is a setting whose value differs between the files of A and those of B.

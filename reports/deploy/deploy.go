@@ -14,7 +14,7 @@ import (
 	"github.com/kafkasim/kafkasim/models/plan"
 	"github.com/kafkasim/kafkasim/models/result"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
-	"github.com/kafkasim/kafkasim/scenarios/platform"
+	"github.com/kafkasim/kafkasim/internal/formats/platform"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 

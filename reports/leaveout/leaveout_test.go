@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/effort"
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/reports/leaveout"
 	"github.com/kafkasim/kafkasim/reports/rerun/reruntest"
 	"github.com/kafkasim/kafkasim/sim/work"

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/reports/compare/gate"
-	"github.com/kafkasim/kafkasim/scenarios/configfile"
+	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 )
 
 // WriteGitHubAnnotations writes the findings of `kafkasim check` that need attention as workflow

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/reports/audit"
-	"github.com/kafkasim/kafkasim/scenarios/configfile"
+	"github.com/kafkasim/kafkasim/internal/formats/configfile"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 

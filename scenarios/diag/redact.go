@@ -8,8 +8,8 @@ import (
 	"github.com/goccy/go-yaml/lexer"
 	"github.com/goccy/go-yaml/token"
 
-	"github.com/kafkasim/kafkasim/scenarios/regex"
-	"github.com/kafkasim/kafkasim/scenarios/yamltree"
+	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 )
 
 // RedactedPlaceholder is the placeholder for a secret. Secrets in a scenario, its imported files or its

@@ -7,7 +7,7 @@ import (
 	"strconv"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/scenarios/writer"
+	"github.com/kafkasim/kafkasim/internal/formats/writer"
 )
 
 // Targets that do not depend on the names in a scenario.

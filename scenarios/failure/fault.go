@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/scenarios/writer"
+	"github.com/kafkasim/kafkasim/internal/formats/writer"
 )
 
 // A Time is a start time or duration in scenario syntax, such as "10 min". It keeps its unit,

@@ -10,7 +10,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
-	"github.com/kafkasim/kafkasim/scenarios/regex"
+	"github.com/kafkasim/kafkasim/internal/regex"
 	"github.com/kafkasim/kafkasim/sim/unit"
 )
 

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios/regex"
+	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // describeSetting reduces the Markdown of settingTables to the rows about one setting. Each keeps its heading, the

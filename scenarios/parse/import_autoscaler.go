@@ -8,10 +8,10 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
-	"github.com/kafkasim/kafkasim/scenarios/keda"
+	"github.com/kafkasim/kafkasim/internal/formats/keda"
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
-	"github.com/kafkasim/kafkasim/scenarios/regex"
-	"github.com/kafkasim/kafkasim/scenarios/textfile"
+	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 )
 
 // An autoscaler can be imported from an existing manifest with the from: key. The manifest is

@@ -5,10 +5,10 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios/configfile"
-	"github.com/kafkasim/kafkasim/scenarios/dependency"
+	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/formats/dependency"
 	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
-	"github.com/kafkasim/kafkasim/scenarios/regex"
+	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // The names under which a file that is stored with a result records the client library that its

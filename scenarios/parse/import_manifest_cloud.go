@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios/regex"
+	"github.com/kafkasim/kafkasim/internal/regex"
 )
 
 // AWS scaling policies are often part of a template. CloudFormation templates use YAML tags that

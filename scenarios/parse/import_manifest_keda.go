@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/autoscale"
-	"github.com/kafkasim/kafkasim/scenarios/keda"
+	"github.com/kafkasim/kafkasim/internal/formats/keda"
 )
 
 // translateScaledObject translates a KEDA ScaledObject (keda.sh/v1alpha1). Most of its keys are

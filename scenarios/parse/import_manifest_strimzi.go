@@ -8,7 +8,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/scenarios/strimzi"
+	"github.com/kafkasim/kafkasim/internal/formats/strimzi"
 )
 
 // A cluster and its topics can be imported from Strimzi's Kafka, KafkaNodePool and KafkaTopic

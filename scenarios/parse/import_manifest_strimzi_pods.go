@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/scenarios/strimzi"
+	"github.com/kafkasim/kafkasim/internal/formats/strimzi"
 )
 
 // readStrimziNames returns the cluster name, namespace and pod names defined by a Strimzi Kafka

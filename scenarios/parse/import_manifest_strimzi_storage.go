@@ -4,7 +4,7 @@ import (
 	"strconv"
 
 	"github.com/kafkasim/kafkasim/scenarios/quantity"
-	"github.com/kafkasim/kafkasim/scenarios/strimzi"
+	"github.com/kafkasim/kafkasim/internal/formats/strimzi"
 )
 
 // applyVolumeSize sets a cluster's disk size to the volumes of its smallest brokers, unless the

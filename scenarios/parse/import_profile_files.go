@@ -6,9 +6,9 @@ import (
 	"path"
 	"slices"
 
-	"github.com/kafkasim/kafkasim/scenarios/configfile"
-	"github.com/kafkasim/kafkasim/scenarios/regex"
-	"github.com/kafkasim/kafkasim/scenarios/textfile"
+	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 )
 
 // readOptionalFile returns the text of a file that the scenario does not name, or "" if it cannot be

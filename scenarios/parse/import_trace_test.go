@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/kafkasim/kafkasim/internal/golden"
+	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 )
 
 // hourlyTraceCSV returns a 24-hour trace with 10 records per second, and 1,000 at noon. Rows before

@@ -17,7 +17,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/diag"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/scenarios/textfile"
+	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 )
 
 // Options are the optional inputs of Scenario. The zero value is valid.

@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/golden"
+	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
 )
 
 // scenarioWithCluster returns a minimal scenario with the given cluster and one topic.

@@ -6,8 +6,8 @@ import (
 	"strconv"
 
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
-	"github.com/kafkasim/kafkasim/scenarios/textfile"
-	"github.com/kafkasim/kafkasim/scenarios/yamltree"
+	"github.com/kafkasim/kafkasim/internal/formats/textfile"
+	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
 )
 
 // Tree returns the YAML tree of a scenario file with o.Overrides applied, without validating the

@@ -6,7 +6,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios"
 	"github.com/kafkasim/kafkasim/scenarios/diag"
-	"github.com/kafkasim/kafkasim/scenarios/textfile"
+	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 )
 
 // A catalog lists the scenarios and lessons that the page can open.

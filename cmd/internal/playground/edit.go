@@ -5,7 +5,7 @@ import (
 	"errors"
 
 	"github.com/kafkasim/kafkasim/scenarios/diag"
-	"github.com/kafkasim/kafkasim/scenarios/rewrite"
+	"github.com/kafkasim/kafkasim/internal/formats/rewrite"
 	"github.com/kafkasim/kafkasim/scenarios/scenario"
 )
 

@@ -9,9 +9,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios/dependency"
+	"github.com/kafkasim/kafkasim/internal/formats/dependency"
 	"github.com/kafkasim/kafkasim/scenarios/parse"
-	"github.com/kafkasim/kafkasim/scenarios/textfile"
+	"github.com/kafkasim/kafkasim/internal/formats/textfile"
 )
 
 // contentSecurityPolicy allows only the server's own scripts. Charts need style attributes.

@@ -6,7 +6,7 @@ import (
 	"sync"
 
 	"github.com/kafkasim/kafkasim/models/result/playback"
-	"github.com/kafkasim/kafkasim/scenarios/rewrite"
+	"github.com/kafkasim/kafkasim/internal/formats/rewrite"
 )
 
 // A request is the body of POST /run. web/types.js declares the same types for the page.

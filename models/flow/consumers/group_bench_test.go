@@ -3,7 +3,7 @@ package consumers
 import (
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/large"
+	"github.com/kafkasim/kafkasim/internal/testsupport/large"
 	"github.com/kafkasim/kafkasim/scenarios"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/kafkasim/kafkasim/scenarios/timeseries"
+	"github.com/kafkasim/kafkasim/internal/formats/timeseries"
 )
 
 // Measurements holds the time series read from one file of monitoring data.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/kafkasim/kafkasim/scenarios/parse"
 	"github.com/kafkasim/kafkasim/scenarios/scenario/metricname"
-	"github.com/kafkasim/kafkasim/scenarios/timeseries"
+	"github.com/kafkasim/kafkasim/internal/formats/timeseries"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/kafkasim/kafkasim/models/result"
-	"github.com/kafkasim/kafkasim/scenarios/timeseries"
+	"github.com/kafkasim/kafkasim/internal/formats/timeseries"
 	"github.com/kafkasim/kafkasim/sim/format"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/kafkasim/kafkasim/internal/effort"
+	"github.com/kafkasim/kafkasim/internal/testsupport/effort"
 	"github.com/kafkasim/kafkasim/models/plan"
 )
 

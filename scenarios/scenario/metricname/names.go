@@ -2,7 +2,7 @@
 // package scenario describes each metric.
 //
 // The names are plain strings, because results store them and the Go API accepts any string. A
-// misspelt constant does not compile, and internal/tidy rejects a literal that is used as a name.
+// misspelt constant does not compile, and internal/testsupport/tidy rejects a literal that is used as a name.
 package metricname
 
 // Record counts.

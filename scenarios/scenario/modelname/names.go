@@ -1,7 +1,7 @@
 // Package modelname declares the names of the models, as --plane accepts them and results store them.
 //
 // The names are plain strings, because the Go API accepts any string. A misspelt constant does not
-// compile, and internal/tidy rejects a literal that is used as a name.
+// compile, and internal/testsupport/tidy rejects a literal that is used as a name.
 package modelname
 
 // The names of the models.

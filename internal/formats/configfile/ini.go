@@ -1,0 +1,35 @@
+package configfile
+
+import (
+	"strings"
+
+	"github.com/kafkasim/kafkasim/internal/regex"
+)
+
+// readSections parses a .properties or INI file. A property gets the name of its INI section as a
+// prefix, unless the section is [default] or [kafka]. Java ignores such headers in a .properties file.
+func readSections(name, text string, start Location) (all []Property, err error) {
+	if !strings.Contains(text, "[") || strings.HasSuffix(name, ".properties") {
+		return ReadProperties(text, start)
+	}
+	header := regex.Cached(`(?m)^[ \t]*\[([\w .:-]+)\][ \t]*(?:[#;].*)?$`)
+	headers := header.FindAllStringSubmatch(text, -1)
+	if len(headers) == 0 || len(headers) > maxPropertiesPerDocument {
+		return ReadProperties(text, start)
+	}
+	comment := regex.Cached(`(?m)(^|[ \t]);.*$`)
+	for i, body := range header.Split(text, -1) {
+		found, err := ReadProperties(comment.ReplaceAllString(body, ""), start)
+		if err != nil {
+			return nil, err
+		}
+		for _, p := range found {
+			if i > 0 && !IsEnvVarName(p.Name) && !strings.EqualFold(headers[i-1][1], "default") && !strings.EqualFold(headers[i-1][1], "kafka") {
+				p.Name = strings.ToLower(headers[i-1][1]) + "." + p.Name
+			}
+			all = append(all, p)
+		}
+		start.Line += strings.Count(body, "\n")
+	}
+	return all, nil
+}

@@ -1,0 +1,88 @@
+package configfile
+
+import (
+	"path"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/internal/regex"
+)
+
+// isNested reports whether a file is TOML or HOCON. Files in other syntaxes end with .conf too, but have no blocks.
+func isNested(name, text string) bool {
+	extension := strings.ToLower(path.Ext(name))
+	return extension == ".toml" || extension == ".hocon" || extension == ".conf" && !strings.HasPrefix(strings.TrimSpace(text), "{") &&
+		regex.Cached(`(?m)^[ \t]*[\w."-]+[ \t]*[=:]?[ \t]*\{[^{%]|^[ \t]*[\w.-]+[ \t]*=[ \t]*"`).MatchString(text) &&
+		!regex.Cached(`(?m)^[ \t]*(?:export |[A-Z_]+=|\{[{%])`).MatchString(text)
+}
+
+// A nestedReader reads what TOML and HOCON have in common: tables, blocks, dotted keys, strings and lists of scalars.
+// It follows neither includes nor references to blocks, and skips what it does not recognize.
+type nestedReader struct {
+	at       Location
+	prefixes []string // the name of the table, and of each open block
+	words    []string // of the current key or value
+	key      string   // "" until its separator has been read
+	keyLine  int
+	lists    int // the number of open brackets in the current value
+	all      []Property
+	indexes  map[string]int // in all, by name
+}
+
+func readNested(text string, start Location) []Property {
+	const token = `(?s:""".*?"""|'''.*?''')|"(?:[^"\\\n]|\\.)*"|'[^'\n]*'|(?:#|//).*|\$\{[^}\n]*\}|[{}\[\],=:\n]|[^\s{}\[\],=:#"]+(?:://[^\s,}\]]*)?`
+	r := nestedReader{at: start, prefixes: []string{""}, indexes: map[string]int{}}
+	for _, t := range regex.Cached(token).FindAllString(text+"\n", -1) {
+		if len(r.all) > maxPropertiesPerDocument || len(r.prefixes) > maxDepth {
+			break
+		}
+		r.read(t)
+		r.at.Line += strings.Count(t, "\n")
+	}
+	return r.all
+}
+
+func (r *nestedReader) read(token string) {
+	switch {
+	case token[0] == '#' || strings.HasPrefix(token, "//"):
+	case token == "{":
+		name := r.prefixes[len(r.prefixes)-1] + r.key + strings.Join(r.words, "")
+		r.prefixes, r.key, r.words, r.lists = append(r.prefixes, strings.TrimSuffix(name, ".")+"."), "", nil, 0
+	case token == "}":
+		r.finish()
+		r.prefixes = r.prefixes[:max(1, len(r.prefixes)-1)]
+	case token == "[" && r.key != "":
+		r.lists++
+	case token == "]" && r.key == "" && len(r.words) > 0 && len(r.prefixes) == 1:
+		r.prefixes[0], r.words = strings.Join(r.words, "")+".", nil
+		clear(r.indexes) // The tables of an array have the same name, but do not override each other.
+	case token == "[" || token == "]":
+		r.lists = max(0, r.lists-1)
+	case (token == "=" || token == ":") && r.key == "":
+		r.key, r.words, r.keyLine = strings.Join(r.words, ""), nil, r.at.Line
+	case token == "\n" && r.lists > 0:
+	case token == "\n" || token == "," && r.lists == 0:
+		r.finish()
+	default:
+		r.words = append(r.words, strings.Trim(token, `"'`))
+	}
+}
+
+// finish adds the current value. In HOCON, ${?NAME} keeps the previous value of a key unless the variable is set.
+func (r *nestedReader) finish() {
+	p := Property{Name: r.prefixes[len(r.prefixes)-1] + r.key, Value: strings.TrimSuffix(strings.Join(r.words, ""), ","), Location: Location{r.at.File, r.keyLine}}
+	hasValue := r.key != "" && len(r.words) > 0
+	if r.key, r.words, r.lists = "", nil, 0; !hasValue {
+		return
+	}
+	i, isKnown := r.indexes[p.Name]
+	variable, isOptional := strings.CutPrefix(p.Value, "${?")
+	switch {
+	case isOptional && isKnown:
+		r.all[i].Value = "${" + strings.TrimSuffix(variable, "}") + ":" + WithDefaults(r.all[i].Value) + "}"
+	case isOptional:
+	case isKnown:
+		r.all[i] = p
+	default:
+		r.indexes[p.Name], r.all = len(r.all), append(r.all, p)
+	}
+}

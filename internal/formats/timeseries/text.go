@@ -1,0 +1,72 @@
+package timeseries
+
+import (
+	"strings"
+
+	"github.com/kafkasim/kafkasim/internal/regex"
+)
+
+// detectSeparator returns the column separator: the candidate that occurs outside quotes in the
+// most lines. Tabs, semicolons and vertical bars win ties, because files that use them may have
+// commas in numbers. The fallback is a space, as gnuplot and R write. A first line such as "sep=;",
+// the spreadsheet convention, sets the separator and is removed.
+func detectSeparator(text string) (separator rune, rest string) {
+	if hint, after, _ := strings.Cut(text, "\n"); len(hint) == len("sep=;") && strings.HasPrefix(hint, "sep=") {
+		return rune(hint[4]), "#\n" + after // Replace the "sep=" line with a comment, so that line numbers do not change.
+	}
+	separator, maxLines := ' ', 0
+	for _, candidate := range "\t;|," {
+		lines, quoted, counted := 0, false, false
+		for _, r := range text {
+			switch {
+			case r == '"':
+				quoted = !quoted
+			case r == '\n':
+				counted = false
+			case r == candidate && !quoted && !counted:
+				lines, counted = lines+1, true
+			}
+		}
+		if lines > maxLines {
+			separator, maxLines = candidate, lines
+		}
+	}
+	return separator, text
+}
+
+// stripTableBorders removes the horizontal lines and outer vertical bars of tables from psql, MySQL
+// and Markdown, and psql's "(24 rows)" footer. Line numbers are preserved.
+func stripTableBorders(text string) string {
+	borderPattern := regex.Cached(`^ *([-+|=: ]*---[-+|=: ]*|\(\d+ \pL+\)) *$`)
+	lines := strings.Split(text, "\n")
+	for i, line := range lines {
+		if borderPattern.MatchString(line) {
+			line = ""
+		}
+		lines[i] = strings.Trim(strings.TrimSpace(line), "|")
+	}
+	return strings.Join(lines, "\n")
+}
+
+// spacesToTabs replaces the spaces between columns with tabs. A date and the time that follows it
+// stay in one column.
+func spacesToTabs(text string) string {
+	text = regex.Cached(`(\d{1,4}[-./]\d{1,2}[-./]\d{1,4}) +(\d{1,2}:\d\d)`).ReplaceAllString(text, "${1}T$2")
+	var out strings.Builder
+	quoted, afterSpace := false, true
+	for _, r := range text {
+		if r == '"' {
+			quoted = !quoted
+		}
+		if r == ' ' && !quoted {
+			if !afterSpace {
+				out.WriteByte('\t')
+			}
+			afterSpace = true
+			continue
+		}
+		afterSpace = r == '\n'
+		out.WriteRune(r)
+	}
+	return out.String()
+}

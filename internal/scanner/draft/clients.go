@@ -1,0 +1,371 @@
+package draft
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/internal/formats/writer"
+)
+
+// A client is a producer or consumer group of the scenario.
+type client struct {
+	parse.ApplicationClient
+	name        string
+	spelling    string                 // the name in reports; "" if it is the same
+	application *inventory.Application // nil for a client that stands in for unknown ones
+	topics      []string
+	topicDoubt  string // why the topics are a guess; "" if they are not
+
+	isPlaceholder           bool // the files have no consumer group
+	isNamedAfterApplication bool // the files do not give the ID of the group
+}
+
+// collectClients collects the producers and groups of all applications, and of ScaledObjects whose
+// application is not among the files.
+func (b *builder) collectClients() {
+	b.ClientLocations, b.AcksFixes = map[string]configfile.Location{}, map[configfile.Location]inventory.Replacement{}
+	b.EarlyCommits = map[string]inventory.EarlyCommit{}
+	if b.Profile != "" && !slices.ContainsFunc(b.found.Applications, func(a inventory.Application) bool {
+		return slices.ContainsFunc(a.Properties, func(p inventory.Property) bool { return p.HasProfile(b.Profile) })
+	}) {
+		b.note(configfile.Location{}, true, "no application has the profile %s; check --profile", b.Profile)
+	}
+	producers, groups := b.findClients(kafkaconfig.ProducerScope), b.findClients(kafkaconfig.ConsumerScope)
+	b.checkAllAcksWereRead(producers)
+	for i, s := range producers {
+		a := s.application
+		for _, p := range s.clients {
+			c := client{ApplicationClient: p, application: a}
+			c.name, c.spelling = s.nameOf(&p)
+			b.producers = b.addClient(b.producers, "producers.", c)
+		}
+		for _, g := range groups[i].clients {
+			b.groups = b.addClient(b.groups, "consumers.", groups[i].newGroup(&g))
+		}
+	}
+	for _, a := range b.found.Autoscalers {
+		if !slices.ContainsFunc(b.groups, func(g client) bool { return g.isScaledBy(a) }) {
+			b.groups = b.addClient(b.groups, "consumers.", client{name: a.Group, ApplicationClient: parse.ApplicationClient{Location: a.Location}})
+		}
+	}
+}
+
+// newGroup returns a consumer group of the source under its ID, or else under a name for its client.
+func (s *source) newGroup(g *parse.ApplicationClient) client {
+	c := client{ApplicationClient: *g, name: strings.ReplaceAll(g.Group.Value, "*", "-"), application: s.application}
+	if c.name == "" || strings.Contains(c.name, "${") || len(c.name) > 200 {
+		c.name, c.spelling = s.nameOf(g)
+		if c.isNamedAfterApplication = true; g.Channel != "" && !strings.HasSuffix(c.name, g.Channel) {
+			c.name, c.spelling = c.name+"-"+g.Channel, ""
+		}
+	}
+	if inventory.IsSourceFile(g.File) && strings.TrimRight(c.name, "-_.") != c.name { // It is only the prefix of a computed name.
+		c.spelling = path.Base(g.File)
+	}
+	return c
+}
+
+// uncheckedGroups returns the names of the groups whose handlers were not followed.
+func (b *builder) uncheckedGroups() (names []string) {
+	for i := range b.groups {
+		g := &b.groups[i]
+		isRead := func(other client) bool {
+			return other.IsHandlerRead && other.Location == g.Location && other.Group == g.Group
+		}
+		if g.application != nil && g.EarlyCommit.File == "" && !slices.ContainsFunc(b.groups, isRead) {
+			names = append(names, cmp.Or(b.Spellings["consumers."+g.name], g.name))
+		}
+	}
+	return names
+}
+
+func (c *client) isScaledBy(a inventory.Autoscaler) bool { return a.Group == c.name }
+
+// addClient appends a client under a valid name that no other has.
+func (b *builder) addClient(all []client, pathPrefix string, c client) []client {
+	spelling := cmp.Or(c.spelling, c.name)
+	if pathPrefix == "producers." || c.isNamedAfterApplication {
+		c.name = toName(c.name)
+	}
+	if b.hasClient(pathPrefix+c.name) && len(c.Topics) > 0 {
+		c.name += "-" + toName(c.Topics[0].Value)
+	}
+	for base, n := c.name, 2; b.hasClient(pathPrefix + c.name); n++ {
+		c.name = fmt.Sprintf("%s-%d", base, n)
+	}
+	if spelling != "" && c.name != spelling {
+		b.Spellings[pathPrefix+c.name] = spelling
+	}
+	if c.EarlyCommit.File != "" {
+		b.EarlyCommits[pathPrefix+c.name] = c.EarlyCommit
+	}
+	if c.File == "" && c.application != nil {
+		c.Location = c.application.Location
+	}
+	b.ClientLocations[pathPrefix+c.name] = c.Location
+	b.Frameworks[pathPrefix+c.name] = Framework{c.Framework, c.Channel}
+	for _, n := range c.Ignored {
+		b.Notes = inventory.AppendNote(b.Notes, n)
+	}
+	return append(all, c)
+}
+
+func (b *builder) hasClient(owner string) bool {
+	_, exists := b.ClientLocations[owner]
+	return exists
+}
+
+// checkAcksWasRead reports a weak acks value of an application that none of its producers has.
+func (b *builder) checkAcksWasRead(a *inventory.Application, producers []parse.ApplicationClient) {
+	effective, _ := configfile.SelectProfile(a.Properties, b.Profile)
+	for _, p := range effective {
+		if !parse.IsWeakAcksProperty(p.Name, p.Value) {
+			continue
+		}
+		if !slices.ContainsFunc(producers, func(c parse.ApplicationClient) bool {
+			return slices.ContainsFunc(c.Settings, func(s parse.ClientSetting) bool { return s.Name == "acks" && !s.IsDefault })
+		}) {
+			b.note(p.Location, true, "%s is not applied, because it is unclear which producer reads it", p.Name)
+		}
+	}
+}
+
+// linkClients assigns topics to the clients, adds the topics that only clients mention, and adds a
+// producer for the topics that have none.
+func (b *builder) linkClients() {
+	all := slices.Concat(pointers(b.producers), pointers(b.groups))
+	for _, c := range all {
+		b.linkBySettings(c)
+	}
+	if len(b.topics) == 0 {
+		b.topics = []topic{{Topic: inventory.Topic{Name: "events"}}}
+		b.inventedPaths = append(b.inventedPaths, b.topics[0].path())
+		b.Assumptions = append(b.Assumptions, "The files name no topic, so one with the brokers' defaults is simulated.")
+	}
+	for _, c := range all {
+		if len(c.topics) == 0 {
+			c.topics, c.topicDoubt = []string{b.mostSimilarTopic(c.name)}, "the application's settings name no topic"
+		}
+	}
+	other := client{name: "app"}
+	if len(b.producers) > 0 {
+		other.name = "other-producers"
+	}
+	producerCounts := b.countProducersByTopic()
+	for i := range b.topics {
+		if name := b.topics[i].Name; producerCounts[name] == 0 {
+			other.topics = append(other.topics, name)
+		}
+	}
+	if len(other.topics) > 0 {
+		if len(b.producers) > 0 {
+			b.Assumptions = append(b.Assumptions, fmt.Sprintf("The files have no producer for %d of the %d topics. The unknown producers are assumed to use acks=all.", len(other.topics), len(b.topics)))
+		}
+		traffic := b.chooseTraffic()
+		for _, p := range traffic.splitByRate(other) {
+			if b.producers = append(b.producers, p); b.definedProducers == 0 {
+				b.inventedPaths = append(b.inventedPaths, "producers."+p.name)
+			}
+		}
+	}
+	if len(b.groups) == 0 {
+		b.groups = []client{{name: "readers", topics: b.producers[0].topics[:1], isPlaceholder: true}}
+		b.Assumptions = append(b.Assumptions, "The files have no consumers, so one group is assumed to read one topic.")
+	}
+}
+
+func (b *builder) countProducersByTopic() map[string]int {
+	counts := map[string]int{}
+	for i := range b.producers {
+		for _, name := range b.producers[i].topics {
+			counts[name]++
+		}
+	}
+	return counts
+}
+
+func pointers(all []client) (list []*client) {
+	for i := range all {
+		list = append(list, &all[i])
+	}
+	return list
+}
+
+// linkBySettings assigns the topics that the settings of a client or its autoscaler name.
+func (b *builder) linkBySettings(c *client) {
+	named := c.Topics
+	for _, a := range b.found.Autoscalers {
+		if c.isScaledBy(a) && a.Topic != "" && (len(named) == 0 || named[0].Name == parse.LikelyTopic) {
+			named = []inventory.Property{{Value: toName(a.Topic), Location: a.Location}}
+		}
+	}
+	for _, p := range named {
+		if b.topicIndex(p.Value) < 0 {
+			b.topics = append(b.topics, topic{Topic: inventory.Topic{Name: p.Value, Location: p.Location}})
+		}
+		if !slices.Contains(c.topics, p.Value) {
+			c.topics = append(c.topics, p.Value)
+		}
+		if p.Name == parse.LikelyTopic {
+			c.topicDoubt = p.Location.String() + " names the topic, but not whether it is read or written"
+		}
+	}
+	c.Topics = named
+}
+
+// mostSimilarTopic returns the topic whose name shares the most words with a client's name.
+func (b *builder) mostSimilarTopic(name string) string {
+	words := strings.FieldsFunc(strings.ToLower(name), func(c rune) bool { return c < 'a' || c > 'z' })
+	score := func(t topic) (n int) {
+		for _, word := range words {
+			if len(word) > 2 && strings.Contains(strings.ToLower(t.Name), strings.TrimSuffix(word, "s")) {
+				n++
+			}
+		}
+		return n
+	}
+	return slices.MaxFunc(b.topics, func(x, y topic) int { return cmp.Compare(score(x), score(y)) }).Name
+}
+
+func (b *builder) writeClientTopics(c *client) {
+	switch list := writer.FlowList(c.topics, writer.Value); {
+	case c.topicDoubt != "":
+		b.guess("    topics", list, c.topicDoubt)
+	case len(c.Topics) > 0:
+		b.cite("    topics: "+list, c.Topics[0].Location.String())
+	default:
+		b.out.Linef("    topics: %s", list)
+	}
+}
+
+func (c *client) settings() (all []setting) {
+	for _, s := range c.Settings {
+		converted := setting{Property: s.Property, doubt: s.Doubt, library: c.Library.Library}
+		if s.IsDefault {
+			converted.framework, converted.Location = c.Framework, c.Location
+		} else if s.Doubt != "" {
+			converted.doubt = s.Location.String() + ": " + s.Doubt
+		}
+		all = append(all, converted)
+	}
+	return all
+}
+
+// withRequiredTLS adds security.protocol to the settings of a client that has none, if the cluster accepts only TLS.
+func (b *builder) withRequiredTLS(c *client, all []setting) []setting {
+	const name = "security.protocol"
+	if b.Cluster.TLSOnly.File == "" || slices.ContainsFunc(all, func(s setting) bool { return s.Name == name }) {
+		return all
+	}
+	return append(all, setting{Property: inventory.Property{Name: name, Value: "SSL", Location: b.Cluster.TLSOnly}, library: c.Library.Library})
+}
+
+// writeProducers writes the producers. A topic's producers get equal shares of its traffic.
+func (b *builder) writeProducers() {
+	traffic, producerCounts := b.chooseTraffic(), b.countProducersByTopic()
+	b.out.Lines("producers:")
+	for i := range b.producers {
+		p := &b.producers[i]
+		rate := 0.0
+		for _, name := range p.topics {
+			rate += traffic.rateOf(name, b.topicCount) / float64(producerCounts[name])
+		}
+		b.startEntry(p.removeSettings)
+		b.out.Linef("  - name: %s", writer.Value(p.name))
+		b.writeClientTopics(p)
+		b.writeClientLibrary(p)
+		if traffic.shares != nil && (p.application == nil || len(p.topics) == 1 && p.topicDoubt == "") {
+			b.cite("    rate: "+traffic.formatRate(rate), traffic.file)
+		} else {
+			b.guess("    rate", traffic.formatRate(rate), traffic.source)
+		}
+		b.guess("    record_size", "1 KiB", "the files do not give it")
+		b.writeKeys(p)
+		settings := p.settings()
+		if (len(b.producers) == 1 || b.definedProducers == 0) && p.application == nil {
+			acks := inventory.Property{Name: "acks", Value: p.Library.DefaultAcks().SettingValue()}
+			settings = []setting{{Property: acks, doubt: "the files have no producer settings", library: p.Library.Library}}
+		}
+		b.writeConfig("    ", kafkaconfig.ProducerScope, b.withRequiredTLS(p, settings))
+	}
+}
+
+func (b *builder) writeGroups() {
+	traffic := b.chooseTraffic()
+	b.out.Lines("consumers:")
+	for i := range b.groups {
+		g := &b.groups[i]
+		if b.startEntry(g.removeSettings); g.isPlaceholder {
+			b.guess("  - group", writer.Value(g.name), "the files have no consumers")
+		} else {
+			b.out.Linef("  - group: %s", writer.Value(g.name))
+		}
+		b.writeClientTopics(g)
+		b.writeClientLibrary(g)
+		if g.ShareGroup.File != "" {
+			b.value("    protocol", inventory.Property{Value: "share", Location: g.ShareGroup})
+		}
+		if g.EarlyCommit.File != "" {
+			b.value("    commit", inventory.Property{Value: "before_processing", Location: g.EarlyCommit.Location})
+		}
+		b.writeGroupSize(g)
+		rate := 0.0
+		for _, name := range g.topics {
+			rate += traffic.rateOf(name, b.topicCount)
+		}
+		// One consumer at half of its capacity could process the group's traffic.
+		b.guess("    processing", fmt.Sprintf("%.3g ms", min(1, 500/rate)), "time per record; the files do not give it")
+		b.writeConfig("    ", kafkaconfig.ConsumerScope, b.withRequiredTLS(g, g.settings()))
+	}
+}
+
+// writeGroupSize writes the number of pods, and of consumers in each.
+func (b *builder) writeGroupSize(g *client) {
+	if _, ok := inventory.Count(g.Concurrency); ok {
+		b.value("    concurrency", g.Concurrency)
+	}
+	if i := slices.IndexFunc(b.found.Autoscalers, g.isScaledBy); i >= 0 {
+		a := b.found.Autoscalers[i]
+		if id := "autoscaler " + a.Location.String(); !b.rejected[id] {
+			b.writeAutoscaler(a)
+			b.markOptional(id, a.Location)
+			return
+		}
+	}
+	size := g.Members
+	if g.application != nil {
+		size = cmp.Or(size, g.application.Replicas)
+	}
+	b.count("    members", size, usualNodeCount, "the files do not give the number of pods")
+}
+
+// writeAutoscaler adds one line, which refers to the manifest or, if that is not on disk, has its values.
+func (b *builder) writeAutoscaler(a inventory.Autoscaler) {
+	if a.Settings == nil {
+		b.out.Lines("    autoscaler: {from: " + writer.Value(b.Reference(a.File)) + "}")
+		return
+	}
+	var keys []string
+	for _, p := range a.Settings {
+		keys = append(keys, p.Name+": "+p.Value)
+	}
+	b.cite("    autoscaler: {"+strings.Join(keys, ", ")+"}", a.Location.String())
+}
+
+func (b *builder) writeAlerts() {
+	b.out.Section("alerts:", func() {
+		for _, file := range b.found.AlertFiles {
+			if id := "alerts " + file; !b.rejected[id] {
+				b.out.Lines("  - " + writer.Value(b.Reference(file)))
+				b.markOptional(id, configfile.Location{File: file})
+			}
+		}
+	})
+}

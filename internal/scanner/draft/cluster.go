@@ -1,0 +1,220 @@
+package draft
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"unicode"
+
+	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/internal/formats/writer"
+)
+
+// manifestLineID identifies the from: key of a Strimzi cluster.
+const manifestLineID = "manifests"
+
+// usualNodeCount is the guess for the number of brokers, controllers and racks.
+const usualNodeCount = 3
+
+func (b *builder) writeCluster() {
+	c := b.Cluster
+	b.startEntry(b.removeClusterSettings)
+	b.out.Lines("cluster:")
+	if _, hasBrokers := inventory.Count(c.Brokers); c.Format == inventory.Strimzi && !c.IsRendered && hasBrokers && !b.rejected[manifestLineID] {
+		b.writeStrimziCluster()
+		return
+	}
+	b.writeVersion()
+	b.writeBrokers()
+	b.writeControllers()
+	b.writeHardware()
+	b.writeConfig("  ", kafkaconfig.BrokerScope, b.withTieredStorage(b.brokerSettings()))
+}
+
+// writeStrimziCluster refers to the manifests, so that the scenario has their zones and pod names.
+func (b *builder) writeStrimziCluster() {
+	var names []string
+	for _, file := range b.Cluster.Files {
+		names = append(names, writer.Value(b.Reference(file)))
+	}
+	from := strings.Join(names, ", ")
+	if len(names) > 1 {
+		from = "[" + from + "]"
+	}
+	b.out.Lines("  from: " + from)
+	b.markOptional(manifestLineID, configfile.Location{})
+	if b.brokerCount, _ = inventory.Count(b.Cluster.Brokers); b.needsRackGuess {
+		b.guess("  racks", min(usualNodeCount, b.brokerCount), rackGuessReason)
+		b.StandIns[racksPath] = true
+	}
+	if b.Cluster.Controllers.Value == "" {
+		b.writeControllers()
+	}
+	b.writeHardware()
+	if len(b.brokerOverrides) > 0 {
+		b.out.Commented("  config: {"+strings.Join(b.brokerOverrides, ", ")+"}", "# turns off what is not modelled")
+	}
+}
+
+const rackGuessReason = "the files do not list the zones"
+
+// writeVersion writes the Kafka version, or the nearest one that a scenario accepts.
+func (b *builder) writeVersion() {
+	version := b.Cluster.Version
+	number := regex.Cached(`^\d\.\d+`).FindString(configfile.WithDefaults(version.Value))
+	version.Value = number
+	switch zooKeeper, hasZooKeeper := b.Cluster.FindZooKeeper(); {
+	case number == "" && hasZooKeeper:
+		b.cite(fmt.Sprintf("  kafka: %q", scenario.V39), "the last version with ZooKeeper, which "+zooKeeper.String()+" uses")
+	case number != "" && (number < "3.3" || !b.value("  kafka", version)) && number < "4":
+		b.guess("  kafka", scenario.V37, "the oldest version that is modelled; "+version.Location.String()+" has "+number)
+	}
+}
+
+func (b *builder) writeBrokers() {
+	c := b.Cluster
+	if len(c.BrokerRacks) > 0 {
+		b.brokerCount = len(c.BrokerRacks)
+		brokers := writer.FlowList(c.BrokerRacks, func(rack inventory.Property) string {
+			return "{rack: " + writer.Value(toName(rack.Value)) + "}"
+		})
+		b.cite("  brokers: "+brokers, c.BrokerRacks[0].Location.String())
+		return
+	}
+	const maxPlausibleReplicas = 9 // three in each of three zones; a higher value is a mistake, and no evidence of brokers
+	atLeast, _ := inventory.Count(b.brokerDefault(DefaultReplicationSetting))
+	for i := range b.topics {
+		if replicas, _ := inventory.Count(b.topics[i].ReplicationFactor); replicas <= maxPlausibleReplicas {
+			atLeast = max(atLeast, replicas)
+		}
+	}
+	racks, _ := inventory.Count(c.RackCount)
+	b.brokerCount = b.count("  brokers", c.Brokers, max(cmp.Or(c.MinBrokers, racks, usualNodeCount), atLeast), "the files do not give the number of brokers")
+	b.StandIns[brokersPath] = c.Brokers.Value == ""
+	if c.RackAwareness.Value != "" || c.RackCount.Value != "" {
+		b.count("  racks", c.RackCount, min(usualNodeCount, b.brokerCount), rackGuessReason)
+		// The files of MSK always have its subnets, although their number may be unknown.
+		b.StandIns[racksPath] = c.RackCount.Value == "" && c.Format != inventory.FormatMSK
+	} else if c.Format == "" || c.Format == inventory.ToolOutput {
+		b.guess("  racks", min(usualNodeCount, b.brokerCount), "the files do not show whether the brokers have racks")
+		b.StandIns[racksPath] = true
+	}
+}
+
+func (b *builder) writeControllers() {
+	c := b.Cluster
+	if c.Controllers.Value != "0" {
+		b.count("  controllers", c.Controllers, usualNodeCount, "the files do not give the number of controllers")
+		return
+	}
+	b.value("  controllers", c.Controllers)
+	if voters, _ := inventory.Count(c.Voters); voters > 0 {
+		b.value("  voters", c.Voters)
+	}
+}
+
+// writeHardware writes the instance type and the disk size. Logs start full only if the disk size is
+// unknown, because the guessed traffic could overflow it.
+func (b *builder) writeHardware() {
+	c := b.Cluster
+	b.out.Section("  hardware:", func() {
+		b.value("    profile", c.InstanceType)
+		b.value("    disk", c.DiskSize)
+		throughput, limit := c.DiskThroughput, scenario.VolumeBandwidth(c.InstanceType.Value)
+		if rate, err := quantity.ParseThroughput(throughput.Value); err == nil && limit > 0 {
+			if rate > limit {
+				throughput.Value = fmt.Sprintf("%g MB/s", float64(limit)/1e6)
+			}
+			b.value("    disk_write", throughput)
+			b.value("    disk_read", throughput)
+		}
+	})
+	if c.DiskSize.Value == "" {
+		b.out.Commented("  logs: full", "# use empty for a new cluster")
+	} else {
+		b.out.Commented("  # logs: full", "# enable it once the rates are right; guessed ones may overflow the disks")
+	}
+}
+
+// brokerSettings returns the cluster's settings. A durability setting is a guess if the brokers
+// disagree on it, or if no file defines the cluster.
+func (b *builder) brokerSettings() []setting {
+	c := b.Cluster
+	if c.Format == "" && slices.ContainsFunc(b.topics, func(t topic) bool { return minISROf(&t.Topic) == "" }) {
+		b.StandIns[minISRPath] = true
+		return []setting{{Property: inventory.Property{Name: "min.insync.replicas", Value: "2"}, doubt: "the files define no cluster"}}
+	}
+	all := settingsOf(c.Settings)
+	if _, isSet := configfile.Find(c.Settings, "min.insync.replicas"); c.HasUnknownDefaults && !isSet {
+		b.StandIns[minISRPath] = true
+		all = append(all, setting{
+			Property: inventory.Property{Name: "min.insync.replicas", Value: usualValue("min.insync.replicas", b.brokerCount)},
+			doubt:    "the default of " + c.Format + " is not known",
+		})
+	}
+	for _, p := range c.Conflicts {
+		if !kafkaconfig.IsDurabilitySetting(p.Name) {
+			continue
+		}
+		all = slices.DeleteFunc(all, func(s setting) bool { return s.Name == p.Name })
+		if p.Name != DefaultReplicationSetting { // Each topic that needs it gets a guess.
+			all = append(all, setting{Property: p, doubt: "the brokers have different values, such as " + p.Location.String()})
+		}
+	}
+	return b.withZooKeeperSession(all)
+}
+
+// withZooKeeperSession adds the session timeout of a cluster that uses ZooKeeper, and notes how it is simulated.
+func (b *builder) withZooKeeperSession(all []setting) []setting {
+	isSession := func(s setting) bool { return s.Name == kafkaconfig.ZooKeeperSessionSetting }
+	all = slices.DeleteFunc(all, isSession)
+	at, hasZooKeeper := b.Cluster.FindZooKeeper()
+	if !hasZooKeeper {
+		return all
+	}
+	session, _ := configfile.Find(b.Cluster.Settings, kafkaconfig.ZooKeeperSessionSetting)
+	if millis, _ := inventory.Count(session); millis <= 0 {
+		session = inventory.Property{Name: kafkaconfig.ZooKeeperSessionSetting, Value: kafkaconfig.DefaultZooKeeperSessionMillis, Location: at}
+	}
+	b.note(at, false, "ZooKeeper is simulated as dedicated KRaft controllers that detect a dead broker after its session timeout of %s ms",
+		configfile.WithDefaults(session.Value))
+	return append(all, setting{Property: session})
+}
+
+// withTieredStorage enables tiered storage if a topic uses it and the brokers' settings do not mention it.
+func (b *builder) withTieredStorage(all []setting) []setting {
+	if _, isSet := configfile.Find(b.Cluster.Settings, kafkaconfig.TieredClusterSetting); isSet {
+		return all
+	}
+	for i := range b.topics {
+		if p, _ := configfile.Find(b.topics[i].Settings, kafkaconfig.TieredTopicSetting); strings.EqualFold(p.Value, "true") {
+			p.Name = kafkaconfig.TieredClusterSetting
+			return append(all, setting{Property: p, doubt: "topic " + b.topics[i].Name + " uses tiered storage"})
+		}
+	}
+	return all
+}
+
+// brokerDefault returns a broker setting. It is missing if the brokers disagree on it.
+func (b *builder) brokerDefault(name string) inventory.Property {
+	if _, differs := configfile.Find(b.Cluster.Conflicts, name); differs {
+		return inventory.Property{}
+	}
+	p, _ := configfile.Find(b.Cluster.Settings, name)
+	return p
+}
+
+// toName replaces the characters that a topic, rack or producer name cannot have.
+func toName(text string) string {
+	words := strings.FieldsFunc(text, func(c rune) bool {
+		return c > unicode.MaxASCII || !unicode.IsLetter(c) && !unicode.IsDigit(c) && !strings.ContainsRune("_.-", c)
+	})
+	name := strings.Trim(strings.Join(words, "-"), ".-")
+	return cmp.Or(name[:min(len(name), 200)], "unnamed")
+}

@@ -1,0 +1,332 @@
+package draft
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/internal/formats/clue"
+	"github.com/kafkasim/kafkasim/internal/formats/dependency"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/internal/regex"
+)
+
+// A source is an application with the clients of one kind that it has.
+type source struct {
+	application *inventory.Application
+	clients     []parse.ApplicationClient
+}
+
+// nameOf returns the name of a client in the scenario, and as a report shows it. A client in source code is called
+// after its client.id, or else its service. If the service has several constructors, all but the one in its main file
+// also get the name of their file, so that a new client does not take over the name of another.
+func (s *source) nameOf(c *parse.ApplicationClient) (name, spelling string) {
+	service := s.application.Name
+	if !inventory.IsSourceFile(s.application.File) {
+		return s.nameInFiles(c)
+	}
+	hasOther := func(isSimilar func(other *parse.ApplicationClient) bool) bool {
+		return slices.ContainsFunc(s.clients, func(other parse.ApplicationClient) bool { return other.Location != c.Location && isSimilar(&other) })
+	}
+	file := path.Base(c.File)
+	stem := strings.TrimSuffix(file, path.Ext(file))
+	isMain := slices.Contains([]string{"main", "index", "app", "__init__", "Program"}, stem)
+	if isMain && path.Dir(c.File) != "." && (service == "" || path.Base(path.Dir(c.File)) != service) {
+		stem = path.Base(path.Dir(c.File))
+		file, isMain = stem+"/"+file, stem == "src"
+	}
+	switch folder := folderName(c.File); {
+	case c.ID != "" && !hasOther(func(other *parse.ApplicationClient) bool { return other.ID == c.ID }):
+		return c.ID, c.ID
+	case hasOther(func(other *parse.ApplicationClient) bool { return other.File == c.File }):
+		stem, file = fmt.Sprintf("%s-line-%d", stem, c.Line), fmt.Sprintf("%s:%d", file, c.Line)
+	case service != "" && (isMain || !hasOther(func(*parse.ApplicationClient) bool { return true })):
+		return service, service
+	case service == "" && folder != "" && !hasOther(func(other *parse.ApplicationClient) bool { return folderName(other.File) == folder }):
+		return folder, folder
+	}
+	return strings.TrimPrefix(service+"-"+stem, "-"), path.Join(service, file)
+}
+
+// folderName returns the nearest folder with a specific name if a file has a generic one, such as writer.go, and otherwise "".
+func folderName(file string) string {
+	generic := regex.Cached(`(?i)^(kafka)?[_-]?((writer|reader|produce|producer|consume|consumer|publisher|client|util|helper)s?|src|lib|pkg|internal|cmd)?$`)
+	if !generic.MatchString(strings.TrimSuffix(path.Base(file), path.Ext(file))) {
+		return ""
+	}
+	for _, folder := range slices.Backward(strings.Split(path.Dir(file), "/")) {
+		if !generic.MatchString(folder) {
+			return strings.Trim(folder, ".")
+		}
+	}
+	return ""
+}
+
+// nameInFiles is nameOf for a client that settings files configure.
+func (s *source) nameInFiles(c *parse.ApplicationClient) (name, spelling string) {
+	if name = s.application.Name; len(s.clients) > 1 {
+		name = strings.TrimSuffix(name+"-"+c.Channel, "-")
+	}
+	if s.application.Name == "application" { // It is only the name of the file.
+		return name, cmp.Or(c.Channel, name)
+	}
+	return name, name
+}
+
+// findClients returns the clients of each application, followed by those of each program. The clients in a
+// program's code replace those that its settings files suggest.
+func (b *builder) findClients(scope kafkaconfig.SettingScope) []source {
+	var inFiles, inCode []source
+	for i := range b.found.Applications {
+		a := &b.found.Applications[i]
+		inFiles = append(inFiles, source{a, b.Cache.ApplicationClients(scope, a, b.Profile)})
+	}
+	for _, p := range b.found.Programs {
+		inCode = append(inCode, source{&p.Application, b.clientsOfProgram(scope, p, inFiles)})
+	}
+	for i, p := range b.found.Programs {
+		for k, s := range inFiles {
+			inFiles[k].clients = slices.DeleteFunc(slices.Clone(s.clients), func(c parse.ApplicationClient) bool {
+				return isReadBy(inCode[i].clients, &c) || p.IsConfiguredBy(s.application) && b.isOverruled(&c, s.application) ||
+					(p.IsConfiguredBy(s.application) || mayRun(s.application, &c, inCode[i].clients)) && isReplaced(&c, s.application, p, scope, inCode[i].clients)
+			})
+			if p.IsConfiguredBy(s.application) {
+				markEarlyChannels(inFiles[k].clients, p)
+			}
+		}
+	}
+	return append(inFiles, inCode...)
+}
+
+// markEarlyChannels marks the consumers whose channels a program acknowledges first.
+func markEarlyChannels(clients []parse.ApplicationClient, p *inventory.Program) {
+	for _, channel := range p.EarlyChannels {
+		if i := slices.IndexFunc(clients, func(c parse.ApplicationClient) bool { return c.Channel == channel.Value }); i >= 0 && channel.Value != "" {
+			clients[i].EarlyCommit = inventory.EarlyCommit{
+				Location: channel.Location, IsCertain: true, Cause: "an acknowledgment before the processing", Fix: "Use Strategy.POST_PROCESSING.",
+			}
+		}
+	}
+}
+
+// isReadBy reports whether a client in code takes acks from the same line as a client of the settings files. If that
+// client has no acks, the line of any other setting counts.
+func isReadBy(inCode []parse.ApplicationClient, c *parse.ApplicationClient) bool {
+	acks := ownAcks(c)
+	isShared := func(s parse.ClientSetting) bool {
+		if acks != nil {
+			return s.Name == "acks" && !s.IsDefault && s.Location == acks.Location
+		}
+		return isGeneral(c) && !s.IsDefault && s.Line > 0 && slices.ContainsFunc(c.Settings, func(own parse.ClientSetting) bool { return own.Location == s.Location })
+	}
+	return c.Channel == "" && slices.ContainsFunc(inCode, func(other parse.ApplicationClient) bool { return slices.ContainsFunc(other.Settings, isShared) })
+}
+
+// isOverruled reports whether a container's weak acks has no effect, because each producer of its programs has a
+// constant. It then adds a note.
+func (b *builder) isOverruled(c *parse.ApplicationClient, a *inventory.Application) bool {
+	acks := ownAcks(c)
+	if acks == nil || !clue.IsWeakAcks(acks.Value) || !isGeneral(c) || a.Line == 0 || !a.Owners.IsCertain {
+		return false
+	}
+	var constants []inventory.Property
+	for _, owner := range b.found.Programs {
+		for i := 0; i < len(owner.Clients) && owner.IsConfiguredBy(a); i++ {
+			if code := &owner.Clients[i]; code.Scope == kafkaconfig.ProducerScope {
+				constants = append(constants, constantAcks(code))
+			}
+		}
+	}
+	if len(constants) == 0 || slices.Contains(constants, inventory.Property{}) {
+		return false
+	}
+	text := "this value of acks is not applied, because the code has a constant in " + constants[0].Location.String()
+	b.Notes = inventory.AppendNote(b.Notes, inventory.Note{Location: acks.Location, Text: text, NeedsAction: true})
+	return true
+}
+
+// constantAcks returns the acks of a producer if nothing outside its code can change it, and otherwise the zero value.
+func constantAcks(code *inventory.CodeClient) (constant inventory.Property) {
+	for i := range code.Settings {
+		if s := &code.Settings[i]; strings.HasSuffix(strings.ToLower(s.Name), "acks") {
+			if s.IsUnknown || s.MayBeUnset || s.IsOverridable || len(s.Values) != 1 || strings.Contains(s.Values[0].Value, "${") {
+				return inventory.Property{}
+			}
+			constant = s.Values[0]
+		}
+	}
+	return constant
+}
+
+// mayRun reports whether a container's client has no settings that decide durability, and the library of some
+// clients in code. It is probably one of those, so the defaults of the library do not apply to it.
+func mayRun(a *inventory.Application, c *parse.ApplicationClient, inCode []parse.ApplicationClient) bool {
+	return a.Line > 0 && c.Framework == "" &&
+		!slices.ContainsFunc(c.Settings, func(s parse.ClientSetting) bool { return s.Name == "acks" || strings.HasPrefix(s.Name, "enable.auto.") }) &&
+		slices.ContainsFunc(inCode, func(other parse.ApplicationClient) bool { return other.Library.Library == c.Library.Library })
+}
+
+// isGeneral reports whether the settings of a client may be for any that the application's code creates.
+func isGeneral(c *parse.ApplicationClient) bool {
+	return c.Channel == "" && (c.Framework == "" || c.Framework == parse.SpringBootName || c.Library.HasFramework())
+}
+
+// settingsOfProgram returns the client that a program's files configure, or nil. The last one with acks wins,
+// because containers come after files.
+func settingsOfProgram(p *inventory.Program, all []source) (found *parse.ApplicationClient) {
+	isForFramework := slices.ContainsFunc(p.Clients, func(code inventory.CodeClient) bool { return code.Source == inventory.SettingsFiles })
+	for _, s := range all {
+		for k := range s.clients {
+			c := &s.clients[k]
+			if p.IsConfiguredBy(s.application) && (isGeneral(c) || c.Channel == "" && isForFramework) && (found == nil || ownAcks(found) == nil || ownAcks(c) != nil) {
+				found = c
+			}
+		}
+	}
+	return found
+}
+
+// ownAcks returns the acks that a file sets for a client, or nil.
+func ownAcks(c *parse.ApplicationClient) *parse.ClientSetting {
+	if i := slices.IndexFunc(c.Settings, func(s parse.ClientSetting) bool { return s.Name == "acks" && !s.IsDefault }); i >= 0 {
+		return &c.Settings[i]
+	}
+	return nil
+}
+
+// isReplaced reports whether a client of a program's files is one of those in its code, or does not exist.
+func isReplaced(
+	c *parse.ApplicationClient, a *inventory.Application, p *inventory.Program, scope kafkaconfig.SettingScope, inCode []parse.ApplicationClient,
+) bool {
+	if acks := ownAcks(c); !isGeneral(c) || acks != nil && clue.IsWeakAcks(acks.Value) && (a.Line > 0 || len(inCode) == 0) {
+		return false // The container may run another program, or the code may read the value in a way that was not found.
+	}
+	hasOnlyDefaults := scope == kafkaconfig.ProducerScope && !slices.ContainsFunc(c.Settings, func(s parse.ClientSetting) bool { return !s.IsDefault })
+	return slices.ContainsFunc(p.Clients, func(code inventory.CodeClient) bool {
+		if c.Framework == parse.SpringBootName {
+			isEqual := hasOnlyDefaults && code.Defaults == "" && cmp.Or(code.Library, kafkaconfig.Java) == cmp.Or(c.Library.Library, kafkaconfig.Java)
+			return code.Scope == scope && (code.Source == inventory.SettingsFiles || len(code.Settings) > 0 || isEqual)
+		}
+		return code.Scope == scope
+	})
+}
+
+// clientsOfProgram returns the clients in a program's code. Those with the same settings are one client.
+func (b *builder) clientsOfProgram(scope kafkaconfig.SettingScope, p *inventory.Program, inFiles []source) (all []parse.ApplicationClient) {
+	for i := range p.Clients {
+		code := &p.Clients[i]
+		if code.Scope != scope {
+			continue
+		}
+		c := b.clientInContainers(code, p, inFiles)
+		// The default in the code is probably for development if the files define other topics.
+		c.Topics = slices.DeleteFunc(slices.Clone(c.Topics), func(t inventory.Property) bool {
+			return t.Name == parse.DefaultTopic && len(b.topics) > 0 && b.topicIndex(t.Value) < 0
+		})
+		for _, s := range code.Settings {
+			if s.Fix != (inventory.Replacement{}) {
+				b.AcksFixes[s.Values[0].Location] = s.Fix
+			}
+		}
+		if k := slices.IndexFunc(all, func(other parse.ApplicationClient) bool { return isSameClient(&c, &other) }); k >= 0 {
+			same := &all[k]
+			same.Topics, same.EarlyCommit = append(same.Topics, c.Topics...), cmp.Or(same.EarlyCommit, c.EarlyCommit)
+			if same.Ignored = append(same.Ignored, c.Ignored...); same.Group.Value == "" {
+				same.Group = c.Group
+			}
+		} else {
+			all = append(all, c)
+		}
+	}
+	return all
+}
+
+// clientInContainers returns a client with the variables of all containers that may run it. The files do not show
+// which of them create a client of a shared package, so it gets a note if it is safe only with another's variables.
+func (b *builder) clientInContainers(code *inventory.CodeClient, p *inventory.Program, inFiles []source) parse.ApplicationClient {
+	resolver := b.resolvers[p]
+	isForeign := func(a *inventory.Application) bool {
+		return !p.IsConfiguredBy(a) || resolver.RunsOtherCommand(a, code.File)
+	}
+	own := slices.DeleteFunc(slices.Clone(inFiles), func(s source) bool { return isForeign(s.application) })
+	without := func(isIgnored func(*inventory.Application) bool) parse.ApplicationClient {
+		kept := slices.DeleteFunc(slices.Clone(own), func(s source) bool { return isIgnored(s.application) })
+		return parse.CodeClient(code, p, resolver.Without(isIgnored), settingsOfProgram(p, kept))
+	}
+	c := without(isForeign)
+	containers := slices.DeleteFunc(slices.Clone(own), func(s source) bool { return !mayRunClient(s.application) })
+	if len(containers) < 2 || mayLoseRecords(&c, code.Scope) {
+		return c
+	}
+	for _, s := range containers {
+		alone := without(func(a *inventory.Application) bool { return a != s.application && a.IsContainer() })
+		if mayLoseRecords(&alone, code.Scope) {
+			text := fmt.Sprintf("this %s can lose records if %s (%s) runs it, because only other containers have safe settings for it",
+				code.Scope, s.application.Name, s.application.Location)
+			c.Ignored = append(c.Ignored, inventory.Note{Location: code.Location, Text: text, AffectsDurability: true, IsUnread: true})
+			break
+		}
+	}
+	return c
+}
+
+// mayRunClient reports whether an application is a container that certainly runs its program, or has settings for Kafka.
+func mayRunClient(a *inventory.Application) bool {
+	return a.IsContainer() && (a.Owners.IsCertain && a.Image != "" || slices.ContainsFunc(a.Properties, func(p inventory.Property) bool {
+		return clue.ContainsAny(strings.ToLower(p.Name), "kafka", "broker", "bootstrap", "topic", "acks")
+	}))
+}
+
+// mayLoseRecords reports whether a client has a weak acks, or commits records that it has not processed.
+func mayLoseRecords(c *parse.ApplicationClient, scope kafkaconfig.SettingScope) bool {
+	if scope != kafkaconfig.ProducerScope {
+		return c.HasEarlyAutoCommit || c.EarlyCommit.File != ""
+	}
+	acks := c.Library.DefaultAcks().SettingValue()
+	for _, s := range c.Settings {
+		if s.Name == "acks" {
+			acks = s.Value
+		}
+	}
+	return clue.IsWeakAcks(acks)
+}
+
+// isSameClient reports whether a client has the group and the settings of an earlier one. Each line that sets a weak acks or
+// commits early stays a client of its own, because each needs an edit.
+func isSameClient(a, b *parse.ApplicationClient) bool {
+	haveSameCommits := a.EarlyCommit == b.EarlyCommit || b.EarlyCommit.File == "" && a.Location == b.Location && a.Group == b.Group
+	return haveSameCommits && a.Library.Library == b.Library.Library && (a.Group.Value == b.Group.Value || a.Group.Value == "" || b.Group.Value == "") &&
+		slices.EqualFunc(a.Settings, b.Settings, func(x, y parse.ClientSetting) bool {
+			isWeak := x.Name == "acks" && clue.IsWeakAcks(x.Value)
+			return x.Name == y.Name && strings.EqualFold(x.Value, y.Value) && x.Doubt == y.Doubt && (!isWeak || x.Location == y.Location)
+		})
+}
+
+// checkAllAcksWereRead checks each application. The settings of a program are checked against all its producers.
+func (b *builder) checkAllAcksWereRead(producers []source) {
+	for _, s := range producers[:len(b.found.Applications)] {
+		clients := s.clients
+		for i, p := range b.found.Programs {
+			inCode := producers[len(b.found.Applications)+i].clients
+			if p.IsConfiguredBy(s.application) || slices.ContainsFunc(inCode, func(c parse.ApplicationClient) bool {
+				acks := ownAcks(&c)
+				return acks != nil && slices.ContainsFunc(s.application.Properties, func(p inventory.Property) bool { return p.Location == acks.Location })
+			}) {
+				clients = slices.Concat(clients, inCode)
+			}
+		}
+		b.checkAcksWasRead(s.application, clients)
+	}
+}
+
+// isUsedInCode reports whether the source code that was read creates a client with a library.
+func (b *builder) isUsedInCode(library *dependency.Client) bool {
+	return slices.ContainsFunc(b.found.Programs, func(p *inventory.Program) bool {
+		return (strings.HasPrefix(p.Root+"/", path.Dir(library.File)+"/") || path.Dir(library.File) == ".") && len(p.Clients) > 0 ||
+			slices.ContainsFunc(p.Clients, func(c inventory.CodeClient) bool { return strings.HasPrefix(c.File, path.Dir(library.File)+"/") })
+	})
+}

@@ -1,0 +1,198 @@
+// Package draft writes the scenario for an inventory of configuration files. Each value has a
+// comment that gives its file and line, or marks it as a guess.
+package draft
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/scenarios/failure"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/internal/formats/textfile"
+	"github.com/kafkasim/kafkasim/internal/formats/writer"
+)
+
+// Options supply what the files leave open.
+type Options struct {
+	Profile          string  // Spring or Quarkus profile; "" selects the one for production
+	RecordsPerSecond float64 // total traffic; 0 uses a traffic file or an assumption
+	// Reference returns the name by which the scenario refers to an input file.
+	Reference func(path string) string
+	// ReadFile reads a file by the name that Reference returned.
+	ReadFile parse.ReadFile
+	// Cache saves work if several drafts have the same applications. It may be nil.
+	Cache *parse.ClientCache
+}
+
+// A Draft is a generated scenario.
+type Draft struct {
+	Text    []byte
+	Spec    *scenario.Spec
+	Cluster *inventory.Cluster // the cluster that was used; its Format is "" if the files define none
+	// Ineffective holds the settings without effect that belong to no cluster.
+	Ineffective []inventory.IneffectiveSetting
+	Notes       []inventory.Note // what was not read or not used
+	// Assumptions holds a sentence for each assumption about the traffic and the clients.
+	Assumptions      []string
+	IsTrafficAssumed bool // neither the user nor a file gives the traffic
+	// ClientLocations holds a line that configures each client, by its path for --set. It omits the
+	// clients that only stand in for unknown ones.
+	ClientLocations map[string]configfile.Location
+	Dependencies    []Dependency
+	// UncheckedGroups holds the names of the groups for which the order of processing and commit was not checked.
+	UncheckedGroups []string
+	Provenance
+	// Parts holds further scenarios with the same cluster, if the topics and clients do not fit into one.
+	Parts []*Draft
+
+	definedTopics, definedProducers, definedGroups int // how many the files define
+}
+
+const defaultNameLine = "scenario: my-cluster"
+
+// TextNamedAfter returns the scenario with the name of the file that it is written to, if that is a valid name.
+func (d *Draft) TextNamedAfter(path string) []byte {
+	name := strings.TrimSuffix(filepath.Base(path), filepath.Ext(path))
+	if _, err := quantity.DecodeName(name); err != nil || path == "" {
+		return d.Text
+	}
+	return bytes.Replace(d.Text, []byte(defaultNameLine), []byte("scenario: "+writer.Name(name)), 1)
+}
+
+// ErrNothingFound is returned if the files define no cluster, topic or client.
+var ErrNothingFound = errors.New("found no Kafka cluster, topic or client settings")
+
+// A builder collects the lines of one scenario.
+type builder struct {
+	Draft
+	Options
+	found   *inventory.Inventory
+	out     writer.Writer
+	origins map[int]origin // of the optional lines in out, by line number
+	entries []entry        // in the order of their lines
+	// rejected holds the IDs of the lines that the parser did not accept.
+	rejected  map[string]bool
+	resolvers map[*inventory.Program]*inventory.Resolver
+
+	brokerCount       int
+	topicCount        int // in all parts together
+	topics            []topic
+	producers, groups []client
+	brokerOverrides   []string // settings that turn off features of a manifest that are not modelled
+	needsRackGuess    bool
+	traffic           traffic
+}
+
+// Generate returns the scenario for the inventory of one environment, which has at most one cluster. A value that a
+// scenario cannot have is left out with a note. If it affects durability, a guess takes its place.
+func Generate(found *inventory.Inventory, o Options) (*Draft, error) {
+	b := &builder{Options: o, found: found, rejected: map[string]bool{}}
+	b.Ineffective = found.Ineffective
+	b.Notes, b.Spellings, b.Frameworks = slices.Clone(found.Notes), map[string]string{}, map[string]Framework{}
+	if b.Cluster = (&inventory.Cluster{}); len(found.Clusters) > 0 {
+		b.Cluster = found.Clusters[0]
+	}
+	b.resolvers = found.Resolvers(o.Profile)
+	b.collectTopics()
+	b.checkReplicationWasRead()
+	b.collectClients()
+	b.UncheckedGroups = b.uncheckedGroups()
+	if b.Cluster.Format == "" && len(b.topics)+len(b.producers)+len(b.groups)+len(found.Libraries)+len(found.Programs) == 0 &&
+		!slices.ContainsFunc(found.Applications, connectsToKafka) {
+		return &b.Draft, ErrNothingFound
+	}
+	b.definedTopics, b.definedProducers, b.definedGroups = len(b.topics), len(b.producers), len(b.groups)
+	b.linkClients()
+	b.collectDependencies()
+	b.topicCount = len(b.topics)
+	b.write()
+	if count := b.countParts(); count > 1 {
+		return b.generateParts(count)
+	}
+	if err := b.generate(); err != nil {
+		return nil, err
+	}
+	return &b.Draft, nil
+}
+
+// generate writes the scenario until the parser accepts it.
+func (b *builder) generate() error {
+	for {
+		b.write()
+		spec, problems := parse.Scenario("scenario", b.Text, parse.Options{ReadFile: b.ReadFile})
+		switch {
+		case len(problems) > 0 && !b.reject(problems) && !b.simplify(problems):
+			return fmt.Errorf("cannot create a scenario from these files: %s", problems[0].Message)
+		case len(problems) > 0:
+		case !b.needsRackGuess && slices.ContainsFunc(spec.Warnings, func(p scenario.Problem) bool { return p.Kind == diag.ZonesNotListed }):
+			b.needsRackGuess = true
+		default:
+			b.Spec = spec
+			b.describeStandIns()
+			b.collectWarnings()
+			return nil
+		}
+	}
+}
+
+func connectsToKafka(a inventory.Application) bool {
+	return slices.ContainsFunc(a.Properties, func(p inventory.Property) bool {
+		return strings.Contains(strings.ToLower(p.Name), "bootstrap") && strings.HasSuffix(strings.ToLower(p.Name), "servers") || strings.HasSuffix(p.Name, "metadata.broker.list")
+	})
+}
+
+// collectWarnings adds the scenario's warnings about its input to the notes. It omits the forecast
+// of a full disk if the traffic is only assumed.
+func (b *builder) collectWarnings() {
+	for _, p := range b.Spec.Warnings {
+		if p.Doubt && (!b.traffic.isAssumed || p.Kind != diag.DisksTooSmall) {
+			n := inventory.Note{Text: p.Warning().Text, Kind: p.Kind}
+			if o := b.origins[p.Line]; o.rejection == "" && o.source.Line > 0 { // The line has a Kafka setting from the files.
+				n.Location = o.source
+			}
+			b.Notes = inventory.AppendNote(b.Notes, n)
+		}
+	}
+}
+
+func (b *builder) note(at configfile.Location, affectsDurability bool, format string, args ...any) {
+	b.Notes = inventory.AppendNote(b.Notes, inventory.Note{Location: at, Text: fmt.Sprintf(format, args...), AffectsDurability: affectsDurability})
+}
+
+// write formats the whole scenario.
+func (b *builder) write() {
+	b.out, b.origins, b.entries = writer.Writer{}, map[int]origin{}, nil
+	b.StandIns, b.Replication, b.Creators = map[string]bool{}, map[string]inventory.Property{}, map[string]string{}
+	b.markClientStandIns()
+	b.out.Lines("# Shows what this cluster loses when a leader crashes, and how long writes stall.")
+	b.out.Lines("# Check each value that is marked as a guess. Then delete the mark, because an objective")
+	b.out.Lines("# that depends on a guess cannot pass. Run `kafkasim init` to see more options.")
+	b.out.Lines(defaultNameLine)
+	b.out.Lines("duration: 60 s")
+	b.out.Lines("warmup: 10 s")
+	b.writeCluster()
+	b.writeTopics()
+	b.writeProducers()
+	b.writeGroups()
+	b.startEntry(nil)
+	b.writeAlerts()
+	crash := failure.LeaderCrash(b.producers[0].topics[0], failure.Period{At: "20 s", Duration: "20 s"})
+	b.out.Lines("faults: " + failure.List(crash))
+	b.out.Lines("objectives: [records.lost.acked == 0, max(produce.stall) < 30 s]")
+	b.Text = []byte(b.out.String())
+}
+
+// IsManifest reports whether source contains one or more Kubernetes manifests.
+func IsManifest(source []byte) bool {
+	return regex.Cached(`(?m)^[\s{-]*["']?apiVersion["']?\s*:`).Match(textfile.Normalize(source))
+}

@@ -1,0 +1,98 @@
+package draft
+
+import (
+	"fmt"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/rogpeppe/go-internal/txtar"
+
+	"github.com/kafkasim/kafkasim/internal/testsupport/golden"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
+)
+
+// Each archive in testdata/repositories starts with the settings that its files must produce. A line
+// "note: NAME" requires notes that mention NAME, which are compared with golden messages.
+func TestRepositoriesAreRead(t *testing.T) {
+	t.Parallel()
+	messages := golden.NewMessages(t)
+	names, err := filepath.Glob("testdata/repositories/*.txtar")
+	if err != nil || len(names) == 0 {
+		t.Fatal("no archives:", err)
+	}
+	for _, name := range names {
+		t.Run(filepath.Base(name), func(t *testing.T) {
+			t.Parallel()
+			archive, err := txtar.ParseFile(name)
+			if err != nil {
+				t.Fatal(err)
+			}
+			var files []inventory.File
+			for _, f := range archive.Files {
+				files = append(files, inventory.File{Path: f.Name, Text: string(f.Data)})
+			}
+			d, err := generateFromFiles(files, Options{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			notes := fmt.Sprint(d.Notes)
+			for line := range strings.Lines(string(archive.Comment)) {
+				if subject, isNote := strings.CutPrefix(strings.TrimSpace(line), "note: "); isNote {
+					checkNotes(t, messages, d.Notes, subject)
+				} else {
+					checkSettings(t, d.Spec, line)
+				}
+			}
+			if strings.Contains(string(d.Text)+notes, "hunter2") {
+				t.Errorf("a secret is in the output:\n%s\n%s", d.Text, notes)
+			}
+		})
+	}
+}
+
+// checkNotes checks that some notes mention a subject, and compares them with its golden message.
+func checkNotes(t *testing.T, messages *golden.Messages, notes []inventory.Note, subject string) {
+	t.Helper()
+	var matching []string
+	for _, n := range notes {
+		if strings.Contains(n.String(), subject) {
+			matching = append(matching, n.String())
+		}
+	}
+	if len(matching) == 0 {
+		t.Errorf("no note mentions %s in %v", subject, notes)
+	}
+	messages.Check(t, subject, strings.Join(matching, "\n"))
+}
+
+func TestAliasBombIsRejected(t *testing.T) {
+	t.Parallel()
+	messages := golden.NewMessages(t)
+	var text strings.Builder
+	text.WriteString("kafka: &a0 [x, x]\n")
+	for i := range 40 {
+		fmt.Fprintf(&text, "k%d: &a%d [*a%d, *a%[3]d]\n", i, i+1, i)
+	}
+	notes := inventory.Read([]inventory.File{{Path: "bomb.yaml", Text: text.String()}}).Notes
+	if len(notes) != 1 {
+		t.Fatalf("got %v, want one note", notes)
+	}
+	messages.Check(t, "bomb.yaml", notes[0].Text)
+}
+
+// FuzzGenerate checks that no file crashes an importer.
+func FuzzGenerate(f *testing.F) {
+	for _, name := range []string{"01-msk.tf", "06-bitnami-values.yaml", "07-confluent.yaml", "08-appsettings.json", "11-compose-anchors.yml", "14-topics-describe.txt", "20-deployment.yaml"} {
+		text, err := readTestdata(name)
+		if err != nil {
+			f.Fatal(err)
+		}
+		f.Add(name, string(text))
+	}
+	f.Fuzz(func(t *testing.T, name, text string) {
+		if d, err := generateFromFiles([]inventory.File{{Path: name, Text: text}}, Options{}); err == nil && len(d.Spec.Producers) == 0 {
+			t.Error("the scenario has no producer")
+		}
+	})
+}

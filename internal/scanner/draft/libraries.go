@@ -1,0 +1,72 @@
+package draft
+
+import (
+	"slices"
+	"strconv"
+
+	"github.com/kafkasim/kafkasim/internal/formats/dependency"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+)
+
+// A Dependency is a client library in a dependency file.
+type Dependency struct {
+	dependency.Client
+	Producers, Groups []string // the scenario's clients whose settings belong to the application
+}
+
+// collectDependencies links the libraries to the clients that use them. Any other application
+// creates its clients in code that was not found. If the files have no producer, the only such library is simulated.
+// Otherwise a default that can lose records is reported.
+func (b *builder) collectDependencies() {
+	var unused []*dependency.Client
+	for i := range b.found.Libraries {
+		library := &b.found.Libraries[i]
+		namesOfUsers := func(all []client) (names []string) {
+			for k := range all {
+				if c := &all[k].Library; c.Library == library.Library && (c.Location == library.Location || c.VersionSource == library.Location) {
+					names = append(names, all[k].name)
+				}
+			}
+			return names
+		}
+		d := Dependency{*library, namesOfUsers(b.producers), namesOfUsers(b.groups)}
+		b.Dependencies = append(b.Dependencies, d)
+		hasSameFile := func(c client) bool { return c.Library.File == library.File }
+		if len(d.Producers)+len(d.Groups) == 0 && library.Doubt == "" &&
+			!slices.ContainsFunc(b.producers, hasSameFile) && !slices.ContainsFunc(b.groups, hasSameFile) && !b.isUsedInCode(library) {
+			unused = append(unused, library)
+		}
+	}
+	if len(unused) == 1 && b.definedProducers == 0 {
+		b.producers[0].Library.Client = *unused[0]
+		b.producers[0].Library.Doubt = unused[0].Location.String() + " lists it, but the files have no producer settings"
+		return
+	}
+	for _, library := range unused {
+		if acks := library.DefaultAcks(); acks != kafkaconfig.AcksAll {
+			name, value := library.Library.ToOwnSetting(kafkaconfig.ProducerScope, "acks", acks.SettingValue())
+			b.note(library.Location, true, "no client of this application was found in its settings or its source code. "+
+				"A producer in it can lose records unless it changes %s's default, %s=%s", library.Library.Name(), name, value)
+		}
+	}
+}
+
+// writeClientLibrary writes the library and its version, unless they are the defaults.
+func (b *builder) writeClientLibrary(c *client) {
+	library := &c.Library
+	name, version := library.ScenarioKeys()
+	switch {
+	case name == "":
+	case library.Doubt != "":
+		b.guess("    client", name, library.Doubt)
+	default:
+		b.cite("    client: "+name, library.Location.String())
+	}
+	switch _, isGuess := library.Version(); {
+	case version == "":
+	case isGuess:
+		b.guess("    client_version", strconv.Quote(version), library.VersionSource.String()+" also allows older versions with other defaults")
+	default:
+		b.cite("    client_version: "+strconv.Quote(version), library.VersionSource.String())
+	}
+}

@@ -1,0 +1,173 @@
+package draft
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/scenarios/diag"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/scenarios/quantity"
+	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+	"github.com/kafkasim/kafkasim/internal/formats/writer"
+)
+
+// An origin identifies a line that may be left out if the parser rejects it.
+type origin struct {
+	id     string
+	source configfile.Location
+	// rejection is the note for a rejected line. It is "" if the parser's message applies to the user's file too, as for
+	// a Kafka setting, and does not refer to the keys of a scenario.
+	rejection string
+}
+
+// markOptional records the origin of the last line.
+func (b *builder) markOptional(id string, source configfile.Location) {
+	b.origins[b.out.Len()] = origin{id: id, source: source}
+}
+
+// guess adds a line whose value the files do not give.
+func (b *builder) guess(key string, value any, reason string) {
+	b.out.Commented(fmt.Sprintf("%s: %v", key, value), scenario.GuessComment+" "+reason)
+}
+
+// cite adds a line with a comment that gives its source.
+func (b *builder) cite(text, source string) { b.out.Commented(text, scenario.SourceComment+" "+source) }
+
+// value adds a key of the scenario with a value from the files. It adds nothing and returns false if the value is
+// missing or has been rejected. key includes the indentation.
+func (b *builder) value(key string, p inventory.Property) bool {
+	if !b.valueFrom(key, p, p.Location.String()) {
+		return false
+	}
+	o, name := b.origins[b.out.Len()], strings.TrimSpace(key)
+	terms := map[string]string{"profile": "the instance type", "kafka": "the Kafka version", "disk": "the disk size"}
+	name = cmp.Or(terms[name], strings.ReplaceAll(name, "_", " "))
+	o.rejection = name + " cannot be simulated with the value " + quantity.Quote(configfile.WithDefaults(p.Value)) + ", so a usual one is assumed"
+	b.origins[b.out.Len()] = o
+	return true
+}
+
+// valueFrom is like value for any line, with a text for its source.
+func (b *builder) valueFrom(key string, p inventory.Property, source string) bool {
+	id := fmt.Sprint(key, p.Location)
+	if p.Value == "" || b.rejected[id] {
+		return false
+	}
+	b.cite(key+": "+writer.Value(configfile.WithDefaults(p.Value)), source)
+	b.markOptional(id, p.Location)
+	return true
+}
+
+// count adds a positive number from the files, or else the guess, and returns the number.
+func (b *builder) count(key string, p inventory.Property, guess int, reason string) int {
+	n, ok := inventory.Count(p)
+	if p.Value != "" {
+		reason = explainUnusable(p)
+	}
+	if p.Value = strconv.Itoa(n); ok && n > 0 && b.value(key, p) {
+		return n
+	}
+	b.guess(key, guess, reason)
+	return guess
+}
+
+// isUnresolved reports whether a value is empty, or has a placeholder that the files do not fill.
+func isUnresolved(value string) bool {
+	return strings.ContainsAny(configfile.WithDefaults(value), "${<") || value == ""
+}
+
+// explainUnusable returns why a guess replaces a value from the files.
+func explainUnusable(p inventory.Property) string {
+	if isUnresolved(p.Value) {
+		return "the value in " + p.Location.String() + " cannot be determined from the files"
+	}
+	return "the value in " + p.Location.String() + " is invalid"
+}
+
+// A setting is a Kafka setting to be written into a config: map.
+type setting struct {
+	inventory.Property
+	doubt     string                    // why the value is a guess; "" if it is not
+	framework string                    // the framework whose default the value is; "" if a file sets it
+	library   kafkaconfig.ClientLibrary // of a producer or group; the scenario has its name and syntax
+}
+
+func settingsOf(all []inventory.Property) (settings []setting) {
+	for _, p := range all {
+		settings = append(settings, setting{Property: p})
+	}
+	return settings
+}
+
+// writeConfig adds a config: map with the settings that can affect the results.
+func (b *builder) writeConfig(indent string, scope kafkaconfig.SettingScope, settings []setting) {
+	b.out.Section(indent+"config:", func() {
+		for _, s := range settings {
+			if b.isRelevant(scope, s.Property) {
+				b.writeSetting(indent+"  ", scope, s)
+			}
+		}
+	})
+}
+
+func (b *builder) writeSetting(indent string, scope kafkaconfig.SettingScope, s setting) {
+	name, usual := s.Name, usualValue(s.Name, b.brokerCount)
+	if s.library.HasOwnNames() {
+		name, s.Value = s.library.ToOwnSetting(scope, s.Name, s.Value)
+		_, usual = s.library.ToOwnSetting(scope, s.Name, usual)
+	}
+	key := indent + name
+	// The guess for default.replication.factor is written in each topic that needs it.
+	isDurability := kafkaconfig.IsDurabilitySetting(s.Name) && s.Name != DefaultReplicationSetting
+	isValid := !isUnresolved(s.Value) && !b.rejected[fmt.Sprint(key, s.Location)]
+	if s.Name == "transactional.id" {
+		s.Value, isValid = "given", true
+	}
+	switch {
+	case !isValid && isDurability:
+		b.guess(key, usual, explainUnusable(s.Property))
+	case s.Name == "client.rack" && s.Value != "" && (isUnresolved(s.Value) || configfile.WithDefaults(s.Value) == ""):
+		b.guess(key, kafkaconfig.OwnRack, "the placeholder in "+s.Location.String()+" is assumed to be each consumer's zone")
+	case isUnresolved(s.Value) && !isValid:
+		b.note(s.Location, false, "%s is ignored, because its value cannot be determined from the files", name)
+	case !isValid:
+	case s.doubt != "":
+		b.guess(key, writer.Value(configfile.WithDefaults(s.Value)), s.doubt)
+		b.markOptional(fmt.Sprint(key, s.Location), s.Location)
+	case s.framework != "":
+		b.valueFrom(key, s.Property, "default of "+s.framework)
+	default:
+		b.valueFrom(key, s.Property, s.Location.String())
+	}
+}
+
+// usualValue returns the most common value of a durability setting, which serves as its guess.
+func usualValue(name string, brokers int) string {
+	return map[string]string{
+		"acks": "all", "unclean.leader.election.enable": "false", "min.insync.replicas": strconv.Itoa(max(1, min(3, brokers)-1)),
+	}[name]
+}
+
+const irrelevantSettingPattern = `^(process\.roles|controller\.quorum\.(voters|boot)|zookeeper|broker\.rack|log\.dir|.*listener|.*ssl\.|.*sasl\.)`
+
+// isRelevant reports whether a setting belongs in the scenario. Secrets, addresses and the roles of
+// nodes do not.
+func (b *builder) isRelevant(scope kafkaconfig.SettingScope, p inventory.Property) bool {
+	if scope == kafkaconfig.BrokerScope && p.Name == kafkaconfig.ZooKeeperSessionSetting {
+		return true
+	}
+	if diag.ContainsSecretSettingName(p.Name) || regex.Cached(irrelevantSettingPattern).MatchString(p.Name) {
+		return false
+	}
+	if _, isModelled := kafkaconfig.FindRule(scope.NamesAndRules().Rules(), p.Name); isModelled || scope == kafkaconfig.ProducerScope || scope == kafkaconfig.ConsumerScope {
+		return true
+	}
+	return slices.Contains([]string{DefaultReplicationSetting, "num.partitions"}, p.Name) ||
+		scope.DefinesSetting(p.Name) && (scope.AffectsResults(p.Name, p.Value, true) || scope.ClassifyUnusedSetting(p.Name, p.Value).Status == kafkaconfig.NotModelled)
+}

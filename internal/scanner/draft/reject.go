@@ -1,0 +1,86 @@
+package draft
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
+	"github.com/kafkasim/kafkasim/scenarios/parse"
+	"github.com/kafkasim/kafkasim/scenarios/scenario"
+)
+
+// reject marks the lines that have problems, and reports whether the next attempt will differ.
+func (b *builder) reject(problems []scenario.Problem) (changed bool) {
+	for _, p := range problems {
+		l := b.origins[p.Line]
+		override := p.Workaround.Name + ": " + p.Workaround.Value
+		switch {
+		case l.id == manifestLineID && p.Workaround.Name != "" && !slices.Contains(b.brokerOverrides, override):
+			b.brokerOverrides, changed = append(b.brokerOverrides, override), true
+			b.note(b.Cluster.Location, false, "%s is not modelled, so it is turned off", p.Workaround.Name)
+		case l.id != "" && !b.rejected[l.id]:
+			b.rejected[l.id], changed = true, true
+			if p.Workaround.Name != "" { // The message has advice for a scenario.
+				l.rejection = p.Workaround.Name + " is not modelled, so it is turned off"
+			}
+			if l.id != manifestLineID {
+				b.note(l.source, false, "%s", cmp.Or(l.rejection, "not used: "+p.Message))
+			}
+		}
+	}
+	return changed
+}
+
+// An entry is the cluster, a topic or a client in the text of the scenario. It ends where the next one starts.
+type entry struct {
+	firstLine int
+	// removeSettings reduces the entry to a form that is always valid, and returns its location. It is nil for
+	// the lines after the last client.
+	removeSettings func() configfile.Location
+}
+
+// startEntry starts an entry with the next line.
+func (b *builder) startEntry(removeSettings func() configfile.Location) {
+	b.entries = append(b.entries, entry{b.out.Len() + 1, removeSettings})
+}
+
+// simplify handles the problems that leaving out single lines does not solve. It removes the settings of each
+// topic, client or cluster that has one, and reports whether the next attempt will differ.
+func (b *builder) simplify(problems []scenario.Problem) (changed bool) {
+	for _, p := range problems {
+		i := slices.IndexFunc(b.entries, func(e entry) bool { return e.firstLine > p.Line }) - 1
+		id := fmt.Sprint("entry ", i)
+		if i < 0 || b.rejected[id] {
+			continue
+		}
+		b.rejected[id], changed = true, true
+		b.Notes = inventory.AppendNote(b.Notes, inventory.Note{
+			Location: b.entries[i].removeSettings(), Text: "these settings cannot be simulated: " + p.Message, AffectsDurability: true, IsUnread: true,
+		})
+	}
+	return changed
+}
+
+func (b *builder) removeClusterSettings() configfile.Location {
+	c := b.Cluster
+	b.Cluster = &inventory.Cluster{
+		Name: c.Name, DeployedName: c.DeployedName, Format: c.Format, Location: c.Location, Files: c.Files,
+		Brokers: c.Brokers, EphemeralStorage: c.EphemeralStorage, Ineffective: c.Ineffective,
+	}
+	for _, name := range []string{DefaultReplicationSetting, "min.insync.replicas"} {
+		b.Cluster.Settings = append(b.Cluster.Settings, inventory.Property{Name: name, Value: "${}", Location: c.Location})
+	}
+	return c.Location
+}
+
+func (t *topic) removeSettings() configfile.Location {
+	t.Partitions, t.Settings = inventory.Property{}, []inventory.Property{{Name: "min.insync.replicas", Location: t.Location}}
+	return t.Location
+}
+
+func (c *client) removeSettings() configfile.Location {
+	c.ApplicationClient = parse.ApplicationClient{Location: c.Location}
+	return c.Location
+}

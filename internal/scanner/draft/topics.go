@@ -1,0 +1,165 @@
+package draft
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/internal/formats/writer"
+	"github.com/kafkasim/kafkasim/sim/format"
+)
+
+// usualPartitionCount is the guess for the partitions of a topic.
+const usualPartitionCount = 12
+
+// A topic is a topic of the scenario.
+type topic struct {
+	inventory.Topic
+	isDefined bool // whether a file defines the topic, and does not merely use it
+}
+
+func (t *topic) path() string { return "topics." + t.Name }
+
+// collectTopics collects the topics. Of several definitions, the first is used.
+func (b *builder) collectTopics() {
+	indexBySpelling, isTaken := map[string]int{}, map[string]bool{}
+	add := func(t inventory.Topic) {
+		spelling, base := t.Name, toName(t.Name)
+		t.Name = base
+		for n := 2; isTaken[t.Name]; n++ {
+			t.Name = fmt.Sprintf("%s-%d", base, n)
+		}
+		if t.Name != spelling {
+			b.Spellings["topics."+t.Name] = spelling
+		}
+		indexBySpelling[spelling], isTaken[t.Name] = len(b.topics), true
+		b.topics = append(b.topics, topic{Topic: t, isDefined: true})
+	}
+	for _, t := range b.found.TopicsOf(nil) {
+		switch i, isKnown := indexBySpelling[t.Name]; {
+		case !isKnown:
+			add(t)
+		case b.topics[i].ReplicationFactor.Value != t.ReplicationFactor.Value || minISROf(&b.topics[i].Topic) != minISROf(&t):
+			b.note(t.Location, true, "topic %s is also defined in %s, with other settings; the first definition is audited", t.Name, b.topics[i].Location)
+		}
+	}
+	for _, t := range b.topicsOfApplications() { // An application does not change a topic that already exists.
+		if _, isKnown := indexBySpelling[t.Name]; !isKnown {
+			add(t)
+		}
+	}
+}
+
+// topicsOfApplications returns the topics that applications create, in their code or according to their settings.
+func (b *builder) topicsOfApplications() (all []inventory.Topic) {
+	for _, p := range b.found.Programs {
+		topics, notes := p.CreatedTopics(b.resolvers[p])
+		all = append(all, topics...)
+		for _, n := range notes {
+			b.Notes = inventory.AppendNote(b.Notes, n)
+		}
+	}
+	for i := range b.found.Applications {
+		all = append(all, b.found.Applications[i].Topics(b.Profile)...)
+	}
+	return all
+}
+
+func minISROf(t *inventory.Topic) string {
+	p, _ := configfile.Find(t.Settings, "min.insync.replicas")
+	return p.Value
+}
+
+func (b *builder) topicIndex(name string) int {
+	for i := range b.topics {
+		if b.topics[i].Name == name {
+			return i
+		}
+	}
+	return -1
+}
+
+// isSet reports whether a topic has its own value for a size. -1 selects the brokers' default.
+func isSet(size inventory.Property) bool { return size.Value != "" && size.Value != "-1" }
+
+func (b *builder) writeTopics() {
+	b.out.Lines("topics:")
+	for i := range b.topics {
+		t := &b.topics[i]
+		b.StandIns[t.path()] = !t.isDefined && t.File == ""
+		if t.IsUnnamed {
+			b.Creators[t.path()] = path.Base(t.File)
+		}
+		b.startEntry(t.removeSettings)
+		b.out.Linef("  - name: %s", writer.Value(t.Name))
+		partitions := t.Partitions
+		if !isSet(partitions) {
+			partitions = b.brokerDefault("num.partitions")
+		}
+		if t.isDefined && t.File != "" && b.Cluster.Format == inventory.Strimzi {
+			partitions = cmp.Or(partitions, inventory.Property{Value: "1", Location: t.Location}) // Kafka's default applies.
+		}
+		b.count("    partitions", partitions, usualPartitionCount, "the files do not give it")
+		b.writeReplicationFactor(t)
+		b.writeConfig("    ", kafkaconfig.TopicScope, settingsOf(t.Settings))
+	}
+}
+
+func (b *builder) writeReplicationFactor(t *topic) {
+	const key = "    replication_factor"
+	replicas, isAbsent := b.replicationOf(t)
+	b.Replication[t.path()], b.StandIns[t.path()+".replication_factor"] = replicas, isAbsent
+	reason := "no file sets it for the topic or as the brokers' default"
+	if conflict, differs := configfile.Find(b.Cluster.Conflicts, DefaultReplicationSetting); differs {
+		reason = "the brokers have different defaults, such as " + conflict.Location.String()
+	}
+	switch n, _ := inventory.Count(replicas); {
+	case n > b.brokerCount:
+		b.guess(key, b.brokerCount, fmt.Sprintf("%s has %d, but the cluster has only %s", replicas.Location, n, format.Count(b.brokerCount, "broker")))
+	case n == 1 && replicas.File == "":
+		b.cite(key+": 1", "default of Kafka")
+	default:
+		b.count(key, replicas, min(usualNodeCount, b.brokerCount), reason)
+	}
+}
+
+// replicationOf returns the value that determines a topic's replication factor. If the value is missing,
+// isAbsent reports that the files do not contain it, as opposed to containing one that is not known.
+func (b *builder) replicationOf(t *topic) (replicas inventory.Property, isAbsent bool) {
+	c, brokerDefault := b.Cluster, b.brokerDefault(DefaultReplicationSetting)
+	_, differs := configfile.Find(c.Conflicts, DefaultReplicationSetting)
+	brokers, _ := inventory.Count(c.Brokers)
+	isCreatedElsewhere := !t.isDefined && strings.EqualFold(configfile.WithDefaults(b.brokerDefault("auto.create.topics.enable").Value), "false")
+	switch {
+	case isSet(t.ReplicationFactor):
+		return inventory.Property{Value: t.ReplicationFactor.Value, Location: t.ReplicationFactor.Location}, false
+	case brokerDefault.Value != "" && (brokerDefault.Value != "1" || !isCreatedElsewhere || brokers == 1):
+		return brokerDefault, false
+	case brokers == 1:
+		return inventory.Property{Value: "1", Location: c.Brokers.Location}, false
+	case c.Format == "" || c.Format == inventory.ToolOutput: // The tools omit the settings in the brokers' files.
+		return replicas, true
+	case c.HasUnknownDefaults:
+		return replicas, true
+	case differs:
+		return replicas, false
+	case b.hasUnreadBrokerSettings(): // Their note prevents a pass.
+		return replicas, true
+	case isCreatedElsewhere:
+		return replicas, true // Something outside the files creates the topic.
+	case t.isDefined:
+		replicas.Location = t.Location
+	}
+	replicas.Name, replicas.Value = DefaultReplicationSetting, "1" // Kafka's default
+	return replicas, false
+}
+
+// hasUnreadBrokerSettings reports whether an unread part of the cluster's files may decide durability.
+func (b *builder) hasUnreadBrokerSettings() bool {
+	return slices.ContainsFunc(b.found.Notes, func(n inventory.Note) bool { return n.AffectsDurability && slices.Contains(b.Cluster.Files, n.File) })
+}

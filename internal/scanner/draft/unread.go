@@ -1,0 +1,64 @@
+package draft
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/internal/formats/clue"
+	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
+)
+
+// checkReplicationWasRead reports an application's weak replication factor that no topic has. Such a setting has
+// no standard name, and is probably for topics that the application creates.
+func (b *builder) checkReplicationWasRead() {
+	b.noteUnreadReplication(1, clue.WeakSettings)
+	if b.Cluster == nil || b.Cluster.MayRequireTwoReplicas() {
+		b.noteUnreadReplication(2, clue.TwoReplicaSettings)
+	}
+}
+
+// noteUnreadReplication does so for one replication factor, which find returns from a text.
+func (b *builder) noteUnreadReplication(replicas int, find func(name, text string) []clue.Setting) {
+	isRead, isWeakTopic := map[configfile.Location]bool{}, map[string]bool{}
+	for _, t := range slices.Concat(b.found.Topics, b.topicsOfApplications()) {
+		if count, _ := inventory.Count(t.ReplicationFactor); count == replicas { // A variable is read where it is used.
+			isWeakTopic[t.Name] = true
+			isRead[t.ReplicationFactor.Location], isRead[configfile.Location{File: path.Dir(t.ReplicationFactor.File)}] = true, true
+		}
+	}
+	for i := range b.found.Applications {
+		effective, _ := configfile.SelectProfile(b.found.Applications[i].Properties, b.Profile)
+		for k, p := range effective {
+			if clue.SettingNamed(p.Name) != clue.ReplicationFactor || isRead[p.Location] || isOverridden(p, effective[k+1:]) ||
+				configfile.IsEnvVarName(p.Name) && isRead[configfile.Location{File: path.Dir(p.File)}] || isBesideTopic(p, effective, isWeakTopic) {
+				continue
+			}
+			value, _ := configfile.ExpandPlaceholders(p.Value, func(name string) (string, bool) {
+				other, found := configfile.Find(effective, name)
+				return other.Value, found
+			})
+			for _, s := range find("", p.Name+"="+value) {
+				b.Notes = inventory.AppendNote(b.Notes, inventory.Note{Location: p.Location, Text: s.UnreadText(), AffectsDurability: true, IsUnread: true})
+			}
+		}
+	}
+}
+
+// isBesideTopic reports whether a property shares its section with the name of one of some topics.
+func isBesideTopic(p inventory.Property, all []inventory.Property, isTopic map[string]bool) bool {
+	section := p.Name[:strings.LastIndex(p.Name, ".")+1]
+	return section != "" && slices.ContainsFunc(all, func(other inventory.Property) bool {
+		key, isInside := strings.CutPrefix(other.Name, section)
+		return isInside && slices.Contains([]string{"topic", "topicname", "topic_name", "topic-name", "name"}, strings.ToLower(key)) && isTopic[other.Value]
+	})
+}
+
+// isOverridden reports whether a later property has the same name in another spelling, as an environment variable does.
+func isOverridden(p inventory.Property, later []inventory.Property) bool {
+	separators := strings.NewReplacer(".", "", "_", "", "-", "")
+	return slices.ContainsFunc(later, func(other inventory.Property) bool {
+		return strings.EqualFold(separators.Replace(other.Name), separators.Replace(p.Name))
+	})
+}

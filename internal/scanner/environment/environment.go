@@ -1,0 +1,396 @@
+// Package environment groups a repository's files into the environments that they define.
+//
+// Each file is either shared or has a label, which comes from the words of its path (label.go, evidence.go), from its
+// content (laptop.go), from the lack of anything that builds or deploys it (tools.go, unused.go, spare.go), from what
+// installs it (installers.go), or from how it differs from other variants of a chart or module (members.go).
+//
+// An environment consists of the files with its label and the shared ones. A labelled
+// variant replaces the shared variant of the same chart, kustomization or resource. An environment is production unless
+// there is evidence that it is not. Weak evidence leaves a doubt, so that it cannot hide a critical finding.
+package environment
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/formats/dependency"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
+	"github.com/kafkasim/kafkasim/internal/formats/stage"
+	"github.com/kafkasim/kafkasim/sim/parallel"
+)
+
+// A Kind is the purpose of an environment.
+type Kind = stage.Kind
+
+// The kinds, from the most important to the least.
+const (
+	Production  = stage.Production
+	Staging     = stage.Staging
+	Development = stage.Development
+)
+
+// The names of the environments that no path names.
+const (
+	defaultName     = "default"
+	developmentName = "development"
+)
+
+// An Environment is one deployment with at most one cluster.
+type Environment struct {
+	Name      string
+	Path      string // the folder or file that shows the environment
+	Kind      Kind
+	Files     []inventory.File
+	Inventory *inventory.Inventory
+
+	group     *group
+	cluster   string // identifies the environment within its group
+	doubt     string // like that of a label, but for all files
+	source    string // see findSource
+	isDecided bool   // the user has said whether it is production
+}
+
+// Doubt returns the only evidence that a file of the environment is not for production, if that evidence is weak. It
+// is a clause that can follow "because", or "". The file "" stands for the whole environment.
+func (e *Environment) Doubt(file string) string {
+	if e.isDecided || e.Kind == Production {
+		return ""
+	}
+	if i := slices.IndexFunc(e.group.members, func(m *member) bool { return m.Workspace != nil && m.doubt != "" }); i >= 0 {
+		return e.group.members[i].doubt // A workspace changes the values of shared files.
+	}
+	if e.group.isDemoted {
+		return cmp.Or(e.group.labelOf(file).doubt, e.group.doubt)
+	}
+	return cmp.Or(e.doubt, e.group.labelOf(file).doubt)
+}
+
+// Cluster returns the environment's cluster, or nil if the files do not define it.
+func (e *Environment) Cluster() *inventory.Cluster {
+	if len(e.Inventory.Clusters) == 0 {
+		return nil
+	}
+	return e.Inventory.Clusters[0]
+}
+
+// IsImplied reports whether only a difference between variants, and no word or folder, shows the environment.
+func (e *Environment) IsImplied() bool { return e.group.isImplied }
+
+// Uses reports whether a change to a file on disk may change the environment.
+func (e *Environment) Uses(file string) bool { return e.group.labels[file] != nil }
+
+// IsIncidental reports whether the environment has its name only from files that mention Kafka in passing: they define
+// no cluster, topic or variable, nothing that was not read, and none of the clients in the given files.
+func (e *Environment) IsIncidental(clientFiles []string) bool {
+	return !slices.ContainsFunc(slices.Concat(clientFiles, e.definingFiles()), func(file string) bool { return e.group.labelOf(file).key() == e.group.key() })
+}
+
+// definingFiles returns the files that define a cluster, a topic or a variable, or that may hide a finding.
+func (e *Environment) definingFiles() (files []string) {
+	if c := e.Cluster(); c != nil {
+		files = append(append(files, c.File), c.Files...)
+	}
+	for i := range e.Inventory.Topics {
+		files = append(files, e.Inventory.Topics[i].File)
+	}
+	for _, n := range e.Inventory.Notes {
+		if n.AffectsDurability {
+			files = append(files, n.File)
+		}
+	}
+	for _, m := range e.group.members {
+		if m.Module != "" {
+			files = append(files, m.Path)
+		}
+	}
+	return files
+}
+
+// OwnPaths returns the files and folders that configure Kafka only for this environment.
+func (e *Environment) OwnPaths() (paths []string) {
+	if !slices.ContainsFunc(e.group.members, func(m *member) bool { return !m.isShared() }) {
+		return []string{e.group.path} // It has a section for its profile.
+	}
+	files := e.definingFiles()
+	for _, m := range e.group.members {
+		if m.Code != nil {
+			files = append(files, m.Path)
+		}
+	}
+	for i := range e.Inventory.Applications {
+		for _, p := range e.Inventory.Applications[i].Properties {
+			if !e.group.labelOf(p.File).isShared() && isKafkaSetting(p) {
+				files = append(files, p.File)
+			}
+		}
+	}
+	for _, file := range files {
+		if l := e.group.labelOf(file); !l.isShared() {
+			paths = append(paths, l.path)
+		}
+	}
+	slices.Sort(paths)
+	all := slices.Compact(paths)
+	return slices.DeleteFunc(slices.Clone(all), func(name string) bool {
+		return slices.ContainsFunc(all, func(folder string) bool { return strings.HasPrefix(name, folder+"/") })
+	})
+}
+
+// Options hold what the user has given.
+type Options struct {
+	Roots []string // the files and folders that were scanned; only the words below them count
+	// Name and Cluster select environments by their own name and by that of their cluster.
+	Name, Cluster string
+	Profile       string // the profile of all applications, as a comma-separated list
+	// Production says whether an environment is production, by its name. It overrides all evidence.
+	Production map[string]bool
+}
+
+// A SelectionError is returned if Options.Name or Options.Cluster matches no environment.
+type SelectionError struct {
+	Noun, Wanted string
+	Choices      []string
+}
+
+func (e *SelectionError) Error() string {
+	problem := fmt.Sprintf("the files define no %s named %s", e.Noun, e.Wanted)
+	if len(e.Choices) == 0 {
+		return problem
+	}
+	return strings.Join(append([]string{fmt.Sprintf("%s; choose one with --%s NAME:", problem, e.Noun)}, e.Choices...), "\n  ")
+}
+
+// Discover returns the environments of a repository, production first. There is at least one, although it may have
+// nothing about Kafka. notes holds what the scan could not read; each environment gets those that concern it.
+func Discover(ctx context.Context, files []inventory.File, notes []inventory.Note, o Options) ([]*Environment, error) {
+	incidental := slices.DeleteFunc(slices.Clone(files), func(f inventory.File) bool { return !isIncidentalCode(f) })
+	files = slices.DeleteFunc(slices.Clone(files), isIncidentalCode)
+	for _, f := range incidental {
+		notes = append(slices.Clip(notes), f.Code.Notes...)
+	}
+	var paths []string
+	for _, f := range files {
+		paths = append(paths, (&member{File: f}).entry())
+	}
+	d := discovery{Options: o, labeller: newLabeller(o.Roots, paths), notes: notes}
+	all, err := d.findEnvironments(ctx, files, nil)
+	if isDeployed := reconsiderClusters(all); len(isDeployed) > 0 {
+		all, err = d.findEnvironments(ctx, files, isDeployed)
+	} else if d.spareLabels = d.findSpareClusters(all); len(d.spareLabels) > 0 {
+		all, err = d.findEnvironments(ctx, files, nil)
+	}
+	if err != nil {
+		return nil, err
+	}
+	d.finish(all)
+	source := d.findSource(incidental)
+	for _, e := range all {
+		e.source = source
+	}
+	return d.selectEnvironments(all)
+}
+
+type discovery struct {
+	Options
+	*labeller
+	members  []*member
+	notes    []inventory.Note
+	readings []reading
+
+	spareLabels map[string]label // see findSpareClusters
+
+	dependencies dependency.Cache
+}
+
+// A reading is the inventory of some files. Groups that differ only in a profile share it.
+type reading struct {
+	members []*member
+	read    func() *inventory.Inventory
+}
+
+// reader returns a function that reads a group's files once, however often and from wherever it is called.
+func (d *discovery) reader(g *group) func() *inventory.Inventory {
+	g.dependencies = &d.dependencies
+	i := slices.IndexFunc(d.readings, func(r reading) bool { return slices.Equal(r.members, g.members) })
+	if i < 0 {
+		read := sync.OnceValue(func() *inventory.Inventory { return readInventory(g.files(), g.dependencies) })
+		i, d.readings = len(d.readings), append(d.readings, reading{g.members, read})
+	}
+	return d.readings[i].read
+}
+
+func (d *discovery) findEnvironments(ctx context.Context, files []inventory.File, isDeployed map[string]bool) ([]*Environment, error) {
+	d.members, d.readings = d.labelFiles(files, isDeployed), nil
+	for _, m := range d.members {
+		if l, isSpare := d.spareLabels[m.Path]; isSpare {
+			m.label = l
+		}
+	}
+	d.shareProfileFiles()
+	groups := d.findGroups()
+	readers, found := make([]func() *inventory.Inventory, len(groups)), make([][]*Environment, len(groups))
+	for i, g := range groups {
+		readers[i] = d.reader(g)
+	}
+	if err := parallel.ForUntilDone(ctx, len(groups), func(i int) { found[i] = groups[i].environments(groups[i].files(), readers[i]()) }); err != nil {
+		return nil, err
+	}
+	return slices.Concat(found...), nil
+}
+
+// shareProfileFiles lets every environment use the files of all profiles if the user has chosen among them.
+func (d *discovery) shareProfileFiles() {
+	for _, m := range d.members {
+		if _, isProfile := configfile.ProfileOfFile(m.Path); isProfile && d.Profile != "" && m.label.path == m.Path {
+			m.label = label{}
+		}
+	}
+}
+
+// findGroups returns a group for plain production, and for each other label that has something about Kafka.
+func (d *discovery) findGroups() []*group {
+	plain := label{words: []string{stage.Prod}, name: defaultName, path: "."}
+	if len(d.roots) > 0 {
+		plain.path = d.roots[0]
+	}
+	markSecondaryCompose(d.members, d.reader(newGroup(plain, d.members))().Clusters)
+	found := d.reader(newGroup(plain, d.members))()
+	var labels []label
+	for _, m := range d.members {
+		if m.isAboutKafka && !m.isShared() {
+			labels = append(labels, m.label)
+		}
+	}
+	for _, n := range d.notes {
+		if l := d.label(n.File, roleOf(n.File)); n.AffectsDurability && l.doubt != "" {
+			labels = append(labels, l)
+		}
+	}
+	groups := d.addGroups(nil, append(labels, plain))
+	groups = slices.DeleteFunc(slices.Clone(groups), func(g *group) bool { return g.isCoveredBy(groups) })
+	if d.Profile == "" {
+		groups = d.addGroups(groups, findProfiles(found.Applications))
+	}
+	slices.SortStableFunc(groups, func(a, b *group) int {
+		return cmp.Or(cmp.Compare(a.kind, b.kind), cmp.Compare(len(a.words), len(b.words)), cmp.Compare(a.name, b.name))
+	})
+	return groups
+}
+
+// addGroups appends a group for each new label.
+func (d *discovery) addGroups(groups []*group, labels []label) []*group {
+	isKnown := map[string]bool{}
+	for _, g := range groups {
+		isKnown[g.key()] = true
+	}
+	for _, l := range labels {
+		if isKnown[l.key()] {
+			continue
+		}
+		if isKnown[l.key()] = true; l.isLooseDevelopment() {
+			l.name = developmentName
+			if slices.ContainsFunc(labels, func(other label) bool { return other.name == l.name && !other.isLooseDevelopment() }) {
+				l.name += "-files"
+			}
+		}
+		l.name = cmp.Or(l.name, strings.TrimPrefix(strings.TrimSuffix(path.Base(l.path), path.Ext(l.path)), "values-")) // as for values-base.yaml
+		g := newGroup(l, d.members)
+		g.hasProfile = d.Profile != ""
+		d.addNotes(g)
+		groups = append(groups, g)
+	}
+	return groups
+}
+
+// addNotes gives a group the scan's notes that concern it. A file that was not read may be the only one of its
+// environment, so all of production gets its note.
+func (d *discovery) addNotes(g *group) {
+	for _, n := range d.notes {
+		if own := d.label(n.File, roleOf(n.File)); g.includes(&own) || g.kind == Production && own.kind == Production {
+			if g.notes = append(g.notes, n); own.doubt != "" {
+				g.labels[n.File] = &own
+			}
+		}
+	}
+}
+
+// isCoveredBy reports whether narrower groups, such as prod-eu and prod-us, use all that a group such as prod has.
+// A shared file that they replace only holds defaults, unless no name shows that they are environments.
+func (g *group) isCoveredBy(groups []*group) bool {
+	isUsed, hasNarrower, hasNamed := map[*member]bool{}, false, false
+	for _, other := range groups {
+		if other.isNarrowerThan(&g.label) && !g.isLooseDevelopment() && !other.isDemoted {
+			hasNarrower, hasNamed = true, hasNamed || !other.isImplied
+			for _, m := range other.members {
+				isUsed[m] = true
+			}
+		}
+	}
+	return hasNarrower && !slices.ContainsFunc(g.members, func(m *member) bool {
+		return m.isAboutKafka && !isUsed[m] && (!m.isShared() || !hasNamed)
+	})
+}
+
+// finish makes the names unique, applies Options.Production, and sorts the environments.
+func (d *discovery) finish(all []*Environment) {
+	count := map[string]int{}
+	for _, e := range all {
+		if count[e.Name]++; count[e.Name] > 1 {
+			e.Name = fmt.Sprintf("%s-%d", e.Name, count[e.Name])
+		}
+		isProduction, isGiven := d.Production[e.Name]
+		if !isGiven {
+			isProduction, isGiven = d.Production[e.group.name]
+		}
+		if e.isDecided = isGiven; isProduction || !isGiven && d.isNamedProfile(e.Path) {
+			e.Kind = Production
+		} else if isGiven {
+			e.Kind = max(e.Kind, Staging)
+		}
+	}
+	slices.SortStableFunc(all, func(a, b *Environment) int {
+		return cmp.Or(cmp.Compare(a.Kind, b.Kind), -cmp.Compare(len(a.Inventory.Clusters), len(b.Inventory.Clusters)))
+	})
+}
+
+// isNamedProfile reports whether the user has named a file such as application-dev.yml.
+func (d *discovery) isNamedProfile(file string) bool {
+	profile, _ := configfile.ProfileOfFile(file)
+	return profile != "" && slices.Contains(d.roots, path.Clean(file))
+}
+
+// selectEnvironments applies Options.Name and Options.Cluster. What the user selects is production, except that
+// a cluster of production is preferred to one with the same name elsewhere.
+func (d *discovery) selectEnvironments(all []*Environment) ([]*Environment, error) {
+	var names, clusters []string
+	var selected []*Environment
+	for _, e := range all {
+		if names = append(names, fmt.Sprintf("%s  (%s)", e.Name, e.Path)); d.Name != "" && d.Name != e.Name && d.Name != e.group.name {
+			continue
+		}
+		c := e.Cluster()
+		if c != nil {
+			clusters = append(clusters, fmt.Sprintf("%s  (%s, %s)", e.cluster, c.Format, c.Location))
+		}
+		if d.Cluster == "" || c != nil && slices.Contains([]string{e.cluster, c.Name, c.File, c.Location.String()}, d.Cluster) {
+			selected = append(selected, e)
+		}
+	}
+	switch {
+	case len(selected) == 0 && (d.Cluster == "" || d.Name != "" && len(clusters) == 0):
+		return nil, &SelectionError{"environment", d.Name, names}
+	case len(selected) == 0:
+		return nil, &SelectionError{"cluster", d.Cluster, slices.Compact(clusters)}
+	case d.Name != "" || d.Cluster != "" && selected[0].Kind != Production:
+		for _, e := range selected {
+			e.Kind = Production
+		}
+	}
+	return selected, nil
+}

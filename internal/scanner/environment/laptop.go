@@ -1,0 +1,227 @@
+package environment
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/formats/dependency"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
+	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/internal/formats/stage"
+	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+)
+
+// localAddress matches the names by which a program reaches its own machine.
+const localAddress = `(localhost|127\.0\.0\.1|host\.docker\.internal)`
+
+// labelLaptopFiles marks the files whose content shows that they are for a developer's machine.
+func labelLaptopFiles(members []*member) {
+	// Kafka's sample server.properties keeps its logs in /tmp.
+	const sampleBroker = `(?m)^(advertised\.[\w.]+ *=.*` + localAddress + `|log\.dirs? *= */tmp/)`
+	var composeFiles, scripts []*member
+	for _, m := range members {
+		switch extension := path.Ext(m.Path); {
+		case m.isCompose():
+			composeFiles = append(composeFiles, m)
+		case !m.isAboutKafka:
+		case inventory.IsScript(m.Path) && !regex.Cached(`\b(kubectl|oc|ssh) `).MatchString(m.Text):
+			scripts = append(scripts, m)
+		case m.isLocalTool(), extension == ".properties" && regex.Cached(sampleBroker).MatchString(m.Text):
+			m.markAsLaptop()
+		}
+	}
+	if len(composeFiles) > 0 {
+		markComposeProjects(members, composeFiles, findLaptopFiles(members, composeFiles))
+	}
+	hasLaptop := slices.ContainsFunc(composeFiles, func(m *member) bool { return m.isAboutKafka && m.kind == Development })
+	for _, m := range scripts {
+		m.labelScript(hasLaptop)
+	}
+	labelLocalVariables(members, composeFiles)
+}
+
+// labelLocalVariables marks the .env files with which a developer runs the source code against localhost. One that has
+// a setting for durability stays, because a deployment may replace only its address.
+func labelLocalVariables(members, composeFiles []*member) {
+	const localBrokers = `(?im)^[^#=\n]*(broker|bootstrap|kafka)[^=\n]*=\W*` + localAddress + `:`
+	if !slices.ContainsFunc(members, func(m *member) bool { return m.Code != nil && m.isShared() }) {
+		return
+	}
+	for _, m := range members {
+		if path.Base(m.Path) != ".env" || !m.isShared() || m.IsNamed || !regex.Cached(localBrokers).MatchString(m.Text) {
+			continue
+		}
+		isForCompose := slices.ContainsFunc(composeFiles, func(c *member) bool { return c.kind == Production && path.Dir(c.Path) == path.Dir(m.Path) })
+		if !isForCompose && !regex.Cached(`(?i)acks|commit|offset_?store|replica|idempot|retries|isr`).MatchString(m.Text) {
+			m.markAsDoubtful("env-files", "localhost is the address in "+m.Path)
+		}
+	}
+}
+
+// labelScript marks a script that addresses localhost. The default of a variable counts only if the files have a
+// broker for laptops, because a pipeline may set the variable.
+func (m *member) labelScript(hasLaptop bool) {
+	isLocal := regex.Cached(`(?m)^[^#\n]*(` + localAddress + `:\d*(909\d|2181)\b|docker[ -]compose |docker (exec|run) )`).MatchString
+	if isLocal(regex.Cached(`\$\{\w+:?[-=][^}]*\}`).ReplaceAllString(m.Text, "")) {
+		m.markAsLaptop()
+	} else if hasLaptop && isLocal(m.Text) {
+		m.mayBeRemote = m.isShared()
+		m.markAsLaptop()
+	}
+}
+
+// isLocalTool reports whether source code is a script or a tool, and has no other address than localhost. The address
+// alone shows nothing, because many services have it as a constant that their settings replace.
+func (m *member) isLocalTool() bool {
+	if m.Code == nil || len(m.Code.Hosts) == 0 || slices.ContainsFunc(m.Code.Hosts, func(host string) bool { return !isLocalHost(host) }) {
+		return false
+	}
+	return m.doubt != "" || slices.ContainsFunc(stage.Words(m.Path), func(word string) bool {
+		return slices.Contains([]string{"script", "scripts", "tools", "hack", "seed", "loadgen", "debug", "local"}, word)
+	})
+}
+
+func isLocalHost(host string) bool { return regex.Cached(`^` + localAddress + `$`).MatchString(host) }
+
+func (m *member) isCompose() bool {
+	extension := path.Ext(m.Path)
+	return m.Rendering == nil && (extension == ".yml" || extension == ".yaml") && (strings.Contains(path.Base(m.Path), "compose") ||
+		strings.Contains(m.Text, "image:") && strings.Contains(m.Text, "services") && regex.Cached(`(?m)^["']?services["']?:`).MatchString(m.Text))
+}
+
+// canBeLaptop reports whether the content may decide the label. It may not if the user has named the
+// file, or if its path shows that it is for production or staging.
+func (m *member) canBeLaptop() bool {
+	return !m.IsNamed && !m.isDeployed && (m.isShared() || m.doubt != "" || m.kind == Development || slices.Contains(m.words, stage.Dev))
+}
+
+func (m *member) markAsLaptop() {
+	if m.canBeLaptop() {
+		m.label = laptopLabel(m.Path)
+	}
+}
+
+// markServers finds the Compose files that install a product. They run a lasting broker, and the repository has no
+// application that a developer could run against it.
+func markServers(members, composeFiles []*member, clusters []*inventory.Cluster) {
+	hasApplication := slices.ContainsFunc(members, func(m *member) bool {
+		_, isSettings := configfile.ProfileOfFile(m.Path)
+		return m.kind == Production && m.isAboutKafka && (m.Code != nil || isSettings || dependency.IsFile(m.Path))
+	})
+	for _, m := range composeFiles {
+		m.isServer = !hasApplication && m.isShared() && slices.ContainsFunc(clusters, func(c *inventory.Cluster) bool { return c.IsLasting && c.File == m.Path })
+	}
+}
+
+// isRestarted reports whether a Compose file restarts any of its services.
+func (m *member) isRestarted() bool {
+	return regex.Cached(`(?m)^[^#\n]*(restart: *["']?(always|unless-stopped)|restart_policy:)`).MatchString(m.Text)
+}
+
+// findLaptopFiles returns the paths of the Compose clusters that have one broker or are advertised on localhost.
+func findLaptopFiles(members, composeFiles []*member) map[string]bool {
+	const onLaptop = `(?im)^[^#\n]*(advertise.*` + localAddress + `|host\.docker\.internal|image:.*redpanda)`
+	isLaptop, text := map[string]bool{}, strings.Builder{}
+	var files []inventory.File
+	for _, m := range composeFiles {
+		isLaptop[m.Path] = m.kind == Development || regex.Cached(onLaptop).MatchString(m.Text)
+		if m.mayBeServer = m.isShared() && !isLaptop[m.Path]; m.isAboutKafka {
+			files = append(files, m.File)
+			text.WriteString(m.Text)
+		}
+	}
+	for _, m := range members { // A Compose file may take settings from these.
+		if name := path.Base(m.Path); name == ".env" || m.isAboutKafka && isHelper(name) && strings.Contains(text.String(), name) {
+			files = append(files, m.File)
+		}
+	}
+	local, clusters := regex.Cached(localAddress), readInventory(files, nil).Clusters
+	markServers(members, composeFiles, clusters)
+	for _, c := range clusters {
+		advertised, _ := configfile.Find(c.Settings, "advertised.listeners", "advertised.host.name")
+		if brokers, _ := inventory.Count(c.Brokers); c.Format == inventory.Compose && (brokers == 1 || local.MatchString(advertised.Value)) {
+			for _, file := range c.Files {
+				isLaptop[file] = true
+			}
+		}
+	}
+	for _, m := range composeFiles {
+		isLaptop[m.Path] = isLaptop[m.Path] && !m.isServer
+	}
+	return isLaptop
+}
+
+// isHelper reports whether a file is one that a Compose file runs or takes variables from.
+func isHelper(name string) bool {
+	return strings.HasPrefix(name, ".env") || path.Ext(name) == ".env" || inventory.IsScript(name) || strings.HasSuffix(name, "server.properties")
+}
+
+// markComposeProjects marks the given files, the scripts and variables that they use, and the Compose
+// files next to them that add no brokers.
+func markComposeProjects(members, composeFiles []*member, isLaptop map[string]bool) {
+	texts := map[string]string{} // of the laptops' Compose files, by folder
+	isUsedElsewhere := map[string]bool{}
+	for _, m := range composeFiles {
+		if folder := path.Dir(m.Path); isLaptop[m.Path] && m.canBeLaptop() && !m.isOverriddenInProduction(composeFiles) {
+			texts[folder] += m.Text + " .env"
+		} else if isLaptop[m.Path] || m.IsNamed || !m.isShared() || strings.Contains(strings.ToLower(m.Text), "listeners") {
+			isUsedElsewhere[m.Path], isUsedElsewhere[path.Join(folder, ".env")] = true, true
+			for _, extended := range namesIn(m.Text, `\bfile: *["']?([\w./-]+)`) {
+				isUsedElsewhere[path.Join(folder, extended)] = true
+			}
+		}
+	}
+	for _, m := range members {
+		name, isUsed := path.Base(m.Path), false
+		for folder := m.Path; isHelper(name) && folder != path.Dir(folder) && !isUsed; {
+			folder = path.Dir(folder)
+			isUsed = strings.Contains(texts[folder], name) && (name != ".env" || folder == path.Dir(m.Path))
+		}
+		isCompose := slices.Contains(composeFiles, m)
+		if !isUsedElsewhere[m.Path] && (isUsed || isCompose && texts[path.Dir(m.Path)] != "") {
+			m.markAsLaptop()
+		}
+	}
+}
+
+// isOverriddenInProduction reports whether a Compose file for production changes the broker of this shared file,
+// without naming an image of its own.
+func (m *member) isOverriddenInProduction(composeFiles []*member) bool {
+	return m.isShared() && slices.ContainsFunc(composeFiles, func(other *member) bool {
+		if other.isShared() || other.kind != Production || path.Dir(other.Path) != path.Dir(m.Path) {
+			return false
+		}
+		documents, _ := configfile.ReadYAML(other.Text, configfile.Location{}) // Reading its environment reports the error.
+		return len(documents) > 0 && documents[0].Get("services") != nil &&
+			slices.ContainsFunc(documents[0].Get("services").Entries, func(e yamltree.Entry) bool {
+				isBroker := strings.Contains(e.Key, "kafka") || strings.Contains(e.Key, "broker")
+				return isBroker && e.Value.Get("image") == nil && e.Value.Get("build") == nil
+			})
+	})
+}
+
+// markSecondaryCompose marks the Compose files of production if it also has a cluster in another format, because
+// Compose then imitates that cluster. A script may then be for either.
+func markSecondaryCompose(members []*member, clusters []*inventory.Cluster) {
+	isLaptop, hasOther := map[string]bool{}, false
+	for _, c := range clusters {
+		hasOther = hasOther || c.Format != inventory.Compose
+		for _, file := range c.Files {
+			isLaptop[file] = isLaptop[file] || c.Format == inventory.Compose && path.Ext(file) != ".properties"
+		}
+	}
+	composeFiles := slices.DeleteFunc(slices.Clone(members), func(m *member) bool { return !isLaptop[m.Path] || !m.canBeLaptop() })
+	if !hasOther {
+		return
+	}
+	markComposeProjects(members, composeFiles, isLaptop)
+	for _, m := range members {
+		if m.mayBeRemote {
+			m.markAsDoubtful("scripts", "localhost is the default address in "+m.Path)
+		} else if m.isServer && m.kind == Development {
+			m.markAsDoubtful("compose", "the files have a cluster in another format besides "+m.Path)
+		}
+	}
+}

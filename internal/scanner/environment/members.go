@@ -1,0 +1,344 @@
+package environment
+
+import (
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/internal/formats/clue"
+	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
+	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/internal/formats/stage"
+)
+
+// A member is a file with its label.
+type member struct {
+	inventory.File
+	label
+	isAboutKafka bool
+	isDeployed   bool // it defines the only cluster and shows signs of a deployment, so it is production
+	mayBeServer  bool // neither the path of this Compose file nor an address in it shows a laptop
+	isServer     bool // see markServers
+	mayBeRemote  bool // this script addresses localhost only by default
+}
+
+// entry returns the file on disk that stands for the member.
+func (m *member) entry() string {
+	if m.Rendering != nil {
+		return m.Rendering.Entry
+	}
+	return m.Path
+}
+
+// base returns what the member is a variant of, or "".
+func (m *member) base() string {
+	if m.Rendering != nil {
+		return m.Rendering.Base
+	}
+	return m.Module
+}
+
+func roleOf(name string) role {
+	switch {
+	case path.Ext(name) == ".tfvars":
+		return variantFile
+	case inventory.IsSourceFile(name):
+		return sourceFile
+	}
+	return settingsFile
+}
+
+// labelFiles labels each file by its path, by its content, and by how it differs from other variants. isDeployed
+// holds the files that are production wherever they are.
+func (b *labeller) labelFiles(files []inventory.File, isDeployed map[string]bool) []*member {
+	members := make([]*member, len(files))
+	for i, f := range files {
+		m := &member{File: f, isDeployed: isDeployed[f.Path]}
+		m.isAboutKafka = f.Code != nil || concernsKafka(f.Path+"\n") || concernsKafka(f.Text) || m.installsKafkaChart()
+		m.IsNamed = m.IsNamed || slices.Contains(b.roots, m.entry())
+		switch _, isProfile := configfile.ProfileOfFile(f.Path); {
+		case m.IsNamed:
+		case m.isDeployed:
+			m.label = m.labelOfOwnName()
+		case f.Code != nil:
+			m.label = b.label(f.Path, sourceFile)
+		case f.Rendering != nil:
+			m.label = b.labelRendering(f.Rendering)
+		case inventory.IsAnsibleInventory(f) && b.label(f.Path, variantFile).hasStage:
+			m.label = b.label(f.Path, variantFile)
+		case isProfile: // A profile adds to the other files of its application, and does not replace any.
+			if m.label = b.label(f.Path, settingsFile); m.label.path == f.Path {
+				profile, _ := configfile.ProfileOfFile(f.Path)
+				m.label = labelName(profile, f.Path, false)
+			}
+		default:
+			m.label = b.label(f.Path, roleOf(f.Path))
+		}
+		members[i] = m
+	}
+	assignModules(members)
+	labelTools(members)
+	labelLaptopFiles(members)
+	labelUnusedFiles(members)
+	separateVariants(members, len(b.childCounts) > 0)
+	b.labelByInstallers(members)
+	return slices.Concat(members, findWorkspaces(members))
+}
+
+func concernsKafka(text string) bool { return clue.ConcernsKafka(text) || len(clue.Settings(text)) > 0 }
+
+// isKafkaSetting reports whether the name of a property concerns Kafka.
+func isKafkaSetting(p inventory.Property) bool { return concernsKafka(p.Name + "=" + p.Value) }
+
+func (m *member) installsKafkaChart() bool {
+	return slices.ContainsFunc(m.RemoteCharts, func(c inventory.RemoteChart) bool {
+		return clue.NamesKafka(c.Name) || c.Values.Get("kafka") != nil
+	})
+}
+
+// configuresKafka reports whether a variant seems to define a cluster, a topic or a client. An operator's
+// subscription or a namespace called kafka does not.
+func (m *member) configuresKafka() bool {
+	return m.isAboutKafka && (m.Rendering == nil || m.installsKafkaChart() || clue.MayDecideDurability(m.Text) ||
+		regex.Cached(`KAFKA_|(?i:bootstrap|brokers|kafka[._-]\w+ *[=:])|kafka"?: *[\n{]|kind: Kafka`).MatchString(m.Text))
+}
+
+// labelOfOwnName returns the label that the name of the file gives, without its folders.
+func (m *member) labelOfOwnName() label {
+	return labelName(strings.TrimSuffix(path.Base(m.entry()), path.Ext(m.entry())), m.entry(), true)
+}
+
+// isInSubchart reports whether a file is in the charts folder of a chart among the inputs. The values files
+// that come with a vendored chart do not show the environment.
+func isInSubchart(name string, inputs []string) bool {
+	for folder := path.Dir(name); folder != path.Dir(folder); folder = path.Dir(folder) {
+		if path.Base(folder) == "charts" && slices.Contains(inputs, path.Join(path.Dir(folder), "Chart.yaml")) {
+			return true
+		}
+	}
+	return false
+}
+
+// labelRendering returns the label of a rendering's entry, or else of its other names, or else of the
+// values file or overlay that the entry refers to.
+func (b *labeller) labelRendering(r *inventory.Rendering) label {
+	l := b.label(r.Entry, variantFile)
+	var others []label
+	for _, name := range r.Names {
+		others = append(others, labelName(name, r.Entry, true))
+	}
+	for _, name := range slices.Backward(r.Inputs) {
+		if base := path.Base(name); (strings.Contains(base, "values") || strings.HasPrefix(base, "kustomization.")) && !isInSubchart(name, r.Inputs) {
+			others = append(others, b.label(name, variantFile))
+		}
+	}
+	// A variant for production may build on one for another stage, or on an example.
+	i := slices.IndexFunc(others, func(other label) bool { return other.hasStage && other.kind == Production })
+	if i < 0 {
+		i = slices.IndexFunc(others, func(other label) bool { return other.hasStage && other.isVariant })
+	}
+	switch {
+	case l.hasStage || i < 0:
+		return l
+	case l.isShared():
+		return others[i]
+	}
+	l.kind, l.hasStage, l.doubt = others[i].kind, true, others[i].doubt
+	l.add(strings.Split(others[i].name, "-")...)
+	return l
+}
+
+// assignModules finds the Terraform module of each tfvars file: the one in its folder, or else the one that
+// declares most of its variables, or of those the nearest.
+func assignModules(members []*member) {
+	declared, isAboutKafka := map[string]map[string]bool{}, map[string]bool{}
+	for _, m := range members {
+		if folder := path.Dir(m.Path); path.Ext(m.Path) == ".tf" {
+			if declared[folder] == nil {
+				declared[folder] = map[string]bool{}
+			}
+			for _, name := range namesIn(m.Text, `(?m)^variable\s+"?([\w-]+)`) {
+				declared[folder][name] = true
+			}
+			isAboutKafka[folder] = isAboutKafka[folder] || m.isAboutKafka
+		}
+	}
+	folders := slices.Sorted(maps.Keys(declared))
+	for _, m := range members {
+		switch name := path.Base(m.Path); {
+		case path.Ext(name) != ".tfvars":
+		case declared[path.Dir(m.Path)] == nil:
+			m.Module = bestModule(m.Path, namesIn(m.Text, assignmentPattern), folders, declared)
+		case name != "terraform.tfvars" && !strings.HasSuffix(name, ".auto.tfvars"): // Terraform always reads these.
+			m.Module = path.Dir(m.Path)
+		}
+		m.isAboutKafka = m.isAboutKafka || isAboutKafka[m.Module]
+	}
+}
+
+// assignmentPattern matches the name of a variable in a tfvars file.
+const assignmentPattern = `(?m)^([\w-]+)\s*=`
+
+// namesIn returns the distinct texts that the first group of a pattern matches.
+func namesIn(text, pattern string) (names []string) {
+	for _, parts := range regex.Cached(pattern).FindAllStringSubmatch(text, -1) {
+		names = append(names, parts[1])
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+func bestModule(file string, variables, folders []string, declared map[string]map[string]bool) (best string) {
+	var bestScore []int
+	for _, folder := range folders {
+		count := 0
+		for _, name := range variables {
+			if declared[folder][name] {
+				count++
+			}
+		}
+		score := []int{count, clue.Nearness(folder, file), -len(folder)}
+		if 2*count > len(variables) && slices.Compare(score, bestScore) > 0 {
+			best, bestScore = folder, score
+		}
+	}
+	return best
+}
+
+// separateVariants gives different labels to the variants of one chart, kustomization or module that cannot be
+// deployed together, because they define mostly the same resources or variables. Others are different services.
+// If a folder lists the environments, the values files inside a service's chart are not environments either.
+func separateVariants(members []*member, hasEnvironmentsFolder bool) {
+	siblings := map[string][]*member{}
+	for _, m := range members {
+		if m.base() != "" && !m.isLooseDevelopment() && m.configuresKafka() {
+			siblings[m.key()+m.base()] = append(siblings[m.key()+m.base()], m)
+		}
+	}
+	for _, all := range siblings { // order: each member is in one list
+		if hasEnvironmentsFolder && !slices.ContainsFunc(all, (*member).needsOwnEnvironment) {
+			continue
+		}
+		names, count := make([][]string, len(all)), map[string]int{}
+		for i, m := range all {
+			names[i] = m.definedNames()
+			for _, name := range names[i] {
+				count[name]++
+			}
+		}
+		var rivals []*member
+		for i, m := range all {
+			if repeated := slices.DeleteFunc(slices.Clone(names[i]), func(name string) bool { return count[name] == 1 }); 2*len(repeated) > len(names[i]) {
+				rivals = append(rivals, m)
+			}
+		}
+		qualifyByDifference(rivals)
+	}
+}
+
+// needsOwnEnvironment is false for a values file directly in the folder of a chart that has only clients without a weak
+// setting. Several of those can be audited together, because none hides a finding of another.
+func (m *member) needsOwnEnvironment() bool {
+	return !m.isLocalChart() || path.Dir(m.entry()) != m.base() || m.installsKafkaChart() || len(clue.WeakSettings(m.Path, m.Text)) > 0 ||
+		regex.Cached(`kind: *"?(Kafka|StatefulSet)|(?i:acks|auto.?commit|replication.?factor|listeners)`).MatchString(m.Text)
+}
+
+// definedNames returns the names of a variant's resources or variables.
+func (m *member) definedNames() []string {
+	if m.Rendering == nil {
+		return namesIn(m.Text, assignmentPattern)
+	}
+	names := namesIn(m.Text, `(?m)^  name: *(\S+)`)
+	for _, chart := range m.RemoteCharts {
+		names = append(names, chart.ReleaseName+"/"+chart.Name)
+	}
+	return names
+}
+
+// qualifyByDifference adds to each label the words that its variant does not share with all others.
+func qualifyByDifference(variants []*member) {
+	words, count := make([][]string, len(variants)), map[string]int{}
+	for i, m := range variants {
+		names := []string{strings.TrimSuffix(m.entry(), path.Ext(m.entry()))}
+		if m.Rendering != nil {
+			names = append(names, m.Rendering.Names...)
+		}
+		for _, word := range stage.Words(strings.Join(names, " ")) {
+			if !slices.Contains(words[i], word) {
+				words[i] = append(words[i], word)
+				count[word]++
+			}
+		}
+	}
+	for i, m := range variants {
+		own := slices.DeleteFunc(words[i], func(word string) bool {
+			return count[word] == len(variants) || isStage(word) || isCommonName(word) || word == "chart"
+		})
+		if len(own) > 0 && !m.isDefaultVariant() {
+			m.qualify(m.entry(), own)
+		}
+	}
+}
+
+// isDefaultVariant reports whether the member is a chart with its own values, or a kustomization without an overlay.
+func (m *member) isDefaultVariant() bool {
+	folder, name := path.Dir(m.entry()), path.Base(m.entry())
+	return (folder == m.base() || m.entry() == m.base()) &&
+		slices.Contains([]string{"values", "Chart", "kustomization"}, strings.TrimSuffix(name, path.Ext(name)))
+}
+
+// selectMembers returns the files of an environment. A file gives way to an alternative with a narrower label.
+func selectMembers(environment *label, all []*member) []*member {
+	members := slices.DeleteFunc(slices.Clone(all), func(m *member) bool { return !environment.includes(&m.label) })
+	if environment.isLooseDevelopment() {
+		members = withoutUnusedTools(members)
+	}
+	slotsOf := func(m *member) (slots []string) {
+		if m.slot != "" {
+			slots = append(slots, m.slot)
+		}
+		if m.Rendering != nil && m.Rendering.Base != "" {
+			slots = append(slots, "base "+m.Rendering.Base)
+		}
+		if m.Workspace != nil {
+			slots = append(slots, "workspace "+m.Module)
+		}
+		return slots
+	}
+	narrowest := map[string]*label{}
+	for _, m := range members {
+		for _, slot := range slotsOf(m) {
+			if narrowest[slot] == nil || m.isNarrowerThan(narrowest[slot]) {
+				narrowest[slot] = &m.label
+			}
+		}
+	}
+	return slices.DeleteFunc(members, func(m *member) bool {
+		return slices.ContainsFunc(slotsOf(m), func(slot string) bool {
+			return narrowest[slot].isNarrowerThan(&m.label) && (slot != m.slot || narrowest[slot].path != m.label.path)
+		})
+	})
+}
+
+// withoutUnusedTools removes the shared files of Terraform or Kubernetes unless the environment has such files of its
+// own. A laptop runs the applications, but not what deploys them.
+func withoutUnusedTools(members []*member) []*member {
+	toolOf := func(m *member) string {
+		switch extension := path.Ext(m.Path); {
+		case extension == ".tf" || extension == ".tfvars":
+			return "Terraform"
+		case m.Rendering != nil || (extension == ".yaml" || extension == ".yml") && strings.Contains(m.Text, "apiVersion:"):
+			return "Kubernetes"
+		}
+		return ""
+	}
+	isUsed := map[string]bool{"": true}
+	for _, m := range members {
+		if !m.isShared() && m.isAboutKafka {
+			isUsed[toolOf(m)] = true
+		}
+	}
+	return slices.DeleteFunc(members, func(m *member) bool { return m.isShared() && !isUsed[toolOf(m)] })
+}

@@ -1,0 +1,63 @@
+package environment
+
+import (
+	"path"
+	"slices"
+
+	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
+	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/internal/formats/stage"
+)
+
+// reconsiderClusters looks at the clusters for development if the files define no other. It returns the files that
+// are probably deployed after all, and sets the doubt of the environments for which that is open.
+func reconsiderClusters(all []*Environment) map[string]bool {
+	isDeployed := map[string]bool{}
+	if slices.ContainsFunc(all, func(e *Environment) bool { return e.Kind != Development && e.Cluster() != nil }) {
+		return nil
+	}
+	for _, e := range all {
+		c := e.Cluster()
+		for _, m := range e.group.members {
+			if c != nil && (c.File == m.entry() || slices.Contains(c.Files, m.entry())) && e.reconsider(m) {
+				isDeployed[m.Path] = true
+			}
+		}
+		if c != nil && e.group.name == unusedName {
+			e.doubt = "nothing in the files deploys " + c.File
+		}
+	}
+	return isDeployed
+}
+
+// reconsider reports whether a file that defines the environment's cluster is for production.
+func (e *Environment) reconsider(m *member) bool {
+	if own := m.labelOfOwnName(); m.isExample {
+		return own.hasStage && own.kind == Production
+	}
+	advertised, _ := configfile.Find(e.Cluster().Settings, "advertised.listeners", "advertised.host.name")
+	address := configfile.WithDefaults(advertised.Value)
+	if !m.mayBeServer || e.Cluster().Format != inventory.Compose || e.Cluster().File != m.Path || regex.Cached(localAddress).MatchString(address) {
+		return false
+	}
+	isPublic := regex.Cached(`\w\.(com|net|org|cloud|gov|edu|[a-z]{2})(:|,|$)`).MatchString(address) &&
+		!regex.Cached(`\b(example\.\w+|nip\.io|localtest\.me|lvh\.me)\b`).MatchString(address)
+	// A name without a dot is known only inside Docker's network. A variable or an IP address may be anything.
+	isExternal := regex.Cached(`\$|\b\d+\.\d+\.\d+\.\d+\b`).MatchString(address) && !regex.Cached(`\b(192\.168|0\.0)\.`).MatchString(address)
+	if m.isRestarted() && (isPublic || m.hasDevelopmentSibling(e.group.members)) {
+		return true
+	}
+	if isPublic || isExternal && m.isRestarted() || e.Cluster().IsLasting {
+		e.doubt = m.Path + " has only one broker"
+	}
+	return false
+}
+
+// hasDevelopmentSibling reports whether the file is compose.yml beside a compose.dev.yml that concerns Kafka.
+func (m *member) hasDevelopmentSibling(members []*member) bool {
+	return regex.Cached(`^(docker-)?compose\.ya?ml$`).MatchString(path.Base(m.Path)) && slices.ContainsFunc(members, func(other *member) bool {
+		s, _ := stage.OfName(path.Base(other.Path))
+		return s.Name == stage.Dev && path.Dir(other.Path) == path.Dir(m.Path) && other.isAboutKafka && other.isCompose()
+	})
+}

@@ -1,0 +1,56 @@
+package environment
+
+import (
+	"slices"
+
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
+	"github.com/kafkasim/kafkasim/internal/formats/stage"
+	"github.com/kafkasim/kafkasim/sim/bug"
+)
+
+// findWorkspaces returns a member for each workspace of the Terraform modules that are shared or for production.
+func findWorkspaces(members []*member) (found []*member) {
+	files, byPath := make([]inventory.File, len(members)), map[string]*member{}
+	for i, m := range members {
+		files[i], byPath[m.Path] = m.File, m
+	}
+	var all []inventory.File
+	_ = bug.Catch(func() error { all = inventory.Workspaces(files); return nil }) // Reading the module reports the failure.
+	isTaken := map[string]bool{}
+	for _, f := range all {
+		module := byPath[f.Workspace.Source]
+		hasProduction := slices.ContainsFunc(all, func(other inventory.File) bool {
+			return other.Module == f.Module && stage.IsProduction(other.Workspace.Name)
+		})
+		l := labelWorkspace(f.Workspace, hasProduction)
+		if module.kind != Production || !module.isShared() && l.kind != Production { // Its folder selects the stage.
+			continue
+		}
+		if isTaken[f.Module+l.key()] { // As with prod and production.
+			l.words = slices.Sorted(slices.Values(append(l.words, "workspace "+l.name)))
+		}
+		if isTaken[f.Module+l.key()] = true; !module.isShared() {
+			own := l.words
+			l.words, l.name = module.words, module.name
+			l.add(own...)
+		}
+		found = append(found, &member{File: f, label: l, isAboutKafka: true})
+	}
+	return found
+}
+
+// labelWorkspace returns the label of a workspace. Terraform always has one called default, which is not production if
+// another one is.
+func labelWorkspace(w *inventory.Workspace, hasProduction bool) label {
+	l := label{path: w.Source, isVariant: true}
+	switch e := (element{path: w.Source, name: w.Name, words: stage.Words(w.Name), isListed: true}); {
+	case w.Name == defaultName && hasProduction:
+		l.kind, l.words = Staging, []string{"workspace " + w.Name}
+	case w.Name == inventory.OtherWorkspaces:
+		l.kind, l.words, l.doubt = Staging, []string{"workspace " + w.Name}, w.Source+" names no other value of "+w.Selector
+	default:
+		l.apply(&e, (&labeller{}).findStage(&e, variantFile))
+	}
+	l.name, l.kind = w.Name, min(l.kind, Staging)
+	return l
+}

@@ -1,0 +1,75 @@
+package inventory
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+)
+
+// importAnsibleTemplate imports a Jinja template of server.properties, and reports whether f is
+// one. The template is not rendered: a value is used if it is literal or a simple expression.
+func (r *reader) importAnsibleTemplate(f File) bool {
+	if path.Ext(f.Path) != ".j2" || strings.Contains(path.Base(f.Path), ".y") {
+		return false
+	}
+	all, err := configfile.ReadProperties(r.withoutJinjaBlocks(f.Text), configfile.Location{File: f.Path, Line: 1})
+	if err != nil || !isBrokerConfig(all) {
+		return false
+	}
+	if generatesSettings(f.Text) {
+		r.note(configfile.Location{File: f.Path}, false, "the template generates settings from a variable; they are read only if its name starts with kafka_")
+	}
+	r.addServerProperties(f, r.resolveAll(all))
+	return true
+}
+
+// generatesSettings reports whether a template has settings whose names it does not show.
+func generatesSettings(template string) bool {
+	for line := range strings.Lines(template) {
+		if name, _, _ := strings.Cut(line, "="); strings.Contains(name, "{{") && !strings.HasPrefix(name, "#") || strings.Contains(name, "{% include") {
+			return true
+		}
+	}
+	return false
+}
+
+// withoutJinjaBlocks removes the statements of a template, and makes the value of each setting
+// inside a condition or loop unresolved. It keeps the line numbers.
+func (r *reader) withoutJinjaBlocks(text string) string {
+	lines, depth := strings.Split(text, "\n"), 0
+	for i, line := range lines {
+		name, _, isSetting := strings.Cut(line, "=")
+		switch {
+		case !isSetting || strings.Contains(name, "{"):
+			lines[i] = ""
+		case depth > 0 || strings.Contains(line, "{%"):
+			lines[i] = name + "=" + unresolvedValue
+		}
+		depth += len(r.patterns.blockStart.FindAllString(line, -1)) - len(r.patterns.blockEnd.FindAllString(line, -1))
+	}
+	return strings.Join(lines, "\n")
+}
+
+// completeWithTemplate applies a template to the cluster that a role's variables describe. A variable
+// that is named after a setting has no effect unless the template has that setting.
+func (c *Cluster) completeWithTemplate(template *Cluster, showsAllSettings bool) {
+	variables := c.Settings
+	written := slices.DeleteFunc(slices.Clone(template.Settings), func(p Property) bool {
+		_, isSet := configfile.Find(variables, p.Name)
+		return isSet && strings.ContainsAny(p.Value, "${") // The variable with the setting's name is the better source.
+	})
+	c.Settings = configfile.Override(variables, written)
+	c.addIneffective(template.Ineffective...)
+	if !showsAllSettings {
+		return
+	}
+	for _, p := range variables {
+		if _, isUsed := configfile.Find(template.Settings, p.Name); !isUsed && kafkaconfig.IsDurabilitySetting(p.Name) {
+			c.Settings = slices.DeleteFunc(c.Settings, func(other Property) bool { return other == p })
+			c.addIneffective(IneffectiveSetting{Property: p, KafkaName: p.Name, Reason: "the template " + template.File + " does not have this setting"})
+		}
+	}
+}

@@ -1,0 +1,63 @@
+package inventory
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/internal/formats/clue"
+	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/regex"
+)
+
+// Topics returns the topics that an application creates, as far as its settings show them. Such
+// settings have no standard names. A topic is recognized by a number of partitions next to a
+// replication factor, as in app.topics.orders.partitions and app.topics.orders.replicas.
+func (a *Application) Topics(profile string) (topics []Topic) {
+	if !slices.ContainsFunc(a.Properties, func(p Property) bool { return clue.ContainsAny(p.Name, "artition", "ARTITION") }) {
+		return nil
+	}
+	effective, _ := configfile.SelectProfile(a.Properties, profile)
+	partitions := regex.Cached(`(?i)^(.*topic.*[._-])(num[._-]?)?partitions?([._-]?(count|num))?$`)
+	for _, p := range effective {
+		parts := partitions.FindStringSubmatch(p.Name)
+		if parts == nil {
+			continue
+		}
+		prefix := regex.Cached(`(?i)num[._-]$`).ReplaceAllString(parts[1], "")
+		sibling := func(pattern string) (found Property) {
+			name := regexp.MustCompile(`(?i)^` + regexp.QuoteMeta(prefix) + `(` + pattern + `)$`)
+			for _, other := range effective {
+				if name.MatchString(other.Name) {
+					found = other
+				}
+			}
+			return found
+		}
+		t := Topic{Location: p.Location, Partitions: p, ReplicationFactor: sibling(`replication([._-]?factor)?|replicas`)}
+		if t.Name = configfile.WithDefaults(sibling(`(topic[._-]?)?name|topic`).Value); t.Name == "" {
+			t.Name = topicNameInPrefix(prefix)
+		}
+		if parent := prefix[:strings.LastIndex(prefix[:len(prefix)-1], ".")+1]; t.Name == "" { // As in kafka.topic and kafka.topic-config.partitions.
+			name, _ := configfile.Find(effective, parent+"topic")
+			t.Name = configfile.WithDefaults(name.Value)
+		}
+		if minISR := sibling(`(configs?\.)?min[._-]?(in[._-]?sync[._-]?replicas|isr)`); minISR.Value != "" {
+			minISR.Name = "min.insync.replicas"
+			t.Settings = []Property{minISR}
+		}
+		if t.Name != "" && !strings.ContainsAny(t.Name, "${") && t.ReplicationFactor.Value != "" {
+			topics = append(topics, t)
+		}
+	}
+	return topics
+}
+
+// topicNameInPrefix returns the key that follows "topics" in a prefix such as app.topics.orders., or "".
+func topicNameInPrefix(prefix string) string {
+	parts := regex.Cached(`(?i)(?:^|\.)topics\.([\w.-]+?)(\.creation)?\.$`).FindStringSubmatch(prefix)
+	if parts == nil || regex.Cached(`(?i)^(defaults?|config|settings|\d+)$`).MatchString(parts[1]) {
+		return ""
+	}
+	return parts[1]
+}

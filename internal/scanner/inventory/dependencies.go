@@ -1,0 +1,66 @@
+package inventory
+
+import (
+	"cmp"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/internal/formats/dependency"
+	"github.com/kafkasim/kafkasim/internal/regex"
+)
+
+// importDependencies finds the client libraries of all applications. It then empties the dependency
+// files, so that the other importers do not search them.
+func (r *reader) importDependencies(cache *dependency.Cache) {
+	var names []string
+	texts := map[string]string{}
+	r.projectNames = map[string]string{}
+	for i, f := range r.files {
+		if dependency.IsFile(f.Path) {
+			names, texts[path.Clean(f.Path)], r.files[i].Text = append(names, f.Path), f.Text, ""
+			r.projectNames[path.Dir(f.Path)] = cmp.Or(r.projectNames[path.Dir(f.Path)], declaredName(f))
+		}
+	}
+	r.dependencies = dependency.NewFinder(names, func(name string) string { return texts[name] })
+	r.dependencies.Cache = cache
+	for _, name := range names {
+		if clients, root := r.dependencies.ClientsOf(path.Dir(name)); len(clients) > 0 && !slices.Contains(r.projectRoots, root) {
+			r.Libraries, r.projectRoots = append(r.Libraries, clients...), append(r.projectRoots, root)
+		}
+	}
+}
+
+// declaredName returns the name that a dependency file gives its project, or "".
+func declaredName(f File) string {
+	pattern := map[string]string{
+		"go.mod": `(?m)^module +\S*?([\w.-]+)(?:/v\d+)?\s*$`, "package.json": `"name" *: *"(?:@[\w.-]+/)?([\w.-]+)"`,
+		"pyproject.toml": `(?m)^name *= *"([\w.-]+)"`, "pom.xml": `<artifactId>([\w.-]+)<`,
+	}[path.Base(f.Path)]
+	if pattern == "" {
+		return ""
+	}
+	text := f.Text
+	if before, rest, hasParent := strings.Cut(text, "<parent>"); hasParent {
+		_, after, _ := strings.Cut(rest, "</parent>")
+		text = before + after
+	}
+	if parts := regex.Cached(pattern).FindStringSubmatch(text); parts != nil {
+		return parts[1]
+	}
+	return ""
+}
+
+// librariesOfContainer returns the libraries of the project whose folder has the container's name. Without
+// one, it returns those of the project that contains the container's definition, which may not be its source.
+func (r *reader) librariesOfContainer(a *Application) []dependency.Client {
+	if i := slices.IndexFunc(r.projectRoots, func(root string) bool { return a.runs(path.Base(root)) || a.runs(r.projectNames[root]) }); i >= 0 {
+		clients, _ := r.dependencies.ClientsOf(r.projectRoots[i])
+		return clients
+	}
+	clients, _ := r.dependencies.ClientsOf(path.Dir(a.File))
+	for i := range clients {
+		clients[i].Doubt = "the container may not be built from " + clients[i].File
+	}
+	return clients
+}

@@ -1,0 +1,83 @@
+package inventory
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/hashicorp/hcl/v2/hclsyntax"
+
+	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/internal/formats/strimzi"
+)
+
+// definesBrokerInstances reports whether a Terraform block defines virtual machines or Kubernetes
+// nodes for brokers. Only a name such as kafka or kafka_brokers counts, because kafka_ui and
+// kafka_connect run something else.
+func definesBrokerInstances(b *hclsyntax.Block) bool {
+	return slices.Contains([]string{
+		"aws_instance", "aws_launch_template", "aws_eks_node_group",
+		"google_compute_instance", "google_compute_instance_template", "google_container_node_pool",
+		"azurerm_linux_virtual_machine", "azurerm_linux_virtual_machine_scale_set", "azurerm_kubernetes_cluster_node_pool",
+	}, resourceType(b)) && isNameForBrokers(b.Labels[1])
+}
+
+func isNameForBrokers(name string) bool {
+	return regex.Cached(`(?i)(^brokers?|kafka([_-](broker|node|server|pool)s?)?)[_-]?\d*$`).MatchString(name)
+}
+
+// instanceType returns the instance type of a block for which definesBrokerInstances is true.
+func (m *terraformModule) instanceType(b *hclsyntax.Block) Property {
+	if list, ok := m.definitionOf(findAttribute(b.Body, "instance_types")).(*hclsyntax.TupleConsExpr); ok && len(list.Exprs) == 1 {
+		return m.nestedValue(list.Exprs[0])
+	}
+	if resourceType(b) == "google_container_node_pool" {
+		return m.attribute(b.Body, "machine_type") // It is in the node_config block.
+	}
+	return m.attribute(&hclsyntax.Body{Attributes: b.Body.Attributes}, "instance_type", "machine_type", "vm_size", "size", "sku")
+}
+
+// applyBrokerInstanceType gives the instance type from Terraform to the cluster, if both are unambiguous.
+func (r *reader) applyBrokerInstanceType() {
+	if len(r.Clusters) == 1 {
+		r.Clusters[0].InstanceType = firstPresent(r.Clusters[0].InstanceType, commonValue(r.brokerInstanceTypes))
+	}
+}
+
+// describeBrokerHardware sets the instance type and the volume throughput of a Strimzi cluster, if
+// all its broker pools agree on them.
+func (r *reader) describeBrokerHardware(c *Cluster, pools []strimzi.NodePool) {
+	var types, throughputs []Property
+	for _, pool := range pools {
+		if pool.IsBroker {
+			allowed := strimzi.AllowedNodeLabelValues(pool.Spec.Get("template", "pod"), "node.kubernetes.io/instance-type")
+			types = append(types, commonValue(valuesOf(allowed)))
+			throughputs = append(throughputs, r.storageClassThroughput(pool.Spec.Get("storage", "class").TrimmedText()))
+		}
+	}
+	c.InstanceType, c.DiskThroughput = commonValue(types), commonValue(throughputs)
+}
+
+// storageClassThroughput returns the throughput that a StorageClass provisions with the CSI driver
+// of AWS, GCP or Azure.
+func (r *reader) storageClassThroughput(name string) Property {
+	class := r.nearestResource("StorageClass", cmp.Or(name, "?"), "")
+	parameter := func(key, unit string) Property { return withUnit(configfile.ValueAt(class, "parameters", key), unit) }
+	return firstPresent(parameter("throughput", "MiB/s"), parameter("provisioned-throughput-on-create", "MiB/s"), parameter("DiskMBpsReadWrite", "MB/s"))
+}
+
+// withUnit appends a unit to the number that a value starts with. The result is missing if there is no number.
+func withUnit(p Property, unit string) Property {
+	if p.Value = regex.Cached(`^[1-9]\d*`).FindString(p.Value); p.Value != "" {
+		p.Value += " " + unit
+	}
+	return p
+}
+
+// commonValue returns the first property if all have the same value, and a missing one otherwise.
+func commonValue(all []Property) Property {
+	if len(all) == 0 || slices.ContainsFunc(all, func(p Property) bool { return p.Value != all[0].Value }) {
+		return Property{}
+	}
+	return all[0]
+}

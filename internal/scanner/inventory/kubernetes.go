@@ -1,0 +1,153 @@
+package inventory
+
+import (
+	"strings"
+
+	"github.com/kafkasim/kafkasim/internal/formats/clue"
+	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/formats/keda"
+	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+)
+
+func nameOf(resource *yamltree.Node) string { return resource.Get("metadata", "name").TrimmedText() }
+
+// kindOf returns the kind of a resource, qualified by its vendor where kinds are ambiguous.
+func kindOf(resource *yamltree.Node) string {
+	kind, version := resource.Get("kind").TrimmedText(), resource.Get("apiVersion").TrimmedText()
+	switch {
+	case strings.HasPrefix(version, "platform.confluent.io/"):
+		return "confluent/" + kind
+	case strings.HasPrefix(version, "aiven.io/"):
+		return "aiven/" + kind
+	case kind == "Kafka" && strings.Contains(version, ".") && !clue.ContainsAny(version, "strimzi", "eventstreams.ibm.com"):
+		return "other/" + kind
+	}
+	return kind
+}
+
+// A resourceKey selects resources. The name "" selects all of a kind.
+type resourceKey struct{ kind, name string }
+
+// importKubernetes imports all Kubernetes resources. Clusters come first, because other resources
+// refer to them.
+func (r *reader) importKubernetes() {
+	for _, n := range r.resources {
+		all, named := resourceKey{kindOf(n), ""}, resourceKey{kindOf(n), nameOf(n)}
+		if r.resourceIndex[all] = append(r.resourceIndex[all], n); named != all {
+			r.resourceIndex[named] = append(r.resourceIndex[named], n)
+		}
+	}
+	r.importStrimziClusters()
+	var brokers []brokerWorkload
+	isMounted := map[*yamltree.Node]bool{}
+	for _, n := range r.resources {
+		r.importResource(n)
+		for _, configMap := range r.valuesConfigMapsOf(n) {
+			isMounted[configMap] = true
+		}
+		for _, w := range workloadsOf(n) {
+			r.findConfigMaps(&w)
+			for _, configMap := range w.configMaps {
+				isMounted[configMap] = true
+			}
+			if b, ok := r.readBrokerWorkload(&w); ok {
+				brokers = append(brokers, b)
+				continue
+			}
+			if r.importApplicationWorkload(&w); w.isZooKeeper() {
+				r.zooKeepers = append(r.zooKeepers, w)
+			}
+		}
+	}
+	r.importBrokerWorkloads(brokers)
+	for _, n := range r.resourceIndex[resourceKey{kind: "ConfigMap"}] {
+		if !isMounted[n] {
+			r.importUnusedConfigMap(n)
+		}
+	}
+}
+
+// importResource imports what a resource defines apart from pods.
+func (r *reader) importResource(n *yamltree.Node) {
+	switch at := configfile.LocationOf(n); kindOf(n) {
+	case "confluent/Kafka":
+		r.importConfluentCluster(n)
+	case "aiven/Kafka":
+		config := n.Get("spec", "userConfig")
+		r.addAivenCluster(&Cluster{Name: nameOf(n), Location: at, Version: configfile.ValueAt(config, "kafka_version")},
+			configfile.ValueAt(n, "spec", "plan"), configfile.Flatten(config.Get("kafka")))
+	case "KafkaCluster", "other/Kafka":
+		r.note(at, true, "this kind of Kafka cluster is not supported; pass the output of `kafka-topics --describe`, or use --from-cluster")
+	case "KafkaConnect", "KafkaConnector", "KafkaMirrorMaker2", "KafkaBridge":
+		r.addApplication(Application{Name: nameOf(n), Location: at, Properties: configfile.Flatten(n), Replicas: configfile.ValueAt(n, "spec", "replicas")})
+	case "ScaledObject":
+		r.importScaledObject(n)
+	case "PrometheusRule":
+		r.importAlertRules(n)
+	case "HelmRelease", "Application", "ApplicationSet":
+		r.importHelmRelease(n)
+	default:
+		r.importTopics(n)
+	}
+}
+
+// importUnusedConfigMap imports a ConfigMap whose workload is not among the files.
+func (r *reader) importUnusedConfigMap(n *yamltree.Node) {
+	all := configfile.Flatten(n.Get("data"))
+	if !isBrokerConfig(all) {
+		r.addApplication(Application{Name: nameOf(n), Location: configfile.LocationOf(n), Properties: all})
+		return
+	}
+	c := &Cluster{Name: nameOf(n), Format: "ConfigMap", Location: configfile.LocationOf(n)}
+	c.describeSettings([]node{{Location: c.Location, settings: brokerSettings(all)}})
+	r.addCluster(c)
+}
+
+// nearestResource returns the resource of a kind that is nearest to a file. name may be "" for any.
+func (r *reader) nearestResource(kind, name, file string) (nearest *yamltree.Node) {
+	best := -1
+	for _, n := range r.resourceIndex[resourceKey{kind, name}] {
+		if shared := clue.Nearness(n.File, file); shared > best {
+			nearest, best = n, shared
+		}
+	}
+	return nearest
+}
+
+func (r *reader) importScaledObject(n *yamltree.Node) {
+	if targets := keda.Targets(n.Get("spec", "triggers")); len(targets) > 0 {
+		r.Autoscalers = append(r.Autoscalers, Autoscaler{targets[0].Group, targets[0].Topic, configfile.LocationOf(n), r.renderedAutoscalerSettings(n)})
+	}
+}
+
+// importConfluentCluster imports a Kafka resource of Confluent for Kubernetes.
+func (r *reader) importConfluentCluster(n *yamltree.Node) {
+	spec := n.Get("spec")
+	c := &Cluster{
+		Name: nameOf(n), Format: "Confluent for Kubernetes", Location: configfile.LocationOf(n),
+		Brokers:  configfile.ValueAt(spec, "replicas"),
+		Version:  versionOfImage(configfile.ValueAt(spec, "image", "application")),
+		DiskSize: sumOfSizes(configfile.ValueAt(spec, "dataVolumeCapacity")),
+	}
+	var overrides []Property
+	for _, line := range spec.Get("configOverrides", "server").Values() {
+		setting, _ := configfile.ReadEmbedded(line, "") // One line cannot exceed the limits.
+		overrides = append(overrides, setting...)
+	}
+	c.applyPlatform(confluentOperator(c.Brokers), overrides)
+	quorum := r.nearestResource("confluent/KRaftController", "", n.File)
+	if quorum == nil || spec.Get("dependencies", "zookeeper") != nil {
+		quorum = r.nearestResource("confluent/Zookeeper", "", n.File)
+	}
+	if quorum != nil && isNextTo(quorum.File, n.File) {
+		c.Controllers = configfile.ValueAt(quorum, "spec", "replicas")
+		if kind := configfile.ValueAt(quorum, "kind"); kind.Value == "Zookeeper" {
+			c.ZooKeeper = kind
+		}
+	}
+	if racks := spec.Get("rackAssignment"); racks != nil {
+		c.RackAwareness = Property{Value: "true", Location: configfile.LocationOf(racks)}
+		c.RackCount = configfile.ValueAt(racks, "availabilityZoneCount")
+	}
+	r.addCluster(c)
+}

@@ -1,0 +1,175 @@
+package inventory
+
+import (
+	"path"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/internal/formats/clue"
+	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/regex"
+)
+
+// This file prevents a false pass, whatever the format. Each line that plainly sets a weak value
+// must have been read or overridden. Otherwise it is reported as unread.
+
+// A ledger records what the importers have read.
+type ledger struct {
+	isRead   map[configfile.Location]bool
+	lastLine map[fileKey]int // of each setting in an application's file, where the last one wins
+	// hasChartValues holds the files that are the values of a broker's chart, whose importer ignores what the chart does.
+	hasChartValues map[string]bool
+	isScenario     map[string]bool
+	// replicas holds, by value, the places from which a topic or a cluster has its replication factor.
+	replicas map[string][]configfile.Location
+}
+
+type fileKey struct{ file, key string }
+
+func newLedger() ledger {
+	return ledger{
+		isRead: map[configfile.Location]bool{}, lastLine: map[fileKey]int{}, hasChartValues: map[string]bool{}, isScenario: map[string]bool{},
+		replicas: map[string][]configfile.Location{},
+	}
+}
+
+func (l *ledger) recordTopic(t *Topic) {
+	VisitLocations(t, func(at *configfile.Location) { l.isRead[*at] = true })
+	l.recordReplicas(t.ReplicationFactor)
+}
+
+func (l *ledger) recordReplicas(p Property) {
+	if count, ok := Count(p); ok && count < usualReplicas {
+		l.replicas[strconv.Itoa(count)] = append(l.replicas[strconv.Itoa(count)], p.Location)
+	}
+}
+
+// record adds what an inventory has so far. An application has all properties of its files, so only those count that
+// are named after a setting and have a plain value. The draft reports those that no client or topic uses.
+func (l *ledger) record(v *Inventory) {
+	for i := range v.Topics {
+		l.recordTopic(&v.Topics[i])
+	}
+	for _, c := range v.Clusters {
+		VisitLocations(c, func(at *configfile.Location) { l.isRead[*at] = true })
+		p, _ := configfile.Find(c.Settings, defaultReplicasSetting)
+		l.recordReplicas(p)
+	}
+	for i := range v.Applications {
+		for _, p := range v.Applications[i].Properties {
+			if name := clue.SettingNamed(p.Name); name != "" && !strings.ContainsAny(p.Value, `"';, `) {
+				l.isRead[p.Location], l.lastLine[fileKey{p.File, name}] = true, p.Line
+			}
+		}
+	}
+}
+
+// noteWeakLines reports the first weak line of each file that is not accounted for.
+func (r *reader) noteWeakLines() {
+	isNoted, isConsumed := map[configfile.Location]bool{}, map[string]bool{}
+	for _, n := range r.Notes {
+		isNoted[n.Location] = isNoted[n.Location] || n.AffectsDurability
+	}
+	for _, rendering := range r.renderings { // order: the result is a set
+		for _, name := range rendering.Inputs {
+			isConsumed[name] = true
+		}
+	}
+	needsThree := len(r.Clusters) == 0 || slices.ContainsFunc(r.Clusters, (*Cluster).MayRequireTwoReplicas)
+	for _, f := range r.files {
+		if isConsumed[f.Path] || isNoted[configfile.Location{File: f.Path}] || r.ledger.isScenario[f.Path] || r.isProse(f) {
+			continue
+		}
+		s, found := r.findUnreadLine(f, clue.WeakSettings(f.Path, f.Text), "1", isNoted)
+		if !found && needsThree {
+			s, found = r.findUnreadLine(f, clue.TwoReplicaSettings(f.Path, f.Text), "2", isNoted)
+		}
+		if found {
+			r.note(configfile.Location{File: f.Path, Line: s.ValueLine}, true, "%s", s.UnreadText())
+		}
+	}
+}
+
+// MayRequireTwoReplicas reports whether the cluster's min.insync.replicas is above 1 or unknown.
+func (c *Cluster) MayRequireTwoReplicas() bool {
+	p, isSet := configfile.Find(c.Settings, minISRSetting)
+	count, _ := Count(p)
+	return isSet && count != 1 || !isSet && (c.HasUnknownDefaults || c.Format == "")
+}
+
+// findUnreadLine returns the first of a file's weak settings that nothing has read. replicas is the value of the
+// replication factors among them.
+func (r *reader) findUnreadLine(f File, weak []clue.Setting, replicas string, isNoted map[configfile.Location]bool) (_ clue.Setting, found bool) {
+	if len(weak) == 0 {
+		return clue.Setting{}, false
+	}
+	isOverridden, isIndirect, isEvaluated := r.overriddenVariables(f), r.explainsReplicas(f, weak, replicas), r.evaluatedLines(f)
+	for _, s := range weak {
+		at, keyAt := configfile.Location{File: f.Path, Line: s.ValueLine}, configfile.Location{File: f.Path, Line: s.Line}
+		switch {
+		case r.ledger.isRead[at], r.ledger.isRead[keyAt], isNoted[at], isOverridden[s.Key]:
+		case s.Name == clue.Acks && r.ledger.lastLine[fileKey{f.Path, s.Name}] > s.Line && f.Rendering == nil && isApplicationFile(f.Path):
+		case s.Name == clue.ReplicationFactor && (isIndirect || r.ledger.hasChartValues[f.Path] || isEvaluated[s.Line]):
+		default:
+			return s, true
+		}
+	}
+	return clue.Setting{}, false
+}
+
+func isApplicationFile(name string) bool {
+	_, ok := configfile.ProfileOfFile(name)
+	return ok || path.Ext(name) == ".properties" || isEnvFile(name)
+}
+
+func isTerraformFile(name string) bool { return path.Ext(name) == ".tf" || path.Ext(name) == ".tfvars" }
+
+// suppliesVariables reports whether the values of a file take effect in other files.
+func (r *reader) suppliesVariables(name string) bool {
+	return isTerraformFile(name) || isEnvFile(name) || r.patterns.variablesFile.MatchString(name)
+}
+
+// overriddenVariables returns the keys of a role's defaults or of shared tfvars to which another file gives a value.
+func (r *reader) overriddenVariables(f File) map[string]bool {
+	isOverridden := map[string]bool{}
+	for _, other := range r.files {
+		if isRoleDefault(f.Path) && !isRoleDefault(other.Path) && r.patterns.variablesFile.MatchString(other.Path) ||
+			path.Ext(f.Path) == ".tfvars" && f.Module == "" && other.Module == path.Dir(f.Path) {
+			for _, s := range clue.Settings(other.Text) {
+				isOverridden[s.Key] = true
+			}
+		}
+	}
+	return isOverridden
+}
+
+// explainsReplicas reports whether a file may be where a replication factor comes from that was read from
+// a reference, such as $REPLICAS or each.value.replicas.
+func (r *reader) explainsReplicas(f File, weak []clue.Setting, replicas string) bool {
+	isWeak := map[int]bool{}
+	for _, s := range weak {
+		isWeak[s.ValueLine] = true
+	}
+	lines, suppliesVariables := strings.Split("\n"+f.Text, "\n"), r.suppliesVariables(f.Path)
+	return slices.ContainsFunc(r.ledger.replicas[replicas], func(at configfile.Location) bool {
+		if at.File != f.Path {
+			return suppliesVariables
+		}
+		return !isWeak[at.Line] && at.Line < len(lines) && strings.ContainsAny(lines[at.Line], "${.")
+	})
+}
+
+// evaluatedLines returns the lines of a Terraform file from which the importer takes the values that topics use.
+func (r *reader) evaluatedLines(f File) map[int]bool {
+	if !isTerraformFile(f.Path) || !slices.ContainsFunc(r.terraform, func(other File) bool { return r.imported[other.Path] }) {
+		return nil
+	}
+	isEvaluated := map[int]bool{0: true} // A tfvars file has no blocks.
+	for i, line := range strings.Split(f.Text, "\n") {
+		if isEvaluated[i+1] = isEvaluated[i]; regex.Cached(`^(?:locals|variable|resource|module|data)\b.*\{`).MatchString(line) {
+			isEvaluated[i+1] = regex.Cached(`^(?:locals|variable|resource +"\w*kafka_topic")`).MatchString(line)
+		}
+	}
+	return isEvaluated
+}

@@ -1,0 +1,138 @@
+package release
+
+import (
+	"cmp"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+)
+
+// addArgoApplication adds a release for each source of an Application that is a chart.
+func (s *search) addArgoApplication(n *yamltree.Node) {
+	spec := n.Get("spec")
+	sources := spec.Get("sources").ItemsOrNil()
+	if len(sources) == 0 {
+		sources = []*yamltree.Node{spec.Get("source")}
+	}
+	for _, source := range sources {
+		s.addArgoSource(n, source, nil)
+	}
+}
+
+// addArgoSource adds the releases of one source. names holds the values that were inferred for parameters.
+func (s *search) addArgoSource(n, source *yamltree.Node, names []string) {
+	helm, destination := source.Get("helm"), n.Get("spec", "destination")
+	b := s.newResourceBuilder("Argo CD", n, helm.Get("releaseName").TrimmedText(), destination.Get("namespace").TrimmedText())
+	b.Names = append(b.Names, slices.DeleteFunc(slices.Concat(names, []string{nameOf(n), destination.Get("name").TrimmedText()}),
+		func(name string) bool { return name == "" || isTemplated(name) })...)
+	if !b.useArgoChart(source) {
+		return
+	}
+	if isTemplated(b.Name) {
+		b.Name = cmp.Or(b.remote.Name, path.Base(b.Chart))
+	}
+	if isTemplated(b.Namespace) {
+		b.Namespace = ""
+	}
+	files, isOptional := helm.Get("valueFiles").ItemsOrNil(), helm.Get("ignoreMissingValueFiles").HasText("true")
+	for _, file := range files {
+		bindings := s.findBindings(file.TrimmedText(), b.resolveArgoFile)
+		for _, bound := range bindings {
+			s.addArgoSource(n, bound.expander().ExpandTree(source), slices.Concat(names, bound.names))
+		}
+		if len(bindings) == 0 {
+			continue
+		}
+		if !isOptional || slices.ContainsFunc(bindings, binding.isForProduction) {
+			return
+		}
+		break // Production may have no such file.
+	}
+	b.addArgoValues(helm, isOptional)
+	b.finish()
+}
+
+func isTemplated(text string) bool { return strings.Contains(text, "{{") }
+
+// useArgoChart selects the chart of a source, and reports whether the source is a release.
+func (b *builder) useArgoChart(source *yamltree.Node) bool {
+	chart, folder, repository := source.Get("chart").TrimmedText(), source.Get("path").TrimmedText(), source.Get("repoURL").TrimmedText()
+	switch {
+	case isTemplated(chart + folder):
+		// Without values of its own, a local chart is audited as its variants are.
+		helm := source.Get("helm")
+		hasValues := cmp.Or(helm.Get("values"), helm.Get("valuesObject"), helm.Get("parameters")) != nil
+		b.search.noteSkipped(newGap(configfile.LocationOf(source), "the chart depends on a generator that is not a literal list"),
+			concernsKafka(textOf(source)) || hasValues && b.search.mayInstallKafka(textOf(source)))
+		return false
+	case chart != "":
+		b.useRemoteChart(repository, chart, source.Get("targetRevision"))
+	case strings.HasPrefix(repository, "oci://"):
+		b.useRemoteChart("", repository, source.Get("targetRevision"))
+	case folder != "" && b.useLocalChart(b.search.chartFromRoot(b.Entry, folder)):
+	case folder != "" && source.Get("helm") != nil:
+		b.useRemoteChart(repository, path.Clean(folder), nil)
+	default:
+		return false
+	}
+	return true
+}
+
+// resolveArgoFile returns the path of an entry of valueFiles.
+func (b *builder) resolveArgoFile(name string) string {
+	if first, rest, _ := strings.Cut(name, "/"); first == "" || first[0] == '$' { // The path starts at the root of this source, or of another one.
+		return cmp.Or(b.search.FromRoot(b.Entry, rest), name)
+	}
+	return path.Join(cmp.Or(b.Chart, b.remote.Name), name)
+}
+
+// addArgoValues follows "Helm Value Precedence" in the documentation of Argo CD.
+func (b *builder) addArgoValues(helm *yamltree.Node, isOptional bool) {
+	for _, file := range helm.Get("valueFiles").ItemsOrNil() {
+		switch name := file.TrimmedText(); {
+		case name == "" || name == "values.yaml": // The chart's own file is always used.
+		case isOptional && !b.search.Exists(b.resolveArgoFile(name)) && (!isTemplated(name) || isYAML(name)):
+		case isTemplated(name):
+			b.addGap(configfile.LocationOf(file), "the values file depends on a generator that is not a literal list")
+		default:
+			b.addFile(configfile.LocationOf(file), b.resolveArgoFile(name))
+		}
+	}
+	b.addInline(cmp.Or(helm.Get("valuesObject"), helm.Get("values")))
+	for _, parameter := range helm.Get("parameters").ItemsOrNil() {
+		b.set(parameter.Get("name").TrimmedText(), parameter.Get("value"), parameter.Get("forceString").HasText("true"))
+	}
+}
+
+// addArgoApplicationSet adds the Application for each element of the list generators. For any other generator,
+// it adds the template once, with its parameters unresolved.
+func (s *search) addArgoApplicationSet(n *yamltree.Node) {
+	template := n.Get("spec", "template")
+	if template == nil {
+		return
+	}
+	var elements []*yamltree.Node
+	for _, generator := range n.Get("spec", "generators").ItemsOrNil() {
+		if list := generator.Get("list", "elements").ItemsOrNil(); len(list) > 0 {
+			elements = append(elements, list...)
+		} else if !slices.Contains(elements, nil) {
+			elements = append(elements, nil)
+		}
+	}
+	for _, element := range elements {
+		expander := configfile.Expander{Pattern: `\{\{\s*\.?([\w.-]+)\s*\}\}`, Budget: configfile.MaxBytes}
+		expander.Lookup = func(match []string) (configfile.Property, bool) {
+			value := element.Get(strings.Split(match[1], ".")...)
+			if value == nil {
+				return configfile.Property{}, false
+			}
+			return configfile.Property{Name: match[1], Value: value.Text, Location: configfile.LocationOf(value)}, true
+		}
+		application := expander.ExpandTree(template)
+		application.Position = n.Position
+		s.addArgoApplication(application)
+	}
+}

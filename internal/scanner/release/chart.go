@@ -1,0 +1,321 @@
+package release
+
+import (
+	"cmp"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/internal/formats/clue"
+	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
+	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+)
+
+// A chart is a folder with a Chart.yaml.
+type chart struct {
+	folder, name     string
+	metadata, values *yamltree.Node
+	dependencies     []*yamltree.Node // from Chart.yaml or requirements.yaml
+	locked           []*yamltree.Node // from the lock file
+	problems         []gap
+	files            []string // the files that Helm interprets, including those of vendored subcharts
+	vendored         []*chart
+	isDependency     bool
+	hasTemplates     bool // also true if it has an archived subchart
+	concernsKafka    bool
+	isParent         bool // whether it concerns Kafka, and its templates define further releases
+	// mayDecideDurability reports that it concerns Kafka, and seems to have brokers, topics or a durability setting.
+	mayDecideDurability bool
+}
+
+func (s *search) loadCharts() {
+	for _, name := range s.names {
+		if path.Base(name) == "Chart.yaml" {
+			c := s.loadChart(path.Dir(name))
+			s.charts[c.folder], s.chartList = c, append(s.chartList, c)
+		}
+	}
+	for _, c := range s.chartList {
+		if parent := s.charts[path.Dir(path.Dir(c.folder))]; parent != nil && path.Base(path.Dir(c.folder)) == "charts" {
+			parent.vendored, c.isDependency = append(parent.vendored, c), true
+		}
+	}
+	for _, c := range s.chartList {
+		for _, dependency := range c.dependencies {
+			if linked := s.chartOf(c, dependency); linked != nil && linked != c {
+				linked.isDependency = true
+			}
+		}
+	}
+}
+
+func (s *search) loadChart(folder string) *chart {
+	c := &chart{folder: folder}
+	read := func(base string) *yamltree.Node {
+		name := path.Join(folder, base)
+		if !s.Exists(name) {
+			return nil
+		}
+		c.files = append(c.files, name)
+		n, err := s.readMap(name)
+		if err != nil {
+			c.problems = append(c.problems, newGap(configfile.Location{File: name}, "%v", err))
+		}
+		return n
+	}
+	c.metadata, c.values = read("Chart.yaml"), read("values.yaml")
+	c.name = cmp.Or(c.metadata.Get("name").TrimmedText(), path.Base(folder))
+	c.dependencies = slices.Concat(c.metadata.Get("dependencies").ItemsOrNil(), read("requirements.yaml").Get("dependencies").ItemsOrNil())
+	c.locked = slices.Concat(read("Chart.lock").Get("dependencies").ItemsOrNil(), read("requirements.lock").Get("dependencies").ItemsOrNil())
+	contents := slices.Concat(s.Below(path.Join(folder, "templates")), s.Below(path.Join(folder, "charts")))
+	c.hasTemplates, c.files = len(contents) > 0, append(c.files, contents...)
+	const commentOrPolicy = `(?m)^\s*#.*|include "[\w.-]*(?i:networkpolicy|egress)[\w.-]*"`
+	c.concernsKafka = slices.ContainsFunc(c.files, func(name string) bool {
+		if path.Ext(name) == ".tgz" {
+			return concernsKafka(path.Base(name))
+		}
+		text, _ := s.Read(name)       // Rendering reports a file that cannot be read.
+		if path.Ext(name) == ".tpl" { // Charts often share helpers, which mention Kafka only for a network policy.
+			return concernsKafka(text) && (clue.MayDecideDurability(text) || regex.Cached(`KAFKA_|(?i:bootstrap|kafka\.strimzi|kafka[\w.-]*"?[:=])`).MatchString(text))
+		}
+		return concernsKafka(text) && concernsKafka(regex.Cached(commentOrPolicy).ReplaceAllString(text, "")) || concernsKafka(path.Base(name))
+	})
+	c.isParent = c.concernsKafka && s.definesReleases(c)
+	c.mayDecideDurability = c.concernsKafka && !inventory.IsOperatorChart(c.name) && (mayInstallBrokersOrTopics(c.name) ||
+		slices.ContainsFunc(c.dependencies, func(n *yamltree.Node) bool { return mayInstallBrokersOrTopics(n.Get("name").TrimmedText()) }) ||
+		slices.ContainsFunc(c.files, func(name string) bool {
+			if archived, _ := splitArchiveName(name); archived != "" {
+				return mayInstallBrokersOrTopics(archived)
+			}
+			text, _ := s.Read(name) // Rendering reports a file that cannot be read.
+			return clue.MayDecideDurability(text)
+		}))
+	return c
+}
+
+// chartOf returns the folder that has a dependency of a chart, or nil.
+func (s *search) chartOf(parent *chart, dependency *yamltree.Node) *chart {
+	name, repository := dependency.Get("name").TrimmedText(), dependency.Get("repository").TrimmedText()
+	if i := slices.IndexFunc(parent.vendored, func(c *chart) bool { return c.name == name }); i >= 0 {
+		return parent.vendored[i]
+	}
+	if parent.archiveOf(name) != "" {
+		return nil
+	}
+	if folder, isLocal := strings.CutPrefix(repository, "file://"); isLocal {
+		return s.charts[path.Join(parent.folder, folder)]
+	}
+	remote := parent.remoteDependency(dependency)
+	if c := s.sourceOf(&remote); c != nil && c != parent && c.metadata.Get("version").HasText(remote.Version) {
+		return c
+	}
+	return nil
+}
+
+// archiveOf returns the archive in the charts folder that has a subchart, or "".
+func (c *chart) archiveOf(name string) string {
+	for _, file := range c.files {
+		if archived, _ := splitArchiveName(file); archived == name && name != "" && path.Dir(file) == path.Join(c.folder, "charts") {
+			return file
+		}
+	}
+	return ""
+}
+
+// splitArchiveName returns the parts of a file name such as kafka-26.0.0.tgz. Both are "" for another kind of file.
+func splitArchiveName(file string) (name, version string) {
+	if path.Ext(file) != ".tgz" {
+		return "", ""
+	}
+	if parts := regex.Cached(`^(.+?)-v?(\d+\..*)$`).FindStringSubmatch(clue.Stem(file)); parts != nil {
+		return parts[1], parts[2]
+	}
+	return clue.Stem(file), ""
+}
+
+// sourceOf returns the local chart from which a chart in a repository is published, or nil. It is the only
+// chart with that name, and has the same major version if the release pins one.
+func (s *search) sourceOf(remote *inventory.RemoteChart) (source *chart) {
+	major := func(version string) string {
+		first, _, _ := strings.Cut(strings.TrimLeft(version, "v^~= "), ".")
+		return first
+	}
+	if hasAnyWord(remote.Repository, "bitnami", "bitnamicharts", "incubator", "confluentinc") {
+		return nil
+	}
+	for _, c := range s.chartList {
+		isPinned := remote.Version != "" && !strings.ContainsAny(remote.Version[:1], "*<>x")
+		if c.name != remote.Name || isPinned && major(remote.Version) != major(c.metadata.Get("version").TrimmedText()) {
+			continue
+		}
+		if source != nil {
+			return nil
+		}
+		source = c
+	}
+	return source
+}
+
+// remoteDependency describes a dependency, with the version of the lock file if Chart.yaml has a range.
+func (c *chart) remoteDependency(dependency *yamltree.Node) inventory.RemoteChart {
+	name, version := dependency.Get("name").TrimmedText(), dependency.Get("version")
+	isRange := version == nil || strings.ContainsAny(version.Text, "^~*xX<>|") || strings.Count(version.Text, ".") < 2
+	if i := slices.IndexFunc(c.locked, func(n *yamltree.Node) bool { return n.Get("name").HasText(name) }); i >= 0 && isRange {
+		version = cmp.Or(c.locked[i].Get("version"), version)
+	}
+	remote := inventory.RemoteChart{
+		Name: name, Repository: dependency.Get("repository").TrimmedText(), Version: version.TrimmedText(), ReleaseName: keyOf(dependency),
+	}
+	if at := cmp.Or(version, dependency); at != nil {
+		remote.Location = configfile.LocationOf(at)
+	}
+	return remote
+}
+
+// keyOf returns the key under which the parent chart has the values of a dependency.
+func keyOf(dependency *yamltree.Node) string {
+	return cmp.Or(dependency.Get("alias").TrimmedText(), dependency.Get("name").TrimmedText())
+}
+
+// resolveChart adds the files and the dependencies of the release's own chart.
+func (b *builder) resolveChart(c *chart) {
+	b.search.isUsed[c.folder] = b.search.isUsed[c.folder] || !b.isTrial
+	if b.IsParent = c.isParent; c.isIncompleteBitnamiKafka() {
+		version := cmp.Or(c.metadata.Get("version"), c.metadata)
+		b.Chart, b.Inputs, b.ConcernsKafka = "", append(b.Inputs, c.files...), true
+		b.RemoteCharts = []inventory.RemoteChart{{
+			Name: c.name, Repository: "bitnami", Version: version.TrimmedText(), Location: configfile.LocationOf(version),
+			ReleaseName: b.Name, Values: b.values.MergedOver(c.values),
+		}}
+		return
+	}
+	w := dependencyWalk{builder: b, tags: b.values.MergedOver(c.values).Get("tags")}
+	if w.visit(c, "", b.values, nil); !c.hasTemplates && len(b.LinkedCharts) == 0 {
+		b.Chart, b.gaps = "", append(b.gaps, c.problems...)
+	}
+}
+
+// isIncompleteBitnamiKafka reports whether c is a copy of Bitnami's chart without the library chart that
+// its templates need. The copy cannot be rendered, but the inventory can interpret its values.
+func (c *chart) isIncompleteBitnamiKafka() bool {
+	return c.isBitnamiKafka() && c.archiveOf("common") == "" &&
+		!slices.ContainsFunc(c.vendored, func(sub *chart) bool { return sub.name == "common" })
+}
+
+func (c *chart) isBitnamiKafka() bool {
+	return c.name == "kafka" && c.values.Get("externalAccess") != nil && slices.ContainsFunc(c.dependencies, func(n *yamltree.Node) bool {
+		return n.Get("name").HasText("common") && strings.Contains(n.Get("repository").TrimmedText(), "bitnami")
+	})
+}
+
+// addVendored records a copy of a well-known chart, so that the inventory can check the keys of its values.
+func (b *builder) addVendored(c *chart, prefix string, values *yamltree.Node) {
+	if values == nil || !c.isBitnamiKafka() && c.name != "cp-kafka" {
+		return
+	}
+	v := inventory.VendoredChart{RemoteChart: inventory.RemoteChart{
+		Name: c.name, Repository: "bitnami", Version: c.metadata.Get("version").TrimmedText(), Values: values, Prefix: prefix,
+	}}
+	for _, name := range b.search.Below(path.Join(c.folder, "templates")) {
+		text, _ := b.search.Read(name) // Rendering reports a file that cannot be read.
+		v.UsedKeys = append(v.UsedKeys, regex.Cached(`\.Values\.[\w.]+`).FindAllString(text, -1)...)
+	}
+	b.Vendored = append(b.Vendored, v)
+}
+
+// addArchive is like addVendored for a chart in an archive, which is taken to be unchanged.
+func (b *builder) addArchive(file, prefix string, values *yamltree.Node) {
+	if name, version := splitArchiveName(file); values != nil && version != "" && concernsKafka(name) {
+		b.Vendored = append(b.Vendored, inventory.VendoredChart{RemoteChart: inventory.RemoteChart{Name: name, Version: version, Values: values, Prefix: prefix}})
+	}
+}
+
+// A dependencyWalk visits a chart and its enabled subcharts.
+type dependencyWalk struct {
+	*builder
+	tags   *yamltree.Node
+	visits int
+}
+
+// maxVisits limits a walk, because aliases can multiply the subcharts at each level.
+const maxVisits = 1000
+
+// visit adds a chart whose values are under a prefix such as "kafka.".
+func (w *dependencyWalk) visit(c *chart, prefix string, overrides *yamltree.Node, parents []*chart) {
+	if w.visits++; w.visits > maxVisits || slices.Contains(parents, c) {
+		w.addGap(w.Location, "the dependencies of the chart form a cycle, or there are more than %d", maxVisits)
+		return
+	}
+	w.Inputs, w.ConcernsKafka = append(w.Inputs, c.files...), w.ConcernsKafka || c.concernsKafka
+	w.hasDurabilityFile = w.hasDurabilityFile || c.mayDecideDurability
+	w.addVendored(c, prefix, overrides)
+	values, parents := overrides.MergedOver(c.values), append(slices.Clip(parents), c)
+	for _, dependency := range c.dependencies {
+		sub, key := w.search.chartOf(c, dependency), keyOf(dependency)
+		if sub != nil && !slices.Contains(c.vendored, sub) && !slices.Contains(parents, sub) {
+			w.link(c, sub)
+		}
+		switch archive := c.archiveOf(dependency.Get("name").TrimmedText()); {
+		case key == "" || !w.isEnabled(dependency, values, sub):
+		case sub != nil:
+			w.visit(sub, prefix+key+".", valuesOfSubchart(values, key), parents)
+		case archive != "":
+			w.addArchive(archive, prefix+key+".", values.Get(key))
+		default:
+			remote := c.remoteDependency(dependency)
+			remote.Values, remote.Prefix = valuesOfSubchart(values, key), prefix+key+"."
+			w.RemoteCharts = append(w.RemoteCharts, remote)
+		}
+	}
+	for _, sub := range c.vendored { // Helm also installs the subcharts that are not listed.
+		if !slices.ContainsFunc(c.dependencies, func(n *yamltree.Node) bool { return n.Get("name").HasText(sub.name) }) {
+			w.visit(sub, prefix+sub.name+".", valuesOfSubchart(values, sub.name), parents)
+		}
+	}
+}
+
+// valuesOfSubchart returns the values under a key, with the parent's global values, which take precedence
+// ("Subcharts and Global Values" in Helm's documentation). Without the key, they are located at the parent's values.
+func valuesOfSubchart(values *yamltree.Node, key string) *yamltree.Node {
+	if values == nil {
+		return nil
+	}
+	own := values.Get(key)
+	if !own.IsMap() {
+		own = &yamltree.Node{Kind: yamltree.Map, Position: values.Position}
+	}
+	globals := &yamltree.Node{Kind: yamltree.Map, Position: own.Position}
+	if i := slices.Index(values.Keys(), "global"); i >= 0 {
+		globals.Entries = values.Entries[i : i+1]
+	}
+	return globals.MergedOver(own)
+}
+
+func (w *dependencyWalk) link(parent, sub *chart) {
+	if link := (LinkedChart{parent.folder, sub.folder}); !slices.Contains(w.LinkedCharts, link) {
+		w.LinkedCharts, w.Inputs = append(w.LinkedCharts, link), append(w.Inputs, sub.files...)
+	}
+}
+
+// isEnabled follows "Tags and Condition fields in dependencies" in Helm's documentation: the first condition
+// that exists decides, and otherwise a dependency is disabled only if all its tags that are set are false.
+func (w *dependencyWalk) isEnabled(dependency, values *yamltree.Node, sub *chart) bool {
+	for condition := range strings.SplitSeq(dependency.Get("condition").TrimmedText(), ",") {
+		keys := strings.Split(strings.TrimSpace(condition), ".")
+		value := configfile.ValueAt(values, keys...).Value
+		if value == "" && sub != nil && keys[0] == keyOf(dependency) {
+			value = configfile.ValueAt(sub.values, keys[1:]...).Value
+		}
+		if value = strings.ToLower(value); value == "true" || value == "false" {
+			return value == "true"
+		}
+	}
+	hasTag := func(value string) bool {
+		return slices.ContainsFunc(dependency.Get("tags").ItemsOrNil(), func(tag *yamltree.Node) bool {
+			return strings.EqualFold(configfile.ValueAt(w.tags, tag.TrimmedText()).Value, value)
+		})
+	}
+	return hasTag("true") || !hasTag("false")
+}

@@ -1,0 +1,127 @@
+package release
+
+import (
+	"cmp"
+	"path"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/internal/formats/clue"
+	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+)
+
+// addFluxRelease adds a HelmRelease. Its values override those of valuesFrom, apart from entries with a
+// targetPath (fluxcd.io, "Helm Releases").
+func (s *search) addFluxRelease(n *yamltree.Node) {
+	spec := n.Get("spec")
+	b := s.newResourceBuilder("Flux", n, spec.Get("releaseName").TrimmedText(),
+		cmp.Or(spec.Get("targetNamespace"), n.Get("metadata", "namespace")).TrimmedText())
+	b.useFluxChart(n)
+	references := spec.Get("valuesFrom").ItemsOrNil()
+	for _, reference := range references {
+		if reference == nil || reference.Get("targetPath") != nil {
+			continue
+		}
+		if values := b.referencedValue(reference); values != nil {
+			b.addInline(values)
+		} else if !reference.Get("optional").HasText("true") {
+			b.addGap(configfile.LocationOf(reference), "the values in the %s %s are encrypted or not among the files",
+				cmp.Or(reference.Get("kind").TrimmedText(), "resource"), reference.Get("name").TrimmedText())
+		}
+	}
+	b.addInline(spec.Get("values").Transformed(func(n *yamltree.Node) {
+		if strings.HasPrefix(n.Text, "${") { // Flux writes the default of a variable as ${NAME:=DEFAULT}.
+			n.Text = strings.Replace(n.Text, ":=", ":", 1)
+		}
+	}))
+	for _, reference := range references {
+		if target := reference.Get("targetPath"); target != nil {
+			b.set(target.Text, cmp.Or(b.referencedValue(reference), scalarAt(configfile.LocationOf(target), unknownValue)), false)
+		}
+	}
+	b.finish()
+}
+
+func scalarAt(at configfile.Location, text string) *yamltree.Node {
+	return &yamltree.Node{Kind: yamltree.Scalar, Position: yamltree.Position{File: at.File, Line: at.Line}, Text: text}
+}
+
+func (b *builder) useFluxChart(release *yamltree.Node) {
+	s, spec := b.search, release.Get("spec", "chart", "spec")
+	if reference := release.Get("spec", "chartRef"); reference != nil {
+		source := s.referencedResource(reference).Get("spec")
+		if !reference.Get("kind").HasText("HelmChart") {
+			b.useRemoteChart("", cmp.Or(source.Get("url"), reference.Get("name")).TrimmedText(), cmp.Or(source.Get("ref", "semver"), source.Get("ref", "tag")))
+			return
+		}
+		spec = source
+	}
+	old := release.Get("spec", "chart") // Flux 1 has no source resources.
+	chart, source := cmp.Or(spec.Get("chart"), old.Get("name"), old.Get("path")).TrimmedText(), spec.Get("sourceRef")
+	if chart == "" {
+		b.addGap(configfile.LocationOf(release), "the HelmRelease %s names no chart", nameOf(release))
+		return
+	}
+	if source.Get("kind").HasText("HelmRepository") || !b.useLocalChart(s.chartFromRoot(b.Entry, chart)) {
+		repository := cmp.Or(s.referencedResource(source).Get("spec", "url"), source.Get("name"), old.Get("repository"), old.Get("git"))
+		b.useRemoteChart(repository.TrimmedText(), chart, cmp.Or(spec.Get("version"), old.Get("version")))
+	}
+	for _, file := range append([]*yamltree.Node{spec.Get("valuesFile")}, spec.Get("valuesFiles").ItemsOrNil()...) {
+		name := file.TrimmedText()
+		if name == "" || b.Chart == "" && path.Base(name) == "values.yaml" {
+			continue
+		}
+		if source.Get("kind").HasText("HelmRepository") {
+			name = path.Join(b.Chart, name)
+		} else {
+			name = cmp.Or(s.FromRoot(b.Entry, name), name)
+		}
+		b.addFile(configfile.LocationOf(file), name)
+	}
+}
+
+// referencedResource returns the nearest resource that has the kind and name of a reference, or nil.
+func (s *search) referencedResource(reference *yamltree.Node) (nearest *yamltree.Node) {
+	const hashLength = 10 // of the suffix that Kustomize's generators add
+	kind, name := reference.Get("kind").TrimmedText(), reference.Get("name").TrimmedText()
+	if name == "" {
+		return nil
+	}
+	candidates := s.resources[kind]
+	if kind == "ConfigMap" || kind == "Secret" {
+		candidates = s.resourcesMentioning(name)
+	}
+	for _, n := range candidates {
+		hash, hasPrefix := strings.CutPrefix(nameOf(n), name+"-")
+		isMatch := n.Get("kind").HasText(kind) && (nameOf(n) == name || hasPrefix && len(hash) == hashLength && n.File == reference.File)
+		if isMatch && (nearest == nil || clue.Nearness(n.File, reference.File) > clue.Nearness(nearest.File, reference.File)) {
+			nearest = n
+		}
+	}
+	return nearest
+}
+
+func (s *search) resourcesMentioning(name string) (all []*yamltree.Node) {
+	for _, f := range s.manifests {
+		if strings.Contains(f.Text, name) && (strings.Contains(f.Text, "ConfigMap") || strings.Contains(f.Text, "Secret")) {
+			documents, _ := s.Parse(f.Path, f.Text) // The inventory reports a file that cannot be parsed.
+			all = append(all, documents...)
+		}
+	}
+	return all
+}
+
+// referencedValue returns the text that an entry of valuesFrom refers to, or nil. The encoded data of a
+// Secret is never read.
+func (b *builder) referencedValue(reference *yamltree.Node) *yamltree.Node {
+	n, field := b.search.referencedResource(reference), "data"
+	if reference.Get("kind").HasText("Secret") {
+		field = "stringData"
+	}
+	value := n.Get(field, cmp.Or(reference.Get("valuesKey").TrimmedText(), "values.yaml"))
+	if value == nil || n.Get("sops") != nil {
+		return nil
+	}
+	b.consume(n)
+	return value
+}

@@ -1,0 +1,275 @@
+package release
+
+import (
+	"cmp"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/internal/formats/clue"
+	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/internal/formats/stage"
+	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+)
+
+// This file loads Helmfile's state files, in the order that "Writing Helmfile" in its documentation describes.
+
+const defaultEnvironment = "default"
+
+// Limits on Helmfiles that include each other.
+const (
+	maxHelmfileDepth = 4
+	maxHelmfileLoads = 20_000
+)
+
+func isHelmfile(name string) bool {
+	extension := path.Ext(strings.TrimSuffix(name, ".gotmpl"))
+	return (extension == ".yaml" || extension == ".yml") && (strings.Contains(path.Base(name), "helmfile") ||
+		slices.Contains([]string{"helmfile.d", "helmfiles", "helmfile", "releases"}, path.Base(path.Dir(name))))
+}
+
+// A helmfile is a state file, evaluated for one environment.
+type helmfile struct {
+	search      *search
+	name        string
+	environment string
+	parent      *helmfile // the one that lists it under helmfiles; nil if there is none
+
+	// The layers of the environment's values, in increasing order of precedence.
+	defaults, values, overrides *yamltree.Node
+
+	root     *yamltree.Node // the file and its bases, merged
+	releases []*yamltree.Node
+	children []*yamltree.Node // the entries of helmfiles
+	skipped  []gap            // parts of the state files
+	unread   []gap            // parts of the environment's values
+	missing  []gap            // the files of the environment's values that do not exist
+	inputs   []string
+	unused   []string // the values files of parts that are switched off
+}
+
+// findHelmfileReleases adds the releases of the state files. A file that another one includes is read only through it.
+func (s *search) findHelmfileReleases() {
+	for _, keys := range []string{"helmfiles", "bases|environments", "releases"} {
+		for _, name := range s.names {
+			if !isHelmfile(name) || s.isLoaded[name] {
+				continue
+			}
+			switch text, _ := s.Read(name); { // Scanning has reported an error.
+			case !regex.Cached(`(?m)^(?:` + keys + `):`).MatchString(text):
+			case keys == "helmfiles" || s.mayReachKafka(name, text):
+				helmfile{search: s, name: name, environment: defaultEnvironment}.addEnvironments()
+			default: // Its values files must not be mistaken for those of another chart.
+				s.digestHelmfile(name, text)
+				for _, own := range s.Below(path.Dir(name)) {
+					s.isLoaded[name], s.isUsed[own] = true, s.isUsed[own] || path.Dir(own) == path.Dir(name)
+				}
+			}
+		}
+	}
+}
+
+// mayReachKafka reports whether a Helmfile, the files in its folder or those that it names outside may concern Kafka.
+// It saves running the templates of hundreds of unrelated services.
+func (s *search) mayReachKafka(name, text string) bool {
+	names := slices.Clone(s.Below(path.Dir(name)))
+	for _, relative := range regex.Cached(`\.\./[\w./-]*`).FindAllString(text, -1) {
+		if target := path.Join(path.Dir(name), relative); s.Exists(target) {
+			names = append(names, target)
+		} else if below := s.Below(target); len(below) > 0 {
+			names = append(names, below...)
+		} else { // The rest of the name is computed, or the file is created from a sample.
+			names = append(names, s.Below(path.Dir(target))...)
+		}
+	}
+	return s.mayInstallKafka(text) || slices.ContainsFunc(names, func(other string) bool {
+		if !clue.ContainsAny(path.Base(other), ".yaml", ".yml", ".gotmpl", ".tpl") || other == name {
+			return concernsKafka(path.Base(other))
+		}
+		own, _ := s.Read(other) // Scanning has reported an error.
+		return strings.Contains(own, "../") || s.mayInstallKafka(own)
+	})
+}
+
+// addEnvironments adds the releases for the selected environment or, if that is the default one, for each of them.
+func (h helmfile) addEnvironments() {
+	first := h
+	first.load(h.name, 0)
+	environments := first.root.Get("environments").Keys()
+	if len(environments) == 0 || h.environment != defaultEnvironment {
+		environments = []string{h.environment}
+	}
+	for _, environment := range environments {
+		own := h
+		if own.environment = environment; environment == first.environment {
+			own = first
+		} else {
+			own.load(h.name, 0)
+		}
+		own.addReleases()
+		own.addChildren()
+	}
+}
+
+func (h *helmfile) state() *yamltree.Node {
+	return h.overrides.MergedOver(h.values.MergedOver(h.defaults))
+}
+
+func (h *helmfile) resolve(name string) string { return path.Join(path.Dir(h.name), name) }
+
+// load evaluates the documents of a state file one after another, each with the values that the earlier ones define.
+func (h *helmfile) load(name string, depth int) {
+	h.search.isLoaded[name], h.inputs = true, append(h.inputs, name)
+	text, err := h.search.Read(name)
+	if h.search.loadCount++; depth > maxHelmfileDepth || h.search.loadCount > maxHelmfileLoads {
+		h.skipped = append(h.skipped, newGap(configfile.Location{File: name}, "the Helmfiles include each other too often").withText(text))
+		return
+	} else if err != nil {
+		h.skipped = append(h.skipped, newGap(configfile.Location{File: name}, "%v", err))
+	}
+	line := 0
+	for _, document := range regex.Cached(`(?m)^---[ \t\r]*$`).Split(text, -1) {
+		t := Template{File: name, Text: strings.Repeat("\n", line) + document, Folder: path.Dir(h.name), Environment: h.environment}
+		line += strings.Count(document, "\n")
+		e, err := h.search.evaluate(t, h.state())
+		if isTemplated(document) && regex.Cached(`(?m)^(?:environments|values|bases):`).MatchString(document) && strings.Contains(document, "Values") {
+			// The document may use the values that it defines. Before version 1, Helmfile rendered it twice for that.
+			trial := *h
+			trial.inputs, trial.skipped, trial.unread = slices.Clip(h.inputs), nil, nil
+			trial.releases, trial.children, trial.unused, trial.missing = nil, nil, nil, nil
+			trial.apply(e.root, depth)
+			e, err = h.search.evaluate(t, trial.state())
+		}
+		if err != nil {
+			h.skipped = append(h.skipped, newGap(configfile.Location{File: name}, "%v", err).withText(document))
+		}
+		h.skipped, h.inputs = append(h.skipped, e.skipped...), append(h.inputs, e.inputs...)
+		if h.apply(e.root, depth); len(e.skipped) == 0 && err == nil {
+			h.unused = append(h.unused, h.findSwitchedOff(document)...)
+		}
+	}
+}
+
+// findSwitchedOff returns the files that a document adds to the values only if one of these values is changed. They
+// belong to the Helmfile, and must not be read as settings of their own.
+func (h *helmfile) findSwitchedOff(document string) (names []string) {
+	for _, block := range regex.Cached(`\{\{-? *if (?:not )?\.Values[\w.]+ *-?\}\}((?:\s*- [\w./-]+)+)\s*\{\{`).FindAllStringSubmatch(document, -1) {
+		for word := range strings.FieldsSeq(block[1]) {
+			if name := h.resolve(word); h.search.Exists(name) && strings.Contains(document, "environments:") && !stage.IsProduction(word) {
+				names = append(names, name)
+			}
+		}
+	}
+	return names
+}
+
+// apply adds a document, which may be nil, after its bases.
+func (h *helmfile) apply(document *yamltree.Node, depth int) {
+	for _, base := range document.Get("bases").ItemsOrNil() {
+		if name := h.findFile(base.TrimmedText()); !slices.Contains(h.inputs, name) {
+			h.load(name, depth+1)
+		}
+	}
+	environment := document.Get("environments", h.environment)
+	h.defaults = h.mergeValues(h.defaults, document.Get("values").ItemsOrNil())
+	h.values = h.mergeValues(h.values, slices.Concat(environment.Get("values").ItemsOrNil(), environment.Get("secrets").ItemsOrNil()))
+	h.root, h.children = document.MergedOver(h.root), append(h.children, document.Get("helmfiles").ItemsOrNil()...)
+	h.releases = append(h.releases, slices.DeleteFunc(slices.Clone(document.Get("releases").ItemsOrNil()), func(n *yamltree.Node) bool { return !n.IsMap() })...)
+}
+
+// findFile resolves a path. If the file is missing, it returns the sample from which an operator creates it, if any.
+func (h *helmfile) findFile(relative string) string {
+	name := h.resolve(relative)
+	for _, suffix := range []string{"", ".tmpl", ".template", ".example", ".sample", ".dist"} {
+		if h.search.Exists(name + suffix) {
+			return name + suffix
+		}
+	}
+	return name
+}
+
+// mergeValues merges maps and values files over some values. Files that the repository lacks usually hold secrets or
+// the settings of one site, so they are left out with a note. A template that needs one of their values is not evaluated.
+func (h *helmfile) mergeValues(values *yamltree.Node, items []*yamltree.Node) *yamltree.Node {
+	for _, item := range items {
+		name := h.resolve(item.TrimmedText())
+		switch {
+		case item.IsMap():
+			values = item.MergedOver(values)
+		case strings.Contains(name, unknownValue):
+			h.unread = append(h.unread, newGap(configfile.LocationOf(item), "%s", skippedReason))
+		case h.search.Exists(name):
+			e, err := h.readValues(name, values.MergedOver(h.state()), TemplateRelease{})
+			if err != nil {
+				text, _ := h.search.Read(name) // err describes the problem.
+				e.skipped = append(e.skipped, newGap(configfile.Location{File: name}, "%v", err).withText(text))
+			}
+			values, h.unread, h.inputs = e.root.MergedOver(values), append(h.unread, e.skipped...), append(h.inputs, name)
+		case item.TrimmedText() != "" && !strings.Contains(item.Text, ":"): // A URL may contain a token.
+			h.missing = append(h.missing, newGap(configfile.LocationOf(item), "the environment's values file %s does not exist", name))
+		}
+	}
+	return values
+}
+
+// readValues reads a values file, which is a template if its name ends with .gotmpl.
+func (h *helmfile) readValues(name string, state *yamltree.Node, release TemplateRelease) (e evaluated, err error) {
+	if text, readErr := h.search.Read(name); readErr == nil && path.Ext(name) == ".gotmpl" {
+		return h.search.evaluate(Template{File: name, Text: text, Folder: path.Dir(name), Environment: h.environment, Release: release}, state)
+	}
+	if e.root, err = h.search.readMap(name); e.root.Get("sops") != nil { // SOPS encrypts the values, but not the keys.
+		e.root = e.root.Transformed(func(n *yamltree.Node) {
+			if strings.HasPrefix(n.Text, "ENC[") {
+				n.Text = unknownValue
+			}
+		})
+		e.root.Delete("sops")
+	}
+	return e, err
+}
+
+// addChildren adds the releases of the local files that are listed under helmfiles.
+func (h *helmfile) addChildren() {
+	for _, entry := range h.children {
+		pattern := h.resolve(cmp.Or(entry.Get("path"), entry).TrimmedText())
+		folder, _, _ := strings.Cut(pattern, "*")
+		for _, name := range h.search.Below(path.Dir(folder)) {
+			isMatch, _ := path.Match(pattern, name) // An invalid pattern matches nothing.
+			if !isMatch || h.isWithin(name) || h.search.loadCount > maxHelmfileLoads {
+				continue
+			}
+			lister := *h
+			lister.inputs, lister.unread, lister.missing = nil, nil, nil
+			overrides := lister.mergeValues(nil, entry.Get("values").ItemsOrNil())
+			helmfile{
+				search: h.search, name: name, environment: h.environment, parent: h, overrides: overrides,
+				inputs: lister.inputs, unread: lister.unread, missing: slices.Clip(lister.missing),
+			}.addEnvironments()
+		}
+	}
+}
+
+func (h *helmfile) isWithin(name string) bool {
+	return h != nil && (h.name == name || h.parent.isWithin(name))
+}
+
+// noteUnassigned reports a skipped part that belongs to no release, and so may define further ones.
+func (h *helmfile) noteUnassigned(g gap) {
+	text := g.text
+	if !strings.Contains(text, "chart:") || clue.ContainsAny(text, "<<", "inherit") { // The part may use what the rest of the file defines.
+		own, _ := h.search.Read(h.name) // load has reported the error.
+		text += "\n" + own
+	}
+	mayDecide := clue.ConcernsKafka(text) && clue.MayDecideDurability(text) || h.search.namesLocalChart(text, func(c *chart) bool { return c.mayDecideDurability })
+	for _, match := range regex.Cached(`\bchart: *(.*)`).FindAllStringSubmatch(text, -1) {
+		mayDecide = mayDecide || mayInstallBrokersOrTopics(match[1]) || isTemplated(match[1]) && concernsKafka(text+textOf(h.state()))
+	}
+	if !mayDecide {
+		h.search.unrelated = append(h.search.unrelated, g.File)
+		return
+	}
+	release := Release{Location: g.Location}
+	release.Names = []string{h.environment}
+	h.search.addNote(release.NoteAbout(g.Location, g.reason, true))
+}

@@ -1,0 +1,133 @@
+package release
+
+import (
+	"cmp"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+)
+
+// This file reads the entries of a Helmfile's releases.
+
+func (h *helmfile) addReleases() {
+	parts := map[int][]gap{} // by the line of a release
+	for _, g := range h.skipped {
+		line := 0
+		for _, n := range h.releases {
+			if n.File == g.File && n.Line <= g.Line && !strings.Contains(g.text, "chart:") && !strings.Contains(g.text, "<<") {
+				line = max(line, n.Line)
+			}
+		}
+		if parts[line] = append(parts[line], g); line == 0 || strings.Contains(g.text, "- name:") {
+			h.noteUnassigned(g)
+		}
+	}
+	first := len(h.search.releases)
+	for _, n := range h.releases {
+		h.addRelease(n, slices.DeleteFunc(slices.Clone(parts[n.Line]), func(g gap) bool { return g.File != n.File || g.Line == 0 }))
+	}
+	for i := first; i < len(h.search.releases); i++ {
+		h.search.releases[i].Unused = h.unused
+	}
+	for _, name := range h.unused {
+		h.search.isUsed[name] = true
+	}
+}
+
+func (h *helmfile) addRelease(n *yamltree.Node, skipped []gap) {
+	for _, parent := range n.Get("inherit").ItemsOrNil() {
+		n = n.MergedOver(h.root.Get("templates", parent.Get("template").TrimmedText()))
+	}
+	own := TemplateRelease{Name: n.Get("name").TrimmedText()}
+	own.Namespace = h.expand(n.Get("namespace"), own).TrimmedText()
+	own.Chart = h.expand(n.Get("chart"), own).TrimmedText()
+	if !h.isInstalled(n, own) {
+		for _, item := range n.Get("values").ItemsOrNil() {
+			if name := h.resolve(item.TrimmedText()); h.search.Exists(name) {
+				h.unused = append(h.unused, name)
+			}
+		}
+		return
+	}
+	b := h.search.newBuilder("Helmfile", configfile.LocationOf(n), own.Name, own.Namespace)
+	if b.Entry, b.Inputs, b.gaps = h.name, slices.Clone(h.inputs), slices.Concat(skipped, h.unread); h.environment != defaultEnvironment {
+		b.Names = []string{h.environment}
+	}
+	if strings.Contains(path.Base(own.Chart), unknownValue) {
+		b.ConcernsKafka = h.search.mayInstallKafka("chart: " + own.Chart)
+		b.addGap(b.Location, "the name of the chart is computed")
+	} else if !b.useLocalChart(h.resolve(own.Chart)) {
+		b.useRemoteChart(h.repositoryOf(own.Chart), own.Chart, h.expand(n.Get("version"), own))
+	}
+	handler := cmp.Or(n.Get("missingFileHandler"), h.root.Get("missingFileHandler"))
+	for _, item := range slices.Concat(h.expand(n.Get("valuesTemplate"), own).ItemsOrNil(), n.Get("values").ItemsOrNil(), n.Get("secrets").ItemsOrNil()) {
+		h.addValues(b, item, own, handler != nil && !handler.HasText("Error"))
+	}
+	for _, item := range slices.Concat(h.expand(n.Get("setTemplate"), own).ItemsOrNil(), n.Get("set").ItemsOrNil()) {
+		b.set(item.Get("name").TrimmedText(), item.Get("value"), false)
+	}
+	if b.finish(); b.ConcernsKafka {
+		for _, g := range h.missing {
+			h.search.addNote(b.NoteAbout(g.Location, g.reason, false))
+		}
+	}
+}
+
+func (h *helmfile) isInstalled(n *yamltree.Node, release TemplateRelease) bool {
+	condition := n.Get("condition").TrimmedText()
+	return cmp.Or(h.expand(n.Get("installedTemplate"), release), n.Get("installed")).TrimmedText() != "false" &&
+		(condition == "" || !h.state().Get(strings.Split(condition, ".")...).HasText("false"))
+}
+
+// expand evaluates the strings in a field of a release, which Helmfile treats as templates of their own.
+func (h *helmfile) expand(field *yamltree.Node, release TemplateRelease) *yamltree.Node {
+	return field.Transformed(func(n *yamltree.Node) {
+		if n.Text = strings.ReplaceAll(n.Text, "{{ .Release.Name }}", release.Name); !isTemplated(n.Text) { // The usual case needs no process.
+			return
+		}
+		state := replaceText(h.state(), unknownValue, UnknownOutput)
+		t := Template{File: h.name, Text: "=" + n.Text, Folder: path.Dir(h.name), Environment: h.environment, Release: release}
+		if out, err := h.search.execute(t, state); err != nil || len(out.Skipped) > 0 {
+			n.Text = unknownValue
+		} else { // The prefix has kept an unknown value from counting as a block of YAML.
+			n.Text = strings.ReplaceAll(strings.TrimPrefix(out.Text, "="), UnknownOutput, unknownValue)
+		}
+	})
+}
+
+// repositoryOf returns the URL of the repository in a chart's name such as bitnami/kafka, or "".
+func (h *helmfile) repositoryOf(chart string) string {
+	for _, repository := range h.root.Get("repositories").ItemsOrNil() {
+		if repository.Get("name").HasText(path.Dir(chart)) {
+			return repository.Get("url").TrimmedText()
+		}
+	}
+	return ""
+}
+
+// addValues adds an entry of a release's values or secrets, which is a map or the name of a file.
+func (h *helmfile) addValues(b *builder, item *yamltree.Node, release TemplateRelease, isOptional bool) {
+	if item.TrimmedText() == "" {
+		earlier := b.values
+		if b.addInline(item); earlier != nil && item.IsMap() { // A further key belongs in the values file, not in a generated map.
+			b.values.Position = earlier.Position
+		}
+		return
+	}
+	name := h.resolve(h.expand(item, release).TrimmedText())
+	switch e, err := h.readValues(name, h.state(), release); {
+	case strings.Contains(name, unknownValue):
+		b.addGap(configfile.LocationOf(item), "%s", skippedReason)
+	case !h.search.Exists(name) && isOptional:
+	case err != nil:
+		b.addUnreadFile(configfile.LocationOf(item), name, err)
+	case path.Ext(name) == ".gotmpl":
+		b.Inputs, b.gaps = append(append(b.Inputs, name), e.inputs...), append(b.gaps, e.skipped...)
+		b.addLayer("", e.root)
+	default:
+		b.addLayer(name, e.root)
+	}
+}

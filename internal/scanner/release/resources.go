@@ -1,0 +1,143 @@
+package release
+
+import (
+	"cmp"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/internal/formats/clue"
+	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+)
+
+// This file finds the releases that Kubernetes resources define, and those of Fleet and Kustomize.
+
+func nameOf(resource *yamltree.Node) string { return resource.Get("metadata", "name").TrimmedText() }
+
+func (s *search) findResources() {
+	var all []*yamltree.Node
+	for _, f := range s.manifests {
+		if f.Rendering != nil {
+			s.renderings[f.Path] = f.Rendering
+		}
+		if !clue.ContainsAny(f.Text, "fluxcd.io/", "argoproj.io/", "helm.cattle.io/") || s.isChartFile(f.Path) {
+			continue
+		}
+		documents, err := s.Parse(f.Path, f.Text)
+		if all = append(all, documents...); err != nil && isYAML(f.Path) && clue.ContainsAny(f.Text, "kind: Helm", "kind: Application") {
+			s.noteSkipped(newGap(configfile.Location{File: f.Path}, "%v", err), s.mayInstallKafka(f.Text))
+		}
+	}
+	for _, n := range all {
+		kind := n.Get("kind").TrimmedText()
+		s.resources[kind] = append(s.resources[kind], n)
+	}
+	for _, n := range all {
+		switch group, _, _ := strings.Cut(n.Get("apiVersion").TrimmedText(), "/"); n.Get("kind").TrimmedText() + "." + group {
+		case "HelmRelease.helm.toolkit.fluxcd.io", "HelmRelease.helm.fluxcd.io":
+			s.addFluxRelease(n)
+		case "Application.argoproj.io":
+			s.addArgoApplication(n)
+		case "ApplicationSet.argoproj.io":
+			s.addArgoApplicationSet(n)
+		case "HelmChart.helm.cattle.io":
+			s.addK3sChart(n)
+		}
+	}
+}
+
+// newResourceBuilder starts the release that a resource defines.
+func (s *search) newResourceBuilder(tool string, n *yamltree.Node, name, namespace string) *builder {
+	b := s.newBuilder(tool, configfile.LocationOf(n), cmp.Or(name, nameOf(n)), namespace)
+	b.consume(n)
+	return b
+}
+
+// consume makes the file of a resource an input of the release, unless it has other resources for the inventory.
+func (b *builder) consume(n *yamltree.Node) {
+	if b.search.renderings[n.File] != nil {
+		return
+	}
+	text, _ := b.search.Read(n.File) // The resource comes from this file.
+	documents, _ := b.search.Parse(n.File, text)
+	if !slices.ContainsFunc(documents, func(other *yamltree.Node) bool {
+		kind := other.Get("kind").TrimmedText()
+		return other.Line != n.Line && len(documents) > 1 && !strings.HasSuffix(kind, "Repository") &&
+			!slices.Contains([]string{"HelmRelease", "HelmChart", "Application", "ApplicationSet", "AppProject", "Namespace", "Secret"}, kind)
+	}) {
+		b.Inputs = append(b.Inputs, n.File)
+	}
+}
+
+// addK3sChart adds a HelmChart resource of K3s or RKE2.
+func (s *search) addK3sChart(n *yamltree.Node) {
+	spec := n.Get("spec")
+	b := s.newResourceBuilder("K3s", n, "", spec.Get("targetNamespace").TrimmedText())
+	b.useRemoteChart(spec.Get("repo").TrimmedText(), spec.Get("chart").TrimmedText(), spec.Get("version"))
+	b.addInline(spec.Get("valuesContent"))
+	for _, key := range spec.Get("set").Keys() {
+		b.set(key, spec.Get("set", key), false)
+	}
+	b.finish()
+}
+
+// findKustomizeReleases adds the helmCharts of a kustomization.
+func (s *search) findKustomizeReleases(name string) {
+	if text, _ := s.Read(name); !strings.Contains(text, "helmCharts") { // Building the kustomization reports its errors.
+		return
+	}
+	n, _ := s.readMap(name)
+	folder := path.Dir(name)
+	for _, entry := range n.Get("helmCharts").ItemsOrNil() {
+		chart := entry.Get("name").TrimmedText()
+		if chart == "" {
+			continue
+		}
+		b := s.newBuilder(helmTool, configfile.LocationOf(entry), cmp.Or(entry.Get("releaseName").TrimmedText(), chart),
+			cmp.Or(entry.Get("namespace"), n.Get("namespace")).TrimmedText())
+		home := path.Join(folder, cmp.Or(n.Get("helmGlobals", "chartHome").TrimmedText(), "charts"))
+		if !b.useLocalChart(path.Join(home, chart)) && !b.useLocalChart(path.Join(home, chart+"-"+entry.Get("version").TrimmedText(), chart)) {
+			b.useRemoteChart(entry.Get("repo").TrimmedText(), chart, entry.Get("version"))
+		}
+		b.addFiles(folder, entry.Get("valuesFile"))
+		b.addInline(entry.Get("valuesInline"))
+		b.addFiles(folder, entry.Get("additionalValuesFiles").ItemsOrNil()...)
+		b.finish()
+	}
+}
+
+// findFleetReleases adds the release of a fleet.yaml, once for each of its target customizations.
+func (s *search) findFleetReleases(name string) {
+	n, err := s.readMap(name)
+	folder, targets := path.Dir(name), n.Get("targetCustomizations").ItemsOrNil()
+	if text, _ := s.Read(name); err != nil { // The chart is in the same folder by default.
+		s.noteSkipped(newGap(configfile.Location{File: name}, "%v", err), s.mayInstallKafka("chart: "+folder+"\n"+text))
+	}
+	if len(targets) == 0 {
+		targets = []*yamltree.Node{nil}
+	}
+	for _, target := range targets {
+		helm := target.Get("helm").MergedOver(n.Get("helm"))
+		if helm == nil {
+			continue
+		}
+		chart := helm.Get("chart").TrimmedText()
+		b := s.newBuilder("Fleet", configfile.LocationOf(helm), cmp.Or(helm.Get("releaseName").TrimmedText(), path.Base(folder)),
+			cmp.Or(n.Get("namespace"), n.Get("defaultNamespace")).TrimmedText())
+		if b.Inputs = []string{name}; target != nil {
+			b.Names = []string{target.Get("name").TrimmedText()}
+		}
+		if helm.Get("repo") != nil || !b.useLocalChart(path.Join(folder, chart)) {
+			b.useRemoteChart(helm.Get("repo").TrimmedText(), chart, helm.Get("version"))
+		}
+		for _, options := range []*yamltree.Node{n.Get("helm"), target.Get("helm")} {
+			b.addInline(options.Get("values"))
+			b.addFiles(folder, options.Get("valuesFiles").ItemsOrNil()...)
+		}
+		if from := helm.Get("valuesFrom"); from != nil {
+			b.addGap(configfile.LocationOf(from), "valuesFrom refers to resources in the cluster")
+		}
+		b.finish()
+	}
+}

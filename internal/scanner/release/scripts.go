@@ -1,0 +1,232 @@
+package release
+
+import (
+	"cmp"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/regex"
+	"github.com/kafkasim/kafkasim/internal/formats/stage"
+	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+)
+
+// A helmCommand is a `helm install` or `helm upgrade` in a shell script. A variable in it is written as ${NAME}.
+type helmCommand struct {
+	configfile.Location
+	name, chart string
+	flags       *yamltree.Node // a map in which keys can repeat
+	names       []string       // the values that were inferred for variables
+}
+
+// findScriptReleases adds the commands of shell scripts. Of several commands with the same values file, one that
+// pins the version is used.
+func (s *search) findScriptReleases() {
+	var all []*helmCommand
+	for _, name := range s.names {
+		if path.Ext(name) != ".sh" {
+			continue
+		}
+		if text, _ := s.Read(name); strings.Contains(text, "helm ") { // Scanning has reported a file that cannot be read.
+			for _, words := range commandsOf(name, text) {
+				if c := parseHelmCommand(words); c != nil {
+					all = append(all, s.expandCommand(c)...)
+				}
+			}
+		}
+	}
+	for _, isPinned := range []bool{true, false} {
+		for _, c := range all {
+			if isPinned == (c.version() != nil) {
+				s.addCommand(c)
+			}
+		}
+	}
+}
+
+// commandsOf returns the words of each command of a script, with its literal variables replaced.
+func commandsOf(file, text string) (commands [][]*yamltree.Node) {
+	variables := map[string]string{}
+	expander := configfile.Expander{Pattern: `\$(\w+)|\$\{(\w+)[^{}]*\}`, Budget: configfile.MaxBytes}
+	expander.Lookup = func(match []string) (configfile.Property, bool) {
+		name := match[1] + match[2]
+		return configfile.Property{Name: name, Value: cmp.Or(variables[name], "${"+name+"}")}, true
+	}
+	var words []*yamltree.Node
+	for i, line := range strings.Split(text, "\n") {
+		if parts := regex.Cached(`^\s*(?:export\s+)?(\w+)=["']?([\w./:-]{1,200})["']?\s*$`).FindStringSubmatch(line); parts != nil {
+			variables[parts[1]] = parts[2]
+		}
+		line, _, _ = strings.Cut(" "+line, " #")
+		line, continues := strings.CutSuffix(strings.TrimSpace(line), `\`)
+		line = regex.Cached(`\$\([^()]*\)`).ReplaceAllLiteralString(line, unknownValue)
+		for word := range strings.FieldsSeq(strings.NewReplacer(`"`, "", "'", "", ";", " ; ").Replace(expander.ExpandText(line))) {
+			if slices.Contains([]string{";", "|", "||", "&&"}, word) {
+				commands, words = append(commands, words), nil
+			} else if len(words) > 0 || !slices.Contains([]string{"if", "!", "then", "else", "do", "sudo", "exec", "time"}, word) {
+				words = append(words, scalarAt(configfile.Location{File: file, Line: i + 1}, word))
+			}
+		}
+		if !continues {
+			commands, words = append(commands, words), nil
+		}
+	}
+	return commands
+}
+
+// parseHelmCommand returns nil for any other command, and for one that changes nothing.
+func parseHelmCommand(words []*yamltree.Node) *helmCommand {
+	withValue := strings.Fields(`-f --values --set --set-string --set-json --set-file --set-literal --version --repo -n --namespace --timeout
+		--kube-context --kubeconfig --name --history-max --description --post-renderer --username --password -o --output`)
+	flags := &yamltree.Node{Kind: yamltree.Map}
+	var positional []string
+	for i := 0; i < len(words); i++ {
+		name, value, hasValue := strings.Cut(words[i].Text, "=")
+		switch {
+		case !strings.HasPrefix(name, "-"):
+			positional = append(positional, name)
+			continue
+		case !hasValue && slices.Contains(withValue, name) && i+1 < len(words):
+			i++
+			value = words[i].Text
+		}
+		flags.Entries = append(flags.Entries, yamltree.Entry{Key: name, Value: scalarAt(configfile.LocationOf(words[i]), value)})
+	}
+	const nameIndex = 2 // helm install [NAME] CHART
+	if len(positional) <= nameIndex || positional[0] != "helm" || positional[1] != "install" && positional[1] != "upgrade" || flags.Get("--dry-run") != nil {
+		return nil
+	}
+	chart := positional[min(nameIndex+1, len(positional)-1)]
+	c := &helmCommand{Location: configfile.LocationOf(words[0]), chart: chart, flags: flags}
+	if c.name = cmp.Or(flags.Get("--name").TrimmedText(), positional[nameIndex]); c.name == chart || strings.Contains(c.name, "$") {
+		c.name = path.Base(chart)
+	}
+	return c
+}
+
+func (c *helmCommand) valuesOf(flags ...string) (values []*yamltree.Node) {
+	for _, flag := range c.flags.Entries {
+		if slices.Contains(flags, flag.Key) {
+			values = append(values, flag.Value)
+		}
+	}
+	return values
+}
+
+func (c *helmCommand) version() *yamltree.Node {
+	if version := c.flags.Get("--version"); !strings.Contains(version.TrimmedText(), "$") {
+		return version
+	}
+	return nil
+}
+
+// withoutFolderVariable removes a leading variable from a path. It usually is the folder of the script or repository.
+func withoutFolderVariable(name string) string {
+	return regex.Cached(`^\$\{\w+\}/`).ReplaceAllLiteralString(name, "")
+}
+
+// fromScript returns the nearest file or folder that a path in a script can name, or "".
+func (s *search) fromScript(script, name string) string {
+	return cmp.Or(s.findAbove(script, withoutFolderVariable(name))...)
+}
+
+// expandCommand returns a command for each values file that a path with a variable can name.
+func (s *search) expandCommand(c *helmCommand) (all []*helmCommand) {
+	for _, file := range c.valuesOf("-f", "--values") {
+		for _, bound := range s.findBindings(withoutFolderVariable(file.Text), func(name string) string { return s.fromScript(c.File, name) }) {
+			variant := *c
+			variant.flags, variant.names = bound.expander().ExpandTree(c.flags), slices.Concat(c.names, bound.names)
+			all = append(all, s.expandCommand(&variant)...)
+		}
+		if len(all) > 0 {
+			return all
+		}
+	}
+	return []*helmCommand{c}
+}
+
+func (s *search) addCommand(c *helmCommand) {
+	b := s.newBuilder(helmTool, c.Location, c.name, "")
+	b.Names = append(b.Names, c.names...)
+	if namespace := cmp.Or(c.flags.Get("-n"), c.flags.Get("--namespace")).TrimmedText(); !strings.Contains(namespace, "$") {
+		b.Namespace = namespace
+	}
+	switch chart := withoutFolderVariable(c.chart); {
+	case b.useLocalChart(s.fromScript(c.File, chart)):
+	case strings.Contains(path.Base(chart), "$") || strings.HasPrefix(chart, ".") || strings.HasPrefix(chart, "/"):
+		b.addGap(c.Location, "the chart %s is not among the files", c.chart)
+	default:
+		b.useRemoteChart(c.flags.Get("--repo").TrimmedText(), c.chart, c.version())
+	}
+	hasVariableFile := b.addFileFlags(c)
+	hasLiteral := b.addSetFlags(c)
+	switch {
+	case b.Chart != "":
+		b.finishLocalCommand(c, hasLiteral, hasVariableFile)
+	case !hasLiteral && s.isUsed[b.Entry], c.version() == nil && len(b.Layers) == 0 && len(b.gaps) == 0 && s.hasRelease(b.Name):
+	default:
+		b.finish()
+	}
+}
+
+func (s *search) hasRelease(name string) bool {
+	return slices.ContainsFunc(s.releases, func(r Release) bool { return r.Name == name })
+}
+
+// finishLocalCommand adds the release of a local chart, unless the chart's variants describe it better. A script
+// often generates a values file or takes it as an argument, so a gap does not replace the variants.
+func (b *builder) finishLocalCommand(c *helmCommand, hasLiteral, hasVariableFile bool) {
+	switch chart := b.search.charts[b.Chart]; {
+	case len(b.gaps) > 0:
+		mayMatter := (chart == nil || chart.mayDecideDurability) && (hasLiteral || !hasVariableFile)
+		for _, g := range b.gaps {
+			b.search.noteSkipped(g, mayMatter)
+		}
+	case !hasLiteral && (len(b.Inputs) == 0 || b.search.isUsed[b.Entry]):
+	default:
+		if b.Base, b.isTrial = b.Chart, stage.IsNonProduction(ownPart(c.File, b.Chart)); b.isTrial {
+			b.Entry = c.File
+		}
+		b.finish()
+	}
+}
+
+// addFileFlags adds the values files of a command, and reports whether the path of one has a variable.
+func (b *builder) addFileFlags(c *helmCommand) (hasVariable bool) {
+	for _, file := range c.valuesOf("-f", "--values") {
+		switch name := b.search.fromScript(c.File, file.Text); {
+		case b.search.Exists(name):
+			b.Entry = name
+			b.addFile(configfile.LocationOf(file), name)
+		case strings.Contains(withoutFolderVariable(file.Text), "$") || !isYAML(file.Text):
+			hasVariable = true
+			b.addGap(configfile.LocationOf(file), "the script computes the values file")
+		default:
+			b.addFile(configfile.LocationOf(file), path.Join(path.Dir(c.File), withoutFolderVariable(file.Text)))
+		}
+	}
+	return hasVariable
+}
+
+// addSetFlags adds the values of a command's --set flags, and reports whether one of them is a literal.
+func (b *builder) addSetFlags(c *helmCommand) (hasLiteral bool) {
+	for _, flag := range c.flags.Entries {
+		at := configfile.LocationOf(flag.Value)
+		switch flag.Key {
+		case "--set", "--set-string", "--set-literal":
+			for assignment := range strings.SplitSeq(flag.Value.Text, ",") {
+				if key, value, found := strings.Cut(assignment, "="); found {
+					hasLiteral = hasLiteral || !strings.Contains(value, "$")
+					b.set(strings.NewReplacer(`\\`, `\`, `\[`, "[", `\]`, "]").Replace(key), scalarAt(at, value), flag.Key != "--set")
+				}
+			}
+		case "--set-json", "--set-file":
+			key, _, _ := strings.Cut(flag.Value.Text, "=")
+			b.set(key, scalarAt(at, unknownValue), true)
+		case "--reuse-values":
+			b.addGap(at, "--reuse-values takes values from the cluster")
+		}
+	}
+	return hasLiteral
+}

@@ -1,0 +1,171 @@
+package release
+
+import (
+	"cmp"
+	"path"
+	"strings"
+
+	"github.com/hashicorp/hcl/v2"
+	"github.com/hashicorp/hcl/v2/hclsyntax"
+	"github.com/zclconf/go-cty/cty"
+	"github.com/zclconf/go-cty/cty/convert"
+
+	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/formats/yamltree"
+)
+
+// findTerraformReleases adds the helm_release resources. Expressions are not evaluated, so a value that depends on a
+// variable is unresolved. Only the names of releases, charts and files use the defaults of variables.
+func (s *search) findTerraformReleases() {
+	for _, f := range s.manifests {
+		if path.Ext(f.Path) != ".tf" || !strings.Contains(f.Text, `"helm_release"`) {
+			continue
+		}
+		body, err := configfile.ReadTerraform(f.Path, f.Text)
+		if err != nil {
+			s.noteSkipped(newGap(configfile.Location{File: f.Path}, "%v", err), s.mayInstallKafka(f.Text))
+			continue
+		}
+		defaults := s.readDefaults(path.Dir(f.Path))
+		for _, block := range body.Blocks {
+			if block.Type == "resource" && len(block.Labels) == 2 && block.Labels[0] == "helm_release" {
+				s.addTerraformRelease(block, string(block.Range().SliceBytes([]byte(f.Text))), defaults)
+			}
+		}
+	}
+}
+
+// A scope holds the literal values of a module's variables and locals, by a name such as var.chart.
+type scope map[string]string
+
+func (s *search) readDefaults(module string) scope {
+	defaults := scope{}
+	for _, f := range s.manifests {
+		if path.Ext(f.Path) != ".tf" || path.Dir(f.Path) != module {
+			continue
+		}
+		body, _ := configfile.ReadTerraform(f.Path, f.Text) // The inventory reports the error.
+		for _, block := range cmp.Or(body, &hclsyntax.Body{}).Blocks {
+			if block.Type == "variable" && len(block.Labels) == 1 {
+				defaults["var."+block.Labels[0]] = scope{}.attributesOf(block.Body).Get("default").TrimmedText()
+			} else if block.Type == "locals" {
+				for _, e := range (scope{}).attributesOf(block.Body).Entries {
+					defaults["local."+e.Key] = e.Value.TrimmedText()
+				}
+			}
+		}
+	}
+	return defaults
+}
+
+func (s *search) addTerraformRelease(block *hclsyntax.Block, text string, defaults scope) {
+	named, at := defaults.attributesOf(block.Body), configfile.Location{File: block.TypeRange.Filename, Line: block.TypeRange.Start.Line}
+	n, folder, chart := scope{}.attributesOf(block.Body), path.Dir(at.File), named.Get("chart").TrimmedText()
+	if n.Get("count").HasText("0") {
+		return
+	}
+	b := s.newBuilder("Terraform", at, strings.ReplaceAll(cmp.Or(named.Get("name").TrimmedText(), unknownValue), unknownValue, block.Labels[1]),
+		strings.ReplaceAll(n.Get("namespace").TrimmedText(), unknownValue, ""))
+	if chart == "" || strings.Contains(path.Base(chart), unknownValue) {
+		b.ConcernsKafka = s.mayInstallKafka(path.Base(folder) + "\n" + text)
+		b.addGap(at, "the name of the chart is computed by Terraform")
+	} else if !b.useLocalChart(path.Join(folder, chart)) {
+		b.useRemoteChart(named.Get("repository").TrimmedText(), chart, n.Get("version"))
+	}
+	items := n.Get("values").ItemsOrNil()
+	if isUnknown(n.Get("values")) {
+		items = []*yamltree.Node{n.Get("values")}
+	}
+	for i, item := range items {
+		if item.Annotation != nil {
+			item = named.Get("values").Items[i]
+		}
+		switch {
+		case isUnknown(item), item.Annotation != nil && strings.Contains(item.Text, unknownValue):
+			b.addGap(configfile.LocationOf(item), "the values are computed by Terraform")
+		case item.Annotation != nil:
+			b.addFiles(folder, item)
+		default:
+			b.addInline(item)
+		}
+	}
+	settings := n.Get("set").ItemsOrNil()
+	for _, inner := range block.Body.Blocks {
+		if inner.Type == "set" {
+			settings = append(settings, scope{}.attributesOf(inner.Body))
+		} else if inner.Type == "dynamic" {
+			b.addGap(at, "the values of a dynamic block are computed by Terraform")
+		}
+	}
+	for _, setting := range settings {
+		b.set(setting.Get("name").TrimmedText(), setting.Get("value"), setting.Get("type").HasText("string"))
+	}
+	b.finish()
+}
+
+// attributesOf returns the attributes of a block as a map whose entries have no particular order.
+func (s scope) attributesOf(body *hclsyntax.Body) *yamltree.Node {
+	n := &yamltree.Node{Kind: yamltree.Map}
+	for name, attribute := range body.Attributes { // order: the entries are only looked up by key
+		n.Entries = append(n.Entries, yamltree.Entry{Key: name, Value: s.nodeOf(attribute.Expr)})
+	}
+	return n
+}
+
+// A fileName is the annotation of a scalar that is the argument of file or templatefile.
+type fileName struct{}
+
+// nodeOf converts the literal parts of an expression. Any other part becomes unknownValue.
+func (s scope) nodeOf(e hclsyntax.Expression) *yamltree.Node {
+	n := scalarAt(configfile.Location{File: e.Range().Filename, Line: e.Range().Start.Line}, unknownValue)
+	switch e := e.(type) {
+	case *hclsyntax.LiteralValueExpr:
+		if text, err := convert.Convert(e.Val, cty.String); err == nil && text.IsKnown() && !text.IsNull() {
+			n.Text, n.Quoted = text.AsString(), e.Val.Type() == cty.String
+		}
+	case *hclsyntax.TemplateWrapExpr:
+		return s.nodeOf(e.Wrapped)
+	case *hclsyntax.TemplateExpr:
+		var text strings.Builder
+		for _, part := range e.Parts {
+			text.WriteString(s.nodeOf(part).Text)
+		}
+		n.Text, n.Quoted, n.IsBlock = text.String(), true, e.Range().End.Line > n.Line
+	case *hclsyntax.ScopeTraversalExpr:
+		if root := e.Traversal.RootName(); root == "path" {
+			n.Text = "."
+		} else if last, ok := e.Traversal[len(e.Traversal)-1].(hcl.TraverseAttr); ok && len(e.Traversal) == 2 {
+			n.Text = cmp.Or(s[root+"."+last.Name], unknownValue)
+		}
+	case *hclsyntax.FunctionCallExpr:
+		if len(e.Args) > 0 && (e.Name == "yamlencode" || e.Name == "jsonencode") {
+			return s.nodeOf(e.Args[0])
+		}
+		if len(e.Args) > 0 && (e.Name == "file" || e.Name == "templatefile") {
+			n.Text, n.Annotation = s.nodeOf(e.Args[0]).Text, fileName{}
+		}
+	default:
+		s.convertCollection(e, n)
+	}
+	return n
+}
+
+// convertCollection turns n into a list or map if the expression is one.
+func (s scope) convertCollection(e hclsyntax.Expression, n *yamltree.Node) {
+	switch e := e.(type) {
+	case *hclsyntax.TupleConsExpr:
+		n.Kind, n.Text = yamltree.List, ""
+		for _, item := range e.Exprs {
+			n.Items = append(n.Items, s.nodeOf(item))
+		}
+	case *hclsyntax.ObjectConsExpr:
+		n.Kind, n.Text = yamltree.Map, ""
+		for _, item := range e.Items {
+			key := s.nodeOf(item.KeyExpr)
+			if wrapper, ok := item.KeyExpr.(*hclsyntax.ObjectConsKeyExpr); ok {
+				key.Text = cmp.Or(hcl.ExprAsKeyword(wrapper), s.nodeOf(wrapper.Wrapped).Text)
+			}
+			n.Entries = append(n.Entries, yamltree.Entry{Key: key.Text, Position: key.Position, Value: s.nodeOf(item.ValueExpr)})
+		}
+	}
+}

@@ -1,0 +1,154 @@
+package repository
+
+import (
+	"cmp"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/internal/formats/clue"
+	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/formats/dependency"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
+	"github.com/kafkasim/kafkasim/internal/regex"
+)
+
+// This file finds the programs that nothing builds or deploys, although the repository builds images of others, and
+// the settings files that are part of an image.
+
+// maxBuildFiles limits the work. In a repository with more, every program counts as built.
+const maxBuildFiles = 500
+
+func isBuildFile(name string) bool {
+	return inventory.IsDockerfile(name) || inventory.IsScript(name) || inventory.IsTiltfile(name) ||
+		regex.Cached(`(?i)(^|/)(\.github/|\.circleci/|ci/.*\.ya?ml$|[^/]*(goreleaser|skaffold|taskfile|magefile|earthfile|procfile|jenkinsfile|`+
+			`gitlab-ci|cloudbuild|compose|\.ko\.|\.bazel|\.nix|serverless)[^/]*$)`).MatchString(name)
+}
+
+// markTools sets the Use of the source files whose program is not built.
+func (r *Repository) markTools(code []inventory.File) {
+	dockerfiles := slices.DeleteFunc(slices.Clone(r.names), func(name string) bool { return !inventory.IsDockerfile(name) })
+	if len(dockerfiles) == 0 {
+		return
+	}
+	isProject, isCommand := map[string]bool{}, map[string]bool{}
+	for _, f := range r.files {
+		isProject[path.Dir(f.Path)] = isProject[path.Dir(f.Path)] || dependency.IsFile(f.Path)
+	}
+	for _, f := range r.code.sources {
+		if path.Ext(f.Path) == ".go" && strings.Contains("\n"+f.Text, "\npackage main") {
+			isCommand[path.Dir(f.Path)] = true
+		}
+	}
+	uses := map[string]inventory.Use{}
+	for i := range code {
+		if code[i].Code.IsIncidental {
+			continue
+		}
+		folder := path.Dir(code[i].Path)
+		isGoCommand := isCommand[folder] && !isProject[folder]
+		for !isGoCommand && !isProject[folder] && folder != path.Dir(folder) {
+			folder = path.Dir(folder)
+		}
+		if _, isKnown := uses[folder]; !isKnown && folder != path.Dir(folder) {
+			uses[folder] = r.useOf(folder, isGoCommand, dockerfiles)
+		}
+		code[i].Use = uses[folder]
+	}
+}
+
+// useOf returns the use of a project, or of a command in a Go module. A Dockerfile above a project may build it without
+// naming it, and so may a wildcard for commands.
+func (r *Repository) useOf(folder string, isGoCommand bool, dockerfiles []string) inventory.Use {
+	isInside := func(name string) bool { return strings.HasPrefix(name, folder+"/") }
+	if slices.ContainsFunc(dockerfiles, func(name string) bool {
+		return isInside(name) || !isGoCommand && clue.Nearness(name, folder+"/") >= strings.Count(name, "/")
+	}) {
+		return inventory.Built
+	}
+	mention := regexp.MustCompile(`(?i)\b` + regexp.QuoteMeta(path.Base(folder)) + `\b`)
+	isReferenced := slices.ContainsFunc(r.files, func(f inventory.File) bool { // by a deployment or another project
+		isDeployment := !dependency.IsFile(f.Path) && strings.Contains(f.Text, "image")
+		return (isDeployment || !isGoCommand && !isInside(f.Path)) && (isInside(f.Path) || mention.MatchString(f.Text))
+	})
+	if isReferenced {
+		return inventory.Built
+	}
+	return r.useInBuildFiles(folder, isGoCommand, mention)
+}
+
+// useInBuildFiles returns what the build files do with the program in a folder, given the pattern of its name.
+func (r *Repository) useInBuildFiles(folder string, isGoCommand bool, mention *regexp.Regexp) inventory.Use {
+	builds, ok := r.readBuildFiles()
+	use, buildsOthers := inventory.NotBuilt, !isGoCommand
+	for _, f := range builds {
+		for line := range strings.Lines(f.Text) {
+			line, _, _ = strings.Cut(line, "# ")
+			isGoBuild := clue.ContainsAny(line, "go build", "go install")
+			isOwn := strings.HasPrefix(f.Path, folder+"/") && (isGoBuild || !isGoCommand)
+			switch {
+			case isGoCommand && regex.Cached(`go (build|install).*/\.\.\.|cmd/[$*%{]|(wildcard|ls|find) \S*cmd`).MatchString(line):
+				return inventory.Built
+			case !isOwn && !mention.MatchString(line):
+				buildsOthers = buildsOthers || isGoBuild
+			case strings.Contains(line, "go run") && strings.EqualFold(path.Base(f.Path), "Makefile"):
+				use = inventory.RunByHand
+			default:
+				return inventory.Built
+			}
+		}
+	}
+	if !ok || !buildsOthers {
+		return inventory.Built
+	}
+	return use
+}
+
+// readBuildFiles returns the files that may build a program. ok is false if some of them were not read.
+func (r *Repository) readBuildFiles() (files []inventory.File, ok bool) {
+	if c := &r.code; c.builds == nil {
+		for _, name := range r.names {
+			if isBuildFile(name) && len(c.builds) <= maxBuildFiles {
+				text, err := r.read(name, configfile.MaxBytes)
+				c.builds, c.buildError = append(c.builds, inventory.File{Path: name, Text: string(text)}), cmp.Or(c.buildError, err)
+			}
+		}
+	}
+	return r.code.builds, r.code.buildError == nil && len(r.code.builds) <= maxBuildFiles
+}
+
+// markImageFiles marks the brokers' properties files that are built into an image. A Dockerfile at the top of the
+// repository counts only for the files that it copies.
+func (r *Repository) markImageFiles(files []inventory.File) {
+	for i := range files {
+		f := &files[i]
+		if path.Ext(f.Path) != ".properties" || !regex.Cached(`(?m)^\s*(broker\.id|node\.id|log\.dirs?|listeners|process\.roles)\s*=`).MatchString(f.Text) {
+			continue
+		}
+		builds, _ := r.readBuildFiles() // A file that is not marked stays a cluster.
+		folder := path.Dir(f.Path)
+		f.IsInImage = slices.ContainsFunc(builds, func(build inventory.File) bool {
+			context := path.Dir(build.Path)
+			return inventory.IsDockerfile(build.Path) &&
+				(context != "." && (context == folder || context == path.Dir(folder)) && !r.isTop(context) || isCopiedBy(build, f.Path))
+		})
+	}
+}
+
+// isTop reports whether all files are below a folder.
+func (r *Repository) isTop(folder string) bool {
+	return !slices.ContainsFunc(r.names, func(name string) bool { return !strings.HasPrefix(name, folder+"/") })
+}
+
+// isCopiedBy reports whether a Dockerfile copies a file by its name. The build context may be any folder above it.
+func isCopiedBy(dockerfile inventory.File, file string) bool {
+	for _, parts := range regex.Cached(`(?im)^\s*(?:COPY|ADD)\s+(?:--\S+\s+)*(\S+)`).FindAllStringSubmatch(dockerfile.Text, -1) {
+		for context := dockerfile.Path; context != path.Dir(context); {
+			if context = path.Dir(context); path.Join(context, parts[1]) == path.Clean(file) {
+				return true
+			}
+		}
+	}
+	return false
+}

@@ -1,0 +1,97 @@
+package repository
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"path"
+	"slices"
+
+	"github.com/kafkasim/kafkasim/internal/formats/clue"
+	"github.com/kafkasim/kafkasim/internal/formats/dependency"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
+	"github.com/kafkasim/kafkasim/internal/scanner/sourcecode"
+	"github.com/kafkasim/kafkasim/internal/formats/textfile"
+)
+
+// maxCodeBytes limits the source code that is kept in memory.
+const maxCodeBytes = 128 << 20
+
+// A codeCache holds the source code of a repository, and what it does with Kafka.
+type codeCache struct {
+	reader  sourcecode.Reader
+	sources []inventory.File // as they are on disk
+	bytes   int
+
+	isRead bool
+	edits  map[string]string // of source files, for which found was read
+	found  []inventory.File
+
+	builds     []inventory.File // see readBuildFiles
+	buildError error
+}
+
+func isCode(name string) bool { return sourcecode.IsFile(name) && !dependency.IsFile(name) }
+
+// addCode keeps a source file if it may concern Kafka.
+func (sc *scanner) addCode(ctx context.Context, name string) {
+	source, err := sc.read(name, sizeLimit(name))
+	f := inventory.File{Path: name, Text: textfile.Decode(source)}
+	switch {
+	case err == nil && !sourcecode.IsRelevant(f):
+	case err != nil:
+		sc.noteUnread(ctx, name, err)
+	case !isPrintable(name):
+		sc.noteUnread(ctx, name, errUnprintablePath)
+	default:
+		sc.code.sources = append(sc.code.sources, f)
+	}
+}
+
+// keepCode keeps a source file, unless those before it have reached the limit.
+func (sc *scanner) keepCode(ctx context.Context, f inventory.File) {
+	if sc.code.bytes > maxCodeBytes {
+		sc.noteUnread(ctx, f.Path, errors.New("the repository has too much source code; audit its folders one at a time"))
+		return
+	}
+	sc.code.sources, sc.code.bytes = append(sc.code.sources, f), sc.code.bytes+len(f.Text)
+}
+
+// withIncidentalFiles appends the source files that only mention Kafka.
+func withIncidentalFiles(found, sources []inventory.File) []inventory.File {
+	isFound := map[string]bool{}
+	for _, f := range found {
+		isFound[f.Path] = true
+	}
+	for _, f := range sources {
+		if !isFound[f.Path] && clue.ContainsAny(f.Text, "afka", "KAFKA") {
+			found = append(found, inventory.File{Path: f.Path, Code: &inventory.Code{IsIncidental: true}})
+		}
+	}
+	return found
+}
+
+// resolveCode returns the source files that create a client or a topic, or mention Kafka.
+func (r *Repository) resolveCode(ctx context.Context, edits map[string]string) ([]inventory.File, error) {
+	c, own := &r.code, map[string]string{}
+	sources := slices.Clone(c.sources)
+	for i := range sources {
+		if text, isEdited := edits[sources[i].Path]; isEdited {
+			sources[i].Text, own[sources[i].Path] = textfile.Decode([]byte(text)), text
+		}
+	}
+	if c.isRead && maps.Equal(own, c.edits) {
+		return c.found, nil
+	}
+	var roots []string
+	for _, f := range r.files {
+		if dependency.IsFile(f.Path) {
+			roots = append(roots, path.Dir(f.Path))
+		}
+	}
+	found, err := c.reader.Read(ctx, sources, roots)
+	found = withIncidentalFiles(found, sources)
+	r.markTools(found)
+	c.isRead, c.edits, c.found = err == nil, own, found
+	return found, err
+}

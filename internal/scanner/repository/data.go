@@ -1,0 +1,45 @@
+package repository
+
+import (
+	"context"
+	"encoding/json"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/internal/formats/clue"
+	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/formats/dependency"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
+)
+
+// isData reports whether a file is a table, a JSON Schema or a long JSON document that does not concern
+// the audit, such as a dashboard or a test fixture. A table that lies directly in a given folder may be the
+// traffic under any name.
+func isData(ctx context.Context, f inventory.File, isInGivenFolder bool) bool {
+	const headingBytes, longBytes = 256, 16 << 10
+	switch strings.ToLower(path.Ext(f.Path)) {
+	case ".csv":
+		start := strings.ToLower(path.Base(path.Dir(f.Path)) + path.Base(f.Path) + f.Text[:min(len(f.Text), headingBytes)])
+		return !isInGivenFolder && !slices.ContainsFunc([]string{"traffic", "throughput", "kafka", "messages", "records", "bytes", "/s,", "/s\n"},
+			func(word string) bool { return strings.Contains(start, word) })
+	case ".json":
+		_, isApplication := configfile.ProfileOfFile(f.Path)
+		return !isApplication && !dependency.IsFile(f.Path) &&
+			(isJSONSchema(f.Text) || len(f.Text) > longBytes && !clue.MayHideFinding(ctx, strings.NewReader(f.Text)))
+	}
+	return false
+}
+
+// isJSONSchema reports whether a text is a JSON Schema, such as the one that init writes. Its examples and defaults quote
+// settings that no application uses.
+func isJSONSchema(text string) bool {
+	var top struct {
+		Schema string `json:"$schema"`
+	}
+	const site = "json-schema.org"
+	return strings.Contains(text, site) && json.Unmarshal([]byte(text), &top) == nil && strings.Contains(top.Schema, site)
+}
+
+// isOwnOutput reports whether a text is the JSON output of an earlier audit, which quotes Kafka settings.
+func isOwnOutput(text string) bool { return strings.HasPrefix(text, "{\n  \"verdict\": ") }

@@ -1,0 +1,134 @@
+package repository
+
+import (
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/internal/scanner/repository/render"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
+	"github.com/kafkasim/kafkasim/internal/regex"
+)
+
+// This file finds the build and deployment files that refer to each file. Package environment weighs them.
+
+// An installerIndex holds the installers by the paths and patterns that they name.
+type installerIndex struct {
+	byPath   map[string][]inventory.Installer
+	patterns []string // the keys that have a wildcard
+}
+
+// markInstallers sets the Installers of the files. It sets none unless all build files were read.
+func (r *Repository) markInstallers(files []inventory.File) {
+	builds, ok := r.readBuildFiles()
+	if !ok {
+		return
+	}
+	all, isGitOps := installerIndex{byPath: map[string][]inventory.Installer{}}, map[string]bool{}
+	for _, f := range builds {
+		all.add(f.Path, pathsInBuildFile(f))
+	}
+	for _, f := range r.files {
+		if render.IsGitOpsManifest(f.Text) {
+			isGitOps[f.Path] = true
+			all.add(f.Path, findPaths(f.Text, `(?m)^[ -]*path: *["']?([\w.*/-]+)`))
+		}
+	}
+	deployers := map[string]string{} // a GitOps file by the folder above each kustomization that it deploys
+	for _, name := range r.names {
+		if !render.IsKustomization(name) {
+			continue
+		}
+		for _, i := range all.find(path.Dir(name)) {
+			if isGitOps[i.Path] {
+				deployers[path.Dir(path.Dir(name))] = i.Path
+			}
+		}
+	}
+	for i := range files {
+		files[i].Installers = all.installersOf(&files[i], deployers)
+	}
+}
+
+// pathsInBuildFile returns what a Dockerfile copies, or the words of another file that look like paths.
+func pathsInBuildFile(f inventory.File) (paths []string) {
+	if !inventory.IsDockerfile(f.Path) {
+		return append(findPaths(f.Text, `([\w*-]*[./][\w.*/-]*[\w*])`), findPaths(f.Text, `\s(?:-[fk]|build|cd) +["']?([\w*-]+)`)...)
+	}
+	for _, sources := range regex.Cached(`(?im)^\s*(?:COPY|ADD)[ \t]+(.*)[ \t]\S`).FindAllStringSubmatch(f.Text, -1) {
+		paths = append(paths, strings.Fields(sources[1])...)
+	}
+	return paths
+}
+
+// findPaths returns the matches of a pattern's group. A variable is a wildcard, except at the start of a path, where
+// it stands for a folder above the file.
+func findPaths(text, pattern string) (paths []string) {
+	text = regex.Cached(`\{\{.*?\}\}|\$\{[^}\n]*\}|\$\(\w+\)|\$\w+`).ReplaceAllString(text, "*")
+	for _, match := range regex.Cached(pattern).FindAllStringSubmatch(text, -1) {
+		if name := strings.TrimPrefix(match[1], "*/"); strings.Trim(name, "*./") != "" {
+			paths = append(paths, name)
+		}
+	}
+	return paths
+}
+
+// add records the paths of an installer, which may be relative to any folder above it.
+func (x *installerIndex) add(installer string, paths []string) {
+	for _, name := range sortedSet(paths) {
+		for folder := installer; folder != path.Dir(folder); {
+			folder = path.Dir(folder)
+			target := path.Join(folder, name)
+			if x.byPath[target] == nil && strings.Contains(target, "*") {
+				x.patterns = append(x.patterns, target)
+			}
+			x.byPath[target] = append(x.byPath[target], inventory.Installer{Path: installer, IsExact: folder == path.Dir(installer)})
+		}
+	}
+}
+
+// find returns the installers that name a file or folder, also with a wildcard.
+func (x *installerIndex) find(name string) []inventory.Installer {
+	found := slices.Clone(x.byPath[name])
+	for _, pattern := range x.patterns {
+		if isMatch, _ := path.Match(pattern, name); isMatch { // An invalid pattern matches nothing.
+			for _, i := range x.byPath[pattern] {
+				found = append(found, inventory.Installer{Path: i.Path})
+			}
+		}
+	}
+	return found
+}
+
+// installersOf returns the installers that name a file or a folder above it, and those that skip one of its overlays.
+// It spares the search for a file that is no kustomization and that nothing names.
+func (x *installerIndex) installersOf(f *inventory.File, deployers map[string]string) []inventory.Installer {
+	entry := path.Clean(f.Path)
+	if f.Rendering != nil {
+		entry = f.Rendering.Entry
+	}
+	if x.byPath[entry] == nil && !render.IsKustomization(entry) {
+		return nil
+	}
+	found := x.find(entry)
+	for folder := entry; folder != path.Dir(folder); {
+		folder = path.Dir(folder)
+		for _, i := range x.find(folder) {
+			found = append(found, inventory.Installer{Path: i.Path})
+		}
+	}
+	if f.Rendering == nil || !render.IsKustomization(entry) {
+		return found
+	}
+	for _, name := range append([]string{entry}, f.Rendering.Inputs...) {
+		folder := path.Dir(name)
+		if deployer := deployers[path.Dir(folder)]; deployer != "" && render.IsKustomization(name) && !x.isNamedBy(folder, deployer) {
+			found = append(found, inventory.Installer{Path: deployer, Skipped: folder})
+		}
+	}
+	return found
+}
+
+func (x *installerIndex) isNamedBy(name, installer string) bool {
+	return slices.ContainsFunc(x.find(name), func(i inventory.Installer) bool { return i.Path == installer })
+}

@@ -1,0 +1,307 @@
+package sourcecode
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/internal/formats/clue"
+	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/internal/scanner/sourcecode/syntax"
+)
+
+// The normalized keys of what is not a setting, in all libraries.
+const (
+	groupKeys     = "groupid groupname consumergroup applicationid"
+	topicKeys     = "topic topics grouptopics consumetopics defaultproducetopic subscription"
+	replicaKeys   = "replicas replicationfactor"
+	partitionKeys = "partitions numpartitions"
+)
+
+const (
+	producerScope = kafkaconfig.ProducerScope
+	consumerScope = kafkaconfig.ConsumerScope
+)
+
+// A client is a producer or consumer with the places that concern it.
+type client struct {
+	inventory.CodeClient
+	site
+	homes      []*syntax.Node // the constructor and the calls that lead to it; the last one is in the application
+	project    string
+	isUsed     bool // a call sends with its settings
+	hasVariant bool // a call sends with further settings
+	isProbe    bool // it serves a health check
+}
+
+func (c *client) hasHome(f *syntax.File) bool {
+	return slices.ContainsFunc(c.homes, func(n *syntax.Node) bool { return n.File == f })
+}
+
+func (c *client) platform() syntax.Language { return c.node.File.Language.Platform() }
+
+func (c *client) hasAcks() bool {
+	return slices.ContainsFunc(c.Settings, func(s inventory.CodeSetting) bool { return syntax.HasWord(acksKeys, normalize(s.Name)) })
+}
+
+// add records the clients or the topic that a site creates.
+func (s *search) add(at site, homes []*syntax.Node, e *evaluator, config value) {
+	if at.role == topic {
+		s.addTopic(at.node, homes[len(homes)-1], e, config)
+		return
+	}
+	if at.traits&endpoint != 0 && !config.hasKeys() {
+		return
+	}
+	s.addFrameworkSettings(at, homes[len(homes)-1], e, config)
+	base := client{site: at, homes: homes, project: s.projectOf(homes[len(homes)-1].File.Path)}
+	base.CodeClient = inventory.CodeClient{Library: at.library.client, Location: locationOf(at.node), IsImplicit: at.traits&implicit != 0}
+	base.ID = alternatives(e.find(config.bindings, "clientid").value)
+	if greedy := config.last("greedyautocommit"); greedy.node != nil {
+		base.EarlyCommit = greedyCommit(greedy.node)
+	}
+	isOpen := config.isOpen() && !at.library.setsAcksInSend || at.traits&wrapper != 0
+	if config.usesSettings || at.traits&fromSettings != 0 {
+		base.Source = inventory.SettingsFiles
+	} else if isOpen {
+		base.Source = inventory.UnknownSource
+	}
+	if base.Defaults = at.defaults; at.defaults != "" {
+		base.Framework = at.library.name
+	}
+	group := e.find(config.bindings, groupKeys)
+	scopes := at.scopes(&group, isOpen)
+	if base.isProbe = len(scopes) > 0 && isInProbe(homes[len(homes)-1]); base.isProbe {
+		s.note(inventory.Note{Location: base.Location, Text: "this client serves a health check, so its settings are not audited"})
+		scopes = nil
+	}
+	if len(scopes) == 0 {
+		s.clients = append(s.clients, &base)
+	}
+	for _, scope := range scopes {
+		c := base
+		c.Scope, c.Group, c.Settings = scope, alternatives(group.value), s.settings(e, config, at.library, scope)
+		for i := range c.Settings {
+			s.addCases(&c.Settings[i], at, scope, e)
+		}
+		if at.role != producer|consumer || scope == consumerScope {
+			c.Topics = e.topics(config)
+		}
+		s.clients = append(s.clients, &c)
+	}
+}
+
+// scopes returns the kinds of client that a site creates. isOpen reports that not all its settings are known.
+func (at *site) scopes(group *match, isOpen bool) (scopes []kafkaconfig.SettingScope) {
+	// Without a lasting group, the offsets are not used after a crash.
+	isAbsent := group.node == nil || group.isEmpty() && group.isNull || !group.isUnknown && len(group.texts) == 1 && group.only() == ""
+	if at.role&consumer != 0 && !group.isRandom && (!isAbsent || isOpen || at.traits&needsGroup == 0) {
+		scopes = append(scopes, consumerScope)
+	}
+	if at.role&producer != 0 {
+		scopes = append(scopes, producerScope)
+	}
+	return scopes
+}
+
+// addFrameworkSettings handles the settings that can lose records, but that no client of a scenario has.
+func (s *search) addFrameworkSettings(at site, home *syntax.Node, e *evaluator, config value) {
+	switch async, replicas := e.find(config.bindings, "async"), e.find(config.bindings, replicaKeys); {
+	case at.library.client == kafkaconfig.KafkaGo && async.only() == "true" && config.last("completion errorlogger").node == nil:
+		s.note(inventory.Note{
+			Location: locationOf(async.node), AffectsDurability: true,
+			Text: "this writer has Async: true and no Completion, so the application does not notice failed sends; set Completion, or remove Async",
+		})
+	case at.node.Path() == "KafkaSink.builder" && !matches(`_ONCE`, s.byPath[at.node.File.Path].text):
+		s.note(inventory.Note{
+			Location: locationOf(at.node),
+			Text:     "with DeliveryGuarantee.NONE, the default, Flink's checkpoints do not wait for this sink's records; set AT_LEAST_ONCE",
+		})
+	case at.role == producer|consumer && replicas.node != nil && s.hasInternalTopics(s.projectOf(home.File.Path)):
+		code := s.codeOf(home.File.Path)
+		code.Topics = append(code.Topics, inventory.CodeTopic{
+			Location: locationOf(at.node), Settings: []inventory.CodeSetting{replicas.setting(inventory.CodeReplicas)},
+		})
+	}
+}
+
+// hasInternalTopics reports whether a project has an operation for which Kafka Streams creates a topic.
+func (s *search) hasInternalTopics(project string) bool {
+	return slices.ContainsFunc(s.sourcesWith("streams"), func(f *source) bool {
+		return matches(`\.(groupByKey|groupBy|join|leftJoin|outerJoin|repartition|toTable|addStateStore)\s*[({]|Materialized\.`, f.text) &&
+			s.projectOf(f.path) == project
+	})
+}
+
+func alternatives(v value) (all []configfile.Property) {
+	for _, t := range v.texts {
+		all = append(all, configfile.Property{Value: t.value, Location: locationOf(t.node)})
+	}
+	return all
+}
+
+func (e *evaluator) topics(config value) (all []configfile.Property) {
+	for _, b := range config.bindings {
+		if syntax.HasWord(topicKeys, b.key) {
+			all = append(all, alternatives(e.evaluate(b.node, b.frame))...)
+		}
+	}
+	return all
+}
+
+// settingKeys holds the spellings of one setting.
+type settingKeys struct {
+	name  string // the library's
+	keys  string // normalized
+	value string // of a switch; "" for other settings
+}
+
+type keysID struct {
+	library *library
+	scope   kafkaconfig.SettingScope
+}
+
+// keysOf returns the keys of the settings that the models use.
+func (s *search) keysOf(l *library, scope kafkaconfig.SettingScope) []settingKeys {
+	if all := s.keys[keysID{l, scope}]; all != nil {
+		return all
+	}
+	catalog := cmp.Or(l.client, kafkaconfig.Java).Catalog(scope, kafkaconfig.LibraryVersion{})
+	names := catalog.ModelledNames()
+	if l.client == 0 { // The other settings of such a library have other meanings.
+		names = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return name != "acks" })
+	}
+	if scope == consumerScope && !slices.Contains(names, "enable.auto.commit") {
+		names = append(names, "enable.auto.commit")
+	}
+	var all []settingKeys
+	for _, name := range names {
+		k := settingKeys{name: catalog.OwnName(name)}
+		k.keys = normalize(k.name)
+		if synonym := kafkaconfig.LibrdkafkaSynonymOf(name); synonym != "" && l.client == kafkaconfig.Librdkafka {
+			k.keys += " " + normalize(synonym)
+		}
+		for rule := range strings.FieldsSeq(l.keys) {
+			if parts := strings.Split(rule+"=", "="); parts[1] == k.name {
+				k.keys, k.value = k.keys+" "+normalize(parts[0]), parts[2]
+			}
+		}
+		if name != "security.protocol" { // It usually depends on the deployment, and does not affect a finding.
+			all = append(all, k)
+		}
+	}
+	s.keys[keysID{l, scope}] = all
+	return all
+}
+
+func (s *search) settings(e *evaluator, config value, l *library, scope kafkaconfig.SettingScope) (all []inventory.CodeSetting) {
+	for _, k := range s.keysOf(l, scope) {
+		m := e.find(config.bindings, k.keys)
+		if k.value != "" && m.node != nil {
+			m.value = literal(k.value, m.node)
+		}
+		if m.node != nil && (!m.isNull || !m.isEmpty()) {
+			all = append(all, m.setting(k.name))
+		}
+	}
+	if m := e.find(config.bindings, "processingguarantee"); scope == producerScope && matches(`(?i)exactly_once`, m.only()) {
+		m.value = literal("all", m.node) // Kafka Streams then uses transactions.
+		all = append(slices.DeleteFunc(all, func(s inventory.CodeSetting) bool { return s.Name == "acks" }), m.setting("acks"))
+	}
+	return all
+}
+
+func (m *match) setting(name string) inventory.CodeSetting {
+	s := inventory.CodeSetting{
+		Name: name, Location: locationOf(m.node), Values: alternatives(m.value),
+		IsUnknown: m.isUnknown || len(m.texts) == 0, MayBeUnset: m.mayBeUnset || m.isNull, IsOverridable: m.isOverridable,
+	}
+	switch {
+	case !syntax.HasWord(acksKeys, normalize(name)):
+	case m.hasEscaped && clue.AcksOf(m.only()) == "all": // A weak value is reported as it is written.
+		s.IsUnknown = true
+	case m.only() != "" && m.texts[0].node == m.node && m.node.Parent != nil:
+		s.Fix = acksFix(m.node, m.only())
+	}
+	return s
+}
+
+// acksFix returns the edit that turns a literal into acks=all, if it certainly compiles.
+func acksFix(n *syntax.Node, old string) inventory.Replacement {
+	const enums = "WaitForLocal=WaitForAll NoResponse=WaitForAll RequireOne=RequireAll RequireNone=RequireAll LeaderAck=AllISRAcks NoAck=AllISRAcks " +
+		"Leader=All None=All One=All Zero=All"
+	switch isWeak := old == "0" || old == "1"; {
+	case isWeak && n.Kind == syntax.String:
+		return inventory.Replacement{Old: old, New: "all", Column: n.Column}
+	case isWeak && n.Kind == syntax.Number && n.File.Language != syntax.CSharp && n.File.Language.Platform() != syntax.Java: // A cast may precede it.
+		return inventory.Replacement{Old: old, New: "-1", Column: n.Column}
+	}
+	for pair := range strings.FieldsSeq(enums) {
+		if weak, safe, _ := strings.Cut(pair, "="); weak == old && n.Name() == old {
+			return inventory.Replacement{Old: old, New: safe, Column: n.Column}
+		}
+	}
+	return inventory.Replacement{}
+}
+
+func (s *search) addTopic(n, home *syntax.Node, e *evaluator, config value) {
+	name := e.find(config.bindings, "topic name")
+	if name.node == nil {
+		return
+	}
+	t := inventory.CodeTopic{Location: locationOf(n)}
+	if len(name.texts) == 1 || name.isList { // Other alternatives may come from unrelated fields with the same name.
+		t.Names = alternatives(name.value)
+	}
+	for _, k := range []settingKeys{
+		{name: inventory.CodePartitions, keys: partitionKeys},
+		{name: inventory.CodeReplicas, keys: replicaKeys},
+		{name: "min.insync.replicas", keys: "mininsyncreplicas"},
+		{name: "unclean.leader.election.enable", keys: "uncleanleaderelectionenable"},
+	} {
+		if m := e.find(config.bindings, k.keys); m.node != nil && (!m.isNull || !m.isEmpty()) {
+			t.Settings = append(t.Settings, m.setting(k.name))
+		}
+	}
+	code := s.codeOf(home.File.Path)
+	code.Topics = append(code.Topics, t)
+}
+
+// finish adds the clients to the files of their applications.
+func (s *search) finish() {
+	for _, c := range s.clients {
+		if c.IsImplicit && !s.inheritFactory(c) || c.hasVariant && !c.isUsed {
+			continue
+		}
+		if c.Scope == producerScope && c.traits&needsSend != 0 && !c.isUsed && !c.hasAcks() {
+			c.Scope, c.Settings = 0, nil
+		}
+		if c.traits&wrapper != 0 && !c.isProbe {
+			s.completeWrapper(c)
+		}
+		code := s.codeOf(c.homes[len(c.homes)-1].File.Path)
+		code.Clients = append(code.Clients, c.CodeClient)
+	}
+}
+
+// inheritFactory gives a client that a framework creates the settings of the project's factory. It returns
+// false if only another project has a factory, because it is then unclear which settings apply.
+func (s *search) inheritFactory(c *client) bool {
+	isElsewhere := false
+	for _, factory := range s.clients {
+		if factory.library != c.library || factory.IsImplicit || factory.Scope != c.Scope {
+			continue
+		}
+		if factory.project == c.project {
+			c.ID, c.Location, c.Settings, c.Source, c.IsImplicit = factory.ID, factory.Location, factory.Settings, factory.Source, false
+			if len(c.Group) == 0 {
+				c.Group = factory.Group
+			}
+			return true
+		}
+		isElsewhere = isElsewhere || s.byPath[factory.node.File.Path].isolated == ""
+	}
+	return !isElsewhere
+}

@@ -1,0 +1,363 @@
+package sourcecode
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/kafkasim/kafkasim/scenarios/kafkaconfig"
+	"github.com/kafkasim/kafkasim/internal/scanner/sourcecode/syntax"
+)
+
+// Names that the client libraries define.
+const (
+	enumTypes = "Acks Acknowledge AutoOffsetReset IsolationLevel CompressionType CompressionTypes PartitionAssignmentStrategy"
+	// keyClasses have a constant for each setting. importedKeys are those that matter most, for static imports.
+	keyClasses = "ProducerConfig ConsumerConfig CommonClientConfigs StreamsConfig TopicConfig SslConfigs SaslConfigs AdminClientConfig " +
+		"AbstractKafkaSchemaSerDeConfig KafkaAvroSerializerConfig KafkaAvroDeserializerConfig JsonSerializer JsonDeserializer ErrorHandlingDeserializer"
+	importedKeys = "ACKS_CONFIG REPLICATION_FACTOR_CONFIG RETRIES_CONFIG ENABLE_IDEMPOTENCE_CONFIG GROUP_ID_CONFIG ENABLE_AUTO_COMMIT_CONFIG " +
+		"BOOTSTRAP_SERVERS_CONFIG CLIENT_ID_CONFIG LINGER_MS_CONFIG BATCH_SIZE_CONFIG KEY_SERIALIZER_CLASS_CONFIG VALUE_SERIALIZER_CLASS_CONFIG " +
+		"MIN_IN_SYNC_REPLICAS_CONFIG"
+	goEnumMembers = `^(WaitFor(All|Local)|NoResponse|Require(All|One|None)|Compression(None|GZIP|Snappy|LZ4|ZSTD)|Gzip|Snappy|Lz4|Zstd|` +
+		`Offset(Old|New)est|(First|Last)Offset|ReadUncommitted|ReadCommitted|Disable\w+)$`
+	// acksKeys are the normalized names of acks in all libraries.
+	acksKeys = "acks requiredacks requireacks requestrequiredacks producerrequiredacks produceracks"
+	// sections are the normalized keys under which any library accepts a nested map of settings.
+	sections = "config conf configs properties defaulttopicconfig topicconfigs configentries"
+)
+
+// A role is what a call does.
+type role uint8
+
+const (
+	producer role = 1 << iota
+	consumer
+	topic     // creates a topic
+	send      // names the topic of a producer, and may have further settings
+	subscribe // the same for a consumer
+	other     // uses the library without producing, and without a group
+)
+
+// A trait changes how a pattern is read.
+type trait uint8
+
+const (
+	builder      trait = 1 << iota // the settings are in the methods that are called on the result
+	marker                         // the name is a member or a key in the literal that has the settings
+	fromSettings                   // a framework adds the application's settings
+	implicit                       // the framework creates the client, from a factory if the code has one
+	needsSend                      // it is a producer only if the project sends, or if it sets acks
+	needsGroup                     // it is a consumer only if it has a group
+	endpoint                       // the settings are in a URI
+	wrapper                        // the library is not known, so its defaults are not either
+)
+
+// A pattern is a call that matters.
+type pattern struct {
+	role role
+	// names is a space-separated list. A name may have a qualifier, which is a regular expression that
+	// matches the receiver in any case, as in producer|kafka.send.
+	names      string
+	parameters string // see evaluator.arguments
+	traits     trait
+	// defaults holds the settings, as NAME=VALUE, in which the call differs from the library.
+	defaults string
+}
+
+// A library is a client library, or a framework that wraps one.
+type library struct {
+	name     string // for the defaults of its patterns; "" if it has none
+	client   kafkaconfig.ClientLibrary
+	platform syntax.Language
+	imports  string // a regular expression for an import, as in syntax.File.Imports
+	// goPackage is the default name of a Go package. Only calls in that package match.
+	goPackage string
+	patterns  []pattern
+	// keys lists the keys that are not the client's own names, as KEY=NAME, or KEY=NAME=VALUE for a switch.
+	keys     string
+	sections string // normalized keys of further nested settings
+	// sharedBy is set if a file can use the library without an import, through another file that contains this text.
+	sharedBy string
+	// setsAcksInSend reports that the constructor's settings cannot include acks.
+	setsAcksInSend bool
+}
+
+// libraries returns all tables. A framework comes before the library that it wraps.
+func libraries() []library {
+	return slices.Concat(jvmLibraries(), goLibraries(), pythonLibraries(), nodeLibraries(), []library{{
+		client: kafkaconfig.Librdkafka, platform: syntax.CSharp, imports: `Confluent\.Kafka`, sharedBy: "Confluent.Kafka", patterns: []pattern{
+			{role: producer, names: "ProducerBuilder", parameters: "*"},
+			{role: consumer, names: "ConsumerBuilder", parameters: "*"},
+			{role: topic, names: "TopicSpecification"},
+			{role: other, names: "AdminClientBuilder"},
+		},
+	}})
+}
+
+func jvmLibraries() []library {
+	const java, commits = kafkaconfig.Java, "enable.auto.commit=false"
+	return []library{
+		{name: "Spring", client: java, platform: syntax.Java, imports: `springframework\.kafka`, patterns: []pattern{
+			{role: producer, names: "DefaultKafkaProducerFactory", parameters: "*"},
+			{role: consumer, names: "DefaultKafkaConsumerFactory", parameters: "*", defaults: commits},
+			{role: producer, names: "template|kafka.send template|kafka.sendDefault", parameters: "topic", traits: implicit | fromSettings},
+			{role: consumer, names: "KafkaListener", traits: implicit | fromSettings, defaults: commits},
+			{role: topic, names: "TopicBuilder.name", parameters: "topic", traits: builder},
+		}},
+		{name: "Micronaut", client: java, platform: syntax.Java, imports: `micronaut\.configuration\.kafka`, patterns: []pattern{
+			{role: producer, names: "KafkaClient", traits: fromSettings},
+			{role: consumer, names: "KafkaListener", parameters: "groupId", traits: fromSettings},
+		}},
+		{
+			name: "Kafka Streams", client: java, platform: syntax.Java, imports: `apache\.kafka\.streams`,
+			keys: "producer.acks=acks producer.retries=retries producer.enable.idempotence=enable.idempotence application.id=group.id",
+			patterns: []pattern{
+				{role: producer | consumer, names: "KafkaStreams", parameters: "- *", defaults: commits + " linger.ms=100"},
+				{role: producer | consumer, names: "KafkaStreamsConfiguration", parameters: "*", defaults: commits + " linger.ms=100"},
+			},
+		},
+		{name: "Flink", client: java, platform: syntax.Java, imports: `flink\..*kafka`, patterns: []pattern{
+			{role: producer, names: "KafkaSink.builder", traits: builder},
+			{role: consumer, names: "KafkaSource.builder", traits: builder},
+			{role: producer, names: "FlinkKafkaProducer FlinkKafkaProducer011 FlinkKafkaProducer010", parameters: "topic - *"},
+			{role: consumer, names: "FlinkKafkaConsumer FlinkKafkaConsumer011 FlinkKafkaConsumer010", parameters: "topic - *"},
+		}},
+		{
+			client: java, platform: syntax.Java, imports: `apache\.camel`, keys: "requestRequiredAcks=acks",
+			patterns: []pattern{
+				{role: producer, names: ".to .toD .wireTap", traits: endpoint | fromSettings},
+				{role: consumer, names: "from", traits: endpoint | fromSettings | needsGroup},
+			},
+		},
+		{name: "Alpakka", client: java, platform: syntax.Java, imports: `(akka|pekko)\.kafka`, patterns: []pattern{
+			{role: producer, names: "ProducerSettings", traits: builder | fromSettings},
+			{role: consumer, names: "ConsumerSettings", traits: builder | fromSettings, defaults: commits},
+		}},
+		{name: "the Scala client", client: java, platform: syntax.Java, imports: `(fs2|zio)\.kafka`, patterns: []pattern{
+			{role: producer, names: "ProducerSettings", traits: builder},
+			{role: consumer, names: "ConsumerSettings", traits: builder, defaults: commits},
+		}},
+		{client: java, platform: syntax.Java, imports: `reactor\.kafka|vertx\.(\w+\.)?kafka`, patterns: []pattern{
+			{role: producer, names: "SenderOptions.create", parameters: "*", traits: builder},
+			{role: consumer, names: "ReceiverOptions.create", parameters: "*", traits: builder},
+			{role: producer, names: "KafkaProducer|KafkaWriteStream.create", parameters: "- *"},
+			{role: consumer, names: "KafkaConsumer|KafkaReadStream.create", parameters: "- *"},
+		}},
+		{client: java, platform: syntax.Java, imports: `apache\.kafka`, patterns: []pattern{
+			{role: producer, names: "KafkaProducer", parameters: "*"},
+			{role: consumer, names: "KafkaConsumer", parameters: "*", traits: needsGroup},
+			{role: topic, names: "NewTopic", parameters: "topic partitions replicas", traits: builder},
+			{role: other, names: "Admin.create", parameters: "*"},
+		}},
+	}
+}
+
+func goLibraries() []library {
+	return []library{
+		{client: kafkaconfig.Sarama, platform: syntax.Go, imports: `(IBM|Shopify)/sarama[.\w]*"`, goPackage: "sarama", patterns: []pattern{
+			{role: producer, names: "NewSyncProducer NewAsyncProducer", parameters: "- *"},
+			{role: producer, names: "NewSyncProducerFromClient NewAsyncProducerFromClient", parameters: "*"},
+			{role: consumer, names: "NewConsumerGroup", parameters: "- groupId *"},
+			{role: consumer, names: "NewConsumerGroupFromClient", parameters: "groupId *"},
+			{role: topic, names: "admin.CreateTopic", parameters: "topic *"},
+			{role: other, names: "NewConsumer NewClient NewClusterAdmin", parameters: "- *"},
+		}},
+		{
+			client: kafkaconfig.Sarama, platform: syntax.Go, imports: `watermill-kafka.*/kafka"`, goPackage: "kafka", sections: "overwritesaramaconfig",
+			patterns: []pattern{{role: producer, names: "NewPublisher", parameters: "*"}, {role: consumer, names: "NewSubscriber", parameters: "*"}},
+		},
+		{client: kafkaconfig.Sarama, platform: syntax.Go, imports: `gocloud\.dev/pubsub/kafkapubsub"`, goPackage: "kafkapubsub", patterns: []pattern{
+			{role: producer, names: "OpenTopic", parameters: "- * topic"},
+			{role: consumer, names: "OpenSubscription", parameters: "- * groupId topic"},
+		}},
+		{name: "kafka.NewWriter", client: kafkaconfig.KafkaGo, platform: syntax.Go, imports: `segmentio/kafka-go"`, goPackage: "kafka", patterns: []pattern{
+			{role: producer, names: "Writer", traits: builder},
+			{role: producer, names: "NewWriter", parameters: "*", traits: builder, defaults: "acks=all"}, // writer.go replaces 0 with all.
+			{role: consumer, names: "NewReader", parameters: "*", traits: needsGroup},
+			{role: topic, names: "TopicConfig"},
+			{role: other, names: "Dial DialContext Client"},
+		}},
+		{client: kafkaconfig.Librdkafka, platform: syntax.Go, imports: `confluent-kafka-go.*/kafka"`, goPackage: "kafka", patterns: []pattern{
+			{role: producer, names: "NewProducer", parameters: "*"},
+			{role: consumer, names: "NewConsumer", parameters: "*"},
+			{role: topic, names: "TopicSpecification"},
+			{role: other, names: "NewAdminClient", parameters: "*"},
+		}},
+		{
+			client: kafkaconfig.FranzGo, platform: syntax.Go, imports: `franz-go/pkg/k(go|adm)"`, goPackage: "kgo",
+			keys: "RequiredAcks=acks DisableIdempotentWrite=enable.idempotence=false ProducerLinger=linger.ms RecordRetries=retries " +
+				"DisableAutoCommit=enable.auto.commit=false SessionTimeout=session.timeout.ms AutoCommitInterval=auto.commit.interval.ms",
+			patterns: []pattern{
+				{role: producer | consumer, names: "NewClient", parameters: "*...", traits: needsSend | needsGroup},
+				{role: topic, names: "adm|client.CreateTopic adm|client.CreateTopics", parameters: "- partitions replicas * topic..."},
+			},
+		},
+	}
+}
+
+func pythonLibraries() []library {
+	newTopic := pattern{role: topic, names: "NewTopic", parameters: "topic partitions replicas"}
+	return []library{
+		{name: "Faust", client: kafkaconfig.AIOKafka, platform: syntax.Python, imports: `^\w+ faust\b`, keys: "producer_acks=acks", patterns: []pattern{
+			{role: producer | consumer, names: "App", parameters: "groupId", defaults: "acks=all enable.auto.commit=false"},
+		}},
+		{
+			client: kafkaconfig.AIOKafka, platform: syntax.Python, imports: `^from faststream\.kafka\b`, sharedBy: "faststream.kafka",
+			keys: "auto_commit=enable_auto_commit ack_policy=enable_auto_commit", patterns: faststreamPatterns(),
+		},
+		{
+			client: kafkaconfig.Librdkafka, platform: syntax.Python, imports: `^from faststream\.confluent\b`, sharedBy: "faststream.confluent",
+			keys: "auto_commit=enable.auto.commit ack_policy=enable.auto.commit", patterns: faststreamPatterns(),
+		},
+		{client: kafkaconfig.AIOKafka, platform: syntax.Python, imports: `^from faststream\.kafka\.fastapi\b`, patterns: []pattern{
+			{role: producer, names: "KafkaRouter", traits: needsSend}, // Unlike FastStream's other routers, it creates a broker.
+		}},
+		{client: kafkaconfig.Librdkafka, platform: syntax.Python, imports: `^\w+ confluent_kafka\b`, patterns: []pattern{
+			{role: producer, names: "Producer SerializingProducer AvroProducer AIOProducer", parameters: "*"},
+			{role: consumer, names: "Consumer DeserializingConsumer AvroConsumer AIOConsumer", parameters: "*"},
+			{role: other, names: "AdminClient", parameters: "*"},
+			newTopic,
+		}},
+		{client: kafkaconfig.AIOKafka, platform: syntax.Python, imports: `^\w+ aiokafka\b`, patterns: []pattern{
+			{role: producer, names: "AIOKafkaProducer"},
+			{role: consumer, names: "AIOKafkaConsumer", parameters: "topic...", traits: needsGroup},
+			newTopic,
+		}},
+		{client: kafkaconfig.KafkaPython, platform: syntax.Python, imports: `^\w+ kafka\b`, patterns: []pattern{
+			{role: producer, names: "KafkaProducer"},
+			{role: consumer, names: "KafkaConsumer", parameters: "topic...", traits: needsGroup},
+			{role: other, names: "KafkaAdminClient"},
+			newTopic,
+		}},
+		{name: "pykafka", platform: syntax.Python, imports: `^\w+ pykafka\b`, keys: "required_acks=acks", patterns: []pattern{
+			{role: producer, names: "get_producer get_sync_producer", defaults: "acks=1"},
+		}},
+	}
+}
+
+func faststreamPatterns() []pattern {
+	return []pattern{
+		{role: producer, names: "^$|faststream.KafkaBroker", traits: needsSend},
+		{role: consumer, names: "broker|router.subscriber", parameters: "topic...", traits: needsGroup},
+	}
+}
+
+func nodeLibraries() []library {
+	const js = syntax.JavaScript
+	createTopics := pattern{role: topic, names: "replicationFactor replication_factor", traits: marker}
+	callbackAPI := []pattern{
+		{role: producer, names: "Producer HighLevelProducer Producer.createWriteStream", parameters: "* *"},
+		{role: consumer, names: "KafkaConsumer KafkaConsumer.createReadStream", parameters: "* * *"},
+		createTopics,
+	}
+	return []library{
+		{
+			client: kafkaconfig.KafkaJS, platform: js, imports: `"@nestjs/microservices`, sections: "options client producer send consumer run subscribe",
+			setsAcksInSend: true, patterns: []pattern{{role: producer | consumer, names: "Transport.KAFKA", traits: marker | needsSend | needsGroup}},
+		},
+		{client: kafkaconfig.KafkaJS, platform: js, imports: `"kafkajs"`, sharedBy: "kafkajs", setsAcksInSend: true, patterns: []pattern{
+			{role: producer, names: ".producer", parameters: "*"},
+			{role: consumer, names: ".consumer", parameters: "*"},
+			createTopics,
+		}},
+		{
+			// The promise API stores an offset after its handler returns (lib/kafkajs/_consumer.js).
+			name: "Confluent's promise API", client: kafkaconfig.Librdkafka, platform: js, imports: `"@confluentinc/kafka-javascript"`,
+			sharedBy: "@confluentinc/kafka-javascript",
+			sections: "kafkajs", keys: "idempotent=enable.idempotence autoCommit=enable.auto.commit sessionTimeout=session.timeout.ms",
+			patterns: append([]pattern{
+				{role: producer, names: ".producer", parameters: "*"},
+				{role: consumer, names: ".consumer", parameters: "*", defaults: "enable.auto.offset.store=false"},
+			}, callbackAPI...),
+		},
+		{client: kafkaconfig.Librdkafka, platform: js, imports: `"node-rdkafka"`, patterns: callbackAPI},
+		// These libraries are not modelled, so the Java client is simulated with their acks.
+		{name: "kafka-node", platform: js, imports: `"kafka-node"`, keys: "requireAcks=acks", patterns: []pattern{
+			{role: producer, names: "Producer HighLevelProducer", parameters: "- *", defaults: "acks=1"}, createTopics,
+		}},
+		{name: "no-kafka", platform: js, imports: `"no-kafka"`, keys: "requiredAcks=acks", patterns: []pattern{
+			{role: producer, names: "Producer", parameters: "*", defaults: "acks=1"},
+		}},
+	}
+}
+
+// usePatterns returns the calls that name the topics of a client that is created elsewhere.
+func usePatterns(platform syntax.Language) []pattern {
+	const sender, receiver = "produc|kafka|publish|broker|router|transaction|^p$.", "consum|kafka|^c$."
+	return map[syntax.Language][]pattern{
+		syntax.Java: {
+			{role: send, names: "ProducerRecord Record|Schema.setTopic stream.to", parameters: "topic"},
+			{role: subscribe, names: receiver + "subscribe Subscriptions?.topics builder.stream builder.table", parameters: "topic"},
+		},
+		syntax.Go: {
+			{role: send, names: "sarama.ProducerMessage kafka.TopicPartition kgo.Record"},
+			{role: send, names: ".Produce .ProduceSync .TryProduce"},
+			{role: subscribe, names: receiver + "Subscribe .SubscribeTopics", parameters: "topic"},
+			{role: subscribe, names: ".Consume", parameters: "- topic"},
+		},
+		syntax.Python: {
+			{role: send, names: sender + "send " + sender + "send_and_wait .produce " + sender + "publisher", parameters: "topic"},
+			{role: send, names: sender + "publish", parameters: "- topic"},
+			{role: subscribe, names: receiver + "subscribe", parameters: "topic"},
+		},
+		syntax.JavaScript: {
+			{role: send, names: sender + "send .sendBatch", parameters: "*"},
+			{role: send, names: ".produce kafka|client.emit", parameters: "topic"},
+			{role: subscribe, names: receiver + "subscribe " + receiver + "run", parameters: "*"},
+			{role: subscribe, names: "EventPattern MessagePattern", parameters: "topic"},
+		},
+		syntax.CSharp: {
+			{role: send, names: ".Produce .ProduceAsync", parameters: "topic"},
+			{role: subscribe, names: receiver + "Subscribe", parameters: "topic"},
+		},
+	}[platform]
+}
+
+// unsupportedImports matches the frameworks whose clients are not read.
+const unsupportedImports = `\b(KafkaFlow|MassTransit\.Kafka|Silverback\.\S*Kafka|DotNetCore\.CAP\.Kafka|quixstreams|bytewax\.connectors\.kafka|` +
+	`lovoo/goka|sarama-cluster|optiopay/kafka|platformatic/kafka|"sinek"|"kafka-streams"|beam\.sdk\.io\.kafka|apache_beam\.io\.kafka|` +
+	`pyflink\.\S*kafka|storm\.kafka|streaming\.kafka0\d+|kafka\.javaapi|monix\.kafka|cakesolutions\.kafka|` +
+	`(go-)?micro/\S*broker/kafka|sdk-go/protocol/kafka_\w+|go-queue/kq|(Wolverine|Rebus|MessagingGateway)\.Kafka)`
+
+// otherLanguageClients returns a regular expression for the use of a Kafka client in a language that is not
+// read, by the extension of its files. It returns "" for other files.
+func otherLanguageClients(extension string) string {
+	const c, jvm = `rd_kafka_new|RdKafka::\w+::create|cppkafka::|KafkaProducer`, `Kafka(Producer|Consumer|Streams)\b|jackdaw`
+	const beam, dotNet = `\bbrod(_\w+)?[.:]|KafkaEx\.|BroadwayKafka|Kaffe\.|Elsa\.|erlkaf`, `(Producer|Consumer)Builder`
+	return map[string]string{
+		".rb": `Kafka\.new|Rdkafka::Config|Karafka::App|WaterDrop::Producer|Racecar|DeliveryBoy`, ".rs": `\b(rdkafka|rskafka)::|kafka::(producer|consumer)::`,
+		".php": `RdKafka\\|Junges\\Kafka|longlang\\phpkafka`, ".c": c, ".cc": c, ".cpp": c, ".cxx": c, ".hpp": c, ".ex": beam, ".exs": beam, ".erl": beam,
+		".clj": jvm, ".groovy": jvm, ".fs": dotNet, ".vb": dotNet, ".lua": `resty\.kafka`, ".swift": `KafkaProducer|KafkaConsumer`,
+		".dart": `package:kafka`, ".pl": `Kafka::Producer`, ".pm": `Kafka::Producer`, ".hs": `Kafka\.(Producer|Consumer)`,
+		".ipynb": `Kafka(Producer|Consumer)\(|confluent_kafka`,
+	}[extension]
+}
+
+// importOf returns the import by which a file uses the library, or "".
+func (l *library) importOf(file *syntax.File) string {
+	if i := slices.IndexFunc(file.Imports, compile(l.imports).MatchString); i >= 0 && file.Language.Platform() == l.platform {
+		return file.Imports[i]
+	}
+	return ""
+}
+
+// isImportedIn is a quick test for an import in the text of a file.
+func (l *library) isImportedIn(text string) bool {
+	return matches("(?m)"+strings.NewReplacer(`"`, `["']`, `^\w+ `, `(import|from) `, "^from", "from").Replace(l.imports), text)
+}
+
+// packageIn returns the name of a Go library in a file that imports it.
+func (l *library) packageIn(file *syntax.File) string {
+	if alias, _, hasAlias := strings.Cut(strings.TrimPrefix(l.importOf(file), "import "), " "); hasAlias {
+		return alias
+	}
+	return l.goPackage
+}
+
+// isLibraryPackage reports whether a qualifier in a file is the package of a client library or of Go itself.
+func isLibraryPackage(file *syntax.File, qualifier string) bool {
+	if file.Language != syntax.Go || qualifier == "" {
+		return false
+	}
+	return syntax.HasWord("os fmt strings strconv time errors context json yaml", qualifier) ||
+		slices.ContainsFunc(goLibraries(), func(l library) bool { return l.importOf(file) != "" && l.packageIn(file) == qualifier })
+}

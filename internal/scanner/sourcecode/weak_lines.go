@@ -1,0 +1,43 @@
+package sourcecode
+
+import (
+	"slices"
+
+	"github.com/kafkasim/kafkasim/internal/formats/clue"
+	"github.com/kafkasim/kafkasim/internal/formats/configfile"
+	"github.com/kafkasim/kafkasim/internal/scanner/inventory"
+)
+
+// weakSettings returns the lines of a source file that plainly set a weak value. In code that is not about
+// producers, a variable called acks is a counter.
+func weakSettings(f inventory.File) []clue.Setting {
+	all := clue.WeakSettings(f.Path, f.Text)
+	if len(all) == 0 || matches(`(?i)kafka|produc|["']acks["']|acks_config|required_?acks`, f.Path+f.Text) {
+		return all
+	}
+	return nil
+}
+
+// noteWeakLines checks the search. It reports the weak lines that no evaluator has reached.
+func (s *search) noteWeakLines(files []inventory.File) {
+	isRead := map[configfile.Location]bool{}
+	for n := range s.isUsed { // order: the result is a set
+		if n != nil && n.File != nil {
+			isRead[locationOf(n)] = true
+		}
+	}
+	for _, code := range s.code { // order: the result is a set
+		inventory.VisitLocations(code, func(at *configfile.Location) { isRead[*at] = true })
+	}
+	for _, f := range files {
+		if code := s.code[f.Path]; code != nil && slices.ContainsFunc(code.Notes, func(n inventory.Note) bool { return n.AffectsDurability }) {
+			continue
+		}
+		for _, weak := range weakSettings(f) {
+			if at := (configfile.Location{File: f.Path, Line: weak.ValueLine}); !isRead[at] {
+				s.noteUnread(at, weak.UnreadText())
+				break
+			}
+		}
+	}
+}

@@ -1,0 +1,39 @@
+// Package effort scales the work that tests do to the test mode: short, normal or long.
+package effort
+
+import (
+	"os"
+	"testing"
+)
+
+// ByTestMode returns short under go test -short, long if KAFKASIM_LONG=1 (make long), and normal
+// otherwise. The normal value must be large enough for the test to catch the bugs that
+// internal/testsupport/mutation injects.
+func ByTestMode[T any](short, normal, long T) T {
+	switch {
+	case testing.Short():
+		return short
+	case os.Getenv("KAFKASIM_LONG") == "1": //nolint:forbidigo // only tests use this package
+		return long
+	default:
+		return normal
+	}
+}
+
+// SkipIfShort skips a test under -short (make check). Use it for tests that take half a second or
+// more even at minimal effort.
+func SkipIfShort(tb testing.TB) {
+	tb.Helper()
+	if testing.Short() {
+		tb.Skip("make test runs it")
+	}
+}
+
+// SkipUnlessLong skips a test unless KAFKASIM_LONG=1 (make long). Use it for tests that take many
+// seconds. cheaperTest names a faster test that covers the same behaviour.
+func SkipUnlessLong(t *testing.T, cheaperTest string) {
+	t.Helper()
+	if !ByTestMode(false, false, true) {
+		t.Skip("make long runs it; nearest to it is " + cheaperTest)
+	}
+}
